@@ -1,6 +1,8 @@
 // A line of a log: one JSON object with a time, a level and a message. Nodes, operators and runners write it
 // (runtime/observe/log.ts); every part that shows or searches logs reads it here.
+
 import { z } from 'zod'
+import { tryParseJson } from '../foundation/json.ts'
 
 /** The most important first. */
 export const logLevels = ['error', 'warn', 'info', 'debug'] as const
@@ -25,13 +27,7 @@ export interface LogLine {
 
 /** Undefined for other text, for example a stack trace. */
 export function readLogLine(text: string): LogLine | undefined {
-  let value: unknown
-  try {
-    value = JSON.parse(text)
-  } catch {
-    return undefined
-  }
-  const { success, data } = wholeLine.safeParse(value)
+  const { success, data } = wholeLine.safeParse(tryParseJson(text))
   if (!success) return undefined
   const { time, level, msg, ...fields } = data
   return { at: Date.parse(time), level, message: msg, fields }

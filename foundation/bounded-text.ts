@@ -1,13 +1,14 @@
-/** The body of an answer. @throws Error above `maxBytes` */
+/** Returns the body of an answer or a request. @throws what `tooLong` returns, above `maxBytes` */
 export async function boundedText(
   response: { readonly body: AsyncIterable<Uint8Array> | null },
   maxBytes: number,
+  tooLong = (): Error => new Error(`its answer is longer than ${maxBytes} bytes`),
 ): Promise<string> {
   const chunks: Uint8Array[] = []
   let size = 0
   for await (const chunk of response.body ?? []) {
     size += chunk.byteLength
-    if (size > maxBytes) throw new Error(`its answer is longer than ${maxBytes} bytes`)
+    if (size > maxBytes) throw tooLong()
     chunks.push(chunk)
   }
   return Buffer.concat(chunks).toString('utf8')

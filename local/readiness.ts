@@ -1,5 +1,7 @@
 // Reads /readyz of a node process.
+
 import { requestText } from '../foundation/http-request.ts'
+import { tryParseJson } from '../foundation/json.ts'
 
 const limits = { withinMs: 1_000, maxBytes: 1_048_576 }
 const MAX_REASON_CHARS = 300
@@ -18,17 +20,9 @@ export async function readinessOf(host: string, port: number): Promise<Readiness
   try {
     const { status, text } = await requestText({ host, port, path: '/readyz' }, limits)
     if (status === 200) return { state: 'ready' }
-    const reason = reasonIn(text)
-    return reason === undefined ? { state: 'starting' } : { state: 'unable', reason }
-  } catch {
-    return undefined
-  }
-}
-
-function reasonIn(text: string): string | undefined {
-  try {
-    const { reason } = JSON.parse(text) as { reason?: unknown }
-    return typeof reason === 'string' ? reason.slice(0, MAX_REASON_CHARS) : undefined
+    const { reason } = (tryParseJson(text) ?? {}) as { reason?: unknown }
+    if (typeof reason !== 'string') return { state: 'starting' }
+    return { state: 'unable', reason: reason.slice(0, MAX_REASON_CHARS) }
   } catch {
     return undefined
   }

@@ -1,8 +1,10 @@
 // Asks a program that Trellis does not know, through commands of the testnet's file (docs/any-program.md).
+
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import type { ValidatorSet } from '../../api/observation.ts'
 import { fill } from '../../api/placeholders.ts'
+import { tryParseJson } from '../../foundation/json.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { Submission, TransactionView } from '../../runtime/http/view.ts'
 import type { ChainApi, ChainApiParts, ClientBlock, ClientPeer } from './chain-api.ts'
@@ -226,12 +228,8 @@ const shown = (text: string): string => JSON.stringify(text.slice(0, MAX_SHOWN_C
 
 /** @throws Error that says what is wrong with the text */
 function answerOf(printed: string, command: string): Answer {
-  let json: unknown
-  try {
-    json = JSON.parse(printed)
-  } catch {
-    throw new Error(`${command} printed no JSON: ${shown(printed)}`)
-  }
+  const json = tryParseJson(printed)
+  if (json === undefined) throw new Error(`${command} printed no JSON: ${shown(printed)}`)
   const { success, data, error } = answerSchema.safeParse(json)
   if (!success) {
     const [{ path, message } = { path: [], message: '' }] = error.issues

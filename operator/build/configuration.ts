@@ -1,6 +1,9 @@
 // ConfigMaps and Secrets: one of each for every group, and one of each for the testnet. Keys of the data are file names.
+
 import { createHmac } from 'node:crypto'
 import { type NodeLayers, splitLayers } from '../../api/config-layers.ts'
+import { type Genesis, genesisSchema } from '../../api/node-config.ts'
+import { tryParseJson } from '../../foundation/json.ts'
 import type { ConfigMap, Secret } from '../runtime/resource.ts'
 import { type BuildInput, groupsOf } from './input.ts'
 import { commonLabels, groupLabels, groupObject, podName, testnetObject } from './names.ts'
@@ -71,6 +74,10 @@ export function configuration(input: BuildInput): Configuration {
   })
   return { testnet: { config, admin }, groups: new Map(groups) }
 }
+
+/** Returns the genesis in the text of TESTNET_FILE; undefined when it has no valid one. */
+export const genesisIn = (text: string | undefined): Genesis | undefined =>
+  genesisSchema.safeParse((tryParseJson(text) as { genesis?: unknown } | undefined)?.genesis).data
 
 /** 64 hex digits, derived from the administration token, which gives access to the same nodes. */
 const agentKey = (adminToken: string): string => createHmac('sha256', adminToken).update('net agent').digest('hex')

@@ -1,9 +1,11 @@
 // Kills, pauses and restarts nodes in pods: by a request to the node itself (runtime/lifecycle), by deleting its pod, or
 // by changing the image of the pod.
+
 import { type FileLoss, lostDataSchema } from '../../api/host-faults.ts'
 import { NodeRefused } from '../../chaos/runner/node-client.ts'
 import type { Lifecycle, ProcessAct } from '../../chaos/runner/target.ts'
 import { requestText } from '../../foundation/http-request.ts'
+import { tryParseJson } from '../../foundation/json.ts'
 import { pause } from '../../foundation/pause.ts'
 
 /** Long, because a node starts another process before it pauses, on a machine that may be busy. */
@@ -96,6 +98,8 @@ export function nodeLifecycle(options: NodeLifecycleOptions): Lifecycle {
   }
 }
 
+type AnswerBody = { readonly pid?: unknown; readonly lost?: unknown; readonly error?: { readonly message?: string } }
+
 interface Terms {
   readonly until: number
   readonly wipe?: boolean
@@ -119,19 +123,7 @@ async function call(
     withinMs: CALL_TIMEOUT_MS,
     maxBytes: MAX_ANSWER_BYTES,
   })
-  const { pid, lost, error } = objectIn(text)
+  const { pid, lost, error } = (tryParseJson(text) ?? {}) as AnswerBody
   if (status >= 300) throw new NodeRefused(status, error?.message ?? `${method} ${url} answered ${status}`)
   return { pid: typeof pid === 'number' ? pid : null, ...(lost !== undefined && { lost: lostDataSchema.parse(lost) }) }
-}
-
-function objectIn(text: string): {
-  readonly pid?: unknown
-  readonly lost?: unknown
-  readonly error?: { readonly message?: string }
-} {
-  try {
-    return (JSON.parse(text) ?? {}) as object
-  } catch {
-    return {}
-  }
 }

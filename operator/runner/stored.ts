@@ -1,15 +1,16 @@
 // Reads the runner's input: the experiment with the operator's plan, its testnet, and the secrets of the nodes.
+
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { genesisSchema } from '../../api/node-config.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { type Testnet, testnetDocument } from '../../api/testnet.ts'
 import type { FaultSpec } from '../../chaos/experiment/schema.ts'
 import type { Experiment } from '../../chaos/experiment/values.ts'
+import { tryParseJson } from '../../foundation/json.ts'
 import { expand } from '../../testnet/expand.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
-import { ADMIN_TOKEN, AGENT_KEY, TESTNET_FILE } from '../build/configuration.ts'
+import { ADMIN_TOKEN, AGENT_KEY, genesisIn, TESTNET_FILE } from '../build/configuration.ts'
 import { testnetObject } from '../build/names.ts'
 import { checkStoredExperiment, documentOf, experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
@@ -62,28 +63,20 @@ async function readTestnet(
 ): Promise<Pick<RunInput, 'testnet' | 'expanded' | 'testnetUid' | 'testnetGeneration' | 'startedAt'>> {
   const found = await api.get(testnets, name, signal)
   const isPlanned = planned?.spec !== undefined && planned.uid === found.metadata.uid
-  const checked = checkStored(isPlanned ? { ...found, spec: parsedJson(planned.spec) } : found)
+  const checked = checkStored(isPlanned ? { ...found, spec: tryParseJson(planned.spec) } : found)
   if (!checked.valid) throw new InvalidInputError(`testnet ${name.name} is invalid: ${checked.problems.join('; ')}`)
   const { metadata, spec } = checked.valid
   const shared = await api.get(resources.configMaps, { ...name, name: testnetObject(name.name) }, signal)
-  const genesis = genesisSchema.safeParse(parsedJson(shared.data?.[TESTNET_FILE]).genesis)
-  if (!genesis.success)
+  const genesis = genesisIn(shared.data?.[TESTNET_FILE])
+  if (!genesis)
     throw new InvalidInputError(`ConfigMap ${testnetObject(name.name)} has no genesis: wait until the testnet is ready`)
   const document = testnetDocument({ metadata, spec })
   return {
     testnet: document,
-    expanded: expand(document, genesis.data),
+    expanded: expand(document, genesis),
     testnetUid: metadata.uid ?? '',
     testnetGeneration: metadata.generation,
     startedAt: madeAt(checked.valid),
-  }
-}
-
-function parsedJson(text: string | undefined): { readonly genesis?: unknown } {
-  try {
-    return JSON.parse(text ?? '{}') as { genesis?: unknown }
-  } catch {
-    return {}
   }
 }
 

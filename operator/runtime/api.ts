@@ -1,6 +1,8 @@
 // A client of the Kubernetes API: get, list in pages, watch, server-side apply, delete. Objects are plain JSON.
+
 import { StringDecoder } from 'node:string_decoder'
 import type { KubeConfig } from '@kubernetes/client-node/dist/config.js'
+import { boundedText } from '../../foundation/bounded-text.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { apiError, ConnectionError } from './api-error.ts'
 import { retryAfterMs } from './backoff.ts'
@@ -172,17 +174,10 @@ const errorOf = ({ status, headers }: HttpAnswer, body: unknown) =>
 const bodyOf = async (answer: HttpAnswer): Promise<unknown> => tryParseJson(await answerText(answer))
 
 /** Reads the whole body. @throws ConnectionError when it is cut or too long */
-export async function answerText({ chunks }: HttpAnswer): Promise<string> {
-  const parts: Buffer[] = []
-  let bytes = 0
-  for await (const chunk of chunks) {
-    bytes += chunk.length
-    if (bytes > MAX_API_ANSWER_BYTES)
-      throw new ConnectionError(`the answer is longer than ${MAX_API_ANSWER_BYTES} bytes`)
-    parts.push(chunk)
-  }
-  return Buffer.concat(parts).toString('utf8')
-}
+export const answerText = ({ chunks }: HttpAnswer): Promise<string> =>
+  boundedText({ body: chunks }, MAX_API_ANSWER_BYTES, tooLong)
+
+const tooLong = (): Error => new ConnectionError(`the answer is longer than ${MAX_API_ANSWER_BYTES} bytes`)
 
 async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<string> {
   const decoder = new StringDecoder('utf8')

@@ -1,11 +1,11 @@
 // The wanted nodes and objects of a Testnet. They are cached, because they are expensive to make and seldom change.
 
 import { API_VERSION } from '../../api/metadata.ts'
-import { type Genesis, genesisSchema } from '../../api/node-config.ts'
+import type { Genesis } from '../../api/node-config.ts'
 import { testnetDocument } from '../../api/testnet.ts'
 import { expand } from '../../testnet/expand.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
-import { TESTNET_FILE, TooLargeError } from '../build/configuration.ts'
+import { genesisIn, TESTNET_FILE, TooLargeError } from '../build/configuration.ts'
 import { type Group, groupsOf } from '../build/input.ts'
 import { testnetObject } from '../build/names.ts'
 import { TEMPLATE_ANNOTATION } from '../build/revision.ts'
@@ -65,7 +65,7 @@ export class Blueprints {
       known.adminToken === world.adminToken &&
       // After the first apply the pinned text is the one that this process generated.
       (known.pinned === pinned || (pinned !== undefined && pinned === textOf(known.blueprint)))
-    const genesis = known?.genesis ?? (pinned === undefined ? undefined : genesisIn(pinned))
+    const genesis = known?.genesis ?? genesisIn(pinned)
     const blueprint = same ? known.blueprint : draw(world, genesis, this.#settings)
     this.#kept.delete(uid)
     this.#kept.set(uid, { spec, pinned, genesis, adminToken: world.adminToken, blueprint })
@@ -128,12 +128,3 @@ const textOf = ({ expanded, objects }: Blueprint): string | undefined =>
 
 const isTestnetMap = (testnet: string, plural: string, name: string): boolean =>
   plural === resources.configMaps.plural && name === testnetObject(testnet)
-
-/** Undefined when the text has no valid genesis. */
-function genesisIn(text: string): Genesis | undefined {
-  try {
-    return genesisSchema.safeParse((JSON.parse(text) as { genesis?: unknown }).genesis).data
-  } catch {
-    return undefined
-  }
-}

@@ -14,9 +14,11 @@
 // by a node on standby, and by the child of a paused node. A request for a state that holds already succeeds. All respond
 // with {"state", "until"?, "pid"}. `pid` is the process that this request ended or stopped, null when it did not have to;
 // for GET it is the node's process, null while the node is down.
+
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import type { LostData } from '../../api/host-faults.ts'
+import { boundedText } from '../../foundation/bounded-text.ts'
 import { HttpError } from '../http/errors.ts'
 
 /** The latest time that a Date can hold. */
@@ -120,14 +122,8 @@ interface Terms {
 
 /** @throws HttpError for a body that is not valid, or a time that has passed */
 export async function termsOf(request: IncomingMessage): Promise<Terms> {
-  const chunks: Buffer[] = []
-  let bytes = 0
-  for await (const chunk of request as AsyncIterable<Buffer>) {
-    bytes += chunk.length
-    if (bytes > MAX_BODY_BYTES) throw new HttpError('too-large', 'the body is too large', 'body')
-    chunks.push(chunk)
-  }
-  const terms = termsIn(Buffer.concat(chunks).toString('utf8'))
+  const tooLong = () => new HttpError('too-large', 'the body is too large', 'body')
+  const terms = termsIn(await boundedText({ body: request }, MAX_BODY_BYTES, tooLong))
   if (terms === undefined)
     throw new HttpError('bad-request', 'body: expected {"until": milliseconds since the epoch}', 'body')
   const left = terms.until - Date.now()
