@@ -38,61 +38,58 @@ function publicApp({ view, sync, usage, metrics, events, onDefect }: PublicOptio
   app.disable('x-powered-by')
   app.disable('etag')
 
+  /** Serves a path that can only be read. */
+  const get = (path: string, handler: RequestHandler) => app.route(path).get(handler).all(onlyMethods('GET', 'HEAD'))
+  /** The same for one that has no query parameters and answers with JSON. */
+  const getJson = (path: string, answer: (request: Request) => unknown) =>
+    get(path, async (request, response) => {
+      onlyQuery(request)
+      response.json(await answer(request))
+    })
+
   // A kubelet restarts a node whose /healthz fails, which helps a node whose disk or execution client does not recover.
-  app.get('/healthz', (_request, response) => {
+  get('/healthz', (_request, response) => {
     const reason = view.storeFailure()
     response.status(reason === undefined ? 200 : 503).json({ ok: reason === undefined, ...(reason && { reason }) })
   })
-  app.get('/readyz', (_request, response) => {
+  get('/readyz', (_request, response) => {
     const reason = view.storeFailure() ?? view.problem?.()
     const ready = reason === undefined && view.ready()
     response.status(ready ? 200 : 503).json({ ready, ...(reason && { reason }) })
   })
-  app.get('/status', (_request, response) => {
+  get('/status', (_request, response) => {
     response.json(view.status())
   })
-  app.get('/metrics', async (_request, response) => {
+  get('/metrics', async (_request, response) => {
     const text = await metrics.scrape()
     response.setHeader('content-type', metrics.registry.contentType)
     response.send(text)
   })
 
-  app.get('/v1/events', eventStream(events))
-  app.get('/v1/peers', (request, response) => {
-    onlyQuery(request)
-    response.json({ peers: view.peers() })
-  })
-  app.get('/v1/usage', async (request, response) => {
-    onlyQuery(request)
-    response.json(found(await usage?.(), 'usage is measured only for a running process, on Linux'))
-  })
-  app.get('/v1/equivocations', async (request, response) => {
-    onlyQuery(request)
-    response.json({ equivocations: await view.equivocations() })
-  })
-  app.get('/v1/blocks', async (request, response) => {
+  get('/v1/events', eventStream(events))
+  getJson('/v1/peers', () => ({ peers: view.peers() }))
+  getJson('/v1/usage', async () => found(await usage?.(), 'usage is measured only for a running process, on Linux'))
+  getJson('/v1/equivocations', async () => ({ equivocations: await view.equivocations() }))
+  get('/v1/blocks', async (request, response) => {
     onlyQuery(request, 'from', 'limit')
     const limit = integerQuery(request, 'limit', 1, MAX_BLOCKS, DEFAULT_BLOCKS)
     const latest = Math.max(0, view.status().head.height - limit + 1)
     const from = integerQuery(request, 'from', 0, Number.MAX_SAFE_INTEGER, latest)
     response.json({ blocks: await view.blocks(from, limit) })
   })
-  app.get('/v1/blocks/:block', async (request, response) => {
-    onlyQuery(request)
+  getJson('/v1/blocks/:block', async request => {
     const id = hashOrHeight(request, 'block')
-    response.json(found(await view.block(id), `this node does not have block ${id}`))
+    return found(await view.block(id), `this node does not have block ${id}`)
   })
-  app.get('/v1/accounts/:address', async (request, response) => {
-    onlyQuery(request)
+  getJson('/v1/accounts/:address', async request => {
     const address = hexParameter(request, 'address')
-    response.json(found(await view.account(address), `no account ${address} in the head's state`))
+    return found(await view.account(address), `no account ${address} in the head's state`)
   })
-  app.get('/v1/transactions/:id', async (request, response) => {
-    onlyQuery(request)
+  getJson('/v1/transactions/:id', async request => {
     const id = hexParameter(request, 'id')
-    response.json(found(await view.transaction(id), `this node does not know transaction ${id}`))
+    return found(await view.transaction(id), `this node does not know transaction ${id}`)
   })
-  if (sync) app.route('/v1/sync/:method/:request').get(sync).all(onlyMethods('GET', 'HEAD'))
+  if (sync) get('/v1/sync/:method/:request', sync)
   app.post(
     '/v1/transactions',
     express.raw({ type: 'application/octet-stream', limit: MAX_TRANSACTION_BODY_BYTES }),
@@ -119,18 +116,6 @@ function publicApp({ view, sync, usage, metrics, events, onDefect }: PublicOptio
     },
   )
 
-  const reads = [
-    '/healthz',
-    '/readyz',
-    '/status',
-    '/metrics',
-    '/v1/events',
-    '/v1/peers',
-    '/v1/usage',
-    '/v1/equivocations',
-    '/v1/blocks',
-  ]
-  app.all([...reads, '/v1/blocks/:block', '/v1/accounts/:address', '/v1/transactions/:id'], onlyMethods('GET', 'HEAD'))
   app.all('/v1/transactions', onlyMethods('POST'))
   app.use(unknownRoute)
   app.use(errorHandler(onDefect))
