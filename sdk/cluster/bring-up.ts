@@ -1,21 +1,19 @@
 // Applies a Testnet to a cluster and waits until the operator reports it as ready.
+
 import { setTimeout as delay } from 'node:timers/promises'
 import { timeoutsOf } from '../../api/exec.ts'
-import { API_VERSION } from '../../api/metadata.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import { readyTimeoutMs } from '../../local/ready-timeout.ts'
 import { ApiError, ConnectionError } from '../../operator/runtime/api-error.ts'
-import { objectPath, resources } from '../../operator/runtime/resource.ts'
+import { resources } from '../../operator/runtime/resource.ts'
 import { checkStored, testnets } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import type { TestnetFile } from '../documents.ts'
 import { InterruptedError, UsageError } from '../errors.ts'
 import { conditionRows } from '../model/cluster-report.ts'
 import type { Cluster } from './connect.ts'
-import { assertInstalled, findClusterTestnet } from './testnet-objects.ts'
+import { applyStored, assertInstalled, findClusterTestnet } from './testnet-objects.ts'
 
-/** The field manager of everything that this command applies. */
-export const COMMAND_FIELD_MANAGER = 'trellis-cli'
 /** Images may have to be pulled first. */
 const CLUSTER_READY_MS = 300_000
 const POLL_EVERY_MS = 500
@@ -48,24 +46,7 @@ export async function applyTestnet(
       `testnet ${metadata.name} ${cluster.place} is being deleted with its data`,
       `${cluster.command(`down ${metadata.name}`)} waits until it is deleted`,
     )
-  const testnet = (await cluster.api.send({
-    method: 'PATCH',
-    path: objectPath(testnets, { namespace: cluster.namespace, name: metadata.name }),
-    query: {
-      fieldManager: COMMAND_FIELD_MANAGER,
-      fieldValidation: 'Strict',
-      force: String(force),
-      dryRun: dryRun ? 'All' : undefined,
-    },
-    contentType: 'application/apply-patch+yaml',
-    body: {
-      apiVersion: API_VERSION,
-      kind: testnets.kind,
-      metadata: { ...metadata, namespace: cluster.namespace },
-      spec,
-    },
-    signal,
-  })) as unknown as StoredTestnet
+  const testnet = await applyStored(cluster, testnets, { metadata, spec }, { force, dryRun }, signal)
   const same = before?.metadata.generation === testnet.metadata.generation
   return { testnet, before, applied: before === undefined ? 'created' : same ? 'unchanged' : 'changed' }
 }

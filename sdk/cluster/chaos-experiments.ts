@@ -2,7 +2,6 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { nearestOf } from '../../api/explain.ts'
-import { API_VERSION } from '../../api/metadata.ts'
 import { runNumber } from '../../chaos/experiment/schema.ts'
 import { SERIES_LABEL } from '../../operator/chaos/names.ts'
 import { isOver, isRunning } from '../../operator/chaos/run.ts'
@@ -13,9 +12,16 @@ import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import type { ExperimentFile } from '../documents.ts'
 import { UsageError } from '../errors.ts'
 import { clusterRow, type ExperimentRow } from '../model/experiment-rows.ts'
-import { type ApplyResult, COMMAND_FIELD_MANAGER } from './bring-up.ts'
+import type { ApplyResult } from './bring-up.ts'
 import type { Cluster } from './connect.ts'
-import { assertInstalled, listAll } from './testnet-objects.ts'
+import {
+  applyStored,
+  assertInstalled,
+  COMMAND_FIELD_MANAGER,
+  deleteStored,
+  findStored,
+  listAll,
+} from './testnet-objects.ts'
 
 const POLL_EVERY_MS = 500
 /** Deleting an experiment takes as long as lifting its faults. */
@@ -69,19 +75,8 @@ export async function experimentRows(...options: Parameters<typeof listExperimen
 }
 
 /** Undefined when there is none of that name. @throws UsageError when the cluster does not know ChaosExperiments */
-export async function findExperiment(
-  cluster: Cluster,
-  name: string,
-  signal: AbortSignal,
-): Promise<StoredExperiment | undefined> {
-  try {
-    return await cluster.api.get(experiments, { namespace: cluster.namespace, name }, signal)
-  } catch (error) {
-    if (!isNotFound(error)) throw error
-    await assertInstalled(cluster, signal)
-    return undefined
-  }
-}
+export const findExperiment = (cluster: Cluster, name: string, signal: AbortSignal) =>
+  findStored(cluster, experiments, name, signal)
 
 /** The named one, or the only one in the namespace that has not ended. @throws UsageError */
 export async function chooseExperiment(
@@ -132,19 +127,7 @@ export async function applyExperiment(
       `experiment ${name} ${cluster.place} has already ended: ${before.status?.phase}`,
       `${cluster.command(`chaos report ${name}`)} fetches its report; to run it again, choose another name or add --replace, which deletes the old one and its record`,
     )
-  const experiment = (await cluster.api.send({
-    method: 'PATCH',
-    path: objectPath(experiments, { namespace: cluster.namespace, name }),
-    query: { fieldManager: COMMAND_FIELD_MANAGER, fieldValidation: 'Strict', force: 'false' },
-    contentType: 'application/apply-patch+yaml',
-    body: {
-      apiVersion: API_VERSION,
-      kind: experiments.kind,
-      metadata: { ...metadata, namespace: cluster.namespace },
-      spec,
-    },
-    signal,
-  })) as unknown as StoredExperiment
+  const experiment = await applyStored(cluster, experiments, { metadata, spec }, {}, signal)
   if (before?.metadata.uid !== experiment.metadata.uid) return { experiment, applied: 'created' }
   return {
     experiment,
@@ -187,17 +170,7 @@ export async function removeExperiment(
   signal: AbortSignal,
 ): Promise<void> {
   const { name, namespace = '', uid } = metadata
-  const body = {
-    apiVersion: 'v1',
-    kind: 'DeleteOptions',
-    propagationPolicy: 'Background',
-    preconditions: { uid },
-  }
-  try {
-    await cluster.api.send({ method: 'DELETE', path: objectPath(experiments, { name, namespace }), body, signal })
-  } catch (error) {
-    if (!(error instanceof ApiError) || (!isNotFound(error) && !isConflict(error))) throw error
-  }
+  await deleteStored(cluster, experiments, { metadata }, signal)
   const deadline = performance.now() + GONE_WITHIN_MS
   while ((await findExperiment(cluster, name, signal))?.metadata.uid === uid) {
     if (performance.now() > deadline)

@@ -1,14 +1,15 @@
 // Deletes a testnet from a cluster and waits until its pods are gone. Kubernetes deletes the objects that it owns.
+
 import { setTimeout as delay } from 'node:timers/promises'
 import { listed } from '../../foundation/listed.ts'
-import { ConnectionError, isConflict, isNotFound } from '../../operator/runtime/api-error.ts'
-import { objectPath } from '../../operator/runtime/resource.ts'
+import { ConnectionError } from '../../operator/runtime/api-error.ts'
+import { isTerminating } from '../../operator/testnet/pods.ts'
 import { testnets } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import { InterruptedError, UsageError } from '../errors.ts'
 import type { Cluster } from './connect.ts'
 import { listTestnetPods } from './pods.ts'
-import { findClusterTestnet } from './testnet-objects.ts'
+import { deleteStored, findClusterTestnet } from './testnet-objects.ts'
 
 export const DOWN_TIMEOUT_MS = 120_000
 const POLL_EVERY_MS = 500
@@ -23,7 +24,7 @@ export async function takeDownTestnet(
 ): Promise<void> {
   const { namespace, name } = testnet.metadata
   onProgress(`deleting ${name}`)
-  await deleteObject(cluster, testnet, signal)
+  await deleteStored(cluster, testnets, testnet, signal)
   const deadline = performance.now() + timeoutMs
   for (;;) {
     const left = await poll(cluster, testnet, signal)
@@ -48,21 +49,6 @@ export async function takeDownTestnet(
   }
 }
 
-/** Deletes only this object, not a new one of the same name. */
-async function deleteObject({ api }: Cluster, { metadata }: StoredTestnet, signal: AbortSignal): Promise<void> {
-  const body = {
-    apiVersion: 'v1',
-    kind: 'DeleteOptions',
-    propagationPolicy: 'Background',
-    preconditions: { uid: metadata.uid },
-  }
-  try {
-    await api.send({ method: 'DELETE', path: objectPath(testnets, metadata), body, signal })
-  } catch (error) {
-    if (!isNotFound(error) && !isConflict(error)) throw error
-  }
-}
-
 /** Undefined when the server was not reached. */
 async function poll(
   cluster: Cluster,
@@ -81,6 +67,3 @@ async function poll(
     throw error
   }
 }
-
-const isTerminating = ({ metadata }: { metadata: { deletionTimestamp?: unknown } }): boolean =>
-  metadata.deletionTimestamp !== undefined

@@ -1,11 +1,13 @@
-// Finds and lists the Testnets of a cluster.
+// Finds, lists, applies and deletes the Testnets of a cluster, and its experiments as far as that works alike.
 
 import { nearestOf } from '../../api/explain.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { testnetDocument } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
-import { ApiError, isNotFound } from '../../operator/runtime/api-error.ts'
+import { ApiError, ifFound, isConflict, isNotFound } from '../../operator/runtime/api-error.ts'
 import type { ApiResource, KubeObject } from '../../operator/runtime/resource.ts'
+import { objectPath } from '../../operator/runtime/resource.ts'
+import { Writer } from '../../operator/runtime/writer.ts'
 import { checkStored, testnets } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import { UsageError } from '../errors.ts'
@@ -14,6 +16,8 @@ import { PROGRAM } from '../program-names.ts'
 import { shellLine } from '../shell-line.ts'
 import type { Cluster } from './connect.ts'
 
+/** The field manager of everything that this command applies. */
+export const COMMAND_FIELD_MANAGER = 'trellis-cli'
 const PAGE_SIZE = 500
 /** Objects of one kind that are listed; further ones are left out. */
 const MAX_LISTED = 20_000
@@ -84,19 +88,45 @@ export async function chooseClusterTestnet(
   return only
 }
 
-/** Undefined when there is none of that name. @throws UsageError when the cluster does not know Testnets */
-export async function findClusterTestnet(
+/** Returns a Testnet or an experiment; undefined when there is none of that name. @throws UsageError when the cluster does not know Testnets */
+export async function findStored<T extends KubeObject>(
   cluster: Cluster,
+  kind: ApiResource<T>,
   name: string,
   signal: AbortSignal,
-): Promise<StoredTestnet | undefined> {
-  try {
-    return await cluster.api.get(testnets, { namespace: cluster.namespace, name }, signal)
-  } catch (error) {
-    if (!isNotFound(error)) throw error
-    await assertInstalled(cluster, signal)
-    return undefined
-  }
+): Promise<T | undefined> {
+  const found = await ifFound(cluster.api.get(kind, { namespace: cluster.namespace, name }, signal))
+  if (!found) await assertInstalled(cluster, signal)
+  return found
+}
+
+export const findClusterTestnet = (cluster: Cluster, name: string, signal: AbortSignal) =>
+  findStored(cluster, testnets, name, signal)
+
+/** Applies a Testnet or an experiment. @throws ApiError (409 when another manager owns a field), ConnectionError */
+export async function applyStored<T extends KubeObject>(
+  { api, namespace }: Cluster,
+  kind: ApiResource<T>,
+  { metadata, spec }: { readonly metadata: { readonly name: string }; readonly spec: unknown },
+  { force = false, dryRun = false },
+  signal: AbortSignal,
+): Promise<T> {
+  const query = { fieldManager: COMMAND_FIELD_MANAGER, fieldValidation: 'Strict', force: String(force) }
+  return (await api.send({
+    method: 'PATCH',
+    path: objectPath(kind, { namespace, name: metadata.name }),
+    query: dryRun ? { ...query, dryRun: 'All' } : query,
+    contentType: 'application/apply-patch+yaml',
+    body: { apiVersion: kind.apiVersion, kind: kind.kind, metadata: { ...metadata, namespace }, spec },
+    signal,
+  })) as unknown as T
+}
+
+/** Deletes only this object, not a new one of the same name. */
+export async function deleteStored({ api }: Cluster, kind: ApiResource, { metadata }: KubeObject, signal: AbortSignal) {
+  await new Writer(api, { check: () => signal }).delete(kind, metadata, { uid: metadata.uid }, signal).catch(error => {
+    if (!isConflict(error)) throw error
+  })
 }
 
 /** @throws UsageError when the cluster does not know Testnets */
