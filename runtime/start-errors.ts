@@ -1,7 +1,6 @@
 // Recognises errors of the configuration and of the machine. They end the node with exit code 3 and one sentence instead of
 // a stack trace.
 import { CannotRunError } from '../foundation/cannot-run-error.ts'
-import { AdminRefused } from './http/errors.ts'
 
 const reasons: Readonly<Record<string, string>> = {
   EADDRINUSE: 'the address is in use by another process; stop that one or configure another port',
@@ -15,7 +14,6 @@ const listenFailure = /listen (EADDRINUSE|EADDRNOTAVAIL|EACCES): .*?(\S+:\d+)/
 export function startProblem(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined
   if (error instanceof CannotRunError) return error.message
-  if (error instanceof AdminRefused) return error.message
   const [, code = '', address] = listenFailure.exec(error.message) ?? []
   return reasons[code] && `cannot listen on ${address}: ${reasons[code]}`
 }

@@ -1,6 +1,8 @@
 // The agent's HTTP server (protocol.ts). Plain node:http, because it has few routes and runs in every pod.
+
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
 import type { z } from 'zod'
+import { boundedText } from '../../foundation/bounded-text.ts'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { type Agent, Busy, Unsupported } from './agent.ts'
 import { KernelRefused } from './kernel.ts'
@@ -105,15 +107,9 @@ function allow(method: string, ...methods: string[]): void {
 async function body<T extends z.ZodType>(request: IncomingMessage, schema: T): Promise<z.output<T>> {
   const tooLarge = new HttpError(413, 'too-large', `the body is larger than ${MAX_AGENT_REQUEST_BYTES} bytes`, 'body')
   if (Number(request.headers['content-length'] ?? 0) > MAX_AGENT_REQUEST_BYTES) throw tooLarge
-  const chunks: Buffer[] = []
-  let bytes = 0
   // Reads and discards the rest of a body that is too large: a client that is still sending would not read the answer.
-  for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
-    bytes += chunk.length
-    if (bytes > MAX_AGENT_REQUEST_BYTES) throw tooLarge
-    chunks.push(chunk)
-  }
-  const parsed = schema.safeParse(json(Buffer.concat(chunks).toString()))
+  const chunks = request.iterator({ destroyOnReturn: false })
+  const parsed = schema.safeParse(json(await boundedText({ body: chunks }, MAX_AGENT_REQUEST_BYTES, () => tooLarge)))
   if (parsed.success) return parsed.data
   const [issue] = parsed.error.issues
   throw new HttpError(400, 'bad-request', issue?.message ?? 'invalid body', issue?.path.join('.') || 'body')

@@ -2,8 +2,9 @@
 import { z } from 'zod'
 import type { NodeStatus } from '../../api/observation.ts'
 import { pause } from '../../foundation/pause.ts'
+import { prefixedHash } from '../sidecar/beacon-requests.ts'
 import type { Engine } from './engine.ts'
-import { EthereumError, ethereumBlock, ethereumHash, ethereumNumber } from './ethereum-rpc.ts'
+import { EthereumError, ethereumBlock, ethereumNumber } from './ethereum-rpc.ts'
 import type { PatientRpc } from './patient-rpc.ts'
 
 const POLL_EVERY_MS = 1_000
@@ -14,7 +15,7 @@ const SILENT_AFTER_MS = 4_000
 /** The engine API allows a call so long (execution-apis, engine/paris.md). */
 const FAILED_AFTER_MS = 8_000
 
-const taggedSchema = ethereumBlock.extend({ stateRoot: ethereumHash })
+const taggedSchema = ethereumBlock.extend({ stateRoot: prefixedHash })
 const poolSchema = z.object({ pending: ethereumNumber, queued: ethereumNumber })
 
 export class EngineWatch {

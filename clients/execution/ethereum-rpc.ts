@@ -1,9 +1,11 @@
 // Asks an execution client of Ethereum over its JSON-RPC port, and over the engine port, which only consensus clients may use.
+
 import { createHmac } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import { prefixedHash } from '../sidecar/beacon-requests.ts'
 import { callRpc, RpcError } from '../sidecar/json-rpc.ts'
 
 export const ETHEREUM_ANSWER_WITHIN_MS = 3_000
@@ -11,17 +13,12 @@ const limits = { withinMs: ETHEREUM_ANSWER_WITHIN_MS, maxBytes: 16 * 1_024 * 1_0
 /** geth makes it at its first start, below `--datadir`. */
 const SECRET_FILE = 'data/geth/jwtsecret'
 
-/** 64 hex digits; the client writes `0x` before them. */
-export const ethereumHash = z
-  .string()
-  .regex(/^0x[0-9a-f]{64}$/)
-  .transform(text => text.slice(2))
 export const ethereumNumber = z
   .string()
   .regex(/^0x[0-9a-f]{1,13}$/)
   .transform(Number)
 export const ethereumBlock = z.object({
-  hash: ethereumHash,
+  hash: prefixedHash,
   number: ethereumNumber,
   /** Seconds since the epoch. */
   timestamp: ethereumNumber,

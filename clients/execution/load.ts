@@ -2,18 +2,19 @@
 import { z } from 'zod'
 import type { Submission } from '../../runtime/http/view.ts'
 import { ethereumAddress, quantity, signToSelf } from '../presets/ethereum.ts'
+import { prefixedHash } from '../sidecar/beacon-requests.ts'
 import type { ClientLoad, LoadSender } from '../sidecar/load.ts'
-import { EthereumError, type EthereumRpc, ethereumHash, ethereumNumber } from './ethereum-rpc.ts'
+import { EthereumError, type EthereumRpc, ethereumNumber } from './ethereum-rpc.ts'
 
 /** After so many transactions an account asks for its nonce again. A pool that has lost one would keep all later ones waiting. */
 const NONCE_EVERY = 16
 
-const receiptsSchema = z.array(z.object({ transactionHash: ethereumHash, status: ethereumNumber }))
+const receiptsSchema = z.array(z.object({ transactionHash: prefixedHash, status: ethereumNumber }))
 
 /** Returns the client's answer to a signed transaction. @throws Error when it does not answer */
 export async function sendSigned(rpc: EthereumRpc, signed: string): Promise<Submission> {
   try {
-    return { kind: 'accepted', id: await rpc.ask(ethereumHash, 'eth_sendRawTransaction', signed) }
+    return { kind: 'accepted', id: await rpc.ask(prefixedHash, 'eth_sendRawTransaction', signed) }
   } catch (error) {
     if (!(error instanceof EthereumError)) throw error
     return { kind: 'refused', reason: error.message }

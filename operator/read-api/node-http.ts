@@ -29,11 +29,7 @@ export async function followEvents(
   onEvent: (event: NodeEvent) => void,
 ): Promise<void> {
   const silent = new AbortController()
-  let timer: NodeJS.Timeout | undefined
-  const heard = (): void => {
-    clearTimeout(timer)
-    timer = setTimeout(() => silent.abort(), SILENT_STREAM_MS)
-  }
+  const timer = setTimeout(() => silent.abort(), SILENT_STREAM_MS)
   const parser = createParser({
     maxBufferSize: MAX_EVENT_CHARS,
     onError: error => {
@@ -46,7 +42,6 @@ export async function followEvents(
   })
   const decoder = new TextDecoder()
   try {
-    heard()
     const response = await fetch(`${url}/v1/events`, {
       signal: AbortSignal.any([signal, silent.signal]),
       redirect: 'error',
@@ -54,7 +49,7 @@ export async function followEvents(
     })
     if (!response.ok) return await response.body?.cancel()
     for await (const chunk of response.body ?? []) {
-      heard()
+      timer.refresh()
       parser.feed(decoder.decode(chunk, { stream: true }))
     }
   } catch {

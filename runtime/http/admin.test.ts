@@ -1,11 +1,11 @@
 import { get } from 'node:http'
 import { afterEach, describe, expect, test } from 'vitest'
+import { CannotRunError } from '../../foundation/cannot-run-error.ts'
 import type { RunningServer } from '../../foundation/http-listener.ts'
 import { idleHost } from '../../test/fixtures/idle-host.ts'
 import { ownProcess } from '../lifecycle/own-process.ts'
 import { LinkRows } from '../links/link-rows.ts'
 import { isLoopbackAddress, startAdminServer } from './admin.ts'
-import { AdminRefused } from './errors.ts'
 
 const token = 'correct horse battery staple'
 const peer = { name: 'miner-1', host: '127.1.0.2', peerId: 'id-1' }
@@ -187,7 +187,7 @@ describe('the administration server', () => {
       disconnect: async () => false,
     }
     for (const host of ['0.0.0.0', '::', 'localhost.example']) {
-      await expect(startAdminServer({ host, port: 0, control, onDefect: () => {} })).rejects.toThrow(AdminRefused)
+      await expect(startAdminServer({ host, port: 0, control, onDefect: () => {} })).rejects.toThrow(CannotRunError)
     }
   })
 

@@ -6,11 +6,12 @@ import type { z } from 'zod'
 import { hostFaultSchema } from '../../api/host-faults.ts'
 import type { LinkRow } from '../../api/link.ts'
 import { linkRowSchema } from '../../api/node-config.ts'
+import { CannotRunError } from '../../foundation/cannot-run-error.ts'
 import { type ListenOptions, listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { answerLifecycle, isLifecycle } from '../lifecycle/requests.ts'
 import { RowRefused } from '../links/table.ts'
 import { authorizer } from './authorization.ts'
-import { AdminRefused, errorHandler, HttpError, onlyMethods, unknownRoute } from './errors.ts'
+import { errorHandler, HttpError, onlyMethods, unknownRoute } from './errors.ts'
 import { onlyQuery, parameter, textQuery } from './input.ts'
 import type { NodeControl } from './view.ts'
 
@@ -30,10 +31,10 @@ export interface AdminOptions extends Pick<ListenOptions, 'signal' | 'whenRunnin
   readonly onDefect: (error: unknown, path: string) => void
 }
 
-/** Starts listening. @throws AdminRefused for a host off loopback without a token; else the system's error */
+/** Starts listening. @throws CannotRunError for a host off loopback without a token; else the system's error */
 export async function startAdminServer(options: AdminOptions): Promise<RunningServer> {
   if (options.token === undefined && !isLoopbackAddress(options.host)) {
-    throw new AdminRefused(
+    throw new CannotRunError(
       `listen.host: the administration port would be open on ${options.host} to everybody; set adminToken or listen on 127.0.0.1`,
     )
   }

@@ -91,11 +91,3 @@ function asHttpError(error: unknown): HttpError {
   }
   return new HttpError('internal', 'internal error; the node’s log has more')
 }
-
-/** The configuration is unsafe. */
-export class AdminRefused extends Error {
-  constructor(message: string) {
-    super(message)
-    this.name = 'AdminRefused'
-  }
-}

@@ -52,15 +52,11 @@ const nameOf = ({ group, resource, subresource }: Right): string =>
 
 /** One row per resource. `allowed` has the answers in the order of `asked`. */
 export function rightRows(asked: readonly Right[], allowed: readonly boolean[], namespace: string): CheckRow[] {
-  const groups = new Map<string, { right: Right; verbs: string[]; refused: string[] }>()
-  for (const [index, right] of asked.entries()) {
-    const key = `${nameOf(right)} ${right.needed}`
-    const group = groups.get(key) ?? { right, verbs: [], refused: [] }
-    groups.set(key, group)
-    group.verbs.push(right.verb)
-    if (!allowed[index]) group.refused.push(right.verb)
-  }
-  return [...groups.values()].map(({ right, verbs, refused }) => {
+  const groups = Map.groupBy(asked, right => `${nameOf(right)} ${right.needed}`)
+  return [...groups.values()].map(group => {
+    const right = group[0]!
+    const verbs = group.map(({ verb }) => verb)
+    const refused = group.filter(each => !allowed[asked.indexOf(each)]).map(({ verb }) => verb)
     const name = `may ${verbs.join(', ')} ${nameOf(right)}`
     if (refused.length === 0) return ok(name, `for ${right.needed}`)
     const found = `you may not ${refused.join(', ')} in namespace ${namespace}`

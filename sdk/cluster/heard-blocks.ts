@@ -1,5 +1,7 @@
 // Blocks collected from events of nodes, for clusters, where the dashboard cannot ask nodes for their chains. Does no I/O.
+
 import type { NodeEvent } from '../../api/observation.ts'
+import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { HeadSummary, WatchedBlock } from '../watch/picture.ts'
 
 /** Older ones are dropped. */
@@ -15,8 +17,7 @@ export class HeardBlocks {
   hear(event: NodeEvent): void {
     if (event.kind !== 'block' || this.#blocks.has(event.hash)) return
     this.#blocks.set(event.hash, event)
-    const [oldest] = this.#blocks.keys()
-    if (this.#blocks.size > MAX_HEARD_BLOCKS && oldest !== undefined) this.#blocks.delete(oldest)
+    dropOldest(this.#blocks, MAX_HEARD_BLOCKS)
   }
 
   /** The latest blocks of each head's chain, the highest first, back to the first unknown one. */

@@ -1,9 +1,7 @@
 // The testnets of a namespace, for the dashboard and the page. Every request goes to the API server with the user's permissions.
-import { z } from 'zod'
-import { genesisSchema } from '../../api/node-config.ts'
+
 import { judge } from '../../chaos/verdict/judge.ts'
-import { tryParseJson } from '../../foundation/json.ts'
-import { TESTNET_FILE } from '../../operator/build/configuration.ts'
+import { genesisIn, TESTNET_FILE } from '../../operator/build/configuration.ts'
 import { ports, testnetObject } from '../../operator/build/names.ts'
 import { testnetOf } from '../../operator/chaos/stored-experiment.ts'
 import { objectPath, resources } from '../../operator/runtime/resource.ts'
@@ -61,7 +59,7 @@ export function clusterLiveDriver(cluster: Cluster, operator: ReadApiClient, env
         { namespace, name: testnetObject(testnetNameOf(testnet)) },
         signal,
       )
-      return z.object({ genesis: genesisSchema }).safeParse(tryParseJson(data?.[TESTNET_FILE] ?? '')).data?.genesis
+      return genesisIn(data?.[TESTNET_FILE])
     },
   }
 }

@@ -1,7 +1,9 @@
 // A testnet as received from the operator's stream: first everything, then changes. Pure.
+
 import type { NodeEvent } from '../../api/observation.ts'
 import type { NodeView, TestnetView } from '../../api/read-api.ts'
 import { isNodeEvent } from '../../api/read-node.ts'
+import { tryParseJson } from '../../foundation/json.ts'
 
 export interface StreamedTestnet {
   readonly testnet: TestnetView | undefined
@@ -20,12 +22,7 @@ export type StreamMessage =
 
 /** Undefined for unknown or unreadable messages. */
 export function frameOf(kind: string, data: string): StreamMessage | undefined {
-  let value: unknown
-  try {
-    value = JSON.parse(data)
-  } catch {
-    return undefined
-  }
+  const value = tryParseJson(data)
   if (typeof value !== 'object' || value === null) return undefined
   if (kind === 'testnet') return { kind, testnet: value as TestnetView }
   if (kind === 'deleted') return { kind }

@@ -1,6 +1,8 @@
 // Follows one testnet in a cluster, by the operator's stream or, without an operator, by its pods.
+
 import type { Branch } from '../../api/branch.ts'
 import { BranchNames } from '../../chaos/branches.ts'
+import { exponentialDelayMs } from '../../foundation/backoff.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
@@ -17,8 +19,7 @@ import { clusterExperiment } from './watched-experiment.ts'
 
 /** Nodes whose events one stream may carry; the operator refuses more. */
 const MAX_FOLLOWED = 64
-const FIRST_RETRY_MS = 500
-const MAX_RETRY_MS = 5_000
+const backoff = { baseMs: 500, maxMs: 5_000 }
 
 export interface ClusterTestnetOptions {
   readonly cluster: Cluster
@@ -94,12 +95,12 @@ export class ClusterTestnet {
   async #follow(): Promise<void> {
     const { operator, namespace, name, signal, onChange } = this.#options
     const of = { namespace, name }
-    let retryMs = FIRST_RETRY_MS
+    let failures = 0
     while (!signal.aborted) {
       try {
         const names = (await operator.nodes(of, signal)).slice(0, MAX_FOLLOWED).map(each => each.name)
         await this.#stream(names)
-        retryMs = FIRST_RETRY_MS
+        failures = 0
         this.#silent = 'ended the stream'
       } catch (error) {
         if (signal.aborted) return
@@ -107,8 +108,7 @@ export class ClusterTestnet {
         if (this.#heardAt === undefined) await this.#askPods()
       }
       onChange()
-      await pause(retryMs, signal)
-      retryMs = Math.min(MAX_RETRY_MS, retryMs * 2)
+      await pause(exponentialDelayMs(backoff, ++failures), signal)
     }
   }
 

@@ -5,7 +5,12 @@ import { milliseconds } from '../../api/units.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { healWithinMs } from '../../chaos/experiment/values.ts'
 import type { SelectableNode } from '../../chaos/select.ts'
-import { checkStoredExperiment, type StoredExperiment, testnetOf } from '../../operator/chaos/stored-experiment.ts'
+import {
+  checkStoredExperiment,
+  documentOf,
+  type StoredExperiment,
+  testnetOf,
+} from '../../operator/chaos/stored-experiment.ts'
 import type { TimelineEntry, WatchedExperiment } from '../watch/picture.ts'
 import { progressOf, type TargetsByFault, targetsOf } from './chaos-progress.ts'
 
@@ -17,12 +22,7 @@ export function clusterExperiment(
 ): WatchedExperiment {
   const { metadata, status = {} } = stored
   const { valid } = checkStoredExperiment(stored)
-  const experiment: ChaosExperiment | undefined = valid && {
-    apiVersion: 'trellis.dev/v1alpha1',
-    kind: 'ChaosExperiment',
-    metadata: { name: metadata.name },
-    spec: valid.spec,
-  }
+  const experiment = valid && documentOf(valid)
   const withinMs = valid ? healWithinMs(valid.spec) : 0
   const progress = progressOf(status, faultTargets(experiment, status, nodes), undefined, withinMs, now)
   const over = endPhases.some(end => end === status.phase)

@@ -5,8 +5,9 @@ import { afterAll, beforeAll, describe, expect, type TestContext, test } from 'v
 import { z } from 'zod'
 import { type ExecutionConfig, executionConfigSchema } from '../../api/execution-config.ts'
 import type { Verdict } from '../../api/verdict.ts'
-import { EthereumRpc, ethereumBlock, ethereumHash, ethereumNumber } from '../../clients/execution/ethereum-rpc.ts'
+import { EthereumRpc, ethereumBlock, ethereumNumber } from '../../clients/execution/ethereum-rpc.ts'
 import { PatientRpc } from '../../clients/execution/patient-rpc.ts'
+import { prefixedHash } from '../../clients/sidecar/beacon-requests.ts'
 import { findByArgument, signalProcess } from '../../local/process-identity.ts'
 import { nodeConfigFile, nodeLogFile, readJson, testnetFolder } from '../../local/state-folder.ts'
 import { until } from '../cluster/until.ts'
@@ -17,7 +18,7 @@ import { clientYaml, hasClient } from './testnet.ts'
 
 const hasGeth = await hasClient('geth')
 const wait = { withinMs: 120_000, everyMs: 250 }
-const receiptSchema = z.object({ blockHash: ethereumHash, blockNumber: ethereumNumber, status: z.literal('0x1') })
+const receiptSchema = z.object({ blockHash: prefixedHash, blockNumber: ethereumNumber, status: z.literal('0x1') })
 
 const configOf = (cli: CommandLine, node: string): ExecutionConfig =>
   executionConfigSchema.parse(readJson(nodeConfigFile(testnetFolder(cli.home, 'net'), node)))
