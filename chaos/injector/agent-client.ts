@@ -1,11 +1,10 @@
 // Client of one net agent (chaos/agent/protocol.ts).
+
 import type { LinkRow } from '../../api/link.ts'
-import { boundedText } from '../../foundation/bounded-text.ts'
 import type { Preflight, Report } from '../agent/protocol.ts'
 import { mintToken } from '../agent/token.ts'
-import { type NodeCallOptions, NodeRefused } from '../runner/node-client.ts'
+import { callNode, type NodeCallOptions } from '../runner/node-client.ts'
 
-const CALL_TIMEOUT_MS = 5_000
 const MAX_ANSWER_BYTES = 8 * 1024 * 1024
 
 export interface AgentAccess {
@@ -54,23 +53,12 @@ export class AgentClient {
   async #call(
     experiment: string,
     method: string,
-    { signal, timeoutMs = CALL_TIMEOUT_MS }: NodeCallOptions,
+    options: NodeCallOptions,
     body?: object,
     path = `/v1/experiments/${experiment}`,
   ): Promise<unknown> {
     const { url, key, notAfter } = this.#access
-    const response = await fetch(new URL(path, url()), {
-      method,
-      signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
-      headers: {
-        authorization: `Bearer ${mintToken({ experiment, notAfter }, key)}`,
-        ...(body && { 'content-type': 'application/json' }),
-      },
-      ...(body && { body: JSON.stringify(body) }),
-    })
-    const answer = JSON.parse(await boundedText(response, MAX_ANSWER_BYTES)) as { error?: { message?: string } }
-    if (!response.ok)
-      throw new NodeRefused(response.status, answer.error?.message ?? `${method} ${path} answered ${response.status}`)
-    return answer
+    const token = mintToken({ experiment, notAfter }, key)
+    return JSON.parse(await callNode({ base: url(), token, method, path, body, maxBytes: MAX_ANSWER_BYTES }, options))
   }
 }

@@ -1,4 +1,5 @@
 // One node's HTTP ports, as the runner uses them. Every call has a deadline and a bounded answer.
+
 import { z } from 'zod'
 import { type AttackOrder, type AttackReport, attackReportSchema } from '../../api/attack.ts'
 import {
@@ -12,6 +13,7 @@ import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus, NodeStatus, NodeUsage } from '../../api/observation.ts'
 import { faultStatusSchema, readNodeStatus, usageSchema } from '../../api/read-node.ts'
 import { boundedText } from '../../foundation/bounded-text.ts'
+import { tryParseJson } from '../../foundation/json.ts'
 import type { OldBlock } from '../record.ts'
 
 export interface NodeEndpoint {
@@ -79,7 +81,7 @@ export class NodeClient {
   }
 
   async status(options: NodeCallOptions): Promise<NodeStatus> {
-    return readNodeStatus(await this.#call(this.endpoint.statusUrl, 'GET', '/status', options))
+    return readNodeStatus(await this.#public('GET', '/status', options))
   }
 
   /** Rows in force. */
@@ -138,34 +140,28 @@ export class NodeClient {
 
   /** Id of the transaction. Rejects with NodeRefused when the pool does not take it. */
   async submit(bytes: Uint8Array, options: NodeCallOptions): Promise<string> {
-    const answer = await this.#call(this.endpoint.statusUrl, 'POST', '/v1/transactions', options, bytes)
+    const answer = await this.#public('POST', '/v1/transactions', options, bytes)
     return submissionSchema.parse(JSON.parse(answer)).id
   }
 
   /** undefined when the node knows no such transaction. */
   async transaction(id: string, options: NodeCallOptions): Promise<TransactionState | undefined> {
-    return await unlessMissing(
-      transactionSchema,
-      this.#call(this.endpoint.statusUrl, 'GET', `/v1/transactions/${id}`, options),
-    )
+    return await unlessMissing(transactionSchema, this.#public('GET', `/v1/transactions/${id}`, options))
   }
 
   /** Returns the account's nonce at the head, and the one for its next transaction; undefined when it never had a balance. */
   async account(address: string, options: NodeCallOptions): Promise<z.infer<typeof accountSchema> | undefined> {
-    return await unlessMissing(
-      accountSchema,
-      this.#call(this.endpoint.statusUrl, 'GET', `/v1/accounts/${address}`, options),
-    )
+    return await unlessMissing(accountSchema, this.#public('GET', `/v1/accounts/${address}`, options))
   }
 
   /** Returns a block with the ids of its transactions, by its hash or its height on the main chain; undefined when the node has none. */
   async block(id: string | number, options: NodeCallOptions): Promise<ServedBlock | undefined> {
-    return await unlessMissing(blockSchema, this.#call(this.endpoint.statusUrl, 'GET', `/v1/blocks/${id}`, options))
+    return await unlessMissing(blockSchema, this.#public('GET', `/v1/blocks/${id}`, options))
   }
 
   /** Returns at most `limit` blocks of the main chain from a height on, each with its selected parent. */
   async blocks(from: number, limit: number, options: NodeCallOptions): Promise<OldBlock[]> {
-    const answer = await this.#call(this.endpoint.statusUrl, 'GET', `/v1/blocks?from=${from}&limit=${limit}`, options)
+    const answer = await this.#public('GET', `/v1/blocks?from=${from}&limit=${limit}`, options)
     const { blocks } = blocksSchema.parse(JSON.parse(answer))
     // A node that lacks the first of them may answer with later ones.
     return blocks
@@ -176,44 +172,48 @@ export class NodeClient {
 
   /** undefined when the node cannot measure it. */
   async usage(options: NodeCallOptions): Promise<NodeUsage | undefined> {
-    return await unlessMissing(usageSchema, this.#call(this.endpoint.statusUrl, 'GET', '/v1/usage', options))
+    return await unlessMissing(usageSchema, this.#public('GET', '/v1/usage', options))
   }
 
   #admin(method: string, path: string, options: NodeCallOptions, body?: object): Promise<string> {
-    return this.#call(this.endpoint.adminUrl, method, path, options, body)
+    const { adminUrl: base, adminToken: token } = this.endpoint
+    return callNode({ base, token, method, path, body }, options)
   }
 
-  async #call(
-    base: string,
-    method: string,
-    path: string,
-    { signal, timeoutMs = CALL_TIMEOUT_MS }: NodeCallOptions,
-    body?: object | Uint8Array,
-  ): Promise<string> {
-    const { adminToken, adminUrl } = this.endpoint
-    const bytes = body instanceof Uint8Array
-    const response = await fetch(new URL(path, base), {
-      method,
-      signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
-      headers: {
-        ...(body !== undefined && { 'content-type': bytes ? 'application/octet-stream' : 'application/json' }),
-        ...(base === adminUrl && adminToken !== undefined && { authorization: `Bearer ${adminToken}` }),
-      },
-      ...(body !== undefined && { body: bytes ? new Uint8Array(body) : JSON.stringify(body) }),
-    })
-    const text = await boundedText(response, MAX_ANSWER_BYTES)
-    if (!response.ok)
-      throw new NodeRefused(response.status, refusal(text) ?? `${method} ${path} answered ${response.status}`)
-    return text
+  #public(method: string, path: string, options: NodeCallOptions, body?: Uint8Array): Promise<string> {
+    return callNode({ base: this.endpoint.statusUrl, method, path, body }, options)
   }
 }
 
-function refusal(text: string): string | undefined {
-  try {
-    return (JSON.parse(text) as { error?: { message?: string } }).error?.message
-  } catch {
-    return undefined
-  }
+interface NodeCall {
+  readonly base: string
+  readonly token?: string | undefined
+  readonly method: string
+  readonly path: string
+  /** Bytes are sent as they are, anything else as JSON. */
+  readonly body?: object | undefined
+  readonly maxBytes?: number
+}
+
+/** Returns the answer of a node or of its net agent. @throws NodeRefused, or a network error when it does not answer in time */
+export async function callNode(
+  { base, token, method, path, body, maxBytes = MAX_ANSWER_BYTES }: NodeCall,
+  { signal, timeoutMs = CALL_TIMEOUT_MS }: NodeCallOptions,
+): Promise<string> {
+  const bytes = body instanceof Uint8Array
+  const response = await fetch(new URL(path, base), {
+    method,
+    signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
+    headers: {
+      ...(body !== undefined && { 'content-type': bytes ? 'application/octet-stream' : 'application/json' }),
+      ...(token !== undefined && { authorization: `Bearer ${token}` }),
+    },
+    ...(body !== undefined && { body: bytes ? new Uint8Array(body) : JSON.stringify(body) }),
+  })
+  const text = await boundedText(response, maxBytes)
+  if (response.ok) return text
+  const refusal = tryParseJson(text) as { error?: { message?: string } } | undefined
+  throw new NodeRefused(response.status, refusal?.error?.message ?? `${method} ${path} answered ${response.status}`)
 }
 
 /** The JSON of the answer; undefined when the node answers 404. */
