@@ -1,7 +1,9 @@
 // The columns of the list of blocks.
+
 import { glyphs } from '../../foundation/theme.ts'
 import type { WatchedBlock } from '../../sdk/watch/picture.ts'
 import type { ListColumn } from './columns.ts'
+import { numberColumn } from './columns.ts'
 import type { DashboardState } from './state.ts'
 
 export function blockColumns({ blockBranches, producers, delays }: DashboardState): ListColumn<WatchedBlock>[] {
@@ -12,25 +14,13 @@ export function blockColumns({ blockBranches, producers, delays }: DashboardStat
   }
   const delay = ({ hash }: WatchedBlock): number | null => median(delays.get(hash) ?? [])
   return [
-    { title: 'HEIGHT', priority: 0, right: true, cell: row => String(row.height), value: row => row.height },
+    numberColumn('HEIGHT', 0, row => row.height),
     { title: 'BRANCH', priority: 0, cell: row => branch(row) || '-' },
     { title: 'BLOCK', priority: 0, cell: row => row.hash.slice(0, 10) },
     { title: 'PARENT', priority: 5, cell: row => row.parent.slice(0, 10) },
     { title: 'PRODUCER', priority: 1, max: 32, cell: row => producers.get(row.producer) ?? row.producer.slice(0, 10) },
-    {
-      title: 'DELAY',
-      priority: 2,
-      right: true,
-      cell: row => (delay(row) === null ? '-' : `${delay(row)} ms`),
-      value: delay,
-    },
-    {
-      title: 'TXS',
-      priority: 3,
-      right: true,
-      cell: row => String(row.transactions ?? '-'),
-      value: row => row.transactions,
-    },
+    numberColumn('DELAY', 2, delay, { cell: row => (delay(row) === null ? '-' : `${delay(row)} ms`) }),
+    numberColumn('TXS', 3, row => row.transactions),
     {
       title: 'FINAL',
       priority: 4,

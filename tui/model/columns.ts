@@ -71,3 +71,11 @@ export function cellText<T>(column: ListColumn<T>, text: string, width: number):
 
 export const sortValue = <T>(column: ListColumn<T> | undefined): ((row: T) => string | number | null) | undefined =>
   column && (column.value ?? column.cell)
+
+/** Returns a column of numbers, which is sorted by them and shows a dash for a missing one. */
+export const numberColumn = <T>(
+  title: string,
+  priority: number,
+  value: (row: T) => number | null,
+  more?: Partial<ListColumn<T>>,
+): ListColumn<T> => ({ title, priority, right: true, cell: row => String(value(row) ?? '-'), value, ...more })

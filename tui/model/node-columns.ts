@@ -7,6 +7,7 @@ import { branchByNode } from '../../sdk/watch/branches.ts'
 import type { WatchedNode } from '../../sdk/watch/picture.ts'
 import { branchTone } from './branch-tone.ts'
 import type { ListColumn } from './columns.ts'
+import { numberColumn } from './columns.ts'
 
 export interface NodeLine extends WatchedNode {
   /** Blocks behind the highest head; null when it does not answer. */
@@ -28,6 +29,8 @@ export function nodeLines(nodes: readonly WatchedNode[], branches: readonly Bran
 }
 
 const number = (value: number | null): string => (value === null ? '-' : String(value))
+const peersOf = ({ inbound, outbound }: NodeLine): number | null =>
+  inbound === null ? null : inbound + (outbound ?? 0)
 /** A node this many blocks behind is marked: fewer are normal while a block travels. */
 export const MARKED_LAG = 3
 
@@ -41,37 +44,22 @@ export const nodeColumns: readonly ListColumn<NodeLine>[] = [
     tone: node => stateLabel(node).tone,
     value: node => node.state,
   },
-  { title: 'HEIGHT', priority: 0, right: true, cell: node => number(node.height), value: node => node.height },
-  {
-    title: 'LAG',
-    priority: 2,
-    right: true,
+  numberColumn('HEIGHT', 0, node => node.height),
+  numberColumn('LAG', 2, node => node.lag, {
     cell: node => (node.lag !== null && node.lag >= MARKED_LAG ? `▲ ${node.lag}` : number(node.lag)),
     tone: node => (node.lag !== null && node.lag >= MARKED_LAG ? 'warn' : undefined),
-    value: node => node.lag,
-  },
+  }),
   { title: 'BRANCH', priority: 1, cell: node => node.branch || '-', tone: node => node.branchTone },
   { title: 'HEAD', priority: 3, cell: node => node.head?.slice(0, 8) ?? '-', tone: node => node.branchTone },
-  {
-    title: 'PEERS',
-    priority: 3,
-    right: true,
-    cell: node => (node.inbound === null ? '-' : String(node.inbound + (node.outbound ?? 0))),
-    tone: node => (node.inbound !== null && node.inbound + (node.outbound ?? 0) === 0 ? 'warn' : undefined),
-    value: node => (node.inbound === null ? null : node.inbound + (node.outbound ?? 0)),
-  },
-  { title: 'MESH', priority: 5, right: true, cell: node => number(node.mesh), value: node => node.mesh },
-  { title: 'FINAL', priority: 4, right: true, cell: node => number(node.finalized), value: node => node.finalized },
+  numberColumn('PEERS', 3, peersOf, { tone: node => (peersOf(node) === 0 ? 'warn' : undefined) }),
+  numberColumn('MESH', 5, node => node.mesh),
+  numberColumn('FINAL', 4, node => node.finalized),
   { title: 'ROLE', priority: 6, cell: node => node.role },
   { title: 'REGION', priority: 7, cell: node => node.region },
-  { title: 'RESTARTS', priority: 8, right: true, cell: node => String(node.restarts), value: node => node.restarts },
-  {
-    title: 'REORGS',
-    priority: 9,
-    right: true,
+  numberColumn('RESTARTS', 8, node => node.restarts),
+  numberColumn('REORGS', 9, node => node.reorgs, {
     cell: node => (node.reorgs ? `${node.reorgs} (max ${node.deepestReorg})` : number(node.reorgs)),
-    value: node => node.reorgs,
-  },
-  { title: 'POOL', priority: 10, right: true, cell: node => number(node.pool), value: node => node.pool },
+  }),
+  numberColumn('POOL', 10, node => node.pool),
   { title: 'REASON', priority: 11, max: 48, min: 16, cell: node => stateLabel(node).reason },
 ]
