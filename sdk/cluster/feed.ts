@@ -155,5 +155,5 @@ function followNode(
   void repeat(LOG_MS, signal, readLog, error => {
     log = [`no log: ${error.message}`]
   })
-  void repeat(PEERS_MS, signal, readPeers, () => {})
+  void repeat(PEERS_MS, signal, readPeers)
 }

@@ -80,22 +80,12 @@ function follow(
     const { picture, folder, name } = testnet
     if (picture) emit({ kind: 'testnet', picture: { ...picture, experiments: localExperiments(folder, name) } })
   })
-  void repeat(
-    4 * LIST_MS,
-    signal,
-    () => list(root, emit, testnet),
-    () => {},
-  )
+  void repeat(4 * LIST_MS, signal, () => list(root, emit, testnet))
 }
 
 function followNode(testnet: WatchedTestnet, node: string, emitAll: OnFeed, signal: AbortSignal): void {
   const emit = until(signal, emitAll)
-  void repeat(
-    DETAIL_MS,
-    signal,
-    () => detail(testnet, node, emit, signal),
-    () => {},
-  )
+  void repeat(DETAIL_MS, signal, () => detail(testnet, node, emit, signal))
 }
 
 /** Drops events of a round that was still running when the view changed. */

@@ -16,7 +16,7 @@ export async function repeat(
   everyMs: number,
   signal: AbortSignal,
   round: () => Promise<void>,
-  onError: (error: Error) => void,
+  onError: (error: Error) => void = () => {},
 ): Promise<void> {
   while (!signal.aborted) {
     const began = performance.now()
