@@ -74,3 +74,7 @@ export function apiError(status: number, body: unknown, retryAfter: number | und
     retryAfterMs: retryAfter ?? (details.retryAfterSeconds ? details.retryAfterSeconds * 1_000 : undefined),
   })
 }
+
+/** Errors of a server that restarts. */
+export const isPassing = (error: unknown): boolean =>
+  error instanceof ConnectionError || (error instanceof ApiError && error.status >= 500)

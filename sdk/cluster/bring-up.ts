@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { timeoutsOf } from '../../api/exec.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import { readyTimeoutMs } from '../../local/ready-timeout.ts'
-import { ApiError, ConnectionError } from '../../operator/runtime/api-error.ts'
+import { ApiError, isPassing } from '../../operator/runtime/api-error.ts'
 import { resources } from '../../operator/runtime/resource.ts'
 import { checkStored, testnets } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
@@ -106,8 +106,7 @@ async function poll(cluster: Cluster, name: string, signal: AbortSignal): Promis
     return (await findClusterTestnet(cluster, name, signal)) ?? 'gone'
   } catch (error) {
     // A restart of the server does not end the wait; the timeout does.
-    if (signal.aborted || error instanceof ConnectionError || (error instanceof ApiError && error.status >= 500))
-      return undefined
+    if (signal.aborted || isPassing(error)) return undefined
     throw error
   }
 }

@@ -7,7 +7,7 @@ import type { RunProgress } from '../../chaos/runner/progress.ts'
 import type { SelectableNode } from '../../chaos/select.ts'
 import { isOver } from '../../operator/chaos/run.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
-import { ApiError, ConnectionError } from '../../operator/runtime/api-error.ts'
+import { isPassing } from '../../operator/runtime/api-error.ts'
 import type { StepListener } from '../driver.ts'
 import { InterruptedError, UsageError } from '../errors.ts'
 import { findExperiment, setAbort } from './chaos-experiments.ts'
@@ -121,10 +121,6 @@ export async function awaitAborted(
     if (signal.aborted) throw new InterruptedError(`${name} is being aborted`, wait)
   }
 }
-
-/** Errors of a server that restarts. */
-const isPassing = (error: unknown): boolean =>
-  error instanceof ConnectionError || (error instanceof ApiError && error.status >= 500)
 
 function assertReported(cluster: Cluster, { metadata: { name }, status }: StoredExperiment, ms: number): void {
   const see = `${cluster.command('chaos list')} shows its state, ${cluster.command(`chaos abort ${name}`)} ends it`

@@ -1,7 +1,8 @@
 // Waits until the operator is ready, and finds out why it is not.
+
 import { setTimeout as delay } from 'node:timers/promises'
 import type { V1Deployment } from '@kubernetes/client-node'
-import { ApiError, ConnectionError } from '../../operator/runtime/api-error.ts'
+import { isPassing } from '../../operator/runtime/api-error.ts'
 import { type Event, type Json, type Pod, resource, resources } from '../../operator/runtime/resource.ts'
 import { findingsByPod } from '../../operator/testnet/causes.ts'
 import type { CauseReason } from '../../operator/testnet/pod-problem.ts'
@@ -102,8 +103,7 @@ async function poll(cluster: Cluster, namespace: string, release: string, signal
   } catch (error) {
     signal.throwIfAborted()
     // A restart of the server does not end the wait; the timeout does.
-    if (error instanceof ConnectionError || (error instanceof ApiError && error.status >= 500))
-      return { isReady: false }
+    if (isPassing(error)) return { isReady: false }
     throw error
   }
 }
