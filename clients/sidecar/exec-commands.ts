@@ -1,4 +1,5 @@
 // Runs the commands of the testnet's file that query a client and send it transactions.
+import pLimit from 'p-limit'
 import { endText } from '../../foundation/process-end.ts'
 import { type CommandExit, RunningCommand } from '../../foundation/running-command.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
@@ -55,7 +56,7 @@ export function lineRunner(place: Place, words: readonly string[]): (line: strin
   let running: ReturnType<typeof start> | undefined
   /** The answer to the last line. */
   let answer = Promise.withResolvers<string>()
-  let queue: Promise<unknown> = Promise.resolve()
+  const inTurn = pLimit(1)
 
   function launch(): ReturnType<typeof start> {
     const started = start(place, words, () => {
@@ -92,9 +93,5 @@ export function lineRunner(place: Place, words: readonly string[]): (line: strin
     }
   }
 
-  return line => {
-    const asked = queue.then(() => ask(line))
-    queue = asked.catch(() => {})
-    return asked
-  }
+  return line => inTurn(ask, line)
 }
