@@ -18,7 +18,7 @@ import {
 import { truncated } from '../foundation/truncated.ts'
 import { figureNames } from './experiment/limits.ts'
 import { MAX_RUN_FAULTS } from './experiment/schema.ts'
-import type { Experiment, ExperimentFault } from './experiment/values.ts'
+import type { Experiment } from './experiment/values.ts'
 import { MAX_HOST_COUNTERS } from './faults/families/host.ts'
 import { faultKinds } from './faults/table.ts'
 import { MAX_SAMPLES } from './run-length.ts'
@@ -245,7 +245,7 @@ const eventSchema = z.custom<NodeEvent>(isNodeEvent, { error: 'is not an event o
 
 export const runRecordSchema = z.object({
   version: z.literal(RUN_VERSION),
-  experiment: z.custom<Experiment>(isExperiment, { error: 'is not an experiment' }).transform(withTriggers),
+  experiment: z.custom<Experiment>(isExperiment, { error: 'is not an experiment' }),
   testnet: testnetFactsSchema,
   injector: z.enum(['kernel', 'userspace', 'simulated']),
   /** The factor of a time lapse. All times of the record are then those of the chain. */
@@ -288,14 +288,6 @@ export const runRecordSchema = z.object({
   usage: z.array(usageSchema.extend({ at: millis, node })).max(MAX_USAGE_SAMPLES),
   notes: z.array(message).max(MAX_NOTES),
 })
-
-/** In older records a fault could wait only for a height, which was a field of its own. */
-function withTriggers(experiment: Experiment): Experiment {
-  const faults = experiment.faults.map(({ whenHeight: height, ...fault }: ExperimentFault & { whenHeight?: number }) =>
-    height === undefined ? fault : { ...fault, when: { height, delayMs: 0 } },
-  )
-  return { ...experiment, faults }
-}
 
 /** The experiment comes from a checked document; this checks the fields that the verdict relies on. */
 function isExperiment(value: unknown): boolean {
