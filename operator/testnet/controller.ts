@@ -260,4 +260,4 @@ const alteration = ({ object: { kind, metadata } }: WantedObject): Notice => ({
 })
 
 /** The name of the pod's node: the part after the testnet's name. */
-export const nodeOf = ({ metadata }: Pod, testnet: string): string => metadata.name.slice(testnet.length + 1)
+const nodeOf = ({ metadata }: Pod, testnet: string): string => metadata.name.slice(testnet.length + 1)

@@ -20,7 +20,7 @@ const MAX_POLLED_TESTNETS = 4_096
 /** Each node adds so much to the time between two rounds, which limits a testnet to 500 requests a second. */
 const MS_A_NODE = 2
 
-export const pollTimes = { minMs: 2_000, maxMs: 10_000, firstMs: 500 } as const
+const pollTimes = { minMs: 2_000, maxMs: 10_000, firstMs: 500 } as const
 export type PollTimes = { readonly [K in keyof typeof pollTimes]: number }
 
 /** Time between the beginnings of two rounds. `settled`: false while the network is starting, which is polled more often. */
