@@ -13,10 +13,7 @@ const MAX_PROBLEMS = 8
 
 /** The configuration cannot be used; the message names the file, the field and the fix. */
 export class ConfigError extends CannotRunError {
-  constructor(message: string, options?: ErrorOptions) {
-    super(message, options)
-    this.name = 'ConfigError'
-  }
+  override readonly name = 'ConfigError'
 }
 
 /** A file and its content. */

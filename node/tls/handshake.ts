@@ -16,10 +16,7 @@ export interface SecureConnection {
 
 /** The handshake failed because of the peer. */
 export class HandshakeError extends Error {
-  constructor(message: string) {
-    super(message)
-    this.name = 'HandshakeError'
-  }
+  override readonly name = 'HandshakeError'
 }
 
 /** What one end needs for all its handshakes. */

@@ -68,10 +68,7 @@ const kinds = Object.keys(types) as MessageKind[]
 
 /** The bytes are no valid message. */
 export class MessageError extends Error {
-  constructor(message: string) {
-    super(message)
-    this.name = 'MessageError'
-  }
+  override readonly name = 'MessageError'
 }
 
 /** Bytes of the encoded message. */

@@ -6,10 +6,7 @@ import { QUEUE_BYTES, READ_HIGH_WATER_BYTES } from './limits.ts'
 
 /** The peer or the network ended the stream before its end frame. */
 class StreamEnded extends Error {
-  constructor(message: string) {
-    super(message)
-    this.name = 'StreamEnded'
-  }
+  override readonly name = 'StreamEnded'
 }
 
 export class FrameStream {
