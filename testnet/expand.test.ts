@@ -211,8 +211,7 @@ test.each([
 
 describe('a given genesis', () => {
   const first = expanded({ seed: 's', groups: [boot, miners, load] })
-  const later = (groups: object[], spec: object = {}) =>
-    expanded({ seed: 's', groups, ...spec }, 'demo', first.genesis)
+  const later = (groups: object[], spec: object = {}) => expanded({ seed: 's', groups, ...spec }, 'demo', first.genesis)
 
   test('is kept when the document changes, with the weights of its members', () => {
     const scaled = later([boot, { ...miners, count: 5 }, { ...load, count: 3 }])
