@@ -39,6 +39,11 @@ test('a run that is judged leaves no temporary file', () => {
   expect(readdirSync(folder.root)).toEqual([])
 })
 
+test('a record that cannot be written to its file stays in a temporary one', () => {
+  storeAndJudge({ record: healthyRun() }, join(folder.root, 'missing/run.json'), progress)
+  expect(lines.at(-1)).toBe(`the record is in ${join(folder.root, readdirSync(folder.root)[0]!)} instead`)
+})
+
 test('a record that passes does not override a failure that the operator has reported', () => {
   const about = { metadata: { name: 'cut' }, spec: { testnet: 'net' } }
   const reported = verdictWithoutRecord(about, { result: 'failed', reason: 'two heads' })

@@ -39,6 +39,7 @@ export async function run(
 
 /**
  * Writes the record to the file, and then judges it. Without a file it uses a temporary one, which stays only if the judge throws.
+ * A temporary file also stays in place of one that cannot be written.
  * @throws UsageError `internal`, which names the stored record
  */
 export function storeAndJudge(recording: Recording, file: string | undefined, progress: StepListener): RunResult {
@@ -47,7 +48,8 @@ export function storeAndJudge(recording: Recording, file: string | undefined, pr
   const temporary = join(tmpdir(), `trellis-run-${randomUUID()}.json`)
   const stored = (file && store(record, file, 0o666, progress)) || store(record, temporary, 0o600, progress)
   const verdict = judgeStored(record, stored)
-  if (stored !== file) rmSync(temporary, { force: true })
+  if (file && stored === temporary) progress.line(`the record is in ${temporary} instead`)
+  else rmSync(temporary, { force: true })
   return { record, verdict: worseOf(verdict, reported, progress), seconds: secondsOf(record.phases) }
 }
 
