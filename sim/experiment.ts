@@ -24,7 +24,11 @@ const POLL_EVERY_MS = 100
 /** Between two looks at whether the time of a later node has come. */
 const JOIN_POLL_EVERY_MS = 500
 
-/** @throws PreflightFailed when the experiment cannot begin */
+export class NodeNotReady extends Error {
+  override readonly name = 'NodeNotReady'
+}
+
+/** @throws PreflightFailed when the experiment cannot begin, NodeNotReady */
 export async function runInWorld(
   world: World,
   job: SimulationJob,
@@ -87,7 +91,7 @@ async function ready({ name, statusUrl }: NodeEndpoint): Promise<void> {
     if (answer?.ok) return
     await pause(POLL_EVERY_MS)
   }
-  throw new Error(`${name} was not ready within ${READY_WITHIN_MS / 1_000} s; --log writes its log`)
+  throw new NodeNotReady(`${name} was not ready within ${READY_WITHIN_MS / 1_000} s; --log writes its log`)
 }
 
 /** Starts nodes when their time or height has come, as a supervisor does. */

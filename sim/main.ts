@@ -1,5 +1,5 @@
 // Runs experiments on testnets in virtual time, one for each message of its parent (sdk/simulated/simulator.ts). tools/build.mjs
-// puts the modules of stubs/ in the place of others. A defect ends the process with code 1 and the reason on standard error.
+// puts the modules of stubs/ in the place of others. A defect of a node ends the process with code 1 and the reason on standard error.
 import './globals.ts'
 // The runner checks thousands of statuses. Only schemas that are made after this import are compiled.
 import 'zod/compile'
@@ -8,11 +8,11 @@ import { appendFileSync, writeFileSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'
 import { onOtherClock, type RunProgress } from '../chaos/runner/progress.ts'
-import type { SimulationJob, SimulatorMessage } from '../chaos/runner/simulation-job.ts'
+import { OWN_FAILURE_CODE, type SimulationJob, type SimulatorMessage } from '../chaos/runner/simulation-job.ts'
 import { Log } from '../runtime/observe/log.ts'
 import { setSeed } from './chance.ts'
 import { play, resetClock, runnerProcess, schedule, virtualNow } from './clock.ts'
-import { runInWorld } from './experiment.ts'
+import { NodeNotReady, runInWorld } from './experiment.ts'
 import { guardAgainstRealWorld } from './guard.ts'
 import { clearRunMaps } from './run-map.ts'
 import { setHostMap } from './sockets.ts'
@@ -54,7 +54,11 @@ function showLife(): void {
 function createWorld({ testnet, seed, logFile }: SimulationJob): World {
   const write = (line: string): void => {
     if (logged.push(line) > MAX_LOGGED) logged.shift()
-    if (logFile !== undefined) appendFileSync(logFile, line)
+    try {
+      if (logFile !== undefined) appendFileSync(logFile, line)
+    } catch (error) {
+      fail(`${logFile} cannot be written: ${(error as Error).message}`, OWN_FAILURE_CODE)
+    }
   }
   // The seed decides identities too, and with them who makes which block.
   return new World({ ...testnet, spec: { ...testnet.spec, seed } }, new Log({ write }))
@@ -80,7 +84,8 @@ async function simulate(job: SimulationJob): Promise<void> {
     try {
       result = { kind: 'record', json: JSON.stringify(await runInWorld(world, job, tell)) }
     } catch (error) {
-      result = error instanceof PreflightFailed ? { kind: 'refused', problems: error.problems } : fail(error)
+      if (!(error instanceof PreflightFailed)) fail(error, error instanceof NodeNotReady ? 1 : OWN_FAILURE_CODE)
+      result = { kind: 'refused', problems: error.problems }
     }
   })
   answer({ kind: 'alive' })
@@ -93,9 +98,9 @@ async function simulate(job: SimulationJob): Promise<void> {
   answer(result!)
 }
 
-function fail(error: unknown): never {
+function fail(error: unknown, code = 1): never {
   writeFully(2, `${logged.join('')}${error instanceof Error ? error.message : error}\n`)
-  process.exit(1)
+  process.exit(code)
 }
 
 process.on('uncaughtException', error => fail(error))

@@ -23,3 +23,6 @@ export type SimulatorMessage =
   | { readonly kind: 'progress'; readonly progress: RunProgress }
   | { readonly kind: 'record'; readonly json: string }
   | { readonly kind: 'refused'; readonly problems: readonly string[] }
+
+/** The simulator's exit code when the runner or the log file has failed, which says nothing about the nodes. */
+export const OWN_FAILURE_CODE = 70

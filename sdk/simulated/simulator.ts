@@ -7,7 +7,7 @@ import { basename, join } from 'node:path'
 import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { onOtherClock, type RunProgress } from '../../chaos/runner/progress.ts'
-import type { SimulationJob, SimulatorMessage } from '../../chaos/runner/simulation-job.ts'
+import { OWN_FAILURE_CODE, type SimulationJob, type SimulatorMessage } from '../../chaos/runner/simulation-job.ts'
 import { placements } from '../../testnet/expand.ts'
 import { UsageError } from '../errors.ts'
 
@@ -39,7 +39,7 @@ const HUNG = 'the simulation hung: virtual time stood still, as it does when a n
 /** The simulation did not reach its end, because a node threw or hung, or another process ended the simulator. */
 export class SimulationEnded extends Error {
   override readonly name = 'SimulationEnded'
-  /** False when another process ended it, which says nothing about the nodes. A full heap is a defect. */
+  /** False when another process ended it or the runner failed, which says nothing about the nodes. A full heap is a defect. */
   readonly isDefect: boolean
   /** The last lines of the nodes' logs, and the error. */
   readonly log: readonly string[]
@@ -109,7 +109,7 @@ export class Simulator {
     const lines = this.#said.trim().split('\n')
     // Before the error it prints the last lines of the logs, which are JSON. The first may be cut.
     const error = lines.slice(lines.findLastIndex(line => line.endsWith('}')) + 1).join(' ')
-    if (hasBegun && (signalCode === null || signalCode === 'SIGABRT'))
+    if (hasBegun && exitCode !== OWN_FAILURE_CODE && (signalCode === null || signalCode === 'SIGABRT'))
       return new SimulationEnded(`the simulation crashed: ${error}`, true, lines)
     return new SimulationEnded(
       `the simulator ended with ${signalCode ?? `code ${exitCode}`}${error && `: ${error}`}`,
