@@ -83,14 +83,13 @@ export async function queueForTestnet(
   return undefined
 }
 
-/** Ends the experiment as Ctrl-C would. Resolves when it has ended, or with false when it still runs after `timeoutMs`. */
-export async function abortExperiment(folder: string, running: ExperimentClaim, timeoutMs: number): Promise<boolean> {
-  const deadline = Date.now() + timeoutMs
+/** Ends the experiment as Ctrl-C would. Resolves when it has ended, or with false when it still runs once `giveUp` aborts. */
+export async function abortExperiment(folder: string, running: ExperimentClaim, giveUp: AbortSignal): Promise<boolean> {
   signalProcess(running, 'SIGTERM')
   for (;;) {
     const now = claimed(folder)
     if (now === undefined || now.pid !== running.pid || now.since !== running.since) return true
-    if (Date.now() >= deadline) return false
+    if (giveUp.aborted) return false
     await pause(POLL_MS)
   }
 }

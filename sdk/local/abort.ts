@@ -2,7 +2,7 @@
 import { LEASE_MS } from '../../chaos/run-length.ts'
 import { abortExperiment, claimed, type ExperimentClaim } from '../../local/experiment-claim.ts'
 import { chooseTestnet, type LocalTestnet, listTestnets } from '../../local/testnets.ts'
-import { UsageError } from '../errors.ts'
+import { InterruptedError, UsageError } from '../errors.ts'
 
 /** A fault on a node that does not answer is lifted when its lease expires. */
 const ABORT_TIMEOUT_MS = 30_000
@@ -15,18 +15,23 @@ export const busyTestnets = (root: string): (LocalTestnet & { readonly claim: Ex
   })
 
 /** Aborts the experiment that has the name, or runs on the testnet of that name. @throws UsageError, LocalError */
-export async function abortHere(root: string, name: string | undefined): Promise<{ name: string; testnet: string }> {
+export async function abortHere(
+  root: string,
+  name: string | undefined,
+  stop = new AbortController().signal,
+): Promise<{ name: string; testnet: string }> {
   const [byExperiment] = busyTestnets(root).filter(({ claim }) => claim.experiment === name)
   const isTestnet = listTestnets(root).some(testnet => testnet.name === name)
   const { name: testnet, folder } = (!isTestnet && byExperiment) || chooseTestnet(root, name)
   const claim = claimed(folder)
   if (claim === undefined)
     throw new UsageError(`no experiment runs on testnet ${testnet}`, 'start one with `trellis chaos run FILE`')
-  if (!(await abortExperiment(folder, claim, ABORT_TIMEOUT_MS))) {
-    throw new UsageError(
-      `${claim.experiment} (process ${claim.pid}) still runs ${ABORT_TIMEOUT_MS / 1_000} s after the request to end`,
-      `end the process with \`kill -9 ${claim.pid}\`; its faults then end by themselves within ${LEASE_MS / 1_000} s, a CPU limit within a minute`,
-    )
-  }
-  return { name: claim.experiment, testnet }
+  const timeout = AbortSignal.timeout(ABORT_TIMEOUT_MS)
+  if (await abortExperiment(folder, claim, AbortSignal.any([stop, timeout]))) return { name: claim.experiment, testnet }
+  if (!timeout.aborted)
+    throw new InterruptedError(`${claim.experiment} is being aborted`, 'that continues without this command')
+  throw new UsageError(
+    `${claim.experiment} (process ${claim.pid}) still runs ${ABORT_TIMEOUT_MS / 1_000} s after the request to end`,
+    `end the process with \`kill -9 ${claim.pid}\`; its faults then end by themselves within ${LEASE_MS / 1_000} s, a CPU limit within a minute`,
+  )
 }

@@ -50,7 +50,7 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
     plan: async request => planHere(request, env),
     record: (request, progress, signal) =>
       recordHere(privateRoots.get(request.testnet.metadata.name) ?? root, request, progress, signal),
-    abort: name => abortHere(root, name),
+    abort: (name, _onProgress, signal) => abortHere(root, name, signal),
     experiments: async () =>
       busyTestnets(root).map(({ name, folder, claim }) => localRow(name, claim, readProgress(folder), Date.now())),
     preview: async ({ testnet }) => {
