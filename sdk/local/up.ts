@@ -1,7 +1,7 @@
 // Starts a testnet on this machine, under a supervisor in a process of its own.
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import { plural } from '../../foundation/format.ts'
 import { pause } from '../../foundation/pause.ts'
 import { downAdvice, upAdvice } from '../../local/advice.ts'
@@ -45,7 +45,7 @@ export async function upHere(
   const { name } = testnet.metadata
   assertNoNamespace(testnet)
   const options = { testnet, file: resolve(file), ...programsOf(testnet, file, env), from, timeLapse, signal }
-  const root = lifetime === 'private' ? mkdtempSync(join(tmpdir(), 'trellis-own-')) : rootOfStateFolders(env)
+  const root = lifetime === 'private' ? mkdtempSync(resolve(tmpdir(), 'trellis-own-')) : rootOfStateFolders(env)
   const removeRoot = (): void => void (lifetime === 'private' && rmSync(root, removalOptions))
   try {
     const provisioned = await provision({ root, ...options }, text => progress.line(text))
@@ -69,6 +69,7 @@ function startSupervisor(
   const { name } = record
   const interrupted = new LocalError('interrupted', 'interrupted', 'run it again')
   let onChange = (now: TestnetRecord): void => progress.update(startLine(now))
+  let wasReady = false
   const supervisor = new SupervisorProcess(
     { root, name, readyTimeoutMs: timeoutMs, lifetime },
     now => signal.aborted || onChange(now),
@@ -98,6 +99,7 @@ function startSupervisor(
       const { nodes } = await Promise.race([supervisor.ready, supervisor.ended.then(() => undefined)]).then(
         now => now ?? ended().then(() => Promise.reject(interrupted)),
       )
+      wasReady = true
       onChange = troubleReporter(name, nodes, line => progress.line(line))
       if (lifetime !== 'foreground') signal.removeEventListener('abort', stop)
       if (lifetime === 'detached') supervisor.order('detach')
@@ -114,7 +116,9 @@ function startSupervisor(
     converged: async finalizing => await awaitConvergence(await supervisor.ready, finalizing, progress, signal),
     stop: async () => {
       supervisor.stop()
-      await supervisor.ended
+      const end = await supervisor.ended
+      // An earlier failure was thrown by `ready`. This one explains why a run has lost its nodes.
+      if (wasReady && end instanceof LocalError) progress.line(end.message)
       await clear(false)
     },
     detach: () => supervisor.order('detach'),
