@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Command, Option } from 'commander'
 import { isServerAway } from '../sdk/cluster/api-errors.ts'
-import { listenForInterrupts } from '../sdk/interrupts.ts'
+import { interruptible } from './interruptible.ts'
 import { type Format, type Listing, linesOf, type OutputLine } from './output.ts'
 import { ProgressDisplay } from './progress.ts'
 import type { Terminal } from './terminal.ts'
@@ -23,9 +23,7 @@ export async function show<T>(
   terminal: Terminal,
   poll: (signal: AbortSignal) => Promise<Listing<T>>,
 ): Promise<void> {
-  const interrupts = listenForInterrupts()
-  const { stop } = interrupts
-  try {
+  await interruptible(terminal, async (_, stop) => {
     const first = await poll(stop)
     if (!watch) {
       for (const { text } of linesOf(first, format, false)) terminal.out(text)
@@ -41,9 +39,7 @@ export async function show<T>(
       listing = await poll(stop).catch(ifPassing(stop, why => print(undefined, [why])))
       if (stop.aborted) return
     }
-  } finally {
-    interrupts.release()
-  }
+  })
 }
 
 /** Undefined lines: there is no new listing, only notes. */

@@ -2,9 +2,7 @@
 // The other commands of `chaos` have their own files.
 
 import { type Command, Option } from 'commander'
-import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import type { SetExit } from '../exit-codes.ts'
-import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
 import { addJudge } from './chaos-judge.ts'
 import { addList } from './chaos-list.ts'
@@ -12,7 +10,7 @@ import { addReplay } from './chaos-replay.ts'
 import { addReportOptions } from './chaos-reports.ts'
 import { chaosRun, type RunOptions } from './chaos-run.ts'
 import { numberFrom, timeLapseOption } from './numbers.ts'
-import { addPlaceOptions, type PlaceOptions, withDriver } from './place.ts'
+import { addPlaceOptions, callDriver, type PlaceOptions } from './place.ts'
 
 export function addChaos(program: Command, terminal: Terminal, setExit: SetExit): void {
   const chaos = program.command('chaos').description('break a testnet on purpose and judge whether it healed')
@@ -49,17 +47,9 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
 }
 
 async function abort(named: string | undefined, options: PlaceOptions, terminal: Terminal): Promise<void> {
-  const progress = stderrProgress(terminal.live)
-  const interrupts = listenForInterrupts()
-  try {
-    const { name, testnet, ended } = await withDriver(options, terminal, driver =>
-      driver.abort(named, text => progress.update(text), interrupts.stop),
-    )
-    progress.clear()
-    if (ended) terminal.out(`${name} ended by itself: ${ended.phase}: ${ended.message}`)
-    else terminal.out(`${name}${testnet ? ` on ${testnet}` : ''} is aborted; its faults are lifted`)
-  } finally {
-    progress.clear()
-    interrupts.release()
-  }
+  const { name, testnet, ended } = await callDriver(options, terminal, (driver, onProgress, stop) =>
+    driver.abort(named, onProgress, stop),
+  )
+  if (ended) terminal.out(`${name} ended by itself: ${ended.phase}: ${ended.message}`)
+  else terminal.out(`${name}${testnet ? ` on ${testnet}` : ''} is aborted; its faults are lifted`)
 }

@@ -3,8 +3,8 @@ import type { Command } from 'commander'
 import { kernelRows, TRIAL, tryKernel } from '../../sdk/check/kernel.ts'
 import { machineFacts, machineRows } from '../../sdk/check/machine.ts'
 import { type CheckRow, isFit } from '../../sdk/check/row.ts'
-import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
+import { interruptible } from '../interruptible.ts'
 import { encode, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
 import { checkText } from '../views/checks.ts'
@@ -43,11 +43,7 @@ async function look(options: PlaceOptions, terminal: Terminal): Promise<CheckRow
   const cluster = await clusterOf(options, terminal)
   if (!cluster) return [...machineRows(await machineFacts(terminal.env)), ...(await kernelRows())]
   const { clusterRows } = await import('../../sdk/check/cluster.ts')
-  const interrupts = listenForInterrupts()
-  try {
-    return await clusterRows(cluster, terminal.env, interrupts.stop)
-  } finally {
-    interrupts.release()
-    cluster.close()
-  }
+  return await interruptible(terminal, (_, stop) => clusterRows(cluster, terminal.env, stop)).finally(() =>
+    cluster.close(),
+  )
 }

@@ -1,10 +1,8 @@
 // trellis down [NAME]: ends a testnet, even if its supervisor died, and deletes its data, except with --keep-data.
 import type { Command } from 'commander'
-import { listenForInterrupts } from '../../sdk/interrupts.ts'
-import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
 import { parseSeconds } from './numbers.ts'
-import { addPlaceOptions, type PlaceOptions, withDriver } from './place.ts'
+import { addPlaceOptions, callDriver, type PlaceOptions } from './place.ts'
 
 interface DownOptions extends PlaceOptions {
   readonly keepData?: boolean
@@ -19,19 +17,11 @@ export function addDown(program: Command, terminal: Terminal): void {
 }
 
 async function down(name: string | undefined, options: DownOptions, terminal: Terminal): Promise<void> {
-  const progress = stderrProgress(terminal.live)
-  const interrupts = listenForInterrupts()
-  try {
-    const { keepData = false, timeout: timeoutMs } = options
-    const done = await withDriver(options, terminal, driver =>
-      driver.down({ name, keepData, timeoutMs }, text => progress.update(text), interrupts.stop),
-    )
-    progress.clear()
-    const kept = done.keptIn ? `, its data is kept in ${done.keptIn}` : ''
-    const orphans = done.orphans > 0 ? ` (ended node processes without a supervisor: ${done.orphans})` : ''
-    terminal.out(`${done.name} is down${kept}${orphans}`)
-  } finally {
-    progress.clear()
-    interrupts.release()
-  }
+  const { keepData = false, timeout: timeoutMs } = options
+  const done = await callDriver(options, terminal, (driver, onProgress, stop) =>
+    driver.down({ name, keepData, timeoutMs }, onProgress, stop),
+  )
+  const kept = done.keptIn ? `, its data is kept in ${done.keptIn}` : ''
+  const orphans = done.orphans > 0 ? ` (ended node processes without a supervisor: ${done.orphans})` : ''
+  terminal.out(`${done.name} is down${kept}${orphans}`)
 }

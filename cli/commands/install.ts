@@ -6,10 +6,10 @@ import type { Cluster } from '../../sdk/cluster/connect.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { helmLine, INSTALL_NAMESPACE, RELEASE } from '../../sdk/install/helm.ts'
 import type { InstallOptions } from '../../sdk/install/install-operator.ts'
-import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { isInPath, runShellLine } from '../../sdk/shell-line.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
-import { type ProgressDisplay, stderrProgress } from '../progress.ts'
+import { interruptible } from '../interruptible.ts'
+import type { ProgressDisplay } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
 import { parseSeconds } from './numbers.ts'
 import { addPlaceOptions, clusterOf, type PlaceOptions } from './place.ts'
@@ -93,13 +93,5 @@ async function withHelm(
     throw new UsageError('helm is not in PATH', 'install Helm 3.14 or newer: https://helm.sh/docs/intro/install')
   // The namespace is that of the operator, not of testnets.
   const cluster = await clusterOf({ context, ...(kubeconfig !== undefined && { kubeconfig }) }, terminal)
-  const progress = stderrProgress(terminal.live)
-  const interrupts = listenForInterrupts()
-  try {
-    await use(cluster!, progress, interrupts.stop)
-  } finally {
-    progress.clear()
-    interrupts.release()
-    cluster!.close()
-  }
+  await interruptible(terminal, (progress, stop) => use(cluster!, progress, stop)).finally(() => cluster!.close())
 }

@@ -2,11 +2,10 @@
 import type { Command } from 'commander'
 import type { OnLine } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
-import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { PROGRAM } from '../../sdk/program-names.ts'
 import type { Terminal } from '../terminal.ts'
 import { numberFrom } from './numbers.ts'
-import { addPlaceOptions, nodeNamed, type PlaceOptions, withDriver } from './place.ts'
+import { addPlaceOptions, callDriver, nodeNamed, type PlaceOptions } from './place.ts'
 
 interface LogOptions extends PlaceOptions {
   readonly tail: number
@@ -36,16 +35,11 @@ async function logs(
   const { namespace, context } = options
   if (namespace !== undefined && /^\d+$/.test(namespace) && context === undefined && terminal.program === PROGRAM)
     throw new UsageError(`-n ${namespace} is a namespace, not a number of lines`, `write --tail ${namespace}`)
-  const interrupts = listenForInterrupts()
   const { tail, follow = false } = options
   const onLine: OnLine = (label, line) =>
     terminal.out(label === undefined ? line : `${terminal.paint('accent', label)} ${line}`)
-  try {
-    const notes = await withDriver(options, terminal, async driver =>
-      driver.logs({ ...(await nodeNamed(driver, name, node)), tail, follow }, onLine, interrupts.stop),
-    )
-    for (const note of notes) terminal.err(note)
-  } finally {
-    interrupts.release()
-  }
+  const notes = await callDriver(options, terminal, async (driver, _onProgress, stop) =>
+    driver.logs({ ...(await nodeNamed(driver, name, node)), tail, follow }, onLine, stop),
+  )
+  for (const note of notes) terminal.err(note)
 }

@@ -5,6 +5,7 @@ import type { Driver } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { localDriver } from '../../sdk/local/driver.ts'
 import { PLUGIN } from '../../sdk/program-names.ts'
+import { interruptible } from '../interruptible.ts'
 import type { Terminal } from '../terminal.ts'
 
 export interface PlaceOptions {
@@ -71,3 +72,13 @@ export async function withDriver<T>(
     driver.close()
   }
 }
+
+/** Does the same for a call that takes a while: it shows the progress, and Ctrl-C aborts the signal. */
+export const callDriver = <T>(
+  options: PlaceOptions,
+  terminal: Terminal,
+  call: (driver: Driver, onProgress: (text: string) => void, stop: AbortSignal, cluster?: Cluster) => Promise<T>,
+): Promise<T> =>
+  interruptible(terminal, (progress, stop) =>
+    withDriver(options, terminal, (driver, cluster) => call(driver, text => progress.update(text), stop, cluster)),
+  )

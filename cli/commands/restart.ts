@@ -2,10 +2,8 @@
 
 import type { Command } from 'commander'
 import { UsageError } from '../../sdk/errors.ts'
-import { listenForInterrupts } from '../../sdk/interrupts.ts'
-import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
-import { addPlaceOptions, nodeNamed, type PlaceOptions, withDriver } from './place.ts'
+import { addPlaceOptions, callDriver, nodeNamed, type PlaceOptions } from './place.ts'
 
 interface RestartOptions extends PlaceOptions {
   readonly wipe?: boolean
@@ -33,32 +31,20 @@ async function restart(
   options: RestartOptions,
   terminal: Terminal,
 ): Promise<void> {
-  const progress = stderrProgress(terminal.live)
   const { wipe = false, force = false } = options
-  const interrupts = listenForInterrupts()
-  try {
-    await withDriver(options, terminal, async (driver, cluster) => {
-      const { testnet, node } = await nodeNamed(driver, first, second)
-      if (node === undefined) {
-        // A name that is neither a testnet nor a node has an error of its own.
-        await driver.nodes(testnet)
-        const nodes = `nodes${testnet ? ` ${testnet}` : ''}`
-        throw new UsageError(
-          'no node is named',
-          `add one; ${cluster?.command(nodes) ?? `\`trellis ${nodes}\``} lists them`,
-        )
-      }
-      const { pod } = await driver.restart(
-        { testnet, node, wipe, force },
-        text => progress.update(text),
-        interrupts.stop,
+  const { node, pod } = await callDriver(options, terminal, async (driver, onProgress, stop, cluster) => {
+    const { testnet, node } = await nodeNamed(driver, first, second)
+    if (node === undefined) {
+      // A name that is neither a testnet nor a node has an error of its own.
+      await driver.nodes(testnet)
+      const nodes = `nodes${testnet ? ` ${testnet}` : ''}`
+      throw new UsageError(
+        'no node is named',
+        `add one; ${cluster?.command(nodes) ?? `\`trellis ${nodes}\``} lists them`,
       )
-      progress.clear()
-      if (pod) terminal.out(`pod ${pod} is deleted and will be replaced`)
-      else terminal.out(`${node} is ready again${wipe ? ' and syncs from the others' : ''}`)
-    })
-  } finally {
-    progress.clear()
-    interrupts.release()
-  }
+    }
+    return { node, ...(await driver.restart({ testnet, node, wipe, force }, onProgress, stop)) }
+  })
+  if (pod) terminal.out(`pod ${pod} is deleted and will be replaced`)
+  else terminal.out(`${node} is ready again${wipe ? ' and syncs from the others' : ''}`)
 }

@@ -1,7 +1,7 @@
 // trellis watch [NAME]: the dashboard, or plain lines where no terminal can show it.
 import type { Command } from 'commander'
 import type { Driver } from '../../sdk/driver.ts'
-import { listenForInterrupts } from '../../sdk/interrupts.ts'
+import { interruptible } from '../interruptible.ts'
 import type { Terminal } from '../terminal.ts'
 import { addPlaceOptions, type PlaceOptions, withDriver } from './place.ts'
 
@@ -29,9 +29,7 @@ async function watch(
 ): Promise<void> {
   if (isPlain(options, terminal)) {
     const { printChanges } = await import('../../tui/plain-lines.ts')
-    const interrupts = listenForInterrupts()
-    await printChanges({ testnet, feed, terminal, signal: interrupts.stop })
-    return interrupts.release()
+    return await interruptible(terminal, (_, signal) => printChanges({ testnet, feed, terminal, signal }))
   }
   // Ink's React has a development build, which is slow and keeps every frame in memory.
   const { env } = process
