@@ -1,6 +1,7 @@
 // Shows a listing once, or with --watch until Ctrl-C: redrawn in place on a terminal, elsewhere only what changed.
-import { setTimeout as delay } from 'node:timers/promises'
+
 import { type Command, Option } from 'commander'
+import { pause } from '../foundation/pause.ts'
 import { isServerAway } from '../sdk/cluster/api-errors.ts'
 import { interruptible } from './interruptible.ts'
 import { type Format, type Listing, linesOf, type OutputLine } from './output.ts'
@@ -34,7 +35,7 @@ export async function show<T>(
     const print = isDrawn ? drawn(terminal) : appended(terminal)
     for (let listing: Listing<T> | undefined = first; ; ) {
       if (listing) print(linesOf(listing, format, true), listing.notes)
-      await delay(POLL_EVERY_MS, undefined, { signal: stop }).catch(() => {})
+      await pause(POLL_EVERY_MS, stop)
       if (stop.aborted) return
       listing = await poll(stop).catch(ifPassing(stop, why => print(undefined, [why])))
       if (stop.aborted) return

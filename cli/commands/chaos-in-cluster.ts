@@ -1,9 +1,10 @@
 // trellis chaos run in a cluster, where the operator is the loop: for a matrix, repeats or a schedule, and with --detach.
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { findExperiment } from '../../sdk/cluster/chaos-experiments.ts'
+import { followExperiment } from '../../sdk/cluster/chaos-follow.ts'
 import { assertBegun, compareRuns, resultInStatus } from '../../sdk/cluster/chaos-results.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
-import { followRun, submitExperiment } from '../../sdk/cluster/run.ts'
+import { submitExperiment } from '../../sdk/cluster/run.ts'
 import type { RunRequest, StepListener } from '../../sdk/driver.ts'
 import type { SetExit } from '../exit-codes.ts'
 import type { RunDisplay } from '../run-display.ts'
@@ -32,7 +33,7 @@ export async function leaveToOperator(
   const stored = await submitExperiment(cluster, request, progress, force)
   const abort = cluster.command(`chaos abort ${experiment.metadata.name}`)
   if (keep?.detach) return terminal.err(`${cluster.command('chaos list')} shows its state, ${abort} ends it`)
-  const over = await followRun(cluster, terminal.env, stored, request, progress, stop)
+  const over = await followExperiment(cluster, terminal.env, stored, request, progress, stop)
   display.close()
   const comparison = experiment.spec.matrix && (await compareRuns(cluster, over, recordFile, progress, force))
   if (comparison) return reportComparison(comparison, options, terminal, setExit)

@@ -1,8 +1,8 @@
 // Applies a Testnet to a cluster and waits until the operator reports it as ready.
 
-import { setTimeout as delay } from 'node:timers/promises'
 import { timeoutsOf } from '../../api/exec.ts'
 import type { TestnetStatus } from '../../api/status.ts'
+import { pause } from '../../foundation/pause.ts'
 import { readyTimeoutMs } from '../../local/ready-timeout.ts'
 import { ApiError, isPassing } from '../../operator/runtime/api-error.ts'
 import { resources } from '../../operator/runtime/resource.ts'
@@ -96,7 +96,7 @@ export async function waitReady(
         `it keeps running without this command; ${cluster.command(`status ${name}`)} shows its status, ${cluster.command(`down ${name}`)} deletes it with its data`,
         'not-ready',
       )
-    await delay(POLL_EVERY_MS, undefined, { signal }).catch(() => {})
+    await pause(POLL_EVERY_MS, signal)
   }
 }
 

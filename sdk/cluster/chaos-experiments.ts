@@ -11,7 +11,6 @@ import { objectPath } from '../../operator/runtime/resource.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import type { ExperimentFile } from '../documents.ts'
 import { UsageError } from '../errors.ts'
-import { clusterRow, type ExperimentRow } from '../model/experiment-rows.ts'
 import type { ApplyResult } from './bring-up.ts'
 import type { Cluster } from './connect.ts'
 import {
@@ -67,11 +66,6 @@ export async function listRuns(
     .filter(({ metadata }) => metadata.ownerReferences?.some(owner => owner.uid === uid))
     .map(run => ({ number: runNumber(name, run.metadata.name), run }))
     .sort((a, b) => a.number - b.number)
-}
-
-/** The rows of `listExperiments`. */
-export async function experimentRows(...options: Parameters<typeof listExperiments>): Promise<ExperimentRow[]> {
-  return (await listExperiments(...options)).map(each => clusterRow(each, Date.now()))
 }
 
 /** Undefined when there is none of that name. @throws UsageError when the cluster does not know ChaosExperiments */

@@ -1,14 +1,12 @@
 // Follows an experiment in a cluster to its end. On request aborts it and waits until its faults are lifted.
 
-import { setTimeout as delay } from 'node:timers/promises'
-import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { healWithinMs } from '../../chaos/experiment/values.ts'
-import type { RunProgress } from '../../chaos/runner/progress.ts'
-import type { SelectableNode } from '../../chaos/select.ts'
+import { pause } from '../../foundation/pause.ts'
 import { isOver } from '../../operator/chaos/run.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { isPassing } from '../../operator/runtime/api-error.ts'
-import type { StepListener } from '../driver.ts'
+import { placements } from '../../testnet/expand.ts'
+import type { RunRequest, StepListener } from '../driver.ts'
 import { InterruptedError, UsageError } from '../errors.ts'
 import { findExperiment, setAbort } from './chaos-experiments.ts'
 import { type NetworkView, progressOf, type TargetsByFault, targetsOf } from './chaos-progress.ts'
@@ -27,30 +25,20 @@ const UNREACHABLE_MS = 300_000
 /** An aborted runner has half a minute to lift its faults; the operator waits a little longer for it. */
 const ABORTED_WITHIN_MS = 90_000
 
-export interface FollowOptions {
-  readonly cluster: Cluster
-  readonly env: NodeJS.ProcessEnv
-  readonly experiment: ChaosExperiment
-  /** As it was applied. */
-  readonly stored: StoredExperiment
-  /** The nodes of its testnet. */
-  readonly nodes: readonly SelectableNode[]
-  readonly onProgress: (progress: RunProgress) => void
-  /** Gets the notes, and what is awaited while no runner reports progress. */
-  readonly listener: StepListener
-  /** Aborts the experiment. */
-  readonly stop: AbortSignal
-  /** Ends the wait for that. */
-  readonly force: AbortSignal
-}
-
-/** Resolves with the experiment once it is over. @throws UsageError, InterruptedError, ApiError */
-export async function followExperiment(options: FollowOptions): Promise<StoredExperiment> {
-  const { cluster, experiment, nodes, onProgress, listener, stop, force } = options
-  const { name, uid } = options.stored.metadata
-  const operator = networkReader(options)
+/** Resolves with the experiment or the series once it is over. `stop` aborts it. @throws UsageError, InterruptedError, ApiError */
+export async function followExperiment(
+  cluster: Cluster,
+  env: NodeJS.ProcessEnv,
+  stored: StoredExperiment,
+  { testnet, experiment, onProgress, force = new AbortController().signal }: RunRequest,
+  listener: StepListener,
+  stop: AbortSignal,
+): Promise<StoredExperiment> {
+  const { name, uid } = stored.metadata
+  const nodes = placements(testnet)
+  const operator = networkReader(cluster, env, experiment.spec.testnet, listener)
   const started = performance.now()
-  let last = options.stored
+  let last = stored
   let heardAt = started
   let targets: TargetsByFault | undefined
   let choices = ''
@@ -71,7 +59,7 @@ export async function followExperiment(options: FollowOptions): Promise<StoredEx
       choices = latest
       const withinMs = healWithinMs(experiment.spec)
       const progress = targets && progressOf(status, targets, network, withinMs, Date.now())
-      if (progress) onProgress(progress)
+      if (progress) onProgress?.(progress)
       else
         listener.update(
           status.phase ? `${status.phase}: ${status.message ?? status.reason ?? ''}` : 'waiting for the operator',
@@ -92,7 +80,7 @@ export async function followExperiment(options: FollowOptions): Promise<StoredEx
         aborted ? `${name} is being aborted` : `${name} keeps running`,
         `${cluster.command('chaos list')} shows it${aborted ? '' : `, ${cluster.command(`chaos abort ${name}`)} ends it`}`,
       )
-    await delay(POLL_EVERY_MS, undefined, { signal: stop.aborted ? force : stop }).catch(() => {})
+    await pause(POLL_EVERY_MS, stop.aborted ? force : stop)
   }
 }
 
@@ -117,7 +105,7 @@ export async function awaitAborted(
     )
     if (performance.now() > deadline)
       throw new UsageError(`${name} has not ended ${ABORTED_WITHIN_MS / 1_000} s after it was aborted`, wait)
-    await delay(POLL_EVERY_MS, undefined, { signal }).catch(() => {})
+    await pause(POLL_EVERY_MS, signal)
     if (signal.aborted) throw new InterruptedError(`${name} is being aborted`, wait)
   }
 }
@@ -135,14 +123,14 @@ function assertReported(cluster: Cluster, { metadata: { name }, status }: Stored
 }
 
 /** Reads nodes and heads from the operator; undefined when it does not answer, with one note about that. */
-function networkReader({
-  cluster,
-  env,
-  experiment,
-  listener,
-}: FollowOptions): (signal: AbortSignal) => Promise<NetworkView | undefined> {
+function networkReader(
+  cluster: Cluster,
+  env: NodeJS.ProcessEnv,
+  name: string,
+  listener: StepListener,
+): (signal: AbortSignal) => Promise<NetworkView | undefined> {
   const client = new ReadApiClient(cluster, env)
-  const testnet = { namespace: cluster.namespace, name: experiment.spec.testnet }
+  const testnet = { namespace: cluster.namespace, name }
   let noted = false
   return async signal => {
     try {

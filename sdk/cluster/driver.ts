@@ -10,11 +10,12 @@ import type { Driver } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { assertNotAborted, planRuns } from '../experiment-plan.ts'
 import { clusterReport } from '../model/cluster-report.ts'
+import { clusterRow } from '../model/experiment-rows.ts'
 import { podRows } from '../model/node-rows.ts'
 import { previewTestnet } from '../model/testnet-preview.ts'
 import { clusterAccess } from './access.ts'
 import { applyTestnet, waitReady } from './bring-up.ts'
-import { chooseExperiment, experimentRows, runningExperimentOn } from './chaos-experiments.ts'
+import { chooseExperiment, listExperiments, runningExperimentOn } from './chaos-experiments.ts'
 import { awaitAborted } from './chaos-follow.ts'
 import type { Cluster } from './connect.ts'
 import { clusterLiveDriver } from './live.ts'
@@ -32,6 +33,7 @@ export function clusterDriver(
   { allNamespaces = false, env }: { readonly allNamespaces?: boolean | undefined; readonly env: NodeJS.ProcessEnv },
 ): Driver {
   const operator = new ReadApiClient(cluster, env)
+  const listed = allNamespaces ? undefined : cluster.namespace
   const ended = new AbortController()
   const { signal } = ended
   async function listNodes(testnet: StoredTestnet): ReturnType<Driver['nodes']> {
@@ -82,7 +84,7 @@ export function clusterDriver(
       const { status = {} } = await awaitAborted(cluster, experiment, onProgress, stop)
       return status.phase === 'Aborted' ? { name } : { name, ended: status }
     },
-    experiments: stop => experimentRows(cluster, allNamespaces ? undefined : cluster.namespace, stop),
+    experiments: async stop => (await listExperiments(cluster, listed, stop)).map(each => clusterRow(each, Date.now())),
     preview: async ({ testnet, written }) => {
       const { planAhead } = await import('./plan-ahead.ts')
       const { objects, notes } = await planAhead(cluster, written, env, signal)
@@ -103,7 +105,7 @@ export function clusterDriver(
     reports: async name => {
       const found =
         name === undefined
-          ? await listClusterTestnets(cluster, allNamespaces ? undefined : cluster.namespace, signal)
+          ? await listClusterTestnets(cluster, listed, signal)
           : [await chooseClusterTestnet(cluster, name, signal)]
       const [only, ...others] = found
       const place = allNamespaces ? `in the cluster of context ${cluster.context}` : cluster.place

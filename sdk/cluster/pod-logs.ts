@@ -1,7 +1,8 @@
 // The logs of a testnet's nodes, from their pods.
-import { setTimeout as delay } from 'node:timers/promises'
+
 import { nearestOf } from '../../api/explain.ts'
 import { tryParseJson } from '../../foundation/json.ts'
+import { pause } from '../../foundation/pause.ts'
 import { ApiError, ConnectionError, isNotFound } from '../../operator/runtime/api-error.ts'
 import { objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
@@ -122,7 +123,7 @@ async function followAll(
     }
     // Pods that come later are followed from their first line.
     tailLines = undefined
-    await delay(POLL_EVERY_MS, undefined, { signal: stop }).catch(() => {})
+    await pause(POLL_EVERY_MS, stop)
   }
   await Promise.all(followed.values())
   if (failure.signal.aborted) throw failure.signal.reason
@@ -153,7 +154,7 @@ async function followOne(
       // 400: its container is starting or restarting.
       if (!(error instanceof ConnectionError) && !(error instanceof ApiError && error.status === 400)) throw error
     }
-    await delay(POLL_EVERY_MS, undefined, { signal }).catch(() => {})
+    await pause(POLL_EVERY_MS, signal)
   }
 }
 

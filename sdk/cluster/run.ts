@@ -4,7 +4,6 @@ import { MAX_SERIES_NAME } from '../../chaos/experiment/schema.ts'
 import { SCRIPT_ANNOTATION, type ScriptState } from '../../chaos/experiment/script.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
-import { placements } from '../../testnet/expand.ts'
 import type { Recording, RunRequest, StepListener } from '../driver.ts'
 import type { Script } from '../script.ts'
 import { applyExperiment, findExperiment, patchExperiment, removeExperiment } from './chaos-experiments.ts'
@@ -25,13 +24,15 @@ export async function recordInCluster(
   progress: StepListener,
   stop: AbortSignal,
 ): Promise<Recording> {
-  const { keep, force = new AbortController().signal } = request
+  const { keep, script, force = new AbortController().signal } = request
   const stored = await submitExperiment(cluster, request, progress, force)
   const close = async (): Promise<void> => {
     if (!keep) await removeExperiment(cluster, stored, force).catch(error => progress.line(String(error)))
   }
+  const ended = new AbortController()
+  if (script) void syncScript(cluster, stored, script, ended.signal)
   try {
-    const over = await followRun(cluster, env, stored, request, progress, stop)
+    const over = await followExperiment(cluster, env, stored, request, progress, stop).finally(() => ended.abort())
     const recording = await readRecording(cluster, over, progress, force)
     if (!recording.record) assertBegun(over, progress)
     return { ...recording, close }
@@ -64,35 +65,6 @@ function underOwnName({ written, testnet, script }: RunRequest): NonNullable<Run
     annotations: { ...annotations, ...(script && annotationOf(script.state)) },
   }
   return { metadata, spec: { seed: name, ...(written!.spec as object), testnet: testnet.metadata.name } }
-}
-
-/** Resolves with the experiment or the series once it is over. @throws UsageError, InterruptedError, ApiError */
-export async function followRun(
-  cluster: Cluster,
-  env: NodeJS.ProcessEnv,
-  stored: StoredExperiment,
-  { testnet, experiment, script, onProgress = () => {}, force = new AbortController().signal }: RunRequest,
-  progress: StepListener,
-  stop: AbortSignal,
-): Promise<StoredExperiment> {
-  const ended = new AbortController()
-  if (script) void syncScript(cluster, stored, script, ended.signal)
-  try {
-    const nodes = placements(testnet)
-    return await followExperiment({
-      cluster,
-      env,
-      experiment,
-      stored,
-      nodes,
-      onProgress,
-      listener: progress,
-      stop,
-      force,
-    })
-  } finally {
-    ended.abort()
-  }
 }
 
 const annotationOf = (state: ScriptState) => ({ [SCRIPT_ANNOTATION]: JSON.stringify(state) })

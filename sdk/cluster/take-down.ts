@@ -1,7 +1,7 @@
 // Deletes a testnet from a cluster and waits until its pods are gone. Kubernetes deletes the objects that it owns.
 
-import { setTimeout as delay } from 'node:timers/promises'
 import { listed } from '../../foundation/listed.ts'
+import { pause } from '../../foundation/pause.ts'
 import { ConnectionError } from '../../operator/runtime/api-error.ts'
 import { isTerminating } from '../../operator/testnet/pods.ts'
 import { testnets } from '../../operator/testnet/stored-testnet.ts'
@@ -45,7 +45,7 @@ export async function takeDownTestnet(
         `${what} after ${timeoutMs / 1_000} s`,
         `\`kubectl describe pods -n ${namespace} -l trellis.dev/testnet=${name}\` says why`,
       )
-    await delay(POLL_EVERY_MS, undefined, { signal }).catch(() => {})
+    await pause(POLL_EVERY_MS, signal)
   }
 }
 
