@@ -245,7 +245,12 @@ const eventSchema = z.custom<NodeEvent>(isNodeEvent, { error: 'is not an event o
 
 export const runRecordSchema = z.object({
   version: z.literal(RUN_VERSION),
-  experiment: z.custom<Experiment>(isExperiment, { error: 'is not an experiment' }),
+  experiment: z
+    .custom<Experiment>(isExperiment, { error: 'is not an experiment' })
+    .refine(
+      experiment => !hasFormerFields(experiment),
+      'has faults or limits in a former format; judge it with the version of Trellis that recorded it',
+    ),
   testnet: testnetFactsSchema,
   injector: z.enum(['kernel', 'userspace', 'simulated']),
   /** The factor of a time lapse. All times of the record are then those of the chain. */
@@ -288,6 +293,16 @@ export const runRecordSchema = z.object({
   usage: z.array(usageSchema.extend({ at: millis, node })).max(MAX_USAGE_SAMPLES),
   notes: z.array(message).max(MAX_NOTES),
 })
+
+/** Older records have these fields. The judge would ignore them, and so give a wrong verdict. */
+function hasFormerFields(experiment: Experiment): boolean {
+  const parts = [experiment, experiment.heal, ...experiment.faults.flatMap(fault => [fault, fault.action])]
+  // The `loss` of a kill was an object; that of packets is a number.
+  const isFormer = ([field, value]: [string, unknown]): boolean =>
+    ['during', 'phase', 'maxReorgDepth', 'whenHeight', 'twins', 'reorg'].includes(field) ||
+    (field === 'loss' && typeof value === 'object')
+  return parts.flatMap(part => Object.entries(part)).some(isFormer)
+}
 
 /** The experiment comes from a checked document; this checks the fields that the verdict relies on. */
 function isExperiment(value: unknown): boolean {
