@@ -230,3 +230,15 @@ describe('fields of the testnet', () => {
     expect(violations).toEqual([violation])
   })
 })
+
+test.each([
+  ['  during: { finality: stalls }', 'figure: finality, during: faults'],
+  ['  heal: { maxReorgDepth: 3 }', 'figure: reorgDepth, during: recovery'],
+  ['  heal: { finality: stalls }', 'during: recovery'],
+  ['  heal: { nodes: [] }', 'during: recovery'],
+  ['    - { name: last, kill: {}, during: { lag: { atMost: 1 } } }', 'during: NAME-OF-THE-FAULT'],
+])('a limit outside `limits` is refused with the entry to write: %s', (line, entry) => {
+  const [problem] = problemsOf(document('{ field: seed, values: [a, b] }', line))
+  expect(problem).toContain('write an entry of `spec.limits`')
+  expect(problem).toContain(entry)
+})

@@ -20,6 +20,7 @@ import { typesIn, writtenTraits } from '../faults/table.ts'
 import { checkFaults } from './check-faults.ts'
 import { checkLimits } from './check-limits.ts'
 import { checkSeries } from './check-series.ts'
+import { figureNames } from './limits.ts'
 import { type ChaosExperiment, experimentSchema, runName } from './schema.ts'
 
 /** One run of an experiment. */
@@ -97,8 +98,11 @@ const checkApart = ({ spec }: ChaosExperiment): RuleViolation[] =>
 const runKind: Kind<ChaosExperiment> = { kind: 'ChaosExperiment', schema: experimentSchema, check: checkExperiment }
 
 const REPEAT_HINT = 'write `repeat: { every: 10s, times: 30 }`'
+const limitHint = (limit: string): string =>
+  `write an entry of \`spec.limits\`, for example \`{ ${limit} }\` (docs/reference.md#figures)`
 /** Hints by the path below a fault. */
 const faultHints = new Map([
+  ['during', limitHint('figure: lag, during: NAME-OF-THE-FAULT, atMost: 3')],
   ['kill.unsynced', 'write `powerLoss: {}` in place of `kill`: it drops the writes that were not synced'],
   ['every', REPEAT_HINT],
   ['times', REPEAT_HINT],
@@ -108,6 +112,11 @@ export const experimentKind: Kind<ChaosExperiment> = {
   ...runKind,
   hint: ([, section, field, ...below]) => {
     if (section === 'heal' && field === 'doubleSigning') return 'remove it: double signing fails every run'
+    if (section === 'during') return limitHint('figure: finality, during: faults, is: stalls')
+    if (section === 'heal' && field === 'maxReorgDepth')
+      return limitHint('figure: reorgDepth, during: recovery, atMost: 3')
+    if (section === 'heal' && [...figureNames, 'nodes', 'transactions'].includes(String(field)))
+      return limitHint('figure: lag, during: recovery, atMost: 3')
     return section === 'faults' ? faultHints.get(below.join('.')) : undefined
   },
   check: experiment =>
