@@ -104,7 +104,10 @@ test.each([
 test('the plan refuses a reorg where the clients decide when they produce blocks', () => {
   const reorg = experimentOf('name: a, select: { names: [n-0] }, reorg: { depth: 3 }')
   expect(planExperiment(reorg, testnetOf('cometbft')).warnings).toContainEqual(
-    expect.objectContaining({ fatal: true, text: expect.stringContaining('Trellis decides when blocks') }),
+    expect.objectContaining({
+      fatal: true,
+      text: expect.stringMatching(/^Trellis decides when blocks.*a limit on `reorgDepth`/),
+    }),
   )
 })
 

@@ -43,7 +43,7 @@ export function rolesIn(
 export function whyNoReorg(compiled: CompiledFault<ReorgAction>, testnet: TestnetFacts): string | undefined {
   const size = compiled.fault.action
   if (!testnet.triggersBlocks)
-    return 'Trellis decides when blocks are produced only on its own chain and with `protocol: bitcoin`: use a `partition`, and limit the depth with `heal.nodes`'
+    return 'Trellis decides when blocks are produced only on its own chain and with `protocol: bitcoin`: use a `partition`, and a limit on `reorgDepth`'
   if (compiled.selected.size === testnet.nodes.length)
     return 'it selects every node: select those that shall give up their blocks'
   const { losers, maker, winners } = rolesIn(compiled, testnet)
