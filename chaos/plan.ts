@@ -19,7 +19,7 @@ import { actsOnProcesses, keepsNodesDown, stopsNodes } from './faults/traits.ts'
 import { actsOnLinks, type CompiledFault, endOf, isLasting, linkUnder, staggerOf, stopsForGood } from './link-rules.ts'
 import { votingPower } from './quorum.ts'
 import type { TestnetFacts } from './record.ts'
-import { runLength, SAMPLE_MS } from './run-length.ts'
+import { observeMs, runLength, SAMPLE_MS } from './run-length.ts'
 import { matchingNodes } from './select.ts'
 import { plannedConnectivity, plannedOutages, plannedSpan } from './timeline.ts'
 import { triggerText, watchedNodes, whyNeverBegins } from './triggers.ts'
@@ -457,7 +457,7 @@ function promiseWarnings(experiment: Experiment, { finality, blocks, validators 
 function chanceWarnings(experiment: Experiment, faults: readonly PlannedFault[], testnet: TestnetFacts): Warning[] {
   if (hasRotation(testnet)) return []
   const phases = [
-    { fault: undefined, during: 'faults', ms: coveredMs(faults) },
+    { fault: undefined, during: 'faults', ms: faults.length > 0 ? coveredMs(faults) : observeMs(experiment, testnet) },
     ...faults.map((fault, index) => ({
       fault: fault.name,
       during: writtenName(experiment.faults[index]!),

@@ -145,3 +145,14 @@ test.each([
   const block = { kind: 'block', height: 7, from: 'unknown', ...fields } as NodeEvent
   expect(eventTypes.signed.heightIn!(block, net.nodes[0]!, 0)).toBe(height)
 })
+
+test.each([
+  [20_000, /cannot fail in 20.0 s/],
+  [3_600_000, /^$/],
+])('without faults, the plan compares a limit on the block rate with an observation of %i ms', (observeMs, text) => {
+  const { heal, ...others } = experimentOf('name: a, kill: {}')
+  const limits = [{ figure: 'blockRate', during: 'faults', atLeast: 0.5 }] as const
+  const experiment = { ...others, faults: [], limits, heal: { ...heal, observeMs } }
+  const { warnings } = planExperiment(experiment, testnetOf('trellis'))
+  expect(warnings.map(({ text }) => text).join()).toMatch(text)
+})
