@@ -6,7 +6,7 @@ import { OVERLOADED_RUN } from '../../tools/ci/repeats.ts'
 type Judged = Pick<Verdict, 'result' | 'reason' | 'findings'>
 
 /** Whether the run is inconclusive because the machine was overloaded, and for no other reason. */
-export function isOnlyOverloaded(verdict: Judged): boolean {
+function isOnlyOverloaded(verdict: Judged): boolean {
   const { result, findings } = verdict
   const overload = overloadOf(verdict)
   if (result !== 'inconclusive' || overload === undefined) return false

@@ -25,7 +25,7 @@ const sourceVersion = (folder: string): string => {
   return hash('sha256', Buffer.concat(texts)).slice(0, 8)
 }
 
-export const testTools = {
+const testTools = {
   /** The oldest line that the README allows. */
   'Helm 3': helm(3, 'v3.14.4'),
   'Helm 4': helm(4, 'v4.2.0'),

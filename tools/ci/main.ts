@@ -70,6 +70,8 @@ async function tests(name: string, command: readonly string[], files: readonly T
     const expected = files.map(({ path }) => path)
     const options = [
       `--reporter=${inRepository('tools/ci/reporter.ts')}`,
+      // Vitest takes a path for a pattern, so local/x.test.ts would also select test/local/x.test.ts.
+      ...new Set(files.flatMap(({ project }) => (project === 'cluster' ? [] : `--project=${project}`))),
       ...laterTags[selection.tier].map(tag => `--tagsFilter=!${tag}`),
     ]
     const code = await step(name, [...command, ...expected.map(inRepository), ...options], {

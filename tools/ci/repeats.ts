@@ -5,10 +5,3 @@ export const OVERLOADED_RUN = 'only an overloaded machine made the run inconclus
 
 /** Vitest's option `retry`. */
 export const retryOnOverload = { count: 1, condition: new RegExp(`^${OVERLOADED_RUN}`) }
-
-declare module 'vitest' {
-  interface TaskMeta {
-    /** The message of the error after which the setup of a file or a group was repeated. */
-    repeatedAfter?: string
-  }
-}

@@ -12,12 +12,8 @@ import { summarizeTally, type TallyRules, tallyReport } from './tally.ts'
 const overloaded = `throw new Error('${OVERLOADED_RUN}: late')`
 const files = {
   overload: `let tries = 0; test('one', () => { if (++tries < 2) ${overloaded} })`,
-  'overload-in-setup': `import { beforeAllLive } from '${join(process.cwd(), 'test/support/before-all-live.ts')}'
-    let tries = 0; beforeAllLive(async () => { if (++tries < 2) ${overloaded} }); test('one', () => {})`,
   'overload-twice': `let tries = 0; test('one', () => { if (++tries < 3) ${overloaded} })`,
   flaky: `let tries = 0; test('one', () => expect(++tries).toBe(2))`,
-  'flaky-setup': `import { beforeAllLive } from '${join(process.cwd(), 'test/support/before-all-live.ts')}'
-    let tries = 0; beforeAllLive(async () => expect(++tries).toBe(2)); test('one', () => {})`,
   mixed: `test('good', () => {})
     test('bad', () => expect(1, 'one is not two').toBe(2))
     test('long', () => expect('late', 'line\\n'.repeat(99)).toBe('early'))
@@ -90,7 +86,6 @@ test.each([
   ['retry', /passed on a retry/],
   ['overload-twice', /overloaded machine/],
   ['flaky', /expected 1 to be 2/],
-  ['flaky-setup', /expected 1 to be 2/],
   ['all-tagged', /ran no test/],
   ['absent', /did not run/],
 ])('fails the file %s', (name, failure) => {
@@ -99,13 +94,12 @@ test.each([
 
 test('repeats a test or a setup once after an overloaded run, and names and counts these', () => {
   expect(
-    summarizeTally(tallyOf(['overload', 'overload-in-setup']))
+    summarizeTally(tallyOf(['overload']))
       .split('\n')
       .toSorted(),
   ).toEqual([
-    '2 passed, 0 failed',
-    'live runs repeated because the machine was overloaded: 2',
-    `repeated: overload-in-setup.test.ts: ${OVERLOADED_RUN}: late`,
+    '1 passed, 0 failed',
+    'live runs repeated because the machine was overloaded: 1',
     `repeated: overload.test.ts: one: ${OVERLOADED_RUN}: late`,
   ])
 })

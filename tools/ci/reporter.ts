@@ -63,8 +63,6 @@ function reportFile(module: TestModule): FileReport {
   const repeats: string[] = []
   for (const [name, group] of [[path, module] as const, ...suites]) {
     if (group.errors().length > 0) failures.push(paragraph(`failed: ${name}`, group.errors()))
-    const { repeatedAfter } = group.meta()
-    if (repeatedAfter) repeats.push(`repeated: ${name}: ${repeatedAfter}`)
   }
   const skipped: SkippedTest[] = []
   let passed = 0
