@@ -1,4 +1,4 @@
-// Generated from the schemas in api/ by `npm run generate`.
+// Generated from the schemas in api/ and chaos/ by `npm run generate`.
 
 /**
  * A blockchain test network, which runs on one machine or on Kubernetes.
@@ -315,37 +315,11 @@ export interface TestnetDocument {
       /**
        * How Trellis' own nodes find peers.
        */
-      discovery?: {
-        /**
-         * The node dials the nodes of role `bootstrap`. Default: `true`, or `false` with fixed peers (`topology.shape`).
-         */
-        bootstrap?: boolean
-        /**
-         * The node looks for peers in the distributed hash table. For the stack gossipsub only. Default: `true`, or `false` with fixed peers (`topology.shape`).
-         */
-        dht?: boolean
-        /**
-         * The node requests addresses from its peers. Default: `true`, or `false` with fixed peers (`topology.shape`).
-         */
-        exchange?: boolean
-      }
+      discovery?: SpecNetworkDiscovery
       /**
        * Connection limits of Trellis' own nodes.
        */
-      limits?: {
-        /**
-         * Number of connections that the node opens and keeps, besides those to fixed peers. Default: `8`; `125` with the stack casper; `0` with fixed peers (`topology.shape`). From 0 to 125.
-         */
-        outbound?: number
-        /**
-         * Maximum number of connections that the node accepts. Default: `125`. From 0 to 1000.
-         */
-        inbound?: number
-        /**
-         * Maximum number of connections with one IP address. Default: `8`. From 1 to 1000.
-         */
-        perHost?: number
-      }
+      limits?: SpecNetworkLimits
       /**
        * Switches for the defences of Trellis' own nodes, to measure what each one prevents (docs/attacks.md).
        */
@@ -422,40 +396,7 @@ export interface TestnetDocument {
       /**
        * Parameters of the stack gossipsub, named as in its specification. Other stacks refuse them.
        */
-      gossipsub?: {
-        /**
-         * Target number of peers in the mesh of a topic. It must be between `dLow` and `dHigh`. Default: `6`. From 0 to 64.
-         */
-        d?: number
-        /**
-         * With fewer mesh peers than this, the node grafts more. Default: `5`. From 0 to 64.
-         */
-        dLow?: number
-        /**
-         * With more mesh peers than this, the node prunes some. Default: `12`. From 0 to 64.
-         */
-        dHigh?: number
-        /**
-         * Minimum number of peers outside the mesh that learn of new messages at each heartbeat. Default: `6`. From 0 to 64.
-         */
-        dLazy?: number
-        /**
-         * Minimum number of outbound connections in the mesh. It must be 0, or below `dLow` and at most half of `d`. Default: `2`. From 0 to 64.
-         */
-        dOut?: number
-        /**
-         * Number of mesh peers that are kept for their score when the mesh is pruned. It must not exceed `d`. Default: `4`. From 0 to 64.
-         */
-        dScore?: number
-        /**
-         * Interval at which the node maintains its mesh and announces recent messages. Default: `700ms`. A duration, from `50ms` to `60s`.
-         */
-        heartbeat?: string
-        /**
-         * How long the node keeps the peers of a topic that it publishes to without subscribing. Default: `60s`. A duration, from `1s` to `1h`.
-         */
-        fanoutTtl?: string
-      }
+      gossipsub?: SpecNetworkGossipsub
       /**
        * Parameters of the stack casper, which spreads items by infection gossip. Other stacks refuse them.
        */
@@ -510,123 +451,15 @@ export interface TestnetDocument {
       /**
        * CPU and memory of each node. Default: on Kubernetes the values of the operator's chart, and otherwise no limits.
        */
-      resources?: {
-        /**
-         * What Kubernetes reserves for each node. It must not exceed `limits`.
-         */
-        requests?: {
-          /**
-           * CPU time in cores; `250m` is a quarter of a core. An amount of CPU, from `1m` to `1024`.
-           */
-          cpu?: number | string
-          /**
-           * Memory as a Kubernetes quantity; a plain number counts bytes. An amount of memory, from `1Mi` to `16Ti`.
-           */
-          memory?: number | string
-        }
-        /**
-         * What each node may use at most, also on one machine. There a limit on CPU needs Linux.
-         */
-        limits?: {
-          /**
-           * CPU time in cores; `250m` is a quarter of a core. An amount of CPU, from `1m` to `1024`.
-           */
-          cpu?: number | string
-          /**
-           * Memory as a Kubernetes quantity; a plain number counts bytes. An amount of memory, from `1Mi` to `16Ti`.
-           */
-          memory?: number | string
-        }
-      }
+      resources?: SpecDefaultsResources
       /**
        * On Kubernetes: a persistent volume for each node. Default: none, so a node's data is deleted with its pod.
        */
-      storage?: {
-        /**
-         * Size of each volume. Default: `1Gi`. An amount of storage, from `16Mi` to `64Ti`.
-         */
-        size?: number | string
-        /**
-         * Class of the volumes. It cannot change once a group has volumes. Default: the cluster's default class. The name of a StorageClass, such as `standard`. At most 253 characters.
-         */
-        className?: string
-        /**
-         * What happens to the volumes of the nodes that a lower `count` removes. Default: `Delete`.
-         */
-        whenScaled?: 'Retain' | 'Delete'
-      }
+      storage?: SpecDefaultsStorage
       /**
        * On Kubernetes: the placement, labels and annotations of the pods (docs/platform.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs.
        */
-      pod?: {
-        /**
-         * Further labels. Those that Trellis and Kubernetes set are refused.
-         */
-        labels?: {
-          [k: string]: string
-        }
-        /**
-         * Further annotations. Those of `trellis.dev` are refused.
-         */
-        annotations?: {
-          [k: string]: string
-        }
-        /**
-         * Labels that the machine of a pod must have.
-         */
-        nodeSelector?: {
-          [k: string]: string
-        }
-        /**
-         * Taints of machines that the pods tolerate. At most 32 items.
-         *
-         * @maxItems 32
-         */
-        tolerations?: {
-          /**
-           * Key of the taint. Default: any key, with the operator `Exists`. At most 317 characters.
-           */
-          key?: string
-          /**
-           * `Exists` accepts any value. Default: `Equal`.
-           */
-          operator?: 'Equal' | 'Exists'
-          /**
-           * Value of the taint. At most 63 characters.
-           */
-          value?: string
-          /**
-           * Effect of the taint. Default: any.
-           */
-          effect?: 'NoSchedule' | 'PreferNoSchedule' | 'NoExecute'
-          /**
-           * With `NoExecute`: how long the pod stays on a tainted machine. Default: for ever.
-           */
-          tolerationSeconds?: number
-        }[]
-        /**
-         * As `spec.affinity` of a pod.
-         */
-        affinity?: {
-          [k: string]: unknown
-        }
-        /**
-         * As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items.
-         *
-         * @maxItems 8
-         */
-        topologySpreadConstraints?: {
-          [k: string]: unknown
-        }[]
-        /**
-         * The PriorityClass of the pods. A name, such as `testnets`. At most 253 characters.
-         */
-        priorityClassName?: string
-        /**
-         * The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `nodes.serviceAccounts`. Default: `default`. A name, such as `testnet-nodes`. At most 253 characters.
-         */
-        serviceAccountName?: string
-      }
+      pod?: SpecDefaultsPod
     }
     /**
      * The nodes, in groups that share a role and settings. At least one group must produce blocks. From 1 to 64 items.
@@ -880,123 +713,15 @@ export interface TestnetDocument {
       /**
        * CPU and memory of each node. Default: on Kubernetes the values of the operator's chart, and otherwise no limits.
        */
-      resources?: {
-        /**
-         * What Kubernetes reserves for each node. It must not exceed `limits`.
-         */
-        requests?: {
-          /**
-           * CPU time in cores; `250m` is a quarter of a core. An amount of CPU, from `1m` to `1024`.
-           */
-          cpu?: number | string
-          /**
-           * Memory as a Kubernetes quantity; a plain number counts bytes. An amount of memory, from `1Mi` to `16Ti`.
-           */
-          memory?: number | string
-        }
-        /**
-         * What each node may use at most, also on one machine. There a limit on CPU needs Linux.
-         */
-        limits?: {
-          /**
-           * CPU time in cores; `250m` is a quarter of a core. An amount of CPU, from `1m` to `1024`.
-           */
-          cpu?: number | string
-          /**
-           * Memory as a Kubernetes quantity; a plain number counts bytes. An amount of memory, from `1Mi` to `16Ti`.
-           */
-          memory?: number | string
-        }
-      }
+      resources?: SpecDefaultsResources
       /**
        * On Kubernetes: a persistent volume for each node. Default: none, so a node's data is deleted with its pod.
        */
-      storage?: {
-        /**
-         * Size of each volume. Default: `1Gi`. An amount of storage, from `16Mi` to `64Ti`.
-         */
-        size?: number | string
-        /**
-         * Class of the volumes. It cannot change once a group has volumes. Default: the cluster's default class. The name of a StorageClass, such as `standard`. At most 253 characters.
-         */
-        className?: string
-        /**
-         * What happens to the volumes of the nodes that a lower `count` removes. Default: `Delete`.
-         */
-        whenScaled?: 'Retain' | 'Delete'
-      }
+      storage?: SpecDefaultsStorage
       /**
        * On Kubernetes: the placement, labels and annotations of the pods (docs/platform.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs.
        */
-      pod?: {
-        /**
-         * Further labels. Those that Trellis and Kubernetes set are refused.
-         */
-        labels?: {
-          [k: string]: string
-        }
-        /**
-         * Further annotations. Those of `trellis.dev` are refused.
-         */
-        annotations?: {
-          [k: string]: string
-        }
-        /**
-         * Labels that the machine of a pod must have.
-         */
-        nodeSelector?: {
-          [k: string]: string
-        }
-        /**
-         * Taints of machines that the pods tolerate. At most 32 items.
-         *
-         * @maxItems 32
-         */
-        tolerations?: {
-          /**
-           * Key of the taint. Default: any key, with the operator `Exists`. At most 317 characters.
-           */
-          key?: string
-          /**
-           * `Exists` accepts any value. Default: `Equal`.
-           */
-          operator?: 'Equal' | 'Exists'
-          /**
-           * Value of the taint. At most 63 characters.
-           */
-          value?: string
-          /**
-           * Effect of the taint. Default: any.
-           */
-          effect?: 'NoSchedule' | 'PreferNoSchedule' | 'NoExecute'
-          /**
-           * With `NoExecute`: how long the pod stays on a tainted machine. Default: for ever.
-           */
-          tolerationSeconds?: number
-        }[]
-        /**
-         * As `spec.affinity` of a pod.
-         */
-        affinity?: {
-          [k: string]: unknown
-        }
-        /**
-         * As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items.
-         *
-         * @maxItems 8
-         */
-        topologySpreadConstraints?: {
-          [k: string]: unknown
-        }[]
-        /**
-         * The PriorityClass of the pods. A name, such as `testnets`. At most 253 characters.
-         */
-        priorityClassName?: string
-        /**
-         * The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `nodes.serviceAccounts`. Default: `default`. A name, such as `testnet-nodes`. At most 253 characters.
-         */
-        serviceAccountName?: string
-      }
+      pod?: SpecDefaultsPod
       /**
        * On Kubernetes: opens the endpoints of the nodes to applications. The group gets a Service `TESTNET-GROUP`, and a Secret `TESTNET-GROUP.env` with its URLs, the chain id and funded keys. `{}` is enough for the testnet's namespace (docs/platform.md). Default: closed.
        */
@@ -1112,79 +837,7 @@ export interface TestnetDocument {
       /**
        * Network settings of this group. They override `spec.network`, field by field.
        */
-      network?: {
-        /**
-         * How Trellis' own nodes find peers.
-         */
-        discovery?: {
-          /**
-           * The node dials the nodes of role `bootstrap`. Default: `true`, or `false` with fixed peers (`topology.shape`).
-           */
-          bootstrap?: boolean
-          /**
-           * The node looks for peers in the distributed hash table. For the stack gossipsub only. Default: `true`, or `false` with fixed peers (`topology.shape`).
-           */
-          dht?: boolean
-          /**
-           * The node requests addresses from its peers. Default: `true`, or `false` with fixed peers (`topology.shape`).
-           */
-          exchange?: boolean
-        }
-        /**
-         * Connection limits of Trellis' own nodes.
-         */
-        limits?: {
-          /**
-           * Number of connections that the node opens and keeps, besides those to fixed peers. Default: `8`; `125` with the stack casper; `0` with fixed peers (`topology.shape`). From 0 to 125.
-           */
-          outbound?: number
-          /**
-           * Maximum number of connections that the node accepts. Default: `125`. From 0 to 1000.
-           */
-          inbound?: number
-          /**
-           * Maximum number of connections with one IP address. Default: `8`. From 1 to 1000.
-           */
-          perHost?: number
-        }
-        /**
-         * Parameters of the stack gossipsub, named as in its specification. Other stacks refuse them.
-         */
-        gossipsub?: {
-          /**
-           * Target number of peers in the mesh of a topic. It must be between `dLow` and `dHigh`. Default: `6`. From 0 to 64.
-           */
-          d?: number
-          /**
-           * With fewer mesh peers than this, the node grafts more. Default: `5`. From 0 to 64.
-           */
-          dLow?: number
-          /**
-           * With more mesh peers than this, the node prunes some. Default: `12`. From 0 to 64.
-           */
-          dHigh?: number
-          /**
-           * Minimum number of peers outside the mesh that learn of new messages at each heartbeat. Default: `6`. From 0 to 64.
-           */
-          dLazy?: number
-          /**
-           * Minimum number of outbound connections in the mesh. It must be 0, or below `dLow` and at most half of `d`. Default: `2`. From 0 to 64.
-           */
-          dOut?: number
-          /**
-           * Number of mesh peers that are kept for their score when the mesh is pruned. It must not exceed `d`. Default: `4`. From 0 to 64.
-           */
-          dScore?: number
-          /**
-           * Interval at which the node maintains its mesh and announces recent messages. Default: `700ms`. A duration, from `50ms` to `60s`.
-           */
-          heartbeat?: string
-          /**
-           * How long the node keeps the peers of a topic that it publishes to without subscribing. Default: `60s`. A duration, from `1s` to `1h`.
-           */
-          fanoutTtl?: string
-        }
-      }
+      network?: SpecGroupsNetwork
       /**
        * Settings of single nodes. They override the group's. At most 1024 items.
        *
@@ -1214,79 +867,7 @@ export interface TestnetDocument {
         /**
          * Network settings of this node. They override the group's, field by field.
          */
-        network?: {
-          /**
-           * How Trellis' own nodes find peers.
-           */
-          discovery?: {
-            /**
-             * The node dials the nodes of role `bootstrap`. Default: `true`, or `false` with fixed peers (`topology.shape`).
-             */
-            bootstrap?: boolean
-            /**
-             * The node looks for peers in the distributed hash table. For the stack gossipsub only. Default: `true`, or `false` with fixed peers (`topology.shape`).
-             */
-            dht?: boolean
-            /**
-             * The node requests addresses from its peers. Default: `true`, or `false` with fixed peers (`topology.shape`).
-             */
-            exchange?: boolean
-          }
-          /**
-           * Connection limits of Trellis' own nodes.
-           */
-          limits?: {
-            /**
-             * Number of connections that the node opens and keeps, besides those to fixed peers. Default: `8`; `125` with the stack casper; `0` with fixed peers (`topology.shape`). From 0 to 125.
-             */
-            outbound?: number
-            /**
-             * Maximum number of connections that the node accepts. Default: `125`. From 0 to 1000.
-             */
-            inbound?: number
-            /**
-             * Maximum number of connections with one IP address. Default: `8`. From 1 to 1000.
-             */
-            perHost?: number
-          }
-          /**
-           * Parameters of the stack gossipsub, named as in its specification. Other stacks refuse them.
-           */
-          gossipsub?: {
-            /**
-             * Target number of peers in the mesh of a topic. It must be between `dLow` and `dHigh`. Default: `6`. From 0 to 64.
-             */
-            d?: number
-            /**
-             * With fewer mesh peers than this, the node grafts more. Default: `5`. From 0 to 64.
-             */
-            dLow?: number
-            /**
-             * With more mesh peers than this, the node prunes some. Default: `12`. From 0 to 64.
-             */
-            dHigh?: number
-            /**
-             * Minimum number of peers outside the mesh that learn of new messages at each heartbeat. Default: `6`. From 0 to 64.
-             */
-            dLazy?: number
-            /**
-             * Minimum number of outbound connections in the mesh. It must be 0, or below `dLow` and at most half of `d`. Default: `2`. From 0 to 64.
-             */
-            dOut?: number
-            /**
-             * Number of mesh peers that are kept for their score when the mesh is pruned. It must not exceed `d`. Default: `4`. From 0 to 64.
-             */
-            dScore?: number
-            /**
-             * Interval at which the node maintains its mesh and announces recent messages. Default: `700ms`. A duration, from `50ms` to `60s`.
-             */
-            heartbeat?: string
-            /**
-             * How long the node keeps the peers of a topic that it publishes to without subscribing. Default: `60s`. A duration, from `1s` to `1h`.
-             */
-            fanoutTtl?: string
-          }
-        }
+        network?: SpecGroupsNetwork
       }[]
     }[]
     /**
@@ -1341,28 +922,7 @@ export interface TestnetDocument {
          *
          * @maxItems 32
          */
-        tolerations?: {
-          /**
-           * Key of the taint. Default: any key, with the operator `Exists`. At most 317 characters.
-           */
-          key?: string
-          /**
-           * `Exists` accepts any value. Default: `Equal`.
-           */
-          operator?: 'Equal' | 'Exists'
-          /**
-           * Value of the taint. At most 63 characters.
-           */
-          value?: string
-          /**
-           * Effect of the taint. Default: any.
-           */
-          effect?: 'NoSchedule' | 'PreferNoSchedule' | 'NoExecute'
-          /**
-           * With `NoExecute`: how long the pod stays on a tainted machine. Default: for ever.
-           */
-          tolerationSeconds?: number
-        }[]
+        tolerations?: SpecDefaultsPodTolerations[]
         /**
          * As `spec.affinity` of a pod.
          */
@@ -1392,6 +952,195 @@ export interface TestnetDocument {
      */
     ttl?: string
   }
+}
+
+interface SpecNetworkDiscovery {
+  /**
+   * The node dials the nodes of role `bootstrap`. Default: `true`, or `false` with fixed peers (`topology.shape`).
+   */
+  bootstrap?: boolean
+  /**
+   * The node looks for peers in the distributed hash table. For the stack gossipsub only. Default: `true`, or `false` with fixed peers (`topology.shape`).
+   */
+  dht?: boolean
+  /**
+   * The node requests addresses from its peers. Default: `true`, or `false` with fixed peers (`topology.shape`).
+   */
+  exchange?: boolean
+}
+
+interface SpecNetworkLimits {
+  /**
+   * Number of connections that the node opens and keeps, besides those to fixed peers. Default: `8`; `125` with the stack casper; `0` with fixed peers (`topology.shape`). From 0 to 125.
+   */
+  outbound?: number
+  /**
+   * Maximum number of connections that the node accepts. Default: `125`. From 0 to 1000.
+   */
+  inbound?: number
+  /**
+   * Maximum number of connections with one IP address. Default: `8`. From 1 to 1000.
+   */
+  perHost?: number
+}
+
+interface SpecNetworkGossipsub {
+  /**
+   * Target number of peers in the mesh of a topic. It must be between `dLow` and `dHigh`. Default: `6`. From 0 to 64.
+   */
+  d?: number
+  /**
+   * With fewer mesh peers than this, the node grafts more. Default: `5`. From 0 to 64.
+   */
+  dLow?: number
+  /**
+   * With more mesh peers than this, the node prunes some. Default: `12`. From 0 to 64.
+   */
+  dHigh?: number
+  /**
+   * Minimum number of peers outside the mesh that learn of new messages at each heartbeat. Default: `6`. From 0 to 64.
+   */
+  dLazy?: number
+  /**
+   * Minimum number of outbound connections in the mesh. It must be 0, or below `dLow` and at most half of `d`. Default: `2`. From 0 to 64.
+   */
+  dOut?: number
+  /**
+   * Number of mesh peers that are kept for their score when the mesh is pruned. It must not exceed `d`. Default: `4`. From 0 to 64.
+   */
+  dScore?: number
+  /**
+   * Interval at which the node maintains its mesh and announces recent messages. Default: `700ms`. A duration, from `50ms` to `60s`.
+   */
+  heartbeat?: string
+  /**
+   * How long the node keeps the peers of a topic that it publishes to without subscribing. Default: `60s`. A duration, from `1s` to `1h`.
+   */
+  fanoutTtl?: string
+}
+
+interface SpecDefaultsResourcesRequests {
+  /**
+   * CPU time in cores; `250m` is a quarter of a core. An amount of CPU, from `1m` to `1024`.
+   */
+  cpu?: number | string
+  /**
+   * Memory as a Kubernetes quantity; a plain number counts bytes. An amount of memory, from `1Mi` to `16Ti`.
+   */
+  memory?: number | string
+}
+
+interface SpecDefaultsResources {
+  /**
+   * What Kubernetes reserves for each node. It must not exceed `limits`.
+   */
+  requests?: SpecDefaultsResourcesRequests
+  /**
+   * What each node may use at most, also on one machine. There a limit on CPU needs Linux.
+   */
+  limits?: SpecDefaultsResourcesRequests
+}
+
+interface SpecDefaultsStorage {
+  /**
+   * Size of each volume. Default: `1Gi`. An amount of storage, from `16Mi` to `64Ti`.
+   */
+  size?: number | string
+  /**
+   * Class of the volumes. It cannot change once a group has volumes. Default: the cluster's default class. The name of a StorageClass, such as `standard`. At most 253 characters.
+   */
+  className?: string
+  /**
+   * What happens to the volumes of the nodes that a lower `count` removes. Default: `Delete`.
+   */
+  whenScaled?: 'Retain' | 'Delete'
+}
+
+interface SpecDefaultsPodTolerations {
+  /**
+   * Key of the taint. Default: any key, with the operator `Exists`. At most 317 characters.
+   */
+  key?: string
+  /**
+   * `Exists` accepts any value. Default: `Equal`.
+   */
+  operator?: 'Equal' | 'Exists'
+  /**
+   * Value of the taint. At most 63 characters.
+   */
+  value?: string
+  /**
+   * Effect of the taint. Default: any.
+   */
+  effect?: 'NoSchedule' | 'PreferNoSchedule' | 'NoExecute'
+  /**
+   * With `NoExecute`: how long the pod stays on a tainted machine. Default: for ever.
+   */
+  tolerationSeconds?: number
+}
+
+interface SpecDefaultsPod {
+  /**
+   * Further labels. Those that Trellis and Kubernetes set are refused.
+   */
+  labels?: {
+    [k: string]: string
+  }
+  /**
+   * Further annotations. Those of `trellis.dev` are refused.
+   */
+  annotations?: {
+    [k: string]: string
+  }
+  /**
+   * Labels that the machine of a pod must have.
+   */
+  nodeSelector?: {
+    [k: string]: string
+  }
+  /**
+   * Taints of machines that the pods tolerate. At most 32 items.
+   *
+   * @maxItems 32
+   */
+  tolerations?: SpecDefaultsPodTolerations[]
+  /**
+   * As `spec.affinity` of a pod.
+   */
+  affinity?: {
+    [k: string]: unknown
+  }
+  /**
+   * As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items.
+   *
+   * @maxItems 8
+   */
+  topologySpreadConstraints?: {
+    [k: string]: unknown
+  }[]
+  /**
+   * The PriorityClass of the pods. A name, such as `testnets`. At most 253 characters.
+   */
+  priorityClassName?: string
+  /**
+   * The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `nodes.serviceAccounts`. Default: `default`. A name, such as `testnet-nodes`. At most 253 characters.
+   */
+  serviceAccountName?: string
+}
+
+interface SpecGroupsNetwork {
+  /**
+   * How Trellis' own nodes find peers.
+   */
+  discovery?: SpecNetworkDiscovery
+  /**
+   * Connection limits of Trellis' own nodes.
+   */
+  limits?: SpecNetworkLimits
+  /**
+   * Parameters of the stack gossipsub, named as in its specification. Other stacks refuse them.
+   */
+  gossipsub?: SpecNetworkGossipsub
 }
 
 /**
@@ -1501,36 +1250,7 @@ export interface ExperimentDocument {
         /**
          * The nodes at which the `event` counts. Default: all nodes.
          */
-        nodes?: {
-          /**
-           * Only nodes of these groups. From 1 to 1024 items.
-           *
-           * @minItems 1
-           * @maxItems 1024
-           */
-          groups?: string[]
-          /**
-           * Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
-           *
-           * @minItems 1
-           * @maxItems 1024
-           */
-          roles?: string[]
-          /**
-           * Only nodes in these regions. From 1 to 1024 items.
-           *
-           * @minItems 1
-           * @maxItems 1024
-           */
-          regions?: string[]
-          /**
-           * Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
-           *
-           * @minItems 1
-           * @maxItems 1024
-           */
-          names?: string[]
-        }
+        nodes?: SpecFaultsWhenNodes
         /**
          * Time from what was awaited to the start. Default: `0s`. A duration, at most `1h`.
          */
@@ -1650,30 +1370,15 @@ export interface ExperimentDocument {
       /**
        * Shuts the selected nodes down gracefully and starts them again immediately.
        */
-      restart?: {
-        /**
-         * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
-         */
-        stagger?: string
-      }
+      restart?: SpecFaultsRestart
       /**
        * Freezes the processes of the selected nodes until the fault ends. Their connections stay open.
        */
-      pause?: {
-        /**
-         * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
-         */
-        stagger?: string
-      }
+      pause?: SpecFaultsRestart
       /**
        * Kills the processes of the selected nodes, and drops what they wrote to their files and did not sync. They start again when the fault ends.
        */
-      powerLoss?: {
-        /**
-         * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
-         */
-        stagger?: string
-      }
+      powerLoss?: SpecFaultsRestart
       /**
        * Makes the disks of the selected nodes full, slow or failing, or damages their files. Needs `damage`, or any of `full`, `delay` and `errors`.
        */
@@ -1916,36 +1621,7 @@ export interface ExperimentDocument {
       /**
        * Each node that matches all criteria must keep the limit by itself. Default: all nodes, or for the `lag` during one fault its targets.
        */
-      select?: {
-        /**
-         * Only nodes of these groups. From 1 to 1024 items.
-         *
-         * @minItems 1
-         * @maxItems 1024
-         */
-        groups?: string[]
-        /**
-         * Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
-         *
-         * @minItems 1
-         * @maxItems 1024
-         */
-        roles?: string[]
-        /**
-         * Only nodes in these regions. From 1 to 1024 items.
-         *
-         * @minItems 1
-         * @maxItems 1024
-         */
-        regions?: string[]
-        /**
-         * Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
-         *
-         * @minItems 1
-         * @maxItems 1024
-         */
-        names?: string[]
-      }
+      select?: SpecFaultsWhenNodes
       /**
        * Lowest value that passes, in the unit of the figure. For example `3` or `10s`. At most 32 characters.
        */
@@ -2096,4 +1772,42 @@ export interface ExperimentDocument {
      */
     abort?: boolean
   }
+}
+
+interface SpecFaultsWhenNodes {
+  /**
+   * Only nodes of these groups. From 1 to 1024 items.
+   *
+   * @minItems 1
+   * @maxItems 1024
+   */
+  groups?: string[]
+  /**
+   * Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
+   *
+   * @minItems 1
+   * @maxItems 1024
+   */
+  roles?: string[]
+  /**
+   * Only nodes in these regions. From 1 to 1024 items.
+   *
+   * @minItems 1
+   * @maxItems 1024
+   */
+  regions?: string[]
+  /**
+   * Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
+   *
+   * @minItems 1
+   * @maxItems 1024
+   */
+  names?: string[]
+}
+
+interface SpecFaultsRestart {
+  /**
+   * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
+   */
+  stagger?: string
 }

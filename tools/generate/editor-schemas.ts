@@ -7,6 +7,8 @@ import { RANGE } from '../../api/units.ts'
 import { experimentSchema } from '../../chaos/experiment/schema.ts'
 import { type FieldSchema, toDocumentedSchema } from './documented.ts'
 
+const STYLE = { singleQuote: true, semi: false, printWidth: 120 }
+
 const kinds = [
   { kind: 'Testnet', schema: testnetSchema, file: 'schemas/testnet.json', type: 'TestnetDocument' },
   {
@@ -20,19 +22,34 @@ const kinds = [
 /** Returns the contents of the schemas and of sdk/library/spec.ts, by path. */
 export async function editorFiles(): Promise<Record<string, string>> {
   const files: Record<string, string> = {}
-  const types = ['// Generated from the schemas in api/ by `npm run generate`.\n']
+  const types = ['// Generated from the schemas in api/ and chaos/ by `npm run generate`.\n']
   for (const { kind, schema, file, type } of kinds) {
     const json = toEditorSchema(schema, kind)
     files[file] = `${JSON.stringify({ title: kind, ...json }, null, 2)}\n`
-    types.push(
-      await compile(json as JSONSchema, type, {
-        bannerComment: '',
-        ignoreMinAndMaxItems: true,
-        style: { singleQuote: true, semi: false, printWidth: 120 },
-      }),
-    )
+    types.push(await typesOf(json, type))
   }
   return { ...files, 'sdk/library/spec.ts': types.join('\n') }
+}
+
+/** Returns the type of a document. An object that several fields share is declared once, and named after the first of them. */
+async function typesOf(document: FieldSchema, type: string): Promise<string> {
+  const whole = JSON.stringify(document)
+  const names = new Map<string, string>()
+  const shared = new Map<string, FieldSchema>()
+  const withNames = (node: FieldSchema, path: readonly string[]): FieldSchema => {
+    const inner = mapChildren(node, (child, field) => withNames(child, field ? [...path, field] : path))
+    const fields = JSON.stringify(node.properties)
+    if (!fields || whole.indexOf(fields) === whole.lastIndexOf(fields)) return inner
+    const key = JSON.stringify([fields, node.required])
+    const name = names.getOrInsert(key, path.map(field => field[0]!.toUpperCase() + field.slice(1)).join(''))
+    shared.getOrInsert(name, { ...inner, description: undefined })
+    return { description: node.description, tsType: name } as FieldSchema
+  }
+  const options = { bannerComment: '', ignoreMinAndMaxItems: true, style: STYLE }
+  const texts = [await compile(withNames(document, []) as JSONSchema, type, options)]
+  for (const [name, schema] of shared)
+    texts.push((await compile(schema as JSONSchema, name, options)).replace(/^export /, ''))
+  return texts.join('\n')
 }
 
 const toEditorSchema = (schema: z.ZodType, kind: string): FieldSchema =>
@@ -41,17 +58,22 @@ const toEditorSchema = (schema: z.ZodType, kind: string): FieldSchema =>
 /** Removes our own keywords, and the titles: the descriptions include them, and each would become a named type. */
 function withStandardKeywords(node: FieldSchema): FieldSchema {
   const { title: _title, [RANGE]: _range, [ANY_VALUE]: isOpen, ...rest } = node
-  const { properties, additionalProperties: values, items, anyOf } = node
-  const fields = Object.entries(properties ?? {}).map(([name, field]) => [name, withStandardKeywords(field)])
-  const standard: FieldSchema = {
-    ...rest,
-    ...(properties && { properties: Object.fromEntries(fields) }),
-    ...(typeof values === 'object' && { additionalProperties: withStandardKeywords(values) }),
-    ...(items && { items: withStandardKeywords(items) }),
-    ...(anyOf && { anyOf: anyOf.map(withStandardKeywords) }),
-  }
-  if (!isOpen || !properties) return standard
+  const standard = mapChildren(rest, withStandardKeywords)
+  if (!isOpen || !node.properties) return standard
   // zod describes only the long form of a client, into which the parser turns a name.
   const { description, examples: _examples, ...longForm } = standard
   return { description, anyOf: [{ type: 'string', enum: clientNames }, longForm] }
+}
+
+/** Returns the schema with each schema directly below it changed. `field` is the name of a property. */
+function mapChildren(node: FieldSchema, change: (child: FieldSchema, field?: string) => FieldSchema): FieldSchema {
+  const { properties, additionalProperties: values, items, anyOf } = node
+  const fields = Object.entries(properties ?? {}).map(([name, field]) => [name, change(field, name)])
+  return {
+    ...node,
+    ...(properties && { properties: Object.fromEntries(fields) }),
+    ...(typeof values === 'object' && { additionalProperties: change(values) }),
+    ...(items && { items: change(items) }),
+    ...(anyOf && { anyOf: anyOf.map(child => change(child)) }),
+  }
 }
