@@ -101,7 +101,10 @@ test('a run that uses a real timer stops and names the caller', async () => {
   const { code, stdout } = await cli.start(['chaos', 'run', file, '--simulated', '-o', 'json'], {
     NODE_OPTIONS: `--require ${join(cli.folder, culprit)}`,
   }).ended
-  expect(JSON.parse(stdout).reason).toMatch(/used a real timer .*culprit/s)
+  expect(JSON.parse(stdout)).toMatchObject({
+    result: 'inconclusive',
+    reason: expect.stringMatching(/used a real timer .*culprit/s),
+  })
   expect(code).not.toBe(0)
 })
 
