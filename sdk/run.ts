@@ -77,7 +77,7 @@ function judgeStored(record: RunRecord, file: string | undefined): Verdict {
 }
 
 /** The operator's runner has judged the record too. It may be of another version, and it saw a record that was not cut. */
-function worseOf(verdict: Verdict, reported: Verdict | undefined, progress: StepListener): Verdict {
+export function worseOf(verdict: Verdict, reported: Verdict | undefined, progress: StepListener): Verdict {
   if (!reported || reported.result === verdict.result) return verdict
   const said = reported.result.replace(/^./, letter => letter.toUpperCase())
   progress.line(`the status says ${said}, but the record was judged ${verdict.result}; the worse result counts`)

@@ -20,7 +20,7 @@ import { localDriver } from '../local/driver.ts'
 import { openSavedIfNamed } from '../local/saved.ts'
 import { PROGRAM } from '../program-names.ts'
 import { parseRun, readRun, secondsOf } from '../recorded-run.ts'
-import { type RunResult, run } from '../run.ts'
+import { type RunResult, run, worseOf } from '../run.ts'
 import { simulatedDriver } from '../simulated/driver.ts'
 import { checkArguments, checkLocalSettings, hostSettingsSchema, readHostInput, readSingleRun } from './inputs.ts'
 import { ScriptedRun, type SingleRun } from './scripted-run.ts'
@@ -141,9 +141,9 @@ export class LibraryHost implements Handlers {
     this.#scripts.delete(script)
   }
 
-  async judge({ record: input, own }: Request<'judge'>, signal: AbortSignal): Promise<JudgedRun> {
+  async judge({ record: input, own, earlier }: Request<'judge'>, signal: AbortSignal): Promise<JudgedRun> {
     const record = typeof input === 'string' ? readRun(input) : parseRun(JSON.stringify(input), 'the object')
-    return this.#judged({ record, verdict: judge(record, own) }, signal)
+    return this.#judged({ record, verdict: worseOf(judge(record, own), earlier, silent) }, signal)
   }
 
   async reports({ record, verdict }: Request<'reports'>): Promise<ReturnType<HostCalls['reports']>> {

@@ -53,7 +53,8 @@ export interface HostCalls {
   lift(request: { script: number; fault: string }): void
   finish(request: { script: number }): JudgedRun
   cancel(request: { script: number; hasFailed: boolean }): void
-  judge(request: { record: HostInput; own: readonly Finding[] }): JudgedRun
+  /** The result is never better than that of `earlier`, which may be the operator's. */
+  judge(request: { record: HostInput; own: readonly Finding[]; earlier?: Verdict }): JudgedRun
   reports(request: Pick<JudgedRun, 'record' | 'verdict'>): { report: string | undefined; junit: string }
   explore(request: { testnet: HostInput; options: SearchSettings }): SearchReport
   shrink(request: { experiment: HostInput; testnet: HostInput; options: SearchSettings }): SearchReport

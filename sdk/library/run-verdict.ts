@@ -16,8 +16,8 @@ export async function withChecks(host: HostProcess, run: JudgedRun, options: Jud
     const outcome = await runCheck(check, structuredClone(record!))
     own.push({ id: `own-${own.length + 1}`, title, limit: '', needed: true, figures: {}, evidence: [], ...outcome })
   }
-  const judged =
-    own.length === 0 ? run : { ...run, ...(await host.call('judge', { record: record!, own }, options.signal)) }
+  const request = { record: record!, own, earlier: run.verdict }
+  const judged = own.length === 0 ? run : { ...run, ...(await host.call('judge', request, options.signal)) }
   // Not enumerable, so that a verdict can be printed and compared without megabytes of samples.
   return Object.defineProperties(judged.verdict, {
     record: { get: () => record ?? refuseRecord(judged) },
