@@ -1,7 +1,7 @@
 // Cosmos SDK chains of which Trellis knows only the program.
 // @module-tag full
 // @module-tag judging
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import type { BlockView } from '../../runtime/http/view.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
 import { envOf, expectLoad, getJson, patiently, sidecarUrl } from './application.ts'
@@ -57,10 +57,14 @@ exec ${program} "$@"`
   test("reports a validator's new weight after its operator has delegated, as docs/cosmos.md does", async () => {
     const { chainId, parameters, endpoints } = await envOf(cli)
     const keys = `--home ${parameters.nodeHome} --keyring-backend test`
-    const send = `--chain-id ${chainId} --node ${endpoints.rpc} --gas-prices ${parameters.gasPrice} --yes`
+    const send = `--chain-id ${chainId} --node ${endpoints.rpc} --gas-prices 0.5umine --yes`
     const validator = `$(./mined keys show validator-1 --bech val --address ${keys})`
     const delegate = `./mined tx staking delegate ${validator} 50000000umine --from validator-0 ${keys} ${send}`
-    expect(await cli.shell(delegate).ended).toMatchObject({ code: 0 })
+    const { stdout, stderr } = await cli.shell(`${delegate} -o json`).ended
+    expect(stdout, stderr).toContain('"code":0')
+    const query = `${endpoints.rest}/cosmos/tx/v1beta1/txs/${JSON.parse(stdout).txhash}`
+    const { tx_response } = await vi.waitFor(() => getJson<{ tx_response: object }>(query), patiently)
+    expect(tx_response).toMatchObject({ code: 0, raw_log: '' })
     const weights = async () =>
       (await statusOf(cli, 'validator-1')).validators!.members.map(({ weight }) => weight).sort()
     await expect.poll(weights, patiently).toEqual([100, 150])
@@ -81,7 +85,7 @@ describe.skipIf(!program)('a validator and another node', () => {
     await expect.poll(() => countLoad(url, 'result="failed"'), patiently).toBeGreaterThan(20)
     expect(await countLoad(url)).toBe(0)
     const faults = [faultOn('load-0', 'wipe', { duration: '2s', kill: { wipe: true } })]
-    const { finding } = await expectVerdict(cli, 'failed', { faults, heal: { within: '60s' } })
+    const { finding } = await expectVerdict(cli, 'failed', { faults, heal: { within: '60s', includedWithin: '15s' } })
     expect(finding('canaries')).toMatchObject({ passed: false, figures: { included: 0 } })
     expect(finding('canaries').value).toMatch(/failed in a block: code \d+: .*transfers are currently disabled/)
     const { blocks } = await getJson<{ blocks: BlockView[] }>(`${url}/v1/blocks?from=1&limit=10`)

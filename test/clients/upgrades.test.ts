@@ -5,10 +5,12 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { commandLine } from '../local/command-line.ts'
+import { getJson, sidecarUrl } from './application.ts'
 import { expectVerdict, faultOn } from './experiment.ts'
 import { clientYaml, processesOf, settingsOf } from './testnet.ts'
 
-const HALT_HEIGHT = 30
+/** From the start of the run to the halt. It must find its steady state in this time. */
+const BLOCKS_TO_HALT = 40
 const example = join(import.meta.dirname, '../../examples/clients/exec/chain.mjs')
 const chain = readFileSync(example, 'utf8')
 const args = ['./new.mjs', '{name}', '{genesis}', '{host}', '{port.p2p}', '{port.api}', '{peers}']
@@ -17,19 +19,23 @@ test('an upgrade at a halt height passes and stays, and a release that does not 
   const cli = commandLine()
   onTestFinished(() => cli.remove())
   // It ends immediately after the block, mostly before a sample shows that. The delay lets its peer get the block.
-  const halt = `if (chain.length > ${HALT_HEIGHT}) { console.error('start the new release'); process.exit(1) }
+  const halt = `const haltHeight = () => Number(process.getBuiltinModule('fs').readFileSync('${join(cli.folder, 'halt')}')) || Infinity
+if (chain.length > haltHeight()) { console.error('start the new release'); process.exit(1) }
 const next = mine
-mine = () => chain.length > ${HALT_HEIGHT} || next()
-setInterval(() => chain.length > ${HALT_HEIGHT} && setTimeout(() => process.exit(0), 500), 20)`
+mine = () => chain.length > haltHeight() || next()
+setInterval(() => chain.length > haltHeight() && setTimeout(() => process.exit(0), 500), 20)`
+  cli.file('halt', '')
   cli.file('old.mjs', `${chain}\n${halt}`)
   cli.file('new.mjs', chain)
   cli.file('broken.mjs', "throw new Error('the database has schema 1')")
   const client = settingsOf('exec').replace(example, './old.mjs')
   await cli.up(clientYaml('exec', 'net', `    - { name: miner, role: miner, count: 2, client: ${client} }`))
 
+  const height = (await getJson(`${sidecarUrl(cli, 'miner-0')}/status`)).head.height + BLOCKS_TO_HALT
+  cli.file('halt', `${height}`)
   const heal = { within: '60s' }
-  const upgrade = { name: 'upgrade', when: { height: HALT_HEIGHT }, replace: { args, keep: true } }
-  const { finding } = await expectVerdict(cli, 'passed', { faults: [upgrade], heal })
+  const upgrade = { name: 'upgrade', when: { height }, replace: { args, keep: true } }
+  const { finding } = await expectVerdict(cli, 'passed', { steadyState: { samples: 2 }, faults: [upgrade], heal })
   expect(finding('effect').value).toMatch(/the chain stopped at height \d+ and went on/)
   // The example reports no final blocks.
   expect((['canaries', 'history', 'finality'] as const).map(id => finding(id).passed)).toEqual([true, true, null])
