@@ -22,6 +22,8 @@ const readsAllSources = (code: string): boolean =>
   /git ls-files|readSources\(/.test(code) ||
   (/dirname, '[./]+'\)/.test(code) && /(readdirSync|\bcp)\(.*recursive: true/.test(code))
 
+const buildTools = ['tools/build.mjs', 'tools/build-stamp.ts', 'tools/bundles.ts', 'tools/stubs.ts']
+
 /** What prepares the tests at these paths, without being imported by them. */
 const setups: readonly (readonly [tests: RegExp, setup: string])[] = [
   [/^test\/cluster\/cases\//, 'test/cluster/main.ts'],
@@ -37,8 +39,11 @@ const onRequest: readonly (readonly [part: RegExp, words: RegExp])[] = [
   [/^(web\/|cli\/open\/|node\/browsers\/dial)/, /(\[|run\()'open'|--open|servePage/],
   [/^(tui\/|sdk\/watch\/)/, /(\[|run\()'open'|--open|servePage|['` ]watch['`; ]/],
   [/^sim\//, /--simulated|'replay'|Simulator/],
-  [/^clients\/sidecar\//, /\b(protocol|execution): [a-z$'"]|chainFieldOf|exampled|examples\/clients|'clients\//],
-  [/^(operator\/|sdk\/cluster\/|cli\/(install\/|.*cluster\.ts)|charts\/)/, /kube|--context|'(un)?install'/i],
+  [
+    /^clients\/(sidecar|execution)\//,
+    /\b(protocol|execution): [a-z$'"]|chainFieldOf|exampled|examples\/clients|'clients\//,
+  ],
+  [/^(operator\/|sdk\/(cluster|install)\/|(cli|sdk)\/.*cluster\.ts|charts\/)/, /kube|--context|'(un)?install'/i],
 ]
 
 interface Dependency {
@@ -93,8 +98,8 @@ function findDependencies(file: string, text: string, below: ReadonlyMap<string,
   const at = (path: string): readonly string[] => below.get(path.replace(/\/$/, '')) ?? []
   // The launcher is a shell script, whose paths are not in quotes.
   if (file.startsWith('bin/')) return [{ path: bundleSources.trellis[0], isCertain: true }]
-  // These two name all programs, but run none.
-  if (file === 'tools/build.mjs' || file === 'tools/bundles.ts') return []
+  // These name all programs, but run none.
+  if (buildTools.includes(file)) return []
   const code = withoutComments(text).replace(/^(im|ex)port type [^']*?from '.*$/gm, '')
   const strings = code.matchAll(/(from |import |=== )?['"`]([\w./-]+)(?=['"`]|\$\{)/g)
   return [...strings].flatMap(([, keyword, name]): Dependency[] => {
@@ -118,9 +123,7 @@ function sourcesOfBundles(path: string): string[] {
   const sources = Object.entries(bundleSources).flatMap(([name, paths]) =>
     ['dist', 'dist/', `bundle ${name}`, paths[0]].includes(named) ? paths : [],
   )
-  return sources.length > 0
-    ? [...sources, 'tools/build.mjs', 'tools/build-stamp.ts', 'tools/bundles.ts', 'tools/stubs.ts']
-    : []
+  return sources.length > 0 ? [...sources, ...buildTools] : []
 }
 
 const git = async (...args: string[]): Promise<string[]> => {
