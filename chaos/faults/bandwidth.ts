@@ -17,7 +17,7 @@ const BUSY_SHARE = 0.1
 
 const schema = z.strictObject({ rate: rate({ min: '8bit/s' }).describe(RATE_MEANING) })
 
-interface BandwidthAction {
+type BandwidthAction = {
   readonly kind: 'bandwidth'
   /** Bytes per second. */
   readonly rate: number

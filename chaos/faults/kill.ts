@@ -21,7 +21,7 @@ const schema = z.strictObject({
     .describe('The node comes back without its chain and has to sync again. Needs a `duration`.'),
 })
 
-interface KillAction extends Stagger {
+type KillAction = Stagger & {
   readonly kind: 'kill'
   /** Absent when the process is killed and the pod stays. */
   readonly how?: 'pod' | undefined

@@ -30,7 +30,7 @@ const schema = z.strictObject({
     .describe('Share of the packets that skip the delay and overtake others. TCP still delivers the bytes in order.'),
 })
 
-interface LatencyAction {
+type LatencyAction = {
   readonly kind: 'latency'
   readonly delayMs: number
   readonly jitterMs: number

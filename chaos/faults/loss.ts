@@ -14,7 +14,7 @@ const schema = z.strictObject({
   percent: percent({ min: '0.01%' }).describe('Share of the packets that are lost, in each direction.'),
 })
 
-interface LossAction {
+type LossAction = {
   readonly kind: 'loss'
   /** 0..1 */
   readonly loss: number
