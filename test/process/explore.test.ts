@@ -1,11 +1,10 @@
 // `trellis explore` and `shrink` on our node in virtual time. A limit that the node cannot keep stands for a bug.
 // @module-tag untimed
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test, vi } from 'vitest'
 import { parse } from 'yaml'
 import type { SearchReport } from '../../api/search.ts'
-import { processTree } from '../../foundation/process-usage.ts'
 import { commandLine, experimentYaml, testnetYaml } from '../local/command-line.ts'
 
 const cli = commandLine()
@@ -37,10 +36,19 @@ test('a search that finds nothing passes, and says what it has not tested', asyn
 test('a simulation that crashes once is a failure, which its repetition does not confirm', {
   tags: 'full',
 }, async () => {
-  const { child, ended } = cli.start(explore('--faults', 'pause', '--runs', '1', '--out', 'crashed', '-o', 'json'))
-  const isSimulator = (pid: number): boolean => readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('sim.js')
-  // As Node ends when its heap is full.
-  process.kill(await vi.waitUntil(() => processTree([child.pid!]).find(isSimulator), 600_000), 'SIGABRT')
+  // The first simulator ends as Node does when its heap is full, after it has reported that its run has begun.
+  const crashOnce = cli.file(
+    'crash-once.cjs',
+    `const fs = require('node:fs')
+    const send = process.send?.bind(process)
+    if (process.argv[1].endsWith('sim.js') && !fs.existsSync(__filename + '.done')) process.send = message => {
+      fs.writeFileSync(__filename + '.done', '')
+      return send(message, () => process.kill(process.pid, 'SIGABRT'))
+    }`,
+  )
+  const { ended } = cli.start(explore('--faults', 'pause', '--runs', '1', '--out', 'crashed', '-o', 'json'), {
+    NODE_OPTIONS: `--require ${join(cli.folder, crashOnce)}`,
+  })
   expect(JSON.parse((await ended).stdout)).toMatchObject({
     result: 'inconclusive',
     unconfirmed: [{ finding: expect.stringMatching(/^crash-/), why: 'it failed only 1 of 4 runs' }],
