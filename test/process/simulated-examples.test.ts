@@ -1,5 +1,5 @@
-// The experiments and testnets of examples/, in virtual time. everyday/simulated.test.ts runs the first one unchanged,
-// `npm run bench -- attacks` all of examples/attacks, and simulated-attacks.test.ts the cheapest.
+// The experiments and testnets of examples/, in virtual time.
+// `npm run bench -- attacks` runs all of examples/attacks, and simulated-attacks.test.ts the cheapest.
 // @module-tag full
 // @module-tag untimed
 
@@ -24,8 +24,10 @@ const experiments = examplesOf('ChaosExperiment')
 /** With the cheapest stack and hardly any load, a run costs a fifth. The full campaign runs the testnet as it is. */
 function testnetOf({ spec }: { spec: { testnet: string } }): object {
   const { testnet } = testnets.find(({ testnet }) => testnet.metadata.name === spec.testnet)!
-  const { network, load } = testnet.spec
-  const cheap = { network: { ...network, stack: 'websocket' }, load: load && { ...load, rate: 1 } }
+  const { network, load, groups } = testnet.spec
+  // An override may name a setting that only the testnet's own stack has.
+  const keepsStack = groups.some((group: object) => 'overrides' in group)
+  const cheap = { network: keepsStack ? network : { ...network, stack: 'websocket' }, load: load && { ...load, rate: 1 } }
   return isFull ? testnet : { ...testnet, spec: { ...testnet.spec, ...cheap } }
 }
 
