@@ -74,11 +74,13 @@ export async function buildImage(name: ImageName, options: ImageOptions = {}): P
   ]
   const archive = join(folder, `${name}-${key(name, [reference, ...args, ...tracer])}.tar`)
   await mkdir(folder, { recursive: true })
-  await exclusively(join(folder, 'lock'), MAX_BUILD_MS, async () => {
+  await exclusively(join(folder, `lock-${name}`), MAX_BUILD_MS, async () => {
     if (existsSync(archive)) return utimes(archive, new Date(), new Date())
     if (canInstall()) {
-      await installPrograms({ '/usr/bin/buildah': 'buildah' }, log)
-      const base = await imageBase(folder, log)
+      const base = await exclusively(join(folder, 'lock'), MAX_BUILD_MS, async () => {
+        await installPrograms({ '/usr/bin/buildah': 'buildah' }, log)
+        return await imageBase(folder, log)
+      })
       log(`building ${reference}`)
       await build(name, { base, reference, args, archive })
     } else {

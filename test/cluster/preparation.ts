@@ -13,12 +13,13 @@ type Logger = (line: string) => void
 
 /** The images of the bundles in dist/, and a second one of the node for rollouts. They are cached. */
 export async function testImages(log: Logger): Promise<Record<ImageName | 'next', BuiltImage>> {
-  return {
-    node: await buildImage('node', { log }),
-    operator: await buildImage('operator', { log }),
-    agent: await buildImage('agent', { log }),
-    next: await buildImage('node', { log, tag: 'next', labels: { 'dev.trellis.test': 'next' } }),
-  }
+  const [node, operator, agent, next] = await Promise.all([
+    buildImage('node', { log }),
+    buildImage('operator', { log }),
+    buildImage('agent', { log }),
+    buildImage('node', { log, tag: 'next', labels: { 'dev.trellis.test': 'next' } }),
+  ])
+  return { node, operator, agent, next }
 }
 
 /** Loads the images into every machine of the cluster. */

@@ -27,7 +27,10 @@ function testnetOf({ spec }: { spec: { testnet: string } }): object {
   const { network, load, groups } = testnet.spec
   // An override may name a setting that only the testnet's own stack has.
   const keepsStack = groups.some((group: object) => 'overrides' in group)
-  const cheap = { network: keepsStack ? network : { ...network, stack: 'websocket' }, load: load && { ...load, rate: 1 } }
+  const cheap = {
+    network: keepsStack ? network : { ...network, stack: 'websocket' },
+    load: load && { ...load, rate: 1 },
+  }
   return isFull ? testnet : { ...testnet, spec: { ...testnet.spec, ...cheap } }
 }
 
