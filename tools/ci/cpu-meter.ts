@@ -48,7 +48,8 @@ export function startCpuMeter(): () => number {
   const isOurs = new Map(listProcesses().map(pid => [pid, false]))
   const orphanTicks = new Map<number, number>()
 
-  const sample = (): void => {
+  /** Notes the ticks of the orphans, and returns those of the descendants that this process has not waited for yet. */
+  const sample = (): number => {
     const ours = new Map<number, ProcessTimes>()
     for (const pid of listProcesses()) {
       const times = isOurs.get(pid) === false ? undefined : readTimes(pid)
@@ -59,13 +60,18 @@ export function startCpuMeter(): () => number {
     }
     const willBeReaped = ({ parent }: ProcessTimes): boolean =>
       parent === process.pid || (ours.has(parent) && willBeReaped(ours.get(parent)!))
-    for (const [pid, times] of ours) if (!willBeReaped(times)) orphanTicks.set(pid, times.ownTicks)
+    let pendingTicks = 0
+    for (const [pid, times] of ours) {
+      if (willBeReaped(times)) pendingTicks += times.ownTicks + times.reapedTicks
+      else orphanTicks.set(pid, times.ownTicks)
+    }
+    return pendingTicks
   }
 
   const timer = setInterval(sample, SAMPLE_MS).unref()
   return () => {
     clearInterval(timer)
-    sample()
-    return readOwnSeconds() - before + orphanTicks.values().reduce((a, b) => a + b, 0) / TICKS_PER_SECOND
+    const pendingTicks = sample()
+    return readOwnSeconds() - before + orphanTicks.values().reduce((a, b) => a + b, pendingTicks) / TICKS_PER_SECOND
   }
 }
