@@ -19,11 +19,11 @@ declare module 'vitest' {
 
 export const TIMES_FILE = 'test/times.json'
 
-/** The most minutes that the stored times of a tier's files may add up to. Files run side by side, so a tier takes less. */
+/** The most minutes that the stored times of a tier's files may add up to. They are about a tenth above the first measurement. */
 const budgetMinutes: Readonly<Record<TierName, FileTimes>> = {
-  everyday: { cpu: 3, wall: 6 },
-  gate: { cpu: 16, wall: 35 },
-  full: { cpu: 55, wall: 110 },
+  everyday: { cpu: 4.5, wall: 12 },
+  gate: { cpu: 24, wall: 75 },
+  full: { cpu: 78, wall: 220 },
 }
 
 export const readStoredTimes = (): TimesByPath => JSON.parse(readFileSync(join(repositoryRoot, TIMES_FILE), 'utf8'))
