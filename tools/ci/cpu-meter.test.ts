@@ -14,8 +14,19 @@ async function burnAsOrphan(env: NodeJS.ProcessEnv): Promise<void> {
   onTestFinished(() => void process.kill(Number(pid)))
 }
 
+/** Resolves when the child has used its CPU time; it lives until the test ends. */
+async function burnAsChild(): Promise<void> {
+  const child = spawn(process.execPath, ['-e', `${burn} console.log('done'); setTimeout(() => {}, 120_000)`])
+  onTestFinished(async () => {
+    child.kill()
+    await once(child, 'close')
+  })
+  await once(child.stdout, 'data')
+}
+
 test.runIf(process.platform === 'linux').each<[string, number, (envBefore: NodeJS.ProcessEnv) => Promise<unknown>]>([
   ['a child that has ended', 1, () => once(spawn(process.execPath, ['-e', burn]), 'close')],
+  ['a child that still runs', 1, burnAsChild],
   ['a process that has outlived its parent', 1, () => burnAsOrphan(process.env)],
   ['a process of another file', 0, burnAsOrphan],
 ])('%s is counted %i times', async (_, count, run) => {
