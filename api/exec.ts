@@ -1,12 +1,9 @@
 // `client.exec`: how a program is started and queried. Without a preset it describes the whole client; with one, each field replaces
 // what the preset would do.
 import { z } from 'zod'
+import { apiSettings, produceRequest, standardApis, submitRequest } from './client-api.ts'
 import { nodePlaceholders, peerPlaceholders, setupPlaceholders } from './placeholders.ts'
 import { duration, milliseconds } from './units.ts'
-
-/** The Beacon API of Ethereum's consensus clients. */
-export const standardApis = ['beacon'] as const
-export type StandardApi = (typeof standardApis)[number]
 
 /** A client starts within seconds, on a busy machine within tens of seconds. */
 export const USUAL_START_TIMEOUT_MS = 25_000
@@ -125,15 +122,22 @@ export const execSettings = z.strictObject({
       'Like `status`, but the command keeps running: for each line with a height on its standard input, it prints the JSON as one line.',
     ),
   api: z
-    .enum(standardApis)
+    .union([z.enum(standardApis), apiSettings], { error: 'expected the name of a standard API, or fields' })
     .optional()
     .describe(
-      "The standard API that the client serves at `{host}:{port.api}`: `beacon` is Ethereum's Beacon API. Not with `status`, `watch` or `submit`.",
+      'How Trellis reads the client over HTTP, instead of `status` or `watch`: the name of a standard API, or a mapping of requests and fields (docs/client-apis.md). A name is short for `{ standard: NAME }`.',
     ),
-  submit: command
+  submit: z
+    .union([command, submitRequest], { error: 'expected a command as a list of words, or a request' })
     .optional()
     .describe(
-      "The command that sends the text `{transaction}` as a transaction and prints its id. Default: the preset's transactions. Without any, verdicts do not measure transactions.",
+      'The command that sends the text `{transaction}` as a transaction and prints its id, or such a request. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions.',
+    ),
+  produce: z
+    .union([command, produceRequest], { error: 'expected a command as a list of words, or a request' })
+    .optional()
+    .describe(
+      'The command or request that makes one block. Trellis calls it on the producers by their weight, and can then force a `reorg` (docs/client-apis.md). Default: the client makes blocks by itself.',
     ),
   peer: clientText
     .optional()
@@ -154,6 +158,10 @@ export const timeoutsOf = ({ startTimeout }: ExecSettings = {}) => ({
   startTimeoutMs: startTimeout ? milliseconds(startTimeout) : USUAL_START_TIMEOUT_MS,
   ...(startTimeout && { commandTimeoutMs: milliseconds(startTimeout) }),
 })
+
+/** Returns the words of `submit` or `produce`; undefined for a request. */
+export const commandIn = (action: ExecSettings['submit' | 'produce']): string[] | undefined =>
+  Array.isArray(action) ? action : undefined
 
 /** Whether the file, and not a preset, says how the client is queried. */
 export const hasOwnQuery = (exec: ExecSettings = {}): boolean => Boolean(exec.status ?? exec.watch ?? exec.api)

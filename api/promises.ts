@@ -1,6 +1,6 @@
 // What a chain promises. The judge, the runner and `plan` read this description, never the name of a protocol.
 import { z } from 'zod'
-import type { StandardApi } from './exec.ts'
+import type { StandardApi } from './client-api.ts'
 import type { Protocol } from './protocols.ts'
 
 /** `unknown` is what Trellis assumes of a program that does not say. */
@@ -74,6 +74,7 @@ export const promisesOfProtocol: Readonly<Record<Protocol | StandardApi, ChainPr
   cosmos: cometbft,
   bitcoin: { ...usual, blocks: 'lottery', finality: 'none' },
   exec: { ...usual, blocks: 'unknown', finality: 'reported' },
+  ethereum: { ...usual, blocks: 'unknown', finality: 'reported', survivesCrash: 'nothing' },
   // The API does not say from which block a client continues after a restart.
   beacon: { ...usual, blocks: 'duties', finality: 'checkpoints', survivesCrash: 'nothing' },
 }

@@ -1,7 +1,7 @@
 // The configuration of the sidecar of one node whose program is a client of another project: written by the supervisor or the operator, read by
 // clients/sidecar/main.ts.
 import { z } from 'zod'
-import { standardApis } from './exec.ts'
+import { apiSettings, produceRequest, submitRequest } from './client-api.ts'
 import { logLevels } from './log-line.ts'
 import { genesisSchema, loadSchema, MAX_ROSTER, rosterSchema } from './node-config.ts'
 import { clientNames } from './protocols.ts'
@@ -79,9 +79,11 @@ const clientSchema = z.strictObject({
   /** The same, for each height on its standard input. */
   watch: command.optional(),
   /** The API that it serves instead. */
-  speaks: z.enum(standardApis).optional(),
+  speaks: apiSettings.optional(),
   /** Sends a transaction. */
-  submit: command.optional(),
+  submit: z.union([command, submitRequest]).optional(),
+  /** Makes a block. */
+  produce: z.union([command, produceRequest]).optional(),
   /** Where it listens. */
   host: z.string(),
   p2p: port,

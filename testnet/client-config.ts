@@ -1,5 +1,6 @@
 // What a sidecar runs and writes for one node: the launch of its preset, with the changes of the testnet's file. Pure.
 
+import { apiSettingsOf } from '../api/client-api.ts'
 import { mergeLayers } from '../api/config-layers.ts'
 import { timeoutsOf } from '../api/exec.ts'
 import { fill, placeholdersIn } from '../api/placeholders.ts'
@@ -43,7 +44,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
   const absolute = (command: readonly string[]): string[] => parts.commandOf(node, command)
   const program = programOf(node)
   const { host, ...ports } = place.listen
-  const { status, watch, submit } = exec
+  const { status, watch, submit, produce } = exec
   const namesChainFile = launch.genesis === CHAIN_FILE || placeholdersIn([JSON.stringify(settings)]).includes('genesis')
   const presetChanges = Object.fromEntries((launch.setup?.changes ?? []).map(path => [path, launch.files[path]]))
   return {
@@ -68,8 +69,9 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
     ...timeoutsOf(exec),
     ...(status && { status: absolute(status) }),
     ...(watch && { watch: absolute(watch) }),
-    ...(exec.api && { speaks: exec.api }),
-    ...(submit && { submit: absolute(submit) }),
+    ...(exec.api && { speaks: apiSettingsOf(exec.api) }),
+    ...(submit && { submit: Array.isArray(submit) ? absolute(submit) : submit }),
+    ...(produce && { produce: Array.isArray(produce) ? absolute(produce) : produce }),
     host,
     p2p: ports.p2p,
     api: ports.api,

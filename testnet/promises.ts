@@ -1,3 +1,4 @@
+import { apiSettingsOf } from '../api/client-api.ts'
 import { hasOwnQuery } from '../api/exec.ts'
 import { type ChainPromises, promisesOfProtocol } from '../api/promises.ts'
 import { type ClientSettings, clientNameOf, presetAlone } from '../api/protocols.ts'
@@ -16,7 +17,7 @@ export function chainPromises({ spec }: Pick<Testnet, 'spec'>): ChainPromises {
     const name = clientNameOf(spec.chain, own)
     return protocol === 'trellis' || name === undefined || name === 'exec' ? undefined : clients[name].promises?.(own)
   }
-  const api = settings.find(({ exec }) => exec?.api)?.exec?.api
+  const api = apiSettingsOf(settings.find(({ exec }) => exec?.api)?.exec?.api).standard
   // What the API of a preset reports, the file's own query may not.
   const source = api ?? (spec.groups.some(({ client }) => hasOwnQuery(client?.exec)) ? 'exec' : protocol)
   const promises: ChainPromises = Object.assign(

@@ -1,6 +1,6 @@
 // Rules of `client.exec`, with and without a preset.
 import type { Path, RuleViolation } from '../errors.ts'
-import { type ExecSettings, hasOwnQuery, parsePort } from '../exec.ts'
+import { commandIn, type ExecSettings, hasOwnQuery, parsePort } from '../exec.ts'
 import { MAX_CLIENT_PORTS } from '../observation.ts'
 import { nodePlaceholders, peerPlaceholders, placeholdersIn, setupPlaceholders } from '../placeholders.ts'
 import { type ClientSettings, clientNameOf, usualPorts } from '../protocols.ts'
@@ -168,7 +168,7 @@ function checkPlaceholders(client: ClientSettings, spec: Spec): RuleViolation[] 
     ...check(['prepare'], exec.prepare?.flat()),
     ...check(['status'], exec.status, [...ofNode, 'from']),
     ...check(['watch'], exec.watch),
-    ...check(['submit'], exec.submit, [...ofNode, 'transaction']),
+    ...check(['submit'], commandIn(exec.submit), [...ofNode, 'transaction']),
     ...Object.entries(exec.endpoints ?? {}).flatMap(([name, url]) => check(['endpoints', name], [url], ofUrl)),
     ...check(['peer'], [exec.peer], ofPeer),
     ...(exec.processes ?? []).flatMap(({ command, peer }, index) => [

@@ -1,6 +1,6 @@
 // A preset is a filled-in `exec`: the testnet's file changes any part of it, or fills in the empty one (docs/any-program.md).
 import { utf8ToBytes } from '@noble/hashes/utils.js'
-import { type ExecSettings, hasOwnQuery, parsePort } from '../../api/exec.ts'
+import { commandIn, type ExecSettings, hasOwnQuery, parsePort } from '../../api/exec.ts'
 import { usualPorts } from '../../api/protocols.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { Client, ClientNode } from './client.ts'
@@ -39,7 +39,8 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
     ...(exec.prepare ?? []),
     exec.status,
     exec.watch,
-    exec.submit,
+    commandIn(exec.submit),
+    commandIn(exec.produce),
   ]
   const peerTexts = [exec.peer, ...(exec.processes ?? []).map(({ peer }) => peer)].flatMap(text => text ?? [])
   const peerPorts = peerTexts.flatMap(portsIn).filter(name => name !== 'p2p')

@@ -1,6 +1,5 @@
 // A sidecar loads the libraries of its own client only.
 
-import type { StandardApi } from '../../api/exec.ts'
 import { type ForeignProtocol, protocolOfClient } from '../../api/protocols.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { ConfigError } from '../../runtime/config.ts'
@@ -8,7 +7,7 @@ import type { ChainApi, ChainApiParts } from './chain-api.ts'
 
 export type ChainApiFactory = (parts: ChainApiParts) => ChainApi
 
-const loaders: Readonly<Record<ForeignProtocol | StandardApi, () => Promise<ChainApiFactory>>> = {
+const loaders: Readonly<Record<ForeignProtocol | 'beacon', () => Promise<ChainApiFactory>>> = {
   cometbft: async () => (await import('./cometbft-api.ts')).cometbftApi,
   cosmos: async () => (await import('./cosmos-api.ts')).cosmosApi,
   bitcoin: async () => (await import('./bitcoin-api.ts')).bitcoinApi,
@@ -27,11 +26,11 @@ export async function loadApi({
   const protocol = protocolOfClient[name]
   if (protocol === 'trellis')
     throw new ConfigError(`client.name: ${name} is an execution client: run it with execution.js`)
-  const source = speaks ?? (status || watch ? 'exec' : protocol)
+  const source = speaks?.standard === 'beacon' ? 'beacon' : status || watch ? 'exec' : protocol
   const read = await loaders[source]()
   // Where the client makes no blocks by itself, the API of its preset still does that.
   const maker = source !== protocol && protocol === 'bitcoin' ? await loaders[protocol]() : undefined
-  const commands = submit && (await import('./exec-api.ts'))
+  const commands = Array.isArray(submit) && (await import('./exec-api.ts'))
   return parts => {
     const api = read(parts)
     return {

@@ -1,0 +1,125 @@
+// `exec.api`, and the requests of `exec.submit` and `exec.produce`: how Trellis talks to a client over HTTP (docs/client-apis.md).
+import { z } from 'zod'
+
+/** The APIs for which Trellis has a reader. `beacon` is that of Ethereum's consensus clients. */
+export const standardApis = ['ethereum', 'bitcoin', 'cometbft', 'beacon'] as const
+export type StandardApi = (typeof standardApis)[number]
+
+const text = z.string().min(1).max(4_096)
+const expression = (description: string) => text.optional().describe(description)
+
+const requestFields = {
+  rpc: text.optional().describe('The JSON-RPC method to call at `api.url`. The answer is its `result`.'),
+  params: z
+    .unknown()
+    .optional()
+    .describe(
+      'The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.',
+    ),
+  get: text.optional().describe('The path of a GET request.'),
+  post: text.optional().describe('The path of a POST request.'),
+  body: z.unknown().optional().describe('The body of `post`, which is sent as JSON. A text is sent as it is.'),
+}
+export type ApiRequest = z.infer<z.ZodObject<typeof requestFields>>
+
+const headFields = {
+  height: expression('The height of the head. Default: `height`.'),
+  hash: expression('The hash of the head. Default: that of the block at this height.'),
+  finalized: expression('The height of the newest final block, or an object with its `height` and `hash`.'),
+  peers: expression('The names, ids or addresses of the peers. Default: the open TCP connections.'),
+  version: expression('The version of the client.'),
+  chainId: expression('The id of the chain, for applications.'),
+  stateRoot: expression('A text that identifies the state after the head.'),
+  validators: expression('An object with the weight of each validator.'),
+  now: expression("The time by the client's clock. Default: the `Date` header of the answer."),
+  problem: expression('Why the client does not work although it answers, or `null`.'),
+}
+const blockFields = {
+  height: expression('The height of the block. Default: `$height` in `block`, and `height` in `blocks`.'),
+  hash: expression('Its hash. Default: `hash`.'),
+  parent: expression('The hash of its parent. Default: `parent`.'),
+  time: expression('Its time, in seconds, milliseconds or nanoseconds since the epoch, or as text. Default: `time`.'),
+  producer: expression('The name or public key of the validator that produced it.'),
+  transactions: expression('The ids of its transactions. `exec.submit` needs them.'),
+  signers: expression('The validators that signed it.'),
+  doubleSigners: expression('The validators against which it contains a proof of double signing.'),
+  nextProposer: expression('The validator whose turn follows it.'),
+}
+export const headFieldNames = Object.keys(headFields) as (keyof typeof headFields)[]
+export const blockFieldNames = Object.keys(blockFields) as (keyof typeof blockFields)[]
+
+const absent = expression(
+  'True for an answer which says that there is no such block, because its height was skipped or pruned. Default: HTTP 404, or `null`.',
+)
+
+export const apiSettings = z.strictObject({
+  standard: z
+    .enum(standardApis)
+    .optional()
+    .describe(
+      'The standard API that the client serves. Without it, `head` and one of `block` and `blocks` map its API.',
+    ),
+  url: text
+    .optional()
+    .describe(
+      'Where the client serves its API, with a user and a password if it needs them. Default: `http://{host}:{port.api}`.',
+    ),
+  headers: z
+    .record(z.string().regex(/^[\w-]{1,128}$/, 'expected the name of an HTTP header'), text)
+    .optional()
+    .describe('HTTP headers of every request.'),
+  startingBlocks: z
+    .boolean()
+    .optional()
+    .describe(
+      "With `standard: bitcoin` on regtest: Trellis gives every node the same 101 first blocks, and its transactions spend their coins. Default: the node's wallet pays.",
+    ),
+  notReady: expression('True for an answer with which the client says that it cannot tell yet, to any request.'),
+  head: z
+    .strictObject({ ...requestFields, ...headFields })
+    .optional()
+    .describe('The request for the head, and JSONata expressions that take its fields from the answer.'),
+  block: z
+    .strictObject({ ...requestFields, absent, ...blockFields })
+    .optional()
+    .describe('The request for the block of the main chain at `$height`, and expressions for its fields.'),
+  blocks: z
+    .strictObject({
+      ...requestFields,
+      absent,
+      each: expression('The list of blocks in the answer. The other expressions get one block. Default: the answer.'),
+      ...blockFields,
+    })
+    .optional()
+    .describe('The request for the blocks from `$from` to `$to`, at most `$count`, and expressions for their fields.'),
+})
+export type ApiSettings = z.infer<typeof apiSettings>
+
+export const submitRequest = z.strictObject({
+  ...requestFields,
+  id: expression('The id of the transaction, as blocks list it. Default: the answer.'),
+})
+export type SubmitRequest = z.infer<typeof submitRequest>
+
+export const produceRequest = z.strictObject({
+  ...requestFields,
+  when: expression('The request is sent only while this is true, for example while the node is the leader.'),
+  hash: expression('The hash of the new block. Default: the answer, if that is a hash or a list with one.'),
+})
+export type ProduceRequest = z.infer<typeof produceRequest>
+
+/** The values that each request gets, as `$name` in expressions and as `{name}` in other texts. */
+export const requestVariables = {
+  head: [],
+  block: ['height'],
+  blocks: ['from', 'to', 'count'],
+  submit: ['transaction'],
+  produce: ['height', 'mark'],
+} as const
+
+/** Whether a text in a request is an expression. */
+export const isExpression = (value: unknown): value is string => typeof value === 'string' && value.startsWith('$')
+
+/** Returns `exec.api` in its long form. */
+export const apiSettingsOf = (api: StandardApi | ApiSettings | undefined): ApiSettings =>
+  typeof api === 'string' ? { standard: api } : (api ?? {})
