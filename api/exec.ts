@@ -7,6 +7,8 @@ import { duration, milliseconds } from './units.ts'
 
 /** A client starts within seconds, on a busy machine within tens of seconds. */
 export const USUAL_START_TIMEOUT_MS = 25_000
+/** Kubernetes gives a pod as long. */
+const USUAL_STOP_TIMEOUT_MS = 30_000
 /** A command of `setup` or `prepare` may import a chain or derive many keys. */
 export const USUAL_COMMAND_TIMEOUT_MS = 300_000
 
@@ -111,6 +113,11 @@ export const execSettings = z.strictObject({
     .describe(
       'How long the client may take from its start to its first answer, and each command of `setup` and `prepare` to end. Default: `25s` for the answer, `5m` for a command.',
     ),
+  stopTimeout: duration({ min: '1s', max: '1h' })
+    .optional()
+    .describe(
+      'How long the processes of a node may take together to end after SIGTERM. Those that still run then are killed, which fails a run. Default: `30s`.',
+    ),
   status: command
     .optional()
     .describe(
@@ -144,18 +151,20 @@ export const execSettings = z.strictObject({
     .describe(
       `How each peer is written in \`{peers}\`. It may contain ${inBraces([...peerPlaceholders, 'port.NAME'])}. Default: \`{host}:{port}\`, with CometBFT \`{id}@{host}:{port}\`.`,
     ),
-  chainData: z
+  keep: z
     .array(clientPath)
-    .min(1)
     .max(64)
     .optional()
-    .describe("The paths in the node's folder that a wipe deletes. Default: those of the preset, or everything."),
+    .describe(
+      "The files and folders in the node's folder that a wipe keeps, besides those of the preset. Name what keeps a validator from signing twice. A wipe deletes everything else.",
+    ),
 })
 export type ExecSettings = z.infer<typeof execSettings>
 
-/** Returns the time until a client's first answer, and that for each command of `setup` and `prepare` if the file sets one. */
-export const timeoutsOf = ({ startTimeout }: ExecSettings = {}) => ({
+/** Returns the time limits for a client's first answer and for its shutdown, and that for each command of `setup` and `prepare` if the file sets one. */
+export const timeoutsOf = ({ startTimeout, stopTimeout }: ExecSettings = {}) => ({
   startTimeoutMs: startTimeout ? milliseconds(startTimeout) : USUAL_START_TIMEOUT_MS,
+  stopTimeoutMs: stopTimeout ? milliseconds(stopTimeout) : USUAL_STOP_TIMEOUT_MS,
   ...(startTimeout && { commandTimeoutMs: milliseconds(startTimeout) }),
 })
 

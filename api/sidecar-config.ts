@@ -58,8 +58,8 @@ const clientSchema = z.strictObject({
   files,
   /** Written when missing. */
   initial: files,
-  /** What a wipe deletes, below `dataDir`; `.` is everything. */
-  chainData: z.array(z.string()),
+  /** What a wipe keeps, below `dataDir`. */
+  keep: z.array(z.string()),
   /** Run before the first start, and again after a wipe. */
   prepare: z.array(command).default([]),
   /** Where the testnet has a setup: the node that runs it, on that node its steps, and `client.files` for the files that it makes. */
@@ -72,6 +72,8 @@ const clientSchema = z.strictObject({
     .optional(),
   /** The time limit for the client's first answer. */
   startTimeoutMs: z.number().positive(),
+  /** The time from SIGTERM until the processes that still run are killed. */
+  stopTimeoutMs: z.number().positive(),
   /** The time limit for each command of the setup and of `prepare`; absent unless the file sets it. */
   commandTimeoutMs: z.number().positive().optional(),
   /** Prints the state of the client, where the sidecar does not know its API. */

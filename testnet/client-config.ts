@@ -57,7 +57,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
     env,
     files: fileTexts({ ...launch.files, ...(namesChainFile && { [CHAIN_FILE]: parts.chainDocument() }) }, changes),
     initial: fileTexts(launch.initial),
-    chainData: [...(exec.chainData ?? launch.chainData)],
+    keep: [...(launch.keep ?? []), ...(exec.keep ?? [])],
     prepare: (exec.prepare ?? launch.prepare?.map(args => [program, ...args]) ?? []).map(absolute),
     ...(parts.setupNode !== undefined && {
       setup: {

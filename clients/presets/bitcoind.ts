@@ -33,7 +33,6 @@ export const bitcoind: Preset = {
     files: { [CONFIG]: config(node) },
     genesis: REGTEST_GENESIS,
     initial: {},
-    chainData: ['regtest'],
     password: node.password,
   }),
 }

@@ -64,7 +64,8 @@ export const btcd: GoPreset = {
     files: { [CONFIG]: config(node) },
     genesis: SIMNET_GENESIS,
     initial: {},
-    chainData: ['data'],
+    // Applications may have read the certificate.
+    keep: Object.values(tls),
     password: node.password,
     tls,
   }),

@@ -62,8 +62,8 @@ export interface Launch {
   readonly genesis: string
   /** State that the client changes: written only when it is missing. */
   readonly initial: Readonly<Record<string, Fields>>
-  /** Files and folders with the chain, which a wipe deletes; `.` is everything. */
-  readonly chainData: readonly string[]
+  /** The files and folders that a wipe keeps. */
+  readonly keep?: readonly string[]
   /** The password of the client's API, where it needs one. */
   readonly password?: string
   /** The files with which it serves its API over TLS. */

@@ -39,9 +39,8 @@ describe.each(clientNames)('%s', name => {
     expect(JSON.stringify(validator)).toContain('127.0.0.3:3')
   })
 
-  test('a wipe keeps configuration, keys and what a validator has signed', () => {
-    const kept = [...Object.keys(validator.files), ...Object.keys(validator.initial)]
-    for (const path of validator.chainData) expect(kept.filter(file => file.startsWith(path))).toEqual([])
+  test('a wipe keeps what a validator has signed', () => {
+    expect(validator.keep ?? []).toEqual(expect.arrayContaining(Object.keys(validator.initial)))
   })
 
   test('every canary transaction is different', async () => {

@@ -42,6 +42,9 @@ interface Libp2pSwitch {
   readonly p2p?: { readonly libp2p?: { readonly enabled?: unknown } }
 }
 
+/** Without this file a validator could sign a second block of a height. */
+const LAST_SIGNATURE = 'data/priv_validator_state.json'
+
 const VERSION = 'v0.38.26'
 
 export const cometbft: GoPreset<'metrics'> = {
@@ -85,9 +88,8 @@ export const cometbft: GoPreset<'metrics'> = {
       ...(node.keys.validator && { 'config/priv_validator_key.json': validatorKey(node.keys.validator) }),
     },
     genesis: 'config/genesis.json',
-    // The height of the last signature. A wipe keeps it, or the validator could sign a second block of a height.
-    initial: { ...(node.keys.validator && { 'data/priv_validator_state.json': { height: '0', round: 0, step: 0 } }) },
-    chainData: ['blockstore.db', 'cs.wal', 'evidence.db', 'state.db', 'tx_index.db'].map(name => `data/${name}`),
+    initial: { ...(node.keys.validator && { [LAST_SIGNATURE]: { height: '0', round: 0, step: 0 } }) },
+    keep: [LAST_SIGNATURE],
   }),
 }
 

@@ -20,7 +20,7 @@ export interface CosmosSetup extends Pick<ClientNode['chain'], 'validators' | 'l
 
 /** A request costs the sidecar as much as twenty signatures. */
 export const TRANSFERS_PER_REQUEST = 64
-/** Outside `data`, so that a wipe can delete that folder, whatever databases the application keeps in it. */
+/** Without this file a validator could sign a second block of a height. It is outside `data`, which operators replace as a whole. */
 const LAST_SIGNATURE = 'config/priv_validator_state.json'
 
 // Every application knows bank transfers, and its state changes in each block, so it has empty blocks whatever its settings say.
@@ -49,8 +49,7 @@ export const cosmos: GoPreset<Port> = {
       // Without names, which change when a testnet is scaled.
       genesis: hashOf({ ...input, validators: input.validators.map(each => ({ ...each, name: '' })) }),
       initial: { ...(node.keys.validator && { [LAST_SIGNATURE]: { height: '0', round: 0, step: 0 } }) },
-      // CosmWasm keeps its contracts beside the databases.
-      chainData: ['data', 'wasm'],
+      keep: [LAST_SIGNATURE],
     }
   },
 }

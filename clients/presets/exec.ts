@@ -22,7 +22,7 @@ export const anyProgram: Client = {
   peerId: publicKey => publicKey,
   // Programs that dial less and less often wait at most as long as the peers were away.
   healMs: cutMs => CATCH_UP_MS + cutMs,
-  launch: () => ({ args: [], files: {}, genesis: CHAIN_FILE, initial: {}, chainData: ['.'] }),
+  launch: () => ({ args: [], files: {}, genesis: CHAIN_FILE, initial: {} }),
 }
 
 /** Returns the client with the program, ports, timers and transactions that the file gives it. */

@@ -66,7 +66,6 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
       genesis: 'genesis.json',
       initial: {},
       prepare: [['--datadir', `${node.home}/data`, ...keepAllStates, 'init', `${node.home}/genesis.json`]],
-      chainData: ['data'],
     }
   },
 }

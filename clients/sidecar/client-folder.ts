@@ -3,12 +3,15 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:
 import { dirname, join } from 'node:path'
 import { HOST_FOLDER } from '../../api/host-faults.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
-import { WIPE_FILE } from '../../api/wipe.ts'
+import { MOVED_FILE, WIPE_FILE } from '../../api/wipe.ts'
 import { ConfigError } from '../../runtime/config.ts'
+import { STANDBY_FILE } from '../../runtime/lifecycle/standby-file.ts'
 import { ARCHIVE_FILE, readSetupArchive, type SetupArchive } from '../setup/archive.ts'
 
 /** Exists once the commands that prepare the client have run. */
 const PREPARED = '.prepared'
+/** The files of Trellis, and that of a volume's file system. */
+const NOT_OF_CLIENT = [WIPE_FILE, ARCHIVE_FILE, HOST_FOLDER, MOVED_FILE, STANDBY_FILE, 'lost+found']
 
 export class ClientFolder {
   readonly #config: Pick<SidecarConfig, 'dataDir' | 'client'>
@@ -25,14 +28,19 @@ export class ClientFolder {
     this.#write(PREPARED, '')
   }
 
-  /** Deletes the chain if that was requested, and returns whether it was. */
+  /** Whether the client has nothing from an earlier start, or is about to lose it in a wipe. */
+  get isFresh(): boolean {
+    const { dataDir } = this.#config
+    return (
+      !existsSync(dataDir) || this.#has(WIPE_FILE) || readdirSync(dataDir).every(name => NOT_OF_CLIENT.includes(name))
+    )
+  }
+
+  /** Deletes all that the client has stored, apart from `keep`, if that was requested. Returns whether it was. */
   wipeIfAsked(): boolean {
     const { dataDir, client } = this.#config
     if (!this.#has(WIPE_FILE)) return false
-    const everything = (): string[] =>
-      readdirSync(dataDir).filter(name => ![WIPE_FILE, ARCHIVE_FILE, HOST_FOLDER].includes(name))
-    const paths = client.chainData.includes('.') ? everything() : [...client.chainData, PREPARED]
-    for (const path of paths) rmSync(join(dataDir, path), { recursive: true, force: true })
+    deleteAllBut(dataDir, [...NOT_OF_CLIENT, ...client.keep])
     // Last: after a crash in between the wipe is repeated.
     rmSync(join(dataDir, WIPE_FILE))
     return true
@@ -80,5 +88,16 @@ export class ClientFolder {
       if (!['EISDIR', 'ENOTDIR', 'EEXIST'].includes(code)) throw error
       throw new ConfigError(`client.files: ${path} is a folder, or below a file; name a file`, { cause: error })
     }
+  }
+}
+
+/** `kept`: paths relative to the folder. A link on the way to one of them stays, and is not followed. */
+function deleteAllBut(folder: string, kept: readonly string[]): void {
+  for (const entry of readdirSync(folder, { withFileTypes: true })) {
+    const { name } = entry
+    if (kept.includes(name)) continue
+    const below = kept.flatMap(path => (path.startsWith(`${name}/`) ? path.slice(name.length + 1) : []))
+    if (below.length === 0) rmSync(join(folder, name), { recursive: true, force: true })
+    else if (entry.isDirectory()) deleteAllBut(join(folder, name), below)
   }
 }

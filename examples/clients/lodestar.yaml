@@ -38,5 +38,5 @@ spec:
             --rest.address, '{host}', --rest.port, '{port.api}', --rest.namespace, '*', --beaconNodes, 'http://{host}:{port.api}',
             --execution.urls, 'http://{host}:{port.engine}', --jwt-secret, jwt.hex, --chain.blsVerifyAllMainThread,
           ]
-          # Not consensus/validator-db, which keeps the validators from signing twice.
-          chainData: [execution, consensus/chain-db]
+          # It keeps the validators from signing twice.
+          keep: [consensus/validator-db]

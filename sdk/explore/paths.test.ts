@@ -14,7 +14,7 @@ test('the paths of commands move with their file, and other words stay', () => {
                 command: ['node', `${net}/main.mjs`, '{home}/data'],
                 setup: [[`${bare}bin/setup`, 'a/b'], ['/usr/bin/env']],
                 processes: [{ command: [`${net}/other`] }],
-                chainData: ['./data'],
+                keep: ['./data'],
               },
             },
           },

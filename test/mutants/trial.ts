@@ -80,7 +80,7 @@ export function testnetOf(
     command: [...program, '{validator.name}', '{genesis}', '{host}', '{port.p2p}', '{port.api}', '{peers}'],
     status: [...curl, 'from={from}'],
     submit: [...curl, 'transaction={transaction}'],
-    chainData: ['chain.json'],
+    keep: ['started.json', 'votes.json', 'accused.json'],
   }
   const client = { env: { STYLE: style, BUG: bug, START: startFile, ...(prunes && { KEEP: `${KEPT_BLOCKS}` }) }, exec }
   return {
