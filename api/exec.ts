@@ -2,7 +2,7 @@
 // what the preset would do.
 import { z } from 'zod'
 import { apiSettings, produceRequest, standardApis, submitRequest } from './client-api.ts'
-import { nodePlaceholders, peerPlaceholders, setupPlaceholders } from './placeholders.ts'
+import { listPlaceholders, nodePlaceholders, peerPlaceholders, setupPlaceholders } from './placeholders.ts'
 import { duration, milliseconds } from './units.ts'
 
 /** A client starts within seconds, on a busy machine within tens of seconds. */
@@ -60,7 +60,7 @@ export const execSettings = z.strictObject({
   command: command
     .optional()
     .describe(
-      `The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets SIGTERM. A word that begins with \`./\` or \`../\` is a path relative to this file. All commands may contain ${inBraces([...nodePlaceholders, 'peers.GROUP', 'port.NAME'])}.`,
+      `The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets SIGTERM. A word that begins with \`./\` or \`../\` is a path relative to this file. All commands may contain ${inBraces([...nodePlaceholders, 'port.NAME', ...listPlaceholders])} (docs/any-program.md).`,
     ),
   processes: z
     .array(sideProcess)
@@ -149,7 +149,12 @@ export const execSettings = z.strictObject({
   peer: clientText
     .optional()
     .describe(
-      `How each peer is written in \`{peers}\`. It may contain ${inBraces([...peerPlaceholders, 'port.NAME'])}. Default: \`{host}:{port}\`, with CometBFT \`{id}@{host}:{port}\`.`,
+      `How each peer is written in \`{peers}\` and \`{peer}\`. It may contain ${inBraces([...peerPlaceholders, 'port.NAME'])}. Default: \`{host}:{port}\`, with CometBFT \`{id}@{host}:{port}\`.`,
+    ),
+  member: clientText
+    .optional()
+    .describe(
+      'How each node is written in `{members}` and `{member}`, with the same placeholders. Default: as in `peer`.',
     ),
   keep: z
     .array(clientPath)

@@ -3,7 +3,7 @@
 /** The forms in which programs write the identity of a node. */
 export const identityPlaceholders = ['id', 'id.libp2p', 'id.secp256k1', 'id.enode', 'id.libp2p.secp256k1'] as const
 
-/** The placeholders of a node, besides `port.NAME` and `peers.GROUP`. */
+/** The placeholders of a node, besides `port.NAME` and those of `listPlaceholders`. */
 export const nodePlaceholders = [
   'name',
   'index',
@@ -11,6 +11,7 @@ export const nodePlaceholders = [
   'host',
   'chain',
   'genesis',
+  'password',
   'key',
   'key.secp256k1',
   'validator.key',
@@ -18,30 +19,64 @@ export const nodePlaceholders = [
   'validator.index',
   'validator.name',
   ...identityPlaceholders,
-  'peers',
 ] as const
-/** The placeholders of one peer, besides `port.NAME`. */
-export const peerPlaceholders = ['name', ...identityPlaceholders, 'host', 'port'] as const
+/** Each of these stands for nodes, and with `.GROUP` for those of one group. A plural joins them, a singular repeats its word. */
+export const listPlaceholders = ['peers', 'members', 'peer', 'member'] as const
+/** The placeholders of one peer or member, besides `port.NAME`. */
+export const peerPlaceholders = ['name', ...identityPlaceholders, 'host', 'port', 'index', 'validator.index'] as const
 /** The placeholders of `exec.setup`, which belongs to no node. */
 export const setupPlaceholders = ['home', 'chain', 'genesis', 'nodes'] as const
 
-/** `${name}` belongs to the shell. */
-const PLACEHOLDER = /(?<!\$)\{([a-z]+(?:\.[a-z0-9-]+)*)\}/g
+/** Wider than the known names, so that a misspelt one is found. No object of JSON or JSONata and no list of a shell looks like it. */
+const NAME = String.raw`[A-Za-z]\w*(?:[.-]\w+)*`
+/** `{{name}}` is the text `{name}`. `${name}` belongs to the shell, and `%{name}` to curl. */
+const PLACEHOLDER = new RegExp(String.raw`\{\{(${NAME})\}\}|(?<![$%])\{(${NAME})\}`, 'g')
 
-/** Returns the names of the placeholders in the texts. */
-export const placeholdersIn = (texts: readonly string[]): string[] =>
-  texts.flatMap(text => [...text.matchAll(PLACEHOLDER)].map(([, name = '']) => name))
+/** Returns the names of the placeholders in a text, or in all texts of a document. */
+export function placeholdersIn(document: unknown): string[] {
+  if (typeof document === 'string') return [...document.matchAll(PLACEHOLDER)].flatMap(([, , name]) => name ?? [])
+  return typeof document === 'object' && document !== null ? Object.values(document).flatMap(placeholdersIn) : []
+}
 
-/** Returns the value of a placeholder; undefined for a name that is none. */
-export type PlaceholderValues = (name: string) => string | undefined
+/** Returns whether an item of a list with this placeholder repeats for each peer or member. */
+export const isRepeating = (name: string): boolean => /^(peer|member)(\.|$)/.test(name)
 
-/** Replaces the placeholders in a text, or in all texts of a document. Those without a value stay as they are. */
-export function fill<T>(document: T, values: PlaceholderValues | Readonly<Record<string, string>>): T {
-  const valueOfName = (name: string): string | undefined =>
+/** Returns whether the texts of a document name the members of the testnet. */
+export const namesMembers = (document: unknown): boolean =>
+  placeholdersIn(document).some(name => /^members?(\.|$)/.test(name))
+
+/** Returns the value of a placeholder: a list for one that repeats, and undefined for a name that is none. */
+export type PlaceholderValues = (name: string) => string | readonly string[] | undefined
+
+/**
+ * Replaces the placeholders in a text, or in all texts of a document. Those without a value stay as they are. An item of a list that
+ * has a repeating placeholder becomes one for each value, or two if it has a space, as between a flag and its value.
+ * @param later the placeholders that a second call replaces, for which `{{name}}` has to stay
+ */
+export function fill<T>(
+  document: T,
+  values: PlaceholderValues | Readonly<Record<string, string>>,
+  later: readonly string[] = [],
+): T {
+  const valueOfName: PlaceholderValues = name =>
     typeof values === 'function' ? values(name) : Object.hasOwn(values, name) ? values[name] : undefined
-  if (typeof document === 'string')
-    return document.replace(PLACEHOLDER, (whole, name: string) => valueOfName(name) ?? whole) as T
-  if (Array.isArray(document)) return document.map(each => fill(each, values)) as T
-  if (typeof document !== 'object' || document === null) return document
-  return Object.fromEntries(Object.entries(document).map(([field, each]) => [field, fill(each, values)])) as T
+  const inText = (text: string, repeated?: string): string =>
+    text.replace(PLACEHOLDER, (whole, escaped: string | undefined, name: string) => {
+      if (escaped !== undefined) return later.includes(escaped) ? whole : `{${escaped}}`
+      const value = isRepeating(name) ? repeated : valueOfName(name)
+      return typeof value === 'string' ? value : whole
+    })
+  const inItem = (item: unknown): unknown[] => {
+    const name = typeof item === 'string' ? placeholdersIn(item).find(isRepeating) : undefined
+    const list = name === undefined ? undefined : valueOfName(name)
+    if (typeof list !== 'object') return [inAny(item)]
+    return list.flatMap(value => (item as string).split(' ').map(word => inText(word, value)))
+  }
+  const inAny = (part: unknown): unknown => {
+    if (typeof part === 'string') return inText(part)
+    if (Array.isArray(part)) return part.flatMap(inItem)
+    if (typeof part !== 'object' || part === null) return part
+    return Object.fromEntries(Object.entries(part).map(([field, each]) => [field, inAny(each)]))
+  }
+  return inAny(document) as T
 }

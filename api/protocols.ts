@@ -77,7 +77,7 @@ const clientSettings = z.strictObject({
   command: clientText
     .optional()
     .describe(
-      "Another binary that takes the preset's arguments: a name in PATH, or a path relative to this file. Default: the preset's binary.",
+      'Another build of the program of the preset or of `exec.command`: a name in PATH, or a path relative to this file. Default: that program.',
     ),
   image: image.optional().describe("On Kubernetes: the container image with the client. Default: the group's `image`."),
   args: z
@@ -85,7 +85,7 @@ const clientSettings = z.strictObject({
     .max(64)
     .default([])
     .describe(
-      "Further arguments, after the preset's. They, `env` and `files` may contain the placeholders of `exec.command`.",
+      'Further arguments, after those of the preset or of `exec.command`. They, `env` and `files` may contain the placeholders of `exec.command`.',
     ),
   env: environment.default({}).describe('Environment variables of the client.'),
   files: z

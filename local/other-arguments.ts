@@ -16,7 +16,9 @@ export function otherArguments(
   const groups = testnet.spec.groups.map(group => {
     const { client = presetAlone } = group
     const { exec } = client
-    const change = exec?.command ? { exec: { ...exec, command: [exec.command[0]!, ...args] } } : { args: [...args] }
+    const change = exec?.command
+      ? { exec: { ...exec, command: [exec.command[0]!, ...args] }, args: [] }
+      : { args: [...args] }
     return { ...group, client: { ...client, ...change } }
   })
   const configs = processConfigs(expand({ ...testnet, spec: { ...testnet.spec, groups } }), {

@@ -44,7 +44,7 @@ export function canarySigner({ canaries: funded, genesis }: ExpandedTestnet): Ca
 export const canarySource = (expanded: ExpandedTestnet): CanarySource | undefined =>
   expanded.protocol === 'trellis' && !expanded.genesis.execution ? canarySigner(expanded) : clientCanaries(expanded)
 
-/** Undefined where a client takes none, or another program than the preset's may have an application that does not know them. */
+/** Undefined where a client takes none, or runs an application that may not know them. */
 function clientCanaries({ nodes }: ExpandedTestnet): CanarySource | undefined {
   const [first] = nodes
   if (!first?.client || nodes.some(({ client }) => client?.client.hasOtherApplication?.(client.settings)))

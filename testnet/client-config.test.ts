@@ -1,11 +1,13 @@
 import { expect, test } from 'vitest'
 import { testnetKind } from '../api/check/testnet.ts'
 import { parseDocuments } from '../api/parse.ts'
+import { fill } from '../api/placeholders.ts'
+import { chooseNetwork } from '../local/network/choice.ts'
 import { readyTimeoutMs } from '../local/ready-timeout.ts'
 import { testnetText } from '../test/fixtures/api/testnet-cases.ts'
 import { canarySource } from './canary.ts'
 import { expand } from './expand.ts'
-import { clientPorts, sidecarConfigs } from './sidecar-config.ts'
+import { clientPorts, podClientPorts, sidecarConfigs } from './sidecar-config.ts'
 
 const cometbft = { protocol: 'cometbft' }
 const testnetOf = (chain: object, ...groups: object[]) =>
@@ -33,9 +35,90 @@ test("the file's commands run as they are written, and the preset's with the gro
   expect([geth!.command[0], ...geth!.prepare[0]!.slice(0, 2)]).toEqual(['./mine', './mine', '--datadir'])
 })
 
-test('braces that name no group stay in a file', () => {
-  const files = { 'count.py': 'print(f"{peers.count} {peers.a}")' }
-  expect(clientsOf(cometbft, validator({ files }))[0]!.files['count.py']).toBe('print(f"{peers.count} ")')
+const program = { protocol: 'exec' }
+const running = (...words: string[]) => ({ command: ['chaind', ...words], status: ['status'] })
+
+test('another build replaces the program in every command that runs it, and further arguments follow', () => {
+  const exec = { ...running('start'), prepare: [['chaind', 'init'], ['other']] }
+  const [client] = clientsOf(program, validator({ exec, command: './new', args: ['-v'] }))
+  expect([client!.command, ...client!.prepare]).toEqual([['./new', 'start', '-v'], ['./new', 'init'], ['other']])
+})
+
+test('JSON, JSONata and shell texts keep their braces, and double braces become single ones', () => {
+  const kept = ['{"a":{"b":1}}', '$map(x, function($v){$v.y})', `$\{host} {a,b} {a..z} {} { ls; } %{http_code}`]
+  const exec = { ...running(...kept, '{{print}} {{host}} {"a":{"b":{port.api}}}'), status: ['s', '{{from}}{from}'] }
+  const [client] = clientsOf(program, validator({ exec }))
+  expect(client!.command.slice(1)).toEqual([...kept, '{print} {host} {"a":{"b":17451}}'])
+  expect(fill(client!.status, { from: '7' })).toEqual(['s', '{from}7'])
+})
+
+test.each([
+  [
+    { exec: running('{p2p_port}') },
+    'exec.command[1]: contains {p2p_port}, which is not a placeholder; did you mean {port.p2p}?',
+  ],
+  [{ exec: running('{port.peer}') }, 'or add `peer` to `exec.ports`'],
+  [{ exec: running(), args: ['{Home}'] }, 'args[0]: contains {Home}, which is not a placeholder; did you mean {home}?'],
+  [{ exec: running(), env: { A: '{members.b}' } }, 'did you mean {members.a}?'],
+  [{ exec: running(), files: { 'a.json': { b: ['{print}'] } } }, 'for the braces themselves write {{print}}'],
+  [{ exec: running('exec chaind --dial {peer}') }, 'or {peers} for all of them with commas'],
+  [{ exec: running(), env: { A: '{member.a}' } }, 'or {members.a} for all of them with commas'],
+  [{ exec: running('{peer}={member}') }, 'contains both {peer} and {member}'],
+])('refuses the placeholder in %j', (client, message) => {
+  expect(() => testnetOf(program, validator(client))).toThrow(message)
+})
+
+test('a word, a flag with its value, or an item of a list in a file repeats for each peer', () => {
+  const client = { exec: running('--dial {peer}', '-c={peer.a}', 'end'), files: { 'p.json': { all: ['{peer}'] } } }
+  const [first, , last] = clientsOf(program, { ...validator(client), count: 2 }, { name: 'b', role: 'full', client })
+  const [one, two] = ['b-0:17500', 'b-0:17501']
+  expect(first!.command).toEqual(['chaind', 'end'])
+  expect(last!.command).toEqual(['chaind', '--dial', one, '--dial', two, `-c=${one}`, `-c=${two}`, 'end'])
+  expect(JSON.parse(last!.files['p.json']!)).toEqual({ all: [one, two] })
+})
+
+test.each([
+  ['with direct connections', true, ['a-0:17450', 'a-1:17450', 'b-0:17450']],
+  ['in pods', false, ['127.0.0.1:17500', '127.0.0.1:17501', '127.0.0.1:17502']],
+])('%s all nodes and the setup get the same addresses of the members', (_, direct, expected) => {
+  const exec = { ...running('{members}', '{member.b}'), member: '{name}={host}:{port}', setup: [['make', '{nodes}']] }
+  const expanded = expand(
+    testnetOf(program, { ...validator({ exec }), count: 2 }, { name: 'b', role: 'full', client: { exec } }),
+  )
+  const names = expanded.nodes.map(({ name }) => name)
+  const [portsOf, inside] = direct
+    ? [clientPorts(expanded, true), {}]
+    : [podClientPorts(expanded), { clientHost: '127.0.0.1' }]
+  const addresses = new Map(
+    names.map(name => [name, { host: name, ...inside, p2p: 1, http: 2, admin: 3, client: portsOf(name) }]),
+  )
+  const configs = sidecarConfigs(expanded, {
+    direct,
+    inPods: !direct,
+    addresses,
+    dataDirOf: () => '/data',
+    commandOf: (_, words) => [...words],
+  })
+  const members = names.map((name, index) => `${name}=${expected[index]}`)
+  for (const { name, client } of configs) {
+    expect(client.command).toEqual(['chaind', members.join(), members[2]])
+    // At each address either the client itself listens or, in a pod, the relay to that member.
+    const served = [{ peer: name, host: client.host, port: client.p2p }, ...client.dials]
+    const listed = served.map(({ peer, host, port }) => `${peer}=${host}:${port}`).sort()
+    expect(listed).toEqual(direct ? members.filter(each => each.startsWith(name)) : members)
+  }
+  const nodes: { host: string; port: string }[] = JSON.parse(configs[0]!.client.setup!.steps!.inputs.nodes!)
+  expect(nodes.map(({ host, port }) => `${host}:${port}`)).toEqual(expected)
+})
+
+test('relays on one machine are refused for the addresses of members, and not for their names', async () => {
+  const choose = (member: string) => {
+    const { spec, ...rest } = testnetOf(program, validator({ exec: { ...running('{members}'), member } }))
+    const testnet = { ...rest, spec: { ...spec, chaos: { kernel: false } } }
+    return chooseNetwork(testnet, expand(testnet), () => {})
+  }
+  await expect(choose('{host}:{port}')).rejects.toThrow('the addresses in {members} of group a need direct connections')
+  await expect(choose('{name}')).resolves.toMatchObject({ direct: false })
 })
 
 const withApplication = {
@@ -50,6 +133,7 @@ test('the port between the processes of a node is not for applications', () => {
 test('an application in a process of its own gets no transactions of the key-value application', () => {
   const canariesOf = (client: object) => canarySource(expand(testnetOf(cometbft, validator(client))))
   expect(canariesOf(withApplication)).toBeUndefined()
+  expect(canariesOf({ command: './build/cometbft' })).toBeDefined()
   expect(canariesOf({ exec: { processes: [{ name: 'signer', command: ['signer'] }] } })).toBeDefined()
 })
 

@@ -1,14 +1,15 @@
 // What a sidecar runs and writes for one node: the launch of its preset, with the changes of the testnet's file. Pure.
 
-import { apiSettingsOf } from '../api/client-api.ts'
+import { apiSettingsOf, requestVariables } from '../api/client-api.ts'
 import { mergeLayers } from '../api/config-layers.ts'
 import { timeoutsOf } from '../api/exec.ts'
-import { fill, placeholdersIn } from '../api/placeholders.ts'
+import { fill, placeholdersIn, setupPlaceholders } from '../api/placeholders.ts'
 import type { ClientConfig, SetupSteps } from '../api/sidecar-config.ts'
 import type { ClientNode, Fields, Launch } from '../clients/presets/client.ts'
 import { endpointPorts, portsIn } from '../clients/presets/endpoints.ts'
 import { CHAIN_FILE } from '../clients/presets/exec.ts'
 import { fileText, fileTexts } from '../clients/presets/files.ts'
+import { formsOf } from './direct.ts'
 import type { Placeholders } from './placeholders.ts'
 import type { NodeSpec } from './spec.ts'
 
@@ -38,20 +39,22 @@ export function setupNodeOf(clients: readonly PlacedClient[]): string | undefine
 export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<ClientConfig, 'dials'> {
   const { node, place, launch } = placed
   const { client, settings } = node.client!
-  const { peer = client.peer ?? '{host}:{port}', setup: _, processes = [], ...written } = settings.exec ?? {}
-  const values = parts.placeholders.of(place, peer)
+  const { peer, member } = formsOf(node.client!)
+  const { setup: _, processes = [], ...written } = settings.exec ?? {}
+  const values = parts.placeholders.of(place, peer, member)
   const { exec, args, env, files: changes } = fill({ ...settings, exec: written }, values)
-  const absolute = (command: readonly string[]): string[] => parts.commandOf(node, command)
+  const absolute = (command: readonly string[]): string[] => parts.commandOf(node, withBuild(node, command))
   const program = programOf(node)
   const { host, ...ports } = place.listen
-  const { status, watch, submit, produce } = exec
-  const namesChainFile = launch.genesis === CHAIN_FILE || placeholdersIn([JSON.stringify(settings)]).includes('genesis')
+  const { watch } = exec
+  const { status, submit, produce } = fill(written, values, Object.values(requestVariables).flat())
+  const namesChainFile = launch.genesis === CHAIN_FILE || placeholdersIn(settings).includes('genesis')
   const presetChanges = Object.fromEntries((launch.setup?.changes ?? []).map(path => [path, launch.files[path]]))
   return {
     name: client.name,
-    command: absolute(exec.command ?? [program, ...launch.args, ...args]),
+    command: absolute([...(exec.command ?? [program, ...launch.args]), ...args]),
     processes: processes.map(({ peer: ownPeer = peer, ...process }) => {
-      const { command, ...rest } = fill(process, parts.placeholders.of(place, ownPeer))
+      const { command, ...rest } = fill(process, parts.placeholders.of(place, ownPeer, member))
       return { ...rest, command: absolute(command) }
     }),
     env,
@@ -92,14 +95,20 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
 /** Returns the program that runs the commands of a node's preset. */
 const programOf = ({ client }: NodeSpec): string => client!.settings.command ?? client!.client.program
 
+/** `client.command` takes the place of the program of `exec.command` in every command that runs it. */
+const withBuild = (node: NodeSpec, [first = '', ...args]: readonly string[]): string[] => [
+  first === node.client!.settings.exec?.command?.[0] ? programOf(node) : first,
+  ...args,
+]
+
 function stepsOf({ node, place, launch }: PlacedClient, parts: TestnetParts): SetupSteps {
-  const absolute = (command: readonly string[]): string[] => parts.commandOf(node, command)
-  const commands = fill(node.client!.settings.exec?.setup ?? [], { chain: place.chain.id })
+  const absolute = (command: readonly string[]): string[] => parts.commandOf(node, withBuild(node, command))
+  const commands = fill(node.client!.settings.exec?.setup ?? [], { chain: place.chain.id }, setupPlaceholders)
   const documents: Readonly<Record<string, () => unknown>> = {
     genesis: parts.chainDocument,
     nodes: () => parts.placeholders.all(),
   }
-  const named = placeholdersIn(commands.flat()).filter(name => name in documents)
+  const named = placeholdersIn(commands).filter(name => name in documents)
   return {
     ...(launch.setup && {
       recipe: { name: launch.setup.name, input: launch.setup.input, program: absolute([programOf(node)])[0]! },

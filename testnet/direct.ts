@@ -1,4 +1,5 @@
 // Which clients need direct connections. Relays carry only TCP, and only to the port `p2p`. Pure.
+import { namesMembers, placeholdersIn } from '../api/placeholders.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { clientOf } from './expand.ts'
 
@@ -21,3 +22,13 @@ export function whyDirect({ spec }: Pick<Testnet, 'spec'>): string | undefined {
   }
   return undefined
 }
+
+/** Returns how a client writes a peer and a member. */
+export function formsOf({ client, settings: { exec } }: GroupClient): { peer: string; member: string } {
+  const peer = exec?.peer ?? client.peer ?? '{host}:{port}'
+  return { peer, member: exec?.member ?? peer }
+}
+
+/** Returns whether a client gets the addresses of all members. Such clients compare their lists, so these must be the same on all nodes. */
+export const getsMemberAddresses = (client: GroupClient): boolean =>
+  namesMembers(client.settings) && placeholdersIn(formsOf(client).member).some(name => /^(host|port)\b/.test(name))

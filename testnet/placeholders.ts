@@ -1,7 +1,13 @@
 // The values of the placeholders of a client (api/placeholders.ts). Keys are derived only when a text asks for them. Pure.
 import { secp256k1 } from '@noble/curves/secp256k1.js'
 import { bytesToHex } from '@noble/hashes/utils.js'
-import { fill, identityPlaceholders, type nodePlaceholders, type PlaceholderValues } from '../api/placeholders.ts'
+import {
+  fill,
+  identityPlaceholders,
+  isRepeating,
+  type nodePlaceholders,
+  type PlaceholderValues,
+} from '../api/placeholders.ts'
 import type { ClientNode } from '../clients/presets/client.ts'
 import { enodeId, nodeKey } from '../clients/presets/ethereum.ts'
 import { CHAIN_FILE } from '../clients/presets/exec.ts'
@@ -27,53 +33,57 @@ const identities: Readonly<Record<Identity, (node: NodeSpec, publicKey: string) 
   'id.libp2p.secp256k1': (_, publicKey) => peerIdOf(secp256k1Of(publicKey)),
 }
 
+/** Where other nodes reach a node. */
+export type NodePlace = Pick<ClientNode['peers'][number], 'name' | 'host' | 'port' | 'ports'>
+
 /** The values of the nodes of one testnet. */
 export class Placeholders {
   readonly #nodes: ReadonlyMap<string, NodeSpec>
-  readonly #groups: ReadonlySet<string>
   readonly #validators: readonly string[]
+  readonly #places: ReadonlyMap<string, NodePlace>
   /** Caches identities by node and form, because every peer of a node asks for them. */
   readonly #identities = new Map<string, string>()
 
-  constructor(nodes: readonly NodeSpec[], { validators }: ClientNode['chain']) {
+  /** @param places the address of each node that all others can use; empty where each has relays of its own */
+  constructor(nodes: readonly NodeSpec[], { validators }: ClientNode['chain'], places: readonly NodePlace[]) {
+    this.#places = new Map(places.map(place => [place.name, place]))
     this.#nodes = new Map(nodes.map(node => [node.name, node]))
-    this.#groups = new Set(nodes.map(({ group }) => group))
     this.#validators = validators.map(({ name }) => name)
   }
 
-  /** Returns the values for the commands and files of a node. `peer`: how each peer is written. */
-  of({ name, home, chain, listen, peers }: ClientNode, peer: string): PlaceholderValues {
-    const written = (group?: string): string =>
-      peers
-        .filter(({ name }) => group === undefined || this.#nodes.get(name)!.group === group)
-        .map(({ name, host, port, ports }) => {
-          const place: Record<string, string> = { host, port: `${port}`, ...portValues({ ...ports, p2p: port }) }
-          return fill(peer, key => (Object.hasOwn(place, key) ? place[key] : this.#value(name, key)))
-        })
-        .join(',')
+  /** Returns the values for the commands and files of a node. `peer` and `member`: how each of these is written. */
+  of({ name, home, password, chain, listen, peers }: ClientNode, peer: string, member: string): PlaceholderValues {
     const { host, ...ports } = listen
     const place: Record<string, string> = {
       home,
       host,
+      password,
       chain: chain.id,
       genesis: `${home}/${CHAIN_FILE}`,
       ...portValues(ports),
     }
     return key => {
-      if (key === 'peers') return written()
-      if (key.startsWith('peers.') && this.#groups.has(key.slice('peers.'.length)))
-        return written(key.slice('peers.'.length))
-      return Object.hasOwn(place, key) ? place[key] : this.#value(name, key)
+      const [, list, group] = /^(peer|member)s?(?:\.(.+))?$/.exec(key) ?? []
+      if (list === undefined) return Object.hasOwn(place, key) ? place[key] : this.#value(name, key)
+      const [nodes, form] = list === 'peer' ? [peers, peer] : [this.#members(), member]
+      const texts = nodes
+        .filter(({ name }) => group === undefined || this.#nodes.get(name)!.group === group)
+        .map(node => {
+          const address = addressValues(node)
+          return fill(form, key => (Object.hasOwn(address, key) ? address[key] : this.#value(node.name, key)))
+        })
+      return isRepeating(key) ? texts : texts.join(',')
     }
   }
 
-  /** Returns the content of `{nodes}`: each node with its group, its weight and the values that do not depend on where it runs. */
+  /** Returns the content of `{nodes}`: each node with its group, its weight, its keys and, if all nodes know it by the same, its address. */
   all(): Record<string, unknown>[] {
     return [...this.#nodes.values()].map(node => ({
       ...Object.fromEntries(
         Object.entries(this.#own(node.twinOf ? withoutKey(node) : node)).map(([key, value]) => [key, value()]),
       ),
       ...Object.fromEntries(identityPlaceholders.map(key => [key, this.identity(node.name, key)])),
+      ...addressValues(this.#places.get(node.name) ?? node),
       group: node.group,
       weight: node.weight,
       ...(node.twinOf && { twinOf: node.twinOf }),
@@ -84,6 +94,11 @@ export class Placeholders {
   identity(name: string, form: Identity): string {
     const node = this.#nodes.get(name)!
     return this.#identities.getOrInsertComputed(`${name} ${form}`, () => identities[form](node, node.client!.publicKey))
+  }
+
+  /** A twin is its validator once more, and no further member. */
+  #members(): (NodePlace | NodeSpec)[] {
+    return [...this.#nodes.values()].flatMap(node => (node.twinOf ? [] : (this.#places.get(node.name) ?? node)))
   }
 
   #value(name: string, key: string): string | undefined {
@@ -111,6 +126,9 @@ const withoutKey = ({ validator: _, ...node }: NodeSpec): NodeSpec => ({
   ...node,
   keys: { network: node.keys.network },
 })
+
+const addressValues = (node: NodePlace | NodeSpec): Record<string, string> =>
+  'host' in node ? { host: node.host, port: `${node.port}`, ...portValues({ ...node.ports, p2p: node.port }) } : {}
 
 const portValues = (ports: Readonly<Record<string, unknown>>): Record<string, string> =>
   Object.fromEntries(Object.entries(ports).map(([name, port]) => [`port.${name}`, String(port)]))

@@ -1,12 +1,13 @@
 // Makes the configurations of the sidecars of a testnet whose nodes are clients of other projects. Pure.
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
+import { placeholdersIn } from '../api/placeholders.ts'
 import { type SidecarConfig, sidecarConfigSchema } from '../api/sidecar-config.ts'
 import type { ClientNode, ClientPorts } from '../clients/presets/client.ts'
 import { apiPassword } from '../clients/presets/endpoints.ts'
 import { chainDocument } from '../clients/presets/exec.ts'
 import { clientConfig, setupNodeOf } from './client-config.ts'
-import { udpPortsOf } from './direct.ts'
+import { getsMemberAddresses, udpPortsOf } from './direct.ts'
 import { rosterOf } from './node-config.ts'
 import { Placeholders, secp256k1Of } from './placeholders.ts'
 import { discoveryAddress, seedNodesOf } from './seeds.ts'
@@ -52,6 +53,28 @@ export function clientPorts(
   }
 }
 
+/** Whether a client or the setup gets the addresses of all nodes, and no seeds provide such addresses. */
+const needsMesh = (expanded: ExpandedTestnet): boolean =>
+  seedNodesOf(expanded).length === 0 &&
+  [...new Map(expanded.nodes.map(({ group, client }) => [group, client])).values()].some(
+    client => client && (getsMemberAddresses(client) || placeholdersIn(client.settings.exec?.setup).includes('nodes')),
+  )
+
+/**
+ * Returns the ports of each client in its pod. Where all need the same list of addresses, a node has the same loopback port in every
+ * pod: its client listens there in its own pod, and a relay to it in all others.
+ */
+export function podClientPorts(expanded: ExpandedTestnet): ReturnType<typeof clientPorts> {
+  const usual = clientPorts(expanded)
+  if (!needsMesh(expanded)) return usual
+  return own => ({
+    ...usual(own),
+    ...Object.fromEntries(
+      expanded.nodes.map(({ name }, index) => [name === own ? 'p2p' : relayTo(name), FIRST_RELAY_PORT + index]),
+    ),
+  })
+}
+
 /**
  * The peers that a node dials. Of each pair, that is a twin or the one that joins the running testnet, because the other would by then dial only
  * rarely; or else the one that lists the other's group; or else the later one.
@@ -70,6 +93,8 @@ function dialled({ nodes }: Pick<ExpandedTestnet, 'nodes'>, node: NodeSpec): str
 export interface SidecarPlaces {
   /** Whether clients connect to each other without relays. The kernel then applies the links between regions. */
   readonly direct?: boolean
+  /** Whether the ports of the clients are those of `podClientPorts`. */
+  readonly inPods?: boolean
   readonly addresses: ReadonlyMap<string, SidecarAddresses>
   /** Absolute path of a node's data folder. */
   readonly dataDirOf: (node: string) => string
@@ -79,7 +104,7 @@ export interface SidecarPlaces {
 
 export function sidecarConfigs(
   expanded: ExpandedTestnet,
-  { addresses, dataDirOf, commandOf, direct = false }: SidecarPlaces,
+  { addresses, dataDirOf, commandOf, direct = false, inPods = false }: SidecarPlaces,
 ): SidecarConfig[] {
   const { name: testnet, genesis, nodes } = expanded
   const addressOf = (name: string): SidecarAddresses => addresses.get(name)!
@@ -109,7 +134,11 @@ export function sidecarConfigs(
   const totalWeight = genesis.validators.reduce((sum, { weight }) => sum + weight, 0)
   const seeds = seedNodesOf(expanded)
   const directly = (peer: string) => ({ peer, host: addressOf(peer).host, port: addressOf(peer).client!.p2p! })
-  const toAll = nodes.map(({ name }) => (direct ? directly(name) : { peer: name, ...discoveryAddress(name) }))
+  const isMesh = inPods && needsMesh(expanded)
+  const toAll = nodes.map(({ name }) => {
+    if (direct) return directly(name)
+    return isMesh ? { ...directly(name), host: addressOf(name).clientHost! } : { peer: name, ...discoveryAddress(name) }
+  })
   const portsOf = ({ name, client }: NodeSpec) =>
     Object.fromEntries(
       Object.keys(client!.client.ports).map(port => [port, addressOf(name).client![port]!]),
@@ -117,7 +146,13 @@ export function sidecarConfigs(
   const asPeers = new Map(
     nodes.map(node => [node.name, { name: node.name, peerId: node.peerId, ports: portsOf(node) }]),
   )
-  const placeholders = new Placeholders(nodes, chain)
+  const placeholders = new Placeholders(
+    nodes,
+    chain,
+    direct || isMesh || seeds.length > 0
+      ? toAll.map(({ peer, ...address }) => ({ ...asPeers.get(peer)!, ...address }))
+      : [],
+  )
   const placed = nodes.map((node, index) => {
     const { name, keys, validator } = node
     const { client, publicKey } = node.client!
@@ -147,7 +182,7 @@ export function sidecarConfigs(
       })),
       ...(seeds.length > 0 && { discovery: { seeds, announce: `${toAll[index]!.host}:${toAll[index]!.port}` } }),
     }
-    return { node, dials, place, launch: client.launch(place) }
+    return { node, dials: isMesh ? toAll.toSpliced(index, 1) : dials, place, launch: client.launch(place) }
   })
   let document: ReturnType<typeof chainDocument> | undefined
   const parts = {

@@ -2,9 +2,10 @@
 import type { Path, RuleViolation } from '../errors.ts'
 import { commandIn, type ExecSettings, hasOwnQuery, parsePort } from '../exec.ts'
 import { MAX_CLIENT_PORTS } from '../observation.ts'
-import { nodePlaceholders, peerPlaceholders, placeholdersIn, setupPlaceholders } from '../placeholders.ts'
+import { listPlaceholders, nodePlaceholders, peerPlaceholders, setupPlaceholders } from '../placeholders.ts'
 import { type ClientSettings, clientNameOf, usualPorts } from '../protocols.ts'
 import type { Testnet } from '../testnet.ts'
+import { checkTexts } from './placeholders.ts'
 
 type Spec = Testnet['spec']
 
@@ -17,7 +18,8 @@ export function checkExec({ spec }: Testnet): RuleViolation[] {
   const firstSetup = spec.groups.find(({ client }) => client?.exec?.setup)
   return spec.groups.flatMap(({ client, role }, index) => {
     const path: Path = ['spec', 'groups', index, 'client']
-    if (!client?.exec) return []
+    const placed = (violation: RuleViolation): RuleViolation => ({ ...violation, path: [...path, ...violation.path] })
+    if (!client?.exec) return client ? checkPlaceholders(client, spec).map(placed) : []
     const { exec } = client
     const isOtherSetup = exec.setup && JSON.stringify(exec.setup) !== JSON.stringify(firstSetup?.client?.exec?.setup)
     const violations: RuleViolation[] = [
@@ -33,7 +35,7 @@ export function checkExec({ spec }: Testnet): RuleViolation[] {
         fix: 'write all commands in one group: every node gets the files',
       }),
     ]
-    return violations.map(violation => ({ ...violation, path: [...path, ...violation.path] }))
+    return violations.map(placed)
   })
 }
 
@@ -45,19 +47,12 @@ const refused = (path: Path, besides: string, fix: string): RuleViolation => ({
   fix,
 })
 
-function checkCommand({ exec = {}, command, args }: ClientSettings, { chain }: Spec): RuleViolation[] {
-  if (!exec.command)
-    return when(chain.protocol === 'exec', {
-      path: ['exec', 'command'],
-      message: 'is missing',
-      fix: 'write the program and its arguments',
-    })
-  const fix = 'write the whole command in `exec.command`'
-  return [
-    ...when(command, refused(['command'], 'exec.command', fix)),
-    ...when(args.length, refused(['args'], 'exec.command', fix)),
-  ]
-}
+const checkCommand = ({ exec }: ClientSettings, { chain }: Spec): RuleViolation[] =>
+  when(chain.protocol === 'exec' && !exec?.command, {
+    path: ['exec', 'command'],
+    message: 'is missing',
+    fix: 'write the program and its arguments',
+  })
 
 function checkQuery(exec: ExecSettings, { chain }: Spec): RuleViolation[] {
   const given = (...fields: (keyof ExecSettings)[]) => fields.filter(field => exec[field])
@@ -143,37 +138,31 @@ const portPlaceholders = (client: ClientSettings, spec: Spec): string[] =>
 /** Returns the placeholders that the commands of a group's client may contain. */
 export const placeholdersOf = (client: ClientSettings, spec: Spec): string[] => [
   ...nodePlaceholders,
-  ...spec.groups.map(({ name }) => `peers.${name}`),
+  ...listPlaceholders.flatMap(list => [list, ...spec.groups.map(({ name }) => `${list}.${name}`)]),
   ...portPlaceholders(client, spec),
 ]
 
 function checkPlaceholders(client: ClientSettings, spec: Spec): RuleViolation[] {
-  const { exec = {} } = client
+  const { exec = {}, args, env, files } = client
   const ofNode = placeholdersOf(client, spec)
   const ofPeer = [...peerPlaceholders, ...portPlaceholders(client, spec)]
   const ofUrl = ['host', 'password', ...tcpPortsOf(client, spec).map(name => `port.${name}`)]
-  const check = (path: Path, texts: readonly (string | undefined)[] = [], known: readonly string[] = ofNode) =>
-    placeholdersIn(texts.flatMap(text => text ?? []))
-      .filter(name => !known.includes(name))
-      .map(name => ({
-        path: ['exec', ...path],
-        message: `contains {${name}}, which is not a placeholder`,
-        fix: name.startsWith('port.')
-          ? `add \`${name.slice('port.'.length)}\` to \`exec.ports\`${path[0] === 'endpoints' ? ' as a TCP port' : ''}`
-          : `write one of {${known.join('}, {')}}`,
-      }))
+  const check = (field: keyof ExecSettings, known: readonly string[] = ofNode) =>
+    checkTexts(['exec', field], exec[field], known)
   return [
-    ...check(['command'], exec.command),
-    ...check(['setup'], exec.setup?.flat(), setupPlaceholders),
-    ...check(['prepare'], exec.prepare?.flat()),
-    ...check(['status'], exec.status, [...ofNode, 'from']),
-    ...check(['watch'], exec.watch),
-    ...check(['submit'], commandIn(exec.submit), [...ofNode, 'transaction']),
-    ...Object.entries(exec.endpoints ?? {}).flatMap(([name, url]) => check(['endpoints', name], [url], ofUrl)),
-    ...check(['peer'], [exec.peer], ofPeer),
-    ...(exec.processes ?? []).flatMap(({ command, peer }, index) => [
-      ...check(['processes', index, 'command'], command),
-      ...check(['processes', index, 'peer'], [peer], ofPeer),
+    ...checkTexts([], { args, env, files }, ofNode),
+    ...check('command'),
+    ...check('setup', setupPlaceholders),
+    ...check('prepare'),
+    ...check('status', [...ofNode, 'from']),
+    ...check('watch'),
+    ...checkTexts(['exec', 'submit'], commandIn(exec.submit), [...ofNode, 'transaction']),
+    ...check('endpoints', ofUrl),
+    ...check('peer', ofPeer),
+    ...check('member', ofPeer),
+    ...(exec.processes ?? []).flatMap(({ command, env, peer }, index) => [
+      ...checkTexts(['exec', 'processes', index], { command, env }, ofNode),
+      ...checkTexts(['exec', 'processes', index], { peer }, ofPeer),
     ]),
   ]
 }

@@ -51,8 +51,8 @@ export const cometbft: GoPreset<'metrics'> = {
   name: 'cometbft',
   makesBlocks: true,
   hasOtherApplication: settings =>
-    Boolean(settings.command ?? settings.exec?.command) ||
-    (settings.exec?.processes !== undefined && JSON.stringify(settings).includes('proxy_app')),
+    Boolean(settings.command ?? settings.exec?.command ?? settings.exec?.processes) &&
+    /proxy[_-]app/.test(JSON.stringify(settings)),
   program: 'cometbft',
   module: { path: 'github.com/cometbft/cometbft/cmd/cometbft', version: VERSION, takes: '1 minute' },
   image: `cometbft/cometbft:${VERSION}`,

@@ -9,7 +9,7 @@ export const apiPassword = (testnetSeed: string): string => bytesToHex(sha256(ut
 
 /** Returns the names of the ports in a template. */
 export const portsIn = (template: string): string[] =>
-  placeholdersIn([template]).flatMap(name => /^port\.(.+)/.exec(name)?.[1] ?? [])
+  placeholdersIn(template).flatMap(name => /^port\.(.+)/.exec(name)?.[1] ?? [])
 
 /** Returns the endpoint of a port that a file names without a URL. */
 export function usualEndpoint(port: string): string {

@@ -42,7 +42,9 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
     commandIn(exec.submit),
     commandIn(exec.produce),
   ]
-  const peerTexts = [exec.peer, ...(exec.processes ?? []).map(({ peer }) => peer)].flatMap(text => text ?? [])
+  const peerTexts = [exec.peer, exec.member, ...(exec.processes ?? []).map(({ peer }) => peer)].flatMap(
+    text => text ?? [],
+  )
   const peerPorts = peerTexts.flatMap(portsIn).filter(name => name !== 'p2p')
   const { accounts, closedMethods, endpoints: given = {} } = exec
   // Through these the processes of a node control each other, as through an engine port or that of a signer.
@@ -59,7 +61,7 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
     ...(hasOtherApplication && !exec.submit && { hasOtherApplication }),
     ...(exec.setup && { hasSetup: true }),
     program: exec.command?.[0] ?? base.program,
-    otherPrograms: commands.flatMap(command => command?.[0] ?? []),
+    otherPrograms: commands.flatMap(command => command?.[0] ?? []).filter(name => name !== exec.command?.[0]),
     ports: { ...base.ports, ...Object.fromEntries(ports.map(({ name, number }) => [name, number])) },
     udp,
     peerPorts,

@@ -1,6 +1,6 @@
 // Decides whether the clients of a testnet get namespaces or relays.
 import { runsClients, type Testnet } from '../../api/testnet.ts'
-import { udpPortsOf, whyDirect } from '../../testnet/direct.ts'
+import { getsMemberAddresses, udpPortsOf, whyDirect } from '../../testnet/direct.ts'
 import { seedNodesOf } from '../../testnet/seeds.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
 import { HOSTS_PER_RANGE } from '../addresses.ts'
@@ -29,7 +29,7 @@ export async function chooseNetwork(
     : { reason: `the Testnet says ${OPT_OUT}`, fix: 'remove that line' }
   if (!obstacle) return { direct: true, place: record => withNamespaces(record, expanded) }
   const { reason, fix } = obstacle
-  const need = whyDirect({ spec }) ?? (seedNodesOf(expanded).length > 0 ? 'seeds need direct connections' : undefined)
+  const need = whyDirect({ spec }) ?? whySharedAddresses(expanded)
   if (need !== undefined)
     throw new LocalError(
       'no-network',
@@ -38,6 +38,13 @@ export async function chooseNetwork(
     )
   if (isWanted) progress(`clients connect through relays, because ${reason}; for real packets, ${fix}`)
   return { direct: false, place: record => ({ ...record, whyNoNamespaces: reason }) }
+}
+
+/** On one machine each node has relays at addresses of its own, so no address of a node is valid for all others. */
+function whySharedAddresses(expanded: ExpandedTestnet): string | undefined {
+  if (seedNodesOf(expanded).length > 0) return 'seeds need direct connections'
+  const node = expanded.nodes.find(({ client }) => getsMemberAddresses(client!))
+  return node && `the addresses in {members} of group ${node.group} need direct connections to be the same on all nodes`
 }
 
 async function obstacleOf({ nodes }: ExpandedTestnet): Promise<Obstacle | undefined> {

@@ -3,7 +3,7 @@
 import type { NodeConfig } from '../../api/node-config.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { processConfigs } from '../../testnet/process-configs.ts'
-import { clientPorts } from '../../testnet/sidecar-config.ts'
+import { podClientPorts } from '../../testnet/sidecar-config.ts'
 import type { BuildInput } from './input.ts'
 import { nodeHost, ports } from './names.ts'
 
@@ -15,7 +15,7 @@ const LISTEN_HOST = '0.0.0.0'
 const CLIENT_HOST = '127.0.0.1'
 
 export function podConfigs({ expanded, namespace, adminToken }: BuildInput): (NodeConfig | SidecarConfig)[] {
-  const portsOf = clientPorts(expanded)
+  const portsOf = podClientPorts(expanded)
   const addresses = new Map(
     expanded.nodes.map(({ name }) => [
       name,
@@ -23,7 +23,12 @@ export function podConfigs({ expanded, namespace, adminToken }: BuildInput): (No
     ]),
   )
   const dataDirOf = (): string => DATA_DIR
-  const configs = processConfigs(expanded, { addresses, dataDirOf, commandOf: (_, command) => [...command] })
+  const configs = processConfigs(expanded, {
+    inPods: true,
+    addresses,
+    dataDirOf,
+    commandOf: (_, command) => [...command],
+  })
   return configs.map(config => ({
     ...config,
     listen: { ...config.listen, host: LISTEN_HOST },

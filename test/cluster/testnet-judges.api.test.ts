@@ -54,7 +54,6 @@ const refusedEarlier: ReadonlySet<string> = new Set([
   'an invalid namespace',
   'all at once',
   'a client without commands',
-  'a program besides the command of a client',
   'a client that cannot be asked',
   'another word for the status command',
   'btcd beside Bitcoin Core',
