@@ -11,7 +11,7 @@ export const UNSEEN = 'unseen'
 export const UNKNOWN_SENDER = 'unknown'
 
 export interface BlockRef {
-  /** 64 lowercase hex digits. */
+  /** As the client writes it; 64 lowercase hex digits on Trellis' own chain. */
   readonly hash: string
   readonly height: number
 }

@@ -4,7 +4,7 @@ import type { StandardApi } from './client-api.ts'
 import type { Protocol } from './protocols.ts'
 
 /** `unknown` is what Trellis assumes of a program that does not say. */
-const blockSchedules = ['lottery', 'turns', 'slots', 'duties', 'unknown'] as const
+const blockSchedules = ['lottery', 'turns', 'slots', 'duties', 'leader', 'unknown'] as const
 /** With `reported`, the clients may name final blocks, by rules that only they know. */
 const finalityKinds = ['checkpoints', 'instant', 'reported', 'none'] as const
 export type FinalityKind = (typeof finalityKinds)[number]
@@ -13,7 +13,7 @@ export const promiseFields = {
   blocks: z
     .enum(blockSchedules)
     .describe(
-      'Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin, `duties` with `api: beacon`, `unknown` for exec.',
+      'Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `leader`: one validator produces all blocks until another one replaces it, as in Raft. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin, `duties` with `api: beacon`, `unknown` for exec.',
     ),
   emptyBlocks: z
     .boolean()
@@ -23,7 +23,7 @@ export const promiseFields = {
   finality: z
     .enum(finalityKinds)
     .describe(
-      'How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `checkpoints` with `api: beacon`, `reported` for exec.',
+      'How blocks become final. `checkpoints`: later, with the votes of the quorum. `instant`: immediately, with the votes of more than the quorum. That is two thirds of the weight, unless `chain.finality.quorum` says otherwise. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `checkpoints` with `api: beacon`, `reported` for exec.',
     ),
   finalityDistance: z
     .int()
@@ -49,6 +49,24 @@ export const promiseFields = {
     .describe(
       'What a node still has after its process was killed: all `blocks` that it had reported, those that it had `finalized`, or possibly `nothing`. Default: `nothing` with `client.exec.api`, otherwise `blocks`.',
     ),
+  blockTimes: z
+    .enum(['production', 'other'])
+    .optional()
+    .describe(
+      'What the time of a block means. `production`: the moment at which it was produced. `other`: anything else, such as the time of a template or of an earlier vote; Trellis then dates a block by when it first sees it. Default: `production`.',
+    ),
+  prunes: z
+    .boolean()
+    .optional()
+    .describe(
+      'With `true` a node may lack old blocks, because it deletes them or starts from a snapshot. With `false` a node that no longer serves them fails a run. Default: `false` for exec without `api: beacon`, otherwise `true`.',
+    ),
+  repeatsTransactions: z
+    .boolean()
+    .optional()
+    .describe(
+      'With `true` a transaction may be in two blocks of one chain, because only its execution rejects the second copy. Default: `true` for cometbft and cosmos, otherwise `false`.',
+    ),
 }
 const promises = z.strictObject(promiseFields)
 export type ChainPromises = Readonly<z.infer<typeof promises>>
@@ -60,20 +78,22 @@ export const promisesSpec = promises
     "What the chain of another project's clients guarantees, and therefore what a verdict demands of it (docs/verdict.md). Trellis' own chain refuses it.",
   )
 
-const usual = { emptyBlocks: true, validators: 'fixed', survivesCrash: 'blocks' } as const
+const usual = { emptyBlocks: true, validators: 'fixed', survivesCrash: 'blocks', prunes: true } as const
 const cometbft: ChainPromises = {
   ...usual,
   blocks: 'turns',
   finality: 'instant',
   validators: 'changing',
   reportsDoubleSigning: true,
+  // Its specification leaves the protection against replays to the application.
+  repeatsTransactions: true,
 }
 export const promisesOfProtocol: Readonly<Record<Protocol | StandardApi, ChainPromises>> = {
   trellis: { ...usual, blocks: 'lottery', finality: 'checkpoints', reportsDoubleSigning: true },
   cometbft,
   cosmos: cometbft,
   bitcoin: { ...usual, blocks: 'lottery', finality: 'none' },
-  exec: { ...usual, blocks: 'unknown', finality: 'reported' },
+  exec: { ...usual, blocks: 'unknown', finality: 'reported', prunes: false },
   ethereum: { ...usual, blocks: 'unknown', finality: 'reported', survivesCrash: 'nothing' },
   // The API does not say from which block a client continues after a restart.
   beacon: { ...usual, blocks: 'duties', finality: 'checkpoints', survivesCrash: 'nothing' },

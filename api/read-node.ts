@@ -2,6 +2,7 @@
 // size is bounded. Unknown fields are dropped, but events keep theirs: a newer node may report more. Log lines: log-line.ts.
 import { z } from 'zod'
 import { tryParseJson } from '../foundation/json.ts'
+import { MAX_HASH_CHARS } from './hash.ts'
 import {
   type FaultStatus,
   MAX_CLIENT_PORTS,
@@ -18,7 +19,7 @@ const MAX_PARAMETERS = 16
 const MAX_PEERS = 2_000
 
 const text = z.string().max(256)
-const hash = z.string().max(128)
+const hash = z.string().max(MAX_HASH_CHARS)
 const count = z.int().min(0)
 const ref = z.object({ hash: hash.min(1), height: count })
 const failure = z.string().transform(reason => reason.slice(0, 256))

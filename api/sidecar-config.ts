@@ -82,6 +82,8 @@ const clientSchema = z.strictObject({
   watch: command.optional(),
   /** The API that it serves instead. */
   speaks: apiSettings.optional(),
+  /** Present when the times of its blocks are not those of their production. */
+  blockTimes: z.literal('other').optional(),
   /** Sends a transaction. */
   submit: z.union([command, submitRequest]).optional(),
   /** Makes a block. */

@@ -77,11 +77,11 @@ const chain = z.strictObject({
       quorum: fraction()
         .default('2/3')
         .describe(
-          "Share of the validators' weight whose votes justify a checkpoint. `2/3` is safe while less than a third of the weight is faulty. With `1/2` or less, the sides of a partition can finalize conflicting blocks, which experiments with `expect: apart` need.",
+          "Share of the validators' weight whose votes justify a checkpoint. `2/3` is safe while less than a third of the weight is faulty. With `1/2` or less, the sides of a partition can finalize conflicting blocks, which experiments with `expect: apart` need. With `protocol: exec` it is the quorum of your chain, and `1/2` means a majority, as in Raft.",
         ),
     })
     .prefault({})
-    .describe("How Trellis' own chain finalizes blocks: validators vote on checkpoints."),
+    .describe('How many blocks and votes finality needs.'),
   genesis: z
     .strictObject({
       time: z.iso

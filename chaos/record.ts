@@ -2,6 +2,7 @@
 import { z } from 'zod'
 import { attackReportSchema } from '../api/attack.ts'
 import { commandRunSchema, MAX_CHECKS } from '../api/commands.ts'
+import { MAX_HASH_CHARS } from '../api/hash.ts'
 import { hostFaultStatusSchema, lostDataSchema } from '../api/host-faults.ts'
 import { joinTimeSchema } from '../api/join-time.ts'
 import { exitSchema } from '../api/node-exit.ts'
@@ -47,7 +48,7 @@ const text = z.string().max(MAX_TEXT_CHARS)
 /** A text for people. It may quote any error, so one that is too long is cut and does not cost the whole record. */
 const message = z.string().overwrite(all => truncated(all, MAX_TEXT_CHARS))
 const node = z.string().max(253)
-const hash = z.string().max(128)
+const hash = z.string().max(MAX_HASH_CHARS)
 const ref = z.object({ hash, height })
 
 const runNodeSchema = z.object({

@@ -12,18 +12,15 @@ export const chainIdOf = ({ metadata }: Testnet): string => metadata.annotations
 export function genesisOf(testnet: Testnet, validators: Genesis['validators'], funded: readonly string[]): Genesis {
   const { blockInterval, finality, genesis, maxBlockBytes } = testnet.spec.chain
   const { consensus = consensusOf(testnet.spec.network.stack) } = testnet.spec.chain
+  const hasCheckpoints = protocolOf(testnet.spec) === 'trellis' || chainPromises(testnet).blocks === 'duties'
   return {
     chainId: chainIdOf(testnet),
     time: Date.parse(genesis.time),
     ...(consensus === 'dag' && { consensus }),
     ...(testnet.spec.chain.execution && { execution: true }),
     blockIntervalMs: Math.round(milliseconds(blockInterval)),
-    ...(protocolOf(testnet.spec) === 'trellis'
-      ? { checkpointInterval: finality.checkpointInterval, quorum: fractionParts(finality.quorum) }
-      : {
-          checkpointInterval: chainPromises(testnet).blocks === 'duties' ? finality.checkpointInterval : 1,
-          quorum: { numerator: 2, denominator: 3 },
-        }),
+    checkpointInterval: hasCheckpoints ? finality.checkpointInterval : 1,
+    quorum: fractionParts(finality.quorum),
     maxBlockBytes: byteCount(maxBlockBytes),
     validators,
     accounts: [...genesis.accounts, ...funded.map(address => ({ address, balance: genesis.balance }))],

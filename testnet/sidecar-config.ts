@@ -210,6 +210,7 @@ export function sidecarConfigs(
       listen: { host, p2p, http, admin },
       client: {
         ...config,
+        ...(expanded.promises.blockTimes === 'other' && { blockTimes: 'other' }),
         ...(direct ? { direct, dials: [] } : { dials }),
         ...(node.load && { load: { ...node.load, index: senders.indexOf(node) } }),
       },

@@ -11,7 +11,7 @@ import {
 } from '../protocols.ts'
 import { producerRoles, type Role } from '../roles.ts'
 import { protocolOf, type Testnet } from '../testnet.ts'
-import { milliseconds } from '../units.ts'
+import { fractionParts, milliseconds } from '../units.ts'
 import type { Rule } from './rules.ts'
 
 /** A seed is a bootstrap node. */
@@ -103,12 +103,13 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
             fix: `write at least ${shortest.leastMs}ms`,
           },
         ]),
-    // Clients have their own rules of finality. Only the length of an epoch has to be written down.
+    // Clients have their own rules of finality. Only the length of an epoch and the quorum of an unknown program are written down.
     ...(['checkpointInterval', 'quorum'] as const).flatMap(field =>
-      finality[field] === usualFinality[field] || (field === 'checkpointInterval' && hasEpochs)
+      finality[field] === usualFinality[field] || (field === 'quorum' ? protocol === 'exec' : hasEpochs)
         ? []
         : [violation(['spec', 'chain', 'finality', field])],
     ),
+    ...(protocol === 'exec' ? checkQuorum(finality.quorum) : []),
     ...checkPromises(spec, protocol),
     ...checkTransactionSource(spec),
     ...checkSeeds(spec, protocol),
@@ -135,6 +136,13 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
       ]
     }),
   ]
+}
+
+function checkQuorum(quorum: string): RuleViolation[] {
+  const { numerator, denominator } = fractionParts(quorum)
+  if (2 * numerator >= denominator) return []
+  const message = `${quorum} would let two sides of a partition finalize different blocks`
+  return [{ path: ['spec', 'chain', 'finality', 'quorum'], message, fix: 'write `1/2` for a majority' }]
 }
 
 function checkPromises({ chain: { promises = {} } }: Testnet['spec'], protocol: ForeignProtocol): RuleViolation[] {

@@ -1,10 +1,12 @@
 // Finding: blocks that never reached a node, blocks that a node imported twice, and nodes that stopped reporting.
+
+import { shortHash } from '../../api/hash.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { sameChain } from '../convergence.ts'
 import { type Observations, replacementsOf } from './observations.ts'
-import { finding, shortHash } from './wording.ts'
+import { finding } from './wording.ts'
 
 const { measured, unmeasured, unknown } = finding('blocks', 'Blocks delivered')
 

@@ -1,12 +1,13 @@
 // Finding: the fate of canary transactions that were submitted to every side during the faults, and after the heal.
 
+import { shortHash } from '../../api/hash.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { Canary } from '../record.ts'
 import { heightAt } from './healing.ts'
 import { type Observations, replacementsOf, wasEndedSince } from './observations.ts'
-import { finding, shortHash } from './wording.ts'
+import { finding } from './wording.ts'
 
 const { measured, unmeasured, unknown } = finding('canaries', 'Transactions kept')
 

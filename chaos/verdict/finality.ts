@@ -1,4 +1,6 @@
 // Finding: no finalized blocks conflict, and no node finalized a block while the quorum could not reach it.
+
+import { shortHash } from '../../api/hash.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
@@ -6,7 +8,7 @@ import { hasQuorum, sumOfWeights } from '../quorum.ts'
 import { belowMadeAt, CLOCK_MS } from './block-history.ts'
 import type { Observations } from './observations.ts'
 import type { Weights } from './validator-sets.ts'
-import { finding, moment, shortHash } from './wording.ts'
+import { finding, moment } from './wording.ts'
 
 const { measured, unmeasured, unknown } = finding('finality', 'Finality safe')
 

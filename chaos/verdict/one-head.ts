@@ -1,4 +1,6 @@
 // Finding: all nodes on one head, which stays stable while the chain grows.
+
+import { shortHash } from '../../api/hash.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { highestHead, isOneHead, MAX_LAG_BLOCKS, type SampleRound } from '../convergence.ts'
@@ -10,7 +12,7 @@ import { chainGroups } from './main-chain.ts'
 import type { Observations } from './observations.ts'
 import { poissonFloor } from './poisson.ts'
 import { GONE_MS } from './silences.ts'
-import { finding, IMPOSSIBLE, shortHash } from './wording.ts'
+import { finding, IMPOSSIBLE } from './wording.ts'
 
 const { measured, unmeasured } = finding('one-head', 'One head on all nodes')
 

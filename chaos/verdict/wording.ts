@@ -20,7 +20,6 @@ export function moment({ faults }: { readonly faults: TimeSpan | null }, at: num
 /** A finding fails only for what happens to a healthy network in fewer runs than this. */
 export const IMPOSSIBLE = 1e-9
 
-export const shortHash = (hash: string): string => hash.slice(0, 10)
 /** Bytes per second as the field `rate` takes them: `24kbit/s`. */
 export function rateText(bytesPerSecond: number, digits = 2): string {
   const bits = Math.max(8, Number((bytesPerSecond * 8).toPrecision(digits)))

@@ -1,9 +1,10 @@
 // What happened in a recorded run, in order: phases, faults, and what each node reported. Pure.
+
+import { shortHash } from '../../api/hash.ts'
 import type { LogLine } from '../../api/log-line.ts'
 import { type NodeEvent, UNSEEN } from '../../api/observation.ts'
 import type { RunRecord } from '../../chaos/record.ts'
 import { changesText } from '../../chaos/verdict/conditions.ts'
-import { shortHash } from '../../chaos/verdict/wording.ts'
 import { plural, span } from '../../foundation/format.ts'
 
 export const runEntryKinds = [

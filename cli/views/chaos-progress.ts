@@ -1,6 +1,8 @@
 // A running experiment: its phase, the faults with their countdown, and the branches with their members. During a partition and
 // until it has healed, each side has a line, always in the same order, so that both chains can be watched.
+
 import type { Branch } from '../../api/branch.ts'
+import { shortHash } from '../../api/hash.ts'
 import { branchByNode, branchLabel, chainsOf, forkText, TRUNK } from '../../chaos/branches.ts'
 import type { FaultProgress, RunProgress } from '../../chaos/runner/progress.ts'
 import { timeLeftText } from '../../foundation/format.ts'
@@ -72,7 +74,7 @@ function headLines({ heads }: RunProgress, paint: Paint): string[] {
 
 /** The trunk needs no name while all nodes are on it. */
 const headText = ({ name, hash, height }: Branch, all: readonly Branch[]): string =>
-  `${name === TRUNK && all.length === 1 ? '' : `${branchLabel(name)}, `}head ${hash.slice(0, 8)} at ${height}`
+  `${name === TRUNK && all.length === 1 ? '' : `${branchLabel(name)}, `}head ${shortHash(hash, 8)} at ${height}`
 
 /** The partition whose sides are shown: one in force, or one that has ended and not healed yet. */
 function cutOf({ phase, faults, heads, views }: RunProgress): FaultProgress | undefined {

@@ -1,4 +1,5 @@
 // The text of `trellis status`.
+import { shortHash } from '../../api/hash.ts'
 import { branchLabel } from '../../chaos/branches.ts'
 import { age } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -45,7 +46,7 @@ export function conditionLines(
 function headLines(groups: readonly HeadSummary[]): string[] {
   return groups.map(
     ({ name, hash, height, count, members, forkHeight }) =>
-      `  ${branchLabel(name)}, head ${hash.slice(0, 10)} at ${height}${forkHeight === null ? '' : `, forked after ${forkHeight}`}: ${count}${members.length > 0 ? ` (${listed(members)})` : ''}`,
+      `  ${branchLabel(name)}, head ${shortHash(hash)} at ${height}${forkHeight === null ? '' : `, forked after ${forkHeight}`}: ${count}${members.length > 0 ? ` (${listed(members)})` : ''}`,
   )
 }
 

@@ -1,5 +1,5 @@
 // The interface between the sidecar and a client: what the sidecar asks, whatever the protocol. Every call rejects when
-// the client does not answer in time or answers with an error.
+// the client does not answer in time or answers with an error, and with a ContractError when its answer cannot be right.
 import type { ChainParameters } from '../../api/access.ts'
 import type { BlockRef, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
@@ -10,7 +10,7 @@ import type { ClientTime } from './client-times.ts'
 import type { ClientLoad, LoadSender } from './load.ts'
 
 interface ClientHead {
-  /** 64 lowercase hex digits; absent before the first block. */
+  /** As the client writes it; absent before the first block. */
   readonly hash?: string
   /** 0 before the first block. */
   readonly height: number
@@ -32,8 +32,8 @@ export interface ClientBlock extends ValidatorReports {
   readonly hash: string
   readonly parent: string
   readonly height: number
-  /** When it became a block, by the clocks of the validators. Milliseconds since the epoch. */
-  readonly timestamp: number
+  /** When it became a block, by the clocks of the validators, in milliseconds since the epoch; undefined when it does not say. */
+  readonly timestamp: number | undefined
   /** The time in its header, where that is another one. Unlike an estimate, it is the same in every reading. */
   readonly headerTime?: number
   /** Public key of the validator that proposed it, hex; empty when it is not one of the testnet. */
@@ -49,13 +49,15 @@ export type ClientPeer = Pick<PeerStatus, 'id' | 'address' | 'direction'>
 export interface ChainApi {
   /** Whether `start` calls `onBlock` soon after each new block. Otherwise nobody knows when a block arrived. */
   readonly reportsBlocks: boolean
+  /** Whether a height may have no block. `blocks` then takes a range of any width, and may return only its first blocks. */
+  readonly maySkipHeights?: true
   /** Where this takes many requests, it calls `onAnswer` after each. */
   head(onAnswer?: () => void): Promise<ClientHead>
   /** Blocks of the main chain, lowest first, without those that the client has pruned or does not have yet. */
   blocks(from: number, to: number): Promise<readonly ClientBlock[]>
   /** Where `blocks` answers from memory: asks the client what it now has in the place of this block. */
   reread?(block: ClientBlock): Promise<ClientBlock>
-  /** Ids of the transactions of a block, 64 lowercase hex digits. Where reorgs occur, also of a reverted block. */
+  /** Ids of the transactions of a block. Where reorgs occur, also of a reverted block. */
   transactions(block: Pick<ClientBlock, 'hash' | 'height'>): Promise<readonly string[]>
   /** The validators of the newest block that was read; absent where the client does not say. */
   validators?(): ValidatorSet | undefined

@@ -214,7 +214,7 @@ test.each([
   const { client, watch, moveTo, pollUntil } = await watched()
   await moveTo(named('a', 3))
   Object.assign(client, { chain: ['a1', 'b2', 'b3', 'b4', 'b5'], stale: stale.split(' ') })
-  expect(await pollUntil(() => watch.silence)).toBe(reason)
+  expect(await pollUntil(() => watch.silence)).toContain(reason)
 })
 
 test('the time of a pause does not count towards the wait of its peers for its first answer', async () => {

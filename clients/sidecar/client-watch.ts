@@ -6,6 +6,7 @@ import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { Observer } from '../../runtime/observe/observer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
+import { ContractError } from './contract-error.ts'
 
 const POLL_EVERY_MS = 1_000
 /** A poll comes up to this much earlier, by chance: in step with the blocks, two sidecars might never see the same head. */
@@ -39,6 +40,8 @@ export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
   readonly api: ChainApi
   readonly observer: Observer
   readonly now: () => number
+  /** With `other`, a block is dated by when it is first seen, like one without a time. */
+  readonly blockTimes?: 'other' | undefined
   /** The time until its first answer. */
   readonly startTimeoutMs: number
   /** Resolves once the node is not paused. Absent where a pause stops the sidecar too. */
@@ -49,7 +52,13 @@ export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
 
 type Peer = Omit<PeerStatus, 'name' | 'score' | 'latencyMs' | 'head'>
 
-const strayText = ({ height }: ClientBlock): string => `its block ${height} is not the child of its block ${height - 1}`
+type DatedBlock = ClientBlock & { readonly timestamp: number }
+
+const strayError = ({ height, parent }: ClientBlock, below: BlockRef): ContractError =>
+  new ContractError(
+    `its block ${height} is not the child of its block ${below.height}: its \`parent\` is ${parent}, not ${below.hash}`,
+    'parent',
+  )
 
 /** Returns the first number from `from` on for which the test holds, as it does for all after it; `end` when none below `end` does. */
 async function firstWhere(from: number, end: number, holds: (at: number) => Promise<boolean>): Promise<number> {
@@ -73,14 +82,18 @@ export class ClientWatch {
   #answeredAt: number | undefined
   /** When the client answered with the head that is shown. */
   #headAt: number | undefined
+  /** When the poll began that brought this answer. */
+  #askedAt: number | undefined
   #error = 'no answer yet'
+  /** The last error, and since when the polls have failed like this, while the answers break the contract. */
+  #mistake: { readonly error: ContractError; readonly since: number } | undefined
   #failedPolls = 0
   #peersAt = 0
   #isDue = false
   /** Undefined while they are unknown. */
   #peers: Map<string, Peer> | undefined = new Map()
   /** The newest blocks of the main chain, newest first. */
-  #chain: readonly ClientBlock[] = []
+  #chain: readonly DatedBlock[] = []
   /** Hashes of reported blocks. A client that returns to a branch that it had left does not import its blocks again. */
   readonly #seen = new Set<string>()
   /** When the head was first seen. */
@@ -125,7 +138,7 @@ export class ClientWatch {
   }
 
   /** Undefined before the first block. */
-  get head(): ClientBlock | undefined {
+  get head(): DatedBlock | undefined {
     return this.#chain[0]
   }
 
@@ -169,6 +182,18 @@ export class ClientWatch {
     return this.#parts.now() < failsAt ? undefined : this.silence
   }
 
+  /** Why the figures are out of date, where the reason is a mistake in the answers. */
+  get mistake(): ContractError | undefined {
+    return this.silence === undefined ? undefined : this.#mistake?.error
+  }
+
+  /** The same, once nobody should wait for it to pass. */
+  get lastingMistake(): string | undefined {
+    const { mistake } = this
+    if (!mistake || mistake.mayPass) return undefined
+    return this.#parts.now() - this.#mistake!.since >= SILENT_AFTER_MS ? mistake.message : undefined
+  }
+
   async #run(): Promise<void> {
     const { signal } = this.#ended
     while (!signal.aborted) {
@@ -178,8 +203,11 @@ export class ClientWatch {
         await this.#poll()
         this.#answeredAt = this.#parts.now()
         this.#failedPolls = 0
+        this.#mistake = undefined
       } catch (error) {
         this.#failedPolls++
+        this.#mistake =
+          error instanceof ContractError ? { error, since: this.#mistake?.since ?? this.#parts.now() } : undefined
         const { message, cause } = error as Error
         this.#error = cause instanceof Error ? `${message}: ${cause.message}` : message
       }
@@ -203,6 +231,7 @@ export class ClientWatch {
 
   async #poll(): Promise<void> {
     const { api, now } = this.#parts
+    const askedAt = now()
     const { hash, height, version, finalized, state, problem, isCatchingUp, parameters } = await api.head(() =>
       this.#heard(),
     )
@@ -229,6 +258,7 @@ export class ClientWatch {
     if (this.head && height < this.head.height)
       throw new Error(`its chain shrank from ${this.head.height} to ${height} blocks`)
     this.#headAt = headAt
+    this.#askedAt = askedAt
     if (finalized && finalized.hash !== this.finalized?.hash) this.#finalize(finalized)
     const executed = state && (state.hash ?? this.#chain.find(block => block.height === state.height)?.hash)
     if (executed) this.state = { ...state, hash: executed }
@@ -259,7 +289,12 @@ export class ClientWatch {
     for await (const blocks of this.#read(Math.max(oldest, (last?.height ?? 0) + 1), height)) {
       const first = blocks[0]!
       const { head } = this
-      if (first.height - 1 === head?.height && first.parent !== head.hash) return this.#reorganise(height)
+      if (head && first.parent !== head.hash) {
+        // Otherwise the blocks in between were pruned, or are too many.
+        const isReorg =
+          first.height - 1 === head.height || (this.#parts.api.maySkipHeights && (await this.#isReverted(head, height)))
+        if (isReorg) return this.#reorganise(height)
+      }
       this.#report(blocks)
     }
   }
@@ -268,48 +303,73 @@ export class ClientWatch {
   async *#read(from: number, to: number): AsyncGenerator<readonly ClientBlock[]> {
     let hasSearched = false
     for (let [next, due] = [from, from]; next <= to && !this.#ended.signal.aborted; ) {
-      const blocks = await this.#parts.api.blocks(next, Math.min(to, next + BLOCKS_AT_ONCE - 1))
-      this.#heard()
+      const blocks = await this.#batch(next, to)
       if (blocks.length === 0) {
         // A client that prunes its oldest block during each search would escape them all, so the second miss skips half.
         next = hasSearched
           ? next + Math.ceil((to + 1 - next) / 2)
-          : await firstWhere(next + 1, to + 1, async height => (await this.#hashAt(height)) !== undefined)
+          : await firstWhere(next + 1, to + 1, async height => (await this.#firstFrom(height, to)) !== undefined)
         hasSearched = true
         continue
       }
       hasSearched = false
-      if (blocks[0]!.height > due && due > 1 && (await this.#hashAt(due - 1)) !== undefined)
-        throw new Error(`it serves its blocks ${due - 1} and ${blocks[0]!.height}, but not those in between`)
-      const stray = blocks.find((block, index) => index > 0 && block.parent !== blocks[index - 1]!.hash)
-      if (stray) throw new Error(strayText(stray))
+      const first = blocks[0]!
+      if (first.height > due && due > 1 && first.parent !== this.head?.hash) {
+        const below = await this.#hashAt(due - 1)
+        if (below !== undefined && below !== first.parent)
+          throw new Error(`it serves its blocks ${due - 1} and ${first.height}, but not those in between`)
+      }
+      const stray = blocks.findIndex((block, index) => index > 0 && block.parent !== blocks[index - 1]!.hash)
+      if (stray > 0) throw strayError(blocks[stray]!, blocks[stray - 1]!)
       yield blocks
       due = blocks.at(-1)!.height + 1
       next = due
     }
   }
 
+  /** Returns the first blocks of a range of heights. */
+  async #batch(from: number, to: number): Promise<readonly ClientBlock[]> {
+    const { api } = this.#parts
+    const blocks = await api.blocks(from, api.maySkipHeights ? to : Math.min(to, from + BLOCKS_AT_ONCE - 1))
+    this.#heard()
+    return blocks
+  }
+
   /** undefined when the client serves no block at this height. */
   async #hashAt(height: number): Promise<string | undefined> {
-    const [block] = await this.#parts.api.blocks(height, height)
-    this.#heard()
-    return block?.hash
+    return (await this.#batch(height, height))[0]?.hash
+  }
+
+  /** Returns the block at a height, or where that may be a gap, the next one up to `to`. */
+  async #firstFrom(height: number, to: number): Promise<ClientBlock | undefined> {
+    return (await this.#batch(height, this.#parts.api.maySkipHeights ? to : height))[0]
+  }
+
+  /** Whether the client's chain of this height is known to lack a block. One that it has pruned counts as kept. */
+  async #isReverted(kept: BlockRef, height: number): Promise<boolean> {
+    if (kept.height > height) return true
+    const found = await this.#firstFrom(kept.height, height)
+    if (!found || found.parent === kept.hash) return false
+    if (found.height === kept.height) return found.hash !== kept.hash
+    // The height is a gap, and not pruned, if the chain goes on below it.
+    const isParentBelow = this.#chain.some(block => block.hash === found.parent && block.height < kept.height)
+    return isParentBelow || (await this.#firstFrom(1, kept.height)) !== undefined
   }
 
   /** The client left blocks for others, up to this height. */
   async #reorganise(height: number): Promise<void> {
     const reverted = await this.#reverted(height)
-    const from = this.head!.height - reverted.length + 1
+    const kept = this.#chain[reverted.length]
+    const from = kept ? kept.height + 1 : reverted.at(-1)!.height
     const batches = await Array.fromAsync(this.#read(from, Math.min(height, this.head!.height + KEPT_BLOCKS)))
     const branch = batches.flat()
     const [first, newest] = [branch[0], branch.at(-1)]
     if (first === undefined || newest === undefined) return
     if (branch.some((block, index) => index > 0 && block.parent !== branch[index - 1]!.hash))
       throw new Error('a reorg changed the chain while it was read')
-    const kept = this.#chain[reverted.length]
     if (kept && first.parent !== kept.hash) {
       // The client still serves that block by its height, and a block of another branch above it.
-      if ((await this.#hashAt(kept.height)) !== undefined) throw new Error(strayText(first))
+      if ((await this.#hashAt(kept.height)) !== undefined) throw strayError(first, kept)
       // It has pruned the fork. The judge finds the depth from the blocks of other nodes.
       this.#report(branch)
     } else {
@@ -318,8 +378,8 @@ export class ClientWatch {
       this.#take(branch)
       const ancestor = { hash: reverted.at(-1)?.parent ?? first.parent, height: from - 1 }
       this.#parts.observer.head(
-        { ...newest, work: 0n },
-        { reverted: reverted.map(({ hash }) => hash), ancestor },
+        { ...this.head!, work: 0n },
+        { reverted: reverted.map(({ hash }) => hash), ancestor, fromHeight: reverted[0]?.height ?? from },
         returned.size,
       )
     }
@@ -328,10 +388,11 @@ export class ClientWatch {
 
   /** The kept blocks that are not in the client's chain of this height, newest first: all above the fork, or above the pruned ones. */
   async #reverted(height: number): Promise<readonly ClientBlock[]> {
-    const depth = await firstWhere(0, this.#chain.length, async index => {
-      const kept = this.#chain[index]!
-      return kept.height <= height && ((await this.#hashAt(kept.height)) ?? kept.hash) === kept.hash
-    })
+    const depth = await firstWhere(
+      0,
+      this.#chain.length,
+      async index => !(await this.#isReverted(this.#chain[index]!, height)),
+    )
     return this.#chain.slice(0, depth)
   }
 
@@ -355,30 +416,36 @@ export class ClientWatch {
   }
 
   /** Adds blocks of the main chain, lowest first. */
-  #take(blocks: readonly ClientBlock[]): void {
+  #take(taken: readonly ClientBlock[]): void {
     const { observer, now } = this.#parts
     const last = this.head
-    // The list has no gaps.
+    const receivedAt = now()
+    // A block without a time came after the poll before, or counts as fresh if that was long ago.
+    const earliest = Math.max(this.#askedAt ?? receivedAt, receivedAt - FRESH_MS)
+    const timeOf = (block: ClientBlock) => (this.#parts.blockTimes === 'other' ? undefined : block.timestamp)
+    const blocks = taken.map(block => ({ ...block, timestamp: timeOf(block) ?? earliest }))
+    // Each block of the list is the parent of the next.
     const below = last?.hash === blocks[0]!.parent ? this.#chain : []
     this.#chain = [...blocks.toReversed(), ...below].slice(0, KEPT_BLOCKS)
     const lowest = blocks[0]!.height
     const isFirstPoll = !last && this.startedWith?.head !== undefined
     if (below.length === 0 && lowest > 1 && !isFirstPoll) observer.skipped(lowest - 1)
-    const receivedAt = now()
     this.headSince = receivedAt
-    for (const block of blocks) {
+    for (const [index, block] of blocks.entries()) {
       if (this.#seen.has(block.hash)) continue
       this.#seen.add(block.hash)
       dropOldest(this.#seen, 2 * KEPT_BLOCKS)
       // The client had it before it was started.
-      if (last === undefined && block.timestamp < this.#startedAt!) continue
+      const isOld =
+        timeOf(taken[index]!) === undefined ? this.#askedAt === undefined : block.timestamp < this.#startedAt!
+      if (last === undefined && isOld) continue
       observer.block(block, block.transactionCount, this.#senderOf(block, receivedAt), receivedAt)
       for (const proof of block.equivocations ?? []) observer.equivocation(proof)
     }
   }
 
   /** A block that is seen late has arrived late only if the poll before lacked it. Otherwise the poll may be what was late. */
-  #senderOf({ timestamp }: ClientBlock, seenAt: number): string {
+  #senderOf({ timestamp }: DatedBlock, seenAt: number): string {
     if ((this.#headAt ?? this.#startedAt!) - timestamp > FRESH_MS) return `sync:${UNKNOWN_SENDER}`
     return this.#parts.api.reportsBlocks && seenAt - timestamp <= FRESH_MS + POLL_AFTER_BLOCK_MS
       ? UNKNOWN_SENDER

@@ -117,6 +117,7 @@ export class Sidecar {
       observer: this.#observer,
       connections: () => this.#connections.connections,
       now: Date.now,
+      blockTimes: config.client.blockTimes,
       startTimeoutMs: config.client.startTimeoutMs,
       untilRunning: remote && (() => new Promise(resolve => remote.whenRunning(resolve))),
       nameOf: peer => this.#nameOf(peer),

@@ -38,18 +38,20 @@ export class ClientView implements NodeReader {
   }
 
   problem(): string | undefined {
-    return this.#parts.problem.lasting
+    return this.#parts.problem.lasting ?? this.#parts.watch.lastingMistake
   }
 
   storeFailure(): string | undefined {
     const { watch, config, isSlowed } = this.#parts
     if (isSlowed()) return undefined
+    if (watch.mistake) return watch.failure
     return watch.failure && `${config.client.name} does not answer on port ${config.client.api}: ${watch.failure}`
   }
 
   /** @throws HttpError while the client does not answer: old figures would look like a chain that stands still */
   status(): NodeStatus {
     const { config, watch, startedAt } = this.#parts
+    if (watch.mistake) throw new HttpError('bad-answer', watch.mistake.message, watch.mistake.field)
     if (watch.silence !== undefined) throw new HttpError('busy', `${config.client.name}: ${watch.silence}`)
     const { name, testnet, role, group, region, peerId, client, genesisHash: genesis } = config
     const { peers } = watch
@@ -143,7 +145,7 @@ export class ClientView implements NodeReader {
   }
 
   #viewOf(block: ClientBlock): BlockView {
-    const { hash, height, parent, headerTime: timestamp = block.timestamp, producer, transactionCount } = block
+    const { hash, height, parent, headerTime: timestamp = block.timestamp ?? 0, producer, transactionCount } = block
     const finalized = height <= (this.#parts.watch.finalized?.height ?? 0)
     return { hash, height, parents: [parent], timestamp, producer, difficulty: 0, transactionCount, finalized }
   }

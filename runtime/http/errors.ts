@@ -10,6 +10,7 @@ export type HttpCode =
   | 'too-large'
   | 'unsupported-media-type'
   | 'refused'
+  | 'bad-answer'
   | 'busy'
   | 'internal'
 
@@ -22,6 +23,7 @@ const statusOf: Record<HttpCode, number> = {
   'too-large': 413,
   'unsupported-media-type': 415,
   refused: 422,
+  'bad-answer': 502,
   busy: 503,
   internal: 500,
 }

@@ -1,9 +1,20 @@
 // Requests the status of a node. The answer is not trusted: its size is limited and its content checked.
+import { z } from 'zod'
 import type { NodeStatus } from '../../api/observation.ts'
 import { readNodeStatus } from '../../api/read-node.ts'
 import { requestText } from '../../foundation/http-request.ts'
+import { tryParseJson } from '../../foundation/json.ts'
+import { truncated } from '../../foundation/truncated.ts'
 
 export const MAX_ANSWER_BYTES = 256 * 1024
+const MAX_MISTAKE_CHARS = 512
+
+const mistakeSchema = z.object({
+  error: z.object({
+    code: z.literal('bad-answer'),
+    message: z.string().transform(text => truncated(text, MAX_MISTAKE_CHARS)),
+  }),
+})
 
 export interface PollTarget {
   readonly name: string
@@ -17,6 +28,8 @@ export interface NodeAnswer {
   /** Undefined when it did not answer; `error` says why. */
   readonly status: NodeStatus | undefined
   readonly error?: string
+  /** Present when `error` is a mistake in the adapter of a client, which names the field and the fix. */
+  readonly isMistake?: true
 }
 
 export interface AskOptions {
@@ -36,6 +49,8 @@ export async function askNode(
     // Keeps no connection open, because thousands of idle ones between poll rounds would cost more than they save.
     const options = { agent: false, headers: { accept: 'application/json' }, withinMs, maxBytes: MAX_ANSWER_BYTES }
     const answer = await requestText({ host, port, path: '/status' }, options)
+    const mistake = answer.status === 200 ? undefined : mistakeSchema.safeParse(tryParseJson(answer.text)).data
+    if (mistake) return { at: Date.now(), status: undefined, error: mistake.error.message, isMistake: true }
     if (answer.status !== 200) throw new Error(`it answers ${answer.status}`)
     const status = readNodeStatus(answer.text)
     // The address of a deleted pod may be given to another one.

@@ -78,7 +78,7 @@ export class Observer {
   /** `returned` to the pool and `dropped` count the transactions of the reverted blocks. */
   head(
     head: HeadBlock,
-    change: { readonly reverted: readonly string[]; readonly ancestor: BlockId },
+    change: { readonly reverted: readonly string[]; readonly ancestor: BlockId; readonly fromHeight?: number },
     returned = 0,
     dropped = 0,
   ): void {
@@ -94,7 +94,7 @@ export class Observer {
       kind: 'reorg',
       depth,
       ancestor: change.ancestor,
-      from: { hash: change.reverted[0]!, height: change.ancestor.height + depth },
+      from: { hash: change.reverted[0]!, height: change.fromHeight ?? change.ancestor.height + depth },
       to: { hash, height },
       returned,
       dropped,

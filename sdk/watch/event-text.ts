@@ -1,5 +1,7 @@
 // Describes events of nodes in sentences.
+
 import type { Branch } from '../../api/branch.ts'
+import { shortHash } from '../../api/hash.ts'
 import type { NodeEvent } from '../../api/observation.ts'
 import { branchByNode, branchLabel, chainsOf, isExcluded } from '../../chaos/branches.ts'
 import { plural } from '../../foundation/format.ts'
@@ -40,7 +42,7 @@ export function eventLine(
       // Reorgs of one block are normal: two blocks were produced at one height.
       return event.depth < 2
         ? undefined
-        : line('warn', `reorg of ${event.depth} blocks to ${event.to.hash.slice(0, 8)} at ${event.to.height}`)
+        : line('warn', `reorg of ${event.depth} blocks to ${shortHash(event.to.hash, 8)} at ${event.to.height}`)
     case 'equivocation':
       return line('bad', `equivocation of ${event.producer.slice(0, 8)} at ${event.height}`)
     case 'peer': {

@@ -78,8 +78,7 @@ export class SimulatedRun implements Simulation {
       chance,
       nodes,
       pairs: testnet.pairs.map(([a, b]) => [byName.get(a)!, byName.get(b)!]),
-      schedule:
-        testnet.schedule ?? (facts.blocks === 'unknown' || facts.blocks === 'duties' ? 'lottery' : facts.blocks),
+      schedule: testnet.schedule ?? (facts.blocks === 'turns' || facts.blocks === 'slots' ? facts.blocks : 'lottery'),
       blockIntervalMs: facts.blockIntervalMs,
       latencyMs: chance.is(0.8) ? 40 : 150,
       keepsOneWay: chance.is(0.5),

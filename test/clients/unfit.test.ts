@@ -80,9 +80,9 @@ require('node:child_process').spawn('sh', args, { detached: process.platform ===
       says: 'the command `status` printed no JSON: "height 5\\n"',
     },
     {
-      does: 'is asked by a script that leaves something out',
-      client: exec({ status: ['echo', '{"height": 5, "hash": "0x12", "blocks": []}'] }),
-      says: 'the command `status` printed an invalid hash: expected 64 hex digits',
+      does: 'is asked by a script that misspells a field',
+      client: exec({ status: ['echo', '{"height": 5, "hash": "0x12", "finalised": 4, "blocks": []}'] }),
+      says: 'the command `status` gave the unknown field `finalised`: did you mean `finalized`?',
     },
     {
       does: 'is asked by a script that does not end',

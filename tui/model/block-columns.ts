@@ -1,5 +1,6 @@
 // The columns of the list of blocks.
 
+import { shortHash } from '../../api/hash.ts'
 import { glyphs } from '../../foundation/theme.ts'
 import type { WatchedBlock } from '../../sdk/watch/picture.ts'
 import type { ListColumn } from './columns.ts'
@@ -16,7 +17,7 @@ export function blockColumns({ blockBranches, producers, delays }: DashboardStat
   return [
     numberColumn('HEIGHT', 0, row => row.height),
     { title: 'BRANCH', priority: 0, cell: row => branch(row) || '-' },
-    { title: 'BLOCK', priority: 0, cell: row => row.hash.slice(0, 10) },
+    { title: 'BLOCK', priority: 0, cell: row => shortHash(row.hash) },
     { title: 'PARENT', priority: 5, cell: row => row.parent.slice(0, 10) },
     { title: 'PRODUCER', priority: 1, max: 32, cell: row => producers.get(row.producer) ?? row.producer.slice(0, 10) },
     numberColumn('DELAY', 2, delay, { cell: row => (delay(row) === null ? '-' : `${delay(row)} ms`) }),

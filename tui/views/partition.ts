@@ -1,5 +1,6 @@
 // The map below the header: which nodes follow which chain, the spread of heights, and active faults.
 
+import { shortHash } from '../../api/hash.ts'
 import { age, timeLeftText } from '../../foundation/format.ts'
 import { glyphs } from '../../foundation/theme.ts'
 import { cut, padEnd, padStart, widthOf, wrapped } from '../../foundation/width.ts'
@@ -40,7 +41,7 @@ export function branchBars(branches: readonly HeadSummary[], columns: number, he
     const bar = Math.max(1, Math.round((branch.count / nodes) * width))
     const behind = branch.isBehind ? ', before the fork' : ''
     const count = padStart(String(branch.count), String(nodes).length)
-    const head = ` ${count} on ${branch.hash.slice(0, 8)} at ${padStart(String(branch.height), digits)}`
+    const head = ` ${count} on ${shortHash(branch.hash, 8)} at ${padStart(String(branch.height), digits)}`
     return line(
       ['strong', ` ${padEnd(branch.name, nameWidth)} `],
       [branchTone(branch), padEnd(fills[index % fills.length]!.repeat(bar), width)],

@@ -1,7 +1,9 @@
 // Small parts that several views use.
+
 import type { ComponentChildren, RefObject } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import type { Branch } from '../../api/branch.ts'
+import { shortHash } from '../../api/hash.ts'
 
 export type OnLookUp = (query: string) => void
 
@@ -49,7 +51,7 @@ export const BranchName = ({ branch: { name, colour } }: { branch: Branch }) => 
 
 export const HashLink = ({ hash, onLookUp }: { hash: string; onLookUp: OnLookUp }) => (
   <button type="button" class="link hash" title={hash} onClick={() => onLookUp(hash)}>
-    {hash.slice(0, 8)}
+    {shortHash(hash, 8)}
   </button>
 )
 

@@ -1,7 +1,8 @@
 // The canary transactions: when and to which side each was submitted, and its fate.
+
+import { shortHash } from '../../../api/hash.ts'
 import type { Canary } from '../../record.ts'
 import type { Observations } from '../../verdict/observations.ts'
-import { shortHash } from '../../verdict/wording.ts'
 import { bands, chart, offset, rowLabel, type TimeAxis, timeTicks } from './axes.ts'
 import { element, rounded, textElement } from './markup.ts'
 

@@ -1,12 +1,14 @@
 // Invariant: no node reverts a block that it had finalized, or reports less than before, unless a fault deleted or damaged its data.
 // A power loss and a failing disk excuse nothing: a node must have synced a block before it calls it final.
+
+import { shortHash } from '../../../api/hash.ts'
 import type { BlockRef } from '../../../api/observation.ts'
 import type { Finding } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import { damages } from '../impairments.ts'
 import { answersByNode, type ChainAnswer, containing } from '../main-chain.ts'
 import { losesDataBetween, type Observations } from '../observations.ts'
-import { finding, moment, shortHash } from '../wording.ts'
+import { finding, moment } from '../wording.ts'
 import { earliestFirst, type Violation } from './violation.ts'
 
 const { measured, unmeasured } = finding('finality-kept', 'Finality never goes back')

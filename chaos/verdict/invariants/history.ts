@@ -1,11 +1,12 @@
 // Invariant: old blocks, read again after the faults, are those of the chain, and the same on all nodes.
 
+import { shortHash } from '../../../api/hash.ts'
 import type { Finding } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import type { OldBlock, RunRecord } from '../../record.ts'
 import { chainContains } from '../main-chain.ts'
 import type { Observations } from '../observations.ts'
-import { finding, shortHash } from '../wording.ts'
+import { finding } from '../wording.ts'
 
 const { measured, unmeasured, unknown } = finding('history', 'History unchanged')
 const limit = 'every node serves the same old blocks as before'

@@ -1,10 +1,12 @@
 // Invariant: nodes that have executed the same block have the same state, of which the validator set is a part.
+
+import { shortHash } from '../../../api/hash.ts'
 import type { Finding } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { healedRound } from '../healing.ts'
 import type { Observations } from '../observations.ts'
-import { finding, moment, shortHash } from '../wording.ts'
+import { finding, moment } from '../wording.ts'
 import { earliestFirst, type Violation } from './violation.ts'
 
 const { measured, unmeasured, unknown } = finding('state', 'One state')
