@@ -122,7 +122,7 @@ export interface Verdict {
   readonly findings: readonly Finding[]
 }
 
-/** The runs of a matrix, for comparison. */
+/** The runs of a matrix or of a folder, for comparison. */
 export interface Comparison {
   readonly experiment: string
   readonly testnet: string
@@ -130,6 +130,8 @@ export interface Comparison {
   readonly result: Result
   readonly combinations: number
   readonly runs: readonly ComparedRun[]
+  /** The portable experiments of a folder that do not fit the testnet, and so were not run. */
+  readonly unfit?: readonly { readonly experiment: string; readonly reason: string }[]
 }
 
 export interface ComparedRun {

@@ -4,9 +4,9 @@ import { isHonest } from '../api/attack.ts'
 import type { Criteria } from '../api/criteria.ts'
 import type { Path, RuleViolation } from '../api/errors.ts'
 import { didYouMean } from '../api/explain.ts'
-import { isTwin, roleWords } from '../api/roles.ts'
+import { isTwin, roleNames, roleWords } from '../api/roles.ts'
 import { milliseconds } from '../api/units.ts'
-import { secondsText } from '../foundation/format.ts'
+import { plural, secondsText } from '../foundation/format.ts'
 import { compile, whyOnlyKernel } from './compile.ts'
 import { brokenRules } from './experiment/check-faults.ts'
 import { violationsInRuns } from './experiment/document.ts'
@@ -61,10 +61,14 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
           message: `the testnet has no ${what} \`${value}\``,
           fix: didYouMean(value, valid) ?? `it has ${valid.slice(0, 16).join(', ')}${valid.length > 16 ? ', ...' : ''}`,
         }
+  const hasRole = (role: string): boolean => roleWords(role).some(word => known.roles.includes(word))
+  // A list of roles may name some that the testnet lacks, so that it fits several testnets.
+  const isRoleAmong = (role: string, roles: readonly string[]): boolean =>
+    roleNames.some(name => name === role) && !isTwin({ role }) && roles.some(hasRole)
   const unknownIn = (select: Criteria, path: Path): RuleViolation[] =>
     (['groups', 'roles', 'regions', 'names'] as const).flatMap(criterion =>
-      (select[criterion] ?? []).flatMap((value, position) =>
-        (criterion === 'roles' ? roleWords(value) : [value]).some(word => known[criterion].includes(word))
+      (select[criterion] ?? []).flatMap((value, position, all) =>
+        (criterion === 'roles' ? isRoleAmong(value, all) : known[criterion].includes(value))
           ? []
           : unknown([...path, criterion, position], criterion.slice(0, -1), value, known[criterion]),
       ),
@@ -101,7 +105,7 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
     } else if (targets.length === 0) {
       violations.push({
         path,
-        message: 'cuts no link',
+        message: `cuts no link in a testnet of ${plural(selectable.length, 'node')}`,
         fix: 'use a testnet with more nodes, another shape or another selection',
       })
     }

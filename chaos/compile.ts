@@ -33,7 +33,8 @@ function compileFault(
   nodes: readonly SelectableNode[],
   seed: string,
 ): CompiledFault {
-  const rng = seededRng(`${seed}/${fault.repetition?.hasSameTargets ? fault.repetition.of : fault.name}`)
+  const own = fault.select.seed ?? (fault.repetition?.hasSameTargets ? fault.repetition.of : fault.name)
+  const rng = seededRng(`${seed}/${own}`)
   const { traits: describe, canSelect, cut } = faultTypeOf(fault.action)
   const chosen = selectNodes(canSelect ? nodes.filter(canSelect) : nodes, select, rng)
   const traits = describe(fault.action)

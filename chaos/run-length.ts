@@ -48,6 +48,9 @@ export function usualObserveMs(isFinalizing: boolean, pace: Pace): number {
   return Math.max(MIN_OBSERVE_MS, Math.max(OBSERVE_BLOCKS, blocks) * pace.blockIntervalMs)
 }
 
+/** Returns the time in which a healthy chain almost certainly reaches its steady state, in milliseconds. */
+export const usualSteadyMs = (pace: Pace): number => (20 + 6 * checkpointBlocks(pace)) * pace.blockIntervalMs
+
 /** Minimum observation of a healed network, milliseconds. */
 export const observeMs = ({ heal, steadyState }: Pick<Experiment, 'heal' | 'steadyState'>, pace: Pace): number =>
   heal.observeMs ?? usualObserveMs(steadyState.finalizing, pace)

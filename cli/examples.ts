@@ -87,6 +87,10 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
       'trellis chaos run examples/latency-shares.yaml --on examples/quickstart.yaml',
       'ten runs on a testnet started for them, one table',
     ),
+    example(
+      'trellis chaos run examples/chaos --on examples/clients/cometbft.yaml',
+      'all experiments of the library that fit this testnet',
+    ),
   ],
   'chaos replay': [
     example('trellis chaos replay run.json --from 10s --to 12s', 'two seconds of a run'),

@@ -1,4 +1,6 @@
 // Reads the one document that a command works on from its file.
+import { existsSync, globSync, statSync } from 'node:fs'
+import { join } from 'node:path'
 import { InputError, type RuleViolation } from '../api/errors.ts'
 import type { ParsedDocument } from '../api/parse.ts'
 import { type Testnet, testnetSchema } from '../api/testnet.ts'
@@ -6,6 +8,8 @@ import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import { parseResources, type Resource } from '../chaos/resources.ts'
 import { UsageError } from './errors.ts'
 import { readInput } from './input-file.ts'
+
+const MAX_FOLDER_FILES = 200
 
 /** A Testnet, and the same as written, without defaults: only written fields are applied to a cluster. */
 export interface TestnetFile {
@@ -75,6 +79,15 @@ export function readExperimentFile(
   const parsed = readExperiment(file, documents)
   const { metadata, spec } = parsed.plain as ExperimentFile['written']
   return { parsed, written: { metadata, spec } }
+}
+
+/** Returns the YAML files in a folder, sorted by name; undefined when the path is no folder. @throws UsageError */
+export function filesInFolder(path: string): string[] | undefined {
+  if (!existsSync(path) || !statSync(path).isDirectory()) return undefined
+  const files = globSync('*.{yaml,yml}', { cwd: path }).sort()
+  if (files.length > MAX_FOLDER_FILES)
+    throw new UsageError(`${path} has ${files.length} YAML files`, `a folder may have at most ${MAX_FOLDER_FILES}`)
+  return files.map(file => join(path, file))
 }
 
 /** Throws InputError with the places of the violations, if there are any. */

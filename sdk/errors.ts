@@ -14,6 +14,17 @@ export class UsageError extends Error {
   }
 }
 
+/** A portable experiment needs something that the testnet or its chain lacks. */
+export class UnfitError extends UsageError {
+  override readonly name = 'UnfitError'
+  /** The sentence about the chain. */
+  readonly reason: string
+  constructor(experiment: string, testnet: string, reason: string) {
+    super(`${experiment} does not fit ${testnet}: ${reason}`, 'choose another experiment or testnet')
+    this.reason = reason
+  }
+}
+
 /** Ctrl-C or a signal before there was a result. `fix` says what keeps running without the command, and how to end it. */
 export class InterruptedError extends UsageError {
   override readonly name = 'InterruptedError'

@@ -8,16 +8,22 @@ import { checkAgainst } from '../chaos/check.ts'
 import { checkShared, type MatrixRun, testnetOfRun, violationsInRuns } from '../chaos/experiment/document.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import { traitsOf } from '../chaos/faults/table.ts'
-import { type ExperimentPlan, planExperiment, type TestnetOutlook } from '../chaos/plan.ts'
+import { type ExperimentPlan, planExperiment, type TestnetOutlook, type Warning } from '../chaos/plan.ts'
 import { unsupportedHere } from '../local/program.ts'
 import { expand, placements } from '../testnet/expand.ts'
 import { testnetFacts } from '../testnet/facts.ts'
 import { experimentOn } from '../testnet/heal-time.ts'
+import { whyUnfit } from '../testnet/portable.ts'
 import { refuse } from './documents.ts'
-import { UsageError } from './errors.ts'
+import { UnfitError, UsageError } from './errors.ts'
 
 /** A transaction beside its payload: sender, recipient, amount, nonce and signature. */
 const TRANSACTION_BYTES = 180
+
+const leftOut: Warning = {
+  fatal: false,
+  text: 'the limit on finality is left out, because this chain does not promise that under these faults',
+}
 
 export interface TestnetUnderTest {
   readonly testnet: Testnet
@@ -38,7 +44,7 @@ export interface PlannedRun extends MatrixRun {
   readonly plan: ExperimentPlan
 }
 
-/** The runs of the experiment on that testnet, even if it names another. Throws InputError when one does not fit. */
+/** The runs of the experiment on that testnet, even if it names another. Throws InputError or UnfitError when one does not fit. */
 export function planRuns(
   document: ParsedDocument<ChaosExperiment>,
   place: TestnetUnderTest,
@@ -56,6 +62,10 @@ export function planRuns(
     const testnet = varied.value
     const facts = testnetFacts(expand(testnet), () => '', now)
     const violations = checkAgainst(run.experiment, facts.name, placements(testnet))
+    const refuseIfPortable = (reason: string | undefined): void => {
+      if (value.spec.portable && reason) throw new UnfitError(value.metadata.name, facts.name, reason)
+    }
+    refuseIfPortable(violations[0]?.message)
     if (violations.length > 0) return violations
     const around = surroundingsOf(
       testnet,
@@ -67,8 +77,12 @@ export function planRuns(
     const mayLack = runsHere && experiment.faults.some(({ action }) => traitsOf(action).needs)
     const unsupported = mayLack ? unsupportedHere(runsClients(testnet.spec)) : {}
     const plan = planExperiment(experiment, facts, { ...around, unsupported })
+    // A warning ends with advice on how to change the experiment, which is not the user's here.
+    refuseIfPortable(plan.warnings.find(({ fatal }) => fatal)?.text.split(': ')[0])
+    if (value.spec.portable) refuseIfPortable(whyUnfit(experiment, testnet))
+    const warnings = [...plan.warnings, ...(experiment.limits?.length === run.experiment.spec.limits?.length ? [] : [leftOut])]
     spentMs += Math.max(0, ...plan.faults.map(({ toMs }) => toMs ?? 0))
-    planned.push({ ...run, testnet, plan })
+    planned.push({ ...run, testnet, plan: { ...plan, warnings } })
     return []
   })
   refuse(document, violations)

@@ -9,6 +9,7 @@ import { traitsOf } from '../chaos/faults/table.ts'
 import type { FaultTraits } from '../chaos/faults/traits.ts'
 import { stopsNodes } from '../chaos/faults/traits.ts'
 import { clientOf } from './expand.ts'
+import { fitToChain } from './portable.ts'
 import { chainPromises } from './promises.ts'
 
 /** Linux waits at most so long before it retransmits (TCP_RTO_MAX). */
@@ -18,12 +19,14 @@ const UNDECIDED_EPOCHS = 4
 
 /**
  * The values of the experiment on this testnet. Where no votes make blocks final, it waits for that only if it says so. An experiment that
- * does not set `heal.within` gives clients of other projects the time that they need by their own timers.
+ * is portable, or does not set `heal.within`, gives clients of other projects the time that they need by their own timers.
  */
 export function experimentOn(document: ChaosExperiment, testnet: Testnet): Experiment {
   const { finality, blocks } = chainPromises(testnet)
-  const values = resolveExperiment(document, isFinalByVotes(finality))
-  if (document.spec.heal.within !== undefined) return values
+  const written = resolveExperiment(document, isFinalByVotes(finality))
+  const { portable, heal } = document.spec
+  if (heal.within !== undefined && !portable) return written
+  const values = portable ? fitToChain(written, testnet) : written
   const clients = testnet.spec.groups.flatMap(group => clientOf(testnet, group)?.client ?? [])
   const mayDropPackets = values.injector !== 'userspace' && testnet.spec.chaos?.kernel !== false
   // TCP doubles its wait after each retransmission, so the next one comes at most as late again as packets were lost.

@@ -50,6 +50,9 @@ const select = z.strictObject({
     .max(10_000)
     .optional()
     .describe('Only this many of the matching nodes, chosen by the seed. Not with `percent`.'),
+  seed: name
+    .optional()
+    .describe("Faults with the same `select` and the same value here choose the same nodes. Default: the fault's name."),
 })
 
 const triggerEvents = ['syncing', 'restarted', 'signed', 'reorged', 'finalized'] as const
@@ -144,6 +147,12 @@ export const experimentSpecSchema = z.strictObject({
   testnet: name
     .meta({ examples: ['quickstart'] })
     .describe('Name of the testnet on which the experiment runs. On Kubernetes it must be in the same namespace.'),
+  portable: z
+    .boolean()
+    .optional()
+    .describe(
+      'With `true` the experiment is written for any testnet (examples/chaos/README.md). The times of its faults and `heal.within` grow with a block interval above 1s, and clients get at least the time that they need to reconnect. A limit on `finality` that the chain does not promise under these faults is left out. A chain that need not survive the faults refuses the experiment. Default: `false`.',
+    ),
   testnetVersion: z
     .string()
     .min(1)

@@ -18,6 +18,8 @@ export interface Select extends Criteria {
   /** 0..1 */
   readonly share?: number | undefined
   readonly count?: number | undefined
+  /** Takes the place of the fault's name in its random choices. */
+  readonly seed?: string | undefined
   /** Picks among the matching nodes when the fault begins. */
   readonly pick?: TargetPick | undefined
 }

@@ -1,5 +1,6 @@
 // Which faults a chain must survive, by its promises. A failure beyond these bounds is expected, so a search does not look there.
 
+import { listed } from '../../foundation/listed.ts'
 import type { TimeSpan } from '../connectivity.ts'
 import { actsOnLinks, type CompiledFault, isLasting } from '../link-rules.ts'
 import { isSafeWith, votingPower } from '../quorum.ts'
@@ -31,7 +32,7 @@ export function canSpare(names: Iterable<string>, testnet: TestnetFacts): boolea
 
 /** Returns why the chain does not have to survive the faults; undefined when it does. */
 export function whyBeyondFaultModel(
-  { testnet, faults }: CheckedCandidate,
+  { testnet, faults }: Pick<CheckedCandidate, 'testnet' | 'faults'>,
   storage: StoragePromises,
 ): string | undefined {
   const faulty = new Set(faults.flatMap(fault => (makesFaulty(fault, testnet) ? [...fault.selected] : [])))
@@ -40,7 +41,7 @@ export function whyBeyondFaultModel(
   if (storage.repairs.length === 0 && faults.some(({ traits }) => traits.damagesFiles))
     return 'the clients do not promise to start with damaged files'
   if (isLossBehindCut(faults, testnet, storage)) return undefined
-  if (!canSpare(faulty, testnet)) return 'the other validators would not have the quorum without its targets'
+  if (!canSpare(faulty, testnet)) return whyNotSpared(faulty, faults, testnet)
   const forgets = ({ traits: { wipesData = false } }: CompiledFault): boolean =>
     wipesData && !storage.signsSafelyAfterWipe && testnet.finality !== 'none'
   if (faults.some(fault => fault.traits.signsTwice || forgets(fault)) && !isSafeWith(faulty, testnet))
@@ -60,6 +61,13 @@ export function whyBeyondFaultModel(
       return 'a client may give up after a failed write, so a restart must follow'
   }
   return whyNotStoppedForGood(faults.filter(isLasting), testnet)
+}
+
+function whyNotSpared(faulty: ReadonlySet<string>, faults: readonly CompiledFault[], testnet: TestnetFacts): string {
+  if (testnet.survivesCrash === 'nothing' && faults.some(({ traits }) => traits.endsProcess))
+    return 'its nodes may lose their blocks when they stop (`promises.survivesCrash: nothing`), and too few would keep running'
+  const lack = testnet.finality === 'none' ? 'have too little of the weight' : 'not have the quorum'
+  return `the other validators would ${lack} without ${listed([...faulty])}`
 }
 
 /** Whether a few nodes lose their data and are cut off together, nothing else happens, and they promise to wait for the others. */

@@ -13,7 +13,7 @@ import { fidelityLines, resultWords, timeLapseText } from '../verdict/wording.ts
 
 /** `combinations`: how many there are, also of those that were not run. */
 export function compare(
-  given: Pick<Comparison, 'experiment' | 'testnet' | 'combinations'>,
+  given: Pick<Comparison, 'experiment' | 'testnet' | 'combinations' | 'unfit'>,
   runs: readonly ComparedRun[],
 ): Comparison {
   const incomplete: Result[] = runs.length < given.combinations ? ['inconclusive'] : []
@@ -21,12 +21,13 @@ export function compare(
 }
 
 /** `3 of 10 runs passed, 1 failed, 2 were not run` */
-export function tallyText({ combinations, runs }: Comparison): string {
+export function tallyText({ combinations, runs, unfit = [] }: Comparison): string {
   const count = (result: Result): number => runs.filter(({ verdict }) => verdict.result === result).length
   const others = [
     [count('failed'), 'failed'],
     [count('inconclusive'), 'inconclusive'],
     [combinations - runs.length, 'not run'],
+    [unfit.length, 'more did not fit the testnet'],
   ] as const
   return [
     `${count('passed')} of ${plural(combinations, 'run')} passed`,
@@ -39,12 +40,12 @@ export const FIGURES = 'Reorg depth and lag in blocks; block rate and lag during
 
 /** A head row and one row a run: its number, its values, how it ended, and its figures. */
 export function comparisonTable({ runs }: Comparison): string[][] {
-  const fields = Object.keys(runs[0]?.values ?? {})
+  const fields = [...new Set(runs.flatMap(({ values }) => Object.keys(values)))]
   return [
     ['run', ...shortNames(fields), 'result', 'healed', 'reorg', 'block rate', 'lag'],
     ...runs.map((run, index) => [
       String(index + 1),
-      ...fields.map(field => String(run.values[field])),
+      ...fields.map(field => String(run.values[field] ?? '-')),
       resultWords[run.verdict.result],
       ...figuresOf(run),
     ]),

@@ -1,14 +1,15 @@
-// trellis chaos run FILE, in all three worlds: plans the runs, gives them to the loop of sdk/run-all.ts, and reports the results.
+// trellis chaos run FILE or FOLDER, in all three worlds: plans the runs, gives them to the loop of sdk/run-all.ts, and reports the results.
 import { availableParallelism } from 'node:os'
+import { basename, resolve } from 'node:path'
 import { valuesOf } from '../../api/experiment-matrix.ts'
-import { seedOf } from '../../api/testnet.ts'
-import type { ComparedRun } from '../../api/verdict.ts'
+import { seedOf, type Testnet } from '../../api/testnet.ts'
+import type { ComparedRun, Comparison } from '../../api/verdict.ts'
 import { isSeries } from '../../chaos/experiment/schema.ts'
 import { compare, figureOf, valuesText } from '../../chaos/report/comparison.ts'
 import { resultWords } from '../../chaos/verdict/wording.ts'
-import { type ExperimentFile, readExperimentFile, readTestnetOrName } from '../../sdk/documents.ts'
-import type { RunDriver, RunRequest } from '../../sdk/driver.ts'
-import { UsageError } from '../../sdk/errors.ts'
+import { type ExperimentFile, filesInFolder, readDocuments, readExperimentFile, readTestnetOrName } from '../../sdk/documents.ts'
+import type { RunDriver, RunRequest, StepListener } from '../../sdk/driver.ts'
+import { UnfitError, UsageError } from '../../sdk/errors.ts'
 import type { PlannedRun } from '../../sdk/experiment-plan.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { openSavedIfNamed } from '../../sdk/local/saved.ts'
@@ -39,6 +40,9 @@ export interface RunOptions extends PlaceOptions, ReportOptions {
   readonly replace?: boolean
 }
 
+type Source = ExperimentFile & { readonly file: string }
+/** `name` is that of the experiment, where a folder has several. */
+type SourcedRun = PlannedRun & Pick<RunRequest, 'written'> & { readonly name?: string }
 type NumberedRun = RunRequest & Pick<ComparedRun, 'values'> & { readonly index: number }
 
 /** Returns false when it was interrupted before there was a result. */
@@ -51,12 +55,16 @@ export async function chaosRun(
   const { simulated = false, replace = false, detach = false } = options
   const chosen = await clusterOf(options, terminal)
   checkWorld(options, chosen !== undefined)
-  const document = readExperimentFile(file)
+  const inFolder = filesInFolder(file)
+  const sources = inFolder ? readFolder(file, inFolder, chosen !== undefined) : [{ file, ...readExperimentFile(file) }]
+  const document = sources[0]!
   const { value: experiment } = document.parsed
   const cluster = chosen?.withNamespaceOf(document.written)
   if (cluster) assertFollowable(document, options)
-  const on = readTestnetOrName(options.on ?? experiment.spec.testnet)
-  const start = await startOf(options, typeof on !== 'string')
+  const on = options.on === undefined ? undefined : readTestnetOrName(options.on)
+  if (cluster && typeof on === 'object')
+    throw new UsageError('--on with a file works only on this machine', 'name a Testnet of the cluster')
+  const start = await startOf(options, typeof on === 'object')
   const driver: RunDriver = simulated
     ? (await import('../../sdk/simulated/driver.ts')).simulatedDriver(terminal.env)
     : await driverOf(cluster, terminal)
@@ -68,10 +76,9 @@ export async function chaosRun(
   })
   const display = new RunDisplay(progress, terminal, { isSimulated: simulated })
   try {
-    const planned = await driver.plan({ document: document.parsed, file, on }, stop)
-    const isCompared = experiment.spec.matrix !== undefined || options.seeds !== undefined
+    const { planned, unfit } = await planAll(driver, sources, on, inFolder && progress, stop)
+    const isCompared = inFolder !== undefined || experiment.spec.matrix !== undefined || options.seeds !== undefined
     const requests = requestsOf(planned, options, isCompared, {
-      written: document.written,
       keep: { replace, detach },
       force,
       onProgress: simulated && isCompared ? undefined : now => display.update(now),
@@ -79,7 +86,7 @@ export async function chaosRun(
     checkReports({ ...options, record: requests[0]?.recordFile })
     const inCluster = cluster && (await import('./chaos-in-cluster.ts'))
     // An experiment that runs already is only followed.
-    if (replace || !(await inCluster?.exists(cluster!, experiment, stop))) warn(planned, progress)
+    if (!inFolder && (replace || !(await inCluster?.exists(cluster!, experiment, stop)))) warn(planned, progress)
     if (inCluster && (detach || isSeries(experiment))) {
       const request = { ...requests[0]!, experiment, recordFile: options.record }
       await inCluster.leaveToOperator(cluster, request, { options, terminal, setExit, progress, display, stop })
@@ -100,7 +107,11 @@ export async function chaosRun(
     await runAll(driver, requests, { start: start && { ...start, force }, jobs, onResult }, progress, stop)
     progress.clear()
     const done = runs.filter(Boolean)
-    const about = { experiment: experiment.metadata.name, testnet: planned[0]!.testnet.metadata.name }
+    const about = {
+      experiment: inFolder ? basename(resolve(file)) : experiment.metadata.name,
+      testnet: [...new Set(planned.map(({ testnet }) => testnet.metadata.name))].join(', '),
+      ...(inFolder && { unfit }),
+    }
     if (only) report(only, options, terminal, setExit)
     else if (done.length === 0) setExit(exitCode.interrupted)
     else reportComparison(compare({ ...about, combinations: requests.length }, done), options, terminal, setExit)
@@ -113,6 +124,48 @@ export async function chaosRun(
   }
 }
 
+/** Returns the experiments among the files of a folder. Testnets may lie beside them. */
+function readFolder(folder: string, files: readonly string[], isInCluster: boolean): Source[] {
+  if (isInCluster) throw new UsageError('a folder of experiments runs only on this machine', 'name one of its files')
+  const sources = files.flatMap(file => {
+    const documents = readDocuments(file)
+    return documents.some(({ kind }) => kind === 'ChaosExperiment') ? { file, ...readExperimentFile(file, documents) } : []
+  })
+  if (sources.length === 0) throw new UsageError(`${folder} has no file with a ChaosExperiment`, 'name another folder')
+  return sources
+}
+
+/**
+ * Plans the runs of all experiments. `folder` is given for those of a folder: it receives their warnings, and a line for each
+ * portable one that does not fit, which is then left out.
+ */
+async function planAll(
+  driver: RunDriver,
+  sources: readonly Source[],
+  on: Testnet | string | undefined,
+  folder: Pick<StepListener, 'line'> | undefined,
+  stop: AbortSignal,
+): Promise<{ planned: SourcedRun[]; unfit: NonNullable<Comparison['unfit']> }> {
+  const planned: SourcedRun[] = []
+  const unfit: { experiment: string; reason: string }[] = []
+  for (const { file, parsed, written } of sources) {
+    const { name } = parsed.value.metadata
+    try {
+      // `runAll` starts a testnet for each object, so with a copy no experiment meets what another has left.
+      const runs = await driver.plan({ document: parsed, file, on: structuredClone(on) ?? parsed.value.spec.testnet }, stop)
+      if (folder) warn(runs, folder, `${name}: `)
+      const spec = { ...(written.spec as object), testnet: runs[0]!.testnet.metadata.name }
+      planned.push(...runs.map(run => ({ ...run, written: { ...written, spec }, ...(folder && { name }) })))
+    } catch (error) {
+      if (!folder || !(error instanceof UnfitError)) throw error
+      folder.line(error.message)
+      unfit.push({ experiment: name, reason: error.reason })
+    }
+  }
+  if (planned.length === 0) throw new UsageError('no experiment of the folder fits', 'choose another testnet with --on')
+  return { planned, unfit }
+}
+
 function checkWorld(options: RunOptions, isInCluster: boolean): void {
   const refuse = (flags: readonly (keyof RunOptions)[], why: string, fix: string): void => {
     const flag = flags.find(name => options[name] !== undefined)
@@ -120,7 +173,7 @@ function checkWorld(options: RunOptions, isInCluster: boolean): void {
   }
   if (isInCluster) refuse(['simulated'], 'works only on this machine', 'leave out --context')
   if (!options.simulated) refuse(['seed', 'seeds', 'jobs', 'log'], 'needs --simulated', 'add it')
-  if (isInCluster) refuse(['on', 'from', 'timeLapse'], 'works only on this machine', 'leave it out')
+  if (isInCluster) refuse(['from', 'timeLapse'], 'works only on this machine', 'leave it out')
   else refuse(['detach', 'replace'], 'works only in a cluster', 'add --context, or leave it out')
 }
 
@@ -148,7 +201,7 @@ async function startOf({ on, from, timeLapse, simulated }: RunOptions, isFile: b
 
 /** Makes a request for each combination of the matrix and each seed. */
 function requestsOf(
-  planned: readonly PlannedRun[],
+  planned: readonly SourcedRun[],
   { simulated, seed: given, seeds, record, log }: RunOptions,
   isCompared: boolean,
   shared: Partial<RunRequest>,
@@ -163,24 +216,25 @@ function requestsOf(
   const all = seeds === undefined ? [first] : Array.from({ length: seeds }, (_, index) => `${first}-${index + 1}`)
   return planned
     .flatMap(run => all.map(seed => ({ ...run, seed })))
-    .map(({ testnet, experiment, assignments, seed }, index) => ({
+    .map(({ testnet, experiment, assignments, seed, written, name }, index) => ({
       ...shared,
+      written,
       testnet,
       experiment,
       seed,
       index,
-      values: { ...valuesOf(assignments), ...(seeds !== undefined && { seed: seed! }) },
+      values: { ...(name && { experiment: name }), ...valuesOf(assignments), ...(seeds !== undefined && { seed: seed! }) },
       recordFile: record && isCompared ? numbered(record, index + 1) : record,
       logFile: log,
     }))
 }
 
 /** Prints before the first run what may make one inconclusive. Throws UsageError when a run could not prove anything. */
-function warn(runs: readonly PlannedRun[], progress: { line(text: string): void }): void {
+function warn(runs: readonly PlannedRun[], progress: Pick<StepListener, 'line'>, prefix = ''): void {
   const warnings = runWarnings(runs)
   const fatal = warnings.find(warning => warning.fatal)
-  if (fatal) throw new UsageError(runWarningText(fatal).replace(/^error: /, ''), 'see `trellis plan EXPERIMENT`')
-  for (const warning of warnings) progress.line(runWarningText(warning))
+  if (fatal) throw new UsageError(runWarningText(fatal).replace(/^(error: )?/, prefix), 'see `trellis plan EXPERIMENT`')
+  for (const warning of warnings) progress.line(`${prefix}${runWarningText(warning)}`)
 }
 
 /** Says how to repeat the slowest run, and each that did not pass. */

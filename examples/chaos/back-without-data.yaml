@@ -1,4 +1,4 @@
-# A miner is killed and loses its disk: it returns empty, syncs the chain from the others, and mines again.
+# A validator is killed and loses its disk: it returns empty, syncs the chain from the others, and produces blocks again.
 #   trellis chaos run examples/chaos/back-without-data.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -6,13 +6,11 @@ metadata:
   name: back-without-data
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: lost
       duration: 10s
-      select: { names: [miner-1] }
+      select: { roles: [validator], count: 1 }
       kill: { wipe: true }
-  limits:
-    # The others have the quorum.
-    - { figure: producers, during: lost, atLeast: 2 }
   heal:
     within: 20s

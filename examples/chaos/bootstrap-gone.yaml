@@ -6,6 +6,7 @@ metadata:
   name: bootstrap-gone
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: gone
       duration: 20s
@@ -16,4 +17,3 @@ spec:
     - { figure: finality, during: faults, is: advances }
   heal:
     within: 30s
-    lostTransactions: 0

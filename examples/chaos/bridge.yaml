@@ -7,6 +7,7 @@ metadata:
   name: bridge
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: bridge
       duration: 20s
@@ -15,4 +16,3 @@ spec:
     - { figure: finality, during: faults, is: advances }
   heal:
     within: 20s
-    lostTransactions: 0

@@ -1,4 +1,4 @@
-# Sets the clock of one miner three seconds ahead. The others delay its blocks until they are due, and one chain
+# Sets the clock of one validator three seconds ahead. The others delay its blocks until they are due, and one chain
 # remains.
 #   trellis chaos run examples/chaos/clock-ahead.yaml
 apiVersion: trellis.dev/v1alpha1
@@ -7,15 +7,13 @@ metadata:
   name: clock-ahead
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: fast
       duration: 20s
-      select:
-        names: [miner-1]
+      select: { roles: [validator], count: 1 }
       clock: { ahead: 3s }
   limits:
     - { figure: finality, during: faults, is: advances }
-    - { figure: reorgDepth, during: recovery, atMost: 20 }
   heal:
     within: 20s
-    lostTransactions: 0

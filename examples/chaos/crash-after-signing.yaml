@@ -1,4 +1,4 @@
-# Kills a miner right after it has produced a block or voted, four times. It must come back without signing anything else in its place.
+# Kills a validator right after it has produced a block or voted, four times. It must come back without signing anything else in its place.
 #   trellis chaos run examples/chaos/crash-after-signing.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -6,6 +6,7 @@ metadata:
   name: crash-after-signing
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: crash
       when: { event: signed }

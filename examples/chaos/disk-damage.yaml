@@ -1,4 +1,4 @@
-# One byte changes in the write-ahead log of a miner while it is down. It notices that, and syncs its chain again.
+# One byte changes in the write-ahead log of a validator while it is down. It notices that, and syncs its chain again.
 #   trellis chaos run examples/chaos/disk-damage.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -6,11 +6,11 @@ metadata:
   name: disk-damage
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: flip
       duration: 5s
-      select:
-        names: [miner-1]
+      select: { roles: [validator], count: 1 }
       disk:
         damage: { file: '*.log', how: flip, at: 10% }
   heal:

@@ -1,4 +1,4 @@
-# The disk of one miner is full. It leaves the network, and comes back when there is space again.
+# The disk of one validator is full. The others continue, and it catches up when there is space again.
 #   trellis chaos run examples/chaos/disk-full.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -6,13 +6,15 @@ metadata:
   name: disk-full
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: full
       duration: 20s
-      select:
-        names: [miner-1]
+      select: &one { roles: [validator], count: 1, seed: one }
       disk: { full: true }
+    # A client may give up after a failed write, so an operator would restart it.
+    - { name: restart, at: 25s, duration: 2s, select: *one, restart: {} }
   limits:
-    - { figure: finality, during: faults, is: advances }
+    - { figure: finality, during: full, is: advances }
   heal:
     within: 30s

@@ -1,4 +1,4 @@
-# Each write and sync of two miners takes 100 ms longer. Finality continues.
+# Each write and sync of a quarter of the validators takes 100 ms longer. Finality continues.
 #   trellis chaos run examples/chaos/disk-slow.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -6,11 +6,11 @@ metadata:
   name: disk-slow
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: slow
       duration: 20s
-      select:
-        names: [miner-1, miner-2]
+      select: { roles: [validator], percent: 25% }
       disk: { delay: 100ms }
   limits:
     - { figure: finality, during: faults, is: advances }

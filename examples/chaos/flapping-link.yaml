@@ -1,4 +1,4 @@
-# Isolates the load node five times. Its transactions must still arrive, each exactly once.
+# Isolates one validator five times. Its transactions must still arrive, each exactly once.
 #   trellis chaos run examples/chaos/flapping-link.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -6,12 +6,12 @@ metadata:
   name: flapping-link
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: flap
       duration: 3s
-      repeat: { every: 6s, times: 5 }
-      select: { names: [load-0] }
+      repeat: { every: 6s, times: 5, targets: same }
+      select: { roles: [validator], count: 1 }
       partition: { shape: isolate }
   heal:
     within: 20s
-    lostTransactions: 0

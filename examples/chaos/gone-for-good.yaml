@@ -1,4 +1,4 @@
-# Kills one miner of six for good. The others recover from a partition and finalize without it.
+# Kills one validator for good. The others recover from a partition and finalize without it.
 #   trellis chaos run examples/chaos/gone-for-good.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -6,10 +6,11 @@ metadata:
   name: gone-for-good
 spec:
   testnet: quickstart
+  portable: true
   faults:
     # Without a duration it lasts until the end of the run.
     - name: gone
-      select: { names: [miner-5] }
+      select: { roles: [validator], count: 1 }
       kill: {}
     - name: halves
       at: 5s

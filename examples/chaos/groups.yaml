@@ -1,4 +1,4 @@
-# Separates the miners from all other nodes. The side with the weight continues; the other stops, and catches up
+# Separates the validators from all other nodes. The side with the weight continues; the other stops, and catches up
 # afterwards.
 #   trellis chaos run examples/chaos/groups.yaml
 apiVersion: trellis.dev/v1alpha1
@@ -7,14 +7,13 @@ metadata:
   name: groups
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: roles
       duration: 20s
-      partition:
-        shape: groups
-        groups: [[miner], [boot, load]]
+      select: { roles: [bootstrap, full, light, load] }
+      partition: { shape: isolate }
   limits:
     - { figure: finality, during: faults, is: advances }
   heal:
     within: 20s
-    lostTransactions: 0

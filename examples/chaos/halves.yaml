@@ -7,13 +7,12 @@ metadata:
   name: halves
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: halves
       duration: 20s
       partition: { shape: halves }
   limits:
     - { figure: finality, during: faults, is: stalls }
-    - { figure: reorgDepth, during: recovery, atMost: 40 }
   heal:
     within: 20s
-    lostTransactions: 0

@@ -6,6 +6,7 @@ metadata:
   name: kill-all
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: all
       at: 3s

@@ -6,6 +6,7 @@ metadata:
   name: majorities-ring
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: ring
       duration: 20s
@@ -14,4 +15,3 @@ spec:
     - { figure: finality, during: faults, is: advances }
   heal:
     within: 20s
-    lostTransactions: 0

@@ -6,15 +6,13 @@ metadata:
   name: minority-third
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: third
       duration: 20s
-      select:
-        groups: [miner]
+      select: { roles: [validator] }
       partition: { shape: minority-third }
   limits:
     - { figure: finality, during: faults, is: advances }
-    - { figure: reorgDepth, during: recovery, atMost: 30 }
   heal:
     within: 20s
-    lostTransactions: 0

@@ -1,4 +1,4 @@
-# Cuts the link between two miners. All other nodes reach both and forward their blocks, so no block is late.
+# Cuts the link between two validators. All other nodes reach both, so finality continues.
 #   trellis chaos run examples/chaos/one-link.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -6,13 +6,14 @@ metadata:
   name: one-link
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: link
       duration: 20s
-      # Each side is one named node.
-      partition: { shape: groups, groups: [[miner-0], [miner-1]] }
+      # The halves of two nodes are these two, and the other nodes keep all their links.
+      select: { roles: [validator], count: 2 }
+      partition: { shape: halves }
   limits:
     - { figure: finality, during: faults, is: advances }
-    - { figure: lag, during: faults, atMost: 10 }
   heal:
     within: 20s

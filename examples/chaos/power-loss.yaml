@@ -1,5 +1,5 @@
 # All nodes lose power, and with it what they wrote and did not sync. They come back with every final block, and no
-# miner signs twice.
+# validator signs twice.
 #   trellis chaos run examples/chaos/power-loss.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -7,6 +7,7 @@ metadata:
   name: power-loss
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: outage
       duration: 5s

@@ -6,13 +6,11 @@ metadata:
   name: random-halves
 spec:
   testnet: quickstart
+  portable: true
   seed: spring
   faults:
     - name: random
       duration: 20s
       partition: { shape: random-halves }
-  limits:
-    - { figure: reorgDepth, during: recovery, atMost: 40 }
   heal:
     within: 20s
-    lostTransactions: 0

@@ -1,4 +1,4 @@
-# One miner gives up exactly six blocks, as the node of a wallet or an indexer might.
+# One validator gives up exactly six blocks, as the node of a wallet or an indexer might.
 #   trellis chaos run examples/chaos/reorg-of-six.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -6,14 +6,13 @@ metadata:
   name: reorg-of-six
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: fork
-      select:
-        names: [miner-0]
+      select: { roles: [validator], count: 1 }
       reorg:
         depth: 6
   limits:
-    - { figure: reorgDepth, during: recovery, select: { names: [miner-0] }, atLeast: 6, atMost: 6 }
+    - { figure: reorgDepth, during: recovery, atLeast: 6, atMost: 6 }
   heal:
     within: 30s
-    lostTransactions: 0

@@ -1,5 +1,4 @@
-# Restarts every node at the same moment. They must find each other again, and no acknowledged block or transaction may
-# be lost.
+# Restarts every node at the same moment. They must find each other again, and no block may be lost.
 #   trellis chaos run examples/chaos/restart-all.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -7,6 +6,7 @@ metadata:
   name: restart-all
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: all
       duration: 20s
@@ -15,4 +15,3 @@ spec:
     within: 40s
     # Processes that have just started are slow at first.
     observe: 15s
-    lostTransactions: 0

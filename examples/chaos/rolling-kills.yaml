@@ -1,4 +1,4 @@
-# Kills every miner in turn, six seconds apart and for four seconds, so that never more than one is down.
+# Kills every validator in turn, six seconds apart and for four seconds, so that never more than one is down.
 #   trellis chaos run examples/chaos/rolling-kills.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -6,15 +6,13 @@ metadata:
   name: rolling-kills
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: roll
       duration: 4s
-      select:
-        groups: [miner]
+      select: { roles: [validator] }
       kill: { stagger: 6s }
   limits:
     - { figure: finality, during: faults, is: advances }
-    - { figure: reorgDepth, during: recovery, atMost: 20 }
   heal:
     within: 30s
-    lostTransactions: 0

@@ -1,5 +1,5 @@
-# Gives the miner with half of all the weight a slow link with little bandwidth. Its blocks come late, and finality,
-# which needs its vote, continues. Needs the testnet examples/weights.yaml.
+# Gives the validator with the most weight a slow link with little bandwidth. Its blocks come late, and finality continues.
+# In examples/weights.yaml it has half of all the weight, so finality needs its vote.
 #   trellis chaos run examples/chaos/slow-best-miner.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -7,6 +7,7 @@ metadata:
   name: slow-best-miner
 spec:
   testnet: weights
+  portable: true
   faults:
     - name: far
       duration: 30s
@@ -18,6 +19,5 @@ spec:
       bandwidth: { rate: 64kbit/s }
   limits:
     - { figure: finality, during: faults, is: advances }
-    - { figure: reorgDepth, during: recovery, atMost: 20 }
   heal:
     within: 20s

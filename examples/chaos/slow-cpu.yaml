@@ -1,4 +1,4 @@
-# Two miners get a twentieth of a core each. Finality continues, and they catch up afterwards.
+# A quarter of the validators get a twentieth of a core each. Finality continues, and they catch up afterwards.
 #   trellis chaos run examples/chaos/slow-cpu.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -6,11 +6,11 @@ metadata:
   name: slow-cpu
 spec:
   testnet: quickstart
+  portable: true
   faults:
     - name: slow
       duration: 20s
-      select:
-        names: [miner-1, miner-2]
+      select: { roles: [validator], percent: 25% }
       cpu: { limit: 50m }
   limits:
     - { figure: finality, during: faults, is: advances }

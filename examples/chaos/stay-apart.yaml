@@ -7,6 +7,7 @@ metadata:
   name: stay-apart
 spec:
   testnet: half-quorum
+  portable: true
   expect: apart
   faults:
     - name: long

@@ -7,16 +7,16 @@ metadata:
   name: three-regions-loss
 spec:
   testnet: three-regions
+  portable: true
   steadyState:
     within: 3m
   faults:
     - name: lossy
-      duration: 60s
+      duration: 30s
       select:
         regions: [reykjavik, virginia]
       loss: { percent: 2% }
   limits:
     - { figure: finality, during: faults, is: advances }
   heal:
-    within: 40s
-    lostTransactions: 0
+    within: 20s

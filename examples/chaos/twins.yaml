@@ -7,6 +7,7 @@ metadata:
   name: twins
 spec:
   testnet: twins
+  portable: true
   faults:
     - name: twins
       duration: 25s
@@ -14,4 +15,3 @@ spec:
       twins: {}
   heal:
     within: 20s
-    lostTransactions: 0

@@ -13,6 +13,7 @@ import { latestStarts, runLength } from '../../chaos/run-length.ts'
 import { secondsText } from '../../foundation/format.ts'
 import { placements } from '../../testnet/expand.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
+import { whyUnfit } from '../../testnet/portable.ts'
 import { chainPromises } from '../../testnet/promises.ts'
 import { problemLines } from '../stored-document.ts'
 import { checkStored } from '../testnet/stored-testnet.ts'
@@ -41,7 +42,10 @@ export function whyNot(
       message: `steps and checks reach only exposed nodes: give a group of Testnet ${testnet.metadata.name} \`expose: {}\``,
     }
   const faults = checkAgainst(documentOf(experiment), testnet.metadata.name, nodes)
-  return faults.length === 0 ? undefined : { reason: 'Invalid', message: problemLines(faults).join('; ') }
+  if (faults.length > 0) return { reason: 'Invalid', message: problemLines(faults).join('; ') }
+  const document = testnetDocument(testnet)
+  const unfit = experiment.spec.portable && whyUnfit(experimentOn(documentOf(experiment), document), document)
+  return unfit ? { reason: 'Unsupported', message: `it does not fit Testnet ${testnet.metadata.name}: ${unfit}` } : undefined
 }
 
 /**

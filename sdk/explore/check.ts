@@ -5,10 +5,9 @@ import type { RuleViolation } from '../../api/errors.ts'
 import { checkPlain } from '../../api/parse.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
-import { expectedPeers, MISSING_PEERS_MS } from '../../api/wipe.ts'
 import { checkAgainst, checkForMachine, checkWithoutKernel } from '../../chaos/check.ts'
 import { compile, whyOnlyKernel } from '../../chaos/compile.ts'
-import { checkpointBlocks } from '../../chaos/convergence.ts'
+import { usualSteadyMs } from '../../chaos/run-length.ts'
 import { experimentKind } from '../../chaos/experiment/document.ts'
 import { type ChaosExperiment, USUAL_HEAL_MS } from '../../chaos/experiment/schema.ts'
 import {
@@ -27,7 +26,7 @@ import { unsupportedHere } from '../../local/program.ts'
 import { expand, placements } from '../../testnet/expand.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
-import type { ExpandedTestnet } from '../../testnet/spec.ts'
+import { storagePromises } from '../../testnet/portable.ts'
 import { surroundingsOf } from '../experiment-plan.ts'
 import type { CommonSettings } from './settings.ts'
 
@@ -105,20 +104,6 @@ export function planCandidate(candidate: Candidate, { cluster, simulated }: Comm
   }
 }
 
-/** Trellis' own node survives its disk (ADR 53). No client of another project promises that. */
-function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedTestnet): StoragePromises {
-  if (runsClients(spec)) return { recoversFromFailedWrites: false, repairs: [], signsSafelyAfterWipe: false }
-  const fewest = Math.min(
-    ...nodes.flatMap(({ network, weight }) => (weight > 0 ? expectedPeers(network, genesis) : [])),
-  )
-  return {
-    recoversFromFailedWrites: true,
-    repairs: ['*.log', '*.*'],
-    signsSafelyAfterWipe: true,
-    waitTogether: { nodes: fewest, ms: MISSING_PEERS_MS },
-  }
-}
-
 /** Returns why a healthy network might not pass the candidate; undefined when it has to. */
 export const whyNotExpectedToPass = (planned: PlannedCandidate): string | undefined =>
   whyBeyondFaultModel(planned, planned.storage) ?? planned.warnings[0]?.text
@@ -141,7 +126,7 @@ export function withPromisedLimits(planned: PlannedCandidate, given: Partial<Wri
     USUAL_HEAL_MS + Math.min(spanMs, USUAL_HEAL_MS),
     HEAL_BLOCKS * facts.blockIntervalMs,
   )
-  const steadyMs = (20 + 6 * checkpointBlocks(facts)) * facts.blockIntervalMs
+  const steadyMs = usualSteadyMs(facts)
   const inFives = (ms: number, mostMs: number): string => tenthsText(Math.min(mostMs, Math.ceil(ms / 5_000) * 5_000))
   const heal = {
     within: inFives(healMs + skewMs, 7_200_000),

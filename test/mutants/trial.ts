@@ -109,6 +109,8 @@ interface LibraryFault {
 /** Keeps only the faults, without their limits. After a reorg a user of this chain would also check its balances. */
 function experimentOf(name: string): unknown {
   const { spec, ...header } = parse(readFileSync(new URL(`../../examples/chaos/${name}.yaml`, import.meta.url), 'utf8'))
+  // A restart after a failing disk would hide what the node has made of the failure.
+  if (name.startsWith('disk-')) spec.faults.length = 1
   const seconds = (text = '0s'): number => Number.parseFloat(text)
   const ends = (spec.faults as LibraryFault[]).map(
     ({ at, duration, kill }) => seconds(at) + seconds(duration) + (NODES - 1) * seconds(kill?.stagger),

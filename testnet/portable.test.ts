@@ -1,0 +1,105 @@
+// The library of experiments on chains of different kinds and sizes.
+import { globSync } from 'node:fs'
+import { basename } from 'node:path'
+import { expect, test } from 'vitest'
+import { testnetKind } from '../api/check/testnet.ts'
+import { parseDocuments } from '../api/parse.ts'
+import type { Testnet } from '../api/testnet.ts'
+import { readExperiment, readTestnet } from '../sdk/documents.ts'
+import { UnfitError } from '../sdk/errors.ts'
+import { planRuns } from '../sdk/experiment-plan.ts'
+import { testnetText } from '../test/fixtures/api/testnet-cases.ts'
+import { experimentOn } from './heal-time.ts'
+
+const library = new Map(globSync('examples/chaos/*.yaml').map(file => [basename(file, '.yaml'), readExperiment(file)]))
+
+function testnetOf(chain: object, count: number, client?: object): Testnet {
+  const text = testnetText({ chain, groups: [{ name: 'node', role: 'validator', count, client }] })
+  return parseDocuments(text, 'net.yaml', [testnetKind])[0]!.value
+}
+const program = { exec: { command: ['chaind'], status: ['status'] } }
+const exec = (promises: object, count: number, blockInterval = '1s'): Testnet =>
+  testnetOf({ protocol: 'exec', blockInterval, promises }, count, program)
+
+const chains = {
+  quickstart: readTestnet('examples/quickstart.yaml', undefined),
+  cometbft: testnetOf({ protocol: 'cometbft' }, 4),
+  bitcoin: testnetOf({ protocol: 'bitcoin', blockInterval: '2s' }, 4),
+  two: testnetOf({ protocol: 'cometbft' }, 2),
+  forgetful: exec({ blocks: 'slots', finality: 'none', survivesCrash: 'nothing' }, 4),
+  slow: exec({ blocks: 'slots', finality: 'checkpoints', finalityDistance: 64 }, 4, '12s'),
+}
+type Chain = keyof typeof chains
+
+/** Returns the plan, or why the experiment does not fit. */
+function planOf(name: string, chain: Chain) {
+  try {
+    return planRuns(library.get(name)!, { testnet: chains[chain], world: 'cluster' }, 0)[0]!.plan
+  } catch (error) {
+    if (error instanceof UnfitError) return error.reason
+    throw error
+  }
+}
+
+const elsewhere = ['stay-apart', 'three-regions-loss', 'twins']
+const onClients = [...elsewhere, 'bootstrap-gone', 'disk-damage', 'groups']
+const needSpare = ['back-without-data', 'clock-ahead', 'clock-behind', 'disk-errors', 'disk-full', 'gone-for-good']
+const stopAll = ['kill-all', 'kills-while-apart', 'power-loss', 'restart-all', 'rolling-kills']
+
+test.each<[Chain, string[]]>([
+  ['quickstart', elsewhere],
+  ['cometbft', [...onClients, 'reorg-of-six']],
+  ['bitcoin', onClients],
+  ['two', [...onClients, ...needSpare, 'reorg-of-six', 'bridge', 'majorities-ring', 'minority-third']],
+  ['forgetful', [...onClients, ...stopAll, 'reorg-of-six']],
+])('on %s only those are refused that need what it lacks, and the others ask for nothing impossible', (chain, refused) => {
+  const plans = [...library.keys()].map(name => ({ name, plan: planOf(name, chain) }))
+  expect(new Set(plans.flatMap(({ name, plan }) => (typeof plan === 'string' ? name : [])))).toEqual(new Set(refused))
+  const warnings = plans.flatMap(({ name, plan }) =>
+    typeof plan === 'string' ? [] : plan.warnings.map(({ text }) => `${name}: ${text}`),
+  )
+  expect(warnings.filter(text => chain === 'quickstart' || !text.includes('is left out'))).toEqual([])
+})
+
+test.each<[string, Chain, RegExp]>([
+  ['bootstrap-gone', 'cometbft', /^the testnet has no role `bootstrap`$/],
+  ['reorg-of-six', 'cometbft', /^Trellis decides when blocks are produced only [^:]+$/],
+  ['stay-apart', 'cometbft', /^its quorum does not let two sides finalize different blocks$/],
+  ['back-without-data', 'two', /^the other validators would not have the quorum without node-\d$/],
+  ['kill-all', 'forgetful', /may lose their blocks when they stop/],
+])('%s says why it does not fit %s', (name, chain, reason) => {
+  expect(planOf(name, chain)).toMatch(reason)
+})
+
+const fitted = (name: string, chain: Chain) => experimentOn(library.get(name)!.value, chains[chain])
+
+test.each<[string, Chain, string | undefined]>([
+  ['isolate-miner', 'cometbft', 'advances'],
+  ['halves', 'cometbft', 'stalls'],
+  ['rolling-kills', 'cometbft', 'advances'],
+  ['gone-for-good', 'cometbft', 'advances'],
+  ['isolate-miner', 'two', undefined],
+  ['slow-cpu', 'two', undefined],
+  ['halves', 'bitcoin', undefined],
+  ['isolate-miner', 'slow', undefined],
+])('%s on %s demands of finality: %s', (name, chain, is) => {
+  expect(fitted(name, chain).limits?.[0]?.is).toBe(is)
+})
+
+test('times grow with the block interval, and clients get the time that they need', () => {
+  const { faults, heal, steadyState } = fitted('kills-while-apart', 'slow')
+  expect(faults[1]).toMatchObject({ atMs: 24_000, durationMs: 24_000, action: { staggerMs: 60_000 } })
+  expect(heal.withinMs).toBeGreaterThanOrEqual(360_000)
+  expect(steadyState.withinMs).toBeGreaterThan(2 * 64 * 12_000)
+  expect(fitted('halves', 'quickstart').heal.withinMs).toBe(20_000)
+  expect(fitted('halves', 'cometbft').heal.withinMs).toBe(50_000)
+})
+
+test('faults with the same `select.seed` hit the same node', () => {
+  for (const chain of ['quickstart', 'cometbft'] as const) {
+    const plan = planOf('disk-full', chain)
+    const [full, restart] = typeof plan === 'string' ? [] : plan.faults
+    expect(full?.targets).toHaveLength(1)
+    expect(restart?.targets).toEqual(full?.targets)
+  }
+})

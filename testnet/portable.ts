@@ -1,0 +1,116 @@
+// Fits an experiment with `portable: true` to the chain on which it runs, or says why it does not fit (ADR 69).
+
+import { isFinalByVotes } from '../api/promises.ts'
+import { runsClients, type Testnet } from '../api/testnet.ts'
+import { expectedPeers, MISSING_PEERS_MS } from '../api/wipe.ts'
+import { compile } from '../chaos/compile.ts'
+import type { Reachability } from '../chaos/connectivity.ts'
+import { blocksToFinalize, checkpointBlocks } from '../chaos/convergence.ts'
+import type { Limit } from '../chaos/experiment/limits.ts'
+import { type Experiment, type ExperimentFault, writtenName } from '../chaos/experiment/values.ts'
+import { type StoragePromises, whyBeyondFaultModel } from '../chaos/explore/fault-model.ts'
+import { type CompiledFault, endOf } from '../chaos/link-rules.ts'
+import { votingPower } from '../chaos/quorum.ts'
+import type { TestnetFacts } from '../chaos/record.ts'
+import { usualSteadyMs } from '../chaos/run-length.ts'
+import { plannedConnectivity, plannedSpan } from '../chaos/timeline.ts'
+import { expand } from './expand.ts'
+import { testnetFacts } from './facts.ts'
+import type { ExpandedTestnet } from './spec.ts'
+
+/** The block interval for which the times of a portable experiment are written. */
+const WRITTEN_INTERVAL_MS = 1_000
+
+/** Returns what the nodes promise about their data. Trellis' own node survives its disk (ADR 53), and no other client says so. */
+export function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedTestnet): StoragePromises {
+  if (runsClients(spec)) return { recoversFromFailedWrites: false, repairs: [], signsSafelyAfterWipe: false }
+  const fewest = Math.min(
+    ...nodes.flatMap(({ network, weight }) => (weight > 0 ? expectedPeers(network, genesis) : [])),
+  )
+  return {
+    recoversFromFailedWrites: true,
+    repairs: ['*.log', '*.*'],
+    signsSafelyAfterWipe: true,
+    waitTogether: { nodes: fewest, ms: MISSING_PEERS_MS },
+  }
+}
+
+/** Returns the experiment with its times stretched to the pace of the chain, and without limits on finality that it does not promise. */
+export function fitToChain(experiment: Experiment, testnet: Testnet): Experiment {
+  const facts = testnetFacts(expand(testnet), () => '', 0)
+  const factor = Math.max(1, facts.blockIntervalMs / WRITTEN_INTERVAL_MS)
+  const stretch = (ms: number): number => Math.round(ms * factor)
+  const { seed, steadyState, heal, limits } = experiment
+  const faults = experiment.faults.map(fault => stretched(fault, stretch))
+  const compiled = compile({ seed, faults }, facts.nodes)
+  return {
+    ...experiment,
+    faults,
+    ...(limits && { limits: limits.filter(limit => isPromised(limit, compiled, facts)) }),
+    steadyState: { ...steadyState, withinMs: Math.max(steadyState.withinMs, usualSteadyMs(facts)) },
+    heal: {
+      // Such a chain does not say for how long a validator may be away.
+      ...(facts.validators === 'changing' && { validators: { leave: 'allowed', join: 'allowed', loseWeight: 'allowed' } }),
+      ...heal,
+      withinMs: stretch(heal.withinMs),
+    },
+  }
+}
+
+/** Returns why a sound chain of this testnet may not pass the experiment, which was fitted to it; undefined when it has to. */
+export function whyUnfit(experiment: Experiment, testnet: Testnet): string | undefined {
+  const expanded = expand(testnet)
+  const facts = testnetFacts(expanded, () => '', 0)
+  const faults = compile(experiment, facts.nodes)
+  if (experiment.expect === 'apart')
+    return networksDuring(faults, faults, facts).some(network => sidesWithQuorum(network, facts) > 1)
+      ? undefined
+      : 'its quorum does not let two sides finalize different blocks'
+  // A changing set is no obstacle, because `fitToChain` lets validators leave it.
+  return whyBeyondFaultModel({ testnet: { ...facts, validators: 'fixed' }, faults }, storagePromises(testnet, expanded))
+}
+
+function stretched(fault: ExperimentFault, stretch: (ms: number) => number): ExperimentFault {
+  const { atMs, durationMs, when, action } = fault
+  const { after, withinMs, delayMs = 0 } = when ?? {}
+  return {
+    ...fault,
+    atMs: stretch(atMs),
+    durationMs: durationMs && stretch(durationMs),
+    action: 'staggerMs' in action && action.staggerMs ? { ...action, staggerMs: stretch(action.staggerMs) } : action,
+    ...(when && {
+      when: {
+        ...when,
+        delayMs: stretch(delayMs),
+        ...(withinMs && { withinMs: stretch(withinMs) }),
+        ...(after?.periodMs && { after: { ...after, periodMs: stretch(after.periodMs) } }),
+      },
+    }),
+  }
+}
+
+/** Whether a sound chain keeps the limit under these faults. Only limits on finality depend on the chain in that way. */
+function isPromised({ figure, during, is }: Limit, all: readonly CompiledFault[], facts: TestnetFacts): boolean {
+  if (figure !== 'finality') return true
+  if (!isFinalByVotes(facts.finality)) return false
+  const own = all.filter(({ fault }) => during === 'faults' || during === writtenName(fault))
+  const networks =
+    own.length > 0 ? networksDuring(own, all, facts) : [plannedConnectivity(facts.nodes, all).at(Number.MAX_SAFE_INTEGER)]
+  if (is === 'stalls') return networks.every(network => sidesWithQuorum(network, facts) === 0)
+  // A slow node, or one with a wrong clock, may or may not vote.
+  const doubtful = new Set(own.flatMap(({ traits, targets }) => (traits.impairsNodes || traits.clockOffsetMs ? targets : [])))
+  const lengthMs = own.length > 0 ? endOf(own) - Math.min(...own.map(({ fault }) => fault.atMs)) : Infinity
+  return (
+    lengthMs >= blocksToFinalize(checkpointBlocks(facts)) * facts.blockIntervalMs &&
+    networks.every(network => sidesWithQuorum(network, facts, doubtful) > 0)
+  )
+}
+
+/** Returns each state of the network while one of the faults `some` is in force. */
+function networksDuring(some: readonly CompiledFault[], all: readonly CompiledFault[], { nodes }: TestnetFacts) {
+  const connectivity = plannedConnectivity(nodes, all)
+  return some.flatMap(fault => connectivity.between(plannedSpan(fault))).map(({ network }) => network)
+}
+
+const sidesWithQuorum = (network: Reachability, facts: TestnetFacts, without = new Set<string>()): number =>
+  network.sides().filter(([first]) => votingPower(network.heardBy(first!).difference(without), facts).hasQuorum).length
