@@ -25,6 +25,9 @@ const leftOut: Warning = {
   text: 'the limit on finality is left out, because this chain does not promise that under these faults',
 }
 
+/** A warning ends with advice on how to change the experiment, which is of no use to somebody who only runs it. */
+const withoutAdvice = (warning: string | undefined): string | undefined => warning?.replace(/[:;] [^:;]*$/, '')
+
 export interface TestnetUnderTest {
   readonly testnet: Testnet
   readonly world: 'local' | 'cluster' | 'simulated'
@@ -77,10 +80,15 @@ export function planRuns(
     const mayLack = runsHere && experiment.faults.some(({ action }) => traitsOf(action).needs)
     const unsupported = mayLack ? unsupportedHere(runsClients(testnet.spec)) : {}
     const plan = planExperiment(experiment, facts, { ...around, unsupported })
-    // A warning ends with advice on how to change the experiment, which is not the user's here.
-    refuseIfPortable(plan.warnings.find(({ fatal }) => fatal)?.text.split(': ')[0])
-    if (value.spec.portable) refuseIfPortable(whyUnfit(experiment, testnet))
-    const warnings = [...plan.warnings, ...(experiment.limits?.length === run.experiment.spec.limits?.length ? [] : [leftOut])]
+    const obstacle = plan.warnings.find(({ fatal }) => fatal)?.text
+    // A fault with a warning would prove nothing on this chain.
+    const doubt = plan.warnings.find(({ fault }) => fault !== undefined)?.text
+    if (value.spec.portable)
+      refuseIfPortable(withoutAdvice(obstacle) ?? whyUnfit(experiment, testnet) ?? withoutAdvice(doubt))
+    const warnings = [
+      ...plan.warnings,
+      ...(experiment.limits?.length === run.experiment.spec.limits?.length ? [] : [leftOut]),
+    ]
     spentMs += Math.max(0, ...plan.faults.map(({ toMs }) => toMs ?? 0))
     planned.push({ ...run, testnet, plan: { ...plan, warnings } })
     return []

@@ -49,21 +49,25 @@ const stopAll = ['kill-all', 'kills-while-apart', 'power-loss', 'restart-all', '
 test.each<[Chain, string[]]>([
   ['quickstart', elsewhere],
   ['cometbft', [...onClients, 'reorg-of-six']],
-  ['bitcoin', onClients],
+  ['bitcoin', [...onClients, 'cut-while-syncing', 'slow-best-miner']],
   ['two', [...onClients, ...needSpare, 'reorg-of-six', 'bridge', 'majorities-ring', 'minority-third']],
   ['forgetful', [...onClients, ...stopAll, 'reorg-of-six']],
-])('on %s only those are refused that need what it lacks, and the others ask for nothing impossible', (chain, refused) => {
-  const plans = [...library.keys()].map(name => ({ name, plan: planOf(name, chain) }))
-  expect(new Set(plans.flatMap(({ name, plan }) => (typeof plan === 'string' ? name : [])))).toEqual(new Set(refused))
-  const warnings = plans.flatMap(({ name, plan }) =>
-    typeof plan === 'string' ? [] : plan.warnings.map(({ text }) => `${name}: ${text}`),
-  )
-  expect(warnings.filter(text => chain === 'quickstart' || !text.includes('is left out'))).toEqual([])
-})
+])(
+  'on %s only those are refused that need what it lacks, and the others ask for nothing impossible',
+  (chain, refused) => {
+    const plans = [...library.keys()].map(name => ({ name, plan: planOf(name, chain) }))
+    expect(new Set(plans.flatMap(({ name, plan }) => (typeof plan === 'string' ? name : [])))).toEqual(new Set(refused))
+    const warnings = plans.flatMap(({ name, plan }) =>
+      typeof plan === 'string' ? [] : plan.warnings.map(({ text }) => `${name}: ${text}`),
+    )
+    expect(warnings.filter(text => chain === 'quickstart' || !text.includes('is left out'))).toEqual([])
+  },
+)
 
 test.each<[string, Chain, RegExp]>([
   ['bootstrap-gone', 'cometbft', /^the testnet has no role `bootstrap`$/],
-  ['reorg-of-six', 'cometbft', /^Trellis decides when blocks are produced only [^:]+$/],
+  ['reorg-of-six', 'cometbft', /^Trellis decides when blocks are produced only /],
+  ['slow-best-miner', 'bitcoin', /^64kbit\/s will have no effect: a link of this testnet needs about 4kbit\/s$/],
   ['stay-apart', 'cometbft', /^its quorum does not let two sides finalize different blocks$/],
   ['back-without-data', 'two', /^the other validators would not have the quorum without node-\d$/],
   ['kill-all', 'forgetful', /may lose their blocks when they stop/],

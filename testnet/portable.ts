@@ -50,7 +50,9 @@ export function fitToChain(experiment: Experiment, testnet: Testnet): Experiment
     steadyState: { ...steadyState, withinMs: Math.max(steadyState.withinMs, usualSteadyMs(facts)) },
     heal: {
       // Such a chain does not say for how long a validator may be away.
-      ...(facts.validators === 'changing' && { validators: { leave: 'allowed', join: 'allowed', loseWeight: 'allowed' } }),
+      ...(facts.validators === 'changing' && {
+        validators: { leave: 'allowed', join: 'allowed', loseWeight: 'allowed' },
+      }),
       ...heal,
       withinMs: stretch(heal.withinMs),
     },
@@ -95,10 +97,14 @@ function isPromised({ figure, during, is }: Limit, all: readonly CompiledFault[]
   if (!isFinalByVotes(facts.finality)) return false
   const own = all.filter(({ fault }) => during === 'faults' || during === writtenName(fault))
   const networks =
-    own.length > 0 ? networksDuring(own, all, facts) : [plannedConnectivity(facts.nodes, all).at(Number.MAX_SAFE_INTEGER)]
+    own.length > 0
+      ? networksDuring(own, all, facts)
+      : [plannedConnectivity(facts.nodes, all).at(Number.MAX_SAFE_INTEGER)]
   if (is === 'stalls') return networks.every(network => sidesWithQuorum(network, facts) === 0)
   // A slow node, or one with a wrong clock, may or may not vote.
-  const doubtful = new Set(own.flatMap(({ traits, targets }) => (traits.impairsNodes || traits.clockOffsetMs ? targets : [])))
+  const doubtful = new Set(
+    own.flatMap(({ traits, targets }) => (traits.impairsNodes || traits.clockOffsetMs ? targets : [])),
+  )
   const lengthMs = own.length > 0 ? endOf(own) - Math.min(...own.map(({ fault }) => fault.atMs)) : Infinity
   return (
     lengthMs >= blocksToFinalize(checkpointBlocks(facts)) * facts.blockIntervalMs &&

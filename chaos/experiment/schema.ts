@@ -52,7 +52,9 @@ const select = z.strictObject({
     .describe('Only this many of the matching nodes, chosen by the seed. Not with `percent`.'),
   seed: name
     .optional()
-    .describe("Faults with the same `select` and the same value here choose the same nodes. Default: the fault's name."),
+    .describe(
+      "Faults with the same `select` and the same value here choose the same nodes. Default: the fault's name.",
+    ),
 })
 
 const triggerEvents = ['syncing', 'restarted', 'signed', 'reorged', 'finalized'] as const

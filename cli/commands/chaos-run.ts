@@ -7,7 +7,13 @@ import type { ComparedRun, Comparison } from '../../api/verdict.ts'
 import { isSeries } from '../../chaos/experiment/schema.ts'
 import { compare, figureOf, valuesText } from '../../chaos/report/comparison.ts'
 import { resultWords } from '../../chaos/verdict/wording.ts'
-import { type ExperimentFile, filesInFolder, readDocuments, readExperimentFile, readTestnetOrName } from '../../sdk/documents.ts'
+import {
+  type ExperimentFile,
+  filesInFolder,
+  readDocuments,
+  readExperimentFile,
+  readTestnetOrName,
+} from '../../sdk/documents.ts'
 import type { RunDriver, RunRequest, StepListener } from '../../sdk/driver.ts'
 import { UnfitError, UsageError } from '../../sdk/errors.ts'
 import type { PlannedRun } from '../../sdk/experiment-plan.ts'
@@ -129,7 +135,9 @@ function readFolder(folder: string, files: readonly string[], isInCluster: boole
   if (isInCluster) throw new UsageError('a folder of experiments runs only on this machine', 'name one of its files')
   const sources = files.flatMap(file => {
     const documents = readDocuments(file)
-    return documents.some(({ kind }) => kind === 'ChaosExperiment') ? { file, ...readExperimentFile(file, documents) } : []
+    return documents.some(({ kind }) => kind === 'ChaosExperiment')
+      ? { file, ...readExperimentFile(file, documents) }
+      : []
   })
   if (sources.length === 0) throw new UsageError(`${folder} has no file with a ChaosExperiment`, 'name another folder')
   return sources
@@ -152,7 +160,10 @@ async function planAll(
     const { name } = parsed.value.metadata
     try {
       // `runAll` starts a testnet for each object, so with a copy no experiment meets what another has left.
-      const runs = await driver.plan({ document: parsed, file, on: structuredClone(on) ?? parsed.value.spec.testnet }, stop)
+      const runs = await driver.plan(
+        { document: parsed, file, on: structuredClone(on) ?? parsed.value.spec.testnet },
+        stop,
+      )
       if (folder) warn(runs, folder, `${name}: `)
       const spec = { ...(written.spec as object), testnet: runs[0]!.testnet.metadata.name }
       planned.push(...runs.map(run => ({ ...run, written: { ...written, spec }, ...(folder && { name }) })))
@@ -223,7 +234,11 @@ function requestsOf(
       experiment,
       seed,
       index,
-      values: { ...(name && { experiment: name }), ...valuesOf(assignments), ...(seeds !== undefined && { seed: seed! }) },
+      values: {
+        ...(name && { experiment: name }),
+        ...valuesOf(assignments),
+        ...(seeds !== undefined && { seed: seed! }),
+      },
       recordFile: record && isCompared ? numbered(record, index + 1) : record,
       logFile: log,
     }))

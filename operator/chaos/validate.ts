@@ -45,7 +45,9 @@ export function whyNot(
   if (faults.length > 0) return { reason: 'Invalid', message: problemLines(faults).join('; ') }
   const document = testnetDocument(testnet)
   const unfit = experiment.spec.portable && whyUnfit(experimentOn(documentOf(experiment), document), document)
-  return unfit ? { reason: 'Unsupported', message: `it does not fit Testnet ${testnet.metadata.name}: ${unfit}` } : undefined
+  return unfit
+    ? { reason: 'Unsupported', message: `it does not fit Testnet ${testnet.metadata.name}: ${unfit}` }
+    : undefined
 }
 
 /**
