@@ -21,6 +21,7 @@ const requestFields = {
   body: z.unknown().optional().describe('The body of `post`, which is sent as JSON. A text is sent as it is.'),
 }
 export type ApiRequest = z.infer<z.ZodObject<typeof requestFields>>
+export const requestFieldNames = Object.keys(requestFields)
 
 const headFields = {
   height: expression('The height of the head. Default: `height`.'),
@@ -91,7 +92,7 @@ export const apiSettings = z.strictObject({
       ...blockFields,
     })
     .optional()
-    .describe('The request for the blocks from `$from` to `$to`, at most `$count`, and expressions for their fields.'),
+    .describe('The request for the blocks from `$from` to `$to`, at most `$limit`, and expressions for their fields.'),
 })
 export type ApiSettings = z.infer<typeof apiSettings>
 
@@ -112,10 +113,13 @@ export type ProduceRequest = z.infer<typeof produceRequest>
 export const requestVariables = {
   head: [],
   block: ['height'],
-  blocks: ['from', 'to', 'count'],
+  blocks: ['from', 'to', 'limit'],
   submit: ['transaction'],
   produce: ['height', 'mark'],
 } as const
+
+/** The functions that Trellis adds to those of JSONata. */
+export const ownFunctions = ['rpc', 'get', 'post', 'hex', 'sha256', 'recode', 'json'] as const
 
 /** Whether a text in a request is an expression. */
 export const isExpression = (value: unknown): value is string => typeof value === 'string' && value.startsWith('$')

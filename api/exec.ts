@@ -1,7 +1,7 @@
 // `client.exec`: how a program is started and queried. Without a preset it describes the whole client; with one, each field replaces
 // what the preset would do.
 import { z } from 'zod'
-import { apiSettings, produceRequest, standardApis, submitRequest } from './client-api.ts'
+import { apiSettings, apiSettingsOf, produceRequest, standardApis, submitRequest } from './client-api.ts'
 import { listPlaceholders, nodePlaceholders, peerPlaceholders, setupPlaceholders } from './placeholders.ts'
 import { duration, milliseconds } from './units.ts'
 
@@ -98,7 +98,7 @@ export const execSettings = z.strictObject({
     .max(64)
     .optional()
     .describe(
-      "The accounts that your genesis funds, for `trellis env` and the library; those of the first group count. Default: the preset's.",
+      "The accounts that your genesis funds, for `trellis env` and the library; those of the first group count. With `api: ethereum` they pay for Trellis' transactions. Default: the preset's.",
     ),
   setup: commands
     .optional()
@@ -179,3 +179,7 @@ export const commandIn = (action: ExecSettings['submit' | 'produce']): string[] 
 
 /** Whether the file, and not a preset, says how the client is queried. */
 export const hasOwnQuery = (exec: ExecSettings = {}): boolean => Boolean(exec.status ?? exec.watch ?? exec.api)
+
+/** Whether the file gives Trellis a way to send transactions. */
+export const sendsTransactions = ({ submit, api }: ExecSettings = {}): boolean =>
+  submit !== undefined || ![undefined, 'beacon'].includes(apiSettingsOf(api).standard)

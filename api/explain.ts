@@ -20,6 +20,11 @@ export function explain(issue: Issue, schema: z.ZodType, document: unknown, hint
   const path = issue.path.map(part => (typeof part === 'symbol' ? String(part) : part))
   if (issue.code === 'unrecognized_keys')
     return issue.keys.map(key => unknownField([...path, key], schema, document, hint))
+  if (issue.code === 'invalid_union' && fieldsAt(schema, path).length > 0) {
+    // The value is meant as the short form or as fields, and its type tells which.
+    const meant = issue.errors[nameOf(valueAt(document, path)) === 'fields' ? issue.errors.length - 1 : 0] ?? []
+    return meant.flatMap(inner => explain({ ...inner, path: [...path, ...inner.path] }, schema, document, hint))
+  }
   const value = valueAt(document, path)
   const { title, examples, unit } = describedAt(schema, path)
   const accepts = (text: string): boolean => schemaAt(schema, path)?.safeParse(text).success === true

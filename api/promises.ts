@@ -13,7 +13,7 @@ export const promiseFields = {
   blocks: z
     .enum(blockSchedules)
     .describe(
-      'Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `leader`: one validator produces all blocks until another one replaces it, as in Raft. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin, `duties` with `api: beacon`, `unknown` for exec.',
+      'Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `leader`: one validator produces all blocks until another one replaces it, as in Raft. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin and with `exec.produce`, `duties` with `api: beacon`, `unknown` for exec.',
     ),
   emptyBlocks: z
     .boolean()
@@ -47,13 +47,13 @@ export const promiseFields = {
   survivesCrash: z
     .enum(['blocks', 'finalized', 'nothing'])
     .describe(
-      'What a node still has after its process was killed: all `blocks` that it had reported, those that it had `finalized`, or possibly `nothing`. Default: `nothing` with `client.exec.api`, otherwise `blocks`.',
+      'What a node still has after its process was killed: all `blocks` that it had reported, those that it had `finalized`, or possibly `nothing`. Default: `nothing` with `api: ethereum`, `bitcoin` and `beacon`, otherwise `blocks`.',
     ),
   blockTimes: z
     .enum(['production', 'other'])
     .optional()
     .describe(
-      'What the time of a block means. `production`: the moment at which it was produced. `other`: anything else, such as the time of a template or of an earlier vote; Trellis then dates a block by when it first sees it. Default: `production`.',
+      'What the time of a block means. `production`: the moment at which it was produced. `other`: anything else, such as the time of a template or of an earlier vote; Trellis then dates a block by when it first sees it. Default: `other` with `api: ethereum`, and with `api: bitcoin` unless `produce` marks the blocks; otherwise `production`.',
     ),
   prunes: z
     .boolean()
@@ -94,7 +94,7 @@ export const promisesOfProtocol: Readonly<Record<Protocol | StandardApi, ChainPr
   cosmos: cometbft,
   bitcoin: { ...usual, blocks: 'lottery', finality: 'none' },
   exec: { ...usual, blocks: 'unknown', finality: 'reported', prunes: false },
-  ethereum: { ...usual, blocks: 'unknown', finality: 'reported', survivesCrash: 'nothing' },
+  ethereum: { ...usual, blocks: 'unknown', finality: 'reported', survivesCrash: 'nothing', blockTimes: 'other' },
   // The API does not say from which block a client continues after a restart.
   beacon: { ...usual, blocks: 'duties', finality: 'checkpoints', survivesCrash: 'nothing' },
 }

@@ -10,8 +10,6 @@ import { image } from './pod-settings.ts'
 export const protocols = ['trellis', 'cometbft', 'cosmos', 'bitcoin', 'exec'] as const
 export type Protocol = (typeof protocols)[number]
 export type ForeignProtocol = Exclude<Protocol, 'trellis'>
-/** The protocols whose blocks are produced when Trellis says so. */
-export const triggeredProtocols: readonly Protocol[] = ['trellis', 'bitcoin']
 
 /** Clients that clients/ describes. */
 export const clientNames = ['cometbft', 'cosmos', 'btcd', 'bitcoind', 'geth'] as const

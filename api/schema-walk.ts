@@ -20,6 +20,9 @@ function unwrapped(schema: z.ZodType | undefined): z.ZodType | undefined {
     } else if (inner instanceof z.ZodPipe) {
       // The pipe comes from `transform` or from z.preprocess.
       inner = (inner.out instanceof z.ZodTransform ? inner.in : inner.out) as z.ZodType
+    } else if (inner instanceof z.ZodUnion && inner.options.at(-1) instanceof z.ZodObject) {
+      // A short form, or fields.
+      inner = inner.options.at(-1) as z.ZodType
     } else break
   }
   return inner

@@ -1,9 +1,10 @@
 // The configuration of the sidecar of one node whose program is a client of another project: written by the supervisor or the operator, read by
 // clients/sidecar/main.ts.
 import { z } from 'zod'
-import { apiSettings, produceRequest, submitRequest } from './client-api.ts'
+import { apiSettings, produceRequest, standardApis, submitRequest } from './client-api.ts'
 import { logLevels } from './log-line.ts'
 import { genesisSchema, loadSchema, MAX_ROSTER, rosterSchema } from './node-config.ts'
+import { promiseFields } from './promises.ts'
 import { clientNames } from './protocols.ts'
 
 const port = z.int().min(1).max(65_535)
@@ -80,8 +81,12 @@ const clientSchema = z.strictObject({
   status: command.optional(),
   /** The same, for each height on its standard input. */
   watch: command.optional(),
-  /** The API that it serves instead. */
-  speaks: apiSettings.optional(),
+  /** The API that it serves. Two presets have a reader of their own. */
+  speaks: apiSettings.extend({ standard: z.enum([...standardApis, 'cosmos', 'btcd']).optional() }).optional(),
+  /** The accounts of `exec.accounts`, where they pay for transactions. */
+  accounts: z.array(z.strictObject({ address: z.string(), privateKey: z.string() })).optional(),
+  /** What its chain promises. */
+  finality: promiseFields.finality.optional(),
   /** Present when the times of its blocks are not those of their production. */
   blockTimes: z.literal('other').optional(),
   /** Sends a transaction. */
@@ -107,7 +112,7 @@ const clientSchema = z.strictObject({
     .optional(),
   /** `index`: its position among the nodes that send. */
   load: loadSchema.extend({ index: z.int().min(0) }).optional(),
-  /** The password of its API. */
+  /** The password of btcd's API. */
   password: z.string().optional(),
   /** Whether it connects to its peers without relays, in a network namespace of its own. */
   direct: z.boolean().optional(),
@@ -138,8 +143,8 @@ export const sidecarConfigSchema = z.strictObject({
   client: clientSchema,
   /** Thousandths of a core to which it limits the client. Absent in a pod, where the cluster does that. */
   cpuLimit: z.int().positive().optional(),
-  /** The validator whose blocks the sidecar makes, and the mean time between them. */
-  makes: z.strictObject({ producer: publicKey, everyMs: z.number().positive() }).optional(),
+  /** The validator whose blocks the sidecar makes, and the mean time between them, which is random unless `isRegular`. */
+  makes: z.strictObject({ producer: publicKey, everyMs: z.number().positive(), isRegular: z.boolean() }).optional(),
   ...roster,
 })
 export type SidecarConfig = z.infer<typeof sidecarConfigSchema>

@@ -195,6 +195,8 @@ const canarySchema = z.object({
   account: z.object({ address: text, nonce: z.int().min(0) }).optional(),
   /** Why the node refused it. */
   refused: message.optional(),
+  /** The refusal says that Trellis cannot create a transaction for this node, for example because no account is funded. */
+  isUnsendable: z.boolean().optional(),
   /** Where it was when the last fault ended, according to the node that received it. */
   duringFault: z.enum(['included', 'pool', 'unknown']),
   /**

@@ -47,7 +47,8 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
   const program = programOf(node)
   const { host, ...ports } = place.listen
   const { watch } = exec
-  const { status, submit, produce } = fill(written, values, Object.values(requestVariables).flat())
+  const { status, api, submit, produce } = fill(written, values, Object.values(requestVariables).flat())
+  const speaks = api ? apiSettingsOf(api) : client.api && { standard: client.api }
   const namesChainFile = launch.genesis === CHAIN_FILE || placeholdersIn(settings).includes('genesis')
   const presetChanges = Object.fromEntries((launch.setup?.changes ?? []).map(path => [path, launch.files[path]]))
   return {
@@ -72,7 +73,8 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
     ...timeoutsOf(exec),
     ...(status && { status: absolute(status) }),
     ...(watch && { watch: absolute(watch) }),
-    ...(exec.api && { speaks: apiSettingsOf(exec.api) }),
+    ...(speaks && { speaks }),
+    ...(speaks?.standard === 'ethereum' && exec.accounts && { accounts: exec.accounts }),
     ...(submit && { submit: Array.isArray(submit) ? absolute(submit) : submit }),
     ...(produce && { produce: Array.isArray(produce) ? absolute(produce) : produce }),
     host,

@@ -2,7 +2,6 @@
 
 import { isHonest } from '../api/attack.ts'
 import { joinTimeOf } from '../api/join-time.ts'
-import { triggeredProtocols } from '../api/protocols.ts'
 import type { TestnetFacts } from '../chaos/record.ts'
 import { seedNodesOf } from './seeds.ts'
 import type { ExpandedTestnet, NodeSpec } from './spec.ts'
@@ -36,7 +35,10 @@ export function testnetFacts(
     checkpointInterval,
     quorum,
     ...promises,
-    triggersBlocks: triggeredProtocols.includes(protocol),
+    triggersBlocks:
+      protocol === 'trellis' ||
+      (promises.blocks === 'lottery' &&
+        nodes.every(({ weight, client }) => weight === 0 || client?.client.isTriggered)),
     latencyMs: Math.max(0, ...links.map(({ link: { delayMs = 0, jitterMs = 0 } }) => delayMs + jitterMs)),
     ...(attackers.length > 0 && {
       attackers: attackers.map(node => node.name),

@@ -1,5 +1,5 @@
 import { apiSettingsOf } from '../api/client-api.ts'
-import { hasOwnQuery } from '../api/exec.ts'
+import { type ExecSettings, hasOwnQuery } from '../api/exec.ts'
 import { type ChainPromises, promisesOfProtocol } from '../api/promises.ts'
 import { type ClientSettings, clientNameOf, presetAlone } from '../api/protocols.ts'
 import { isProducer } from '../api/roles.ts'
@@ -23,9 +23,20 @@ export function chainPromises({ spec }: Pick<Testnet, 'spec'>): ChainPromises {
   const promises: ChainPromises = Object.assign(
     {},
     promisesOfProtocol[source],
+    ...settings.map(({ exec }) => impliedBy(exec)),
     ...settings.map(implied),
     spec.chain.promises,
   )
   if (promises.blocks !== 'duties' || promises.finality !== 'checkpoints') return promises
   return { finalityDistance: FINALITY_EPOCHS * spec.chain.finality.checkpointInterval, ...promises }
+}
+
+/** Returns what follows from `produce`, and what `api: bitcoin` cannot assume of a client that is not btcd. */
+function impliedBy({ api, produce }: ExecSettings = {}): Partial<ChainPromises> {
+  const { standard, startingBlocks } = apiSettingsOf(api)
+  const isMarked = startingBlocks && /\{mark\}|\$mark\b/.test(JSON.stringify(produce ?? ''))
+  return {
+    ...(produce && { blocks: 'lottery' }),
+    ...(standard === 'bitcoin' && { survivesCrash: 'nothing', ...(!isMarked && { blockTimes: 'other' }) }),
+  }
 }

@@ -116,7 +116,7 @@ export function sidecarConfigs(
     nodes: nodes.map(({ name, peerId, validator, client, network }) => {
       const { host, p2p } = addressOf(name)
       const firstPeers = network.static.filter(peer => !late.has(peer)).length
-      const waits = client?.client.makesBlocks === false
+      const waits = client?.client.isTriggered
       return { name, peerId, host, p2p, ...(validator !== undefined && { validator }), ...(waits && { firstPeers }) }
     }),
     ...rosterOf(expanded, name => addressOf(name).host),
@@ -132,6 +132,8 @@ export function sidecarConfigs(
     cosmos: expanded.cosmos,
   }
   const totalWeight = genesis.validators.reduce((sum, { weight }) => sum + weight, 0)
+  // Each node is asked for every block, because any may be the leader.
+  const isRegular = expanded.promises.blocks === 'leader'
   const seeds = seedNodesOf(expanded)
   const directly = (peer: string) => ({ peer, host: addressOf(peer).host, port: addressOf(peer).client!.p2p! })
   const isMesh = inPods && needsMesh(expanded)
@@ -210,14 +212,19 @@ export function sidecarConfigs(
       listen: { host, p2p, http, admin },
       client: {
         ...config,
+        finality: expanded.promises.finality,
         ...(expanded.promises.blockTimes === 'other' && { blockTimes: 'other' }),
         ...(direct ? { direct, dials: [] } : { dials }),
         ...(node.load && { load: { ...node.load, index: senders.indexOf(node) } }),
       },
-      ...(!client.makesBlocks &&
+      ...(client.isTriggered &&
         !node.twinOf &&
         validator && {
-          makes: { producer: validator, everyMs: (genesis.blockIntervalMs * totalWeight) / node.weight },
+          makes: {
+            producer: validator,
+            everyMs: genesis.blockIntervalMs * (isRegular ? 1 : totalWeight / node.weight),
+            isRegular,
+          },
         }),
       ...shared,
     })

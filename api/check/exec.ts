@@ -1,10 +1,13 @@
 // Rules of `client.exec`, with and without a preset.
+
+import { apiSettingsOf } from '../client-api.ts'
 import type { Path, RuleViolation } from '../errors.ts'
-import { commandIn, type ExecSettings, hasOwnQuery, parsePort } from '../exec.ts'
+import { type ExecSettings, hasOwnQuery, parsePort, sendsTransactions } from '../exec.ts'
 import { MAX_CLIENT_PORTS } from '../observation.ts'
 import { listPlaceholders, nodePlaceholders, peerPlaceholders, setupPlaceholders } from '../placeholders.ts'
 import { type ClientSettings, clientNameOf, usualPorts } from '../protocols.ts'
 import type { Testnet } from '../testnet.ts'
+import { checkClientApi } from './client-api.ts'
 import { checkTexts } from './placeholders.ts'
 
 type Spec = Testnet['spec']
@@ -29,6 +32,10 @@ export function checkExec({ spec }: Testnet): RuleViolation[] {
       ...checkPorts(client, spec),
       ...checkProcesses(client, spec),
       ...checkPlaceholders(client, spec),
+      ...checkClientApi(exec, placeholdersOf(client, spec), spec).map(each => ({
+        ...each,
+        path: ['exec', ...each.path],
+      })),
       ...when(isOtherSetup, {
         path: ['exec', 'setup'],
         message: `differs from that of group \`${firstSetup?.name}\`, and a testnet has one setup`,
@@ -57,7 +64,7 @@ const checkCommand = ({ exec }: ClientSettings, { chain }: Spec): RuleViolation[
 function checkQuery(exec: ExecSettings, { chain }: Spec): RuleViolation[] {
   const given = (...fields: (keyof ExecSettings)[]) => fields.filter(field => exec[field])
   if (chain.execution)
-    return given('status', 'watch', 'api', 'submit', 'setup').map(field =>
+    return given('status', 'watch', 'api', 'submit', 'produce', 'setup').map(field =>
       refused(
         ['exec', field],
         'execution',
@@ -68,19 +75,21 @@ function checkQuery(exec: ExecSettings, { chain }: Spec): RuleViolation[] {
     return when(chain.protocol === 'exec', {
       path: ['exec', 'status'],
       message: 'is missing',
-      fix: 'write the command that prints the state of the client, or `watch` or `api: beacon`',
+      fix: 'write the command that prints the state of the client, or `watch`, or `api` (docs/client-apis.md)',
     })
-  const [first, ...others] = exec.api ? given('api', 'status', 'watch', 'submit') : given('status', 'watch')
+  const [first, ...others] = given('api', 'status', 'watch')
   return others.map(field => refused(['exec', field], first!, 'remove one of them'))
 }
 
 function checkLoad(exec: ExecSettings, role: string, { load, groups }: Spec): RuleViolation[] {
   const sends =
     role === 'load' || (load && role !== 'bootstrap' && role !== 'twin' && !groups.some(group => group.role === 'load'))
-  return when(sends && hasOwnQuery(exec) && !exec.submit, {
+  return when(sends && hasOwnQuery(exec) && !sendsTransactions(exec), {
     path: ['exec', 'submit'],
     message: 'is missing, and this group sends the load',
-    fix: exec.api ? 'remove the load: `api` sends no transactions' : 'write the command that sends a transaction',
+    fix: apiSettingsOf(exec.api).standard
+      ? 'remove the load: `api: beacon` sends no transactions'
+      : 'write the command or request that sends a transaction',
   })
 }
 
@@ -156,7 +165,6 @@ function checkPlaceholders(client: ClientSettings, spec: Spec): RuleViolation[] 
     ...check('prepare'),
     ...check('status', [...ofNode, 'from']),
     ...check('watch'),
-    ...checkTexts(['exec', 'submit'], commandIn(exec.submit), [...ofNode, 'transaction']),
     ...check('endpoints', ofUrl),
     ...check('peer', ofPeer),
     ...check('member', ofPeer),

@@ -1,5 +1,8 @@
 // Rules of testnets whose nodes are clients of other projects: what of a Testnet does not apply to them.
+
+import { apiSettingsOf } from '../client-api.ts'
 import type { Path, RuleViolation } from '../errors.ts'
+import { sendsTransactions } from '../exec.ts'
 import { valueAt } from '../explain.ts'
 import { promisesOfProtocol } from '../promises.ts'
 import {
@@ -91,7 +94,8 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
       .map(path => violation(path))
   const { blockInterval, finality } = spec.chain
   const hasEpochs =
-    spec.chain.promises?.blocks === 'duties' || spec.groups.some(({ client }) => client?.exec?.api === 'beacon')
+    spec.chain.promises?.blocks === 'duties' ||
+    spec.groups.some(({ client }) => apiSettingsOf(client?.exec?.api).standard === 'beacon')
   const shortest = blockIntervals[protocol]
   return [
     ...(shortest === null || milliseconds(blockInterval) >= shortest.leastMs
@@ -153,7 +157,7 @@ function checkPromises({ chain: { promises = {} } }: Testnet['spec'], protocol: 
 }
 
 function checkTransactionSource({ chain, groups }: Testnet['spec']): RuleViolation[] {
-  const canSubmit = chain.protocol !== 'exec' || groups.some(({ client }) => client?.exec?.submit)
+  const canSubmit = chain.protocol !== 'exec' || groups.some(({ client }) => sendsTransactions(client?.exec))
   if (canSubmit || chain.promises?.emptyBlocks !== false) return []
   const message = 'the chain needs transactions for its blocks, and Trellis cannot create any'
   return [{ path: ['spec', 'chain', 'promises', 'emptyBlocks'], message, fix: 'give its clients `exec.submit`' }]

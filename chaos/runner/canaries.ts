@@ -18,6 +18,8 @@ const RETRY_MS = 1_000
 /** Nodes that are tried for one canary, one after the other, until one answers. */
 const MAX_ASKED = 3
 const NO_ANSWER = 'no answer'
+/** The HTTP status of a sidecar that cannot create a transaction for its client. */
+const NOT_IMPLEMENTED = 501
 /** A chain that is reorganised while it is read is read again. */
 const MAX_READINGS = 3
 /** Blocks read to find the inclusions of a canary. */
@@ -130,6 +132,8 @@ async function send(
   } catch (error) {
     // Without an answer it is unknown whether the node accepted the transaction.
     const refused = error instanceof NodeRefused
+    if (refused && error.status === NOT_IMPLEMENTED)
+      return { ...canary, fate: 'refused', refused: error.message, isUnsendable: true }
     return { ...canary, fate: 'refused', refused: refused ? error.message : `${NO_ANSWER}: ${reasonOf(error)}` }
   }
 }

@@ -22,7 +22,9 @@ const CERTAIN_REFUSALS = 3
 /** Returns the nodes that have refused every canary since the heal, and these canaries. */
 function refusalsSinceHeal({ record, expected }: Observations): [node: string, refused: Canary[]][] {
   const healedAt = record.phases.find(({ phase }) => phase === 'observe')?.at ?? Number.POSITIVE_INFINITY
-  const late = record.canaries.filter(({ node, submittedAt }) => submittedAt >= healedAt && expected.includes(node))
+  const late = record.canaries.filter(
+    ({ node, submittedAt, isUnsendable }) => submittedAt >= healedAt && expected.includes(node) && !isUnsendable,
+  )
   return [...Map.groupBy(late, ({ node }) => node)].filter(([, own]) => own.every(({ fate }) => fate === 'refused'))
 }
 
@@ -54,6 +56,9 @@ export function checkCanaries(observations: Observations): Finding {
   const refused = record.canaries.length - sent.length
   const refusing = refusalsSinceHeal(observations)
   if (sent.length === 0) {
+    const unsendable = record.canaries.find(({ isUnsendable }) => isUnsendable)
+    if (unsendable)
+      return fail(`Trellis cannot create transactions for these clients: ${unsendable.refused}`, { limit })
     // A node that a fault has just restarted does not take one yet.
     const replaced = replacementsOf(observations)
     const wereAllStarting = refusing.length === 0 && record.canaries.every(({ node }) => replaced.has(node))

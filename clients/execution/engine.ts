@@ -10,7 +10,7 @@ import type {
   PayloadRequest,
 } from '../../node/execution/port.ts'
 import { feeRecipient, quantity } from '../presets/ethereum.ts'
-import { EthereumError, ethereumBlock } from './ethereum-rpc.ts'
+import { EthereumError, ethereumBlock } from '../sidecar/ethereum-rpc.ts'
 import type { PatientRpc } from './patient-rpc.ts'
 import {
   builtPayloadSchema,

@@ -6,9 +6,9 @@ import type { NodeReader, Submission, TransactionView } from '../../runtime/http
 import { thisProcess } from '../../runtime/node-process.ts'
 import { canarySender, signToSelf } from '../presets/ethereum.ts'
 import type { ClientClock } from '../sidecar/client-clock.ts'
+import { type EthereumRpc, ethereumNumber } from '../sidecar/ethereum-rpc.ts'
 import type { EndpointPorts } from '../sidecar/ports.ts'
 import type { EngineWatch } from './engine-watch.ts'
-import { type EthereumRpc, ethereumNumber } from './ethereum-rpc.ts'
 import { nextNonce, sendSigned } from './load.ts'
 
 const receiptSchema = z.object({ blockNumber: ethereumNumber })

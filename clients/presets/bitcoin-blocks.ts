@@ -68,9 +68,6 @@ function markBytes({ producer, madeAt }: Mark): Buffer {
 export const makeBlock = (template: BlockTemplate, mark: Mark): Block =>
   solved(template, markBytes(mark), [{ script: script.compile([opcodes.OP_RETURN!]), value: 0n }])
 
-/** Returns an output script with the mark, in hex, for a client that builds the coinbase itself. */
-export const markScript = (mark: Mark): string => script.compile([opcodes.OP_RETURN!, markBytes(mark)]).toHex()
-
 /** Undefined for a block that no sidecar made. */
 export function markOf({ transactions }: Block): Mark | undefined {
   const { ins, outs } = transactions![0]!

@@ -17,7 +17,6 @@ const HANDSHAKE_MS = 60_000
 
 export const bitcoind: Preset = {
   name: 'bitcoind',
-  makesBlocks: false,
   program: 'bitcoind',
   ports: usualPorts.bitcoind,
   endpoints: { rpc: 'http://trellis:{password}@{host}:{port.api}' },

@@ -39,7 +39,8 @@ const tls = { certificate: 'rpc.cert', key: 'rpc.key' }
 
 export const btcd: GoPreset = {
   name: 'btcd',
-  makesBlocks: false,
+  api: 'btcd',
+  isTriggered: true,
   program: 'btcd',
   module: { path: 'github.com/btcsuite/btcd', version: 'v0.26.2', takes: '1 minute' },
   ports: usualPorts.btcd,

@@ -80,8 +80,10 @@ export interface Launch {
 /** `Port`: the names of its ports besides `p2p` and `api`. */
 export interface Client<Port extends string = never> {
   readonly name: ClientName | 'exec'
-  /** Whether validators make blocks by themselves. Otherwise their sidecars do. */
-  readonly makesBlocks: boolean
+  /** The reader of its API, unless the file says how it is read. */
+  readonly api?: 'cometbft' | 'cosmos' | 'btcd'
+  /** Whether the sidecars of validators ask for each block. Otherwise the client makes them by itself. */
+  readonly isTriggered?: true
   /** Whether these settings may run another application than the preset's, with transactions of its own. */
   readonly hasOtherApplication?: (settings: ClientSettings) => boolean
   /** Whether files are made once for all nodes, by `Launch.setup` or `exec.setup`. */

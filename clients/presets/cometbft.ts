@@ -1,9 +1,10 @@
 // CometBFT (github.com/cometbft/cometbft), validators, full nodes and seeds, with its built-in key-value application.
 import { sha256 } from '@noble/hashes/sha2.js'
-import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
+import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../api/node-config.ts'
 import { usualPorts } from '../../api/protocols.ts'
 import type { ClientNode, Fields, GoPreset, KeyPair } from './client.ts'
+import { textCanary } from './exec.ts'
 
 /** Identities are the first 20 bytes of the hash of a public key. */
 const ID_BYTES = 20
@@ -49,7 +50,7 @@ const VERSION = 'v0.38.26'
 
 export const cometbft: GoPreset<'metrics'> = {
   name: 'cometbft',
-  makesBlocks: true,
+  api: 'cometbft',
   hasOtherApplication: settings =>
     Boolean(settings.command ?? settings.exec?.command ?? settings.exec?.processes) &&
     /proxy[_-]app/.test(JSON.stringify(settings)),
@@ -64,7 +65,7 @@ export const cometbft: GoPreset<'metrics'> = {
     metrics: 'http://{host}:{port.metrics}/metrics',
   },
   peerId: publicKey => bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ID_BYTES)),
-  canary: async (runAt, index) => utf8ToBytes(`trellis-${runAt}-${index}=1`),
+  canary: textCanary,
   timersMs: [SILENT_MS, PING_MS + SILENT_MS],
   healMs: (cutMs, hasSeeds) =>
     CATCH_UP_MS +

@@ -29,6 +29,7 @@ const { hasOtherApplication: _, promises: __, image: ___, ...consensus } = comet
 export const cosmos: GoPreset<Port> = {
   ...consensus,
   name: 'cosmos',
+  api: 'cosmos',
   hasSetup: true,
   program: 'exampled',
   // The version is that of the SDK and the start of the sources' hash, which a test checks.

@@ -1,8 +1,10 @@
 // A preset is a filled-in `exec`: the testnet's file changes any part of it, or fills in the empty one (docs/any-program.md).
 import { utf8ToBytes } from '@noble/hashes/utils.js'
-import { commandIn, type ExecSettings, hasOwnQuery, parsePort } from '../../api/exec.ts'
+import { apiSettingsOf } from '../../api/client-api.ts'
+import { commandIn, type ExecSettings, hasOwnQuery, parsePort, sendsTransactions } from '../../api/exec.ts'
 import { usualPorts } from '../../api/protocols.ts'
 import { milliseconds } from '../../api/units.ts'
+import { btcd } from './btcd.ts'
 import type { Client, ClientNode } from './client.ts'
 import { portsIn, usualEndpoint } from './endpoints.ts'
 
@@ -15,7 +17,6 @@ const CATCH_UP_MS = 30_000
 /** The client of `protocol: exec` before its file says anything. */
 export const anyProgram: Client = {
   name: 'exec',
-  makesBlocks: true,
   program: '',
   ports: usualPorts.exec,
   endpoints: { rpc: 'http://{host}:{port.api}' },
@@ -54,12 +55,16 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
   const usual = Object.entries(base.endpoints).filter(([, url]) => !portsIn(url).some(port => udp.includes(port)))
   const endpoints = { ...Object.fromEntries([...usual, ...further]), ...given }
   // The file's own query may not list transactions, and those of the preset would then count as lost.
-  const canary = exec.submit ? textCanary : hasOwnQuery(exec) ? undefined : presetCanary
+  const hasCoins = apiSettingsOf(exec.api).startingBlocks
+  const ownCanary = hasCoins && !exec.submit ? btcd.canary : sendsTransactions(exec) ? textCanary : undefined
+  const canary = ownCanary ?? (hasOwnQuery(exec) ? undefined : presetCanary)
   return {
     ...rest,
     ...(canary && { canary }),
-    ...(hasOtherApplication && !exec.submit && { hasOtherApplication }),
+    ...(hasOtherApplication && !ownCanary && { hasOtherApplication }),
     ...(exec.setup && { hasSetup: true }),
+    ...(exec.produce && { isTriggered: true }),
+    ...(hasCoins && { chainId: 'regtest', accounts: regtestAccounts }),
     program: exec.command?.[0] ?? base.program,
     otherPrograms: commands.flatMap(command => command?.[0] ?? []).filter(name => name !== exec.command?.[0]),
     ports: { ...base.ports, ...Object.fromEntries(ports.map(({ name, number }) => [name, number])) },
@@ -72,9 +77,14 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
   }
 }
 
+const regtestAccounts = async () => (await import('./bitcoin-blocks.ts')).fundedAccounts('regtest')
+
 /** A canary that is plain text, from which a command or a sidecar makes the transaction. */
 export const textCanary = async (runAt: number, index: number): Promise<Uint8Array> =>
   utf8ToBytes(`trellis-${runAt}-${index}`)
+
+/** Whether the bytes are those of `textCanary`, and not a transaction. */
+export const isTextCanary = (bytes: Uint8Array): boolean => /^trellis-\d+-\d+$/.test(new TextDecoder().decode(bytes))
 
 /** Returns the content of `CHAIN_FILE`. `secp256k1Of` gives the compressed public key that belongs to an ed25519 one. */
 export const chainDocument = (chain: ClientNode['chain'], secp256k1Of: (publicKey: string) => string) => ({

@@ -28,7 +28,6 @@ const VERSION = 'v1.17.11'
 
 export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
   name: 'geth',
-  makesBlocks: false,
   program: 'geth',
   module: { path: 'github.com/ethereum/go-ethereum/cmd/geth', version: VERSION, takes: '4 minutes' },
   image: `ethereum/client-go:${VERSION}`,

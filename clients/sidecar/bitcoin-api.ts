@@ -1,24 +1,28 @@
-// Asks a Bitcoin node, and makes the blocks of its validator.
+// Asks a node of Bitcoin or of one of its forks. Only with the starting blocks does it assume that blocks have Bitcoin's format.
 import { Block, Transaction } from 'bitcoinjs-lib'
 import { z } from 'zod'
-import type { ClientOf } from '../../api/protocols.ts'
 import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
 import type { Submission, TransactionView } from '../../runtime/http/view.ts'
 import { markOf, STARTING_HEIGHT } from '../presets/bitcoin-blocks.ts'
+import { isTextCanary } from '../presets/exec.ts'
 import { type BitcoinDialect, bitcoinHash as hash } from './bitcoin-dialect.ts'
 import { bitcoinLoad } from './bitcoin-load.ts'
+import { walletPayments } from './bitcoin-wallet.ts'
 import { bitcoindDialect } from './bitcoind-dialect.ts'
 import { btcdDialect } from './btcd-dialect.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
+import { ContractError } from './contract-error.ts'
 import { RpcError } from './json-rpc.ts'
-import { atRandomTimes } from './random-times.ts'
+import { textLoad } from './load.ts'
 
 const START_RETRY_MS = 200
 /** A peer that takes longer to start may never do so. */
 const PEERS_WITHIN_MS = workLimitMs(30_000)
 /** Error codes of the API. */
 const NOT_FOUND = -5
+const PRUNED = -1
 const UNREADABLE = -22
 const IN_CHAIN = -27
 
@@ -26,44 +30,65 @@ const count = z.int().min(0)
 const hex = z.string().regex(/^[0-9a-f]*$/)
 
 const headerSchema = z.object({ height: count, confirmations: z.int() })
+const blockSchema = z.object({ previousblockhash: hash, time: count, tx: z.array(hash) })
 const peersSchema = z.array(z.object({ addr: z.string(), inbound: z.boolean() }))
 const poolSchema = z.object({ size: count, bytes: count })
 const totalsSchema = z.object({ timemillis: count })
 const transactionSchema = z.object({ blockhash: hash.optional(), confirmations: z.int().optional() })
 
-const dialects: Readonly<Record<ClientOf<'bitcoin'>, (parts: ChainApiParts) => BitcoinDialect>> = {
-  btcd: btcdDialect,
-  bitcoind: bitcoindDialect,
-}
+export const bitcoinApi = (parts: ChainApiParts): ChainApi =>
+  apiOfDialect(parts, bitcoindDialect(parts), parts.config.client.speaks?.startingBlocks === true)
 
-export function bitcoinApi(parts: ChainApiParts): ChainApi {
+export const btcdApi = (parts: ChainApiParts): ChainApi => apiOfDialect(parts, btcdDialect(parts), true)
+
+function apiOfDialect(parts: ChainApiParts, rpc: BitcoinDialect, hasStartingBlocks: boolean): ChainApi {
   const { config, log, peerAt, connections } = parts
-  const rpc = dialects[config.client.name as ClientOf<'bitcoin'>](parts)
   const validators = new Set(config.genesis.validators.map(({ publicKey }) => publicKey))
+  const pay = walletPayments(rpc)
   let version: string | undefined
+  /** Why it does not take the starting blocks. */
+  let problem: string | undefined
 
-  const readBlock = async (id: string): Promise<Block> => Block.fromHex(await rpc.ask(hex, 'getblock', id, 0))
-
-  async function blockAt(height: number): Promise<ClientBlock> {
-    const id = await rpc.ask(hash, 'getblockhash', height)
-    const block = await readBlock(id)
-    const mark = markOf(block)
-    return {
-      hash: id,
-      parent: Buffer.from(block.prevHash!).reverse().toString('hex'),
-      height,
-      timestamp: mark?.madeAt ?? block.timestamp * 1_000,
-      producer: mark && validators.has(mark.producer) ? mark.producer : '',
-      transactionCount: block.transactions!.length - 1,
+  /** The transactions are those after the coinbase. */
+  async function readBlock(id: string) {
+    if (!hasStartingBlocks) {
+      // Without a second parameter, old and new versions answer alike.
+      const { previousblockhash: parent, time: seconds, tx } = await rpc.ask(blockSchema, 'getblock', id)
+      return { parent, seconds, mark: undefined, count: tx.length - 1, ids: () => tx.slice(1) }
     }
+    const block = Block.fromHex(await rpc.ask(hex, 'getblock', id, 0))
+    const transactions = block.transactions!.slice(1)
+    return {
+      parent: Buffer.from(block.prevHash!).reverse().toString('hex'),
+      seconds: block.timestamp,
+      mark: markOf(block),
+      count: transactions.length,
+      ids: () => transactions.map(transaction => transaction.getId()),
+    }
+  }
+
+  /** The list is empty for a block that the client has pruned. */
+  async function blockAt(height: number): Promise<ClientBlock[]> {
+    const id = await rpc.ask(hash, 'getblockhash', height)
+    const block = await readBlock(id).catch(error => {
+      if (!(error instanceof RpcError && error.code === PRUNED && error.message.includes('pruned'))) throw error
+    })
+    if (!block) return []
+    const { parent, seconds, mark, count: transactionCount } = block
+    const producer = mark && validators.has(mark.producer) ? mark.producer : ''
+    const timestamp = mark?.madeAt ?? seconds * 1_000
+    return [{ hash: id, parent, height, timestamp, producer, transactionCount }]
   }
 
   async function begin(signal: AbortSignal): Promise<void> {
     let reported = ''
     while (!signal.aborted) {
       try {
-        return await rpc.begin()
+        await rpc.begin()
+        problem = undefined
+        return
       } catch (error) {
+        problem = error instanceof ContractError ? error.message : undefined
         // Usually the client is starting. If it never answers, the status says so.
         if (String(error) !== reported) log.info('the client has no starting blocks yet', { error: String(error) })
         reported = String(error)
@@ -89,30 +114,21 @@ export function bitcoinApi(parts: ChainApiParts): ChainApi {
     }
   }
 
-  async function makeNext(producer: string): Promise<void> {
-    try {
-      if (parts.mayProduce?.((await rpc.best()).height + 1) === false) return
-      await rpc.produce({ producer, madeAt: Date.now() })
-    } catch (error) {
-      log.warn('no block produced', { error: String(error) })
-    }
-  }
-
   return {
-    reportsBlocks: true,
+    // The delay of a block cannot be measured from the time in its header.
+    reportsBlocks: config.client.blockTimes !== 'other',
+    ...(hasStartingBlocks && { untilProducing: waitForPeers }),
+    ...(rpc.produce && { produce: rpc.produce }),
     async head() {
       const { hash, height } = await rpc.best()
       version ??= await rpc.version()
-      return { ...(height > 0 && { hash }), height, version }
+      return { ...(height > 0 && { hash }), height, version, ...(problem && { problem }) }
     },
     async blocks(from, to) {
       const heights = Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => from + index)
-      return await Promise.all(heights.map(blockAt))
+      return (await Promise.all(heights.map(blockAt))).flat()
     },
-    async transactions({ hash }) {
-      const { transactions = [] } = await readBlock(hash)
-      return transactions.slice(1).map(transaction => transaction.getId())
-    },
+    transactions: async ({ hash }) => (await readBlock(hash)).ids(),
     async peers() {
       const peers = await rpc.ask(peersSchema, 'getpeerinfo')
       return peers.map(({ addr, inbound }) => ({
@@ -131,12 +147,14 @@ export function bitcoinApi(parts: ChainApiParts): ChainApi {
       return { time, stepMs: 1, from, to: Date.now() }
     },
     async submit(bytes): Promise<Submission> {
+      if (isTextCanary(bytes)) return await pay()
       const data = Buffer.from(bytes).toString('hex')
       try {
         return { kind: 'accepted', id: await rpc.ask(hash, 'sendrawtransaction', data) }
       } catch (error) {
         if (!(error instanceof RpcError)) throw error
         if (error.code === UNREADABLE) return { kind: 'malformed', reason: error.message }
+        if (!hasStartingBlocks) return { kind: 'refused', reason: error.message }
         const id = Transaction.fromHex(data).getId()
         // Sent before, through this node or another.
         return error.code === IN_CHAIN || error.message.includes('already have transaction')
@@ -145,7 +163,7 @@ export function bitcoinApi(parts: ChainApiParts): ChainApi {
       }
     },
     load(load) {
-      return bitcoinLoad(this, load)
+      return hasStartingBlocks ? bitcoinLoad(this, load) : textLoad(config.name, load, { ...this, submit: pay })
     },
     async transaction(id): Promise<TransactionView | undefined> {
       try {
@@ -158,6 +176,8 @@ export function bitcoinApi(parts: ChainApiParts): ChainApi {
         return { id, state: 'included', block: blockhash, height: header.height, finalized: false }
       } catch (error) {
         if (!(error instanceof RpcError)) throw error
+        // Without its index it finds only the transactions in its pool.
+        if (error.code === NOT_FOUND && error.message.includes('txindex')) throw new HttpError('busy', error.message)
         if (error.code === NOT_FOUND) return undefined
         // Its block was left between the two answers.
         if (error.message.includes('is not in the main chain')) return { id, state: 'pending' }
@@ -166,10 +186,7 @@ export function bitcoinApi(parts: ChainApiParts): ChainApi {
     },
     async start(onBlock, signal) {
       rpc.follow(onBlock, signal)
-      await begin(signal)
-      const { makes } = config
-      if (makes)
-        void waitForPeers(signal).then(() => atRandomTimes(makes.everyMs, signal, () => makeNext(makes.producer)))
+      if (hasStartingBlocks) await begin(signal)
     },
   }
 }

@@ -13,6 +13,6 @@ export interface BitcoinDialect {
   follow(onBlock: () => void, signal: AbortSignal): void
   /** Gives the client the starting blocks that it lacks. */
   begin(): Promise<void>
-  /** Adds a block to the client's head. */
-  produce(mark: Mark): Promise<void>
+  /** Adds a block to the client's head; absent where `exec.produce` does that. */
+  produce?(mark: Mark): Promise<undefined>
 }

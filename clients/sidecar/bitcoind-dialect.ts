@@ -1,12 +1,14 @@
-// Bitcoin Core and its forks: JSON-RPC over HTTP. The client builds blocks itself when asked.
+// Bitcoin Core and its forks: JSON-RPC over HTTP.
 import type { Block } from 'bitcoinjs-lib'
 import { z } from 'zod'
 import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
-import { markScript, STARTING_HEIGHT, startingBlock } from '../presets/bitcoin-blocks.ts'
+import { STARTING_HEIGHT, startingBlock } from '../presets/bitcoin-blocks.ts'
 import { type BitcoinDialect, bitcoinHash } from './bitcoin-dialect.ts'
 import type { ChainApiParts } from './chain-api.ts'
-import { callRpc } from './json-rpc.ts'
+import { ContractError } from './contract-error.ts'
+import { apiTargetOf } from './json-request.ts'
+import { callRpc, parseResult, RpcError } from './json-rpc.ts'
 
 /** The largest answer is a block of 4 MB, in hex. */
 const limits = { withinMs: workLimitMs(3_000), maxBytes: 16 * 1_024 * 1_024 }
@@ -20,17 +22,24 @@ const networkSchema = z.object({ subversion: z.string().max(256) })
 const tipSchema = z.object({ hash: bitcoinHash })
 
 export function bitcoindDialect({ config: { client } }: ChainApiParts): BitcoinDialect {
-  const options = { ...limits, authorization: `Basic ${btoa(`trellis:${client.password}`)}` }
+  const { url, headers } = apiTargetOf(client)
 
   const ask: BitcoinDialect['ask'] = async (schema, method, ...params) =>
-    schema.parse(await callRpc(`http://${client.host}:${client.api}`, { method, params }, options))
+    parseResult(schema, method, await callRpc(url, { method, params }, { ...limits, headers }))
 
   /** Forks measure work with other hash functions, so the client decides which nonce is the first good one. */
   async function submitSolved(block: Block): Promise<void> {
     for (let tries = 1; ; tries++, block.nonce++) {
-      const refusal = await ask(z.string().nullish(), 'submitblock', block.toHex())
+      const refusal = await ask(z.string().nullish(), 'submitblock', block.toHex()).catch(error => {
+        if (!(error instanceof RpcError)) throw error
+        return error.message
+      })
       if (!refusal) return
-      if (refusal !== 'high-hash' || tries === MAX_NONCES) throw new Error(`a starting block was refused: ${refusal}`)
+      if (refusal !== 'high-hash' || tries === MAX_NONCES)
+        throw new ContractError(
+          `it refused a starting block (${refusal}): \`api.startingBlocks\` needs Bitcoin's blocks and rules of regtest`,
+          'api.startingBlocks',
+        )
     }
   }
 
@@ -57,9 +66,6 @@ export function bitcoindDialect({ config: { client } }: ChainApiParts): BitcoinD
         await submitSolved(block)
         hash = block.getId()
       }
-    },
-    async produce(mark) {
-      await ask(z.array(bitcoinHash), 'generatetodescriptor', 1, `raw(${markScript(mark)})`)
     },
   }
 }

@@ -58,7 +58,7 @@ export function btcdDialect({ config, restart }: ChainApiParts): BitcoinDialect 
     }
   }
 
-  async function submitBlock(block: Block): Promise<void> {
+  async function submitBlock(block: Block): Promise<undefined> {
     const refusal = await rpc.ask(z.string().nullish(), 'submitblock', block.toHex())
     if (refusal) throw new Error(refusal)
   }

@@ -67,6 +67,17 @@ export interface ChainApi {
   submit(bytes: Uint8Array): Promise<Submission>
   /** Returns the sender of this node's share of `spec.load`; absent where the client takes no load. */
   load?(load: ClientLoad): LoadSender
+  /**
+   * Adds a block to the head, and returns its hash if that is known; absent where the client makes blocks by itself.
+   * @throws ContractError when the client refuses
+   */
+  produce?(block: {
+    readonly height: number
+    readonly producer: string
+    readonly madeAt: number
+  }): Promise<string | undefined>
+  /** Resolves when the first block may be made. */
+  untilProducing?(signal: AbortSignal): Promise<void>
   /** What the client's own clock shows, as the evidence of a clock fault; undefined when it does not say. */
   time?(): Promise<ClientTime | undefined>
   /** Returns what is wrong when this line of the client's output says that it has stopped working. */
@@ -91,6 +102,4 @@ export interface ChainApiParts {
   readonly peerAt: (address: string) => string | undefined
   /** The connections that the sidecar sees, one for each peer; undefined when it cannot see them. */
   readonly connections: () => readonly ClientPeer[] | undefined
-  /** Returns false while a fault forbids a block of this height. An API that triggers blocks needs it. */
-  readonly mayProduce?: (height: number) => boolean
 }

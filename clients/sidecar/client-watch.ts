@@ -7,6 +7,7 @@ import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { Observer } from '../../runtime/observe/observer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 import { ContractError } from './contract-error.ts'
+import type { Production } from './production.ts'
 
 const POLL_EVERY_MS = 1_000
 /** A poll comes up to this much earlier, by chance: in step with the blocks, two sidecars might never see the same head. */
@@ -39,6 +40,8 @@ const FAILED_AFTER_MS = workLimitMs(15_000)
 export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
   readonly api: ChainApi
   readonly observer: Observer
+  /** Present where the sidecar asks the client for blocks. */
+  readonly production?: Pick<Production, 'madeAt' | 'settled'> | undefined
   readonly now: () => number
   /** With `other`, a block is dated by when it is first seen, like one without a time. */
   readonly blockTimes?: 'other' | undefined
@@ -332,6 +335,7 @@ export class ClientWatch {
     const { api } = this.#parts
     const blocks = await api.blocks(from, api.maySkipHeights ? to : Math.min(to, from + BLOCKS_AT_ONCE - 1))
     this.#heard()
+    await this.#parts.production?.settled()
     return blocks
   }
 
@@ -417,13 +421,16 @@ export class ClientWatch {
 
   /** Adds blocks of the main chain, lowest first. */
   #take(taken: readonly ClientBlock[]): void {
-    const { observer, now } = this.#parts
+    const { observer, now, production } = this.#parts
     const last = this.head
     const receivedAt = now()
     // A block without a time came after the poll before, or counts as fresh if that was long ago.
     const earliest = Math.max(this.#askedAt ?? receivedAt, receivedAt - FRESH_MS)
     const timeOf = (block: ClientBlock) => (this.#parts.blockTimes === 'other' ? undefined : block.timestamp)
-    const blocks = taken.map(block => ({ ...block, timestamp: timeOf(block) ?? earliest }))
+    const blocks = taken.map(block => ({
+      ...block,
+      timestamp: timeOf(block) ?? production?.madeAt(block.hash) ?? earliest,
+    }))
     // Each block of the list is the parent of the next.
     const below = last?.hash === blocks[0]!.parent ? this.#chain : []
     this.#chain = [...blocks.toReversed(), ...below].slice(0, KEPT_BLOCKS)
@@ -439,7 +446,9 @@ export class ClientWatch {
       const isOld =
         timeOf(taken[index]!) === undefined ? this.#askedAt === undefined : block.timestamp < this.#startedAt!
       if (last === undefined && isOld) continue
-      observer.block(block, block.transactionCount, this.#senderOf(block, receivedAt), receivedAt)
+      const madeAt = production?.madeAt(block.hash)
+      const sender = madeAt === undefined ? this.#senderOf(block, receivedAt) : 'self'
+      observer.block(block, block.transactionCount, sender, madeAt ?? receivedAt)
       for (const proof of block.equivocations ?? []) observer.equivocation(proof)
     }
   }

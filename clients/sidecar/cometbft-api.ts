@@ -7,11 +7,13 @@ import { pause } from '../../foundation/pause.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { TransactionView } from '../../runtime/http/view.ts'
 import { cometbft } from '../presets/cometbft.ts'
+import { isTextCanary } from '../presets/exec.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 import { askDateHeader } from './client-clock.ts'
 import { BROADCAST_BATCH, broadcast, cometbftTransactionId, keyValueWrites } from './cometbft-load.ts'
 import { askCometbft, type CometbftMethod, failedTransactions, limits } from './cometbft-rpc.ts'
 import { nextTurn, type RankedValidator } from './cometbft-turns.ts'
+import { apiTargetOf } from './json-request.ts'
 import { RpcError } from './json-rpc.ts'
 import type { LoadSender } from './load.ts'
 
@@ -32,8 +34,7 @@ const NO_EVIDENCE = createHash('sha256').digest('hex')
 
 export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   const { genesis, genesisHash } = config
-  const { host, api: port } = config.client
-  const url = `http://${host}:${port}`
+  const { url } = apiTargetOf(config.client)
   /** Height of the oldest block that the client still has. */
   let oldest = 1
   const byAddress = new Map(
@@ -48,6 +49,9 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   let known:
     | { readonly set: ValidatorSet; readonly hash: string; upTo: number; next: ReturnType<typeof nextTurn> }
     | undefined
+  /** With keys that Trellis did not give them, it cannot tell which node a validator is. The weights of the file then count. */
+  let areKeysOurs = false
+  let hasAccepted = false
   let state: { readonly height: number; readonly root: string } | undefined
 
   async function followValidators(height: number, hash: string): Promise<void> {
@@ -65,6 +69,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       isComplete = page * VALIDATORS_PER_REQUEST >= total
     }
     const members = ranked.map(({ address, power }) => ({ key: keyOf(address), weight: Number(power) }))
+    areKeysOurs ||= ranked.some(({ address }) => byAddress.has(address))
     known = { set: { fromHeight: height, members }, hash, upTo: height, next: nextTurn(ranked) }
   }
 
@@ -75,7 +80,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
     const times = signed.map(({ timestamp }) => timestamp).sort((a, b) => a - b)
     const signers = new Set(signed.map(({ validator_address }) => keyOf(validator_address)))
     const unsigned = known?.set.members.map(({ key }) => key).filter(key => !signers.has(key))
-    return { timestamp: times[Math.floor(times.length / 2)] ?? 0, ...(unsigned && { unsigned }) }
+    return { timestamp: times[Math.floor(times.length / 2)] ?? 0, ...(areKeysOurs && unsigned && { unsigned }) }
   }
 
   async function readEquivocations(height: number): Promise<NonNullable<ClientBlock['equivocations']>> {
@@ -111,7 +116,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       }
       return { hash, height, ...about, finalized: { hash, height }, ...(state && { state }) }
     },
-    validators: () => known?.set,
+    validators: () => (areKeysOurs ? known?.set : undefined),
     async blocks(from, to) {
       const blocks: ClientBlock[] = []
       for (let low = Math.max(oldest, from); low <= to; low += BLOCKS_PER_REQUEST) {
@@ -126,7 +131,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
             parent: header.last_block_id.hash || genesisHash,
             height: header.height,
             headerTime: header.time,
-            ...(known?.upTo === header.height && { nextProposer: keyOf(known.next.proposer) }),
+            ...(areKeysOurs && known?.upTo === header.height && { nextProposer: keyOf(known.next.proposer) }),
             ...(next ? { timestamp: next.time } : await readCommit(header.height)),
             ...(header.evidence_hash !== NO_EVIDENCE && { equivocations: await readEquivocations(header.height) }),
             producer: byAddress.get(header.proposer_address) ?? '',
@@ -151,7 +156,15 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       const { total, total_bytes } = await ask('num_unconfirmed_txs')
       return { count: total, bytes: total_bytes }
     },
-    submit: async bytes => (await broadcast(url, [bytes]))[0]!,
+    async submit(bytes) {
+      if (!isTextCanary(bytes)) return (await broadcast(url, [bytes]))[0]!
+      const answer = (await broadcast(url, [Buffer.concat([bytes, Buffer.from('=1')])]))[0]!
+      hasAccepted ||= answer.kind === 'accepted'
+      // Only a refusal by the application has an id.
+      if (hasAccepted || answer.kind !== 'refused' || answer.id === undefined) return answer
+      const reason = `write \`exec.submit\`, because \`key=value\` is no transaction here (${answer.reason})`
+      return { kind: 'refused', isUnsendable: true, reason }
+    },
     load(load) {
       const next = keyValueWrites(config.name, load)
       return { batch: BROADCAST_BATCH, send: accounts => broadcast(url, accounts.map(next)), results: readResults }
@@ -159,7 +172,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
     time: () => askDateHeader(config.client),
     problemIn: consensusFailureIn,
     async transaction(id): Promise<TransactionView | undefined> {
-      let height = await heightOf(id)
+      let height = await heightOf(id).catch(unlessNoIndex)
       if (height === undefined) {
         if (await isPending(id)) return { id, state: 'pending' }
         await pause(INDEXING_MS)
@@ -171,7 +184,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
     async start(onBlock, signal) {
       // Connections of peers wait meanwhile: a peer that is refused dials again only after 5 s.
       while (!signal.aborted && !(await ask('status').catch(() => undefined))) await pause(START_RETRY_MS, signal)
-      void follow(`ws://${host}:${port}/websocket`, onBlock, signal)
+      void follow(`${url.replace(/^http/, 'ws').replace(/\/$/, '')}/websocket`, onBlock, signal)
     },
   }
 
@@ -189,9 +202,15 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       return (await ask('tx', { hash: Buffer.from(id, 'hex').toString('base64') })).height
     } catch (error) {
       if (error instanceof RpcError && error.message.includes('not found')) return undefined
-      throw error
+      const hasNoIndex = error instanceof RpcError && error.message.includes('indexing is disabled')
+      throw hasNoIndex ? new HttpError('busy', error.message) : error
     }
   }
+}
+
+/** Without an index, the pool still tells of the transactions that wait. */
+function unlessNoIndex(error: unknown): undefined {
+  if (!(error instanceof HttpError)) throw error
 }
 
 /**

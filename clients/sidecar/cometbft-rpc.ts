@@ -1,7 +1,7 @@
 // The methods of CometBFT's JSON-RPC that sidecars use, and the parts of their answers that they read.
 import { z } from 'zod'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
-import { callRpc } from './json-rpc.ts'
+import { callRpc, parseResult } from './json-rpc.ts'
 
 export const limits = { withinMs: workLimitMs(3_000), maxBytes: 64 * 1_024 * 1_024 }
 
@@ -101,7 +101,11 @@ export async function askCometbft<M extends CometbftMethod>(
   method: M,
   params: object = {},
 ): Promise<Answer<M>> {
-  return schemas[method].parse(await callRpc(url, { jsonrpc: '2.0', method, params }, limits)) as Answer<M>
+  return parseResult(
+    schemas[method],
+    method,
+    await callRpc(url, { jsonrpc: '2.0', method, params }, limits),
+  ) as Answer<M>
 }
 
 /**

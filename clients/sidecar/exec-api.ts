@@ -1,4 +1,4 @@
-// Asks a program that Trellis does not know, through commands of the testnet's file (docs/any-program.md).
+// Asks a program that Trellis does not know, through the commands or the mapping of the testnet's file (docs/any-program.md).
 
 import { isDeepStrictEqual } from 'node:util'
 import { hashKey } from '../../api/hash.ts'
@@ -6,27 +6,37 @@ import type { ValidatorSet } from '../../api/observation.ts'
 import { fill } from '../../api/placeholders.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
-import type { Submission, TransactionView } from '../../runtime/http/view.ts'
-import { type Answer, hashSchema, parseAnswer } from './answer.ts'
+import type { TransactionView } from '../../runtime/http/view.ts'
+import { type Answer, parseAnswer } from './answer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock, ClientPeer } from './chain-api.ts'
 import { type ClientTime, stepOf } from './client-times.ts'
 import { ContractError } from './contract-error.ts'
 import { commandRunner, lineRunner, MAX_SHOWN_CHARS } from './exec-commands.ts'
-import { allSucceeded } from './load.ts'
 
 /** Blocks, and ids of transactions in them, that are remembered. */
 const KEPT_BLOCKS = 2_000
 const KEPT_TRANSACTIONS = 100_000
 const MAX_PROBLEM_CHARS = 1_024
 
-export function execApi(parts: ChainApiParts): ChainApi {
-  const { config, connections, peerAt } = parts
-  const { client, nodes } = config
-  const field = client.watch ? 'watch' : 'status'
-  const statusCommand = client[field]!
-  const source = `the command \`${field}\``
+/** Where the answers of docs/any-program.md come from. */
+export interface AnswerSource {
+  /** How errors name it. */
+  readonly name: string
+  /** Returns the answer with the first blocks from `from` on. It may leave out those above `to`. */
+  ask(from: number, to?: number): Promise<unknown>
+}
+
+/** Returns the command `status` or `watch` as a source. */
+export function commandSource(parts: ChainApiParts): AnswerSource {
+  const { status, watch } = parts.config.client
+  const name = `the command \`${watch ? 'watch' : 'status'}\``
   const run = commandRunner(parts)
-  const query = client.watch ? lineRunner(parts, client.watch) : (from: string) => run(fill(statusCommand, { from }))
+  const query = watch ? lineRunner(parts, watch) : (from: string) => run(fill(status!, { from }))
+  return { name, ask: async from => jsonOf(await query(String(from)), name) }
+}
+
+export function execApi({ config, connections, peerAt }: ChainApiParts, { name: source, ask }: AnswerSource): ChainApi {
+  const { client, nodes } = config
   const producers = new Map(
     nodes.flatMap(({ name, validator }) => (validator ? [name, validator].map(key => [key, validator] as const) : [])),
   )
@@ -51,9 +61,9 @@ export function execApi(parts: ChainApiParts): ChainApi {
     return { time, stepMs: stepOf(time), from: now === undefined ? latestAt : askedAt, to: Date.now() }
   }
 
-  async function read(from: number): Promise<Answer> {
+  async function read(from: number, to?: number): Promise<Answer> {
     const askedAt = Date.now()
-    const answer = parseAnswer(jsonOf(await query(String(from)), source), source)
+    const answer = parseAnswer(await ask(from, to), source)
     for (const { hash, height, transactions: ids } of answer.blocks) {
       transactions.delete(hash)
       transactions.set(hash, { height, ids })
@@ -115,7 +125,7 @@ export function execApi(parts: ChainApiParts): ChainApi {
     validators: () => validators,
     async blocks(from, to) {
       const isListed = latestFrom <= from && (latest.blocks.at(-1)?.height ?? 0) >= to
-      const answer = isListed ? latest : await read(from)
+      const answer = isListed ? latest : await read(from, to)
       // Older blocks may be pruned.
       if (answer.blocks.length === 0 && from === answer.height)
         throw new ContractError(`${source} gave no block from height ${from} on: list the head in \`blocks\``, 'blocks')
@@ -123,8 +133,9 @@ export function execApi(parts: ChainApiParts): ChainApi {
     },
     async transactions({ hash, height }) {
       const ids =
-        transactions.get(hash)?.ids ?? (await read(height)).blocks.find(block => block.hash === hash)?.transactions
-      if (!ids) throw new Error(`${statusCommand.join(' ')} no longer prints the block ${hash}`)
+        transactions.get(hash)?.ids ??
+        (await read(height, height)).blocks.find(block => block.hash === hash)?.transactions
+      if (!ids) throw new Error(`${source} no longer gives the block ${hash}`)
       return ids
     },
     async peers() {
@@ -139,7 +150,7 @@ export function execApi(parts: ChainApiParts): ChainApi {
       shownTime = undefined
       return time
     },
-    submit: async () => ({ kind: 'refused', reason: 'the testnet has no command `submit`' }),
+    submit: async () => ({ kind: 'refused', reason: 'the testnet has no `exec.submit`' }),
     async transaction(id): Promise<TransactionView | undefined> {
       const key = hashKey(id)
       for (const [hash, { height, ids }] of transactions) {
@@ -151,38 +162,6 @@ export function execApi(parts: ChainApiParts): ChainApi {
       throw new HttpError('busy', 'this client does not report pending transactions')
     },
     async start() {},
-  }
-}
-
-/** Returns the function that sends a transaction through `exec.submit`. */
-export function commandSubmit(parts: ChainApiParts, command: readonly string[]): ChainApi['submit'] {
-  const run = commandRunner(parts)
-  return async (bytes): Promise<Submission> => {
-    const text = Buffer.from(bytes).toString('utf8')
-    if (!/^[\x20-\x7e]+$/.test(text)) return { kind: 'malformed', reason: 'it is not printable text' }
-    const printed = await run(fill(command, { transaction: text })).catch((error: Error) => error)
-    if (printed instanceof Error) return { kind: 'refused', reason: printed.message }
-    const id = hashSchema.safeParse(printed.trim())
-    return id.success
-      ? { kind: 'accepted', id: id.data }
-      : { kind: 'refused', reason: `the command \`submit\` printed no transaction id: ${shown(printed.trim())}` }
-  }
-}
-
-/** Returns the sender of the load through `exec.submit`. Its commands run apart from those of canaries, which a slow one would block. */
-export function commandLoad(
-  parts: ChainApiParts,
-  command: readonly string[],
-  api: Pick<ChainApi, 'transactions'>,
-): NonNullable<ChainApi['load']> {
-  return ({ payloadBytes }) => {
-    const submit = commandSubmit(parts, command)
-    const prefix = `load-${parts.config.name}-${Date.now()}`
-    let count = 0
-    return {
-      send: async () => [await submit(Buffer.from(`${prefix}-${count++}`.padEnd(payloadBytes, '.')))],
-      results: async block => allSucceeded(await api.transactions(block)),
-    }
   }
 }
 

@@ -31,16 +31,19 @@ function start({ node, config: { client, dataDir } }: Place, words: readonly str
 }
 
 /** Returns a function that runs a command and resolves with what it prints. One that takes too long must end before the next starts. */
-export function commandRunner(place: Place): (words: readonly string[]) => Promise<string> {
+export function commandRunner(
+  place: Place,
+  withinMs = ANSWER_WITHIN_MS,
+): (words: readonly string[]) => Promise<string> {
   let late: string | undefined
   return async words => {
     if (late) throw new Error(`${late}, and still runs`)
     const { name, command, input, failure } = start(place, words)
     input.end()
-    const end = await command.within(ANSWER_WITHIN_MS, command.ended)
+    const end = await command.within(withinMs, command.ended)
     if (end?.code === 0 && !command.stdout.isCut) return command.stdout.text
     if (end) throw failure(end)
-    late = `${name} did not end within ${ANSWER_WITHIN_MS / 1_000} s`
+    late = `${name} did not end within ${withinMs / 1_000} s`
     void command.ended.then(() => {
       late = undefined
     })

@@ -1,37 +1,66 @@
 // Requests to a client's API.
 import { Agent } from 'node:http'
+import type { ClientConfig } from '../../api/sidecar-config.ts'
 import { requestText } from '../../foundation/http-request.ts'
+import { tryParseJson } from '../../foundation/json.ts'
+import { truncated } from '../../foundation/truncated.ts'
+import { ContractError } from './contract-error.ts'
 
 /** An idle connection is closed before the client would close it, which could cross a request (CometBFT: after 10 s). */
 const IDLE_MS = 4_000
 /** Further requests wait: Bitcoin Core refuses them when more than 16 are open. */
 const MAX_CONNECTIONS = 12
 const agent = new Agent({ keepAlive: true, maxSockets: MAX_CONNECTIONS, timeout: IDLE_MS })
+const MAX_SHOWN_CHARS = 300
 
 export interface JsonRequestOptions {
-  /** The value of that header. */
-  readonly authorization?: string
+  readonly headers?: Readonly<Record<string, string>> | undefined
   readonly withinMs: number
   readonly maxBytes: number
 }
 
+export type ApiClient = Pick<ClientConfig, 'host' | 'api' | 'speaks'>
+
+/** Returns the URL of the client's API, which may contain a user and a password, and the headers of its requests. */
+export const apiTargetOf = ({ host, api, speaks }: ApiClient) => ({
+  url: speaks?.url ?? `http://${host}:${api}`,
+  headers: speaks?.headers,
+})
+
+/** Returns a value as the beginning of its JSON. */
+export const shownJson = (value: unknown): string => truncated(JSON.stringify(value) ?? 'nothing', MAX_SHOWN_CHARS)
+
 /** The JSON of the answer, whatever its status. @throws Error when it does not come within the limits, or is no JSON */
 export const postJson = (url: string, value: unknown, limits: JsonRequestOptions): Promise<unknown> =>
-  exchange(url, JSON.stringify(value), limits)
+  exchangeJson(url, JSON.stringify(value), limits)
 
 /** Works like `postJson`, but sends a GET request. */
-export const getJson = (url: string, limits: JsonRequestOptions): Promise<unknown> => exchange(url, undefined, limits)
+export const getJson = (url: string, limits: JsonRequestOptions): Promise<unknown> =>
+  exchangeJson(url, undefined, limits)
 
-async function exchange(
-  url: string,
-  body: string | undefined,
-  { authorization, ...limits }: JsonRequestOptions,
-): Promise<unknown> {
+async function exchangeJson(url: string, body: string | undefined, limits: JsonRequestOptions): Promise<unknown> {
+  const { status, text } = await exchangeText(url, body, limits)
+  const json = tryParseJson(text)
+  if (json !== undefined) return json
+  const problem = `it answered HTTP ${status} without JSON: ${shownJson(text)}`
+  throw status === 404 ? new ContractError(`${problem}; write the path in \`api.url\``, 'api.url') : new Error(problem)
+}
+
+/** Sends a POST request, or without a body a GET request. @throws ContractError when the client refuses the credentials */
+export async function exchangeText(url: string, body: string | undefined, options: JsonRequestOptions) {
   const headers = {
     accept: 'application/json',
     ...(body && { 'content-type': 'application/json' }),
-    ...(authorization && { authorization }),
+    ...options.headers,
   }
-  const method = body === undefined ? 'GET' : 'POST'
-  return JSON.parse((await requestText(url, { agent, method, headers, body, ...limits })).text)
+  const answer = await requestText(url, {
+    ...options,
+    agent,
+    method: body === undefined ? 'GET' : 'POST',
+    headers,
+    body,
+  })
+  if (answer.status !== 401 && answer.status !== 403) return answer
+  const fix = 'write the credentials in `api.url`, as in http://user:password@{host}:{port.api}, or in `api.headers`'
+  throw new ContractError(`it answered HTTP ${answer.status} ${shownJson(answer.text)}; ${fix}`, 'api.url')
 }

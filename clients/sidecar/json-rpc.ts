@@ -1,6 +1,9 @@
 // JSON-RPC calls to a client.
 import { z } from 'zod'
-import { type JsonRequestOptions, postJson } from './json-request.ts'
+import { ContractError } from './contract-error.ts'
+import { type JsonRequestOptions, postJson, shownJson } from './json-request.ts'
+
+export const METHOD_NOT_FOUND = -32601
 
 /** Bitcoin's clients send null for the member that does not apply. */
 export const rpcAnswerSchema = z.object({
@@ -25,6 +28,17 @@ export async function callRpc(
   options: JsonRequestOptions,
 ): Promise<unknown> {
   const { result, error } = rpcAnswerSchema.parse(await postJson(url, { id: 1, ...call }, options))
+  if (error?.code === METHOD_NOT_FOUND) throw new RpcError({ ...error, message: `${call.method}: ${error.message}` })
   if (error) throw new RpcError(error)
   return result
+}
+
+/** Returns the result of a method of a standard API. @throws ContractError when it has another form */
+export function parseResult<S extends z.ZodType>(schema: S, method: string, result: unknown): z.infer<S> {
+  const { success, data, error } = schema.safeParse(result)
+  if (success) return data
+  const field = error.issues[0]!.path.join('.') || 'result'
+  const message = `${method} gave a \`${field}\` that is not standard: ${shownJson(result)}; map this API in \`exec.api\``
+  // A client that is loading may leave out fields.
+  throw new ContractError(message, 'api', { mayPass: true })
 }

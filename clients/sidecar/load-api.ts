@@ -1,45 +1,53 @@
-// A sidecar loads the libraries of its own client only.
+// Chooses the reader of a client by its API. A sidecar loads the libraries of its own reader only.
 
-import { type ForeignProtocol, protocolOfClient } from '../../api/protocols.ts'
-import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import type { ClientConfig } from '../../api/sidecar-config.ts'
 import { ConfigError } from '../../runtime/config.ts'
 import type { ChainApi, ChainApiParts } from './chain-api.ts'
 
 export type ChainApiFactory = (parts: ChainApiParts) => ChainApi
+type Reader = NonNullable<NonNullable<ClientConfig['speaks']>['standard']> | 'commands' | 'mapping'
 
-const loaders: Readonly<Record<ForeignProtocol | 'beacon', () => Promise<ChainApiFactory>>> = {
+const loaders: Readonly<Record<Reader, () => Promise<ChainApiFactory>>> = {
+  ethereum: async () => (await import('./ethereum-api.ts')).ethereumApi,
+  bitcoin: async () => (await import('./bitcoin-api.ts')).bitcoinApi,
+  btcd: async () => (await import('./bitcoin-api.ts')).btcdApi,
   cometbft: async () => (await import('./cometbft-api.ts')).cometbftApi,
   cosmos: async () => (await import('./cosmos-api.ts')).cosmosApi,
-  bitcoin: async () => (await import('./bitcoin-api.ts')).bitcoinApi,
-  exec: async () => (await import('./exec-api.ts')).execApi,
   beacon: async () => (await import('./beacon-api.ts')).beaconApi,
+  commands: async () => {
+    const { commandSource, execApi } = await import('./exec-api.ts')
+    return parts => execApi(parts, commandSource(parts))
+  },
+  mapping: async () => {
+    const [{ execApi }, { mappedSource }] = await Promise.all([import('./exec-api.ts'), import('./mapped-api.ts')])
+    return parts => execApi(parts, mappedSource(parts.config.client))
+  },
 }
 
-/** Returns the API of the client's preset, with the parts that its file replaces. @throws ConfigError for an execution client */
+/** Returns the client's reader, with the parts that its file replaces. @throws ConfigError for an execution client */
 export async function loadApi({
   name,
   speaks,
   status,
   watch,
   submit,
-}: SidecarConfig['client']): Promise<ChainApiFactory> {
-  const protocol = protocolOfClient[name]
-  if (protocol === 'trellis')
-    throw new ConfigError(`client.name: ${name} is an execution client: run it with execution.js`)
-  const source = speaks?.standard === 'beacon' ? 'beacon' : status || watch ? 'exec' : protocol
-  const read = await loaders[source]()
-  // Where the client makes no blocks by itself, the API of its preset still does that.
-  const maker = source !== protocol && protocol === 'bitcoin' ? await loaders[protocol]() : undefined
-  const commands = Array.isArray(submit) && (await import('./exec-api.ts'))
+  produce,
+}: ClientConfig): Promise<ChainApiFactory> {
+  const reader = status || watch ? 'commands' : speaks && (speaks.standard ?? 'mapping')
+  if (!reader) throw new ConfigError(`client.name: ${name} is an execution client: run it with execution.js`)
+  const read = await loaders[reader]()
+  // Its sidecar builds the blocks of btcd, also where the file says how to read them.
+  const builder = name === 'btcd' && reader !== 'btcd' ? await loaders.btcd() : undefined
+  const submitting = submit && (await import('./exec-submit.ts'))
+  const producing = produce && (await import('./exec-produce.ts'))
   return parts => {
     const api = read(parts)
+    const built = builder?.(parts)
     return {
       ...api,
-      ...(maker && { start: maker(parts).start }),
-      ...(commands && {
-        submit: commands.commandSubmit(parts, submit),
-        load: commands.commandLoad(parts, submit, api),
-      }),
+      ...(built && { start: built.start, produce: built.produce!, untilProducing: built.untilProducing! }),
+      ...submitting?.execSubmit(parts, api),
+      ...(producing && { produce: producing.execProduce(parts) }),
     }
   }
 }

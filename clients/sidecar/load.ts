@@ -51,6 +51,20 @@ export interface ClientLoadParts {
 /** Reports success, for a chain in whose blocks no transaction can fail. */
 export const allSucceeded = (ids: readonly string[]) => ids.map(id => ({ id, succeeded: true }))
 
+/** Returns the sender for an API that makes a transaction from any text. */
+export function textLoad(
+  node: string,
+  { payloadBytes }: ClientLoad,
+  api: { submit(bytes: Uint8Array): Promise<Submission>; transactions(block: BlockRef): Promise<readonly string[]> },
+): LoadSender {
+  const prefix = `load-${node}-${Date.now()}`
+  let count = 0
+  return {
+    send: async () => [await api.submit(Buffer.from(`${prefix}-${count++}`.padEnd(payloadBytes, '.')))],
+    results: async block => allSucceeded(await api.transactions(block)),
+  }
+}
+
 /** Resolves when the signal aborts. */
 export async function runLoad(parts: ClientLoadParts, signal: AbortSignal): Promise<void> {
   const awaited = new Set<string>()

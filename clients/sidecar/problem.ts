@@ -1,8 +1,9 @@
-// Why a client that runs and answers does not work: what its API says, or a line of its output.
+// Why a client that runs and answers does not work: what its API says, a line of its output, or its refusal to make blocks.
 
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { ChainApi } from './chain-api.ts'
 import type { ClientWatch } from './client-watch.ts'
+import type { Production } from './production.ts'
 
 /** The start of a line that is searched. */
 const MAX_LINE_CHARS = 4_096
@@ -14,9 +15,15 @@ const LASTING_MS = workLimitMs(10_000)
 export class ClientProblem {
   readonly #api: Pick<ChainApi, 'problemIn'>
   readonly #watch: Pick<ClientWatch, 'head' | 'headSince' | 'problem'>
+  readonly #production: Pick<Production, 'problem'> | undefined
   #printed: { readonly text: string; readonly since: number } | undefined
 
-  constructor(api: Pick<ChainApi, 'problemIn'>, watch: Pick<ClientWatch, 'head' | 'headSince' | 'problem'>) {
+  constructor(
+    api: Pick<ChainApi, 'problemIn'>,
+    watch: Pick<ClientWatch, 'head' | 'headSince' | 'problem'>,
+    production?: Pick<Production, 'problem'>,
+  ) {
+    this.#production = production
     this.#api = api
     this.#watch = watch
   }
@@ -33,13 +40,17 @@ export class ClientProblem {
 
   /** Undefined while the client works. */
   get text(): string | undefined {
-    return this.#stillPrinted ?? this.#watch.problem?.text
+    return this.#stillPrinted ?? this.#production?.problem ?? this.#watch.problem?.text
   }
 
   /** The same, once nobody should wait for it to pass. */
   get lasting(): string | undefined {
     const { problem } = this.#watch
-    return this.#stillPrinted ?? (problem && Date.now() - problem.since >= LASTING_MS ? problem.text : undefined)
+    return (
+      this.#stillPrinted ??
+      this.#production?.problem ??
+      (problem && Date.now() - problem.since >= LASTING_MS ? problem.text : undefined)
+    )
   }
 
   get #stillPrinted(): string | undefined {

@@ -2,8 +2,6 @@
 // everything that reads or breaks nodes works with other clients too.
 
 import { type HostFault, mayProduce } from '../../api/host-faults.ts'
-import { promisesOfProtocol } from '../../api/promises.ts'
-import { protocolOfClient } from '../../api/protocols.ts'
 import type { SidecarConfig, SidecarRoster } from '../../api/sidecar-config.ts'
 import type { RunningServer } from '../../foundation/http-listener.ts'
 import { steadyNow } from '../../runtime/clock.ts'
@@ -31,6 +29,7 @@ import { runLoad } from './load.ts'
 import type { ChainApiFactory } from './load-api.ts'
 import { EndpointPorts } from './ports.ts'
 import { ClientProblem } from './problem.ts'
+import { Production } from './production.ts'
 import { ClientRelays } from './relays.ts'
 import { ClientView } from './view.ts'
 
@@ -56,6 +55,7 @@ export class Sidecar {
   readonly #api: ChainApi
   readonly #client: ClientProcess
   readonly #watch: ClientWatch
+  readonly #production: Production | undefined
   readonly #problem: ClientProblem
   readonly #connections: ClientConnections
   readonly #ports: EndpointPorts
@@ -110,11 +110,20 @@ export class Sidecar {
       restart: () => this.#client.restart(),
       peerAt: address => this.#connections.peerAt(address),
       connections: () => this.#connections.connections,
-      mayProduce: height => mayProduce(faults, height),
     })
+    this.#production =
+      config.makes &&
+      new Production({
+        api: this.#api,
+        schedule: config.makes,
+        mayProduce: height => mayProduce(faults, height),
+        onBlock: () => this.#watch.pollNow(),
+        log,
+      })
     this.#watch = new ClientWatch({
       api: this.#api,
       observer: this.#observer,
+      production: this.#production,
       connections: () => this.#connections.connections,
       now: Date.now,
       blockTimes: config.client.blockTimes,
@@ -122,7 +131,7 @@ export class Sidecar {
       untilRunning: remote && (() => new Promise(resolve => remote.whenRunning(resolve))),
       nameOf: peer => this.#nameOf(peer),
     })
-    this.#problem = new ClientProblem(this.#api, this.#watch)
+    this.#problem = new ClientProblem(this.#api, this.#watch, this.#production)
     this.#ports = new EndpointPorts(config)
     this.#view = new ClientView({
       config,
@@ -163,6 +172,7 @@ export class Sidecar {
         .watch(() => this.#watch.hasAnswered, this.#stopped.signal)
         .catch((error: Error) => this.#parts.onEnd({ wasRunning: false, reason: error.message }))
       this.#startLoad()
+      void this.#production?.run(this.#stopped.signal)
     })
   }
 
@@ -281,8 +291,7 @@ export class Sidecar {
       .set({ version, stack: config.client.name, role: config.role, region: config.region }, 1)
     metrics.get('trellis_node_block_interval_seconds').set(config.genesis.blockIntervalMs / 1_000)
     metrics.get('trellis_node_head_height').set(head?.height ?? 0)
-    if (promisesOfProtocol[protocolOfClient[config.client.name]].finality === 'instant')
-      metrics.get('trellis_node_checkpoint_interval').set(1)
+    if (config.client.finality === 'instant') metrics.get('trellis_node_checkpoint_interval').set(1)
     if (finalized)
       for (const name of ['justified', 'finalized'] as const)
         metrics.get(`trellis_node_${name}_height`).set(finalized.height)

@@ -8,6 +8,7 @@ export type HttpCode =
   | 'method-not-allowed'
   | 'gone'
   | 'too-large'
+  | 'not-implemented'
   | 'unsupported-media-type'
   | 'refused'
   | 'bad-answer'
@@ -21,6 +22,7 @@ const statusOf: Record<HttpCode, number> = {
   'method-not-allowed': 405,
   gone: 410,
   'too-large': 413,
+  'not-implemented': 501,
   'unsupported-media-type': 415,
   refused: 422,
   'bad-answer': 502,

@@ -111,7 +111,7 @@ function publicApp({ view, sync, usage, metrics, events, onDefect }: PublicOptio
         case 'busy':
           throw new HttpError('busy', submission.reason)
         case 'refused':
-          throw new HttpError('refused', submission.reason)
+          throw new HttpError(submission.isUnsendable ? 'not-implemented' : 'refused', submission.reason)
       }
     },
   )

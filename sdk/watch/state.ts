@@ -127,7 +127,7 @@ function heard<S extends WatchState>(state: S, { node, event }: Extract<FeedEven
   const events = line ? newestFirst(line, state.events) : state.events
   if (event.kind !== 'block') return { ...state, events }
   const delays = bounded(state.delays).set(event.hash, [...(state.delays.get(event.hash) ?? []), event.delayMs])
-  const own = event.from === 'self' && !state.producers.has(event.producer)
+  const own = event.from === 'self' && event.producer !== '' && !state.producers.has(event.producer)
   const producers = own ? bounded(state.producers).set(event.producer, node) : state.producers
   return { ...state, events, delays, producers }
 }

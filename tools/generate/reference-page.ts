@@ -74,6 +74,8 @@ function table(schema: FieldSchema, path: string): string {
       const value = `${describeValue(field)}${required.includes(name) ? ', required' : ''}`
       const row = (more = '') => `| \`${at}\` | ${value} | ${field.description}${more} |`
       if (field.items?.properties) return [row(), ...rows(field.items, `${at}[]`)]
+      const longForm = field.anyOf?.find(choice => choice.properties)
+      if (longForm) return [row(), ...rows(longForm, at)]
       if (!field.properties) return [row()]
       // Settings that several layers or phases share are listed once.
       const fields = JSON.stringify(field.properties)

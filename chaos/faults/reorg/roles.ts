@@ -43,7 +43,7 @@ export function rolesIn(
 export function whyNoReorg(compiled: CompiledFault<ReorgAction>, testnet: TestnetFacts): string | undefined {
   const size = compiled.fault.action
   if (!testnet.triggersBlocks)
-    return 'Trellis decides when blocks are produced only on its own chain and with `protocol: bitcoin`: use a `partition`, and a limit on `reorgDepth`'
+    return 'Trellis decides when blocks are produced only on its own chain, with btcd, and in a lottery of clients that have `exec.produce`: use a `partition`, and a limit on `reorgDepth`'
   if (compiled.selected.size === testnet.nodes.length)
     return 'it selects every node: select those that shall give up their blocks'
   const { losers, maker, winners } = rolesIn(compiled, testnet)

@@ -5,11 +5,13 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
-import { prefixedHash } from '../sidecar/beacon-requests.ts'
-import { callRpc, RpcError } from '../sidecar/json-rpc.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
+import { prefixedHash } from './beacon-requests.ts'
+import { apiTargetOf } from './json-request.ts'
+import { callRpc, parseResult, RpcError } from './json-rpc.ts'
 
 export const ETHEREUM_ANSWER_WITHIN_MS = 3_000
-const limits = { withinMs: ETHEREUM_ANSWER_WITHIN_MS, maxBytes: 16 * 1_024 * 1_024 }
+const limits = { withinMs: workLimitMs(ETHEREUM_ANSWER_WITHIN_MS), maxBytes: 16 * 1_024 * 1_024 }
 /** geth makes it at its first start, below `--datadir`. */
 const SECRET_FILE = 'data/geth/jwtsecret'
 
@@ -17,6 +19,8 @@ export const ethereumNumber = z
   .string()
   .regex(/^0x[0-9a-f]{1,13}$/)
   .transform(Number)
+/** With its `0x`. */
+export const ethereumHash = z.string().regex(/^0x[0-9a-f]{64}$/)
 export const ethereumBlock = z.object({
   hash: prefixedHash,
   number: ethereumNumber,
@@ -44,10 +48,11 @@ export class EthereumRpc {
   async ask<S extends z.ZodType>(schema: S, method: string, ...params: readonly unknown[]): Promise<z.infer<S>> {
     const { client } = this.#config
     const isEngine = method.startsWith('engine_')
-    const url = `http://${client.host}:${isEngine ? client.ports.engine : client.api}`
-    const options = { ...limits, ...(isEngine && { authorization: `Bearer ${this.#token()}` }) }
+    const { url, headers } = isEngine
+      ? { url: `http://${client.host}:${client.ports.engine}`, headers: { authorization: `Bearer ${this.#token()}` } }
+      : apiTargetOf(client)
     try {
-      return schema.parse(await callRpc(url, { jsonrpc: '2.0', method, params }, options))
+      return parseResult(schema, method, await callRpc(url, { jsonrpc: '2.0', method, params }, { ...limits, headers }))
     } catch (error) {
       const isRefusal = error instanceof RpcError && !(isEngine && OWN_FAILURES.has(error.code))
       throw isRefusal ? new EthereumError(error.message) : error

@@ -1,0 +1,140 @@
+// Rules of `exec.api`, and of the requests in `exec.submit` and `exec.produce`.
+import { loadJsonata } from '../../foundation/load-jsonata.cjs'
+import {
+  type ApiRequest,
+  type ApiSettings,
+  apiSettingsOf,
+  isExpression,
+  requestFieldNames,
+  requestVariables,
+} from '../client-api.ts'
+import type { Path, RuleViolation } from '../errors.ts'
+import type { ExecSettings } from '../exec.ts'
+import { fill } from '../placeholders.ts'
+import type { Testnet } from '../testnet.ts'
+import { checkTexts } from './placeholders.ts'
+
+type RequestKind = keyof typeof requestVariables
+
+/** The fields of `api` that each reader takes. */
+const fieldsOfReader: Readonly<Record<NonNullable<ApiSettings['standard']>, readonly string[]>> = {
+  ethereum: ['url', 'headers'],
+  bitcoin: ['url', 'headers', 'startingBlocks'],
+  cometbft: ['url'],
+  beacon: [],
+}
+
+const violation = (path: Path, message: string, fix: string): RuleViolation[] => [{ path, message, fix }]
+
+/** Returns the violations with paths below `exec`. `known`: the placeholders of the node. */
+export function checkClientApi(exec: ExecSettings, known: readonly string[], spec: Testnet['spec']): RuleViolation[] {
+  const api = apiSettingsOf(exec.api)
+  const { head, block, blocks, notReady, url, headers } = api
+  const { submit, produce } = exec
+  const checkAction = (kind: RequestKind, path: Path, action: ApiRequest | string[] | undefined): RuleViolation[] => {
+    const names = [...known, ...requestVariables[kind]]
+    if (!action) return []
+    return Array.isArray(action) ? checkTexts(path, action, names) : checkRequest(path, action, known, names)
+  }
+  return [
+    ...(exec.api ? checkReader(api, exec) : []),
+    ...checkUrl(url),
+    ...checkTexts(['api'], { url, headers }, known),
+    ...(notReady ? checkExpression(['api', 'notReady'], notReady, known) : []),
+    ...checkAction('head', ['api', 'head'], head),
+    ...checkAction('block', ['api', 'block'], block),
+    ...checkAction('blocks', ['api', 'blocks'], blocks),
+    ...checkAction('submit', ['submit'], submit),
+    ...checkAction('produce', ['produce'], produce),
+    ...(produce ? checkSchedule(spec) : []),
+  ]
+}
+
+function checkReader({ standard, ...api }: ApiSettings, { submit, produce }: ExecSettings): RuleViolation[] {
+  const refused = (path: Path, besides: string): RuleViolation => ({
+    path,
+    atKey: true,
+    message: `does not apply ${besides}`,
+    fix: 'remove it',
+  })
+  if (standard) {
+    const others = Object.keys(api).filter(field => !fieldsOfReader[standard].includes(field))
+    const actions = standard === 'beacon' ? Object.entries({ submit, produce }).filter(([, action]) => action) : []
+    return [...others.map(field => ['api', field]), ...actions.map(([field]) => [field])].map(path =>
+      refused(path, `with \`api: ${standard}\``),
+    )
+  }
+  if (!api.head)
+    return violation(['api', 'head'], 'is missing', 'write the request for the head, or name a `standard` API')
+  const kind = api.block ? 'block' : 'blocks'
+  const mapping = api[kind]
+  if (!mapping)
+    return violation(['api', 'block'], 'is missing', 'write the request for one block, or `blocks` for a range')
+  return [
+    ...(api.block && api.blocks ? [refused(['api', 'blocks'], 'with `block`')] : []),
+    ...(api.startingBlocks ? [refused(['api', 'startingBlocks'], 'without `standard: bitcoin`')] : []),
+    ...(submit && !mapping.transactions
+      ? violation(
+          ['api', kind, 'transactions'],
+          'is missing, so every transaction of `submit` would seem lost',
+          'write the expression for the ids in a block',
+        )
+      : []),
+  ]
+}
+
+function checkUrl(url: string | undefined): RuleViolation[] {
+  if (url === undefined || URL.parse(fill(url, () => '1'))?.protocol === 'http:') return []
+  const fix = 'write for example http://{host}:{port.api}/rpc, and let the client serve its API without TLS'
+  return violation(['api', 'url'], 'is not a URL with http://', fix)
+}
+
+/** `names`: the placeholders of the node and the variables of the request. */
+function checkRequest(
+  path: Path,
+  request: ApiRequest,
+  known: readonly string[],
+  names: readonly string[],
+): RuleViolation[] {
+  const [method, second] = (['rpc', 'get', 'post'] as const).filter(name => request[name] !== undefined)
+  if (!method) return violation(path, 'has no request', 'write one of `rpc: METHOD`, `get: /PATH` and `post: /PATH`')
+  const carrier = ({ rpc: 'params', post: 'body', get: undefined } as const)[method]
+  const stray = second ?? (['params', 'body'] as const).find(name => name !== carrier && request[name] !== undefined)
+  if (stray) {
+    const fix = stray === 'params' || stray === 'body' ? '`rpc` takes `params`, and `post` takes `body`' : 'keep one'
+    return [{ path: [...path, stray], atKey: true, message: `does not apply with \`${method}\``, fix }]
+  }
+  const checkValue = (at: Path, value: unknown): RuleViolation[] => {
+    if (typeof value !== 'object' || value === null)
+      return isExpression(value) ? checkExpression(at, value, known) : checkTexts(at, value, names)
+    return Object.entries(value).flatMap(([part, each]) =>
+      checkValue([...at, Array.isArray(value) ? Number(part) : part], each),
+    )
+  }
+  return Object.entries(request).flatMap(([name, value]) =>
+    requestFieldNames.includes(name)
+      ? checkValue([...path, name], value)
+      : checkExpression([...path, name], String(value), known),
+  )
+}
+
+function checkExpression(path: Path, text: string, known: readonly string[]): RuleViolation[] {
+  const unknown = checkTexts(path, text, known)
+  if (unknown.length > 0) return unknown
+  try {
+    // A number is valid with and without quotes. Its length keeps the positions in an error.
+    loadJsonata()(fill(text, name => '1'.repeat(name.length + 2)))
+    return []
+  } catch (error) {
+    const { message, position = 0 } = error as { readonly message: string; readonly position?: number }
+    const fix = 'correct the expression (docs.jsonata.org); in `{ ... }` of YAML, put one with a comma in quotes'
+    return violation(path, `is not valid JSONata at character ${position} of \`${text.trim()}\`: ${message}`, fix)
+  }
+}
+
+function checkSchedule({ chain: { promises } }: Testnet['spec']): RuleViolation[] {
+  const { blocks = 'lottery' } = promises ?? {}
+  if (blocks === 'lottery' || blocks === 'leader') return []
+  const fix = 'promise `blocks: lottery` or `blocks: leader`, or let the client make its blocks'
+  return violation(['produce'], `cannot keep the promise \`blocks: ${blocks}\``, fix)
+}

@@ -1,0 +1,126 @@
+// Sends transactions to any client of Ethereum, from `exec.accounts` or from the accounts that the client has unlocked.
+//
+// Nodes may have to share an account, and a node that restarts forgets the nonces in its pool. Two different transactions with one nonce
+// would make one of them look lost. So a canary contains no text, and its fee is rounded: each nonce of an account has one transaction.
+import { keccak_256 } from '@noble/hashes/sha3.js'
+import { Transaction } from 'micro-eth-signer'
+import { z } from 'zod'
+import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import type { Submission } from '../../runtime/http/view.ts'
+import { quantity } from '../presets/ethereum.ts'
+import { isTextCanary } from '../presets/exec.ts'
+import type { ChainApi } from './chain-api.ts'
+import { EthereumError, type EthereumRpc, ethereumHash, ethereumNumber } from './ethereum-rpc.ts'
+import { allSucceeded, type ClientLoad, type LoadSender } from './load.ts'
+
+/** A hundred times the base fee with which a chain usually begins. */
+const LEAST_PRICE_WEI = 100n * 10n ** 9n
+const TRANSFER_GAS = 21_000n
+const NO_PAYER = 'write a funded account in `exec.accounts`'
+
+const amount = z
+  .string()
+  .regex(/^0x[0-9a-f]{1,64}$/i)
+  .transform(BigInt)
+
+/** Without a key, the client signs. */
+interface Account {
+  readonly address: string
+  readonly privateKey?: string
+}
+
+export class EthereumWallet {
+  readonly #rpc: EthereumRpc
+  readonly #given: readonly Account[] | undefined
+  readonly #nodeIndex: number
+  #chainId: bigint | undefined
+
+  constructor(rpc: EthereumRpc, { client, name, nodes }: SidecarConfig) {
+    this.#rpc = rpc
+    this.#given = client.accounts
+    this.#nodeIndex = nodes.findIndex(node => node.name === name)
+  }
+
+  /** `bytes`: a signed transaction, or the text of a canary. The first half of the accounts pays for canaries. */
+  async submit(bytes: Uint8Array): Promise<Submission> {
+    if (!isTextCanary(bytes)) return await this.#sendSigned(`0x${bytes.toHex()}`)
+    const accounts = await this.#accounts()
+    return await this.#transfer(accounts[this.#nodeIndex % Math.ceil(accounts.length / 2)], '0x')
+  }
+
+  /** The second half of the accounts pays for the load. A single account pays for both, without a payload. */
+  load({ index, accounts: { length }, payloadBytes }: ClientLoad, api: Pick<ChainApi, 'transactions'>): LoadSender {
+    const own = Math.min(length, Math.max(1, Math.floor((this.#given?.length ?? 0) / 2)))
+    return {
+      accounts: own,
+      send: async ([account = 0]) => {
+        const all = await this.#accounts()
+        const half = all.slice(Math.ceil(all.length / 2))
+        const payer = half[(index * own + account) % half.length]
+        return [await this.#transfer(payer ?? all[0], `0x${'01'.repeat(payer ? payloadBytes : 0)}`)]
+      },
+      results: async block => allSucceeded(await api.transactions(block)),
+    }
+  }
+
+  /** Whether the client has the transaction, in its pool or in a block. */
+  async isKnown(hash: string): Promise<boolean> {
+    return (await this.#rpc.ask(z.object({}).nullable(), 'eth_getTransactionByHash', hash)) !== null
+  }
+
+  async #accounts(): Promise<readonly Account[]> {
+    if (this.#given) return this.#given
+    const unlocked = await this.#rpc.ask(z.array(z.string()), 'eth_accounts').catch(error => {
+      if (!(error instanceof EthereumError)) throw error
+      return []
+    })
+    return unlocked.map(address => ({ address }))
+  }
+
+  /** Sends nothing but the data from the account to itself. */
+  async #transfer(account: Account | undefined, data: string): Promise<Submission> {
+    if (!account) return { kind: 'refused', isUnsendable: true, reason: `the client has no account; ${NO_PAYER}` }
+    const rpc = this.#rpc
+    const { address, privateKey } = account
+    const call = { from: address, to: address, value: '0x0', data }
+    try {
+      const gasPrice = roundedPrice(await rpc.ask(amount, 'eth_gasPrice'))
+      if ((await rpc.ask(amount, 'eth_getBalance', address, 'latest')) < gasPrice * TRANSFER_GAS)
+        return { kind: 'refused', isUnsendable: true, reason: `${address} cannot pay the fee; ${NO_PAYER}` }
+      const gasLimit = await rpc.ask(amount, 'eth_estimateGas', call)
+      if (privateKey === undefined) {
+        const priced = { ...call, gas: quantity(gasLimit), gasPrice: quantity(gasPrice) }
+        return { kind: 'accepted', id: await rpc.ask(ethereumHash, 'eth_sendTransaction', priced) }
+      }
+      this.#chainId ??= await rpc.ask(amount, 'eth_chainId')
+      const nonce = BigInt(await rpc.ask(ethereumNumber, 'eth_getTransactionCount', address, 'pending'))
+      // Every chain takes the oldest type of transaction.
+      const fields = { chainId: this.#chainId, to: address, value: 0n, data, nonce, gasPrice, gasLimit }
+      const unsigned = Transaction.prepare({ type: 'legacy', ...fields }, false)
+      return await this.#sendSigned(unsigned.signBy(privateKey, false).toHex())
+    } catch (error) {
+      if (!(error instanceof EthereumError)) throw error
+      const isLocked = privateKey === undefined && /unlock|authenticat|not (supported|available)/i.test(error.message)
+      return isLocked
+        ? { kind: 'refused', isUnsendable: true, reason: `${error.message}; ${NO_PAYER}` }
+        : { kind: 'refused', reason: error.message }
+    }
+  }
+
+  async #sendSigned(signed: string): Promise<Submission> {
+    try {
+      return { kind: 'accepted', id: await this.#rpc.ask(ethereumHash, 'eth_sendRawTransaction', signed) }
+    } catch (error) {
+      if (!(error instanceof EthereumError)) throw error
+      // Each client has other words for a transaction that it has already.
+      const id = `0x${keccak_256(Uint8Array.fromHex(signed.slice(2))).toHex()}`
+      return (await this.isKnown(id).catch(() => false))
+        ? { kind: 'known', id }
+        : { kind: 'refused', reason: error.message }
+    }
+  }
+}
+
+/** Returns a power of ten that is at least twice the client's price. On a free chain the accounts may have no balance. */
+const roundedPrice = (wei: bigint): bigint =>
+  wei === 0n ? 0n : 2n * wei <= LEAST_PRICE_WEI ? LEAST_PRICE_WEI : 10n ** BigInt(String(2n * wei).length)

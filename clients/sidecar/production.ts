@@ -1,0 +1,98 @@
+// Asks a client that makes no blocks by itself for the blocks of its validator, and remembers which ones these are.
+import { hashKey } from '../../api/hash.ts'
+import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import { dropOldest } from '../../foundation/bounded-map.ts'
+import { pause } from '../../foundation/pause.ts'
+import type { Log } from '../../runtime/observe/log.ts'
+import type { ChainApi } from './chain-api.ts'
+import { ContractError } from './contract-error.ts'
+
+const RETRY_MS = 1_000
+/** A client that has just started may refuse once or twice. */
+const CERTAIN_REFUSALS = 3
+/** A client shows its new block a moment before it answers the request for it. */
+const ANSWER_FOLLOWS_MS = 500
+const KEPT_BLOCKS = 2_000
+
+export interface ProductionParts {
+  readonly api: Pick<ChainApi, 'head' | 'produce' | 'untilProducing'>
+  readonly schedule: NonNullable<SidecarConfig['makes']>
+  /** Returns false while a fault forbids a block of this height. */
+  readonly mayProduce: (height: number) => boolean
+  readonly onBlock: () => void
+  readonly log: Pick<Log, 'warn'>
+}
+
+export class Production {
+  readonly #parts: ProductionParts
+  /** When each block was made, by its hash. */
+  readonly #madeAt = new Map<string, number>()
+  #pending: Promise<unknown> | undefined
+  #hasProduced = false
+  /** The refusals in a row before the first block. Later ones may be the effect of a fault, and are only logged. */
+  #refusals: { readonly count: number; readonly text: string } | undefined
+  #logged = ''
+
+  constructor(parts: ProductionParts) {
+    this.#parts = parts
+  }
+
+  /** Why the client has not made a single block; undefined unless it keeps refusing. */
+  get problem(): string | undefined {
+    return this.#refusals && this.#refusals.count >= CERTAIN_REFUSALS ? this.#refusals.text : undefined
+  }
+
+  /** Returns when this node made the block, in milliseconds since the epoch; undefined for a block of another node. */
+  madeAt(hash: string): number | undefined {
+    return this.#madeAt.get(hashKey(hash))
+  }
+
+  /** Resolves when `madeAt` knows the blocks that the client has shown so far, or after a short time. */
+  async settled(): Promise<void> {
+    if (this.#pending) await Promise.race([this.#pending, pause(ANSWER_FOLLOWS_MS)])
+  }
+
+  /** Resolves when the signal aborts. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { api, schedule } = this.#parts
+    await api.untilProducing?.(signal)
+    for (let dueAt = performance.now(); !signal.aborted; ) {
+      // Miners find blocks at random times. The time of a request counts towards the wait, but no burst follows a stall.
+      const gapMs = schedule.isRegular ? schedule.everyMs : -Math.log(1 - Math.random()) * schedule.everyMs
+      dueAt = Math.max(dueAt + (this.#refusals ? RETRY_MS : gapMs), performance.now())
+      await pause(Math.max(0, dueAt - performance.now()), signal)
+      if (!signal.aborted) await this.#produce().catch(error => signal.aborted || this.#failed(error))
+    }
+  }
+
+  async #produce(): Promise<void> {
+    const { api, schedule, mayProduce, onBlock } = this.#parts
+    // Not the head of the last poll, with which a block could pass the limit of a `reorg`. The status says why none comes.
+    const head = await api.head().catch(() => undefined)
+    if (!head || !mayProduce(head.height + 1)) {
+      this.#refusals = undefined
+      return
+    }
+    const made = api.produce!({ height: head.height + 1, producer: schedule.producer, madeAt: Date.now() }).then(
+      hash => {
+        if (hash !== undefined) dropOldest(this.#madeAt.set(hashKey(hash), Date.now()), KEPT_BLOCKS)
+        return hash
+      },
+    )
+    this.#pending = made.catch(() => {})
+    await made.finally(() => {
+      this.#pending = undefined
+    })
+    this.#hasProduced = true
+    this.#refusals = undefined
+    this.#logged = ''
+    onBlock()
+  }
+
+  #failed(error: Error): void {
+    const isRefusal = error instanceof ContractError && !this.#hasProduced
+    this.#refusals = isRefusal ? { count: (this.#refusals?.count ?? 0) + 1, text: error.message } : undefined
+    if (error.message !== this.#logged) this.#parts.log.warn('no block produced', { error: error.message })
+    this.#logged = error.message
+  }
+}

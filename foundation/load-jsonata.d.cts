@@ -1,0 +1,3 @@
+import type jsonata from 'jsonata'
+
+export function loadJsonata(): typeof jsonata
