@@ -6,6 +6,7 @@ import { type GoClientName, goClients } from '../clients/presets/index.ts'
 import { goProgram } from '../foundation/go-tool.ts'
 import { canInstall, install } from '../tools/debian-packages.ts'
 import { missingPackages } from './agent/tools.ts'
+import { getParts, whyNoVm } from './agent/vm/parts.ts'
 import { lodestarProgram } from './clients/lodestar.ts'
 import { NEWEST_COMETBFT } from './clients/testnet.ts'
 import { installedKubeBinaries, kubeBinaries } from './cluster/kube-binary.ts'
@@ -52,6 +53,7 @@ const forFullTier = [
   async () => report(await lodestarProgram(log)),
   async () => report(await pythonWith('websockets')),
   async () => report(await pythonWith('grpcio-tools')),
+  async () => whyNoVm() ?? (await getParts().catch((error: Error) => report({ missing: error.message }))),
   () => buildClient('geth'),
   () => buildClient('btcd'),
   () => buildClient('cometbft', NEWEST_COMETBFT),

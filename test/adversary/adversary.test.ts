@@ -5,13 +5,13 @@ import { Chance } from '../../foundation/chance.ts'
 import { damage, damageKinds } from './corrupt.ts'
 import { recordedRuns } from './records.ts'
 import { regressions } from './regressions.ts'
-import { explainDisagreements } from './seeds.ts'
+import { explainDisagreements, inHundreds } from './seeds.ts'
 import { explained } from './tally.ts'
 import { trial } from './trial.ts'
 
 // more-seeds.test.ts continues.
-test('the judge says of 600 simulated runs what is true of them', () => {
-  expect(explainDisagreements(1, 600)).toEqual([])
+test.each(inHundreds(1, 600))('the judge says of the simulated runs %i to %i what is true of them', (first, last) => {
+  expect(explainDisagreements(first, last)).toEqual([])
 })
 
 test.for(regressions)('judges %s, seed %i, correctly; once it %s', ([kind, seed, , chain = 'lottery-checkpoints']) => {

@@ -1,8 +1,11 @@
 // @module-tag full
 // @module-tag untimed
 import { expect, test } from 'vitest'
-import { explainDisagreements } from './seeds.ts'
+import { explainDisagreements, inHundreds } from './seeds.ts'
 
-test('the judge says of 1,500 more simulated runs what is true of them', () => {
-  expect(explainDisagreements(601, 2_100)).toEqual([])
-})
+test.each(inHundreds(601, 2_100))(
+  'the judge says of the simulated runs %i to %i what is true of them',
+  (first, last) => {
+    expect(explainDisagreements(first, last)).toEqual([])
+  },
+)

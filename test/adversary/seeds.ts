@@ -12,3 +12,10 @@ export function explainDisagreements(first: number, last: number): string[] {
   }
   return wrong
 }
+
+/** Divides the seeds into ranges of a hundred, so that no test comes near its time limit when it gets little CPU time. */
+export const inHundreds = (first: number, last: number): [first: number, last: number][] =>
+  Array.from({ length: Math.ceil((last - first + 1) / 100) }, (_, index) => {
+    const from = first + 100 * index
+    return [from, Math.min(last, from + 99)]
+  })

@@ -52,7 +52,7 @@ test.each<[failure: string, where: string, file: string, seenBy: string]>([
   [
     'the same, measured: pairs of 0.4 and 0.8 ms',
     'chaos-mesh',
-    'test/agent/vm/netem.kernel.test.ts',
+    'test/agent/vm/netem.test.ts',
     'the round trip of each pair is the sum of its delays, within 2 % or 0.2 ms',
   ],
   [

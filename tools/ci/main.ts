@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process'
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
+import { lessGoCollection } from '../go-collector.ts'
 import { printProgress } from '../progress-lines.mjs'
 import type { TestReport } from './reporter.ts'
 import { selectTests, type TestSelection } from './selection.ts'
@@ -55,8 +56,8 @@ async function step(
   return code
 }
 
-const check = async (name: string, command: readonly string[]): Promise<TestTally> =>
-  (await step(name, command)) === 0 ? { ...emptyTally, passed: 1 } : failedTally(name)
+const check = async (name: string, command: readonly string[], env?: NodeJS.ProcessEnv): Promise<TestTally> =>
+  (await step(name, command, env)) === 0 ? { ...emptyTally, passed: 1 } : failedTally(name)
 
 const filesIn = (...projects: TestProjectName[]): TestFile[] =>
   selection.files.filter(({ project }) => projects.includes(project))
@@ -104,21 +105,21 @@ async function runInBackground(prepared: Promise<unknown>): Promise<TestTally[]>
   if (selection.name === 'everyday') return []
   const checks = [
     await check('lint', whenIdle(...script('lint'))),
-    await check('type check', whenIdle(...script('typecheck'))),
+    await check('type check', whenIdle(...script('typecheck')), lessGoCollection),
     await check('generated files are current', whenIdle('node', 'tools/generate.ts', '--check')),
   ]
   await prepared
   return [...checks, await tests('untimed tests', whenIdle('vitest', 'run'), filesIn('untimed'))]
 }
 
+/** The steps that leave cores idle come while the background has work for them. The last one keeps the cores busy by itself. */
 async function runInForeground(prepared: Promise<TestTally>): Promise<TestTally[]> {
   return [
     await prepared,
     await tests('unit and everyday tests', ['vitest', 'run'], filesIn('unit', 'everyday')),
-    await tests('tests with processes', ['vitest', 'run'], filesIn('api', 'process')),
-    // In a run of their own, because the API servers stay until the end of theirs.
     await tests('tests that measure or judge', ['vitest', 'run'], filesIn('kernel', 'judging', 'alone')),
     await tests('tests in a cluster', ['node', 'test/cluster/main.ts', 'test'], filesIn('cluster')),
+    await tests('tests with processes', ['vitest', 'run'], filesIn('api', 'process')),
   ]
 }
 

@@ -48,6 +48,8 @@ export const [careless, damaged] = [11, 12]
 export const damage = { corruption: 0.5 }
 /** Over each of the links that act on single packets. */
 export const PINGS = 200
+/** It only ends a machine that hangs. The scene takes a minute of CPU time, and may get a tenth of a core. */
+export const MAX_VM_MS = 20 * 60_000
 function rowsFor(node: number, region: Region | undefined): ActiveRow[] {
   if (node === jittery)
     return [rowOf('jitter', [classOf(jitter, other)]), rowOf('slow', [classOf({ rate: 50_000 }, other)])]
@@ -155,7 +157,7 @@ export interface Measured {
 
 /** @throws with the console when the script fails */
 export async function measure(parts: VmParts): Promise<Measured> {
-  const printed = await runInVm(parts, script(), 90_000)
+  const printed = await runInVm(parts, script(), MAX_VM_MS)
   const times = roundTrips(printed)
   if (!times.has('end 0 0')) throw new Error(`the script broke off:\n${printed}`)
   return { times, order: answersIn(printed, 'hasty') }

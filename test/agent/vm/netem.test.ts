@@ -1,6 +1,7 @@
 // Delays by a kernel that has sch_netem: what the compilers print, applied in a virtual machine, round trips measured
 // pair by pair against the table of delays.
 // @module-tag full
+// @module-tag untimed
 import { beforeAll, describe, expect, test } from 'vitest'
 import {
   careless,
@@ -11,6 +12,7 @@ import {
   hasty,
   jitter,
   jittery,
+  MAX_VM_MS,
   type Measured,
   measure,
   neighbours,
@@ -29,7 +31,7 @@ describe.skipIf(reason !== undefined)('in a virtual machine', () => {
   let measured: Measured
   beforeAll(async () => {
     measured = await measure(await getParts())
-  })
+  }, 2 * MAX_VM_MS)
 
   const calm = (): number => quickestOf(measured, 'before', 1, 2)
 
