@@ -74,7 +74,9 @@ async function stagePackage(folder: string, manifest: Manifest): Promise<void> {
   writeFileSync(join(folder, NOTICES_FILE), formatNotices('The package trellis', listComponents(inventory, programs)))
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(releasedManifest(manifest), null, 2)}\n`)
   stageFiles(folder, [...packageFiles, ...bundles.map(file => `dist/${file}`)])
-  await run`${join(root, 'node_modules/.bin/tsc')} -p sdk/library --outDir ${join(folder, 'dist/types')}`
+  // `npm run typecheck` checks the types. Errors in the declarations are still reported.
+  const options = ['--noCheck', '--checkers', '1', '--outDir', join(folder, 'dist/types')]
+  await run`${join(root, 'node_modules/.bin/tsc')} -p sdk/library ${options}`
 }
 
 /** Returns the package.json of the release. It depends only on what cannot be bundled, and on zod for the type of a record. */

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { lessGoCollection } from '../../tools/go-collector.ts'
 import { lastLines } from './component.ts'
 import { until } from './until.ts'
 
@@ -15,7 +16,8 @@ export async function startDetached(state: string, name: string, command: readon
   await mkdir(join(state, 'log'), { recursive: true })
   const log = openSync(logFile(state, name), 'a')
   const [program, ...args] = command
-  const child = spawn(program!, args, { detached: true, stdio: ['ignore', log, log], cwd: '/' })
+  const env = { ...process.env, ...lessGoCollection }
+  const child = spawn(program!, args, { env, detached: true, stdio: ['ignore', log, log], cwd: '/' })
   closeSync(log)
   await new Promise((resolve, reject) => {
     child.once('spawn', resolve)

@@ -1,6 +1,7 @@
 // A process of the harness: its log goes to a file, and it does not outlive the tests.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs'
+import { lessGoCollection } from '../../tools/go-collector.ts'
 import { until } from './until.ts'
 
 const MAX_LOG_LINES = 15
@@ -29,7 +30,8 @@ export function startComponent(
   // A test runner that is killed runs no clean-up: the kernel then ends what it started.
   const [command, ...before] = setpriv ? [setpriv, '--pdeathsig', 'KILL', '--', program] : [program]
   const log = openSync(logFile, 'a')
-  const child: ChildProcess = spawn(command!, [...before, ...args], { cwd, stdio: ['ignore', log, log] })
+  const env = { ...process.env, ...lessGoCollection }
+  const child: ChildProcess = spawn(command!, [...before, ...args], { cwd, env, stdio: ['ignore', log, log] })
   closeSync(log)
   let failure: Error | undefined
   child.on('error', error => {
