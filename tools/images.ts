@@ -46,8 +46,6 @@ export interface ImageOptions {
   readonly tag?: string
   /** The commit, for a label. Without it, two commits with the same sources give the same images. */
   readonly revision?: string
-  /** Further labels: an image of the same program with another digest. */
-  readonly labels?: Readonly<Record<string, string>>
 }
 
 /** All images of the sources as they are. Takes a second when nothing changed. @throws Error that says what is missing */
@@ -62,16 +60,13 @@ const bundle = () => $({ quiet: true, cwd: root })`${process.execPath} tools/bui
 
 /** One image of the bundles as they are. */
 export async function buildImage(name: ImageName, options: ImageOptions = {}): Promise<BuiltImage> {
-  const { log = () => {}, tag = version, revision, labels = {} } = options
+  const { log = () => {}, tag = version, revision } = options
   for (const file of [`${name}.js`, INVENTORY_FILE])
     if (!existsSync(join(root, 'dist', file))) throw new Error(`dist/${file} is missing: run \`npm run build\``)
   const tracer = name === 'node' ? stageTracer(log) : []
   const reference = `trellis-${name}:${tag}`
   const folder = join(cacheFolder(), 'images')
-  const args = [
-    ...buildArguments(revision),
-    ...Object.entries(labels).flatMap(([key, text]) => ['--label', `${key}=${text}`]),
-  ]
+  const args = buildArguments(revision)
   const archive = join(folder, `${name}-${key(name, [reference, ...args, ...tracer])}.tar`)
   await mkdir(folder, { recursive: true })
   await exclusively(join(folder, `lock-${name}`), MAX_BUILD_MS, async () => {
@@ -156,7 +151,7 @@ async function build(
     await buildah`buildah ${storage} push ${reference} ${`oci:${layout}`}`
     const { manifests } = JSON.parse(await readFile(join(layout, 'index.json'), 'utf8')) as { manifests: [Descriptor] }
     const partial = `${archive}.${process.pid}`
-    await writeArchive(layout, fullName(reference), manifests[0], partial)
+    await writeArchive(layout, qualifiedReference(reference), manifests[0], partial)
     await rename(partial, archive)
   } finally {
     await rm(work, { recursive: true, force: true })
@@ -164,7 +159,7 @@ async function build(
 }
 
 /** Kubernetes, Docker and Podman look up a name without a registry as this one. */
-const fullName = (reference: string): string => `docker.io/library/${reference}`
+export const qualifiedReference = (reference: string): string => `docker.io/library/${reference}`
 
 async function containerProgram(): Promise<string> {
   for (const program of ['docker', 'podman'])
@@ -186,9 +181,9 @@ async function buildInContainers(
   const env = { ...process.env, BUILDX_NO_DEFAULT_ATTESTATIONS: '1' }
   const run = $({ quiet: true, cwd: root, env, timeout: MAX_BUILD_MS })
   await run({ input: BASE_DOCKERFILE })`${program} build -t trellis-base -`
-  await run`${program} build --target ${name} ${args} --build-arg BASE=trellis-base -t ${fullName(reference)} .`
+  await run`${program} build --target ${name} ${args} --build-arg BASE=trellis-base -t ${qualifiedReference(reference)} .`
   const partial = `${archive}.${process.pid}`
-  await run`${program} save -o ${partial} ${fullName(reference)}`
+  await run`${program} save -o ${partial} ${qualifiedReference(reference)}`
   await rename(partial, archive)
 }
 

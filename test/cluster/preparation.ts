@@ -1,4 +1,7 @@
 // What a run needs before its first case: images on every machine, and the programs that users have.
+import { mkdtempDisposable } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { $ } from 'zx'
 import { findInPath } from '../../sdk/shell-line.ts'
 import { type BuiltImage, buildImage, type ImageName } from '../../tools/images.ts'
@@ -7,36 +10,34 @@ import type { Cluster } from './cluster.ts'
 import { loadImages } from './cluster-components.ts'
 import type { ClusterPlan } from './cluster-plan.ts'
 import type { Given } from './given.ts'
+import { relabelImage } from './image-root.ts'
 import { installedKubeBinaries, kubeBinaries } from './kube-binary.ts'
 
 type Logger = (line: string) => void
 
-/** The images of the bundles in dist/, and a second one of the node for rollouts. They are cached. */
-export async function testImages(log: Logger): Promise<Record<ImageName | 'next', BuiltImage>> {
-  const [node, operator, agent, next] = await Promise.all([
+/** The images of the bundles in dist/. They are cached. */
+export async function testImages(log: Logger): Promise<Record<ImageName, BuiltImage>> {
+  const [node, operator, agent] = await Promise.all([
     buildImage('node', { log }),
     buildImage('operator', { log }),
     buildImage('agent', { log }),
-    buildImage('node', { log, tag: 'next', labels: { 'dev.trellis.test': 'next' } }),
   ])
-  return { node, operator, agent, next }
+  return { node, operator, agent }
 }
 
-/** Loads the images into every machine of the cluster. */
+/** Loads the images into every machine of the cluster, and a second one of the node for rollouts. */
 async function imagesOn(
   plan: ClusterPlan,
   log: Logger,
 ): Promise<Pick<Given, 'nodeImage' | 'nextNodeImage' | 'operatorImage' | 'agentImage'>> {
-  const { node, next, operator, agent } = await testImages(log)
-  const archives = [node, next, operator, agent].map(({ archive }) => archive)
+  const { node, operator, agent } = await testImages(log)
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'trellis-next-'))
+  const nextNodeImage = 'trellis-node:next'
+  const next = await relabelImage(node.archive, nextNodeImage, folder.path)
+  const archives = [node.archive, next, operator.archive, agent.archive]
   await Promise.all(plan.nodes.map(({ name }) => loadImages(plan, name, archives)))
   log(`images: node ${size(node.bytes)}, operator ${size(operator.bytes)}, agent ${size(agent.bytes)}`)
-  return {
-    nodeImage: node.reference,
-    nextNodeImage: next.reference,
-    operatorImage: operator.reference,
-    agentImage: agent.reference,
-  }
+  return { nodeImage: node.reference, nextNodeImage, operatorImage: operator.reference, agentImage: agent.reference }
 }
 
 const size = (bytes: number): string => `${(bytes / 2 ** 20).toFixed(1)} MiB`
