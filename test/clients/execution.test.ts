@@ -11,6 +11,7 @@ import { EthereumRpc, ethereumBlock, ethereumNumber } from '../../clients/sideca
 import { findByArgument, signalProcess } from '../../local/process-identity.ts'
 import { nodeConfigFile, nodeLogFile, readJson, testnetFolder } from '../../local/state-folder.ts'
 import { until } from '../cluster/until.ts'
+import { callCommand } from '../local/call-command.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 import { faultOn, injectFaults } from './experiment.ts'
 import { sendEthereumTransaction } from './geth.ts'
@@ -63,7 +64,7 @@ async function untilStatusSays(
   let shown = ''
   await until(`status says ${text}`, { ...wait, everyMs: 1_000, describe: () => shown }, async () => {
     beforeEachPoll()
-    shown = (await cli.run('status', 'net')).stderr
+    shown = (await callCommand(cli, 'status', 'net')).stderr
     return text.test(shown)
   })
 }

@@ -1,20 +1,31 @@
 // Runs a command line in the test's own process, which saves half a second of CPU time for each command.
+import pLimit from 'p-limit'
+import { vi } from 'vitest'
 import { main } from '../../cli/program.ts'
 import { plain } from '../../foundation/theme.ts'
 import type { CommandLine, Outcome } from './command-line.ts'
 
-/** Runs a command that starts no testnet. It changes the working directory meanwhile, so calls must not overlap. */
-export async function callCommand(
-  { folder, home }: Pick<CommandLine, 'folder' | 'home'>,
-  ...args: string[]
-): Promise<Outcome> {
+type Place = Pick<CommandLine, 'folder' | 'home'> & Partial<Pick<CommandLine, 'env'>>
+
+/** A call changes the working directory and takes standard error. */
+const oneAtATime = pLimit(1)
+
+/** Runs a command that starts no testnet on this machine. */
+export const callCommand = (place: Place, ...args: string[]): Promise<Outcome> => oneAtATime(call, place, args)
+
+async function call({ folder, home, env }: Place, args: readonly string[]): Promise<Outcome> {
   const output = { stdout: '', stderr: '' }
   const asLine = (text: string): string => (text.endsWith('\n') ? text : `${text}\n`)
   const before = process.cwd()
   process.chdir(folder)
+  // The display of progress writes there itself.
+  const progress = vi.spyOn(process.stderr, 'write').mockImplementation(text => {
+    output.stderr += text
+    return true
+  })
   try {
     const code = await main(args, {
-      env: { ...process.env, TRELLIS_HOME: home },
+      env: { ...process.env, TRELLIS_HOME: home, ...env },
       program: 'trellis',
       columns: Number.POSITIVE_INFINITY,
       rows: undefined,
@@ -33,6 +44,7 @@ export async function callCommand(
     })
     return { code, ...output }
   } finally {
+    progress.mockRestore()
     process.chdir(before)
   }
 }

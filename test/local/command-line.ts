@@ -29,6 +29,8 @@ export interface CommandLine {
   readonly home: string
   /** Working directory of its commands. */
   readonly folder: string
+  /** The variables that its commands get besides those of this process. */
+  readonly env: NodeJS.ProcessEnv
   /** Writes a file into `folder`; returns its name. */
   file(name: string, text: string | Uint8Array): string
   /** Text of a file in `folder`. */
@@ -88,6 +90,7 @@ export function commandLine(env: NodeJS.ProcessEnv = {}, launcher = trellis): Co
   return {
     home,
     folder,
+    env,
     file,
     read: name => readFileSync(join(folder, name), 'utf8'),
     start,
@@ -100,10 +103,18 @@ export function commandLine(env: NodeJS.ProcessEnv = {}, launcher = trellis): Co
     shell: line => begin('bash', ['-c', line], { PATH: `${dirname(launcher)}:${process.env.PATH ?? ''}` }),
     remove: async () => {
       const names = existsSync(home) ? readdirSync(home) : []
-      for (const name of names) if (!name.startsWith('.')) await run('down', name)
+      for (const name of names)
+        if (!name.startsWith('.')) await takeDownDirectly(home, name).catch(() => run('down', name))
       remove()
     },
   }
+}
+
+/** Does what `trellis down` does, without the half second of CPU time that the start of a command takes. */
+async function takeDownDirectly(home: string, name: string): Promise<void> {
+  const { takeDown } = await import('../../local/take-down.ts')
+  const { chooseTestnet } = await import('../../local/testnets.ts')
+  await takeDown(chooseTestnet(home, name), false, () => {})
 }
 
 /** A Testnet whose groups are `name: count`; groups behave as their names say (test/fixtures/stub-node.ts). */

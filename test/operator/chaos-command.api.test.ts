@@ -16,6 +16,7 @@ import { controlledBy } from '../../operator/runtime/owner.ts'
 import { type ConfigMap, resources } from '../../operator/runtime/resource.ts'
 import { until } from '../cluster/until.ts'
 import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'
+import { callCommand } from '../local/call-command.ts'
 import { type CommandLine, commandLine, type Outcome, type Started } from '../local/command-line.ts'
 import { never } from '../support/api-server.ts'
 import { clusterEgress, operatorService } from '../support/cluster-egress.ts'
@@ -60,7 +61,7 @@ afterAll(async () => {
   for (const close of closers.splice(0).reverse()) await close()
 })
 
-const inCluster = (...args: string[]): Promise<Outcome> => cli.run('chaos', ...args, '-n', namespace)
+const inCluster = (...args: string[]): Promise<Outcome> => callCommand(cli, 'chaos', ...args, '-n', namespace)
 const started: Started[] = []
 function start(...args: string[]): Started {
   const command = cli.start(['chaos', ...args, '-n', namespace])
@@ -161,7 +162,7 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     expect(cli.read('cut.html')).toContain('<!doctype html>')
     expect(cli.read('cut.xml')).toContain('<testsuite name="net/cut"')
     expect(runRecordSchema.parse(JSON.parse(cli.read('run.json')))).toEqual(runRecordSchema.parse(recordOf('cut')))
-    expect((await cli.run('chaos', 'judge', 'run.json')).code).toBe(0)
+    expect((await callCommand(cli, 'chaos', 'judge', 'run.json')).code).toBe(0)
 
     // The page links to the same report.
     const open = cli.start(['open', 'net', '-n', namespace, '--no-browser', '--port', '0'])
@@ -299,7 +300,7 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     )
     await cluster.writer.delete(resources.configMaps, { namespace, name: recordObject('leap-1') }, {}, never)
     expect(await asReader('judge', 'leap')).toMatchObject(refusal(/leap-1--record was deleted.*chaos list leap /))
-    expect(await cli.run('chaos', 'judge', 'leap')).toMatchObject(refusal(/there is no file leap.*--context/))
+    expect(await callCommand(cli, 'chaos', 'judge', 'leap')).toMatchObject(refusal(/there is no file leap.*--context/))
     await schedule.remove()
     await first.until('the runs are deleted with their schedule', async () => !(await first.stored()))
   })
@@ -355,7 +356,7 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
       code: 3,
       stderr: expect.stringMatching(/there is no experiment nobody/),
     })
-    expect(await cli.run('chaos', 'run', 'odd.yaml', '--replace')).toMatchObject({
+    expect(await callCommand(cli, 'chaos', 'run', 'odd.yaml', '--replace')).toMatchObject({
       code: 3,
       stderr: expect.stringContaining('--replace works only in a cluster'),
     })
@@ -387,7 +388,7 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     await first.say(inForce())
     const { apiVersion, kind, spec } = (await net.stored())!
     const changed = { apiVersion, kind, metadata: { name: 'net' }, spec: { ...(spec as object), ttl: '9h' } }
-    const plan = await cli.run('plan', cli.file('changed.yaml', JSON.stringify(changed)), '-n', namespace)
+    const plan = await callCommand(cli, 'plan', cli.file('changed.yaml', JSON.stringify(changed)), '-n', namespace)
     expect(plan.stdout + plan.stderr).toMatch(/experiment first runs on it: changes wait for its end/)
 
     const { stdout } = await inCluster('list')
@@ -414,7 +415,7 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
       code: 3,
       stderr: expect.stringContaining('already ended: Aborted'),
     })
-    const none = await cli.run('chaos', 'list')
+    const none = await callCommand(cli, 'chaos', 'list')
     expect(none).toMatchObject({
       code: 0,
       stdout: '',

@@ -8,6 +8,7 @@ import { testnets } from '../../operator/testnet/stored-testnet.ts'
 import { connect } from '../../sdk/cluster/connect.ts'
 import { followLines } from '../../sdk/cluster/text.ts'
 import { until } from '../cluster/until.ts'
+import { callCommand } from '../local/call-command.ts'
 import { type CommandLine, commandLine, type Outcome, type Started, testnetYaml } from '../local/command-line.ts'
 import { never } from '../support/api-server.ts'
 import { clusterEgress, MACHINE_ADDRESS, operatorService } from '../support/cluster-egress.ts'
@@ -73,7 +74,9 @@ afterAll(async () => {
   for (const close of closers.splice(0).reverse()) await close()
 })
 
-const inCluster = (...args: string[]): Promise<Outcome> => cli.run(...args, '-n', namespace)
+/** The start of the program takes a second of CPU time, so only a few commands of this file are processes. */
+const run = (...args: string[]): Promise<Outcome> => callCommand(cli, ...args)
+const inCluster = (...args: string[]): Promise<Outcome> => run(...args, '-n', namespace)
 /** A file of a bootstrap node and some miners. */
 const small = (name: string, { miners = 2, field = '' } = {}) =>
   cli.file(
@@ -94,7 +97,7 @@ const stored = (name: string) => cluster.get(testnets, namespace, name)
 
 describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
   test('starts a testnet, shows it in the same form as a local one, and deletes it', async () => {
-    const up = await inCluster('up', small('net'))
+    const up = await cli.run('up', small('net'), '-n', namespace)
     expect(up, operator.lines.join('\n')).toMatchObject({ code: 0 })
     expect(up.stderr).toContain(`net created in namespace ${namespace} of context tier`)
     expect(up.stdout).toMatch(/^NAME .*\nboot-0 .*● ready.*\nminers-0 .*\nminers-1 /)
@@ -104,21 +107,21 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
     for (const command of ['status', 'nodes']) {
       for (const flags of [[], ['-o', 'wide']]) {
         const there = await inCluster(command, 'net', ...flags)
-        const here = await cli.run(command, 'local', ...flags)
+        const here = await run(command, 'local', ...flags)
         expect(there).toMatchObject({ code: 0, stderr: '' })
         expect(header(there.stdout)).toEqual(header(here.stdout))
       }
       const there = JSON.parse((await inCluster(command, 'net', '-o', 'json')).stdout)
-      const here = JSON.parse((await cli.run(command, 'local', '-o', 'json')).stdout)
+      const here = JSON.parse((await run(command, 'local', '-o', 'json')).stdout)
       expect(shapeOf(there)).toEqual(shapeOf(here))
     }
-    await cli.run('down', 'local')
+    await run('down', 'local')
 
     const status = await inCluster('status')
     expect(status.stdout).toMatch(/net +running +3\/3 +1 +\d+/)
     for (const condition of ['Provisioned', 'Connected', 'Converged', 'Finalizing', 'Ready'])
       expect(status.stdout).toMatch(new RegExp(`● ${condition} +\\S`))
-    const everywhere = await cli.run('status', '-A', '--context', 'tier')
+    const everywhere = await run('status', '-A', '--context', 'tier')
     expect(header(everywhere.stdout)[0]).toBe('NAMESPACE')
 
     expect(await inCluster('up', small('net'), '--detach')).toMatchObject({
@@ -211,7 +214,7 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
     expect(await inCluster('up', ttl, '-d', '--force-conflicts')).toMatchObject({ code: 0 })
     await inCluster('down', 'strict')
 
-    expect(await cli.run('up', small('x'), '-n', 'nowhere')).toMatchObject({
+    expect(await run('up', small('x'), '-n', 'nowhere')).toMatchObject({
       code: 3,
       stderr: expect.stringMatching(/there is no namespace nowhere .*kubectl create namespace nowhere/),
     })
@@ -223,7 +226,7 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
       code: 3,
       stderr: expect.stringContaining(`\`metadata.namespace: y\`, and -n names ${namespace}`),
     })
-    expect(await cli.run('up', elsewhere, '--context')).toMatchObject({
+    expect(await run('up', elsewhere, '--context')).toMatchObject({
       code: 3,
       stderr: expect.stringContaining('there is no namespace y'),
     })
@@ -316,7 +319,7 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
     )
     expect(secrets.length).toBeGreaterThan(4)
     for (const secret of secrets) logs.say('net-miners-0', `it is 0x${secret}, authorization: Bearer ${secret}`)
-    const dump = await inCluster('dump', 'net', '-o', 'net.tar.gz')
+    const dump = await cli.run('dump', 'net', '-o', 'net.tar.gz', '-n', namespace)
     expect(dump).toMatchObject({ code: 0, stdout: expect.stringMatching(/net\.tar\.gz\n$/) })
     const files = cli.folder
     mkdirSync(join(files, 'unpacked'))
@@ -350,7 +353,7 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
   })
 
   test('passes every check on a complete cluster', async () => {
-    const { code, stdout, stderr } = await inCluster('check', '-o', 'json')
+    const { code, stdout, stderr } = await cli.run('check', '-o', 'json', '-n', namespace)
     const rows = JSON.parse(stdout) as { name: string; state: string; found: string }[]
     expect(rows.filter(({ state }) => state !== 'ok')).toEqual([])
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
@@ -359,7 +362,7 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
     const namespaces = { apiVersion: 'v1', kind: 'Namespace' }
     const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' }
     await cluster.writer.create(resources.namespaces, { ...namespaces, metadata: { name: 'strict', labels } }, never)
-    const strict = await cli.run('check', '-n', 'strict')
+    const strict = await run('check', '-n', 'strict')
     expect(strict).toMatchObject({ code: 0, stdout: expect.stringMatching(/namespace strict +▲ limited/) })
     expect(strict.stdout).toMatch(/need the label pod-security\.kubernetes\.io\/enforce=privileged/)
   })
@@ -485,7 +488,7 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
       ),
     )
     expect(lines.slice(3)).toEqual([expect.stringMatching(/^helm upgrade --install trellis .* --kube-context tier$/)])
-    expect(await cli.run('install', '--context', 'tier', '--dry-run', '--images', '.')).toMatchObject({
+    expect(await run('install', '--context', 'tier', '--dry-run', '--images', '.')).toMatchObject({
       code: 3,
       stderr: expect.stringMatching(/cannot be loaded into .* of node sim-0; push the images with --registry HOST/),
     })

@@ -99,6 +99,8 @@ function ordinaryUser(home: string) {
 async function filesOutside(home: string): Promise<string[]> {
   const shared = [...new Set([tmpdir(), '/tmp', '/var/tmp', '/dev/shm', '/run'])].filter(existsSync)
   const options = ['-xdev', '-path', home, '-prune', '-o', '-uid', String(USER), '-print']
+  // Checkouts in these folders have many files, and belong to others.
+  options.push('-o', '-name', 'node_modules', '-prune')
   const found = await execute('find', [...shared, ...options], { env: { ...process.env, LC_ALL: 'C' } }).catch(
     (error: Error & { stdout: string; stderr: string }) => {
       // Other tests delete their folders meanwhile.

@@ -51,10 +51,9 @@ beforeAll(async () => {
   await run`npm install --prefix nodes --no-bin-links --no-audit ${nodes}`
   await run`node_modules/.bin/trellis fetch cometbft`
 
-  write(
-    'testnet.yaml',
-    testnetYaml('small', { miner: 4 }, '{ blockInterval: 250ms, finality: { checkpointInterval: 4 } }'),
-  )
+  const testnet = testnetYaml('small', { miner: 4 }, '{ blockInterval: 250ms, finality: { checkpointInterval: 4 } }')
+  // The cheapest stack. install.test.ts starts the default one from the package.
+  write('testnet.yaml', testnet.replace('network: {', 'network: { stack: websocket,'))
   write('experiment.yaml', experimentYaml('small', '{ name: cut, duration: 4s, partition: { shape: halves } }'))
   for (const { file, code } of pageExamples) write(file, code)
   const tests = docstringExamples.map(

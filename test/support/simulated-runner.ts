@@ -117,7 +117,7 @@ export class ExperimentHandle {
   }
 
   until<T>(what: string, condition: () => Promise<T | undefined | false>, withinMs = WITHIN_MS): Promise<T> {
-    return until(what, { withinMs, everyMs: 50, describe: () => this.describe() }, condition) as Promise<T>
+    return until(what, { withinMs, everyMs: 120, describe: () => this.describe() }, condition) as Promise<T>
   }
 
   /** Writes the status as the runner does. */

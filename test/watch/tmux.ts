@@ -8,7 +8,7 @@ import { identityOf } from '../../local/process-identity.ts'
 import { until } from '../cluster/until.ts'
 
 const run = promisify(execFile)
-const POLL_MS = 50
+const POLL_MS = 100
 /** The program starts in two seconds; on a machine that has much else to do in twenty. */
 const WITHIN_MS = 45_000
 
@@ -57,7 +57,7 @@ export class TmuxScreen {
     for (const key of keys) {
       await this.tmux('send-keys', key)
       // An escape and the key after it, read together, are another key.
-      if (key === 'Escape') await delay(2 * POLL_MS)
+      if (key === 'Escape') await delay(POLL_MS)
     }
   }
 
