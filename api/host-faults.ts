@@ -92,6 +92,10 @@ export const lostDataSchema = z.object({
   bytes: z.int().min(0),
   /** The first of these files, relative to the node's data folder. */
   files: z.array(z.string().max(4_096)).max(MAX_NAMED_FILES),
+  /** For a power loss of real processes: it could drop only what was written since then. */
+  watchedSince: z.number().optional(),
+  /** Why a power loss could drop nothing, as the rest of a sentence that begins with the name of the node. */
+  blind: z.string().max(4_096).optional(),
 })
 export type LostData = z.infer<typeof lostDataSchema>
 

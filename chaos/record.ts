@@ -157,6 +157,8 @@ const windowSchema = z.object({
         until: millis.nullable(),
         pid: z.int().nullable().optional(),
         lost: lostDataSchema.optional(),
+        /** The threads that a pause did not stop. */
+        runningThreads: z.int().optional(),
       }),
     )
     .max(MAX_RUN_NODES)

@@ -14,8 +14,8 @@ export const CPU_TICK_MS = 10
 export const THROTTLE_NAME = 'trellis-cpu'
 const MAX_PROCESSES = 256
 
-/** Empty when the process has ended. */
-function read(pid: number, path: string): string {
+/** Returns a file of the process in /proc, which is empty when the process has ended. */
+export function readProcFile(pid: number, path: string): string {
   try {
     return readFileSync(`/proc/${pid}/${path}`, 'utf8')
   } catch {
@@ -29,7 +29,7 @@ export function processTree(roots: readonly number[]): number[] {
   for (const pid of pids) {
     try {
       const children = readdirSync(`/proc/${pid}/task`).flatMap(
-        task => read(pid, `task/${task}/children`).match(/\d+/g) ?? [],
+        task => readProcFile(pid, `task/${task}/children`).match(/\d+/g) ?? [],
       )
       pids.push(...children.map(Number).slice(0, MAX_PROCESSES - pids.length))
     } catch {
@@ -42,17 +42,17 @@ export function processTree(roots: readonly number[]): number[] {
 /** Returns the user and system time of a process, and that of its children that have ended; undefined when it has ended itself. */
 export function readCpuTime(pid: number): { readonly ownMs: number; readonly childrenMs: number } | undefined {
   // The name before the numbers may contain spaces.
-  const fields = read(pid, 'stat')
+  const fields = readProcFile(pid, 'stat')
     .replace(/^.*\) /s, '')
     .split(' ')
   const sumAt = (index: number): number => CPU_TICK_MS * (Number(fields[index]) + Number(fields[index + 1]))
   return fields.length > 1 ? { ownMs: sumAt(11), childrenMs: sumAt(13) } : undefined
 }
 
-const isThrottle = (pid: number): boolean => read(pid, 'comm') === `${THROTTLE_NAME}\n`
+const isThrottle = (pid: number): boolean => readProcFile(pid, 'comm') === `${THROTTLE_NAME}\n`
 
 function readBytes(pid: number, path: string, field: string): number | undefined {
-  const kiB = new RegExp(`^${field}:\\s+(\\d+)`, 'm').exec(read(pid, path))?.[1]
+  const kiB = new RegExp(`^${field}:\\s+(\\d+)`, 'm').exec(readProcFile(pid, path))?.[1]
   return kiB === undefined ? undefined : 1_024 * Number(kiB)
 }
 

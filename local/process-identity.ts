@@ -1,6 +1,7 @@
 // Identifies processes by more than their pid, because pids are reused.
 import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
+import { thaw } from '../foundation/freeze.ts'
 import { sendSignal, sendToGroup } from '../foundation/signals.ts'
 import type { ProcessRef } from './record.ts'
 
@@ -23,6 +24,11 @@ export const signalProcess = (ref: ProcessRef | null, signal: NodeJS.Signals): b
 /** The same for all processes of the group that it leads, if it does: a sidecar and its client are one node. */
 export const signalGroup = (ref: ProcessRef | null, signal: NodeJS.Signals): boolean =>
   isAlive(ref) && sendToGroup(ref.pid, signal)
+
+/** Ends the pause of a node if its recorded process still lives. */
+export function continueNode(ref: ProcessRef | null): void {
+  if (isAlive(ref)) thaw(ref.pid)
+}
 
 /** Ends what is left of the group of a process that has just ended: a client must not outlive its sidecar. */
 export const killGroupOf = (leader: number): boolean => sendSignal(-leader, 'SIGKILL')

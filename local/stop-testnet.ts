@@ -5,7 +5,7 @@ import { pause } from '../foundation/pause.ts'
 import { askStop } from './control-client.ts'
 import { killDaemons } from './daemons.ts'
 import { LocalError } from './errors.ts'
-import { findByArgument, isAlive, signalGroup, signalProcess } from './process-identity.ts'
+import { continueNode, findByArgument, isAlive, signalGroup, signalProcess } from './process-identity.ts'
 import { type ProcessRef, readRecord, type TestnetRecord, writeRecord } from './record.ts'
 import { nodeFolder } from './state-folder.ts'
 import { STOP_GRACE_MS } from './supervised-node.ts'
@@ -71,7 +71,7 @@ export async function endOrphans(testnet: LocalTestnet, progress: (text: string)
   if (orphans.length > 0) progress(`ending node processes without a supervisor: ${orphans.length}`)
   for (const ref of orphans) {
     signalProcess(ref, 'SIGTERM')
-    signalGroup(ref, 'SIGCONT')
+    continueNode(ref)
   }
   if (!(await areGone(orphans, STOP_GRACE_MS))) {
     for (const ref of orphans) signalGroup(ref, 'SIGKILL')

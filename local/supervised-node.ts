@@ -10,9 +10,11 @@ import { explainExit } from '../api/node-exit.ts'
 import { memoryBytes } from '../api/quantity.ts'
 import { WIPE_FILE } from '../api/wipe.ts'
 import type { ProcessAct } from '../chaos/runner/target.ts'
+import { freeze } from '../foundation/freeze.ts'
 import { pause } from '../foundation/pause.ts'
 import { type TimeLapse, timeLapseEnvironment } from '../foundation/time-lapse.ts'
-import { applyFileLoss, forgetUnsynced } from '../runtime/host/lose-data.ts'
+import { applyFileLoss } from '../runtime/host/lose-data.ts'
+import { forgetUnsynced } from '../runtime/host/shadows.ts'
 import { nodeEnvironment } from '../testnet/program.ts'
 import { alarmAt } from './alarm.ts'
 import { daemonMark, killDaemons } from './daemons.ts'
@@ -22,7 +24,7 @@ import { boundLog, tailLog } from './log-file.ts'
 import type { Namespaces } from './network/namespaces.ts'
 import { type OtherBuild, otherBuild } from './other-build.ts'
 import { niceSession, withNice } from './priority.ts'
-import { identityOf, killGroupOf, signalGroup } from './process-identity.ts'
+import { continueNode, identityOf, isAlive, killGroupOf, signalGroup } from './process-identity.ts'
 import { nativeTracer, sidecarEnvironment, withTracer } from './program.ts'
 import { type Readiness, readinessOf, readyPollMs } from './readiness.ts'
 import { MAX_RECORDED_EXITS, type NodeRecord } from './record.ts'
@@ -218,15 +220,19 @@ export class SupervisedNode {
         return hasOther && this.#record.state !== 'killed' ? await this.act('restart') : { pid: null }
       }
       case 'pause': {
-        const stops = this.#record.state !== 'paused' && signalGroup(this.#record.process, 'SIGSTOP')
+        const { process, state } = this.#record
+        const stops = state !== 'paused' && isAlive(process)
         if (stops) this.#update({ state: 'paused' })
         if (this.#record.state === 'paused') this.#undoAt(until, 'resume')
-        return { pid: stops ? pid : null }
+        if (!stops) return { pid: null }
+        const isPaused = (): boolean =>
+          this.#record.process === process && this.#record.state === 'paused' && this.#wanted === 'up'
+        return { pid, runningThreads: (await freeze(process.pid, isPaused)) || undefined }
       }
       case 'resume':
         if (this.#record.state !== 'paused') return { pid: null }
         this.#callOff()
-        signalGroup(this.#record.process, 'SIGCONT')
+        continueNode(this.#record.process)
         this.#update({ state: 'starting' })
         if (this.#child !== undefined) void this.#watchReady(this.#child)
         return { pid: null }
@@ -306,7 +312,7 @@ export class SupervisedNode {
     } else {
       child.kill('SIGTERM')
       // A paused process handles the signal only after it was resumed.
-      signalGroup(this.#record.process, 'SIGCONT')
+      continueNode(this.#record.process)
     }
     const timer = setTimeout(kill, STOP_GRACE_MS)
     await this.#exited

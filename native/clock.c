@@ -3,11 +3,9 @@
 #include "native.h"
 #include <elf.h>
 #include <sys/auxv.h>
-#include <sys/user.h>
 
 #define RETRY_MS 10
 #define JUMP_BYTES 5
-#define PAGE_BYTES 4096
 
 #define TEXT(number) #number
 #define IMMEDIATE(name) "$" TEXT(name)
@@ -130,7 +128,7 @@ static uint64_t find_vdso(pid_t thread, bool is_new) {
 
 static bool is_changed(void) { return offset_us != 0 || lapse.factor != 1; }
 
-// Only a time lapse keeps exempt processes among the tracees.
+// An exempt process is among the tracees if it has a seccomp filter of ours.
 int64_t clock_offset_us(pid_t process) { return offset_us == 0 || process == node || is_exempt(process) ? 0 : offset_us; }
 
 /** Returns false when the word was not written. That is no failure if the process was killed meanwhile. */
@@ -173,10 +171,7 @@ static bool patch_all(void) {
   if (!trace_stop_all()) return false;
   bool is_complete = true;
   for (const struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++) {
-    // Once for each process. A thread that waits after vfork is not stopped, but its child is, and has the same memory.
-    const struct tracee *first = tracees;
-    while (first < tracee && !(first->process == tracee->process && first->is_stopped)) first++;
-    uint64_t vdso = first == tracee && tracee->is_stopped ? find_vdso(tracee->thread, false) : 0;
+    uint64_t vdso = is_first_stopped(tracee) ? find_vdso(tracee->thread, false) : 0;
     if (!vdso) continue;
     if (is_in_the_way(tracee->process, vdso)) is_complete = false;
     else patch(tracee->thread, vdso);

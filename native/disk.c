@@ -1,6 +1,5 @@
 // Makes the disk of a node full, slow or failing: delays or fails the calls that write or sync a file in its data folder.
 #include "native.h"
-#include <sys/syscall.h>
 
 static double until, delay_ms, error_share;
 static int is_full;
@@ -42,14 +41,12 @@ enum access access_of(const struct tracee *tracee, char link[static MAX_LINK]) {
   case SYS_pwrite64:
   case SYS_pwritev:
   case SYS_pwritev2:
+  case SYS_sendfile:
+  case SYS_fallocate:
     break;
   case SYS_copy_file_range:
   case SYS_splice:
     place = 2;
-    // Falls through.
-  case SYS_sendfile:
-  case SYS_fallocate:
-    access = FILLS;
     break;
   case SYS_fsync:
   case SYS_fdatasync:

@@ -1,16 +1,11 @@
 // Runs a node in a time lapse (ADR 55). clock.c makes its clocks faster, and this file makes its waits as much shorter: a seccomp filter
 // stops the system calls that have a time limit, and the tracer replaces that argument until the call returns.
 #include "native.h"
-#include <linux/filter.h>
 #include <linux/futex.h>
-#include <linux/seccomp.h>
-#include <stddef.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
-#include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/uio.h>
-#include <sys/user.h>
 #include <time.h>
 
 #define SECOND 1000000000LL
@@ -18,8 +13,8 @@
 #define MAX_SECONDS 8000000000LL
 /** A copy of a time goes so far below the stack pointer. The first 128 bytes belong to the running function. */
 #define BELOW_STACK 192
-/** Older C libraries lack these names. */
-enum { IO_URING_ENTER = 426, EPOLL_PWAIT2 = 441, FUTEX_WAITV = 449, RING_HAS_TIMEOUT = 8 };
+/** IORING_ENTER_EXT_ARG, which older systems lack. */
+#define RING_HAS_TIMEOUT 8
 
 struct lapse lapse = {.factor = 1};
 /** What a process has done that cannot be made faster. */
@@ -69,10 +64,6 @@ bool lapse_configure(void) {
   return true;
 }
 
-#define LOAD(offset) (struct sock_filter) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offset)
-#define IF_EQUAL(value, skipped, otherwise) (struct sock_filter) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, skipped, otherwise)
-#define RETURN(action) (struct sock_filter) BPF_STMT(BPF_RET | BPF_K, action)
-
 bool lapse_filter_calls(void) {
   struct sock_filter code[5 + 6 * CALL_COUNT], *next = code;
   *next++ = LOAD(offsetof(struct seccomp_data, arch));
@@ -81,7 +72,7 @@ bool lapse_filter_calls(void) {
   *next++ = LOAD(offsetof(struct seccomp_data, nr));
   for (const struct timed_call *call = calls; call < calls + CALL_COUNT; call++) {
     *next++ = IF_EQUAL(call->number, 0, 5);
-    *next++ = LOAD(offsetof(struct seccomp_data, args) + sizeof(uint64_t) * call->needed);
+    *next++ = LOAD_ARGUMENT(call->needed);
     *next++ = IF_EQUAL(call->form == CLOCK ? STUB_MARK : 0, 2, 0);
     *next++ = IF_EQUAL(call->form == CLOCK ? STUB_MARK : UINT32_MAX, 1, 0);
     *next++ = RETURN(SECCOMP_RET_TRACE);

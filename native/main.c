@@ -184,7 +184,9 @@ static _Noreturn void serve(int channel, const sigset_t *blocked) {
     }
     struct signalfd_siginfo received;
     if (!watched[0].revents || read(watched[0].fd, &received, sizeof received) <= 0 || !is_above) continue;
-    if (received.ssi_signo != SIGCHLD && received.ssi_signo != SIGPIPE) kill(node, received.ssi_signo);
+    // A pause sends SIGCONT to the tracer alone.
+    int number = received.ssi_signo;
+    if (number != SIGCHLD && number != SIGPIPE && number != SIGCONT) kill(node, number);
   }
 }
 
@@ -226,6 +228,8 @@ int main(int count, char **words) {
   close(ends[1]);
   // Nodes are found by their arguments, and the tracer is none.
   for (int index = 1; index < count; index++) memset(words[index], 0, strlen(words[index]));
+  // By this name a pause knows the process that it must not stop (foundation/freeze.ts).
+  prctl(PR_SET_NAME, "trellis-tracer");
   node = is_above ? child : parent;
   const char *reason = has_lapse ? clock_attach(FOR_LAPSE) : NULL;
   if (reason || (has_lapse && write(ends[0], "", 1) != 1)) {

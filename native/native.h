@@ -3,17 +3,33 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <math.h>
 #include <signal.h>
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ptrace.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/user.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+#define PAGE_BYTES 4096
+/** Older C libraries lack the names of these calls. */
+enum { IO_URING_SETUP = 425, IO_URING_ENTER = 426, OPENAT2 = 437, EPOLL_PWAIT2 = 441, FUTEX_WAITV = 449 };
+
+// The instructions of a seccomp filter. A jump names how many it skips if its condition holds, and how many otherwise.
+#define LOAD(offset) (struct sock_filter) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offset)
+#define LOAD_ARGUMENT(index) LOAD(offsetof(struct seccomp_data, args) + sizeof(uint64_t) * (index))
+#define IF_EQUAL(value, skipped, otherwise) (struct sock_filter) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, skipped, otherwise)
+#define IF_ANY_BIT(bits, skipped, otherwise) (struct sock_filter) BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, bits, skipped, otherwise)
+#define RETURN(action) (struct sock_filter) BPF_STMT(BPF_RET | BPF_K, action)
 
 // main.c
 
@@ -66,18 +82,31 @@ void clock_on_exec(pid_t process);
 // trace.c
 
 /** A process can have only one tracer, so all parts share one. It is attached while one of them needs it. */
-enum trace_user { FOR_CLOCK = 1, FOR_DISK = 2, FOR_UNSYNCED = 4, FOR_LAPSE = 8 };
+enum trace_user { FOR_CLOCK = 1, FOR_DISK = 2, FOR_UNSYNCED = 4, FOR_LAPSE = 8, FOR_FILTER = 16 };
 
 /** The number of every call of a 32-bit program. */
 #define FOREIGN_CALL -2
 #define X86_64 0xc000003e
 #define REGISTER(name) __builtin_offsetof(struct user_regs_struct, name)
 
+/** What a process is to the faults of the disk. They act on the last three. */
+enum role {
+  /** A sidecar, or its child that has not called exec yet. It never has the filter of filter.c. */
+  SIDECAR,
+  /** It has TRELLIS_NATIVE_EXEMPT in its environment, but has inherited a filter and so needs the tracer. */
+  EXEMPT,
+  /** The tracer has not tried yet to give it the filter. */
+  NEW_TARGET,
+  UNFILTERED,
+  FILTERED,
+};
+enum setup_step { NO_SETUP, MAP_PAGE, DROP_PRIVILEGES, INSTALL };
+
 struct tracee {
   pid_t thread, process;
+  /** The same for all threads of a process. */
+  enum role role;
   bool is_stopped, is_in_group_stop, is_in_vfork;
-  /** It may be in a system call whose start the tracer did not see. */
-  bool is_unseen;
   /** To deliver when it continues. */
   int signal;
   /** Its system call, between entry and exit. Otherwise the number is -1. */
@@ -88,8 +117,19 @@ struct tracee {
   double held_until;
   /** The call is skipped and fails with this errno. */
   int error;
-  /** The file that counts as synced when the call returns, or 0. */
-  ino_t synced;
+  /** What counts as synced when the call returns. Unless it is exact, that is all from `from` on. The inode is 0 for other calls. */
+  struct synced_write {
+    ino_t inode;
+    uint64_t from;
+    bool is_exact;
+  } synced;
+  /** It installs the filter for its process. During a call of ours, `registers` are those of its own. */
+  struct {
+    enum setup_step step;
+    bool is_in_call;
+    uint64_t page;
+    struct user_regs_struct registers;
+  } setup;
   /** The call runs with `copy` in the place of its time limit. */
   const struct timed_call *shortened;
   uint64_t copy;
@@ -98,8 +138,14 @@ struct tracee {
 extern struct tracee tracees[];
 extern int tracee_count;
 
-/** Whether faults act on this process: all but a sidecar. */
-bool is_target(pid_t process);
+static inline bool is_target(const struct tracee *tracee) { return tracee->role >= NEW_TARGET; }
+void trace_set_role(pid_t process, enum role role);
+/** Returns a number in /proc/THREAD/status; 0 when the thread has ended. */
+uint64_t status_field(pid_t thread, const char *name, int base);
+/** False when a tracee was killed during its stop. */
+bool is_still_stopped(const struct tracee *tracee);
+/** True for one stopped thread of each process. One that waits after vfork is not stopped, but its child is, and has the same memory. */
+bool is_first_stopped(const struct tracee *tracee);
 /** Whether it has TRELLIS_NATIVE_EXEMPT in its environment. */
 bool is_exempt(pid_t process);
 /** Calls `visit` for the node and each of its descendants, except those with TRELLIS_NATIVE_EXEMPT in their environment. */
@@ -110,6 +156,16 @@ const char *trace_for(enum trace_user user, bool is_needed);
 bool trace_stop_all(void);
 /** Takes the events of tracees and children, and continues those that are due. Returns when the next is due, or INFINITY. */
 double trace_step(void);
+
+// filter.c
+
+/** The data of the stops that this filter causes. */
+#define FILTER_MARK 0x7e11
+/** While it is true, each target gets the filter at its next call. */
+extern bool is_filter_wanted;
+/** Returns true when it has replaced the call. */
+bool filter_on_entry(struct tracee *tracee);
+void filter_on_exit(struct tracee *tracee, int64_t result);
 
 // lapse.c
 
@@ -131,8 +187,7 @@ void lapse_on_exit(struct tracee *tracee, int64_t result);
 
 /** Enough for /proc/THREAD/fd/DESCRIPTOR. */
 #define MAX_LINK 48
-/** FILLS: it writes bytes that do not come from memory. */
-enum access { OTHER, WRITES, FILLS, SYNCS };
+enum access { OTHER, WRITES, SYNCS };
 /** Returns what the tracee's call does to a file, and sets `link` to that file's link in /proc. */
 enum access access_of(const struct tracee *tracee, char link[static MAX_LINK]);
 /** Whether a link in /proc leads to a file or folder that faults act on. If so, it sets `file`. */
@@ -148,6 +203,22 @@ const char *unsynced_request(const char *arguments);
 double unsynced_step(void);
 /** The call is about to run. */
 void unsynced_before_call(struct tracee *tracee);
-void unsynced_on_synced(ino_t inode);
-/** A thread has returned from a call that may have synced any file. */
-void unsynced_on_unseen(void);
+void unsynced_after_call(const struct tracee *tracee, int64_t result);
+/** Returns the path of a file in the folder of the watch. It is valid until the next call. */
+const char *unsynced_path(const char *name);
+
+// shadow.c
+
+#define ALL_FILES ((ino_t)-1)
+/** Why the shadows are no longer right, or NULL. They must then be deleted before any tracee continues. */
+extern const char *shadow_problem;
+bool has_shadow(const struct stat *file);
+/** Saves the size of the file, and what it has in this range of bytes. */
+void shadow_before_change(const char *link, const struct stat *file, uint64_t from, uint64_t to);
+/** Saves all of a file that is about to be writable through a mapping. */
+void shadow_before_mapping(const char *link, const struct stat *file);
+/** Notes that the pages with this range of bytes are on the disk. */
+void shadow_sync(ino_t inode, uint64_t from, uint64_t to);
+/** Deletes the shadows of files that are synced or deleted. */
+void shadow_delete_unused(void);
+void shadow_delete_all(void);

@@ -1,33 +1,44 @@
-// The one tracer of a node. It is attached only while a fault needs it, and stops at system calls only for faults of the disk
-// and in a time lapse.
+// The one tracer of a node. It is attached only while a fault needs it, or a seccomp filter of ours is in force. It stops at
+// system calls only for faults of the disk and in a time lapse.
 #include "native.h"
 #include <dirent.h>
-#include <sys/syscall.h>
-#include <sys/user.h>
 
 /** A client has some dozen threads. */
 #define MAX_TRACEES 4096
 #define STOP_WITHIN_MS 2000
+/** How often a delayed call checks whether the pause of its process is over. */
+#define PAUSE_POLL_MS 20
 /** With EXITKILL no process outlives the tracer in the middle of a changed call, or syncs without being seen. */
 #define OPTIONS                                                                                                         \
   (PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEVFORKDONE | \
-   PTRACE_O_TRACEEXEC | PTRACE_O_EXITKILL)
+   PTRACE_O_TRACEEXEC | PTRACE_O_TRACESECCOMP | PTRACE_O_EXITKILL)
 
 struct tracee tracees[MAX_TRACEES];
 int tracee_count;
 static unsigned users;
 static const char *attach_problem;
 
-bool is_target(pid_t process) { return process != node || is_node_target; }
-
 static bool sees_calls(void) { return users & (FOR_DISK | FOR_UNSYNCED); }
 
-/** A number in /proc/PID/status; 0 when the thread has ended. */
-static int status_field(pid_t thread, const char *name) {
-  char text[1024];
+/** Without the filter, the tracer finds the calls of interest only by stopping at all. */
+static bool stops_at_every_call(const struct tracee *tracee) { return sees_calls() && is_target(tracee) && tracee->role != FILTERED; }
+
+uint64_t status_field(pid_t thread, const char *name, int base) {
+  char text[8192];
   read_text(text, sizeof text, "/proc/%d/status", thread);
   const char *field = strstr(text, name);
-  return field && !strstr(text, "\nState:\tZ") ? atoi(field + strlen(name)) : 0;
+  return field && !strstr(text, "\nState:\tZ") ? strtoull(field + strlen(name), NULL, base) : 0;
+}
+
+bool is_still_stopped(const struct tracee *tracee) {
+  unsigned long unused;
+  return ptrace(PTRACE_GETEVENTMSG, tracee->thread, 0, &unused) == 0;
+}
+
+bool is_first_stopped(const struct tracee *tracee) {
+  for (const struct tracee *other = tracees; other < tracee; other++)
+    if (other->process == tracee->process && other->is_stopped) return false;
+  return tracee->is_stopped;
 }
 
 bool is_exempt(pid_t process) {
@@ -75,12 +86,27 @@ static struct tracee *find(pid_t thread) {
   return NULL;
 }
 
-static struct tracee *add(pid_t thread, pid_t process) {
+void trace_set_role(pid_t process, enum role role) {
+  for (struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++)
+    if (tracee->process == process) tracee->role = role;
+}
+
+/** `parent`: the process that has just started this one, or 0. */
+static enum role first_role(pid_t process, pid_t parent) {
+  enum role role = process == node && !is_node_target ? SIDECAR : NEW_TARGET;
+  for (const struct tracee *other = tracees; other < tracees + tracee_count; other++) {
+    if (other->process == process) return other->role;
+    if (other->process == parent && !is_target(other)) role = other->role;
+  }
+  return role;
+}
+
+static struct tracee *add(pid_t thread, pid_t process, pid_t parent) {
   if (tracee_count == MAX_TRACEES) {
     fprintf(stderr, "trellis-native: faults cannot be applied to more than %d threads\n", MAX_TRACEES);
     _exit(1);
   }
-  tracees[tracee_count] = (struct tracee){.thread = thread, .process = process, .call = -1};
+  tracees[tracee_count] = (struct tracee){.thread = thread, .process = process, .role = first_role(process, parent), .call = -1};
   return &tracees[tracee_count++];
 }
 
@@ -90,10 +116,10 @@ static void forget(struct tracee *tracee) {
 
 static void seize(pid_t thread, pid_t process) {
   if (find(thread)) return;
-  int error = ptrace(PTRACE_SEIZE, thread, 0, OPTIONS | (users & FOR_LAPSE ? PTRACE_O_TRACESECCOMP : 0)) == 0 ? 0 : errno;
+  int error = ptrace(PTRACE_SEIZE, thread, 0, OPTIONS) == 0 ? 0 : errno;
   // The kernel has attached a thread that a tracee has just started.
-  if (!error || status_field(thread, "\nTracerPid:") == getpid()) add(thread, process);
-  else if (status_field(thread, "\nTgid:") != 0)
+  if (!error || (pid_t)status_field(thread, "\nTracerPid:", 10) == getpid()) add(thread, process, 0);
+  else if (status_field(thread, "\nTgid:", 10) != 0)
     attach_problem = problem("process %d cannot be traced (%s); end any debugger, and allow ptrace", process, strerror(error));
 }
 
@@ -111,52 +137,70 @@ const char *trace_for(enum trace_user user, bool is_needed) {
   }
   if (attach_problem) users = before;
   for (struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++) {
-    if (!is_needed && user == FOR_DISK) tracee->held_until = 0;
-    bool begins = sees_calls() && !saw_calls && is_target(tracee->process);
-    tracee->is_unseen |= begins;
+    if (!is_needed && user == FOR_DISK && tracee->held_until > 0) tracee->held_until = now_ms();
+    bool begins = !saw_calls && stops_at_every_call(tracee);
     if ((begins || !users) && !tracee->is_stopped) ptrace(PTRACE_INTERRUPT, tracee->thread, 0, 0);
   }
   return attach_problem;
 }
 
-/** The start of the kernel's struct ptrace_syscall_info, which older C libraries lack. */
+/** The kernel's struct ptrace_syscall_info, which older C libraries lack. */
 struct call_info {
   uint8_t place;
   uint32_t architecture;
   uint64_t instruction, stack, number, arguments[6];
+  uint32_t filter_data;
 };
 #define GET_SYSCALL_INFO 0x420e
 #define AT_ENTRY 1
 #define AT_EXIT 2
 
+static void on_entry(struct tracee *tracee, const struct call_info *info) {
+  // A call may stop twice before it runs: at its entry, and then for a filter.
+  bool is_first_stop = info->place == AT_ENTRY || tracee->call == -1;
+  tracee->call = info->architecture == X86_64 ? (long)info->number : FOREIGN_CALL;
+  memcpy(tracee->arguments, info->arguments, sizeof info->arguments);
+  if (info->place == AT_ENTRY) {
+    if (filter_on_entry(tracee)) return;
+  } else if (info->filter_data == FILTER_MARK) {
+    // A child inherits the filter.
+    if (is_target(tracee) && tracee->role != FILTERED) trace_set_role(tracee->process, FILTERED);
+  } else if (users & FOR_LAPSE) lapse_on_entry(tracee, info->stack);
+  tracee->is_entering = is_first_stop && is_target(tracee);
+  if (tracee->is_entering) disk_on_entry(tracee);
+}
+
+static void on_exit_from_call(struct tracee *tracee, int64_t result) {
+  if (tracee->setup.is_in_call) filter_on_exit(tracee, result);
+  if (tracee->shortened) lapse_on_exit(tracee, result);
+  if (tracee->error) ptrace(PTRACE_POKEUSER, tracee->thread, REGISTER(rax), (long)-tracee->error);
+  unsynced_after_call(tracee, result);
+  tracee->call = -1;
+  tracee->error = 0;
+  tracee->synced.inode = 0;
+}
+
 static void on_call(struct tracee *tracee) {
   struct call_info info = {0};
   if (ptrace(GET_SYSCALL_INFO, tracee->thread, sizeof info, &info) < 0) return;
-  if (info.place != AT_EXIT) {
-    tracee->call = info.architecture == X86_64 ? (long)info.number : FOREIGN_CALL;
-    memcpy(tracee->arguments, info.arguments, sizeof info.arguments);
-    tracee->is_entering = info.place == AT_ENTRY;
-    if (tracee->is_entering) disk_on_entry(tracee);
-    else lapse_on_entry(tracee, info.stack);
-    return;
-  }
   // At the exit, the result has the place of the number.
-  if (tracee->shortened) lapse_on_exit(tracee, info.number);
-  if (tracee->error) ptrace(PTRACE_POKEUSER, tracee->thread, REGISTER(rax), (long)-tracee->error);
-  unsynced_on_synced(tracee->synced);
-  tracee->call = -1;
-  tracee->error = tracee->synced = 0;
+  if (info.place == AT_EXIT) on_exit_from_call(tracee, info.number);
+  else on_entry(tracee, &info);
 }
 
 static void on_exec(struct tracee *tracee) {
   pid_t process = tracee->process;
+  enum role role = tracee->role;
+  bool is_spared = is_exempt(process), may_have_filter = users & FOR_LAPSE || (users & FOR_FILTER && role != SIDECAR);
+  if (is_spared) role = EXEMPT;
+  else if (role != FILTERED && process != node) role = NEW_TARGET;
   unsigned long former = process;
   ptrace(PTRACE_GETEVENTMSG, process, 0, &former);
-  *tracee = (struct tracee){.thread = process, .process = process, .is_stopped = true, .call = -1};
+  *tracee = (struct tracee){.thread = process, .process = process, .role = role, .is_stopped = true, .call = -1};
   // The thread that called exec has taken the number of its process.
   if ((pid_t)former != process) forget(find(former));
-  // Without a tracer, the calls that the filter of a time lapse stops would fail.
-  if (!(users & FOR_LAPSE) && is_exempt(process)) {
+  // Without a tracer, the calls that a filter stops would fail.
+  if (is_spared && !may_have_filter) {
     ptrace(PTRACE_DETACH, process, 0, 0);
     forget(find(process));
   } else clock_on_exec(process);
@@ -173,13 +217,11 @@ static bool take_event(void) {
     on_ended(thread, status);
     return true;
   }
-  if (!tracee) tracee = add(thread, status_field(thread, "\nTgid:"));
+  if (!tracee) tracee = add(thread, status_field(thread, "\nTgid:", 10), status_field(thread, "\nPPid:", 10));
   int event = status >> 16, number = WSTOPSIG(status);
   tracee->is_stopped = true;
   tracee->is_in_vfork = event == PTRACE_EVENT_VFORK;
   tracee->is_in_group_stop = event == PTRACE_EVENT_STOP && number != SIGTRAP;
-  if (tracee->is_unseen) unsynced_on_unseen();
-  tracee->is_unseen = false;
   if (number == (SIGTRAP | 0x80) || event == PTRACE_EVENT_SECCOMP) on_call(tracee);
   else if (event == PTRACE_EVENT_EXEC) on_exec(tracee);
   else if (event == 0) tracee->signal = number;
@@ -211,7 +253,8 @@ static void resume(struct tracee *tracee) {
   // A container's seccomp filter would reject the usual number -1.
   if (tracee->is_entering && tracee->error) ptrace(PTRACE_POKEUSER, tracee->thread, REGISTER(orig_rax), (long)SYS_getpid);
   else if (tracee->is_entering) unsynced_before_call(tracee);
-  bool sees_next = tracee->error || tracee->shortened || (sees_calls() && is_target(tracee->process));
+  bool needs_exit = tracee->error || tracee->shortened || tracee->synced.inode || tracee->setup.is_in_call;
+  bool sees_next = needs_exit || stops_at_every_call(tracee);
   int request = sees_next ? PTRACE_SYSCALL : users ? PTRACE_CONT : PTRACE_DETACH;
   if (tracee->is_in_group_stop && request != PTRACE_DETACH) request = PTRACE_LISTEN;
   ptrace(request, tracee->thread, 0, (long)tracee->signal);
@@ -222,13 +265,19 @@ static void resume(struct tracee *tracee) {
   if (request == PTRACE_DETACH) forget(tracee);
 }
 
+/** A pause leaves a SIGSTOP pending, because it also sends one to a process that has stopped (foundation/freeze.ts). */
+static bool is_paused(const struct tracee *tracee) { return status_field(tracee->thread, "\nShdPnd:", 16) >> (SIGSTOP - 1) & 1; }
+
 double trace_step(void) {
   while (take_event()) {}
   double now = now_ms(), next = INFINITY;
   for (int index = tracee_count - 1; index >= 0; index--) {
     struct tracee *tracee = &tracees[index];
-    if (tracee->is_stopped && tracee->held_until <= now) resume(tracee);
-    else if (tracee->is_stopped && tracee->held_until < next) next = tracee->held_until;
+    if (!tracee->is_stopped) continue;
+    double due = tracee->held_until;
+    if (due > 0 && due <= now && is_paused(tracee)) due = now + PAUSE_POLL_MS;
+    if (due <= now) resume(tracee);
+    else if (due < next) next = due;
   }
   return next;
 }

@@ -16,7 +16,7 @@ export const pauseFault: FaultType<typeof schema, Stagger & { readonly kind: 'pa
   mayLast: true,
   traits: ({ staggerMs }) => ({ freezesProcess: true, staggerMs }),
   act: holdDown,
-  tookEffectWhen: 'it stopped the process of each target; a node that was already down does not count',
+  tookEffectWhen: 'all threads of each target were seen stopped; a node that was already down does not count',
   effect: (observations, window) => processEffect('pause', observations, window),
   variants: [{ kind: 'pause', draw: faultOn(anySize, [3, 20], () => ({ pause: {} })) }],
   extras: ['stagger'],

@@ -2,6 +2,7 @@
 
 import { z } from 'zod'
 import { faultOn } from '../explore/choices.ts'
+import { whyNothingDropped } from '../verdict/invariants/unseen-writes.ts'
 import type { Stagger } from './families/processes.ts'
 import { holdDown, lostDataEffect, plainKill, stagger, staggered } from './families/processes.ts'
 import type { FaultType } from './fault-type.ts'
@@ -23,8 +24,13 @@ export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind:
   }),
   act: (compiled, run) => holdDown(compiled, run, { loss: { kind: 'powerLoss' } }),
   tookEffectWhen: 'it killed the process of each target. The finding says how many bytes were dropped, which may be 0',
-  effect: (observations, window) =>
-    lostDataEffect(observations, window, { name: 'power loss', how: 'dropped', figure: 'droppedBytes' }),
+  effect: (observations, window) => {
+    const effect = lostDataEffect(observations, window, { name: 'power loss', how: 'dropped', figure: 'droppedBytes' })
+    const blind = window.record.hits?.map(whyNothingDropped).find(Boolean)
+    return blind && effect.seen !== false
+      ? { ...effect, seen: null, why: `durability was not measured: ${blind}` }
+      : effect
+  },
   variants: [
     { kind: 'powerLoss', draw: faultOn(['one', 'blocking', 'most', 'all', 'all'], [2, 6], () => ({ powerLoss: {} })) },
   ],

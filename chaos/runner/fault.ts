@@ -196,7 +196,9 @@ async function inject(
     due.map(async node => {
       const acted = await act.inject(node, until)
       const hit = window.hits?.find(other => other.node === node)
-      if (hit && acted) Object.assign(hit, { at: now(), pid: acted.pid, ...(acted.lost && { lost: acted.lost }) })
+      if (!hit || !acted) return
+      const { pid, lost, runningThreads } = acted
+      Object.assign(hit, { at: now(), pid }, lost && { lost }, runningThreads ? { runningThreads } : {})
     }),
   )
   const failures = outcomes.flatMap((outcome, index) =>

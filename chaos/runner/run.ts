@@ -87,11 +87,12 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
       const { record } = session
       const syncs = new SyncWatch(session)
       try {
-        syncs.start()
+        const watched = syncs.start()
         record.steady ||= await reachSteadyState(session)
         const unfit = target.timeLapse && (await whyNotFollowing(session))
         if (unfit) throw new PreflightFailed([unfit])
         if (!record.steady || (session.signal.aborted && record.windows.length === 0)) return
+        await watched
         await (script ? injectScript(session, script, syncs, abort) : injectFaults(session))
       } finally {
         syncs.end()

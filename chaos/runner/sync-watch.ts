@@ -1,6 +1,7 @@
-// A power loss can drop only the writes that it knows to be without a sync. So the machines of its targets watch writes and syncs
-// before it, under a lease. That slows them, so they do it only while a power loss may be near.
+// A power loss can drop only the writes that it knows to be without a sync. So the machines of its targets watch writes and syncs, under
+// a lease, from the start of the run until their last power loss.
 import { pause } from '../../foundation/pause.ts'
+import { stopsNodes } from '../faults/traits.ts'
 import { type CompiledFault, rowId } from '../link-rules.ts'
 import { RENEW_MS } from '../run-length.ts'
 import { NodeRefused } from './node-client.ts'
@@ -8,10 +9,10 @@ import type { Session } from './session.ts'
 
 /** No fault has this name. */
 const NAME = 'unsynced.writes'
-/** A power loss drops no older write: the kernel has written it back. */
-const WATCH_BEFORE_MS = 30_000
-/** Longer than that of a fault, so that a node which was down for a while is watched from its start. */
+/** The lease outlasts a slow start by this much. */
 const WATCH_LEASE_MS = 30_000
+/** A node refuses a lease of more than a day. */
+const MAX_STOPPED_MS = 12 * 3_600_000
 const RETRY_MS = 500
 /** A script announces a power loss only when it is due. Its targets are watched for this long first. */
 const SCRIPTED_WATCH_MS = 3_000
@@ -19,9 +20,8 @@ const SCRIPTED_WATCH_MS = 3_000
 export class SyncWatch {
   readonly #session: Session
   readonly #id: string
-  #watched: ReadonlySet<string> = new Set()
-  /** The last request to each node that was ever watched. The end waits for it: a lease must not arrive after its removal. */
-  readonly #renewals = new Map<string, Promise<void>>()
+  /** The last request to each node that may have a lease. The end waits for it: a lease must not arrive after its removal. */
+  readonly #requests = new Map<string, Promise<void>>()
   readonly #refused = new Set<string>()
   readonly #ended = new AbortController()
   #keeping: Promise<void> | undefined
@@ -31,16 +31,17 @@ export class SyncWatch {
     this.#id = rowId(session.experiment.name, NAME)
   }
 
-  /** Does nothing in an experiment without a power loss. */
-  start(): void {
+  /** Resolves when each target has answered, or has had its time. Does nothing in an experiment without a power loss. */
+  async start(): Promise<void> {
     if (this.#session.compiled.some(({ traits }) => traits.dropsUnsyncedWrites)) this.#keeping ??= this.#keep()
+    await Promise.all(this.#requests.values())
   }
 
   /** Prepares a fault that a script has just added. Resolves with true when it had to wait. */
   async prepare(fault: CompiledFault): Promise<boolean> {
-    if (this.#dueFor(fault).every(node => this.#watched.has(node))) return false
-    if (this.#keeping) this.#renewAll()
-    else this.start()
+    if (this.#dueFor(fault).every(node => this.#requests.has(node))) return false
+    if (this.#keeping) this.#updateAll()
+    else void this.start()
     await pause(SCRIPTED_WATCH_MS, this.#session.signal)
     return true
   }
@@ -52,8 +53,8 @@ export class SyncWatch {
     renewals.delete(NAME)
     const over = new AbortController()
     const always = new AbortController().signal
-    const ends = [...this.#renewals].map(async ([node, renewal]) => {
-      await renewal
+    const ends = [...this.#requests].map(async ([node, request]) => {
+      await request
       do {
         try {
           return void (await target.machines.end(node, this.#id, { signal: always }))
@@ -68,39 +69,64 @@ export class SyncWatch {
     })
   }
 
-  /** Returns the nodes that may soon lose power by this fault. */
-  #dueFor(compiled: CompiledFault): readonly string[] {
-    const { record, testnet, now } = this.#session
-    const { fault, targets, isTentative } = compiled
-    const isOver = record.windows.some(window => window.fault === fault.name && window.endedAt !== null)
-    const leftMs = (this.#session.enteredAt('inject') ?? now()) + fault.atMs - now()
-    if (!compiled.traits.dropsUnsyncedWrites || isOver || leftMs > WATCH_BEFORE_MS + RENEW_MS) return []
-    return isTentative ? testnet.nodes.map(({ name }) => name) : targets
+  /** Returns the nodes that may still lose power by this fault. */
+  #dueFor({ fault, targets, traits, isTentative }: CompiledFault): readonly string[] {
+    const { record, testnet } = this.#session
+    if (!traits.dropsUnsyncedWrites) return []
+    const { endedAt = null, hits = [] } = record.windows.find(window => window.fault === fault.name) ?? {}
+    if (endedAt !== null) return []
+    const done = new Set(hits.flatMap(({ node, pid }) => (pid === undefined ? [] : node)))
+    return (isTentative ? testnet.nodes.map(({ name }) => name) : targets).filter(node => !done.has(node))
+  }
+
+  #due(): ReadonlySet<string> {
+    return new Set(this.#session.compiled.flatMap(fault => this.#dueFor(fault)))
   }
 
   async #keep(): Promise<void> {
     const { signal } = this.#ended
-    this.#session.renewals.set(NAME, async node => this.#renew(node))
-    for (; !signal.aborted; await pause(RENEW_MS, signal)) this.#renewAll()
+    this.#session.renewals.set(NAME, async node => this.#update(node, this.#due()))
+    for (; !signal.aborted; await pause(RENEW_MS, signal)) this.#updateAll()
   }
 
-  #renewAll(): void {
-    this.#watched = new Set(this.#session.compiled.flatMap(fault => this.#dueFor(fault)))
-    for (const node of this.#watched) this.#renew(node)
+  #updateAll(): void {
+    const due = this.#due()
+    for (const node of new Set([...due, ...this.#requests.keys()])) this.#update(node, due)
+  }
+
+  #update(node: string, due: ReadonlySet<string>): void {
+    if (due.has(node)) this.#renew(node)
+    else if (this.#requests.has(node)) this.#release(node)
+  }
+
+  /** The process that starts after a power loss inherits the lease, and must not be slowed for longer than necessary. */
+  #release(node: string): void {
+    const options = { signal: this.#ended.signal, timeoutMs: RENEW_MS }
+    const request: Promise<void> = this.#session.target.machines.end(node, this.#id, options).then(
+      () => void (this.#requests.get(node) === request && this.#requests.delete(node)),
+      // The next update tries again.
+      () => {},
+    )
+    this.#requests.set(node, request)
   }
 
   #renew(node: string): void {
-    const { target, now, recorder } = this.#session
-    if (!this.#watched.has(node)) return
-    const lease = { kind: 'powerLoss', id: this.#id, endsAt: Math.ceil(now() + WATCH_LEASE_MS) } as const
-    const renewal = target.machines.put(node, lease, { signal: this.#ended.signal, timeoutMs: RENEW_MS }).then(
+    const { target, now, recorder, compiled } = this.#session
+    // A node that is paused or down takes no renewal.
+    const stoppedMs = compiled.reduce(
+      (sum, { fault, traits }) => sum + (stopsNodes(traits) ? (fault.durationMs ?? 0) : 0),
+      0,
+    )
+    const endsAt = Math.ceil(now() + WATCH_LEASE_MS + Math.min(stoppedMs, MAX_STOPPED_MS))
+    const lease = { kind: 'powerLoss', id: this.#id, endsAt } as const
+    const request = target.machines.put(node, lease, { signal: this.#ended.signal, timeoutMs: RENEW_MS }).then(
       () => {},
       error => {
         if (!(error instanceof NodeRefused) || error.status >= 500 || this.#refused.has(node)) return
         this.#refused.add(node)
-        recorder.note(`a power loss cannot drop writes of ${node}: ${error.message}`)
+        recorder.note(`${node} once refused the watch on its writes that a power loss needs: ${error.message}`)
       },
     )
-    this.#renewals.set(node, renewal)
+    this.#requests.set(node, request)
   }
 }

@@ -62,6 +62,8 @@ export interface ProcessAct {
   readonly pid: number | null
   /** What a power loss or damage did to the node's files. */
   readonly lost?: LostData | undefined
+  /** How many threads a pause did not stop. */
+  readonly runningThreads?: number | undefined
 }
 
 export interface KillOptions {
@@ -95,7 +97,7 @@ export interface Lifecycle {
   kill(node: string, options: KillOptions): Promise<ProcessAct>
   /** Starts a node that is down; does nothing to a running one. */
   revive(node: string, signal: AbortSignal): Promise<void>
-  /** Stops the process (SIGSTOP). For a stopped process, only changes the end. */
+  /** Stops all threads of the node (SIGSTOP). For a stopped node, only changes the end. */
   pause(node: string, until: number, signal: AbortSignal): Promise<ProcessAct>
   /** Continues the process; does nothing if it runs or has ended. */
   resume(node: string, signal: AbortSignal): Promise<void>

@@ -53,6 +53,8 @@ const away = (from: number, to: number): RecordChange =>
     gaps(from, to + 500, ['b']),
     samplesOf(to, END, ['b'], status => Object.assign(status, { pid: to, startedAt: to })),
   )
+const watched = (watch: object): RecordChange =>
+  all(powerLoss({ lost: { bytes: 0, files: [], ...watch } }), away(25_000, 27_000))
 const forgets = (from: number, to: number): RecordChange =>
   samplesOf(from, to, ['b'], status => Object.assign(status, { finalized: { hash: 'm0', height: 0 } }))
 const givesUp = (from: number): RecordChange =>
@@ -96,6 +98,14 @@ test.each<[string, string, RegExp, RecordChange]>([
     all(full, givesUp(22_000), killed({}, 36_000), away(36_000, 38_000)),
   ],
   ['loses power', 'passed', /one head/, all(powerLoss(lost(0)), away(25_000, 27_000))],
+  ['loses power after a whole watch', 'passed', /^(?!.*durability)/, watched({ watchedSince: 0 })],
+  ['loses power after a late watch', 'passed', /not measured: .*durability/, watched({ watchedSince: 24_000 })],
+  [
+    'loses power and hides its syncs',
+    'inconclusive',
+    /durability was not measured: b uses io_uring/,
+    watched({ watchedSince: 0, blind: 'uses io_uring' }),
+  ],
   [
     'loses final blocks with its power',
     'failed',
@@ -143,7 +153,13 @@ test.each<[string, boolean | null, string, RecordChange]>([
   ['a CPU limit', true, 'CPU of b: stopped for 900 ms', limited(['b'])],
   ['a CPU limit that is never reached', false, 'b: stopped for 0', leased({ kind: 'cpu', milliCores: 900 }, ['b'], {})],
   ['a power loss', true, '9 bytes', all(powerLoss(lost(9)), away(25_000, 27_000))],
-  ['a power loss without a report', null, 'what the files of b lost', all(powerLoss({}), away(25_000, 27_000))],
+  ['a power loss without a report', null, 'the writes of b were not watched', all(powerLoss({}), away(25_000, 27_000))],
+  [
+    'a pause that left a thread running',
+    false,
+    'b kept running with 1 thread',
+    all(killed({ kind: 'pause' }, 25_000, { runningThreads: 1 }), silent(25_000, 27_000, ['b'])),
+  ],
   ['damage that finds no file', false, '`*.log` matches no file', all(damage(0), away(25_000, 27_000))],
 ])('%s took effect: %s', (_, passed, text, change) => {
   expect(finding('effect', change)).toMatchObject({ passed, value: expect.stringContaining(text) })

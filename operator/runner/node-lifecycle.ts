@@ -98,7 +98,12 @@ export function nodeLifecycle(options: NodeLifecycleOptions): Lifecycle {
   }
 }
 
-type AnswerBody = { readonly pid?: unknown; readonly lost?: unknown; readonly error?: { readonly message?: string } }
+type AnswerBody = {
+  readonly pid?: unknown
+  readonly lost?: unknown
+  readonly runningThreads?: unknown
+  readonly error?: { readonly message?: string }
+}
 
 interface Terms {
   readonly until: number
@@ -123,7 +128,11 @@ async function call(
     withinMs: CALL_TIMEOUT_MS,
     maxBytes: MAX_ANSWER_BYTES,
   })
-  const { pid, lost, error } = (tryParseJson(text) ?? {}) as AnswerBody
+  const { pid, lost, runningThreads, error } = (tryParseJson(text) ?? {}) as AnswerBody
   if (status >= 300) throw new NodeRefused(status, error?.message ?? `${method} ${url} answered ${status}`)
-  return { pid: typeof pid === 'number' ? pid : null, ...(lost !== undefined && { lost: lostDataSchema.parse(lost) }) }
+  return {
+    pid: typeof pid === 'number' ? pid : null,
+    ...(lost !== undefined && { lost: lostDataSchema.parse(lost) }),
+    ...(typeof runningThreads === 'number' && runningThreads > 0 && { runningThreads }),
+  }
 }

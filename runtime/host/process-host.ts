@@ -4,9 +4,9 @@ import { ownTimeLapse, toTrueTime } from '../../foundation/time-lapse.ts'
 import type { NodeProcess } from '../node-process.ts'
 import { inheritLeases, leaveWatches } from './hand-over.ts'
 import { combineFaults, type FaultHost } from './host.ts'
-import { forgetUnsynced, forgetWatch } from './lose-data.ts'
 import { NativeTracer } from './native.ts'
 import { realDisk } from './real-disk.ts'
+import { forgetUnsynced, forgetWatch } from './shadows.ts'
 import { Throttle, whyNoThrottle } from './throttle.ts'
 
 export interface ProcessHostOptions {

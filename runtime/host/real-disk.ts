@@ -1,4 +1,4 @@
-// The disk of a real process, as the native tracer makes it: full, slow or failing, and with a log of the writes without a sync.
+// The disk of a real process, as the native tracer makes it: full, slow or failing, and with a watch on the writes without a sync.
 import type { HostFault } from '../../api/host-faults.ts'
 import { combineFaults } from './host.ts'
 import type { NativeTracer } from './native.ts'

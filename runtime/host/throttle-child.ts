@@ -1,5 +1,5 @@
-// A child process of a node that limits its CPU time with SIGSTOP and SIGCONT: a stopped process cannot continue itself. It is in the
-// node's process group, so a pause stops it too and it cannot undo the pause. It ends with the node.
+// A child process of a node that limits its CPU time with SIGSTOP and SIGCONT: a stopped process cannot continue itself. A pause
+// stops it too, so it cannot undo the pause. It ends with the node.
 import { availableParallelism } from 'node:os'
 import { createInterface } from 'node:readline'
 import { processTree, readCpuTime, THROTTLE_NAME } from '../../foundation/process-usage.ts'

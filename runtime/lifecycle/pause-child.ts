@@ -3,6 +3,7 @@
 // the node wait. It ends with the pause, or with the node.
 import { createServer } from 'node:http'
 import { type Server, Socket } from 'node:net'
+import { freeze, thaw } from '../../foundation/freeze.ts'
 import { sendSignal, sendToGroup } from '../../foundation/signals.ts'
 import { authorizer } from '../http/authorization.ts'
 import type { FromPauseChild, ToPauseChild } from './pause-protocol.ts'
@@ -21,7 +22,8 @@ function prepare({ parent, until: first, dataDir, adminToken }: Begin) {
   /** This stays true when the request fails later: the node must never continue on files that were changed. */
   let isKilled = false
   const end = (): void => {
-    sendToGroup(parent, isKilled ? 'SIGKILL' : 'SIGCONT')
+    if (isKilled) sendToGroup(parent, 'SIGKILL')
+    else thaw(parent)
     process.exit(0)
   }
   const acts: LifecycleActions = {
@@ -56,9 +58,10 @@ function prepare({ parent, until: first, dataDir, adminToken }: Begin) {
   return {
     admin: createServer(lifecycleListener(acts, authorizer(adminToken))),
     public: createServer(livenessListener(() => {})),
-    stop: (connection: Socket | undefined) => {
-      sendToGroup(parent, 'SIGSTOP')
-      if (connection) answer(connection, { state: 'paused', until, pid: parent })
+    stop: async (connection: Socket | undefined) => {
+      connection?.on('error', () => {})
+      const runningThreads = (await freeze(parent)) || undefined
+      if (connection) answer(connection, { state: 'paused', until, pid: parent, runningThreads })
     },
   }
 }
@@ -72,7 +75,6 @@ function answer(connection: Socket, content: object): void {
     `content-length: ${body.length}`,
     'connection: close',
   ]
-  connection.on('error', () => {})
   connection.end(`${head.join('\r\n')}\r\n\r\n${body}`)
 }
 
@@ -82,7 +84,7 @@ process.on('message', (message: ToPauseChild, handle: Server | Socket | undefine
     prepared = prepare(message)
     const ready: FromPauseChild = { kind: 'ready' }
     process.send?.(ready)
-  } else if (message.kind === 'stop') prepared?.stop(handle instanceof Socket ? handle : undefined)
+  } else if (message.kind === 'stop') void prepared?.stop(handle instanceof Socket ? handle : undefined)
   else if (prepared && handle && !(handle instanceof Socket)) {
     const http = prepared[message.kind]
     handle.maxConnections = MAX_CONNECTIONS

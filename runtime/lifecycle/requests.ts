@@ -13,7 +13,7 @@
 // Times are absolute, milliseconds since the epoch, and may be years ahead. The requests are served by the running node,
 // by a node on standby, and by the child of a paused node. A request for a state that holds already succeeds. All respond
 // with {"state", "until"?, "pid"}. `pid` is the process that this request ended or stopped, null when it did not have to;
-// for GET it is the node's process, null while the node is down.
+// for GET it is the node's process, null while the node is down. A pause adds "runningThreads" if some did not stop.
 
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'

@@ -21,7 +21,7 @@ async function bytesBelow(root: string): Promise<number> {
   for (const path of paths) {
     const entry = await stat(path).catch(() => undefined)
     if (!entry?.isDirectory()) bytes += entry?.size ?? 0
-    // The undo logs for a power loss are not the node's data.
+    // The shadows of files for a power loss are not the node's data.
     else
       for (const name of (await readdir(path).catch(() => [])).slice(0, MAX_FILES - paths.length))
         if (name !== HOST_FOLDER) paths.push(join(path, name))

@@ -10,6 +10,7 @@ import { cosmosRows } from './clients/cosmos.ts'
 import { crowdBench } from './clients/crowd.ts'
 import { clientsBench } from './clients/index.ts'
 import { overheadBench } from './clients/overhead.ts'
+import { powerLossBench } from './clients/power-loss.ts'
 import { savedBench } from './clients/saved.ts'
 import { timeLapseBench } from './clients/time-lapse.ts'
 import { explore } from './explore.ts'
@@ -30,6 +31,7 @@ const benches: Readonly<Record<string, Bench>> = {
   'time-lapse': timeLapseBench,
   saved: savedBench,
   overhead: overheadBench,
+  'power-loss': powerLossBench,
   validators: crowdBench,
   simulation,
   worlds,

@@ -19,6 +19,7 @@ const pages = [
   'docs/benchmarks.md',
   'docs/attacks.md',
   'docs/clients.md',
+  'docs/machine-faults.md',
   'docs/time-lapse.md',
   'docs/saved-testnets.md',
   'test/mutants/README.md',

@@ -2,17 +2,18 @@
 // not the first process of its namespace.
 // @module-tag full
 import { type ChildProcess, spawn } from 'node:child_process'
-import { cp, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises'
+import { readdirSync, statSync } from 'node:fs'
+import { cp, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
 import { request } from 'node:http'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, describe, expect, test } from 'vitest'
 import { testnetKind } from '../../api/check/testnet.ts'
-import { HOST_FOLDER } from '../../api/host-faults.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import { NodeClient } from '../../chaos/runner/node-client.ts'
 import { buildNativeTracer, NATIVE_PROGRAM } from '../../foundation/native-build.ts'
 import { nodeLifecycle } from '../../operator/runner/node-lifecycle.ts'
+import { shadowOf } from '../../runtime/host/shadows.ts'
 import { expand } from '../../testnet/expand.ts'
 import { nodeConfigs } from '../../testnet/node-config.ts'
 import { until } from '../cluster/until.ts'
@@ -275,8 +276,11 @@ test('a node with the tracer beside its bundle loses power and has its files dam
     { signal },
   )
   await pod.until('a write has landed', async () => {
-    const logs = await readdir(join(folder, 'data', HOST_FOLDER, 'unsynced'))
-    return logs.length > 0
+    const data = join(folder, 'data')
+    return readdirSync(data, { recursive: true }).some(path => {
+      const stats = statSync(join(data, `${path}`), { bigint: true, throwIfNoEntry: false })
+      return stats && stats.size > (shadowOf(data, stats)?.size ?? stats.size)
+    })
   })
   const { pid } = await pod.untilAnswers()
   const power = await pods.kill('miner-0', { until: end, signal, loss: { kind: 'powerLoss' } })

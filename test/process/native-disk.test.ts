@@ -1,13 +1,14 @@
 // What the native tracer does to the calls and files of real processes. clients/disks.test.ts has whole testnets.
 import { execFileSync, spawn } from 'node:child_process'
-import { chmodSync, linkSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { chmodSync, linkSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import fc from 'fast-check'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { buildNativeTracer } from '../../foundation/native-build.ts'
 import { applyFileLoss } from '../../runtime/host/lose-data.ts'
 import { NativeTracer } from '../../runtime/host/native.ts'
+import { lettersOf, modelPages, pageSteps } from '../fixtures/page-model.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 
 const tracer = buildNativeTracer()
@@ -30,7 +31,10 @@ async function run(script: string, mode = 'above') {
   return {
     result: JSON.parse(output),
     counters: new NativeTracer(folder, true).counters(),
-    losePower: (laterMs = 0) => applyFileLoss(folder, { kind: 'powerLoss' }, Date.now() + laterMs),
+    losePower: (laterMs = 0) => {
+      const { watchedSince, ...lost } = applyFileLoss(folder, { kind: 'powerLoss' }, Date.now() + laterMs) ?? {}
+      return watchedSince === undefined ? undefined : lost
+    },
     read: (file: string) => readFileSync(join(folder, file), 'utf8'),
   }
 }
@@ -39,7 +43,21 @@ const WATCH = "await apply({ kind: 'powerLoss' })"
 const ATTEMPT =
   "const attempt = work => { try { work(); return 'ok' } catch (error) { return error.code ?? 'failed' } }"
 
+test.skipIf('problem' in tracer)('the tracer compiles without a warning', () => {
+  const cwd = join(import.meta.dirname, '../../native')
+  const sources = readdirSync(cwd).filter(file => file.endsWith('.c'))
+  execFileSync('cc', ['-std=gnu11', '-Wall', '-Wextra', '-Werror', '-fsyntax-only', ...sources], { cwd })
+})
+
 describe.skipIf('problem' in tracer)('a power loss', () => {
+  let pageUser: string
+  beforeAll(() => {
+    const { root, remove } = temporaryRoot()
+    pageUser = join(root, 'page-user')
+    execFileSync('cc', ['-o', pageUser, join(import.meta.dirname, '../fixtures/page-user.c')])
+    return remove
+  })
+
   /** Each begins with a file `f` that holds "old", and ends with what it must hold after the power loss. */
   const cases: Readonly<Record<string, readonly [script: string, kept: string]>> = {
     'an append': ["fs.appendFileSync(f, '1')", 'old'],
@@ -62,6 +80,14 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
     ],
     'a file outside of the data folder': [
       "fs.renameSync(f, '../' + f); fs.symlinkSync('../' + f, f); fs.appendFileSync(f, '1')",
+      'old1',
+    ],
+    'a truncation that was synced': [
+      "const d = fs.openSync(f, 'r+'); fs.ftruncateSync(d, 1); fs.fdatasyncSync(d)",
+      'o',
+    ],
+    'a truncation that fails': [
+      "try { fs.writeFileSync(f, '', { flag: 'wx' }) } catch {}; fs.writeSync(fs.openSync(f, 'as'), '1')",
       'old1',
     ],
   }
@@ -96,13 +122,50 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
       (steps, f) => `{ const f = '${f}', d = fs.openSync(f, 'w+'); synced[f] = ''; ${steps.join('; ')} }`,
     )
     const { result, losePower, read } = await run(`const synced = {}; ${WATCH}; ${scripts.join('\n')} return synced`)
-    expect(losePower()!.bytes).toBeGreaterThan(0)
+    expect(losePower()).not.toMatchObject({ bytes: 0 })
     for (const [f, steps] of files.entries()) expect(read(`${f}`), steps.join('\n')).toBe(result[f])
   })
 
-  test('keeps what the kernel would have written back, and what `sync` has covered', async () => {
+  test('leaves each page as it was at its last sync, also with mappings and with syncs of a range', async () => {
+    const steps = fc.array(fc.tuple(fc.constantFrom(...pageSteps), fc.nat(4)), { maxLength: 20, size: 'max' })
+    const files = fc.sample(steps, 200).map(modelPages)
+    const lines = files.map(({ words }, f) => `${pageUser} ${f} ${words}`)
+    const { losePower, read } = await run(`${WATCH}; sh('${lines.join(' && ')}')`)
+    losePower()
+    for (const [f, { words, onDisk }] of files.entries()) expect(lettersOf(read(`${f}`)), words).toBe(onDisk)
+  })
+
+  test('drops what is stored through a mapping from before the watch, and lets `msync` save no other file', async () => {
+    const { losePower, read } = await run(`
+      const user = spawn('${pageUser}', 'f truncate 3 map 0 store 0 wait 0 store 0 store 1 store 2 msync 1'.split(' '))
+      await once(user.stdout, 'data')
+      ${WATCH}; fs.writeFileSync('g', '1'); user.stdin.end(); await once(user, 'exit')`)
+    expect([losePower(), lettersOf(read('f')), read('g')]).toEqual([{ bytes: 8_193, files: ['f', 'g'] }, 'cf.', ''])
+  })
+
+  test('handles a mapped file of a terabyte, and any number of writes to one page', async () => {
+    const { losePower, read } = await run(`fs.writeFileSync('g', 'old'); ${WATCH}
+      sh('${pageUser} f truncate ${2 ** 28} map 0 store 0 fdatasync 0 store 0')
+      const d = fs.openSync('g', 'r+'), bytes = Buffer.alloc(2 ** 20, 1)
+      for (let count = 0; count < 600; count++) fs.writeSync(d, bytes, 0, bytes.length, 0)`)
+    expect([losePower(), read('g')]).toEqual([{ bytes: 4_096 + 2 ** 20, files: ['f', 'g'] }, 'old'])
+  })
+
+  test('stops a watched process only at calls that may change a file, and lets it and its children work on afterwards', async () => {
+    const { result, read } = await run(`${WATCH}
+      const stops = () => Number(/^voluntary_ctxt_switches:\\s+(\\d+)/m.exec(fs.readFileSync('/proc/thread-self/status', 'utf8'))[1])
+      const before = stops()
+      for (let count = 0; count < 2_000; count++) fs.existsSync('f')
+      const during = stops() - before
+      await apply()
+      fs.writeFileSync('f', '1'); sh('printf 2 >> f; TRELLIS_NATIVE_EXEMPT=1 sh -c "printf 3 >> f"')
+      return during`)
+    expect([result < 1_000, read('f')]).toEqual([true, '123'])
+  })
+
+  test('drops a write however old it is, and keeps what `sync` has covered', async () => {
     const late = await run(`${WATCH}; fs.writeFileSync('f', '1')`)
-    expect([late.losePower(30_001), late.read('f')]).toEqual([{ bytes: 0, files: [] }, '1'])
+    expect([late.losePower(3_600_000), late.read('f')]).toEqual([{ bytes: 1, files: ['f'] }, ''])
     const synced = await run(`${WATCH}; fs.writeFileSync('f', '1'); sh('sync -f .')`)
     expect([synced.losePower(), synced.read('f')]).toEqual([{ bytes: 0, files: [] }, '1'])
   })
@@ -120,11 +183,18 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
     expect([result, losePower(), read('f')]).toEqual(['EIO', { bytes: 1, files: ['f'] }, ''])
   })
 
-  test('gives up on a program whose syncs it cannot see', async () => {
-    // io_submit without requests.
-    const { result, losePower } = await run(`${WATCH}; fs.writeFileSync('f', '1'); sh('perl -e "syscall(209, 0, 0, 0)"')
-      return await apply({ kind: 'powerLoss', endsAt: Date.now() + 60_000 }).catch(error => error.message)`)
-    expect([result, losePower()]).toEqual([expect.stringContaining('Linux AIO'), undefined])
+  test.each([
+    // This is io_submit without requests.
+    ['Linux AIO', `sh('perl -e "syscall(209, 0, 0, 0)"')`],
+    [
+      'more than 512 MiB',
+      "fs.writeFileSync('g', ''); fs.truncateSync('g', 2 ** 30); sh('sync g'); fs.truncateSync('g')",
+    ],
+  ])('keeps all writes and says why when it meets %s', async (reason, script) => {
+    const { losePower, read } = await run(
+      `${WATCH}; fs.writeFileSync('f', '1'); ${script}; fs.appendFileSync('f', '2')`,
+    )
+    expect([losePower(), read('f')]).toEqual([{ bytes: 0, files: [], blind: expect.stringContaining(reason) }, '12'])
   })
 })
 

@@ -100,6 +100,7 @@ function bySamples(
   const last = digestOf(kind === 'replace' ? inside : rounds.filter(({ at }) => at >= (hit.until ?? gone)))
   const replaced = first && last ? first.pid !== last.pid || first.startedAt !== last.startedAt : null
   const successor = replaced ? 'another process runs' : 'no new process was seen'
+  if (hit.runningThreads) return [false, `kept running with ${plural(hit.runningThreads, 'thread')}`]
   if (hit.pid !== undefined) {
     // The supervisor's report counts, unless the same process answered while it should have been down.
     const answered = inside.some(({ digests, answeredAt }) => {

@@ -11,6 +11,7 @@ import { answersByNode, type ChainAnswer, chainContains, containing } from '../m
 import { losesDataBetween, type Observations } from '../observations.ts'
 import { highestFinalized } from '../phases.ts'
 import { finding, moment } from '../wording.ts'
+import { unseenWrites } from './unseen-writes.ts'
 
 const { measured, unknown } = finding('durability', 'Chain survives')
 
@@ -60,6 +61,8 @@ export function checkDurability(observations: Observations): Finding {
       `${value}; without finality a client need not have synced them, and only a limit on \`reorgDepth\` covers them`,
       fields,
     )
+  const [unseen] = unseenWrites(observations)
+  if (unseen && lost <= lostBlocks) return unknown(`durability was not measured: ${unseen}`, fields)
   return measured(lost <= lostBlocks, { value, ...fields })
 }
 

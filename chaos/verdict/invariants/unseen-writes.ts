@@ -1,0 +1,25 @@
+// Says where a power loss kept writes that a kernel might have dropped, because the tracer had not seen them.
+import { span } from '../../../foundation/format.ts'
+import type { Observations, Window } from '../observations.ts'
+
+type PowerLossHit = NonNullable<Window['record']['hits']>[number]
+
+/** Returns why the power loss of this node could drop nothing, or undefined. */
+export function whyNothingDropped({ node, lost }: PowerLossHit): string | undefined {
+  if (!lost) return `the writes of ${node} were not watched`
+  return lost.blind === undefined ? undefined : `${node} ${lost.blind}`
+}
+
+/** Returns a reason for each power loss of a node that was not watched from the beginning of the faults' schedule on. */
+export function unseenWrites({ record, windows }: Observations): string[] {
+  const scheduledAt = record.phases.find(({ phase }) => phase === 'inject')?.at ?? 0
+  const whyTooFew = ({ node, at, lost }: PowerLossHit): string | undefined => {
+    const since = lost?.watchedSince ?? 0
+    if (since <= scheduledAt) return undefined
+    return `the writes of ${node} were watched only for the last ${span(Math.max(0, at - since))} before its power loss`
+  }
+  return windows
+    .filter(({ compiled }) => compiled.traits.dropsUnsyncedWrites)
+    .flatMap(({ record }) => record.hits ?? [])
+    .flatMap(hit => whyNothingDropped(hit) ?? whyTooFew(hit) ?? [])
+}

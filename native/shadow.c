@@ -1,0 +1,263 @@
+// Keeps a shadow of each file with unsynced changes: the size that it has on the disk, and the pages that are different there.
+// runtime/host/shadows.ts writes the shadows back after a power loss.
+//
+// The tracer may be killed between any two of its own calls. So a page is written before its mark, and marks before the header.
+#include "native.h"
+#include <sys/statvfs.h>
+
+/** Each takes up to three descriptors. */
+#define MAX_SHADOWS 4096
+/** For the pages and marks of all shadows together. */
+#define MAX_BYTES (512 << 20)
+/** The size in the shadow of a file that has no unsynced change. */
+#define CLEAN UINT64_MAX
+
+/** The index of a shadow is named "DEVICE-INODE". It has this header, and then a mark of one byte for each page. */
+struct header {
+  double opened_at, size, is_mapped;
+};
+/** A SAVED page is in the image, "DEVICE-INODE.pages", at its own offset. An UNSAVED one is unchanged, or in a mapped file, zeros. */
+enum mark { UNSAVED, SAVED, ZEROS };
+
+static struct shadow {
+  dev_t device;
+  ino_t inode;
+  /** The open file keeps its inode from being reused. The image is -1 until it is needed. */
+  int file, index, image;
+  double opened_at;
+  /** The size on the disk, and the smallest that the file has had since. */
+  uint64_t size, shortest;
+  /** Any page may change without a call, so all are saved. */
+  bool is_mapped;
+  uint8_t *marks;
+  uint64_t mark_count, marked_pages;
+} shadows[MAX_SHADOWS];
+static int shadow_count;
+static uint64_t used_bytes;
+const char *shadow_problem;
+
+static const char TOO_MUCH[] = "has more than 512 MiB that it has mapped, or overwritten without a sync";
+
+static uint64_t smaller(uint64_t one, uint64_t other) { return one < other ? one : other; }
+static uint64_t pages_in(uint64_t bytes) { return bytes / PAGE_BYTES + (bytes % PAGE_BYTES != 0); }
+
+/** Returns `has_succeeded`, and notes the first failure. */
+static bool check(bool has_succeeded) {
+  static char text[128];
+  if (has_succeeded || shadow_problem) return has_succeeded;
+  snprintf(text, sizeof text, "has a file of which the tracer could not keep a copy (%s)", strerror(errno));
+  shadow_problem = text;
+  return false;
+}
+
+static bool reserve(uint64_t bytes) {
+  if (used_bytes + bytes > MAX_BYTES) shadow_problem = TOO_MUCH;
+  else used_bytes += bytes;
+  return !shadow_problem;
+}
+
+static const char *path_of(const struct shadow *shadow, const char *ending) {
+  char name[64];
+  snprintf(name, sizeof name, "%lu-%lu%s", shadow->device, shadow->inode, ending);
+  return unsynced_path(name);
+}
+
+static void write_header(const struct shadow *shadow) {
+  struct header header = {shadow->opened_at, shadow->size == CLEAN ? -1.0 : shadow->size, shadow->is_mapped};
+  if (!shadow_problem) check(pwrite(shadow->index, &header, sizeof header, 0) == sizeof header);
+}
+
+static enum mark mark_of(const struct shadow *shadow, uint64_t page) { return page < shadow->mark_count ? shadow->marks[page] : UNSAVED; }
+
+static void set_mark(struct shadow *shadow, uint64_t page, uint8_t mark) {
+  enum mark former = mark_of(shadow, page);
+  if (mark == former || shadow_problem) return;
+  if (page >= shadow->mark_count) {
+    uint64_t added = page + PAGE_BYTES - shadow->mark_count;
+    uint8_t *marks = reserve(added) ? realloc(shadow->marks, shadow->mark_count + added) : NULL;
+    if (!check(marks)) return;
+    memset(marks + shadow->mark_count, UNSAVED, added);
+    shadow->marks = marks;
+    shadow->mark_count += added;
+  }
+  if (former == UNSAVED && !reserve(PAGE_BYTES)) return;
+  if (mark == UNSAVED) used_bytes -= PAGE_BYTES;
+  shadow->marked_pages += (former == UNSAVED) - (mark == UNSAVED);
+  shadow->marks[page] = mark;
+  check(pwrite(shadow->index, &mark, 1, sizeof(struct header) + page) == 1);
+}
+
+static void unmark(struct shadow *shadow, uint64_t first, uint64_t end) {
+  for (uint64_t page = first; page < smaller(end, shadow->mark_count); page++) set_mark(shadow, page, UNSAVED);
+}
+
+static void free_marks(struct shadow *shadow) {
+  used_bytes -= shadow->mark_count + shadow->marked_pages * PAGE_BYTES;
+  free(shadow->marks);
+  shadow->marks = NULL;
+  shadow->mark_count = shadow->marked_pages = 0;
+}
+
+/** Takes the present content of the page for that on the disk. */
+static void copy_page(struct shadow *shadow, uint64_t page) {
+  static const char zeros[PAGE_BYTES];
+  char content[PAGE_BYTES] = {0}, saved[PAGE_BYTES];
+  off_t offset = page * PAGE_BYTES;
+  if (shadow_problem || !check(pread(shadow->file, content, PAGE_BYTES, offset) >= 0)) return;
+  if (memcmp(content, zeros, PAGE_BYTES) == 0) {
+    set_mark(shadow, page, shadow->is_mapped ? UNSAVED : ZEROS);
+    return;
+  }
+  if (shadow->image < 0) shadow->image = open(path_of(shadow, ".pages"), O_RDWR | O_CREAT | O_TRUNC, 0600);
+  bool is_same = mark_of(shadow, page) == SAVED && pread(shadow->image, saved, PAGE_BYTES, offset) == PAGE_BYTES &&
+                 memcmp(content, saved, PAGE_BYTES) == 0;
+  if (!is_same && check(shadow->image >= 0 && pwrite(shadow->image, content, PAGE_BYTES, offset) == PAGE_BYTES))
+    set_mark(shadow, page, SAVED);
+}
+
+static void save_page(struct shadow *shadow, uint64_t page) {
+  if (mark_of(shadow, page) == UNSAVED) copy_page(shadow, page);
+}
+
+static void mark_zeros(struct shadow *shadow, uint64_t page) { set_mark(shadow, page, ZEROS); }
+
+/** Skips the holes of the file, because a database may map a terabyte of them. */
+static void each_data_page(struct shadow *shadow, uint64_t page, uint64_t end, void (*visit)(struct shadow *, uint64_t page)) {
+  while (page < end && !shadow_problem) {
+    off_t data = lseek(shadow->file, page * PAGE_BYTES, SEEK_DATA);
+    off_t hole = data < 0 ? -1 : lseek(shadow->file, data, SEEK_HOLE);
+    if (hole < 0) {
+      check(errno == ENXIO);
+      return;
+    }
+    for (page = data / PAGE_BYTES; page < smaller(end, pages_in(hole)) && !shadow_problem; page++) visit(shadow, page);
+  }
+}
+
+static void delete_shadow(struct shadow *shadow) {
+  // Otherwise a power loss would undo what is synced. The tracees end with the tracer.
+  if (unlink(path_of(shadow, "")) < 0 && errno != ENOENT) fail("the shadow of a file cannot be deleted");
+  unlink(path_of(shadow, ".pages"));
+  close(shadow->file);
+  close(shadow->index);
+  close(shadow->image);
+  free_marks(shadow);
+  *shadow = shadows[--shadow_count];
+}
+
+void shadow_delete_all(void) {
+  while (shadow_count > 0) delete_shadow(&shadows[shadow_count - 1]);
+  used_bytes = 0;
+  shadow_problem = NULL;
+}
+
+void shadow_delete_unused(void) {
+  for (int index = shadow_count - 1; index >= 0; index--) {
+    struct stat file;
+    if (shadows[index].size == CLEAN || (fstat(shadows[index].file, &file) == 0 && file.st_nlink == 0)) delete_shadow(&shadows[index]);
+  }
+}
+
+static struct shadow *find(const struct stat *file) {
+  for (struct shadow *shadow = shadows; shadow < shadows + shadow_count; shadow++)
+    if (shadow->inode == file->st_ino && shadow->device == file->st_dev) return shadow;
+  return NULL;
+}
+
+bool has_shadow(const struct stat *file) { return find(file); }
+
+/** Returns NULL for a file that needs none, and after a failure. */
+static struct shadow *add_shadow(const char *link, const struct stat *file) {
+  if (shadow_count == MAX_SHADOWS || used_bytes > MAX_BYTES / 2) shadow_delete_unused();
+  if (shadow_count == MAX_SHADOWS) shadow_problem = "has more than 4096 files with unsynced changes";
+  if (shadow_problem || file->st_nlink == 0) return NULL;
+  int opened = open(link, O_RDONLY | O_NONBLOCK);
+  struct stat same;
+  struct statvfs disk;
+  // The descriptor may have been closed meanwhile, or its process killed.
+  if (opened < 0) check(errno == ENOENT || stat(link, &same) < 0);
+  if (fstat(opened, &same) < 0 || same.st_ino != file->st_ino || fstatvfs(opened, &disk) < 0 || disk.f_flag & ST_SYNCHRONOUS) {
+    close(opened);
+    return NULL;
+  }
+  struct shadow *shadow = &shadows[shadow_count++];
+  *shadow = (struct shadow){.device = file->st_dev, .inode = file->st_ino, .file = opened, .image = -1, .opened_at = now_ms(), .size = CLEAN};
+  shadow->index = open(path_of(shadow, ""), O_WRONLY | O_CREAT | O_TRUNC, 0600);
+  return check(shadow->index >= 0) ? shadow : NULL;
+}
+
+/** Returns the shadow of a file that is about to change, or NULL. */
+static struct shadow *begin_change(const char *link, const struct stat *file) {
+  struct shadow *shadow = find(file) ?: add_shadow(link, file);
+  if (!shadow) return NULL;
+  if (shadow->size == CLEAN) {
+    shadow->size = shadow->shortest = file->st_size;
+    write_header(shadow);
+  }
+  shadow->shortest = smaller(shadow->shortest, file->st_size);
+  return shadow;
+}
+
+void shadow_before_change(const char *link, const struct stat *file, uint64_t from, uint64_t to) {
+  struct shadow *shadow = begin_change(link, file);
+  if (!shadow || shadow->is_mapped) return;
+  to = smaller(to, shadow->size);
+  if (from >= to) return;
+  if (to - from > MAX_BYTES) shadow_problem = TOO_MUCH;
+  for (uint64_t page = from / PAGE_BYTES; page < pages_in(to) && !shadow_problem; page++) save_page(shadow, page);
+}
+
+void shadow_before_mapping(const char *link, const struct stat *file) {
+  struct shadow *shadow = begin_change(link, file);
+  if (!shadow || shadow->is_mapped) return;
+  shadow->is_mapped = true;
+  each_data_page(shadow, 0, pages_in(shadow->size), save_page);
+  write_header(shadow);
+}
+
+static void make_clean(struct shadow *shadow) {
+  shadow->size = CLEAN;
+  write_header(shadow);
+  if (shadow->mark_count == 0 || shadow_problem) return;
+  check(ftruncate(shadow->index, sizeof(struct header)) == 0 && (shadow->image < 0 || ftruncate(shadow->image, 0) == 0));
+  free_marks(shadow);
+}
+
+/** Puts a truncation on the disk. */
+static void cut(struct shadow *shadow, uint64_t size) {
+  if (size >= shadow->size) return;
+  shadow->size = size;
+  write_header(shadow);
+  unmark(shadow, pages_in(size), UINT64_MAX);
+  if (shadow->image >= 0 && !shadow_problem) check(ftruncate(shadow->image, size) == 0);
+}
+
+/** A sync of a range also saves the size of the file, and so its truncations. What was appended outside of the range becomes zeros. */
+static void sync_range(struct shadow *shadow, uint64_t from, uint64_t to) {
+  struct stat file;
+  if (shadow->size == CLEAN || !check(fstat(shadow->file, &file) == 0)) return;
+  uint64_t size = file.st_size, first = from / PAGE_BYTES, end = smaller(pages_in(to), pages_in(size));
+  if (!shadow->is_mapped && first == 0 && end == pages_in(size)) {
+    make_clean(shadow);
+    return;
+  }
+  cut(shadow, smaller(shadow->shortest, size));
+  if (shadow->is_mapped) {
+    for (uint64_t page = first; page < smaller(end, shadow->mark_count); page++)
+      if (shadow->marks[page] != UNSAVED) copy_page(shadow, page);
+    each_data_page(shadow, first, end, save_page);
+  } else {
+    uint64_t appended = pages_in(shadow->size);
+    each_data_page(shadow, appended, smaller(first, end), mark_zeros);
+    each_data_page(shadow, end > appended ? end : appended, pages_in(size), mark_zeros);
+    unmark(shadow, first, end);
+  }
+  shadow->size = shadow->shortest = size;
+  if (shadow->is_mapped || shadow->marked_pages > 0) write_header(shadow);
+  else make_clean(shadow);
+}
+
+void shadow_sync(ino_t inode, uint64_t from, uint64_t to) {
+  for (struct shadow *shadow = shadows; shadow < shadows + shadow_count; shadow++)
+    if (inode == ALL_FILES || inode == shadow->inode) sync_range(shadow, from, to);
+}
