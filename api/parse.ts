@@ -1,7 +1,7 @@
 // Parses the text of a file into typed documents, or reports all their problems at once.
 import { type Document, isScalar, LineCounter, parseAllDocuments, type YAMLError } from 'yaml'
 import type { z } from 'zod'
-import { formatPath, InputError, type Path, type Problem, type RuleViolation } from './errors.ts'
+import { formatPath, formatProblem, InputError, type Path, type Problem, type RuleViolation } from './errors.ts'
 import { didYouMean, explain, type FieldHint } from './explain.ts'
 import { API_VERSION } from './metadata.ts'
 import { placeOf } from './yaml-place.ts'
@@ -24,12 +24,22 @@ export interface Kind<T> {
   check?(value: T): RuleViolation[]
   /** The fix for a field or value that is known but does not apply at `path`. */
   readonly hint?: FieldHint
+  /** Completes a document of a file with the other files that it names, before it is checked. */
+  resolve?(plain: object): Resolution
+}
+
+export interface Resolution {
+  readonly plain: object
+  /** Why the document could not be completed. */
+  readonly violations: readonly RuleViolation[]
+  /** Returns the violation with its place in another file; undefined if its field is the document's own. */
+  problem(violation: RuleViolation): Problem | undefined
 }
 
 export interface ParsedDocument<T> {
   readonly kind: string
   readonly value: T
-  /** The document as written, without defaults. */
+  /** The document as written, with its presets and without defaults. */
   readonly plain: object
   /** The violation as a problem with its place in the file. */
   problem(violation: RuleViolation): Problem
@@ -66,9 +76,10 @@ export function parseDocuments<T>(text: string, file: string, kinds: readonly Ki
       continue
     }
     if (document.contents === null || (isScalar(document.contents) && document.contents.value === null)) continue
-    const result = parseOne(document, kinds)
-    if ('violations' in result) problems.push(...result.violations.map(problem))
-    else parsed.push({ ...result, problem })
+    const { resolution, ...result } = parseOne(document, kinds)
+    const placed = (violation: RuleViolation): Problem => resolution?.problem(violation) ?? problem(violation)
+    if ('violations' in result) problems.push(...result.violations.map(placed))
+    else parsed.push({ ...result, problem: placed })
   }
   if (problems.length > 0) throw new InputError(bounded(problems, file))
   if (parsed.length === 0) throw whole('is empty', `describe one of ${kinds.map(({ kind }) => kind).join(', ')}`)
@@ -78,7 +89,9 @@ export function parseDocuments<T>(text: string, file: string, kinds: readonly Ki
 function parseOne<T>(
   document: Document,
   kinds: readonly Kind<T>[],
-): { kind: string; value: T; plain: object } | { violations: RuleViolation[] } {
+): ({ kind: string; value: T; plain: object } | { violations: RuleViolation[] }) & {
+  resolution?: Resolution | undefined
+} {
   const violation = (path: Path, message: string, fix: string, atKey = false): { violations: RuleViolation[] } => ({
     violations: [{ path, message, fix, atKey }],
   })
@@ -100,16 +113,25 @@ function parseOne<T>(
   const kind = kinds.find(candidate => candidate.kind === head.kind)
   if (!kind) {
     if (head.kind === undefined) return violation(['kind'], 'is missing', `add \`kind: ${names[0]}\``)
+    if (head.kind === 'Preset' || names.includes('Preset'))
+      return violation(
+        ['kind'],
+        `a ${head.kind} does not belong here`,
+        "a Testnet names a Preset, in a group's `client.from`",
+      )
     return violation(
       ['kind'],
       `${JSON.stringify(head.kind)} is not a kind of ${API_VERSION}`,
       didYouMean(String(head.kind), names) ?? `choose one of ${names.join(', ')}`,
     )
   }
-  const checked = checkPlain(kind, plain)
+  const resolution = kind.resolve?.(plain)
+  if (resolution?.violations.length) return { violations: [...resolution.violations] }
+  const whole = resolution?.plain ?? plain
+  const checked = checkPlain(kind, whole)
   return 'violations' in checked
-    ? { violations: [...checked.violations] }
-    : { kind: kind.kind, value: checked.value, plain }
+    ? { violations: [...checked.violations], resolution }
+    : { kind: kind.kind, value: checked.value, plain: whole, resolution }
 }
 
 /** Checks data against the schema of its kind and, if it matches, against the rules. */
@@ -145,7 +167,11 @@ function syntaxProblem({ code, message, pos }: YAMLError, file: string, lines: L
 }
 
 function bounded(problems: readonly Problem[], file: string): Problem[] {
-  const sorted = [...problems].sort((a, b) => (a.line ?? 0) - (b.line ?? 0) || (a.column ?? 0) - (b.column ?? 0))
+  // Groups with the same preset have the same problems.
+  const distinct = new Map(problems.map(problem => [formatProblem(problem), problem]))
+  const sorted = [...distinct.values()].sort(
+    (a, b) => (a.line ?? 0) - (b.line ?? 0) || (a.column ?? 0) - (b.column ?? 0),
+  )
   if (sorted.length <= MAX_PROBLEMS) return sorted
   return [
     ...sorted.slice(0, MAX_PROBLEMS),

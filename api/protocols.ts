@@ -11,9 +11,15 @@ export const protocols = ['trellis', 'cometbft', 'cosmos', 'bitcoin', 'exec'] as
 export type Protocol = (typeof protocols)[number]
 export type ForeignProtocol = Exclude<Protocol, 'trellis'>
 
-/** Clients that clients/ describes. */
-export const clientNames = ['cometbft', 'cosmos', 'btcd', 'bitcoind', 'geth'] as const
+/** Our presets that are files in clients/presets/, like those that anybody can publish. */
+export const presetFiles = ['bitcoind', 'etcd', 'monero'] as const
+export type PresetFile = (typeof presetFiles)[number]
+export const isPresetFile = (name: unknown): name is PresetFile => presetFiles.includes(name as PresetFile)
+
+/** Our presets that are code (ADR 68). */
+export const clientNames = ['cometbft', 'cosmos', 'btcd', 'geth'] as const
 export type ClientName = (typeof clientNames)[number]
+export const presetNames = [...clientNames, ...presetFiles] as const
 /** The clients that execute the blocks of Trellis' own chain: see `chain.execution`. */
 export const executionClients = ['geth'] as const satisfies readonly ClientName[]
 /** The protocol of each client's testnets; `exec` is a program that the testnet describes. */
@@ -21,7 +27,6 @@ export const protocolOfClient = {
   cometbft: 'cometbft',
   cosmos: 'cosmos',
   btcd: 'bitcoin',
-  bitcoind: 'bitcoin',
   geth: 'trellis',
   exec: 'exec',
 } as const satisfies Record<ClientName | 'exec', Protocol>
@@ -37,7 +42,6 @@ export const usualPorts = {
   cometbft: { p2p: 26_656, api: 26_657, metrics: 26_660 },
   cosmos: { p2p: 26_656, api: 26_657, metrics: 26_660, grpc: 9_090, rest: 1_317 },
   btcd: { p2p: 18_555, api: 18_556 },
-  bitcoind: { p2p: 18_444, api: 18_443 },
   geth: { p2p: 30_303, api: 8_545, websocket: 8_546, engine: 8_551, metrics: 6_060 },
   exec: { p2p: 17_450, api: 17_451 },
 } as const satisfies Record<ClientName | 'exec', Readonly<Record<string, number>>>
@@ -50,6 +54,10 @@ const defaultClients: Readonly<Record<ForeignProtocol, ClientName | 'exec'>> = {
   exec: 'exec',
 }
 
+/** Returns the preset that is code, if the group names one. A valid Testnet names no other, because files are resolved first. */
+export const codePresetOf = (settings: ClientSettings | undefined): ClientName | undefined =>
+  isPresetFile(settings?.preset) ? undefined : settings?.preset
+
 /** Returns the preset that a group runs, or its execution client; undefined for our own chain without one. */
 export const clientNameOf = (
   {
@@ -58,14 +66,19 @@ export const clientNameOf = (
   }: { readonly protocol?: Protocol | undefined; readonly execution?: ClientName | undefined },
   settings: ClientSettings | undefined,
 ): ClientName | 'exec' | undefined =>
-  protocol === 'trellis' ? execution : (settings?.preset ?? defaultClients[protocol])
+  protocol === 'trellis' ? execution : (codePresetOf(settings) ?? defaultClients[protocol])
 
 const clientSettings = z.strictObject({
   preset: z
-    .enum(clientNames)
+    .enum(presetNames)
     .optional()
     .describe(
       'A client that Trellis knows; the other fields adjust it. Default: `cometbft` and `cosmos` for those protocols, `btcd` for bitcoin, or the client in `chain.execution`.',
+    ),
+  from: clientText
+    .optional()
+    .describe(
+      'A file of `kind: Preset`: its path relative to this file, or the name of an npm package. The other fields and `spec.chain` override its fields. For a cluster, `trellis up` and `trellis plan --resolved` replace it with them (docs/presets.md).',
     ),
   exec: execSettings
     .optional()
@@ -104,13 +117,13 @@ export const ANY_VALUE = 'x-kubernetes-preserve-unknown-fields'
 export const client = z
   .preprocess((value, context) => {
     if (typeof value !== 'string') return value
-    if (!clientNames.includes(value as ClientName))
-      context.addIssue({ code: 'invalid_value', values: [...clientNames], input: value })
+    if (!(presetNames as readonly string[]).includes(value))
+      context.addIssue({ code: 'invalid_value', values: [...presetNames], input: value })
     return { preset: value }
   }, clientSettings)
   .meta({
     title: 'a client',
-    examples: [...clientNames],
+    examples: [...presetNames],
     description:
       "The program that the nodes run, with a `chain.protocol` other than `trellis`, or their execution client (docs/clients.md). A name is short for `{ preset: NAME }`. Default: the protocol's usual client.",
     [ANY_VALUE]: true,

@@ -47,7 +47,7 @@ const chain = z.strictObject({
     .enum(protocols)
     .optional()
     .describe(
-      "The chain that the nodes run. `trellis`: Trellis' own. `cometbft`, `bitcoin`: a client of that protocol. `cosmos`: an application of the Cosmos SDK (docs/cosmos.md). `exec`: any program that `client.exec` of the groups describes (docs/clients.md). Default: `trellis`.",
+      "The chain that the nodes run. `trellis`: Trellis' own. `cometbft`, `bitcoin`: a client of that protocol. `cosmos`: an application of the Cosmos SDK (docs/cosmos.md). `exec`: any program that `client.exec` of the groups describes (docs/clients.md). Default: that of a preset in a file, or `trellis`.",
     ),
   execution: z
     .enum(executionClients)

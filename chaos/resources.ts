@@ -8,11 +8,9 @@ import type { ChaosExperiment } from './experiment/schema.ts'
 
 export type Resource = Testnet | ChaosExperiment
 
-const kinds: readonly Kind<Resource>[] = [testnetKind as Kind<Resource>, experimentKind as Kind<Resource>]
-
 /**
  * The documents of a file, distinguished by `value.kind`. `file` is used in messages only.
  * @throws InputError with the problems of all documents.
  */
-export const parseResources = (text: string, file: string): ParsedDocument<Resource>[] =>
-  parseDocuments(text, file, kinds)
+export const parseResources = (text: string, file: string, testnets = testnetKind): ParsedDocument<Resource>[] =>
+  parseDocuments(text, file, [testnets as Kind<Resource>, experimentKind as Kind<Resource>])

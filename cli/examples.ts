@@ -63,6 +63,7 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
   ],
   plan: [
     example('trellis plan examples/quickstart.yaml', 'nodes, regions, addresses, links'),
+    example('trellis plan examples/clients/etcd.yaml --resolved', 'the Testnet with the fields of its preset'),
     example(
       'trellis plan examples/partition-halves.yaml --on examples/quickstart.yaml',
       'what an experiment does to a testnet',

@@ -8,6 +8,7 @@ import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import { parseResources, type Resource } from '../chaos/resources.ts'
 import { UsageError } from './errors.ts'
 import { readInput } from './input-file.ts'
+import { testnetKindIn } from './presets.ts'
 
 const MAX_FOLDER_FILES = 200
 
@@ -96,7 +97,8 @@ export function refuse(document: ParsedDocument<Resource>, violations: readonly 
 }
 
 /** Everything in the file. Throws InputError or UsageError. */
-export const readDocuments = (file: string): ParsedDocument<Resource>[] => parseResources(readInput(file), file)
+export const readDocuments = (file: string): ParsedDocument<Resource>[] =>
+  parseResources(readInput(file), file, testnetKindIn(file))
 
 function onlyKind<T extends Resource>(
   all: readonly ParsedDocument<Resource>[],

@@ -2,11 +2,13 @@
 // would overload the machine that the test judges. What cannot be installed is named here, and its tests skip.
 import { spawnSync } from 'node:child_process'
 import pLimit from 'p-limit'
-import { type GoClientName, goClients } from '../clients/presets/index.ts'
+import type { ClientName } from '../api/protocols.ts'
+import { clients } from '../clients/presets/index.ts'
 import { goProgram } from '../foundation/go-tool.ts'
 import { canInstall, install } from '../tools/debian-packages.ts'
 import { missingPackages } from './agent/tools.ts'
 import { getParts, whyNoVm } from './agent/vm/parts.ts'
+import { debianClient } from './clients/debian.ts'
 import { lodestarProgram } from './clients/lodestar.ts'
 import { NEWEST_COMETBFT } from './clients/testnet.ts'
 import { installedKubeBinaries, kubeBinaries } from './cluster/kube-binary.ts'
@@ -32,8 +34,8 @@ async function installDebianPackages(): Promise<void> {
   await install(packages).catch((error: Error) => report({ missing: error.message }))
 }
 
-async function buildClient(name: GoClientName, version: string = goClients[name].module.version): Promise<void> {
-  const { program, module } = goClients[name]
+async function buildClient(name: ClientName, version: string = clients[name].module.version): Promise<void> {
+  const { program, module } = clients[name]
   report(await goProgram(program, { ...module, version }, log))
 }
 
@@ -44,6 +46,7 @@ const forGate = [
   () => buildClient('cometbft'),
   async () => {
     await installDebianPackages()
+    report(await debianClient('bitcoind', log))
     report(await kubeBinaries(log))
     for (const name of [...helmLines, 'actionlint'] as const) await testTool(name)
   },
@@ -54,6 +57,7 @@ const forFullTier = [
   async () => report(await pythonWith('websockets')),
   async () => report(await pythonWith('grpcio-tools')),
   async () => whyNoVm() ?? (await getParts().catch((error: Error) => report({ missing: error.message }))),
+  ...(['etcd', 'monero'] as const).map(name => async () => report(await debianClient(name, log))),
   () => buildClient('geth'),
   () => buildClient('btcd'),
   () => buildClient('cometbft', NEWEST_COMETBFT),

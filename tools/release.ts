@@ -36,7 +36,17 @@ interface Manifest {
 }
 
 /** Patterns of what the package has besides its bundles: what the command reads at run time, and the documentation. */
-const packageFiles = ['bin/trellis', 'native', 'examples', 'charts', 'schemas', 'docs', '*.md', 'LICENSE']
+const packageFiles = [
+  'bin/trellis',
+  'native',
+  'clients/presets/*.yaml',
+  'examples',
+  'charts',
+  'schemas',
+  'docs',
+  '*.md',
+  'LICENSE',
+]
 const chartArchives = { trellis: 'trellis-chart', testnet: 'trellis-testnet-chart' }
 /** The package has every other program that tools/build.mjs bundles. */
 const onlyInImages = ['operator', 'runner', 'agent']

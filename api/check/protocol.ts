@@ -9,6 +9,7 @@ import {
   type ClientName,
   type ClientSettings,
   clientNames,
+  codePresetOf,
   type ForeignProtocol,
   protocolOfClient,
 } from '../protocols.ts'
@@ -77,7 +78,7 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
               path: ['spec', 'groups', index, 'client'],
               atKey: true,
               message: "does not apply to Trellis' own chain",
-              fix: `write \`${chainFieldOf(client.preset ?? 'cometbft')}\` in spec.chain, or remove it`,
+              fix: `write \`${chainFieldOf(codePresetOf(client) ?? 'cometbft')}\` in spec.chain, or remove it`,
             },
           ],
     )
@@ -117,7 +118,6 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
     ...checkPromises(spec, protocol),
     ...checkTransactionSource(spec),
     ...checkSeeds(spec, protocol),
-    ...checkBitcoinChain(spec),
     ...given(['spec'], ownFields),
     ...(spec.network.stack === 'gossipsub' ? [] : [violation(['spec', 'network', 'stack'])]),
     ...(spec.chain.genesis.accounts.length === 0 ? [] : [violation(['spec', 'chain', 'genesis', 'accounts'])]),
@@ -170,17 +170,9 @@ function checkSeeds({ groups, network }: Testnet['spec'], protocol: ForeignProto
   return [{ path: ['spec', 'network', 'topology'], message, fix: 'remove it, or the group with `role: bootstrap`' }]
 }
 
-function checkBitcoinChain({ chain, groups }: Testnet['spec']): RuleViolation[] {
-  const isCore = groups.map(({ client }) => client?.preset === 'bitcoind')
-  if (chain.protocol !== 'bitcoin' || new Set(isCore).size === 1) return []
-  const message =
-    'btcd and bitcoind have no common chain: btcd deletes `regtest` at every start, and bitcoind has no `simnet`'
-  return [{ path: ['spec', 'groups', isCore.indexOf(true), 'client'], message, fix: 'give all groups the same preset' }]
-}
-
 /** A client speaks the protocol of the testnet, and one without a preset is described. */
 function checkClient(client: ClientSettings | undefined, at: Path, protocol: ForeignProtocol): RuleViolation[] {
-  const name = client?.preset
+  const name = codePresetOf(client)
   const presets = clientNames.filter(name => protocolOfClient[name] === protocol)
   if (protocol === 'exec' && !client?.exec)
     return [

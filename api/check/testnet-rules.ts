@@ -191,7 +191,8 @@ const network: readonly Rule[] = [
   {
     path: 'spec',
     rule: `${SHAPE} != 'discovered' || ${isForeignInCel} || has(self.chain.execution) || ${nodes} == 1 || self.groups.exists(g, g.role == 'bootstrap')`,
-    message: 'nodes cannot find each other: add a group of role bootstrap, or a static topology',
+    message:
+      'nodes cannot find each other: add a group of role bootstrap, or a static topology; if a group names a preset file, apply what `trellis plan FILE --resolved` prints',
     fieldPath: '.groups',
   },
   {

@@ -16,12 +16,15 @@ import { checkPeers } from './peers.ts'
 import { checkPlatform } from './platform.ts'
 import { checkProtocol } from './protocol.ts'
 import { checkReachable } from './reachable.ts'
+import { checkResolved } from './resolved.ts'
 import { checkStack } from './stack.ts'
 import { checkSync } from './sync.ts'
 import { checkTwins } from './twins.ts'
 
 /** All violations of a Testnet that matches the schema. */
 export function checkTestnet(testnet: Testnet): RuleViolation[] {
+  const unresolved = checkResolved(testnet)
+  if (unresolved.length > 0) return unresolved
   return [
     ...checkGroups(testnet),
     ...checkJoins(testnet),

@@ -1,6 +1,7 @@
 // trellis fetch CLIENT: builds the program of a client of another project, once for this machine.
 import { Argument, type Command, InvalidArgumentError } from 'commander'
-import { type GoClientName, goClients } from '../../clients/presets/index.ts'
+import type { ClientName } from '../../api/protocols.ts'
+import { clients } from '../../clients/presets/index.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
@@ -12,9 +13,9 @@ export function addFetch(program: Command, terminal: Terminal): void {
     .description(
       'Builds a client of another project from its source, in a version that Trellis was tested with, once for this machine. `trellis up` then finds it. For `cosmos` that is `exampled`, a small Cosmos SDK chain. A program of the same name in PATH comes first. Needs Go. Prints the path of the program: for another version, write it into `client.command` of a group, or into `replace.command` of a fault.',
     )
-    .addArgument(new Argument('<client>').choices(Object.keys(goClients)))
+    .addArgument(new Argument('<client>').choices(Object.keys(clients)))
     .argument('[version]', 'another version, such as v0.38.27', versionOf)
-    .action((name: GoClientName, version: string | undefined) => fetchClient(name, version, terminal))
+    .action((name: ClientName, version: string | undefined) => fetchClient(name, version, terminal))
 }
 
 /** Returns the version as Go writes versions. */
@@ -23,8 +24,8 @@ function versionOf(text: string): string {
   throw new InvalidArgumentError('Write it like v1.2.3.')
 }
 
-async function fetchClient(name: GoClientName, version: string | undefined, terminal: Terminal): Promise<void> {
-  const { program, module } = goClients[name]
+async function fetchClient(name: ClientName, version: string | undefined, terminal: Terminal): Promise<void> {
+  const { program, module } = clients[name]
   if (version && module.path.startsWith('./'))
     throw new UsageError(`${program} is part of Trellis and has no other versions`, `run \`trellis fetch ${name}\``)
   const progress = stderrProgress(terminal.live)

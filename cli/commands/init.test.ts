@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { z } from 'zod'
-import { clientNames } from '../../api/protocols.ts'
+import { presetNames } from '../../api/protocols.ts'
 import { plain } from '../../foundation/theme.ts'
 import { main } from '../program.ts'
 
@@ -27,7 +27,7 @@ async function trellis(...args: string[]): Promise<{ code: number; text: string 
 /** The comment marks of the lines that hold YAML, which the files offer as options. */
 const OPTIONAL_LINE = /^( +)# (?=(- | {2}[a-z -]|(network|command|submit|prepare|lostTransactions):))/gm
 
-test.each(['trellis', ...clientNames, 'exec'])(
+test.each(['trellis', ...presetNames, 'exec'])(
   'writes files for %s that plan and their schemas accept',
   async client => {
     const folder = join(home, 'new')

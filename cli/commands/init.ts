@@ -2,8 +2,8 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Command, Option } from 'commander'
-import { clientNames } from '../../api/protocols.ts'
-import { goClients } from '../../clients/presets/index.ts'
+import { presetNames } from '../../api/protocols.ts'
+import { clients } from '../../clients/presets/index.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
@@ -28,9 +28,9 @@ export function addInit(program: Command, terminal: Terminal): void {
     .addOption(
       new Option(
         '--client <name>',
-        `what the nodes run: trellis, ${clientNames.join(', ')}, or exec for any other program`,
+        `what the nodes run: trellis, ${presetNames.join(', ')}, or exec for any other program`,
       )
-        .choices(['trellis', ...clientNames, 'exec'])
+        .choices(['trellis', ...presetNames, 'exec'])
         .default('trellis'),
     )
     .action((folder: string | undefined = '.', { client }: { client: StarterClient }) => {
@@ -63,7 +63,7 @@ function writeNewFiles(folder: string, files: Readonly<Record<string, string>>):
 
 function describeNextSteps(folder: string, client: StarterClient, program: string): string {
   const [testnet, experiment] = [join(folder, starterFiles.testnet), join(folder, starterFiles.experiment)]
-  const isFetched = client in goClients
+  const isFetched = client in clients
   const commands = [
     ...(isFetched ? [['fetch', client]] : []),
     ['up', testnet, '--detach'],
@@ -76,7 +76,7 @@ function describeNextSteps(folder: string, client: StarterClient, program: strin
       ? `Put your own commands into ${testnet}; ${example} is a working example. Then run:`
       : isFetched || client === 'trellis'
         ? 'Next, run:'
-        : `With ${client} in your PATH, run:`
+        : `With ${client === 'monero' ? 'monerod' : client} in your PATH, run:`
   return [
     `Wrote ${testnet} and ${experiment}, and their schemas for your editor.`,
     lead,

@@ -20,6 +20,7 @@ import { addPlaceOptions, clusterOf, driverOf, type PlaceOptions } from './place
 interface PlanOptions extends PlaceOptions, Pick<ReportOptions, 'report' | 'reportJson' | 'junit'> {
   readonly name?: string
   readonly on?: string
+  readonly resolved?: boolean
   readonly output?: Format
 }
 
@@ -33,6 +34,7 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
       ),
   )
     .option('--name <name>', 'use another name, as with `up`')
+    .option('--resolved', 'only print the Testnet with the fields of its presets, for kubectl, Helm or Argo CD')
     .option('--on <testnet>', 'the testnet for an experiment: a file, or the name of one on this machine')
     .option('--report <file>', 'check that `chaos run` could write its HTML report there')
     .option('--report-json <file>', 'the same for the verdict as JSON')
@@ -40,6 +42,11 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
     .addOption(outputOption(['table', 'wide', 'yaml', 'json']))
     .action(async (file: string, options: PlanOptions) => {
       const documents = readDocuments(file)
+      if (options.resolved) {
+        const { testnet, written } = readTestnetFile(file, options.name, documents)
+        const { apiVersion, kind } = testnet
+        return terminal.out(encode({ apiVersion, kind, ...written }, options.output === 'json' ? 'json' : 'yaml'))
+      }
       checkReports(options)
       if (documents.every(({ kind }) => kind === 'ChaosExperiment'))
         return experimentPlan(file, documents, options, terminal, setExit)

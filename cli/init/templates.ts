@@ -1,10 +1,10 @@
 // The commented files that `trellis init` writes. Pure.
 import { chainFieldOf } from '../../api/check/protocol.ts'
 import { API_VERSION } from '../../api/metadata.ts'
-import { type ClientName, protocolOfClient } from '../../api/protocols.ts'
+import { type ClientName, isPresetFile, type PresetFile } from '../../api/protocols.ts'
 
 /** `trellis` is our own node. */
-export type StarterClient = 'trellis' | ClientName | 'exec'
+export type StarterClient = 'trellis' | ClientName | PresetFile | 'exec'
 
 export const STARTER_NAME = 'mynet'
 export const starterFiles = {
@@ -40,22 +40,26 @@ const EXEC_CLIENT = `      client:
           # Optional: runs before the first start.
           # prepare: [[./mychaind, init, --home, '{home}']]`
 
-const presetClient = (client: ClientName): string => `      client:
+const presetClient = (client: ClientName | PresetFile): string => `      client:
         preset: ${client}
         # Your own build, which takes the same arguments:
         # command: ./build/${client === 'cosmos' ? 'mychaind' : client}`
 
 const clientGroups = (
-  client: ClientName | 'exec',
+  client: Exclude<StarterClient, 'trellis'>,
 ): string => `    # Produces blocks. The nodes are called validator-0 to validator-3.
     - name: validator
       role: validator
       count: 4
 ${client === 'exec' ? EXEC_CLIENT : presetClient(client)}`
 
+const chainLines = (client: Exclude<StarterClient, PresetFile>): string => `  chain:
+    ${client === 'trellis' ? 'protocol: trellis' : chainFieldOf(client)}
+    # The mean time between blocks${client === 'exec' ? ' that your chain has' : ''}.
+    blockInterval: ${client === 'btcd' ? '2s' : '1s'}`
+
 /** Returns the text of the testnet's file. */
 export function renderStarterTestnet(client: StarterClient): string {
-  const isBitcoin = client !== 'trellis' && protocolOfClient[client] === 'bitcoin'
   return `# yaml-language-server: $schema=./${starterFiles.testnetSchema}
 # The network to run. An editor with YAML support completes and explains every field.
 apiVersion: ${API_VERSION}
@@ -63,10 +67,7 @@ kind: Testnet
 metadata:
   name: ${STARTER_NAME}
 spec:
-  chain:
-    ${client === 'trellis' ? 'protocol: trellis' : chainFieldOf(client)}
-    # The mean time between blocks${client === 'exec' ? ' that your chain has' : ''}.
-    blockInterval: ${isBitcoin ? '2s' : '1s'}
+${isPresetFile(client) ? '  # The preset brings the block interval and the promises of its chain. `chain` overrides them.' : chainLines(client)}
   # To make every link as slow as a real one:
   # network:
   #   links:

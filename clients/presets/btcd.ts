@@ -25,8 +25,8 @@ function backoff(ms: number): number {
   return wait
 }
 
-/** The methods of btcd and Bitcoin Core that stop a node, change its peers, its clock or its choice of blocks, or use its files. */
-export const closedMethods = [
+/** The methods that stop a node, change its peers, its clock or its choice of blocks, or use its files. */
+const closedMethods = [
   ...['stop', 'debuglevel', 'logging', 'setmocktime', 'mockscheduler', 'echoipc'],
   ...['node', 'addnode', 'disconnectnode', 'addconnection', 'addpeeraddress', 'sendmsgtopeer'],
   ...['setban', 'clearbanned', 'setnetworkactive'],

@@ -129,15 +129,11 @@ export interface Client<Port extends string = never> {
   readonly canary?: (runAt: number, index: number) => Promise<Uint8Array>
 }
 
-/** A client that Trellis describes. */
-export interface Preset<Port extends string = never> extends Client<Port> {
+/** A client that Trellis describes in code, and that `trellis fetch` builds from its Go module. */
+export interface GoPreset<Port extends string = never> extends Client<Port> {
   readonly name: ClientName
   /** Returns the promises that these settings change, compared with those of the protocol. */
   readonly promises?: (settings: ClientSettings) => Partial<ChainPromises>
   readonly canary: NonNullable<Client['canary']>
-}
-
-/** A client that `trellis fetch` builds from its Go module. */
-export interface GoPreset<Port extends string = never> extends Preset<Port> {
   readonly module: { readonly path: string; readonly version: string; readonly takes: string }
 }

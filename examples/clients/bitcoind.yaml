@@ -1,11 +1,14 @@
-# Four bitcoind nodes that produce blocks, and one that does not. Needs Bitcoin Core's bitcoind in PATH:
+# Four miners and a full node of Litecoin Core (Debian: litecoind), which has the options and the API of bitcoind.
 #   trellis up examples/clients/bitcoind.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata:
   name: bitcoind
 spec:
-  chain: { protocol: bitcoin, blockInterval: 2s }
   groups:
-    - { name: miner, role: miner, count: 4, client: bitcoind }
-    - { name: full, role: full, client: bitcoind }
+    - name: miner
+      role: miner
+      count: 4
+      # Once its extension blocks are active, Litecoin builds no block without a transaction for them.
+      client: &litecoin { preset: bitcoind, command: litecoind, args: ['-vbparams=mweb:0:0'] }
+    - { name: full, role: full, client: *litecoin }

@@ -1,6 +1,5 @@
 // The limits and checks that the user sets for every run of a search.
 import { dirname } from 'node:path'
-import { testnetKind } from '../../api/check/testnet.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { type Kind, type ParsedDocument, parseDocuments } from '../../api/parse.ts'
 import { checkLimits } from '../../chaos/experiment/check-limits.ts'
@@ -13,6 +12,7 @@ import { UsageError } from '../errors.ts'
 import { readInput } from '../input-file.ts'
 import type { HostInput } from '../library/protocol.ts'
 import { withPrograms } from '../local/programs.ts'
+import { testnetKindIn } from '../presets.ts'
 import { assertSimulatedFaults } from '../simulated/driver.ts'
 import type { CommonSettings, SearchedTestnet } from './settings.ts'
 
@@ -32,7 +32,9 @@ export function readLimits(
   const header = { apiVersion: API_VERSION, kind: limitsKind.kind, metadata: { name: 'limits' } }
   const [file, text] =
     typeof input === 'string' ? [input, readInput(input)] : ['limits', JSON.stringify({ ...header, spec: input })]
-  const found = parseDocuments(text, file, [limitsKind, testnetKind]).find(({ kind }) => kind === limitsKind.kind)
+  const found = parseDocuments(text, file, [limitsKind, testnetKindIn(file)]).find(
+    ({ kind }) => kind === limitsKind.kind,
+  )
   if (!found) throw new UsageError(`${file} contains no ChaosExperiment`, 'give --limits a file with one')
   const parsed = found as ParsedDocument<ChaosExperiment>
   const { spec } = parsed.value

@@ -10,6 +10,7 @@ import { MAX_TIME_LAPSE } from '../../foundation/time-lapse.ts'
 import { type ExperimentFile, readDocuments, readExperimentFile, refuse } from '../documents.ts'
 import { UsageError } from '../errors.ts'
 import type { HostInput } from '../library/protocol.ts'
+import { testnetKindIn } from '../presets.ts'
 
 const text = z.string().optional()
 export const withinSchema = duration({ min: '100ms', max: '24h' })
@@ -52,13 +53,17 @@ interface ReadInput {
 /** Parses a file, or an object in which `apiVersion` and `kind` may be left out. @throws InputError, UsageError */
 export function readHostInput(input: HostInput, kind: Resource['kind']): ReadInput {
   if (typeof input === 'string') return { file: input, documents: readDocuments(input) }
-  // An object has no lines.
-  const unplaced = ({ line: _line, column: _column, ...problem }: Problem): Problem => problem
+  const file = join(process.cwd(), `(${kind} object)`)
+  // An object has no lines, but its presets have.
+  const unplaced = ({ line, column, ...problem }: Problem): Problem =>
+    problem.file === kind || line === undefined || column === undefined ? problem : { ...problem, line, column }
   try {
-    const documents = parseResources(JSON.stringify({ apiVersion: API_VERSION, kind, ...input }), kind).map(
-      (document): ParsedDocument<Resource> => ({ ...document, problem: each => unplaced(document.problem(each)) }),
-    )
-    return { file: join(process.cwd(), `(${kind} object)`), documents }
+    const documents = parseResources(
+      JSON.stringify({ apiVersion: API_VERSION, kind, ...input }),
+      kind,
+      testnetKindIn(file),
+    ).map((document): ParsedDocument<Resource> => ({ ...document, problem: each => unplaced(document.problem(each)) }))
+    return { file, documents }
   } catch (error) {
     throw error instanceof InputError ? new InputError(error.problems.map(unplaced)) : error
   }

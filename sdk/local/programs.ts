@@ -7,7 +7,7 @@ import { runsClients, type Testnet } from '../../api/testnet.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import type { ProgramFinder } from '../../chaos/faults/fault-type.ts'
 import { typesIn } from '../../chaos/faults/table.ts'
-import { goClients } from '../../clients/presets/index.ts'
+import { clients } from '../../clients/presets/index.ts'
 import { builtProgram } from '../../foundation/cache-folder.ts'
 import { nodeProgram } from '../../local/program.ts'
 import type { ProvisionOptions } from '../../local/provision.ts'
@@ -88,7 +88,7 @@ export const programsOf = (
       if (isExecutable(path)) return path
       throw new UsageError(`group ${group}: ${path} is not a program`, 'correct `client` of the group, or build it')
     }
-    const preset = Object.values(goClients).find(client => client.program === program)
+    const preset = Object.values(clients).find(client => client.program === program)
     const found = findInPath(program, env) ?? (preset && builtProgram(program, preset.module.version))
     if (found) return found
     throw new UsageError(

@@ -9,13 +9,17 @@ import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { $ } from 'zx'
-import type { ClientName, ClientSettings } from '../../api/protocols.ts'
+import { parseDocuments } from '../../api/parse.ts'
+import type { ClientName } from '../../api/protocols.ts'
 import { fileTexts } from '../../clients/presets/files.ts'
 import { clients } from '../../clients/presets/index.ts'
 import { createMethodFilter } from '../../clients/sidecar/method-filter.ts'
 import { isListening } from '../../clients/sidecar/ports.ts'
 import { goProgram } from '../../foundation/go-tool.ts'
-import { hasClient, settingsOf } from './testnet.ts'
+import { testnetKindIn } from '../../sdk/presets.ts'
+import { expand } from '../../testnet/expand.ts'
+import { sidecarConfigs } from '../../testnet/sidecar-config.ts'
+import { clientYaml, hasClient, settingsOf } from './testnet.ts'
 
 const patiently = { interval: 500, timeout: 120_000 }
 const CLOSED = 'is closed to other pods'
@@ -24,9 +28,8 @@ const AUTH = 'trellis:a-password'
 const host = '127.0.0.44'
 const listen = { host, p2p: 24_440, api: 24_441, websocket: 24_442, engine: 24_443, metrics: 24_444, grpc: 0, rest: 0 }
 
-/** Starts the client, and returns the address of a filter before each of its ports. */
-async function start(name: ClientName, args: readonly string[] = []) {
-  const home = mkdtempSync(join(tmpdir(), 'trellis-closed-'))
+/** Returns the commands, the files and the closed methods of a node of a preset that is code. */
+async function launchOfCode(name: ClientName, home: string) {
   const key = { seed: '1'.repeat(64), publicKey: '1'.repeat(64) }
   const validators = [{ name: 'b', publicKey: '2'.repeat(64), weight: 1 }]
   const chain = {
@@ -40,16 +43,34 @@ async function start(name: ClientName, args: readonly string[] = []) {
   const client = clients[name]
   const node = { name: 'a', home, password: 'a-password', chain, keys: { network: key }, listen, peers: [] }
   const launch = client.launch(node)
-  for (const [path, text] of Object.entries(fileTexts(launch.files))) {
+  const built = await goProgram(client.program, client.module, console.log)
+  const program = 'program' in built ? built.program : client.program
+  const [command = [], ...prepare] = [launch.args, ...(launch.prepare ?? [])].map(args => [program, ...args])
+  return { command, prepare, env: {}, files: fileTexts(launch.files), filter: { ...client, tls: launch.tls } }
+}
+
+/** Returns the same for the file of bitcoind. */
+function launchOfBitcoind(home: string) {
+  const client = { ...JSON.parse(settingsOf('bitcoind')), files: { 'bitcoin.conf': { rpcpassword: 'a-password' } } }
+  const yaml = clientYaml('bitcoind', 'net', `    - ${JSON.stringify({ name: 'a', role: 'miner', client })}`)
+  const expanded = expand(parseDocuments(yaml, 'net.yaml', [testnetKindIn('net.yaml')])[0]!.value)
+  const addresses = new Map([
+    ['a-0', { host, p2p: 1, http: 2, admin: 3, client: { p2p: listen.p2p, api: listen.api } }],
+  ])
+  return sidecarConfigs(expanded, { addresses, dataDirOf: () => home, commandOf: (_, words) => [...words] })[0]!.client
+}
+
+/** Starts the client, and returns the address of a filter before each of its ports. */
+async function start(name: ClientName | 'bitcoind', args: readonly string[] = []) {
+  const home = mkdtempSync(join(tmpdir(), 'trellis-closed-'))
+  const launch = name === 'bitcoind' ? launchOfBitcoind(home) : await launchOfCode(name, home)
+  for (const [path, text] of Object.entries(launch.files)) {
     mkdirSync(dirname(join(home, path)), { recursive: true })
     writeFileSync(join(home, path), text)
   }
-  const settings: Partial<ClientSettings> = name === 'bitcoind' ? JSON.parse(settingsOf(name)) : {}
-  const built = name === 'bitcoind' ? undefined : await goProgram(client.program, clients[name].module, console.log)
-  const program = settings.command ?? (built && 'program' in built ? built.program : client.program)
-  const options = { env: { ...process.env, ...settings.env, HOME: home }, stdio: 'ignore' } as const
-  for (const command of launch.prepare ?? []) spawnSync(program, command, options)
-  const child = spawn(program, [...launch.args, ...args], options)
+  const options = { env: { ...process.env, ...launch.env, HOME: home }, stdio: 'ignore' } as const
+  for (const [program = '', ...words] of launch.prepare) spawnSync(program, words, options)
+  const child = spawn(launch.command[0]!, [...launch.command.slice(1), ...args], options)
   const ended = once(child, 'exit')
   onTestFinished(async () => {
     child.kill('SIGKILL')
@@ -58,8 +79,9 @@ async function start(name: ClientName, args: readonly string[] = []) {
   })
   return async (port: number): Promise<string> => {
     await expect.poll(() => isListening(host, port), patiently).toBe(true)
-    const tls = launch.tls && { certificate: join(home, launch.tls.certificate), key: join(home, launch.tls.key) }
-    const filter = createMethodFilter({ host, port, closedMethods: client.closedMethods ?? [], tls })
+    const { closedMethods = [], tls: files } = launch.filter!
+    const tls = files && { certificate: join(home, files.certificate), key: join(home, files.key) }
+    const filter = createMethodFilter({ host, port, closedMethods, tls })
     await once(filter.listen({ host: '127.0.0.1', port: 0 }), 'listening')
     onTestFinished(() => void filter.close())
     return `127.0.0.1:${(filter.address() as AddressInfo).port}`
@@ -101,7 +123,14 @@ for (const name of ['btcd', 'bitcoind'] as const)
       const address = await (await start(name))(listen.api)
       const rpc = `${name === 'btcd' ? 'https' : 'http'}://${address}`
       const ask = (method: string) => post(rpc, call(method, '1.0'), '-u', AUTH)
-      for (const method of ['stop', 'node', 'addnode', 'generate', 'generatetoaddress', 'invalidateblock'])
+      for (const method of [
+        'stop',
+        name === 'btcd' ? 'node' : 'disconnectnode',
+        'addnode',
+        'generate',
+        'generatetoaddress',
+        'invalidateblock',
+      ])
         expect(await ask(method)).toContain(CLOSED)
       await expect.poll(() => ask('getblockcount'), patiently).toContain('"result":0')
       expect(await post(rpc, call('getblockcount'), '-w', '%{http_code}')).toMatch(/401$/)

@@ -1,12 +1,10 @@
 // What tests of testnets of other projects' clients share.
 
-import { spawnSync } from 'node:child_process'
 import { copyFileSync, readFileSync } from 'node:fs'
-import { machine } from 'node:os'
 import { join } from 'node:path'
 import { parse } from 'yaml'
 import { chainFieldOf } from '../../api/check/protocol.ts'
-import type { ClientName, ClientSettings } from '../../api/protocols.ts'
+import { type ClientName, isPresetFile, type PresetFile } from '../../api/protocols.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { clients } from '../../clients/presets/index.ts'
 import { builtProgram } from '../../foundation/cache-folder.ts'
@@ -16,15 +14,15 @@ import { findByArgument } from '../../local/process-identity.ts'
 import { findInPath } from '../../sdk/shell-line.ts'
 import installTools from '../agent/tools.setup.ts'
 import type { CommandLine } from '../local/command-line.ts'
-import { cachedPackages } from '../support/cached-packages.ts'
+import { debianClient } from './debian.ts'
 
 /** The version that runs beside the pinned one in a testnet of two versions. */
 export const NEWEST_COMETBFT = 'v0.40.1'
 
 /** Builds the client if necessary. False, with the reason in the log, where that is impossible. */
-export async function hasClient(name: ClientName | 'exec'): Promise<boolean> {
+export async function hasClient(name: ClientName | PresetFile | 'exec'): Promise<boolean> {
   if (name === 'exec') return true
-  if (name === 'bitcoind') return await hasBitcoind()
+  if (isPresetFile(name)) return await hasDebianClient(name)
   const { program, module } = clients[name]
   const found = await goProgram(program, module, line => console.log(line))
   return 'program' in found || skipped(found.missing)
@@ -37,32 +35,13 @@ export function copyProgram({ folder }: CommandLine, name: 'cometbft' | 'geth', 
   return './client'
 }
 
-/** Debian 12 has no Bitcoin Core, but Litecoin Core, a fork with the same options and API. */
-const litecoinPackages = [
-  'litecoind',
-  'libboost-filesystem1.74.0',
-  'libboost-thread1.74.0',
-  'libdb5.3++',
-  'libevent-2.1-7',
-  'libevent-core-2.1-7',
-  'libevent-pthreads-2.1-7',
-  'libfmt9',
-  'libleveldb1d',
-  'libminiupnpc17',
-  'libsnappy1v5',
-]
-let bitcoind: Partial<ClientSettings> = { preset: 'bitcoind' }
+const debianClients = new Map<PresetFile, object>()
 
-async function hasBitcoind(): Promise<boolean> {
-  if (findInPath('bitcoind', process.env)) return true
-  const found = await cachedPackages(litecoinPackages, line => console.log(line))
+async function hasDebianClient(name: PresetFile): Promise<boolean> {
+  const found = await debianClient(name, line => console.log(line))
   if ('missing' in found) return skipped(found.missing)
-  const command = join(found.folder, 'usr/lib/litecoin/litecoind')
-  const env = { LD_LIBRARY_PATH: join(found.folder, `usr/lib/${machine()}-linux-gnu`) }
-  // Once its extension blocks are active, it builds no block without a transaction for them.
-  bitcoind = { preset: 'bitcoind', command, env, args: ['-vbparams=mweb:0:0'] }
-  const { status, stderr } = spawnSync(command, ['-version'], { env, encoding: 'utf8' })
-  return status === 0 || skipped(`litecoind does not run: ${stderr}`)
+  debianClients.set(name, found.client)
+  return true
 }
 
 /** Installs the tools of the kernel if necessary. False, with the reason in the log, where clients get no namespaces. */
@@ -79,8 +58,8 @@ export function skipped(reason: string): false {
 }
 
 /** `client` of a group, once `hasClient` has found it. For `exec` that of the example, whose scripts are beside it. */
-export function settingsOf(client: ClientName | 'exec'): string {
-  if (client === 'bitcoind') return JSON.stringify(bitcoind)
+export function settingsOf(client: ClientName | PresetFile | 'exec'): string {
+  if (isPresetFile(client)) return JSON.stringify(debianClients.get(client))
   if (client !== 'exec') return client
   const example = parse(readFileSync(`${examples}/exec.yaml`, 'utf8')) as Testnet
   return JSON.stringify(example.spec.groups[0]!.client).replaceAll('"./', `"${examples}/`)
@@ -89,7 +68,7 @@ const examples = join(import.meta.dirname, '../../examples/clients')
 
 /** Unless `chaos` is given, the sidecars inject the faults also where the tests run as root. */
 export const clientYaml = (
-  client: ClientName | 'exec',
+  client: ClientName | PresetFile | 'exec',
   name: string,
   groups: string,
   chaos: Testnet['spec']['chaos'] = { kernel: false },
@@ -97,7 +76,7 @@ export const clientYaml = (
 kind: Testnet
 metadata: { name: ${name} }
 spec:
-  chain: { ${chainFieldOf(client)}, ${client === 'geth' ? 'blockInterval: 1s, finality: { checkpointInterval: 4 }' : 'blockInterval: 500ms'} }
+  chain: { ${chainFieldOf(isPresetFile(client) ? 'exec' : client)}, ${client === 'geth' ? 'blockInterval: 1s, finality: { checkpointInterval: 4 }' : 'blockInterval: 500ms'} }
   chaos: ${JSON.stringify(chaos)}
   groups:
 ${groups}

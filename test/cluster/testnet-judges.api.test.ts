@@ -56,7 +56,7 @@ const refusedEarlier: ReadonlySet<string> = new Set([
   'a client without commands',
   'a client that cannot be asked',
   'another word for the status command',
-  'btcd beside Bitcoin Core',
+  'a preset that was not resolved',
   'an unknown placeholder',
   'blocks that need transactions, without a command that sends one',
 ])

@@ -1,6 +1,6 @@
 import { expect, expectTypeOf, test } from 'vitest'
 import { z } from 'zod'
-import type { ClientName, ClientSettings } from '../../api/protocols.ts'
+import type { ClientName, ClientSettings, PresetFile } from '../../api/protocols.ts'
 import type { testnetSchema } from '../../api/testnet.ts'
 import { bytes, duration } from '../../api/units.ts'
 import type { experimentSchema } from '../../chaos/experiment/schema.ts'
@@ -44,6 +44,6 @@ test('the generated types are those that the parser accepts', () => {
   expectTypeOf<ExperimentInput>().toExtend<Complete<ExperimentDocument>>()
 
   type Client = Complete<NonNullable<TestnetDocument['spec']['groups'][number]['client']>>
-  expectTypeOf<Client>().toExtend<Complete<ClientName | ClientSettings>>()
-  expectTypeOf<Complete<ClientName | ClientSettings>>().toExtend<Client>()
+  expectTypeOf<Client>().toExtend<Complete<ClientName | PresetFile | ClientSettings>>()
+  expectTypeOf<Complete<ClientName | PresetFile | ClientSettings>>().toExtend<Client>()
 })

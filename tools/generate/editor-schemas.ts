@@ -1,7 +1,7 @@
 // Generates the JSON Schemas for editors in schemas/, and from them the types of the library's documents.
 import { compile, type JSONSchema } from 'json-schema-to-typescript'
 import type { z } from 'zod'
-import { ANY_VALUE, clientNames } from '../../api/protocols.ts'
+import { ANY_VALUE, presetNames } from '../../api/protocols.ts'
 import { testnetSchema } from '../../api/testnet.ts'
 import { RANGE } from '../../api/units.ts'
 import { experimentSchema } from '../../chaos/experiment/schema.ts'
@@ -62,7 +62,7 @@ function withStandardKeywords(node: FieldSchema): FieldSchema {
   if (!isOpen || !node.properties) return standard
   // zod describes only the long form of a client, into which the parser turns a name.
   const { description, examples: _examples, ...longForm } = standard
-  return { description, anyOf: [{ type: 'string', enum: clientNames }, longForm] }
+  return { description, anyOf: [{ type: 'string', enum: presetNames }, longForm] }
 }
 
 /** Returns the schema with each schema directly below it changed. `field` is the name of a property. */

@@ -1,0 +1,153 @@
+// The kind Preset, and how the presets that a Testnet names become part of it (docs/presets.md). sdk/presets.ts reads the files.
+import { z } from 'zod'
+import { formatPath, type Path, type Problem, type RuleViolation } from './errors.ts'
+import { valueAt } from './explain.ts'
+import { documentHeader, objectName } from './metadata.ts'
+import type { Kind, Resolution } from './parse.ts'
+import { isPresetFile } from './protocols.ts'
+
+type Fields = Readonly<Record<string, unknown>>
+
+/** The fields of both parts are checked in the Testnet, which may complete them. */
+const presetSchema = z.strictObject({
+  ...documentHeader('Preset', objectName(63, 'besu')),
+  spec: z.strictObject({ chain: z.looseObject({}).default({}), client: z.looseObject({}) }),
+})
+export const presetKind: Kind<z.infer<typeof presetSchema>> = { kind: 'Preset', schema: presetSchema }
+
+export interface PresetLayer {
+  readonly chain: Fields
+  readonly client: Fields
+  /** Returns the violation with its place in the preset's file. */
+  problem(violation: RuleViolation): Problem
+}
+/** Returns the preset that `from` names, after those that it builds on, or why there is none. */
+export type PresetReader = (from: string) => PresetLayer[] | Pick<RuleViolation, 'message' | 'fix'>
+
+/** Returns the preset file that a `client` names, the field that names it, and its other fields; undefined if it names none. */
+export function splitClient(client: unknown): { from: string; field: Path; rest: Fields } | undefined {
+  if (isPresetFile(client)) return { from: client, field: [], rest: {} }
+  if (!isFields(client)) return undefined
+  const without = (name: string): Fields => Object.fromEntries(Object.entries(client).filter(([key]) => key !== name))
+  if (isPresetFile(client.preset)) return { from: client.preset, field: ['preset'], rest: without('preset') }
+  return typeof client.from === 'string' ? { from: client.from, field: ['from'], rest: without('from') } : undefined
+}
+
+/** Returns a Testnet as it is written, with the fields of its presets below its own. */
+export function resolvePresets(testnet: object, read: PresetReader): Resolution {
+  const [ownChain = {}, groups] = ['chain', 'groups'].map(field => valueAt(testnet, ['spec', field]))
+  const unchanged = { plain: testnet, violations: [], problem: () => undefined }
+  if (!Array.isArray(groups) || !isFields(ownChain)) return unchanged
+  const violations: RuleViolation[] = []
+  const uses = groups.flatMap((group: unknown, index) => {
+    const own = splitClient(valueAt(group, ['client']))
+    if (!own) return []
+    const [layers, path] = [read(own.from), ['spec', 'groups', index, 'client', ...own.field]]
+    if ('from' in own.rest || (own.field[0] === 'from' && 'preset' in own.rest))
+      violations.push({ path, message: 'a client has either `preset` or `from`', fix: 'remove one of them' })
+    if (!Array.isArray(layers)) violations.push({ path, ...layers })
+    return Array.isArray(layers) ? [{ index, path, layers, client: own.rest, chain: chainOf(layers) }] : []
+  })
+  if (uses.length === 0) return { ...unchanged, violations }
+
+  const chain = override(...uses.map(use => use.chain), ownChain)
+  for (const use of uses) violations.push(...checkChain(use.chain, ownChain, chain, use.path))
+  const resolved = groups.map((group: Fields, index) => {
+    const use = uses.find(each => each.index === index)
+    return use
+      ? { ...group, client: [...use.layers.map(({ client }) => client), use.client].reduce(overrideClient) }
+      : group
+  })
+  const { chain: _, ...spec } = valueAt(testnet, ['spec']) as Fields
+  return {
+    plain: { ...testnet, spec: { chain, ...spec, groups: resolved } },
+    violations,
+    problem(violation) {
+      const [, part, index, field] = violation.path
+      if (part === 'chain')
+        return inPreset(
+          violation,
+          1,
+          { chain: ownChain },
+          uses.flatMap(use => use.layers),
+        )
+      const use = part === 'groups' && field === 'client' ? uses.find(each => each.index === index) : undefined
+      return use && inPreset(violation, 3, { client: use.client }, use.layers)
+    },
+  }
+}
+
+/** Later layers win. Objects are merged field by field, `null` removes a field, and any other value replaces it. */
+const override = (...layers: readonly Fields[]): Fields =>
+  layers.reduce((below, above) =>
+    Object.fromEntries(
+      Object.entries({ ...below, ...above }).flatMap(([field, value]) => {
+        if (!Object.hasOwn(below, field) || !Object.hasOwn(above, field)) return [[field, value]]
+        if (value === null) return []
+        const old = below[field]
+        return [[field, isFields(old) && isFields(value) ? override(old, value) : value]]
+      }),
+    ),
+  )
+
+/** `args` and `exec.keep` name what is added to a preset. A testnet must not drop the signing state of its preset by keeping a log. */
+function overrideClient(below: Fields, above: Fields): Fields {
+  const [args, keep] = [['args'], ['exec', 'keep']].map(path => {
+    const lists = [below, above].map(layer => valueAt(layer, path))
+    return lists.every(Array.isArray) ? lists.flat() : undefined
+  })
+  return override(below, above, { ...(args && { args }), ...(keep && { exec: { keep } }) })
+}
+
+function chainOf(layers: readonly PresetLayer[]): Fields {
+  const chain = override(...layers.map(layer => layer.chain))
+  return { protocol: chain.execution === undefined ? 'exec' : 'trellis', ...chain }
+}
+
+/** A testnet has one chain. Its file decides between presets that differ, but cannot give a preset another protocol. */
+function checkChain(ofPreset: Fields, own: Fields, merged: Fields, path: Path): RuleViolation[] {
+  if (own.protocol !== undefined && own.protocol !== ofPreset.protocol)
+    return [
+      {
+        path: ['spec', 'chain', 'protocol'],
+        message: `the preset has \`protocol: ${ofPreset.protocol}\``,
+        fix: 'remove this line',
+      },
+    ]
+  const differences = (at: Path, value: unknown): RuleViolation[] => {
+    if (valueAt(own, at) === null) return []
+    if (isFields(value)) return Object.entries(value).flatMap(([field, each]) => differences([...at, field], each))
+    const [its, other] = [value, valueAt(merged, at)].map(each => JSON.stringify(each))
+    if (valueAt(own, at) !== undefined || its === other) return []
+    const field = formatPath(['chain', ...at])
+    return [
+      {
+        path,
+        message: `its \`${field}\` is ${its}, and that of another preset is ${other}`,
+        fix: `set \`spec.${field}\``,
+      },
+    ]
+  }
+  return differences([], ofPreset)
+}
+
+/** Returns the violation at its place in the last layer that has most of its path; undefined if that is the Testnet. */
+function inPreset(
+  violation: RuleViolation,
+  skipped: number,
+  own: Fields,
+  layers: readonly PresetLayer[],
+): Problem | undefined {
+  const path = violation.path.slice(skipped)
+  const depthIn = (parts: object): number =>
+    path.findLastIndex((_, end) => valueAt(parts, path.slice(0, end + 1)) !== undefined)
+  const deepest = Math.max(...layers.map(depthIn))
+  if (depthIn(own) >= deepest) return undefined
+  const message = violation.message.replace(formatPath(violation.path.slice(0, skipped)), 'spec')
+  return layers
+    .findLast(layer => depthIn(layer) === deepest)!
+    .problem({ ...violation, message, path: ['spec', ...path] })
+}
+
+const isFields = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)

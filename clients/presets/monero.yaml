@@ -1,0 +1,39 @@
+# Monero on a regtest chain. The tests run monerod 0.18.0 of Debian 12 (package monero).
+apiVersion: trellis.dev/v1alpha1
+kind: Preset
+metadata: { name: monero }
+spec:
+  chain:
+    blockInterval: 2s
+    promises: { blocks: lottery, finality: none, survivesCrash: blocks }
+  client:
+    exec:
+      command: [monerod, --regtest, --fixed-difficulty=1, --data-dir=data, --log-file=/dev/null, --non-interactive,
+        # Without this, every start deletes the chain.
+        --keep-fakechain,
+        '--p2p-bind-ip={host}', '--p2p-bind-port={port.p2p}', '--add-exclusive-node={peer}', --allow-local-ip,
+        # A node that has no peer to dial would look for others. Nothing listens at this address.
+        '--add-exclusive-node=127.0.0.1:1',
+        # Through relays all peers have the same address.
+        --max-connections-per-ip=64,
+        '--rpc-bind-ip={host}', '--rpc-bind-port={port.api}', --confirm-external-bind, --rpc-ssl=disabled, --disable-rpc-ban,
+        --no-zmq, --no-igd, --disable-dns-checkpoints, --check-updates=disabled]
+      ports: { p2p: 18080, api: 18081 }
+      api:
+        url: http://{host}:{port.api}/json_rpc
+        notReady: status = 'BUSY'
+        # get_last_block_header would report height 0 until the node is synchronized.
+        head: { rpc: get_info, height: height - 1, hash: top_block_hash }
+        blocks:
+          rpc: get_block_headers_range
+          params: { start_height: $from, end_height: $to }
+          each: headers
+          parent: prev_hash
+          time: timestamp
+      produce:
+        rpc: generateblocks
+        params:
+          amount_of_blocks: 1
+          # Monero's own tests mine to this address.
+          wallet_address: 42ey1afDFnn4886T7196doS9GPMzexD9gXpsZJDwVjeRVdFCSoHnv7KPbBeGpzJBzHRCAs9UxqeoyFQMYbqSWYTfJJQAWDm
+        hash: blocks

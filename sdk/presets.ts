@@ -1,0 +1,95 @@
+// Finds and reads the presets that a Testnet names. A preset is data: nothing of its package is loaded or run (ADR 68).
+import { existsSync, statSync } from 'node:fs'
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
+import { testnetKind } from '../api/check/testnet.ts'
+import { InputError } from '../api/errors.ts'
+import { type Kind, parseDocuments } from '../api/parse.ts'
+import { type PresetLayer, type PresetReader, presetKind, resolvePresets, splitClient } from '../api/preset.ts'
+import { isPresetFile, presetFiles } from '../api/protocols.ts'
+import type { Testnet } from '../api/testnet.ts'
+import { packageFolder } from '../foundation/package-folder.ts'
+import { readInput } from './input-file.ts'
+import { shownPath } from './shown-path.ts'
+
+/** The preset in a package or a folder. */
+const PRESET_FILE = 'trellis-preset.yaml'
+/** Presets that build on each other. More are a cycle. */
+const MAX_LAYERS = 8
+/** The fields of a client that hold commands or their words. */
+const commandFields = new Set([
+  'args',
+  'exec',
+  'processes',
+  'command',
+  'setup',
+  'prepare',
+  'status',
+  'watch',
+  'submit',
+  'produce',
+])
+
+/** Returns the kind Testnet for this file, to which the paths of presets are relative. */
+export const testnetKindIn = (file: string): Kind<Testnet> => ({
+  ...testnetKind,
+  resolve: plain => resolvePresets(plain, from => readPreset(from, dirname(file), dirname(file), 1)),
+})
+
+/** `base`: the folder of the file that names the preset. `home`: that of the testnet. @throws InputError, UsageError */
+function readPreset(from: string, base: string, home: string, depth: number): ReturnType<PresetReader> {
+  if (depth > MAX_LAYERS)
+    return { message: `more than ${MAX_LAYERS} presets build on each other`, fix: 'remove the cycle' }
+  const file = findPreset(from, base)
+  if (typeof file !== 'string') return file
+  const [document, second] = parseDocuments(readInput(file), shownPath(file), [presetKind])
+  if (second)
+    throw new InputError([
+      second.problem({ path: ['kind'], message: 'is a second Preset', fix: 'put each into a separate file' }),
+    ])
+  const { value, problem } = document!
+  const next = splitClient(value.spec.client)
+  const client = withPathsFrom(next?.rest ?? value.spec.client, dirname(file), home) as PresetLayer['client']
+  const layer = { chain: value.spec.chain, client, problem }
+  if (!next) return [layer]
+  const below = readPreset(next.from, dirname(file), home, depth + 1)
+  if (Array.isArray(below)) return [...below, layer]
+  throw new InputError([problem({ path: ['spec', 'client', ...next.field], ...below })])
+}
+
+function findPreset(from: string, base: string): string | Exclude<ReturnType<PresetReader>, unknown[]> {
+  if (isPresetFile(from)) return join(packageFolder(), 'clients/presets', `${from}.yaml`)
+  const path = isAbsolute(from) || /^\.\.?(\/|$)/.test(from) ? resolve(base, from) : findInPackages(from, resolve(base))
+  if (path === undefined)
+    return {
+      message: `no package in a node_modules folder has ${from}`,
+      fix: existsSync(resolve(base, from))
+        ? `write ./${from} for the file`
+        : `install it in your project, begin a path with ./, or write one of ${presetFiles.join(', ')}`,
+    }
+  const file = existsSync(path) && statSync(path).isDirectory() ? join(path, PRESET_FILE) : path
+  return existsSync(file)
+    ? file
+    : { message: `${shownPath(file)} does not exist`, fix: 'name a file of `kind: Preset`' }
+}
+
+/** Looks where Node.js would, but ignores `exports`, which lists code. */
+function findInPackages(name: string, folder: string): string | undefined {
+  const path = join(folder, 'node_modules', name)
+  if (existsSync(path)) return path
+  return dirname(folder) === folder ? undefined : findInPackages(name, dirname(folder))
+}
+
+/** Returns a client whose words with `./` or `../`, which are relative to `folder`, lead from `home` to the same files. */
+function withPathsFrom(part: unknown, folder: string, home: string): unknown {
+  if (Array.isArray(part)) return part.map(each => withPathsFrom(each, folder, home))
+  if (typeof part === 'object' && part !== null)
+    return Object.fromEntries(
+      Object.entries(part).map(([field, each]) => [
+        field,
+        commandFields.has(field) ? withPathsFrom(each, folder, home) : each,
+      ]),
+    )
+  if (typeof part !== 'string' || !/^\.\.?\//.test(part)) return part
+  const path = relative(home, resolve(folder, part))
+  return path.startsWith('../') ? path : `./${path}`
+}
