@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
-import { explainExit } from './node-exit.ts'
+import { type EndRequest, isCrash, readExits } from './node-exit.ts'
 
 const line = (level: string, msg: string, fields = {}): string =>
   JSON.stringify({ time: '2026-01-01T00:00:00.000Z', level, msg, ...fields })
-const halted = { code: 0, reason: 'ended with exit code 0: halting' }
+const halted = { at: 7, code: 0, reason: 'ended with exit code 0: halting' }
 
 test.each([
-  ['the client of a sidecar', 1, null, ['halting', line('error', 'client ended', { exit: halted })], halted],
+  ['the client of a sidecar', 1, null, ['halting', line('error', 'client ended', { exits: [halted] })], halted],
   [
     'a defect of a node, without its stack',
     1,
@@ -18,5 +18,32 @@ test.each([
   ['a program that wrote nothing', 7, null, [], { code: 7, reason: 'ended with exit code 7' }],
   ['a kill', null, 'SIGKILL', [line('error', 'http')], { code: null, reason: 'was ended by SIGKILL' }],
 ])('explains the end of %s', (_, code, signal, lines, expected) => {
-  expect(explainExit(code, signal, lines)).toEqual(expected)
+  const exits = readExits({ at: 7, code, signal }, lines)
+  expect(exits).toMatchObject([expected])
+  expect(exits.every(isCrash)).toBe(true)
+})
+
+test.each<[EndRequest['sent'], number | string, boolean, string]>([
+  [['SIGTERM'], 0, false, 'got SIGTERM, and 2.0 s later ended with exit code 0'],
+  [['SIGTERM'], 130, false, 'got SIGTERM, and 2.0 s later ended with exit code 130'],
+  [['SIGTERM'], 143, false, 'got SIGTERM, and 2.0 s later ended with exit code 143'],
+  [['SIGTERM'], 'SIGTERM', false, 'got SIGTERM, and 2.0 s later was ended by SIGTERM'],
+  [['SIGKILL'], 'SIGKILL', false, 'was ended by SIGKILL'],
+  [['SIGTERM'], 2, true, 'got SIGTERM, and 2.0 s later ended with exit code 2: panic: closed'],
+  [['SIGTERM'], 'SIGABRT', true, 'got SIGTERM, and 2.0 s later was ended by SIGABRT'],
+  [['SIGTERM', 'SIGKILL'], 'SIGKILL', true, 'still ran 2.0 s after SIGTERM, and was ended by SIGKILL'],
+])('after %j, an end with %s is a crash: %s', (sent, end, crashes, reason) => {
+  const how = typeof end === 'number' ? { code: end, signal: null } : { code: null, signal: end }
+  const [exit] = readExits({ at: 3_000, ...how }, ['panic: closed'], { askedBy: 'experiment', at: 1_000, sent })
+  expect(exit).toMatchObject({ askedBy: 'experiment', sent, tookMs: 2_000, reason, output: 'panic: closed' })
+  expect(isCrash(exit!)).toBe(crashes)
+})
+
+test("the ends of a client's processes keep their distance on the supervisor's clock, and a process that Trellis ended says so", () => {
+  const exits = [halted, { ...halted, at: 507, process: 'signer', askedBy: 'trellis' }]
+  const lines = [line('info', 'client stopped', { exits })]
+  expect(readExits({ at: 9_000, code: 0, signal: null }, lines, { askedBy: 'user', at: 0 })).toMatchObject([
+    { at: 8_500, askedBy: 'user' },
+    { at: 9_000, askedBy: 'trellis', process: 'signer' },
+  ])
 })

@@ -1,31 +1,100 @@
-// The end of a node's process that no fault and no person asked for, in the program's own words.
+// The end of a process of a node: who asked for it, which signals it got, how long it took, and its last words.
 import { z } from 'zod'
+import { span } from '../foundation/format.ts'
 import { endText } from '../foundation/process-end.ts'
 import { truncated } from '../foundation/truncated.ts'
 import { lastWords, readLogLine } from './log-line.ts'
 
 const MAX_REASON_CHARS = 400
+const MAX_OUTPUT = { lines: 5, chars: 500 }
+/** Shells and the JVM end with 128 plus the number of the signal, and some programs treat SIGTERM like SIGINT. */
+const CLEAN_ENDS = new Set([0, 130, 143, 'SIGINT', 'SIGTERM'])
 
 export const exitSchema = z.object({
   /** Milliseconds since the epoch. */
   at: z.number().min(0),
+  /** Its name in `exec.processes`; absent for the main process, and for all processes of the node together. */
+  process: z.string().max(63).optional(),
+  /** Absent when nobody asked Trellis for the end. */
+  askedBy: z.enum(['experiment', 'user', 'trellis']).optional(),
+  /** The signals that Trellis sent to it, in order. */
+  sent: z
+    .array(z.enum(['SIGTERM', 'SIGKILL']))
+    .max(2)
+    .optional(),
+  /** The time since the first of them, in true milliseconds. */
+  tookMs: z.number().min(0).optional(),
   /** The exit code of the client, where a sidecar runs one; null when a signal ended it or it could not be started. */
   code: z.int().nullable(),
+  /** The signal that ended it. */
+  signal: z.string().max(16).optional(),
   /** Continues a sentence that begins with the node: `ended with exit code 2: panic: wrong app hash`. */
   reason: z.string().overwrite(all => truncated(all, MAX_REASON_CHARS)),
+  /** The last lines that it wrote. */
+  output: z.string().max(MAX_OUTPUT.chars).optional(),
 })
+export type ProcessExit = z.infer<typeof exitSchema>
 
-/** The field `exit` of the log line with which a sidecar ends (clients/sidecar/exit.ts). */
-const clientExitSchema = exitSchema.omit({ at: true })
-export type ExitCause = z.infer<typeof clientExitSchema>
+/** Tells whether a process ended without a request, or failed in a shutdown: it ended with an error, or had to be killed. */
+export const isCrash = (exit: ProcessExit): boolean => exit.askedBy === undefined || hasFailedToStop(exit)
 
-/** Explains an end from the last lines that the process wrote. For a sidecar it returns how the client ended. */
-export function explainExit(code: number | null, signal: string | null, lines: readonly string[]): ExitCause {
+const hasFailedToStop = ({ sent = [], code, signal }: Pick<ProcessExit, 'sent' | 'code' | 'signal'>): boolean =>
+  sent.includes('SIGTERM') && (sent.includes('SIGKILL') || !CLEAN_ENDS.has(signal ?? code ?? ''))
+
+/** Returns the crashes in the record of a run or of a node. */
+export const crashesOf = <Exit extends ProcessExit>({ exits = [] }: { readonly exits?: readonly Exit[] | undefined }) =>
+  exits.filter(isCrash)
+
+interface SeenEnd extends Pick<ProcessExit, 'at' | 'process' | 'sent' | 'tookMs' | 'code'> {
+  readonly signal: string | null
+  /** The end of what it wrote. */
+  readonly output: string
+  /** The text from which its last words are taken, if not `output`. */
+  readonly words?: string
+  /** The field with the time limit for its shutdown. */
+  readonly limit?: string
+}
+
+/** Returns the entry for an end. The reason quotes the last words unless the process ended as requested. */
+export function describeExit({ output, words = output, limit, sent = [], tookMs = 0, ...end }: SeenEnd): ProcessExit {
+  const facts = { ...end, signal: end.signal ?? undefined, ...(sent.length > 0 && { sent, tookMs }) }
+  const how = endText(end.code, end.signal, sent.length === 0 || hasFailedToStop(facts) ? words : '')
+  const story = !sent.includes('SIGTERM')
+    ? how
+    : sent.includes('SIGKILL')
+      ? `still ran ${span(tookMs)} after SIGTERM${limit ? ` (\`${limit}\`)` : ''}, and ${endText(null, 'SIGKILL', words)}`
+      : `got SIGTERM, and ${span(tookMs)} later ${how}`
+  const last = output.trimEnd().split('\n').slice(-MAX_OUTPUT.lines).join('\n').slice(-MAX_OUTPUT.chars)
+  const reason = truncated(`${end.process ? `process ${end.process} ` : ''}${story}`, MAX_REASON_CHARS)
+  return { ...facts, reason, ...(last !== '' && { output: last.toWellFormed() }) }
+}
+
+/** A request to end a node. `at` is the time of its first signal. */
+export interface EndRequest extends Pick<ProcessExit, 'at' | 'sent'> {
+  readonly askedBy: NonNullable<ProcessExit['askedBy']>
+}
+
+/** The field `exits` of the log line with which a sidecar ends (clients/sidecar/exit.ts). */
+const clientExitsSchema = z.array(exitSchema).min(1)
+
+/** Explains the end of a node from the last lines of its log. For a sidecar it returns how each process of the client ended. */
+export function readExits(
+  end: Pick<SeenEnd, 'at' | 'code' | 'signal'>,
+  lines: readonly string[],
+  request?: EndRequest,
+): ProcessExit[] {
   const logged = lines.flatMap(line => readLogLine(line) ?? [])
-  const ofClient = clientExitSchema.safeParse(logged.findLast(({ fields }) => fields.exit)?.fields.exit)
-  if (ofClient.success) return ofClient.data
-  // A process that was killed had no time to say why, and its last error is about something else.
-  if (signal) return { code: null, reason: endText(null, signal, '') }
+  const asked = request && { askedBy: request.askedBy }
+  const ofClient = clientExitsSchema.safeParse(logged.findLast(({ fields }) => fields.exits)?.fields.exits).data
+  if (ofClient) {
+    // The sidecar may have another clock.
+    const latest = Math.max(...ofClient.map(({ at }) => at))
+    return ofClient.map(exit => ({ ...asked, ...exit, at: Math.max(0, end.at - (latest - exit.at)) }))
+  }
+  const output = lines.join('\n')
   const isExplained = logged.some(({ level }) => level === 'error') || readLogLine(lines.at(-1) ?? '') !== undefined
-  return { code, reason: endText(code, null, isExplained ? lastWords(lines)!.split('\n')[0]! : lines.join('\n')) }
+  // A process that was killed had no time to say why, and its last error is about something else.
+  const words = end.signal ? '' : isExplained ? lastWords(lines)!.split('\n')[0]! : output
+  const signalled = request && { sent: request.sent, tookMs: Math.max(0, end.at - request.at) }
+  return [{ ...asked, ...describeExit({ ...end, ...signalled, output, words }) }]
 }

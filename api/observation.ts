@@ -1,6 +1,7 @@
 // What a node reports: the types of GET /status, GET /v1/peers and the events of GET /v1/events. runtime/http produces them; the
 // supervisor, the operator, the chaos runner and the dashboard read them.
 import type { ChainParameters } from './access.ts'
+import type { ProcessExit } from './node-exit.ts'
 
 /** The most ports of a client, and so of `closedPorts`. */
 export const MAX_CLIENT_PORTS = 64
@@ -69,7 +70,7 @@ export interface NodeStatus {
   readonly parameters?: ChainParameters
   /** The root of the state that the node has computed after a block, usually its head; absent when it reports none. */
   readonly state?: BlockRef & { readonly root: string }
-  /** What a client had when it first answered, before its sidecar let it connect to peers. */
+  /** What a client had when it first answered. Its event `start` says whether its peers were held back until then. */
   readonly startedWith?: { readonly head: BlockRef; readonly finalized: BlockRef }
   /** Only clients whose validators can change report it. */
   readonly validators?: ValidatorSet
@@ -151,6 +152,20 @@ export interface Participation {
   readonly absent?: readonly string[]
 }
 
+/** How a sidecar has started its client. */
+export interface ClientStart {
+  /** What the client had in its folder from earlier starts. */
+  readonly data: 'none' | 'kept' | 'wiped'
+  /** The paths that the wipe has kept. */
+  readonly kept?: readonly string[]
+  /** How long traffic with its peers had to wait. */
+  readonly heldMs: number
+  /** The hold ended at its limit, so the client may have synced before its first answer. */
+  readonly ranOut: boolean
+  /** The nice value of its processes, unless that is 0. */
+  readonly nice?: number
+}
+
 /** One line of /v1/events and of the node's event log. `at` is the node's clock, milliseconds since the epoch. */
 export type NodeEvent = { readonly at: number } & (
   | {
@@ -210,6 +225,10 @@ export type NodeEvent = { readonly at: number } & (
       readonly reason: string
     }
   | { readonly kind: 'faults'; readonly id: string; readonly change: 'applied' | 'replaced' | 'ended' }
+  /** The client runs, and nothing keeps it from its peers any more. */
+  | ({ readonly kind: 'start' } & ClientStart)
+  /** A sidecar has ended a process of its client, and runs on. A supervisor reports all other ends. */
+  | ({ readonly kind: 'exit' } & Omit<ProcessExit, 'at'>)
 )
 
 export type NodeEventKind = NodeEvent['kind']

@@ -122,6 +122,8 @@ const eventFields: { readonly [Kind in NodeEventKind]: { readonly [Field in Fiel
   sync: { state: 'string', height: 'number', target: 'number' },
   snapshot: { state: 'string', height: 'number', reason: 'string' },
   faults: { id: 'string', change: 'string' },
+  start: { data: 'string', heldMs: 'number' },
+  exit: { reason: 'string' },
 }
 
 const hasType = (value: unknown, type: FieldType): boolean =>

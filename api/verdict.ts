@@ -117,6 +117,8 @@ export interface Verdict {
   /** The seed and hash of a simulated run, as in its record. */
   readonly simulation?: { readonly seed: string; readonly hash: string } | undefined
   readonly targets: readonly FaultTargets[]
+  /** The ends of processes and the starts of clients during the run, in order, for people; absent without any. */
+  readonly processes?: readonly string[] | undefined
   /** The figures before, during and after the faults. */
   readonly phases: readonly PhaseFigures[]
   readonly findings: readonly Finding[]

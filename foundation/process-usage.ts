@@ -39,6 +39,9 @@ export function processTree(roots: readonly number[]): number[] {
   return pids
 }
 
+/** Returns false for a process that has ended, also while no parent has waited for it. */
+export const isProcessRunning = (pid: number): boolean => /^[^ZX]/.test(read(pid, 'stat').replace(/^.*\) /s, ''))
+
 /** Returns the user and system time of a process, and that of its children that have ended; undefined when it has ended itself. */
 export function readCpuTime(pid: number): { readonly ownMs: number; readonly childrenMs: number } | undefined {
   // The name before the numbers may contain spaces.

@@ -10,7 +10,7 @@ import type { ChaosTarget } from '../chaos/runner/target.ts'
 import { canarySource } from '../testnet/canary.ts'
 import { expand } from '../testnet/expand.ts'
 import { testnetFacts } from '../testnet/facts.ts'
-import { longestStartMs } from '../testnet/start-timeout.ts'
+import { longestStartMs, longestStopMs } from '../testnet/start-timeout.ts'
 import { controlNode } from './control-client.ts'
 import { runLinks } from './network/run-links.ts'
 import { otherArguments } from './other-arguments.ts'
@@ -57,6 +57,7 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
     adminUrl: `http://${address.host}:${address.admin}`,
     ...(inside && { adminToken: adminTokenOf(folder, name) }),
   }))
+  const stopsWithinMs = longestStopMs(expanded)
   // The given record may be from before a wait for another experiment.
   const begun = readRecord(folder) ?? record
   // By the list of a fault, which is the same for all its targets.
@@ -81,7 +82,8 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
         if (!build) return await controlNode(folder, node, build === null ? 'restore' : 'restart')
         const { command, args, keep, until } = build
         const other = { command, args: args && argumentsOf(node, args), keep }
-        return await controlNode(folder, node, 'restart', { build: other, until })
+        // The duration of the fault begins when its last target has shut down.
+        return await controlNode(folder, node, 'restart', { build: other, until: until + stopsWithinMs })
       },
     },
     canaries: canarySource(expanded),

@@ -1,9 +1,11 @@
 // The client of a supervisor's control endpoint (control.ts).
+
 import { z } from 'zod'
+import { USUAL_STOP_TIMEOUT_MS } from '../api/exec.ts'
 import type { ProcessAct } from '../chaos/runner/target.ts'
 import { LocalError } from './errors.ts'
 import type { LinkCalls } from './network/protocol.ts'
-import type { TestnetRecord } from './record.ts'
+import { readRecord, stopGraceMs, type TestnetRecord } from './record.ts'
 import { controlFile, readJson } from './state-folder.ts'
 import type { ActionOptions, NodeAction } from './supervised-node.ts'
 
@@ -38,11 +40,14 @@ export async function controlNode(
     ...(wipe && { wipe: 'true' }),
     ...(byHand && { byHand: 'true' }),
   })
+  const shutsDown = ['halt', 'restart', 'restore'].includes(action)
+  const stopMs = shutsDown ? Math.max(USUAL_STOP_TIMEOUT_MS, stopGraceMs(readRecord(folder)?.nodes)) : 0
   return (await ask(
     folder,
     'POST',
     `/nodes/${encodeURIComponent(node)}/${action}?${query}`,
     build ?? loss,
+    stopMs,
   )) as ProcessAct
 }
 
@@ -56,7 +61,8 @@ export async function askNetwork<Call extends keyof LinkCalls>(
   return (answer as { result: Awaited<ReturnType<LinkCalls[Call]>> }).result
 }
 
-async function ask(folder: string, method: string, path: string, content?: object): Promise<unknown> {
+/** `workMs`: how long the supervisor may wait for a node before it answers. */
+async function ask(folder: string, method: string, path: string, content?: object, workMs = 0): Promise<unknown> {
   const parsed = control.safeParse(readJson(controlFile(folder)))
   if (!parsed.success) throw gone(folder, 'it has no control endpoint')
   let answer: Response
@@ -65,7 +71,7 @@ async function ask(folder: string, method: string, path: string, content?: objec
       method,
       headers: { authorization: `Bearer ${parsed.data.token}` },
       ...(content && { body: JSON.stringify(content) }),
-      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
+      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS + workMs),
     })
   } catch (error) {
     throw gone(folder, `${(error as Error).message} (${method} ${path})`)

@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
+import { timeoutsOf } from '../api/exec.ts'
 import { joinTimeOf } from '../api/join-time.ts'
 import { isFinalByVotes } from '../api/promises.ts'
 import { milliCores } from '../api/quantity.ts'
@@ -226,7 +227,7 @@ function recordOf(
     program: [...program],
     // The preparing process, until the supervisor replaces it.
     supervisor: { pid: process.pid, identity: identityOf(process.pid) ?? '' },
-    nodes: expanded.nodes.map(({ name, group, role, region, peerId, joins }) => ({
+    nodes: expanded.nodes.map(({ name, group, role, region, peerId, joins, client }) => ({
       name,
       group,
       role,
@@ -234,6 +235,7 @@ function recordOf(
       peerId,
       address: addresses.get(name)!,
       limits: limitsOf(testnet, group),
+      ...(client && { stopTimeoutMs: timeoutsOf(client.settings.exec).stopTimeoutMs }),
       state: 'stopped',
       process: null,
       restarts: 0,

@@ -7,8 +7,8 @@ import { LocalError } from './errors.ts'
 import { readJson, recordFile, writeFileWhole } from './state-folder.ts'
 
 const MAX_RECORDED_NODES = 10_000
-/** More than the crashes after which a node is given up, so that the first one is still there. */
-export const MAX_RECORDED_EXITS = 8
+/** More than the ends of all processes in the crashes after which a node is given up, so that the first one is still there. */
+export const MAX_RECORDED_EXITS = 64
 
 const process = z.object({
   pid: z.int().positive(),
@@ -61,6 +61,8 @@ const node = z.object({
   inside: z.object({ host: z.string(), udpPorts: z.array(z.int()) }).optional(),
   /** `resources.limits`, as Kubernetes quantities. */
   limits: z.object({ cpu: z.string().optional(), memory: z.string().optional() }).optional(),
+  /** The time that its client may take to shut down; absent without a client. */
+  stopTimeoutMs: z.number().optional(),
   state: z.enum(nodeStates),
   process: process.nullable(),
   /** Restarts by the supervisor, on request or after a crash. */
@@ -69,12 +71,18 @@ const node = z.object({
   restartsByHand: z.int().optional(),
   /** Why it is unable, waiting or failed. */
   reason: z.string().optional(),
-  /** The last ends of its processes that were not requested; absent without any. */
+  /** The last ends of its processes; absent without any. */
   exits: z.array(exitSchema).max(MAX_RECORDED_EXITS).optional(),
   /** When it joins; absent when it has joined, and for nodes that exist from the beginning. */
   joins: joinTimeSchema.optional(),
 })
 export type NodeRecord = z.infer<typeof node>
+
+/** A node has so long after SIGTERM to end, besides the time of its client. */
+export const STOP_GRACE_MS = 5_000
+/** Returns the time after SIGTERM at which the slowest of the nodes is killed. */
+export const stopGraceMs = (nodes: readonly NodeRecord[] = []): number =>
+  STOP_GRACE_MS + Math.max(0, ...nodes.map(({ stopTimeoutMs = 0 }) => stopTimeoutMs))
 
 /** Join times of the groups that have not joined yet, by name. */
 export const pendingJoins = (nodes: readonly NodeRecord[]): ReadonlyMap<string, JoinTime> =>

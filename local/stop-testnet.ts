@@ -6,14 +6,13 @@ import { askStop } from './control-client.ts'
 import { killDaemons } from './daemons.ts'
 import { LocalError } from './errors.ts'
 import { continueNode, findByArgument, isAlive, signalGroup, signalProcess } from './process-identity.ts'
-import { type ProcessRef, readRecord, type TestnetRecord, writeRecord } from './record.ts'
+import { type ProcessRef, readRecord, STOP_GRACE_MS, stopGraceMs, type TestnetRecord, writeRecord } from './record.ts'
 import { nodeFolder } from './state-folder.ts'
-import { STOP_GRACE_MS } from './supervised-node.ts'
 import { emptyTargets } from './targets-file.ts'
 import type { LocalTestnet } from './testnets.ts'
 
-/** Time for a supervisor to end: the grace period of its nodes and some more. */
-export const SUPERVISOR_GRACE_MS = STOP_GRACE_MS + 5_000
+/** Returns the time for a supervisor to end: the grace period of its nodes and some more. */
+export const supervisorGraceMs = (record: TestnetRecord | undefined): number => stopGraceMs(record?.nodes) + 5_000
 const POLL_MS = 25
 
 /**
@@ -30,7 +29,7 @@ export async function stopTestnet(testnet: LocalTestnet, progress: (text: string
     } catch {
       signalProcess(supervisor, 'SIGTERM')
     }
-    if (!(await areGone([supervisor], SUPERVISOR_GRACE_MS))) {
+    if (!(await areGone([supervisor], supervisorGraceMs(testnet.record)))) {
       progress(`the supervisor did not exit; killing it`)
       signalProcess(supervisor, 'SIGKILL')
       await areGone([supervisor], STOP_GRACE_MS)
@@ -73,7 +72,7 @@ export async function endOrphans(testnet: LocalTestnet, progress: (text: string)
     signalProcess(ref, 'SIGTERM')
     continueNode(ref)
   }
-  if (!(await areGone(orphans, STOP_GRACE_MS))) {
+  if (!(await areGone(orphans, stopGraceMs(testnet.record?.nodes)))) {
     for (const ref of orphans) signalGroup(ref, 'SIGKILL')
     if (!(await areGone(orphans, STOP_GRACE_MS))) {
       const left = orphans.filter(isAlive).map(ref => ref.pid)

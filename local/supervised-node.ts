@@ -3,10 +3,11 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, fstatSync, mkdirSync, openSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { USUAL_STOP_TIMEOUT_MS } from '../api/exec.ts'
 import type { FileLoss } from '../api/host-faults.ts'
 import { joinText } from '../api/join-time.ts'
 import { lastWords } from '../api/log-line.ts'
-import { explainExit } from '../api/node-exit.ts'
+import { type EndRequest, type ProcessExit, readExits } from '../api/node-exit.ts'
 import { memoryBytes } from '../api/quantity.ts'
 import { WIPE_FILE } from '../api/wipe.ts'
 import type { ProcessAct } from '../chaos/runner/target.ts'
@@ -27,13 +28,11 @@ import { niceSession, withNice } from './priority.ts'
 import { continueNode, identityOf, isAlive, killGroupOf, signalGroup } from './process-identity.ts'
 import { nativeTracer, sidecarEnvironment, withTracer } from './program.ts'
 import { type Readiness, readinessOf, readyPollMs } from './readiness.ts'
-import { MAX_RECORDED_EXITS, type NodeRecord } from './record.ts'
+import { MAX_RECORDED_EXITS, type NodeRecord, stopGraceMs } from './record.ts'
 import { CRASH_WINDOW_MS, decideRestart, EXIT_UNUSABLE } from './restart-policy.ts'
 import { nodeConfigFile, nodeDataFolder, nodeFolder, nodeLogFile } from './state-folder.ts'
 import { wakeAt } from './wake.ts'
 
-/** A node that has not ended so long after SIGTERM is killed. */
-export const STOP_GRACE_MS = 5_000
 /** Last lines of the log in which the reason of a crash is searched. */
 const LAST_LINES = 50
 const MAX_REASON_CHARS = 300
@@ -55,7 +54,7 @@ export interface ActionOptions {
   readonly wipe?: boolean | undefined
   /** What a kill does to the node's files. */
   readonly loss?: FileLoss | undefined
-  /** True when a person wants the restart, and no experiment. */
+  /** True when a person wants the action, and no experiment. */
   readonly byHand?: boolean | undefined
 }
 
@@ -92,6 +91,10 @@ export class SupervisedNode {
   #outOfMemory: string | undefined
   /** Size of the log when the process started: what is before it was written by others. */
   #logStart = 0
+  /** Who has asked the process to end, and the signals that it got. */
+  #request: EndRequest | undefined
+  /** True once the supervisor ends, so that a restart which still waits for a shutdown starts nothing. */
+  #isOver = false
   /** The wanted state, by which the exit handler recognises a crash. */
   #wanted: 'up' | 'killed' | 'stopped' = 'stopped'
 
@@ -161,14 +164,15 @@ export class SupervisedNode {
   }
 
   /**
-   * Ends the process by SIGTERM, and after STOP_GRACE_MS (or at once with `force`) by SIGKILL. Resolves when it has ended.
+   * Ends the process by SIGTERM, and after its grace period (or at once with `force`) by SIGKILL. Resolves when it has ended.
    */
   async stop(force = false): Promise<void> {
     this.#wanted = 'stopped'
+    this.#isOver = true
     clearTimeout(this.#timer)
     this.#callOff()
     this.#noRestore()
-    await this.#end(force)
+    await this.#end('user', force ? 0 : stopGraceMs([this.#record]))
     if (this.#record.state !== 'failed') this.#update({ state: 'stopped' })
   }
 
@@ -183,12 +187,15 @@ export class SupervisedNode {
   ): Promise<ProcessAct> {
     if (this.#record.joins) throw new Error(`${this.#record.name} has not joined yet: it ${this.#record.reason}`)
     const pid = this.#child?.pid ?? null
+    const askedBy = byHand ? 'user' : 'experiment'
+    // A kill fails the run, so our own node gets as long as a client does.
+    const graceMs = Math.max(USUAL_STOP_TIMEOUT_MS, stopGraceMs([this.#record]))
     switch (action) {
       case 'kill':
       case 'halt':
         this.#wanted = 'killed'
         clearTimeout(this.#timer)
-        await this.#end(action === 'kill')
+        await this.#end(askedBy, action === 'kill' ? 0 : graceMs)
         this.#update({ state: 'killed', reason: undefined })
         this.#undoAt(until, 'revive')
         if (wipe) this.#wipe()
@@ -203,7 +210,8 @@ export class SupervisedNode {
         this.#wanted = 'stopped'
         clearTimeout(this.#timer)
         this.#callOff()
-        if (action === 'restart') await this.#end(false)
+        if (action === 'restart') await this.#end(askedBy, graceMs)
+        if (this.#isOver) return { pid }
         if (build) this.#runBuild(build, until)
         if (this.#child === undefined) this.#record = { ...this.#record, restarts: this.#record.restarts + 1 }
         if (byHand) this.#record = { ...this.#record, restartsByHand: (this.#record.restartsByHand ?? 0) + 1 }
@@ -303,40 +311,54 @@ export class SupervisedNode {
     this.#outOfMemory = `was killed with ${Math.ceil(bytes / 2 ** 20)}Mi of memory, above its \`resources.limits.memory\` of ${memoryLimit}`
   }
 
-  async #end(force: boolean): Promise<void> {
+  /** Sends SIGTERM, and SIGKILL after the grace period. Without one it only kills. */
+  async #end(askedBy: EndRequest['askedBy'], graceMs: number): Promise<void> {
     const child = this.#child
     if (child === undefined) return
-    const kill = (): void => void signalGroup(this.#record.process, 'SIGKILL')
-    if (force) {
+    const note = (signal: 'SIGTERM' | 'SIGKILL'): void => {
+      const { sent = [], ...first }: EndRequest = this.#request ?? { askedBy, at: Date.now() }
+      this.#request = { ...first, sent: sent.includes('SIGKILL') ? sent : [...new Set([...sent, signal])] }
+    }
+    const kill = (): void => {
+      note('SIGKILL')
+      signalGroup(this.#record.process, 'SIGKILL')
+    }
+    if (graceMs === 0) {
       kill()
     } else {
+      note('SIGTERM')
       child.kill('SIGTERM')
       // A paused process handles the signal only after it was resumed.
       continueNode(this.#record.process)
     }
-    const timer = setTimeout(kill, STOP_GRACE_MS)
+    const timer = setTimeout(kill, graceMs)
     await this.#exited
     clearTimeout(timer)
   }
 
   #onExit(code: number | null, signal: NodeJS.Signals | null, failure: string | undefined, done: () => void): void {
-    this.#child = undefined
-    const { process: ended } = this.#record
+    const { folder, network } = this.#options
+    const [at, request] = [Date.now(), this.#request]
+    this.#child = this.#request = undefined
+    const { process: ended, name } = this.#record
     if (ended) killGroupOf(ended.pid)
-    if (this.#record.address.client) killDaemons(nodeFolder(this.#options.folder, this.#record.name))
+    if (this.#record.address.client) killDaemons(nodeFolder(folder, name))
     this.#record = { ...this.#record, process: null }
-    if (this.#wanted === 'up' && !this.#options.network?.isEnding) this.#afterCrash(code, signal, failure)
+    const hasCrashed = this.#wanted === 'up' && !network?.isEnding
+    if (hasCrashed || request) {
+      const lines = tailLog(nodeLogFile(folder, name), LAST_LINES, this.#logStart)
+      const known = failure ? `cannot be started: ${failure}` : this.#outOfMemory
+      const exits: ProcessExit[] = known
+        ? [{ at, code: null, reason: known }]
+        : readExits({ at, code, signal }, lines, request)
+      this.#record = { ...this.#record, exits: [...(this.#record.exits ?? []), ...exits].slice(-MAX_RECORDED_EXITS) }
+      if (hasCrashed) this.#afterCrash(code, signal, failure, lines)
+    }
     done()
   }
 
-  #afterCrash(code: number | null, signal: NodeJS.Signals | null, failure: string | undefined): void {
+  #afterCrash(code: number | null, signal: string | null, failure: string | undefined, lines: readonly string[]): void {
     const now = Date.now()
-    const log = nodeLogFile(this.#options.folder, this.#record.name)
-    const lines = tailLog(log, LAST_LINES, this.#logStart)
-    const known = failure ? `cannot be started: ${failure}` : this.#outOfMemory
-    const cause = known ? { code: null, reason: known } : explainExit(code, signal, lines)
-    const exits = [...(this.#record.exits ?? []), { at: now, ...cause }].slice(-MAX_RECORDED_EXITS)
-    this.#record = { ...this.#record, exits }
     const words = signal === null ? lastWords(lines)?.slice(0, MAX_REASON_CHARS) : undefined
     const how =
       failure ?? this.#outOfMemory ?? (signal ? `ended by ${signal}` : `exit code ${code}${words ? `: ${words}` : ''}`)

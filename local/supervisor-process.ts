@@ -8,7 +8,6 @@ import { LocalError } from './errors.ts'
 import { tailLog } from './log-file.ts'
 import type { TestnetRecord } from './record.ts'
 import { removalOptions, supervisorLog, testnetFolder } from './state-folder.ts'
-import { SUPERVISOR_GRACE_MS } from './stop-testnet.ts'
 import { type EndCause, supervise } from './supervise.ts'
 
 /**
@@ -73,9 +72,9 @@ export class SupervisorProcess {
   }
 
   /** Asks the supervisor to stop the testnet, and kills the supervisor if it does not end in time. */
-  stop(): void {
+  stop(withinMs: number): void {
     this.#child.kill('SIGTERM')
-    setTimeout(() => this.#child.kill('SIGKILL'), SUPERVISOR_GRACE_MS).unref()
+    setTimeout(() => this.#child.kill('SIGKILL'), withinMs).unref()
   }
 
   order(order: OwnerOrder): void {

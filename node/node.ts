@@ -172,6 +172,10 @@ export class Node {
     return this.#links
   }
 
+  get events(): Observer['events'] {
+    return this.#context.observer.events
+  }
+
   get metrics(): Metrics {
     return this.#context.metrics
   }

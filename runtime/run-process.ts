@@ -21,6 +21,8 @@ const STOP_WITHIN_MS = workLimitMs(4_000)
 interface Runnable<R extends Roster> {
   start(): Promise<void>
   stop(): Promise<void>
+  /** The time that `stop` may wait for a client. */
+  readonly stopTimeoutMs?: number
   /** Called when the roster in the files has changed. */
   updateRoster(roster: R): void
 }
@@ -84,10 +86,11 @@ async function run<Config extends Common & Roster, R extends Roster>(
     stop = () => {}
     log.info('stopping', { signal })
     watch.stop()
+    const afterMs = STOP_WITHIN_MS + workLimitMs(running.stopTimeoutMs ?? 0)
     setTimeout(() => {
-      log.warn('stopped before everything was closed', { afterMs: STOP_WITHIN_MS })
+      log.warn('stopped before everything was closed', { afterMs })
       node.exit(0)
-    }, STOP_WITHIN_MS).unref()
+    }, afterMs).unref()
     running.stop().then(() => {
       log.info('stopped')
       node.exit(0)

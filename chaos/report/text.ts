@@ -32,13 +32,22 @@ export function verdictText(verdict: Verdict, { verbose = false, ...options }: T
     if (verbose || tone !== 'good') more.push(...finding.evidence.flatMap(line => wrap(`- ${line}`, room)))
     lines.push(...more.map(line => `${' '.repeat(indent)}${line}`), ...outputLines(finding, verbose))
   }
-  lines.push('', ...targetTexts(verdict).flatMap(text => wrap(text, columns)), ...figures(verdict, columns, verbose))
+  const events = [...targetTexts(verdict), ...processTexts(verdict, verbose)]
+  lines.push('', ...events.flatMap(text => wrap(text, columns)), ...figures(verdict, columns, verbose))
   lines.push(
     '',
     ...wrap(`${fidelityLines[verdict.fidelity]}${fidelityDetails(verdict)}`, columns),
     ...resultLines(verdict, verdict.reason, options),
   )
   return `${lines.map(line => line.trimEnd()).join('\n')}\n`
+}
+
+/** Starts and ends of processes that are shown without `verbose`. */
+const FIRST_PROCESSES = 8
+
+function processTexts({ processes = [] }: Verdict, verbose: boolean): readonly string[] {
+  if (verbose || processes.length <= FIRST_PROCESSES) return processes
+  return [...processes.slice(0, FIRST_PROCESSES - 1), '--verbose shows the later starts and ends of processes']
 }
 
 /** Lines of output that are shown of a command that succeeded. */

@@ -44,3 +44,17 @@ test('a runner that takes over knows the ends that the one before it recorded', 
   first.exit(exit('a', 5))
   expect(new Recorder(facts, () => 1, resumeStateOf(first.record)).record.exits).toEqual([exit('a', 5)])
 })
+
+test('ends that went as requested leave room for a crash, also for a runner that takes over', () => {
+  const own = recorder()
+  for (let at = 0; at < 5_000; at++) own.exit({ ...exit('a', at), askedBy: 'experiment', sent: ['SIGKILL'] })
+  own.exit(exit('a', 5_000))
+  expect(resumeStateOf(own.record).exits).toContainEqual(exit('a', 5_000))
+})
+
+test('an end that a sidecar reports is among the others, unless it is from before the run', () => {
+  const own = recorder()
+  own.phase('steady-state')
+  for (const at of [0, 2]) own.event('a', { kind: 'exit', ...exit('a', at) })
+  expect([own.record.exits, own.record.events]).toEqual([[exit('a', 2)], []])
+})

@@ -1,4 +1,5 @@
 // Collects the record of a run, within the record's bounds.
+import { exitSchema, isCrash } from '../../api/node-exit.ts'
 import type { NodeEvent, NodeStatus } from '../../api/observation.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { Newcomers } from '../newcomers.ts'
@@ -23,6 +24,8 @@ import type { ResumeState } from './resume-state.ts'
 const MAX_NOTES = 1_000
 /** A node that fails again and again must leave room for the others. */
 const MAX_ERRORS_OF_NODE = 32
+/** Ends that went as requested leave the rest of the room to crashes. */
+const MAX_ORDERLY_EXITS = MAX_NODE_ERRORS / 4
 const MAX_ERROR_CHARS = 400
 
 type Growing<T> = { -readonly [K in keyof T]: T[K] extends readonly (infer E)[] ? E[] : T[K] }
@@ -94,6 +97,12 @@ export class Recorder {
   }
 
   event(node: string, event: NodeEvent): void {
+    if (event.kind === 'exit') {
+      const exit = exitSchema.safeParse(event).data
+      const isOfRun = this.record.phases.some(({ phase, at }) => phase === 'steady-state' && at <= event.at)
+      if (exit && isOfRun) this.exit({ node, ...exit })
+      return
+    }
     if (this.record.events.length < MAX_EVENTS) this.record.events.push({ node, event })
     else this.gap(node, event.at, event.at)
     for (const listener of this.listeners) listener({ node, event })
@@ -107,12 +116,15 @@ export class Recorder {
     else if (this.record.gaps.length < MAX_NOTES) this.record.gaps.push({ node, from: Math.min(from, to), to })
   }
 
-  /** Records an end once. The first ones of a node are kept, because they name the cause. */
+  /** Records an end once. The first crashes of a node are kept, because they name the cause. */
   exit(exit: NodeExit): void {
     const all = this.record.exits ?? []
     const own = all.filter(({ node }) => node === exit.node)
-    if (all.length < MAX_NODE_ERRORS && own.length < MAX_ERRORS_OF_NODE && !own.some(({ at }) => at === exit.at))
-      this.record.exits = [...all, exit]
+    if (own.some(({ at, process }) => at === exit.at && process === exit.process)) return
+    const hasRoom = isCrash(exit)
+      ? all.length < MAX_NODE_ERRORS && own.filter(isCrash).length < MAX_ERRORS_OF_NODE
+      : all.length < MAX_ORDERLY_EXITS
+    if (hasRoom) this.record.exits = [...all, exit]
   }
 
   /** Records what a node answered instead of its status, if that is new; undefined when it gave a status. Keeps the last ones. */

@@ -1,7 +1,9 @@
 // The state from which another runner can continue a run: the record without most samples and all events. Up to 50 kB plus
 // some hundred bytes for each node and the output of commands, so that it fits into a ConfigMap.
+
 import { z } from 'zod'
-import { type RunRecord, runRecordSchema, type Sample } from '../record.ts'
+import { isCrash } from '../../api/node-exit.ts'
+import { type NodeExit, type RunRecord, runRecordSchema, type Sample } from '../record.ts'
 
 const MAX_KEPT_SAMPLES = 1_000
 
@@ -28,7 +30,7 @@ export type ResumeState = z.infer<typeof resumeStateSchema>
 
 /** Notes are for people: only the last ones are kept. */
 const MAX_KEPT_NOTES = 32
-/** Up to half a kilobyte each. The first ones are kept. */
+/** Up to half a kilobyte each, without their output. */
 const MAX_KEPT_EXITS = 200
 /** About a hundred bytes each. The newest windows keep theirs; without counters a finding is not measured. */
 const MAX_KEPT_LINKS = 2_000
@@ -45,12 +47,18 @@ export function resumeStateOf(record: RunRecord): ResumeState {
     ...(commands && { commands }),
     canaries,
     notes: notes.slice(-MAX_KEPT_NOTES),
-    ...(exits && { exits: exits.slice(0, MAX_KEPT_EXITS) }),
+    ...(exits && { exits: keptExits(exits) }),
     ...(historyBefore && { historyBefore }),
     baseline: baselineOf(record),
     during: lastRounds(record),
   })
 }
+
+/** Returns the first crashes, and as many other ends as then fit. */
+const keptExits = (exits: readonly NodeExit[]): NodeExit[] =>
+  [...exits.filter(isCrash), ...exits.filter(exit => !isCrash(exit))]
+    .slice(0, MAX_KEPT_EXITS)
+    .map(({ output: _, ...exit }) => exit)
 
 function withinLinks(windows: RunRecord['windows']): RunRecord['windows'] {
   let left = MAX_KEPT_LINKS

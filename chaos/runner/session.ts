@@ -253,7 +253,7 @@ export class Session {
     this.#note?.(resumeStateOf(this.record))
   }
 
-  /** Records the processes that ended by themselves since the wait for a steady state began. */
+  /** Records the processes that have ended since the wait for a steady state began. */
   noteExits(): void {
     this.#exitsAt = this.now()
     const since = this.enteredAt('steady-state') ?? this.#exitsAt

@@ -1,6 +1,7 @@
 // The start of a fault: waits for its time or its trigger, and picks its targets. What it has seen goes into `record.starts`, so that
 // another runner neither waits again nor picks other nodes.
 
+import { crashesOf } from '../../api/node-exit.ts'
 import { span } from '../../foundation/format.ts'
 import type { ExperimentFault, Trigger } from '../experiment/values.ts'
 import { actsOnProcesses } from '../faults/traits.ts'
@@ -165,7 +166,7 @@ async function reachHeight(session: Session, compiled: CompiledFault, height: nu
   // An old release may end at its halt height before a sample shows that block, or refuse to execute it and run on.
   const hasHalted = (node: string): boolean =>
     isPlannedHalt(sampler.rounds.at(-1)?.digests.get(node)?.problem ?? '', height) ||
-    recorder.record.exits?.some(exit => exit.node === node && isPlannedEnd(exit, height)) === true
+    crashesOf(recorder.record).some(exit => exit.node === node && isPlannedEnd(exit, height))
   const haveHalted = (): boolean =>
     Boolean(compiled.traits.changesBuild) &&
     hitsAllValidators(compiled, testnet.nodes) &&

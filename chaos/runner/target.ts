@@ -35,11 +35,13 @@ export interface ChaosTarget {
   readonly canaries?: CanarySource | undefined
   /** How long a node may need to start, where the testnet's file allows more than usual. */
   readonly startsWithinMs?: number
+  /** How long a client may still shut down when `lifecycle.restart` has resolved. */
+  readonly stopsWithinMs?: number
   /** Whether the nodes are processes, whose memory, CPU time and disk space can be measured. */
   readonly reportsUsage?: boolean
   /** Changes of the testnet since the start of the run that the experiment did not make. Absent when it cannot change. */
   readonly changes?: ((signal: AbortSignal) => Promise<readonly Omit<TestnetChange, 'at'>[]>) | undefined
-  /** Lists the latest ends of processes that `lifecycle` did not cause, also those that it has listed before. */
+  /** Lists the latest ends of processes, also those that it has listed before. */
   readonly exits?: (() => readonly NodeExit[]) | undefined
   /** Why the testnet no longer exists; undefined while it does. Called when no node answers. */
   readonly gone?: (() => Promise<string | undefined>) | undefined

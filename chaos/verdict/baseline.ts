@@ -44,7 +44,7 @@ export function checkBaseline(observations: Observations): Finding {
   const healed = healedRound(observations)
   if (restarts.length > 0)
     return measured(false, {
-      value: `${plural(restarts.length, 'node')} ${unexpectedExits(observations).length > 0 ? `ended unexpectedly: ${restarts[0]}` : 'restarted unexpectedly'}`,
+      value: `${plural(restarts.length, 'node')} ${unexpectedExits(observations).length > 0 ? `ended unexpectedly: ${restarts.slice(0, 3).join('; ')}` : 'restarted unexpectedly'}`,
       limit,
       figures: { restarts: restarts.length },
       evidence: restarts,

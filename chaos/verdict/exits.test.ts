@@ -1,5 +1,7 @@
 // Upgrades, and processes that end by themselves.
+
 import { expect, test } from 'vitest'
+import { describeExit } from '../../api/node-exit.ts'
 import {
   action,
   all,
@@ -210,4 +212,34 @@ test('a record is read with and without ends of processes', () => {
   expect(parseRunRecord(JSON.stringify(run)).exits).toBeUndefined()
   halts(run)
   expect(parseRunRecord(JSON.stringify(run)).exits).toEqual(run.exits)
+})
+
+const shutsDown =
+  (node: string, code: number | null, sent: NodeExit['sent'], output: string): RecordChange =>
+  run => {
+    const end = describeExit({
+      at: SWAPPED_AT - 10,
+      code,
+      signal: code === null ? 'SIGKILL' : null,
+      sent,
+      tookMs: 900,
+      output,
+    })
+    run.exits = [...(run.exits ?? []), { node, askedBy: 'experiment', ...end }]
+  }
+
+test('a clean shutdown passes, and the verdict lists it', () => {
+  expect(judgeWith(all(upgrade({ pid: 101 }), shutsDown('a', 143, ['SIGTERM'], 'bye')))).toMatchObject({
+    result: 'passed',
+    processes: ['00:00:20.990 UTC a got SIGTERM, and 900 ms later ended with exit code 143 (asked by the experiment)'],
+  })
+})
+
+test('shutdowns that panic or have to be killed fail the run, which names both nodes', () => {
+  const panics = shutsDown('a', 2, ['SIGTERM'], 'panic: store is closed')
+  const { result, reason } = judgeWith(
+    all(upgrade({ pid: 101 }), panics, shutsDown('b', null, ['SIGTERM', 'SIGKILL'], '')),
+  )
+  expect(result).toBe('failed')
+  expect(reason).toMatch(/a got SIGTERM.*panic: store is closed.*b still ran 900 ms after SIGTERM/)
 })

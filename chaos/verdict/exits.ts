@@ -1,4 +1,5 @@
-// Processes that ended by themselves: at the halt height of an upgrade, which is planned, or for any other reason.
+// Processes that ended by themselves or failed in a shutdown: at the halt height of an upgrade, which is planned, or for any other reason.
+import { crashesOf } from '../../api/node-exit.ts'
 import { CONSENSUS_FAILURE } from '../../api/observation.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -45,7 +46,9 @@ export function haltsOf({ rounds, nodes, record: run }: Observations, { compiled
   const isOfAll = hitsAllValidators(compiled, nodes)
   return (record.hits ?? []).flatMap(({ node, at: swappedAt }) => {
     // Only the first one: later ones are attempts of the supervisor to start the old release again.
-    const exit = run.exits?.find(other => other.node === node && other.at <= swappedAt && isPlannedEnd(other, height))
+    const exit = crashesOf(run).find(
+      other => other.node === node && other.at <= swappedAt && isPlannedEnd(other, height),
+    )
     if (!exit) return []
     const own = rounds.findLast(({ at, digests }) => at <= swappedAt && digests.has(node))?.digests.get(node)
     if (!own || own.head.height > height + Math.ceil(ENDS_WITHIN_MS / blockIntervalMs)) return []
@@ -83,8 +86,9 @@ export const unexpectedExits = (observations: Observations): NodeExit[] =>
 
 function unplannedExits(observations: Observations): NodeExit[] {
   const halts = allHalts(observations)
-  const { exits = [] } = observations.record
-  return exits.filter(({ node, at }) => !isHalted(halts, node, at)).sort((a, b) => a.at - b.at)
+  return crashesOf(observations.record)
+    .filter(({ node, at }) => !isHalted(halts, node, at))
+    .sort((a, b) => a.at - b.at)
 }
 
 /** Quotes the consensus failures of processes that others have replaced since, so that the end of the run does not show them. */

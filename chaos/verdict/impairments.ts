@@ -1,5 +1,6 @@
 // What faults of a node's machine excuse: late timers, the end of a process that cannot use its data, and lost writes.
 
+import { crashesOf } from '../../api/node-exit.ts'
 import type { TimeSpan } from '../connectivity.ts'
 import type { FaultTraits } from '../faults/traits.ts'
 import type { FaultWindow, NodeExit, RunRecord } from '../record.ts'
@@ -53,6 +54,6 @@ export function failStopSpans(run: Run): NodeSpan[] {
 export const isInSpans = (spans: readonly NodeSpan[], node: string, at: number): boolean =>
   spans.some(span => span.node === node && span.from <= at && at <= span.to)
 
-/** Returns the ends of processes in these times. */
-export const exitsIn = (spans: readonly NodeSpan[], { exits = [] }: RunRecord): NodeExit[] =>
-  exits.filter(({ node, at }) => isInSpans(spans, node, at))
+/** Returns the crashes in these times. */
+export const exitsIn = (spans: readonly NodeSpan[], record: RunRecord): NodeExit[] =>
+  crashesOf(record).filter(({ node, at }) => isInSpans(spans, node, at))

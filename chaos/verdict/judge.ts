@@ -27,6 +27,7 @@ import { checkMesh } from './mesh.ts'
 import { type Observations, observe } from './observations.ts'
 import { checkOneHead } from './one-head.ts'
 import { phasesOf } from './phases.ts'
+import { processLines } from './process-lines.ts'
 import { checkAttackersRecognised } from './recognised.ts'
 import { checkReconnected } from './reconnected.ts'
 import { checkReorgDepth } from './reorg-depth.ts'
@@ -65,7 +66,7 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
   end: { check: checkEnd },
   'reorg-depth': { check: checkReorgDepth },
   finality: { check: checkFinality, isDecisive: hasConflicts, subject: 'finality' },
-  'finality-kept': { check: checkFinalityKept, isDecisive: hasFailed },
+  'finality-kept': { check: checkFinalityKept, isDecisive: hasFailed, subject: 'durability of a restarted node' },
   durability: { check: checkDurability, expects: 'healed', isDecisive: hasFailed, subject: 'durability' },
   history: { check: checkHistory, expects: 'healed', isDecisive: hasFailed, subject: 'history' },
   state: { check: checkState, isDecisive: hasFailed, subject: 'state' },
@@ -104,6 +105,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
     expects === expected ? (check(observations) ?? []) : [],
   )
   findings.push(...checkCommands(observations), ...own)
+  const processes = processLines(observations)
   return {
     experiment: record.experiment.name,
     testnet: record.testnet.name,
@@ -115,6 +117,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
       const repetitionOf = observations.compiled.get(fault)?.fault.repetition?.of
       return { fault, ...(repetitionOf !== undefined && { repetitionOf }), nodes: targets, sides }
     }),
+    ...(processes.length > 0 && { processes }),
     phases: phasesOf(observations),
     findings,
   }

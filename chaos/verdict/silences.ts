@@ -29,7 +29,12 @@ export function silencesIn(observations: Observations, { from, to }: TimeSpan): 
       return [{ node, from: times[0]!, to: times.at(-1)!, isOpen: times === streaks.at(-1) }]
     })
   })
+  const { exits = [], timeLapse = 1 } = observations.record
   const ends = [
+    // A node gives no samples from the beginning of its shutdown, and a fault hits it only at the end.
+    ...exits.flatMap(({ node, at, askedBy, tookMs = 0 }) =>
+      askedBy === 'experiment' ? [{ node, from: at - tookMs * timeLapse }] : [],
+    ),
     ...allHalts(observations),
     ...exitsIn(observations.failStops, observations.record).map(({ node, at }) => ({ node, from: at })),
   ]

@@ -5,6 +5,7 @@ import type { LogLine } from '../../api/log-line.ts'
 import { type NodeEvent, UNSEEN } from '../../api/observation.ts'
 import type { RunRecord } from '../../chaos/record.ts'
 import { changesText } from '../../chaos/verdict/conditions.ts'
+import { clientStartText } from '../../chaos/verdict/process-lines.ts'
 import { plural, span } from '../../foundation/format.ts'
 
 export const runEntryKinds = [
@@ -122,6 +123,10 @@ function textOf(event: NodeEvent, nameOf: (id: string) => string): string {
       return `${event.state} at ${event.height}, target ${event.target}`
     case 'snapshot':
       return event.state === 'abandoned' ? `abandoned: ${event.reason}` : `${event.state} at ${event.height}`
+    case 'start':
+      return clientStartText(event)
+    case 'exit':
+      return event.reason
     case 'faults':
       return `link rules of ${event.id} ${event.change}`
   }

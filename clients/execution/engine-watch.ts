@@ -51,12 +51,11 @@ export class EngineWatch {
   }
 
   /** Resolves when the signal has aborted. */
-  async run(onStarted: () => void, signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted && this.#engine.chosen === undefined) await pause(START_POLL_EVERY_MS, signal)
     if (signal.aborted) return
     this.#hasStarted = true
     this.#rpc.started()
-    onStarted()
     while (!signal.aborted) {
       // Calls reject only when the process stops.
       await this.#poll().catch(() => undefined)

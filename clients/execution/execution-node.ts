@@ -12,11 +12,13 @@ import type { NodeReader } from '../../runtime/http/view.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import { askDateHeader, ClientClock } from '../sidecar/client-clock.ts'
-import { type ClientEnd, ClientProcess, type ClientProcessParts } from '../sidecar/client-process.ts'
+import { type ClientEnd, ClientProcess, type ClientProcessParts, launchFields } from '../sidecar/client-process.ts'
 import type { ClientConnections } from '../sidecar/connections.ts'
 import { DirectConnections } from '../sidecar/direct.ts'
 import { EthereumRpc } from '../sidecar/ethereum-rpc.ts'
+import { logShutdown } from '../sidecar/exit.ts'
 import { runLoad } from '../sidecar/load.ts'
+import { holdPeers } from '../sidecar/peer-hold.ts'
 import { EndpointPorts } from '../sidecar/ports.ts'
 import { ClientRelays } from '../sidecar/relays.ts'
 import { Engine } from './engine.ts'
@@ -97,8 +99,9 @@ export class ExecutionNode {
   async start(): Promise<void> {
     const { config, log } = this.#parts
     this.#passOnWipe()
-    const wiped = await this.#client.start()
-    log.info('client started', { client: config.client.name, command: config.client.command, wiped })
+    const { data } = this.#client
+    await this.#client.start()
+    log.info('client started', launchFields({ client: config.client, dataDir: config.clientDir }))
     this.#ports
       .watch(() => this.#watch.answers, this.#stopped.signal)
       .catch((error: Error) => this.#parts.onEnd({ wasRunning: false, reason: error.message }))
@@ -106,8 +109,14 @@ export class ExecutionNode {
     const connections = config.client.direct ? new DirectConnections(config, thisProcess) : this.#createRelays()
     this.#connections = connections
     await connections.start()
+    const { signal } = this.#stopped
+    void this.#watch.run(signal)
     // Before its first fork choice, a client ignores the transactions of its peers.
-    void this.#watch.run(() => connections.open(), this.#stopped.signal)
+    const { startTimeoutMs } = config.client
+    const hold = { connections, isDone: () => this.#watch.answers, isSettingUp: () => true, startTimeoutMs }
+    void holdPeers(hold, signal).then(
+      held => signal.aborted || this.#node.events.emit({ kind: 'start', ...data, ...held, ...this.#client.priority }),
+    )
     this.#startLoad(this.#own!)
   }
 
@@ -126,12 +135,16 @@ export class ExecutionNode {
     this.#node.updateRoster(roster)
   }
 
+  get stopTimeoutMs(): number {
+    return this.#parts.config.client.stopTimeoutMs
+  }
+
   /** The node first: its last imports need the client. */
   async stop(): Promise<void> {
     await this.#connections?.stop()
     await this.#node.stop()
     this.#stopped.abort()
-    await this.#client.stop()
+    logShutdown(this.#parts.config, await this.#client.stop(), this.#parts.log)
   }
 
   /** Node and client each remove the request from their own folder when they have deleted their chain. */
@@ -147,6 +160,14 @@ export class ExecutionNode {
     const { config } = this.#parts
     const { p2p } = this.#nodes.find(({ name }) => name === config.name)!
     const listen = { host: config.listen.host, p2p }
-    return new ClientRelays({ config, nodes: () => this.#nodes, listen, links: this.#node.links, onChange: () => {} })
+    const isStarting = (): boolean => !this.#watch.answers && this.#watch.failure === undefined
+    return new ClientRelays({
+      config,
+      isStarting,
+      nodes: () => this.#nodes,
+      listen,
+      links: this.#node.links,
+      onChange: () => {},
+    })
   }
 }

@@ -25,7 +25,7 @@ else {
           config,
           log,
           write: thisProcess.write,
-          onEnd: end => exitWithClient(process, config.client.name, end, log),
+          onEnd: end => exitWithClient(process, config, end, log),
         }),
     },
     thisProcess,

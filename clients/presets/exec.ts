@@ -32,7 +32,8 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
   const { canary: presetCanary, hasOtherApplication, ...rest } = base
   const ports = Object.entries(exec.ports ?? {}).map(([name, port]) => ({ name, ...parsePort(port) }))
   const udp = ports.flatMap(({ name, isUdp }) => (isUdp ? [name] : []))
-  const startMs = exec.startTimeout ? milliseconds(exec.startTimeout) : 0
+  // In a pod the heal begins while a restarted client still shuts down.
+  const startMs = milliseconds(exec.startTimeout ?? '0s') + milliseconds(exec.stopTimeout ?? '0s')
   const sideCommands = exec.processes?.map(({ command }) => command) ?? []
   const commands = [
     ...sideCommands,

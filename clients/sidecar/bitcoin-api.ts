@@ -117,7 +117,7 @@ function apiOfDialect(parts: ChainApiParts, rpc: BitcoinDialect, hasStartingBloc
   return {
     // The delay of a block cannot be measured from the time in its header.
     reportsBlocks: config.client.blockTimes !== 'other',
-    ...(hasStartingBlocks && { untilProducing: waitForPeers }),
+    ...(hasStartingBlocks && { seedsChain: true, untilProducing: waitForPeers }),
     ...(rpc.produce && { produce: rpc.produce }),
     async head() {
       const { hash, height } = await rpc.best()

@@ -49,6 +49,8 @@ export type ClientPeer = Pick<PeerStatus, 'id' | 'address' | 'direction'>
 export interface ChainApi {
   /** Whether `start` calls `onBlock` soon after each new block. Otherwise nobody knows when a block arrived. */
   readonly reportsBlocks: boolean
+  /** Whether `start` gives the client its first blocks, and must be done before the client has peers. */
+  readonly seedsChain?: boolean
   /** Whether a height may have no block. `blocks` then takes a range of any width, and may return only its first blocks. */
   readonly maySkipHeights?: true
   /** Where this takes many requests, it calls `onAnswer` after each. */
@@ -86,7 +88,7 @@ export interface ChainApi {
   transaction(id: string): Promise<TransactionView | undefined>
   /**
    * Until the signal aborts: calls `onBlock` soon after each new block (best effort), and does what the client does not do by
-   * itself, such as making blocks. Resolves when the client may connect to its peers.
+   * itself, such as making blocks. Resolves when the client is set up.
    */
   start(onBlock: () => void, signal: AbortSignal): Promise<void>
 }

@@ -1,7 +1,9 @@
 // The folder of a client: its configuration, the files of the testnet's setup, and what a wipe deletes.
+
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { HOST_FOLDER } from '../../api/host-faults.ts'
+import type { ClientStart } from '../../api/observation.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { MOVED_FILE, WIPE_FILE } from '../../api/wipe.ts'
 import { ConfigError } from '../../runtime/config.ts'
@@ -28,22 +30,20 @@ export class ClientFolder {
     this.#write(PREPARED, '')
   }
 
-  /** Whether the client has nothing from an earlier start, or is about to lose it in a wipe. */
-  get isFresh(): boolean {
+  /** What the client will find from earlier starts. */
+  get content(): ClientStart['data'] {
     const { dataDir } = this.#config
-    return (
-      !existsSync(dataDir) || this.#has(WIPE_FILE) || readdirSync(dataDir).every(name => NOT_OF_CLIENT.includes(name))
-    )
+    if (this.#has(WIPE_FILE)) return 'wiped'
+    return existsSync(dataDir) && readdirSync(dataDir).some(name => !NOT_OF_CLIENT.includes(name)) ? 'kept' : 'none'
   }
 
-  /** Deletes all that the client has stored, apart from `keep`, if that was requested. Returns whether it was. */
-  wipeIfAsked(): boolean {
+  /** Deletes all that the client has stored, apart from `keep`, if that was requested. */
+  wipeIfAsked(): void {
     const { dataDir, client } = this.#config
-    if (!this.#has(WIPE_FILE)) return false
+    if (!this.#has(WIPE_FILE)) return
     deleteAllBut(dataDir, [...NOT_OF_CLIENT, ...client.keep])
     // Last: after a crash in between the wipe is repeated.
     rmSync(join(dataDir, WIPE_FILE))
-    return true
   }
 
   /**

@@ -1,29 +1,31 @@
 // Runs the client: prepares its folder, starts its processes in the node's process group, and ends them.
 
+import { getPriority } from 'node:os'
 import { USUAL_COMMAND_TIMEOUT_MS } from '../../api/exec.ts'
+import type { ProcessExit } from '../../api/node-exit.ts'
+import type { ClientStart } from '../../api/observation.ts'
 import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
 import { pause } from '../../foundation/pause.ts'
-import { endText } from '../../foundation/process-end.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
-import type { NodeChild, NodeProcess } from '../../runtime/node-process.ts'
+import type { NodeProcess } from '../../runtime/node-process.ts'
 import { ClientFolder } from './client-folder.ts'
 import { isListening, whyPortIsTaken } from './ports.ts'
+import { RunningProgram } from './running-program.ts'
 
-/** Processes that have not ended so long after the first SIGTERM are killed; before the supervisor kills the sidecar. */
-const STOP_WITHIN_MS = workLimitMs(3_000)
-/** The end of the client's output that is kept to say why it ended: enough for a panic with its stack. */
-const MAX_TAIL_CHARS = 32_768
-/** The output of a failed process is read for so long, although a program that it started keeps it open. */
-const LAST_WORDS_MS = 1_000
 const CONNECT_EVERY_MS = 100
+/** Settings for the sidecar (local/program.ts), and folders of the user in which a wipe would not find what the client stores. */
+const NOT_INHERITED = [
+  ...['MALLOC_ARENA_MAX', 'MALLOC_MMAP_THRESHOLD_'],
+  ...['XDG_CACHE_HOME', 'XDG_CONFIG_HOME', 'XDG_DATA_HOME', 'XDG_STATE_HOME'],
+]
 
-export interface ClientEnd {
+export interface ClientEnd extends Partial<ProcessExit> {
   /** False when it could not be started at all. */
   readonly wasRunning: boolean
   readonly reason: string
-  /** Its exit code, if it has one. */
-  readonly code?: number | null
+  /** The ends of the node's other processes, which follow. */
+  readonly others?: readonly ProcessExit[]
 }
 
 export interface ClientProcessParts {
@@ -44,7 +46,8 @@ export class ClientProcess {
   readonly #parts: ClientProcessParts
   readonly #folder: ClientFolder
   /** The processes, in the order of their start. */
-  readonly #children = new Set<NodeChild>()
+  readonly #children = new Set<RunningProgram>()
+  #isPreparing = false
   /** Aborts when the sidecar ends the processes of this start. */
   #ending = new AbortController()
   #stopping = false
@@ -58,27 +61,44 @@ export class ClientProcess {
     return [...this.#children].flatMap(({ pid }) => pid ?? [])
   }
 
-  /** Resolves once the client runs, or cannot: true when it begins without its chain, as requested. Does nothing after `stop`. */
-  async start(): Promise<boolean> {
-    if (this.#stopping) return false
+  /** What the client has in its folder from earlier starts. Read it before `start`. */
+  get data(): Pick<ClientStart, 'data' | 'kept'> {
+    const data = this.#folder.content
+    return { data, ...(data === 'wiped' && { kept: this.#parts.config.client.keep }) }
+  }
+
+  /** The nice value of its main process, unless that is 0. */
+  get priority(): Pick<ClientStart, 'nice'> {
+    try {
+      const nice = getPriority(this.pids.at(-1) ?? 0)
+      return nice === 0 ? {} : { nice }
+    } catch {
+      // It has just ended.
+      return {}
+    }
+  }
+
+  /** Resolves once the client runs, or cannot. Does nothing after `stop`. */
+  async start(): Promise<void> {
+    if (this.#stopping) return
     this.#ending = new AbortController()
     const { signal } = this.#ending
     const { config, node } = this.#parts
     const { client } = config
-    const wiped = this.#folder.wipeIfAsked()
+    this.#folder.wipeIfAsked()
     await this.#folder.writeFiles()
-    if (!(await this.#prepare(signal))) return wiped
+    this.#isPreparing = true
+    if (!(await this.#prepare(signal))) return
+    this.#isPreparing = false
     const taken = await whyPortIsTaken(client, node, signal)
-    if (taken !== undefined) {
-      this.#parts.onEnd({ wasRunning: false, reason: taken })
-      return wiped
-    }
+    if (taken !== undefined) return this.#parts.onEnd({ wasRunning: false, reason: taken })
     for (const program of [...client.processes, { command: client.command }] satisfies Program[]) {
       if (signal.aborted) break
-      void this.#run(program, signal).then(end => end && this.#parts.onEnd(end))
+      void this.#run(program, signal).then(
+        end => end && this.#parts.onEnd({ ...end, others: [...this.#children].map(other => other.exitWithNode) }),
+      )
       if ('listens' in program && !(await this.#awaitPort(program, signal))) break
     }
-    return wiped
   }
 
   /** False when a command failed, or the sidecar stops. */
@@ -121,87 +141,56 @@ export class ClientProcess {
   }
 
   /** Resolves when the program has ended; undefined when the sidecar ended it. */
-  #run({ name, command, env }: Program, signal: AbortSignal): Promise<ClientEnd | undefined> {
-    const { config, write, node } = this.#parts
+  async #run({ name, command, env }: Program, signal: AbortSignal): Promise<ClientEnd | undefined> {
+    const { config, write, node, onPrograms } = this.#parts
+    const removed = Object.fromEntries(NOT_INHERITED.map(variable => [variable, undefined]))
     const child = node.spawn(command, {
       cwd: config.dataDir,
-      // These settings are for the sidecar (local/program.ts).
-      env: {
-        MALLOC_ARENA_MAX: undefined,
-        MALLOC_MMAP_THRESHOLD_: undefined,
-        ...config.client.env,
-        ...env,
-      },
+      env: { ...removed, HOME: config.dataDir, ...config.client.env, ...env },
     })
-    this.#children.add(child)
-    child.once('spawn', () => this.#parts.onPrograms?.(this.pids))
-    let tail = ''
-    const outputs = [child.stdout, child.stderr].map(stream => {
-      const lines = wholeLines(name ? `[${name}] ` : '', write)
-      stream.setEncoding('utf8').on('data', (text: string) => {
-        tail = (tail + text).slice(-MAX_TAIL_CHARS)
-        lines.take(text)
-      })
-      return lines
-    })
-    const subject = name ? `process ${name} ` : ''
-    return new Promise(resolve => {
-      child.once('error', error => {
-        if (child.pid === undefined)
-          resolve({ wasRunning: false, reason: `${subject}cannot be started: ${error.message}`, code: null })
-      })
-      child.once('exit', code => {
-        if (code !== 0)
-          setTimeout(() => [child.stdout, child.stderr].map(stream => stream.destroy()), LAST_WORDS_MS).unref()
-      })
-      // `close` instead of `exit`, so that its last words have arrived.
-      child.once('close', (code, by) => {
-        this.#children.delete(child)
-        this.#parts.onPrograms?.(this.pids)
-        if (child.pid === undefined) return
-        for (const lines of outputs) lines.flush()
-        resolve(signal.aborted ? undefined : { wasRunning: true, reason: subject + endText(code, by, tail), code })
-      })
-    })
+    const program = new RunningProgram(child, name, write)
+    this.#children.add(program)
+    child.once('spawn', () => onPrograms?.(this.pids))
+    const error = await program.closed
+    this.#children.delete(program)
+    onPrograms?.(this.pids)
+    if (signal.aborted) return undefined
+    if (!error) return { wasRunning: true, ...program.exit }
+    return { wasRunning: false, reason: `${name ? `process ${name} ` : ''}cannot be started: ${error.message}` }
   }
 
-  async stop(): Promise<void> {
+  /** Shuts the client down for good, and returns how its processes ended. */
+  async stop(): Promise<ProcessExit[]> {
     this.#stopping = true
-    await this.#end()
+    return await this.#end()
   }
 
-  async restart(): Promise<void> {
-    await this.#end()
+  /** Shuts the client down, passes on how each process ended, and starts it again. */
+  async restart(onExit: (exit: ProcessExit) => void): Promise<void> {
+    for (const exit of await this.#end()) onExit({ ...exit, askedBy: 'trellis' })
     await this.start()
   }
 
   /** Ends the processes in the reverse order of their start, so that each still has those that it depends on. */
-  async #end(): Promise<void> {
+  async #end(): Promise<ProcessExit[]> {
     this.#ending.abort()
-    const children = [...this.#children].reverse()
-    const timer = setTimeout(() => {
-      for (const child of children) child.kill('SIGKILL')
-    }, STOP_WITHIN_MS)
-    for (const child of children) {
-      if (child.exitCode !== null || child.signalCode !== null) continue
-      const ended = new Promise(resolve => child.once('exit', resolve).once('error', resolve))
-      child.kill('SIGTERM')
-      await ended
-    }
-    clearTimeout(timer)
+    const { config, node } = this.#parts
+    const deadline = Date.now() + workLimitMs(config.client.stopTimeoutMs)
+    const exits: ProcessExit[] = []
+    for (const program of [...this.#children].reverse()) exits.push(await program.stop(deadline, node.remote?.signal))
+    // How a command of `prepare` takes an interruption says nothing about the client.
+    return this.#isPreparing ? [] : exits
   }
 }
+
+/** Returns the fields of the log line that shows the user how the client is run: its commands, and the files written at every start. */
+export const launchFields = ({ client, dataDir }: ClientProcessParts['config']) => ({
+  client: client.name,
+  command: client.command.join(' '),
+  processes: client.processes.map(({ command }) => command.join(' ')),
+  home: dataDir,
+  files: Object.keys(client.files),
+})
 
 const tooSlow = (what: string, ms: number): string =>
   `did not ${what} within ${ms / 1_000} s; raise \`client.exec.startTimeout\` if it needs more`
-
-/** Passes on whole lines, so that those of the processes and of the sidecar do not mix. A very long one is broken. */
-function wholeLines(prefix: string, write: (output: Buffer) => void) {
-  let pending = ''
-  const take = (text: string): void => {
-    const lines = (pending + text).split('\n')
-    pending = lines.at(-1)!.length > MAX_TAIL_CHARS ? '' : lines.pop()!
-    if (lines.length > 0) write(Buffer.from(lines.map(line => `${prefix}${line}\n`).join('')))
-  }
-  return { take, flush: () => pending !== '' && take('\n') }
-}

@@ -163,7 +163,7 @@ test('a client that has lost blocks is not shown with them', async () => {
   expect(await pollUntil(() => watch.silence)).toBe('its chain shrank from 5 to 3 blocks')
 })
 
-test('peers wait for the first answer, which stays as what the client started with', async () => {
+test('the first answer stays as what the client started with', async () => {
   const { watch, moveTo, startedWith } = await watched()
   await moveTo(named('a', 5))
   expect(startedWith).toEqual({ head: { hash: 'a1', height: 1 } })
@@ -215,22 +215,4 @@ test.each([
   await moveTo(named('a', 3))
   Object.assign(client, { chain: ['a1', 'b2', 'b3', 'b4', 'b5'], stale: stale.split(' ') })
   expect(await pollUntil(() => watch.silence)).toContain(reason)
-})
-
-test('the time of a pause does not count towards the wait of its peers for its first answer', async () => {
-  const resumed = Promise.withResolvers<void>()
-  let polls = 0
-  const watch = new ClientWatch({
-    api: { start: async () => {}, head: () => Promise.reject(new Error(`no answer ${++polls}`)) },
-    untilRunning: () => resumed.promise,
-    now: () => 0,
-  } as unknown as ClientWatchParts)
-  const opened = vi.fn()
-  void watch.start().then(opened)
-  // Polls come 0.7 to 1 s apart, so these take longer than the peers would wait.
-  await expect.poll(() => polls).toBeGreaterThan(9)
-  expect(opened).not.toHaveBeenCalled()
-  resumed.resolve()
-  watch.stop()
-  await expect.poll(() => opened).toHaveBeenCalled()
 })

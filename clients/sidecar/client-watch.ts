@@ -12,7 +12,7 @@ import type { Production } from './production.ts'
 const POLL_EVERY_MS = 1_000
 /** A poll comes up to this much earlier, by chance: in step with the blocks, two sidecars might never see the same head. */
 const POLL_JITTER_MS = 300
-/** Peers wait for the first answer of a client at most so long, because some clients answer only once they have peers. */
+/** For so long after its start, a client is asked more often for its first answer. */
 const FIRST_ANSWER_MS = workLimitMs(5_000)
 const FIRST_POLL_EVERY_MS = 200
 /** After a reported block the next one usually causes the next poll, also when it is a little late. */
@@ -47,8 +47,6 @@ export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
   readonly blockTimes?: 'other' | undefined
   /** The time until its first answer. */
   readonly startTimeoutMs: number
-  /** Resolves once the node is not paused. Absent where a pause stops the sidecar too. */
-  readonly untilRunning?: (() => Promise<void>) | undefined
   /** Name of the node with this identity; empty when it is not one of the testnet. */
   readonly nameOf: (peerId: string) => string
 }
@@ -116,14 +114,13 @@ export class ClientWatch {
     this.#parts = parts
   }
 
-  /** Resolves when the client may connect to its peers: after its first answer, so that no sync hides what it lost in a crash. */
+  /** Resolves when the client is set up, and has answered or is slow to do so. */
   async start(): Promise<void> {
     const { signal } = this.#ended
     this.#startedAt = this.#parts.now()
     void this.#run()
     await this.#parts.api.start(() => this.pollNow(), signal)
     for (let ms = 0; ms < FIRST_ANSWER_MS && !this.startedWith && !signal.aborted; ms += FIRST_POLL_EVERY_MS) {
-      await this.#parts.untilRunning?.()
       this.pollNow()
       await Promise.race([this.#firstAnswer.promise, pause(FIRST_POLL_EVERY_MS, signal)])
     }
@@ -173,6 +170,7 @@ export class ClientWatch {
 
   /** Why the figures are out of date; undefined while the client answers. */
   get silence(): string | undefined {
+    if (this.#ended.signal.aborted) return 'it is shutting down'
     const since = this.#answeredAt
     const isSilent = since === undefined || this.#parts.now() - since > SILENT_AFTER_MS
     return isSilent ? this.#error : undefined
@@ -182,7 +180,7 @@ export class ClientWatch {
   get failure(): string | undefined {
     const startEndsAt = (this.#startedAt ?? Number.POSITIVE_INFINITY) + workLimitMs(this.#parts.startTimeoutMs)
     const failsAt = this.#answeredAt === undefined ? startEndsAt : this.#answeredAt + FAILED_AFTER_MS
-    return this.#parts.now() < failsAt ? undefined : this.silence
+    return this.#parts.now() < failsAt || this.#ended.signal.aborted ? undefined : this.silence
   }
 
   /** Why the figures are out of date, where the reason is a mistake in the answers. */

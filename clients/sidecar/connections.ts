@@ -6,6 +6,8 @@ export interface ClientConnections {
   start(): Promise<void>
   /** Lets the peers reach the client; until then they wait. */
   open(): void
+  /** Whether the client and a peer have begun to talk, so that one of them waits for `open`. */
+  readonly hasTraffic: boolean
   /** The identity of the peer at an address that the client reports, as `host:port` or a multiaddress. */
   peerAt(address: string): string | undefined
   /** One for each peer. Undefined when they cannot be seen from outside of the client. */

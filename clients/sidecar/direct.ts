@@ -34,6 +34,10 @@ export class DirectConnections implements ClientConnections {
     socket.send('', this.#config.listen.p2p, this.#config.client.host, () => socket.close())
   }
 
+  get hasTraffic(): boolean {
+    return this.connections?.length !== 0
+  }
+
   peerAt(address: string): string | undefined {
     return this.#peerIds.get(/\d+(\.\d+){3}/.exec(address)?.[0] ?? '')
   }

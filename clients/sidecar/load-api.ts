@@ -45,7 +45,12 @@ export async function loadApi({
     const built = builder?.(parts)
     return {
       ...api,
-      ...(built && { start: built.start, produce: built.produce!, untilProducing: built.untilProducing! }),
+      ...(built && {
+        seedsChain: true,
+        start: built.start,
+        produce: built.produce!,
+        untilProducing: built.untilProducing!,
+      }),
       ...submitting?.execSubmit(parts, api),
       ...(producing && { produce: producing.execProduce(parts) }),
     }

@@ -2,10 +2,12 @@
 // host. The relay connects to the sidecar of the peer, which connects to the peer's client:
 //
 //   client -> relay =(link rows of both nodes)=> sidecar of the peer -> client
+
 import { once } from 'node:events'
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import { type Duplex, PassThrough, pipeline } from 'node:stream'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import { pause } from '../../foundation/pause.ts'
 import { readExactly } from '../../foundation/read-exactly.ts'
 import type { LinkRows } from '../../runtime/links/link-rows.ts'
 import { linkTransport } from '../../runtime/links/transport.ts'
@@ -20,6 +22,7 @@ const GREETING_BYTES = 80
 const MAX_EARLY_BYTES = 65_536
 /** Connections of one client to one relay: a client has one to each peer, and old ones that have not ended yet. */
 const MAX_CONNECTIONS = 32
+const CONNECT_EVERY_MS = 100
 
 type PeerNode = SidecarConfig['nodes'][number]
 
@@ -32,6 +35,8 @@ export interface RelaysParts {
   readonly links: LinkRows
   /** Called when a connection of clients was opened or closed. */
   readonly onChange: () => void
+  /** While this holds, a peer waits for the client to listen. It must end within a time limit. */
+  readonly isStarting: () => boolean
 }
 
 export class ClientRelays implements ClientConnections {
@@ -46,6 +51,7 @@ export class ClientRelays implements ClientConnections {
   #dialFailure: string | undefined
   #acceptFailure: string | undefined
   #hasDialled = false
+  #wasReached = false
 
   constructor(parts: RelaysParts) {
     this.#parts = parts
@@ -74,6 +80,10 @@ export class ClientRelays implements ClientConnections {
 
   open(): void {
     this.#opened.resolve()
+  }
+
+  get hasTraffic(): boolean {
+    return this.#hasDialled || this.#wasReached
   }
 
   /** Only the port counts: the one that the client dialled, or from which it was dialled. */
@@ -138,25 +148,40 @@ export class ClientRelays implements ClientConnections {
 
   /** The sidecar of a peer passes on a connection of its client. */
   async #accept({ stream, identify }: RawConnection): Promise<void> {
-    const { config } = this.#parts
     stream.on('error', () => {})
     const peer = this.#peerNamed((await greetingOf(stream)) ?? '')
     if (!peer) return void stream.destroy()
     identify(peer.peerId)
+    let socket = await this.#reachClient(peer, stream)
     await this.#opened.promise
-    // From loopback wherever the client listens: all peers have one address, and clients limit connections from other ones.
-    const { host, p2p } = config.client
-    const socket = connect({ host, port: p2p, localAddress: '127.0.0.1', noDelay: true })
-    socket.once('error', ({ code }: NodeJS.ErrnoException) => {
-      if (code === 'ECONNREFUSED') this.#acceptFailure = `its client does not listen for peers on ${host}:${p2p}`
-    })
-    socket.once('connect', () => {
-      this.#acceptFailure = undefined
-      const port = socket.localPort!
-      this.#peerAt.set(port, peer.peerId)
-      socket.once('close', () => this.#peerAt.delete(port))
-    })
-    this.#join(stream, socket, stream, { id: peer.peerId, address: peer.host, direction: 'inbound' })
+    // The sidecar may have started the client again meanwhile.
+    if (socket?.destroyed) socket = await this.#reachClient(peer, stream)
+    if (socket) this.#join(stream, socket, stream, { id: peer.peerId, address: peer.host, direction: 'inbound' })
+    else stream.destroy()
+  }
+
+  /** Connects to the client for a peer. Returns undefined when the client does not listen, or the peer has given up. */
+  async #reachClient(peer: PeerNode, stream: Duplex): Promise<Socket | undefined> {
+    const { host, p2p } = this.#parts.config.client
+    while (!stream.destroyed) {
+      const isStarting = this.#parts.isStarting()
+      // From loopback wherever the client listens: all peers have one address, and clients limit connections from other ones.
+      const socket = connect({ host, port: p2p, localAddress: '127.0.0.1', noDelay: true }).on('error', () => {})
+      try {
+        await once(socket, 'connect')
+        this.#acceptFailure = undefined
+        this.#wasReached = true
+        const port = socket.localPort!
+        this.#peerAt.set(port, peer.peerId)
+        return socket.once('close', () => this.#peerAt.delete(port))
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code !== 'ECONNREFUSED') break
+        this.#acceptFailure = `its client does not listen for peers on ${host}:${p2p}`
+        if (!isStarting) break
+        await pause(CONNECT_EVERY_MS)
+      }
+    }
+    return undefined
   }
 
   /** Carries bytes both ways between `to` and the other end; `from` is where those of `to` are read. */

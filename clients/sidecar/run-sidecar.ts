@@ -17,7 +17,7 @@ export const runSidecar = (node: NodeProcess): void =>
           config,
           log,
           createApi: await loadApi(config.client),
-          onEnd: end => exitWithClient(node, config.client.name, end, log),
+          onEnd: end => exitWithClient(node, config, end, log),
         }),
     },
     node,

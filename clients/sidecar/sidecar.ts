@@ -21,12 +21,14 @@ import { Observer } from '../../runtime/observe/observer.ts'
 import { measureUsage } from '../../runtime/observe/usage.ts'
 import type { ChainApi } from './chain-api.ts'
 import { ClientClock } from './client-clock.ts'
-import { ClientProcess, type ClientProcessParts } from './client-process.ts'
+import { ClientProcess, type ClientProcessParts, launchFields } from './client-process.ts'
 import { ClientWatch } from './client-watch.ts'
 import type { ClientConnections } from './connections.ts'
 import { DirectConnections } from './direct.ts'
+import { logShutdown } from './exit.ts'
 import { runLoad } from './load.ts'
 import type { ChainApiFactory } from './load-api.ts'
+import { holdPeers } from './peer-hold.ts'
 import { EndpointPorts } from './ports.ts'
 import { ClientProblem } from './problem.ts'
 import { Production } from './production.ts'
@@ -107,7 +109,8 @@ export class Sidecar {
       node,
       config,
       log,
-      restart: () => this.#client.restart(),
+      restart: () =>
+        this.#client.restart(({ at: _, ...exit }) => this.#observer.events.emit({ kind: 'exit', ...exit })),
       peerAt: address => this.#connections.peerAt(address),
       connections: () => this.#connections.connections,
     })
@@ -128,7 +131,6 @@ export class Sidecar {
       now: Date.now,
       blockTimes: config.client.blockTimes,
       startTimeoutMs: config.client.startTimeoutMs,
-      untilRunning: remote && (() => new Promise(resolve => remote.whenRunning(resolve))),
       nameOf: peer => this.#nameOf(peer),
     })
     this.#problem = new ClientProblem(this.#api, this.#watch, this.#production)
@@ -161,12 +163,34 @@ export class Sidecar {
   async #startClient(): Promise<void> {
     const { config, log } = this.#parts
     if (config.client.setup) await (await import('./setup-exchange.ts')).obtainSetup(config, log, this.#stopped.signal)
-    const wiped = await this.#client.start()
-    if (this.#stopped.signal.aborted) return
-    log.info('client started', { client: config.client.name, command: config.client.command, wiped })
+    const { signal } = this.#stopped
+    const { remote } = this.#parts.node
+    const { data } = this.#client
+    const seeds = this.#api.seedsChain === true
+    let isSetUp = false
+    const hasAnswered = (): boolean => this.#watch.startedWith !== undefined
+    const hold = holdPeers(
+      {
+        connections: this.#connections,
+        // Without old data, the client has nothing that it could have lost.
+        isDone: () => (seeds ? isSetUp && hasAnswered() : data.data !== 'kept' || hasAnswered()),
+        isSettingUp: () => seeds && hasAnswered(),
+        startTimeoutMs: config.client.startTimeoutMs,
+        askClient: () => hasAnswered() || this.#watch.pollNow(),
+        untilRunning: remote && (() => new Promise(resolve => remote.whenRunning(resolve))),
+      },
+      signal,
+    )
+    await this.#client.start()
+    if (signal.aborted) return
+    log.info('client started', launchFields(config))
+    void hold.then(
+      held =>
+        signal.aborted || this.#observer.events.emit({ kind: 'start', ...data, ...held, ...this.#client.priority }),
+    )
     void this.#watch.start().then(() => {
-      if (this.#stopped.signal.aborted) return
-      this.#connections.open()
+      if (signal.aborted) return
+      isSetUp = true
       // Not earlier, because the node is ready then: btcd first gets its starting blocks, and another start.
       this.#ports
         .watch(() => this.#watch.hasAnswered, this.#stopped.signal)
@@ -193,10 +217,14 @@ export class Sidecar {
     this.#parts.log.info('roster changed', { nodes: roster.nodes.length, links: roster.links.length })
   }
 
+  get stopTimeoutMs(): number {
+    return this.#parts.config.client.stopTimeoutMs
+  }
+
   async stop(): Promise<void> {
     this.#stopped.abort()
     this.#watch.stop()
-    await this.#client.stop()
+    logShutdown(this.#parts.config, await this.#client.stop(), this.#parts.log)
     await this.#connections.stop()
     await Promise.all(this.#servers.map(server => server.close()))
     this.#links.stop()
@@ -214,6 +242,7 @@ export class Sidecar {
       listen: config.listen,
       links: this.#links,
       onChange: () => this.#api.reportsBlocks && this.#watch.pollNow(),
+      isStarting: () => !this.#watch.hasAnswered && this.#watch.failure === undefined,
     })
   }
 

@@ -75,7 +75,7 @@ export const lineCommands = {
 } as const
 
 /**
- * Rules for `nft` that keep the packets of peers from a starting client, until its sidecar sends a datagram to the node's `p2p`
+ * Rules for `nft` that keep the packets of peers from a starting client (clients/sidecar/peer-hold.ts), until its sidecar sends a datagram to the node's `p2p`
  * port (clients/sidecar/direct.ts). Peers can connect meanwhile, and TCP sends their first bytes again. Traffic of that port
  * passes, because it belongs to a node of Trellis.
  */
@@ -90,6 +90,7 @@ table ip trellis_gate {
     ip daddr & 0.0.0.0 @open accept
     iif lo accept
     ip saddr ${GATEWAY} accept
+    ip protocol icmp accept
     tcp flags & (syn | rst) != 0 accept
     tcp dport ${p2p} accept
     tcp sport ${p2p} accept

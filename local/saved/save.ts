@@ -16,7 +16,7 @@ import { askNodes } from '../ask-nodes.ts'
 import { askRecord, controlNode } from '../control-client.ts'
 import { fromSystemError, LocalError } from '../errors.ts'
 import { claimTestnet } from '../experiment-claim.ts'
-import { hasNamespaces, type TestnetRecord } from '../record.ts'
+import { hasNamespaces, readRecord, stopGraceMs, type TestnetRecord } from '../record.ts'
 import { awaitReady } from '../restart-node.ts'
 import { nodeDataFolder, removalOptions } from '../state-folder.ts'
 import type { LocalTestnet } from '../testnets.ts'
@@ -121,7 +121,7 @@ async function checkKept(record: TestnetRecord, block: BlockRef): Promise<void> 
       throw new LocalError(
         'refused',
         `${name} has started again at height ${height}, so its data lack the block ${block.height}, and nothing was saved`,
-        'a client must write its chain within 3 s after SIGTERM',
+        'a client must write its chain after SIGTERM; raise `client.exec.stopTimeout` if it was killed',
       )
   }
 }
@@ -155,9 +155,11 @@ function settledBlock(statuses: readonly NodeStatus[]): BlockRef {
 }
 
 async function whileHalted(folder: string, nodes: readonly string[], work: () => Promise<void>): Promise<void> {
-  const halt = () =>
-    Promise.all(nodes.map(node => controlNode(folder, node, 'halt', { until: Date.now() + HALT.lastsMs })))
+  const halt = (forMs = HALT.lastsMs) =>
+    Promise.all(nodes.map(node => controlNode(folder, node, 'halt', { until: Date.now() + forMs, byHand: true })))
   try {
+    // The first nodes must stay down while the last ones still shut down.
+    await halt(HALT.lastsMs + stopGraceMs(readRecord(folder)?.nodes))
     await halt()
     const over = new AbortController()
     const working = work()

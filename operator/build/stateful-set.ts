@@ -1,6 +1,8 @@
 // A group of nodes as a StatefulSet. Its pods start all at once and keep their names and data.
+
 import type { PodOptions } from '../../api/pod-options.ts'
 import { runsClients } from '../../api/testnet.ts'
+import { longestStopMs } from '../../testnet/start-timeout.ts'
 import { digest } from '../runtime/drift.ts'
 import type { StatefulSet } from '../runtime/resource.ts'
 import { clientPortsOf, METRICS_PATH_ANNOTATION, type PodClientPorts } from './client-ports.ts'
@@ -27,7 +29,7 @@ import { type Workload, workloadOf } from './workload.ts'
 const CONFIG_DIR = '/etc/trellis'
 /** The numeric user of the node image. */
 const NODE_USER = 65_532
-/** A node closes its store within 4 s; the rest allows for a slow disk. */
+/** A node closes its store within 4 s; the rest allows for a slow disk. A client gets its `stopTimeout` on top. */
 const GRACE_SECONDS = 15
 export const NODE_CONTAINER = 'node'
 const DATA_VOLUME = 'data'
@@ -112,7 +114,7 @@ function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workloa
     // Under its old name too: the API server would copy it there, and back when it is removed.
     ...(serviceAccountName && { serviceAccountName, serviceAccount: serviceAccountName }),
     enableServiceLinks: false,
-    terminationGracePeriodSeconds: GRACE_SECONDS,
+    terminationGracePeriodSeconds: GRACE_SECONDS + Math.ceil(longestStopMs(group) / 1_000),
     ...(nodes.imagePullSecrets.length > 0 && {
       imagePullSecrets: nodes.imagePullSecrets.map(secret => ({ name: secret })),
     }),

@@ -19,7 +19,7 @@ import { reasonOf } from '../../chaos/runner/reason.ts'
 import type { ChaosTarget, FaultStore } from '../../chaos/runner/target.ts'
 import { canarySource } from '../../testnet/canary.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
-import { longestStartMs } from '../../testnet/start-timeout.ts'
+import { longestStartMs, longestStopMs } from '../../testnet/start-timeout.ts'
 import { AGENT_PORT, OWN_IMAGE_ANNOTATION, ports } from '../build/names.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
 import type { Api } from '../runtime/api.ts'
@@ -114,13 +114,15 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
       const pod = pods.of(node)
       if (!pod) throw new Error('the node has no pod')
       await deletePod(api, { namespace, ...pod }, signal)
+      const reason = `lost its pod, whose processes got SIGTERM and ${POD_GRACE_SECONDS} s to end`
+      pods.exits.add(node, { at: Date.now(), askedBy: 'experiment', code: null, reason })
     },
     changeImage: async (node, image, signal) => {
       const pod = pods.of(node)
       if (!pod) throw new Error('the node has no pod')
       return await changeImage(api, namespace, pod, image, signal)
     },
-    onEnding: node => pods.exits.expect(node, Date.now()),
+    onEnding: (node, signal) => pods.exits.expect(node, Date.now(), signal),
     now: Date.now,
   })
   // The runner before this one may just have ended any of them.
@@ -136,6 +138,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     lifecycle: doneUntil(lifecycle, endsBy, Date.now),
     canaries: canarySource(expanded),
     startsWithinMs: longestStartMs(expanded),
+    stopsWithinMs: longestStopMs(expanded),
     changes: async changesSignal =>
       changesSince(begun, await api.get(testnets, { namespace, name: facts.name }, changesSignal)),
     exits: () => pods.exits.all,

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { isCrash } from '../../api/node-exit.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
 import type { Pod } from '../runtime/resource.ts'
 import { ContainerExits } from './container-exits.ts'
@@ -11,17 +12,28 @@ const pod = (container: object, metadata = {}): Pod =>
 const end = (containerID: string, more = {}) => ({
   terminated: { containerID, exitCode: 2, message: 'started\nno space left\n', ...more },
 })
+const [clean, killed] = [{ exitCode: 0 }, { exitCode: 137 }]
 const crash = 'ended with exit code 2: no space left'
 
-test.each<[string, (Pod | 'request')[], string[]]>([
+test.each<[string, (Pod | 'SIGTERM' | 'SIGKILL')[], string[]]>([
   ['a crash once', [pod({ state: end('x') }), pod({ lastState: end('x') }), pod({ lastState: end('x') })], [crash]],
   [
     'each of two crashes',
     [pod({ lastState: end('x') }), pod({ state: end('y'), lastState: end('x') })],
     [crash, crash],
   ],
-  ['no end that was requested', ['request', pod({ state: end('x') }), pod({ lastState: end('x') })], []],
-  ['a crash after a requested end', ['request', pod({ lastState: end('x') }), pod({ lastState: end('y') })], [crash]],
+  [
+    'no crash in a clean shutdown',
+    ['SIGTERM', pod({ state: end('x', clean) }), pod({ lastState: end('x', clean) })],
+    [],
+  ],
+  ['a crash after a kill', ['SIGKILL', pod({ lastState: end('x', killed) }), pod({ lastState: end('y') })], [crash]],
+  ['a shutdown that fails', ['SIGTERM', pod({ state: end('x') })], [`got SIGTERM, and 1 ms later ${crash}`]],
+  [
+    'no crash in a kill after a restart that found nothing to end',
+    ['SIGTERM', 'SIGKILL', pod({ state: end('x', killed) })],
+    [],
+  ],
   ['no end of a deleted pod', [pod({ state: end('x') }, { deletionTimestamp: '2026-01-01T00:00:00Z' })], []],
   [
     'a lack of memory',
@@ -32,11 +44,11 @@ test.each<[string, (Pod | 'request')[], string[]]>([
   const exits = new ContainerExits()
   let before = pod({})
   for (const [time, step] of steps.entries()) {
-    if (step === 'request') exits.expect('a', time)
+    if (typeof step === 'string') exits.expect('a', time, step)
     else {
       exits.update('a', before, step, time)
       before = step
     }
   }
-  expect(exits.all.map(({ reason }) => reason)).toEqual(reasons)
+  expect(exits.all.filter(isCrash).map(({ reason }) => reason)).toEqual(reasons)
 })

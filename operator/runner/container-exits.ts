@@ -1,25 +1,34 @@
-// Collects the ends of the nodes' containers that the runner did not cause. Pure: pods and times are arguments.
-import { explainExit } from '../../api/node-exit.ts'
+// Collects the ends of the nodes' containers. Pure: pods and times are arguments.
+import { type EndRequest, type ProcessExit, readExits } from '../../api/node-exit.ts'
 import type { NodeExit } from '../../chaos/record.ts'
 import type { Pod } from '../runtime/resource.ts'
 import { isTerminating, nodeContainer } from '../testnet/pods.ts'
 
-const MAX_EXITS_OF_NODE = 8
-/** A kubelet reports an end within this time after the request: the grace period of a pod, and its own delay. */
+const MAX_EXITS_OF_NODE = 64
+/** A kubelet reports an end within this time after the request: the grace period of a pod without a client, and its own delay. */
 const REPORTED_WITHIN_MS = 45_000
+/** The exit code of a container that SIGKILL has ended. */
+const KILLED = 137
 
 export class ContainerExits {
   readonly #exits = new Map<string, readonly NodeExit[]>()
-  /** Holds for each node the times of requests whose end has not been reported yet. */
-  readonly #requested = new Map<string, readonly number[]>()
+  /** Holds for each node the requests whose end has not been reported yet. */
+  readonly #requested = new Map<string, readonly EndRequest[]>()
+  readonly #stopsWithinMs: number
+
+  /** `stopsWithinMs`: how long a client may take to shut down. */
+  constructor(stopsWithinMs = 0) {
+    this.#stopsWithinMs = stopsWithinMs
+  }
 
   get all(): NodeExit[] {
     return [...this.#exits.values()].flat()
   }
 
-  /** Notes that the runner is ending the node's process, so that its next end is not collected. */
-  expect(node: string, now: number): void {
-    this.#requested.set(node, [...this.#pending(node, now), now])
+  /** Notes that the runner is ending the node's process, with this signal if that is known. */
+  expect(node: string, now: number, signal?: 'SIGTERM' | 'SIGKILL'): void {
+    const request: EndRequest = { askedBy: 'experiment', at: now, sent: signal && [signal] }
+    this.#requested.set(node, [...this.#pending(node, now), request])
   }
 
   /** Collects the end that a change of the pod reports. It gets the time `now`, because the kubelet has another clock. */
@@ -29,17 +38,25 @@ export class ContainerExits {
     const end = endsOf(after)[0]
     if (!end || known.includes(idOf(end))) return
     const pending = this.#pending(node, now)
-    this.#requested.set(node, pending.slice(1))
-    if (pending.length > 0) return
-    const cause =
-      end.reason === 'OOMKilled'
-        ? { code: null, reason: 'was killed because it needed too much memory' }
-        : explainExit(end.exitCode, null, end.message?.trim().split('\n') ?? [])
-    this.#exits.set(node, [...(this.#exits.get(node) ?? []), { node, at: now, ...cause }].slice(-MAX_EXITS_OF_NODE))
+    const isKilled = end.exitCode === KILLED
+    // A request may have found nothing to end, so the end belongs to one that explains it.
+    const request = pending.find(({ sent }) => !sent || sent.includes('SIGKILL') === isKilled) ?? pending[0]
+    this.#requested.set(
+      node,
+      pending.filter(other => other !== request),
+    )
+    const how = isKilled && request ? { code: null, signal: 'SIGKILL' } : { code: end.exitCode, signal: null }
+    if (end.reason === 'OOMKilled' && !request) this.add(node, { at: now, code: null, reason: 'was killed because it needed too much memory' })
+    else this.add(node, ...readExits({ at: now, ...how }, end.message?.trim().split('\n') ?? [], request))
   }
 
-  #pending(node: string, now: number): number[] {
-    return (this.#requested.get(node) ?? []).filter(at => now - at < REPORTED_WITHIN_MS)
+  add(node: string, ...exits: readonly ProcessExit[]): void {
+    const all = [...(this.#exits.get(node) ?? []), ...exits.map(exit => ({ node, ...exit }))]
+    this.#exits.set(node, all.slice(-MAX_EXITS_OF_NODE))
+  }
+
+  #pending(node: string, now: number): EndRequest[] {
+    return (this.#requested.get(node) ?? []).filter(({ at }) => now - at < REPORTED_WITHIN_MS + this.#stopsWithinMs)
   }
 }
 

@@ -31,7 +31,7 @@ export interface NodeLifecycleOptions {
   /** Gives the node's present pod another image, or its own again with null. False when it has that image. */
   readonly changeImage: (node: string, image: string | null, signal: AbortSignal) => Promise<boolean>
   /** Called before each request that ends the node's container and leaves its pod. */
-  readonly onEnding?: (node: string) => void
+  readonly onEnding?: (node: string, signal: 'SIGTERM' | 'SIGKILL') => void
   readonly now: () => number
 }
 
@@ -71,7 +71,7 @@ export function nodeLifecycle(options: NodeLifecycleOptions): Lifecycle {
     kill: async (node, { until, signal, how, loss }) => {
       const wipe = loss?.kind === 'wipe'
       ends.set(node, Math.ceil(until))
-      if (how !== 'pod' || wipe) onEnding?.(node)
+      if (how !== 'pod' || wipe) onEnding?.(node, 'SIGKILL')
       if (loss && loss.kind !== 'wipe') {
         // The container ends with the node, so the child that serves a pause changes the files first.
         await ask(node, 'PUT', '/pause', signal, { until })
@@ -89,7 +89,7 @@ export function nodeLifecycle(options: NodeLifecycleOptions): Lifecycle {
     },
     resume: async (node, signal) => await undo(node, '/pause', signal),
     restart: async (node, signal, build) => {
-      onEnding?.(node)
+      onEnding?.(node, 'SIGTERM')
       if (build === undefined) return await ask(node, 'POST', '/restart', signal)
       if (build && build.image === undefined) throw new Error('in a cluster, `replace` needs `image`')
       const last = await lastOf(node, signal, false)

@@ -1,6 +1,8 @@
 // The present addresses of a testnet's pods, kept up to date by a watch.
+
 import { unlessAborted } from '../../foundation/unless-aborted.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
+import { longestStopMs } from '../../testnet/start-timeout.ts'
 import { OWN_IMAGE_ANNOTATION, podName, testnetSelector } from '../build/names.ts'
 import { AGENT_CONTAINER } from '../build/net-agent.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
@@ -24,13 +26,14 @@ export interface PodAddress {
 
 export class PodAddresses {
   /** Fed by the same watch. */
-  readonly exits = new ContainerExits()
+  readonly exits: ContainerExits
   readonly #informer: Informer<Pod>
   readonly #names: ReadonlyMap<string, string>
   readonly #keys: ReadonlyMap<string, string>
   readonly #listeners = new Set<(node: string) => void>()
 
   constructor(api: Api, namespace: string, { name, nodes }: Pick<ExpandedTestnet, 'name' | 'nodes'>) {
+    this.exits = new ContainerExits(longestStopMs({ nodes }))
     this.#keys = new Map(nodes.map(node => [node.name, keyOf({ namespace, name: podName(name, node.name) })]))
     this.#names = new Map(nodes.map(node => [podName(name, node.name), node.name]))
     const [[label, value]] = Object.entries(testnetSelector(name)) as [[string, string]]

@@ -24,6 +24,8 @@ const kindTable: Record<NodeEventKind, true> = {
   sync: true,
   snapshot: true,
   faults: true,
+  start: true,
+  exit: true,
 }
 const allKinds = Object.keys(kindTable)
 

@@ -1,4 +1,5 @@
 // Starts a testnet on this machine, under a supervisor in a process of its own.
+
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { resolve } from 'node:path'
@@ -17,6 +18,7 @@ import {
   rootOfStateFolders,
   targetsFile,
 } from '../../local/state-folder.ts'
+import { supervisorGraceMs } from '../../local/stop-testnet.ts'
 import { SupervisorProcess } from '../../local/supervisor-process.ts'
 import { takeDown } from '../../local/take-down.ts'
 import { findTestnet } from '../../local/testnets.ts'
@@ -75,7 +77,7 @@ function startSupervisor(
     now => signal.aborted || onChange(now),
     message => progress.line(message),
   )
-  const stop = (): void => supervisor.stop()
+  const stop = (): void => supervisor.stop(supervisorGraceMs(record))
   signal.addEventListener('abort', stop)
   if (signal.aborted) stop()
   force?.addEventListener('abort', () => supervisor.order('kill'))
@@ -115,7 +117,7 @@ function startSupervisor(
     },
     converged: async finalizing => await awaitConvergence(await supervisor.ready, finalizing, progress, signal),
     stop: async () => {
-      supervisor.stop()
+      supervisor.stop(supervisorGraceMs(record))
       const end = await supervisor.ended
       // An earlier failure was thrown by `ready`. This one explains why a run has lost its nodes.
       if (wasReady && end instanceof LocalError) progress.line(end.message)

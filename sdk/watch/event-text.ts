@@ -67,6 +67,9 @@ export function eventLine(
       // Only its lease was renewed.
       if (event.change === 'replaced') return undefined
       return line(event.change === 'ended' ? 'good' : 'warn', `fault ${event.id} ${event.change}`)
+    case 'exit':
+      return line('warn', event.reason)
+    case 'start':
     case 'block':
     case 'head':
     case 'voted':

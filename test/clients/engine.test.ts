@@ -149,7 +149,7 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
 
   test('is reported while it shows a head that the node did not choose', async () => {
     const watch = new EngineWatch(rpc, engine, USUAL_START_TIMEOUT_MS)
-    void watch.run(() => {}, stopped.signal)
+    void watch.run(stopped.signal)
     const [own, other] = [head, await build()]
     const stranger = new Engine(rpc, reason => expect.fail(reason))
     await stranger.execute(other, own)

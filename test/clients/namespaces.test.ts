@@ -1,10 +1,12 @@
 // An ordinary user's clients in the namespaces of their testnet: real packets under faults, and nothing left afterwards.
+
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { Link } from '../../api/link.ts'
+import { crashesOf } from '../../api/node-exit.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import { readNodeStatus } from '../../api/read-node.ts'
 import { askNetwork, controlNode } from '../../local/control-client.ts'
@@ -210,7 +212,7 @@ describe.skipIf(!canRun)('a program that talks over UDP and reports no peers', (
     const own = findByArgument(argument => argument === join(folder(), 'nodes', name, 'config.json'))
     process.kill(own.find(({ pid }) => pid !== before!.pid)!.pid, 'SIGKILL')
     await expect.poll(() => nodes()[0], { timeout: WITHIN_MS }).toMatchObject({ state: 'ready', restarts: 1 })
-    expect(nodes()[0].exits).toMatchObject([{ reason: expect.stringContaining('SIGKILL') }])
+    expect(crashesOf(nodes()[0])).toMatchObject([{ reason: expect.stringContaining('SIGKILL') }])
   })
 
   test('no process outlives a supervisor that is killed, not even a daemon or a paused node', async () => {

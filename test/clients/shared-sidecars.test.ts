@@ -1,10 +1,12 @@
 // The sidecars of a testnet in one process: each node still ends, pauses and crashes alone.
 // @module-tag full
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { getPriority } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { crashesOf } from '../../api/node-exit.ts'
 import { readNodeStatus } from '../../api/read-node.ts'
 import { buildNativeTracer } from '../../foundation/native-build.ts'
 import { processTree } from '../../foundation/process-usage.ts'
@@ -93,7 +95,7 @@ describe.skipIf(!canRun)('three nodes of an ordinary user', () => {
     }
     await expect.poll(descriptors, soon).toBeLessThan(before + 5)
     expect(sidecarsOf(record())).toEqual([shared])
-    expect(record().nodes.map(({ exits }) => exits)).toEqual([undefined, undefined, undefined])
+    expect(record().nodes.flatMap(crashesOf)).toEqual([])
   })
 
   test('a client that crashes ends its own node, which says how', async () => {
@@ -111,7 +113,7 @@ describe.skipIf(!canRun)('three nodes of an ordinary user', () => {
     expect(readFileSync(join(folder(), 'supervisor.log'), 'utf8')).toContain(
       'the process of the sidecars was ended by SIGKILL',
     )
-    expect(node(2).exits).toBeUndefined()
+    expect(crashesOf(node(2))).toEqual([])
   })
 })
 

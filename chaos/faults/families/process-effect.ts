@@ -1,6 +1,7 @@
 // Kill, pause and restart took effect when the supervisor ended or stopped a process of each target. Where the record does not name
 // the process, the samples decide: no answers while it was down, another process afterwards.
 
+import { crashesOf } from '../../../api/node-exit.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { isLasting, staggerOf } from '../../link-rules.ts'
@@ -30,7 +31,7 @@ export function processEffect(kind: ProcessChange, observations: Observations, w
     // The supervisor reports whether there was a process to act on; without its report the other faults show it.
     const other = hit.pid === undefined || hit.pid === null ? downBy(observations, window, hit) : undefined
     // Another build, or a node without its data, also starts where the process has ended by itself; restarts.ts judges that end.
-    const startsAnyway = isFreshStart && observations.record.exits?.some(exit => isBefore(exit, hit))
+    const startsAnyway = isFreshStart && crashesOf(observations.record).some(exit => isBefore(exit, hit))
     const crash = crashes.find(exit => isBefore(exit, hit))
     const [acted, line] = other
       ? [false, `was already down, by fault ${other}`]
@@ -145,7 +146,7 @@ function bySamples(
 function withoutAnswer(observations: Observations, window: Window, node: string, at: number): [boolean, string] {
   const { rounds, stopped, record } = observations
   const until = window.record.hits?.find(hit => hit.node === node)?.until ?? window.to
-  if (record.exits?.some(exit => exit.node === node && exit.at > at && exit.at <= until))
+  if (crashesOf(record).some(exit => exit.node === node && exit.at > at && exit.at <= until))
     return [true, 'the other build was started and ended']
   // It had all of `heal.within`, and the node is judged at the end. A fault with a duration may just have been too short.
   const isJudged = isLasting(window.compiled) && !stopped.has(node) && rounds.at(-1)!.silent.includes(node)

@@ -22,6 +22,7 @@ import {
   headsSection,
   heightsSection,
   peersSection,
+  processSections,
   reorgSection,
   timelineSection,
 } from './sections.ts'
@@ -44,6 +45,7 @@ export function verdictHtml(record: RunRecord, verdict: Verdict): string {
     headsSection(observations, branches, axis),
     findingsSection(verdict),
     phasesSection(verdict),
+    ...processSections(verdict),
     replayFigure(observations, branches, axis),
     heightsSection(observations, branches, axis),
     peersSection(observations, axis),

@@ -21,6 +21,16 @@ export const figure = (title: string, ...children: readonly string[]): string =>
   element('figure', {}, `${textElement('h2', {}, title)}\n`, children.join('\n'))
 const note = (text: string): string => textElement('p', { class: 'note' }, text)
 
+export const processSections = ({ processes }: Verdict): string[] =>
+  processes
+    ? [
+        section(
+          'Starts and ends of processes',
+          element('ul', {}, ...processes.map(line => textElement('li', {}, line))),
+        ),
+      ]
+    : []
+
 export function headsSection(observations: Observations, branches: BranchHistory, axis: TimeAxis): string {
   const all = observations.names.length
   return figure(

@@ -5,13 +5,15 @@ import { shortHash } from '../../../api/hash.ts'
 import type { BlockRef } from '../../../api/observation.ts'
 import type { Finding } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
 import { damages } from '../impairments.ts'
 import { answersByNode, type ChainAnswer, containing } from '../main-chain.ts'
 import { losesDataBetween, type Observations } from '../observations.ts'
+import { clientStarts } from '../process-lines.ts'
 import { finding, moment } from '../wording.ts'
 import { earliestFirst, type Violation } from './violation.ts'
 
-const { measured, unmeasured } = finding('finality-kept', 'Finality never goes back')
+const { measured, unmeasured, unknown } = finding('finality-kept', 'Finality never goes back')
 const limit = 'no node reverts a final block, or finalizes less than before'
 
 interface Setback extends Violation {
@@ -31,6 +33,14 @@ export function checkFinalityKept(observations: Observations): Finding | undefin
   const fields = { limit, figures: { nodes: certain.length }, evidence: setbacks.map(({ text }) => text) }
   if (certain[0]) return measured(false, { value: certain[0].text, ...fields })
   if (setbacks[0]) return unmeasured(`${setbacks[0].text}, in one sample`, fields)
+  const unseen = new Set(
+    clientStarts(observations).flatMap(({ node, event }) => (event.data === 'kept' && event.ranOut ? [node] : [])),
+  )
+  if (unseen.size > 0)
+    return unknown(
+      `${listed([...unseen])} may have synced after a start before the first answer, which would hide a loss`,
+      fields,
+    )
   return measured(true, { value: `on ${plural(names.length, 'node')}`, ...fields })
 }
 

@@ -99,6 +99,14 @@ describe('finality never goes back', () => {
       all(restarted(['b'], 55_000), startedWith(12)),
     ],
     ['a start with all that it had', true, '4 nodes', all(restarted(['b'], 55_000), startedWith(36))],
+    [
+      'a start whose peers could not be held back until its first answer',
+      null,
+      'b may have synced',
+      all(restarted(['b'], 55_000), startedWith(36), run => {
+        run.events.push({ node: 'b', event: { kind: 'start', at: 55_000, data: 'kept', heldMs: 2_000, ranOut: true } })
+      }),
+    ],
     ['the start of the first process', true, '4 nodes', startedWith(12)],
     ['after a wipe', true, '4 nodes', all(lower(57_000), restarted(['b'], 55_000), killed('b', 55_000, true))],
     [

@@ -1,0 +1,41 @@
+// The starts and ends of processes during a run, as lines that a user can compare with the logs of the clients.
+import { isCrash } from '../../api/node-exit.ts'
+import type { ClientStart } from '../../api/observation.ts'
+import { span } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
+import type { NodeExit } from '../record.ts'
+import type { Observations } from './observations.ts'
+
+/** The record has the others. */
+const MAX_LINES = 64
+const askers = { experiment: 'the experiment', user: 'the user', trellis: 'Trellis' }
+
+/** Returns the starts of clients during the run. */
+export const clientStarts = ({ events, began }: Observations) =>
+  events('start').filter(({ event }) => event.at >= began)
+
+/** Returns lines such as `12:00:41.250 UTC miner-0 got SIGTERM, and 5.0 s later ended with exit code 0 (asked by the experiment)`. */
+export function processLines(observations: Observations): string[] {
+  const entries = [
+    ...(observations.record.exits ?? []).map(exit => ({ ...exit, text: endLine(exit) })),
+    ...clientStarts(observations).map(({ node, event }) => ({ node, at: event.at, text: clientStartText(event) })),
+  ]
+  const lines = entries
+    .sort((a, b) => a.at - b.at)
+    .map(({ at, node, text }) => `${new Date(at).toISOString().slice(11, 23)} UTC ${node} ${text}`)
+  if (lines.length <= MAX_LINES) return lines
+  return [...lines.slice(0, MAX_LINES - 1), `and ${lines.length - MAX_LINES + 1} more, which are in the record`]
+}
+
+function endLine(exit: NodeExit): string {
+  if (!exit.askedBy) return `${exit.reason} (not asked for)`
+  return `${exit.reason} (asked by ${askers[exit.askedBy]}${isCrash(exit) ? '; the shutdown failed' : ''})`
+}
+
+/** Continues a sentence that begins with the node. */
+export function clientStartText({ data, kept = [], heldMs, ranOut, nice }: ClientStart): string {
+  const wipe = `after a wipe${kept.length > 0 ? ` that kept ${listed(kept)}` : ''}`
+  const hold = `; traffic with its peers was held for ${span(heldMs)}${ranOut ? ', which is the limit' : ''}`
+  const began = { none: 'without data', kept: 'on its data', wiped: wipe }[data]
+  return `has started ${began}${nice ? `, with nice ${nice}` : ''}${heldMs > 0 ? hold : ''}`
+}

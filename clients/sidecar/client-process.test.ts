@@ -1,0 +1,88 @@
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, type TestContext, test } from 'vitest'
+import { isCrash } from '../../api/node-exit.ts'
+import type { ClientConfig } from '../../api/sidecar-config.ts'
+import { WIPE_FILE } from '../../api/wipe.ts'
+import { thisProcess } from '../../runtime/node-process.ts'
+import { type ClientEnd, ClientProcess } from './client-process.ts'
+
+const sh = (script: string): string[] => ['sh', '-c', script]
+/** Does this at SIGTERM. */
+const atTerm = (action: string): string => `trap '${action}' TERM; echo ready; while :; do sleep 0.05; done`
+
+/** Resolves when each process has printed `ready`. */
+async function started({ onTestFinished }: TestContext, script: string, fields: Partial<ClientConfig> = {}) {
+  const dataDir = mkdtempSync(join(tmpdir(), 'trellis-client-'))
+  const empty = { processes: [], env: {}, files: {}, initial: {}, keep: [], prepare: [], ports: {}, udp: [] }
+  const client = { ...empty, command: sh(script), stopTimeoutMs: 20_000, ...fields } as ClientConfig
+  const seen = { log: '', ends: [] as ClientEnd[] }
+  const process = new ClientProcess({
+    node: thisProcess,
+    config: { dataDir, client },
+    write: output => {
+      seen.log += output
+    },
+    onEnd: end => seen.ends.push(end),
+  })
+  onTestFinished(async () => {
+    await process.stop()
+    rmSync(dataDir, { recursive: true })
+  })
+  await process.start()
+  await expect.poll(() => seen.log.match(/ready/g)?.length, { timeout: 20_000 }).toBe(1 + client.processes.length)
+  return { process, seen, dataDir }
+}
+
+test.concurrent('a shutdown gets the time that it needs, and is timed', async context => {
+  const { process } = await started(context, atTerm('sleep 3.5; echo flushed; exit 0'))
+  const [exit] = await process.stop()
+  expect(exit).toMatchObject({ sent: ['SIGTERM'], code: 0, output: 'ready\nflushed' })
+  expect(exit!.tookMs).toBeGreaterThanOrEqual(3_500)
+})
+
+test.concurrent('a client that ignores SIGTERM is killed at its limit, and the process after it is not blamed', async context => {
+  const processes = [{ name: 'signer', command: sh(atTerm('exit 0')) }]
+  const { process } = await started(context, atTerm('echo not now'), { stopTimeoutMs: 1_500, processes })
+  const exits = await process.stop()
+  expect(exits).toMatchObject([
+    { sent: ['SIGTERM', 'SIGKILL'], reason: expect.stringMatching(/^still ran .*stopTimeout.*SIGKILL: not now$/) },
+    { process: 'signer', sent: ['SIGKILL'] },
+  ])
+  expect(exits.map(exit => isCrash({ ...exit, askedBy: 'experiment' }))).toEqual([true, false])
+})
+
+test.concurrent('a panic in a shutdown is quoted, and is in the log', async context => {
+  const { process, seen } = await started(context, atTerm('echo "panic: store is closed" >&2; exit 2'))
+  expect(await process.stop()).toMatchObject([{ code: 2, reason: expect.stringContaining('panic: store is closed') }])
+  expect(seen.log).toContain('panic: store is closed')
+})
+
+test.concurrent('a client behind a script that does not pass on SIGTERM shuts down in order', async context => {
+  const { process } = await started(context, `(${atTerm('sleep 0.3; echo flushed; exit 0')}); echo never`)
+  expect(await process.stop()).toMatchObject([{ sent: ['SIGTERM'], output: expect.stringMatching(/flushed$/) }])
+})
+
+test.concurrent('a crash names the other processes that end with it', async context => {
+  const processes = [{ name: 'signer', command: sh(atTerm('exit 0')) }]
+  const { process, seen } = await started(context, atTerm('exit 4'), { processes })
+  globalThis.process.kill(process.pids[1]!)
+  await expect
+    .poll(() => seen.ends, { timeout: 20_000 })
+    .toMatchObject([{ code: 4, others: [{ process: 'signer', askedBy: 'trellis' }] }])
+})
+
+test.concurrent('a wipe deletes all that the client has stored, also in its HOME, apart from what is to be kept', async context => {
+  const store = 'mkdir -p data/app.db keys ~/.cache && touch data/signed data/blocks keys/own ~/.cache/peers'
+  const script = `[ -e data ] || { ${store}; }; echo ready; exec sleep 600`
+  const keep = ['data/signed', 'keys', 'missing/file']
+  const { process, dataDir } = await started(context, script, { keep, files: { 'config.toml': '' } })
+  const stored = () => readdirSync(dataDir, { recursive: true }).sort()
+  expect(stored()).toContain('.cache/peers')
+  expect(process.data).toEqual({ data: 'kept' })
+  writeFileSync(join(dataDir, WIPE_FILE), '')
+  expect(process.data).toEqual({ data: 'wiped', kept: keep })
+  await process.restart(() => {})
+  expect(stored()).toEqual(['config.toml', 'data', 'data/signed', 'keys', 'keys/own'])
+})

@@ -1,0 +1,146 @@
+// One process of a client: passes on what it writes, and shuts it down.
+import { describeExit, type ProcessExit } from '../../api/node-exit.ts'
+import { pause } from '../../foundation/pause.ts'
+import { isProcessRunning, processTree } from '../../foundation/process-usage.ts'
+import { sendSignal } from '../../foundation/signals.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
+import type { NodeChild } from '../../runtime/node-process.ts'
+
+/** The end of the client's output that is kept to say why it ended: enough for a panic with its stack. */
+const MAX_TAIL_CHARS = 32_768
+/** The output of a process that has failed or was stopped is read for so long, although a program that it started keeps it open. */
+const LAST_WORDS_MS = workLimitMs(1_000)
+const STOP_POLL_MS = workLimitMs(50)
+
+export class RunningProgram {
+  /** Resolves when the process has ended and its last words have arrived, or with the error if it could not be started. */
+  readonly closed: Promise<Error | undefined>
+  readonly #child: NodeChild
+  readonly #name: string | undefined
+  readonly #exited = Promise.withResolvers<void>()
+  readonly #sent: NonNullable<ProcessExit['sent']> = []
+  #tail = ''
+  #endedAt: number | undefined
+  #tookMs = 0
+  #stopped: Promise<ProcessExit> | undefined
+
+  /** The main process has no name. `write` takes whole lines. */
+  constructor(child: NodeChild, name: string | undefined, write: (output: Buffer) => void) {
+    this.#child = child
+    this.#name = name
+    const outputs = [child.stdout, child.stderr].map(stream => {
+      const lines = wholeLines(name ? `[${name}] ` : '', write)
+      stream.setEncoding('utf8').on('data', (text: string) => {
+        this.#tail = (this.#tail + text).slice(-MAX_TAIL_CHARS)
+        lines.take(text)
+      })
+      return lines
+    })
+    const end = (): void => {
+      this.#endedAt ??= Date.now()
+      this.#exited.resolve()
+    }
+    child.once('exit', code => {
+      end()
+      if (code !== 0 && !this.#stopped) this.#closeSoon()
+    })
+    this.closed = new Promise(resolve => {
+      child.on('error', error => {
+        if (child.pid !== undefined) return
+        end()
+        resolve(error)
+      })
+      child.once('close', () => {
+        for (const lines of outputs) lines.flush()
+        resolve(undefined)
+      })
+    })
+  }
+
+  get pid(): number | undefined {
+    return this.#child.pid
+  }
+
+  /** How it has ended. */
+  get exit(): ProcessExit {
+    const { exitCode: code, signalCode: signal } = this.#child
+    const facts = { at: this.#endedAt ?? Date.now(), code, signal, sent: this.#sent, tookMs: this.#tookMs }
+    return describeExit({ ...facts, process: this.#name, output: this.#tail, limit: 'client.exec.stopTimeout' })
+  }
+
+  /** How it is about to end, because another process of its node has crashed. */
+  get exitWithNode(): ProcessExit {
+    const facts = { at: Date.now(), code: null, signal: 'SIGKILL', process: this.#name, output: this.#tail }
+    return { ...describeExit({ ...facts, sent: ['SIGKILL'] }), askedBy: 'trellis' }
+  }
+
+  /** Sends SIGTERM, and at the deadline SIGKILL. `gone` aborts when the whole node has been killed. */
+  stop(deadline: number, gone?: AbortSignal): Promise<ProcessExit> {
+    this.#stopped ??= this.#stop(deadline, gone)
+    return this.#stopped
+  }
+
+  async #stop(deadline: number, gone?: AbortSignal): Promise<ProcessExit> {
+    if (this.#endedAt === undefined && !gone?.aborted) {
+      const askedAt = Date.now()
+      const left = askedAt < deadline ? await this.#terminate(deadline, gone) : []
+      if ((this.#endedAt === undefined || left.length > 0) && !gone?.aborted) {
+        this.#send('SIGKILL')
+        for (const pid of left) sendSignal(pid, 'SIGKILL')
+      }
+      await this.#exited.promise
+      this.#endedAt = Date.now()
+      this.#tookMs = Math.round(Math.max(0, this.#endedAt - askedAt) / workLimitMs(1))
+    }
+    this.#closeSoon()
+    await this.closed
+    return this.exit
+  }
+
+  /**
+   * Waits for the process and its descendants, and returns those of them that still run. They get SIGTERM when it has ended before
+   * them, as a shell script does that has started the client without `exec`.
+   */
+  async #terminate(deadline: number, gone?: AbortSignal): Promise<number[]> {
+    let descendants = this.#descendants([])
+    this.#send('SIGTERM')
+    const hasTime = (): boolean => Date.now() < deadline && !gone?.aborted
+    while (this.#endedAt === undefined && hasTime()) {
+      await Promise.race([this.#exited.promise, pause(STOP_POLL_MS)])
+      descendants = this.#descendants(descendants)
+    }
+    if (hasTime()) for (const pid of descendants) sendSignal(pid, 'SIGTERM')
+    while (descendants.length > 0 && hasTime()) {
+      await pause(STOP_POLL_MS)
+      descendants = this.#descendants(descendants)
+    }
+    return descendants
+  }
+
+  /** `known`: earlier ones, which may have lost their parent since. */
+  #descendants(known: readonly number[]): number[] {
+    const own = this.#endedAt === undefined && this.pid !== undefined ? [this.pid] : []
+    return [...new Set(processTree([...own, ...known]))].filter(pid => pid !== this.pid && isProcessRunning(pid))
+  }
+
+  #send(signal: 'SIGTERM' | 'SIGKILL'): void {
+    this.#sent.push(signal)
+    this.#child.kill(signal)
+  }
+
+  #closeSoon(): void {
+    const { stdout, stderr } = this.#child
+    setTimeout(() => [stdout, stderr].map(stream => stream.destroy()), LAST_WORDS_MS).unref()
+  }
+}
+
+/** Passes on whole lines, so that those of the processes and of the sidecar do not mix. A very long one is broken. */
+function wholeLines(prefix: string, write: (output: Buffer) => void) {
+  let pending = ''
+  const take = (text: string): void => {
+    const lines = (pending + text).split('\n')
+    pending = lines.at(-1)!.length > MAX_TAIL_CHARS ? '' : lines.pop()!
+    if (lines.length > 0) write(Buffer.from(lines.map(line => `${prefix}${line}\n`).join('')))
+  }
+  return { take, flush: () => pending !== '' && take('\n') }
+}
