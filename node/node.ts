@@ -65,7 +65,7 @@ interface Parts {
 export interface NodeExecution {
   readonly port: ExecutionPort
   /** The host of the node and its client together. */
-  readonly machine: FaultHost
+  readonly faultHost: FaultHost
   /** What the public port shows instead of the node's own view. */
   readonly view: (own: NodeReader) => NodeReader
 }
@@ -83,7 +83,7 @@ export class Node {
   readonly #execution: NodeExecution | undefined
   readonly #context: NodeContext
   readonly #startedAt = Date.now()
-  readonly #machine: HostLeases
+  readonly #hostFaults: HostLeases
   readonly #lateness = new Lateness(steadyNow)
   readonly #servers: RunningServer[] = []
   readonly #links: LinkRows
@@ -109,8 +109,8 @@ export class Node {
     // Events carry the true time: those of several nodes could not be ordered if one had a skewed clock.
     const observer = new Observer({ log, metrics, now: Date.now })
     let faults: readonly HostFault[] = []
-    const machine = execution?.machine ?? processHost({ node: thisProcess, config })
-    this.#machine = new HostLeases(machine, {
+    const faultHost = execution?.faultHost ?? processHost({ node: thisProcess, config })
+    this.#hostFaults = new HostLeases(faultHost, {
       onChange: (id, change, inForce) => {
         faults = inForce
         observer.events.emit({ kind: 'faults', id, change })
@@ -141,7 +141,7 @@ export class Node {
 
   /** Throws StoreError, ConfigError, GenesisError or the system's error for an address; the process then ends. */
   async start(): Promise<void> {
-    await this.#machine.start()
+    await this.#hostFaults.start()
     const { log, now } = this.#context
     const parts = await this.#assemble()
     this.#parts = parts
@@ -191,7 +191,7 @@ export class Node {
     this.#ready = false
     this.#stopped.abort()
     clearInterval(this.#maintenance)
-    this.#machine.stop()
+    this.#hostFaults.stop()
     this.#lateness.stop()
     await Promise.all(this.#servers.map(server => server.close()))
     await this.#recovering
@@ -355,7 +355,7 @@ export class Node {
         ...(config.adminToken !== undefined && { token: config.adminToken }),
         control: {
           faults: this.#links,
-          machine: this.#machine,
+          hostFaults: this.#hostFaults,
           lifecycle: ownProcess({
             dataDir: config.dataDir,
             adminToken: config.adminToken,

@@ -56,11 +56,11 @@ export class ExecutionNode {
     this.#nodes = config.nodes
     const clock: ClientClock = new ClientClock({
       askTime: () => askDateHeader(client),
-      hasSkewedAll: () => machine.hasSkewedAll(),
+      hasSkewedAll: () => faultHost.hasSkewedAll(),
     })
     const rpc = new EthereumRpc({ client, dataDir: clientDir }, () => Date.now() + clock.offsetMs)
     this.#rpc = rpc
-    const machine = processHost({
+    const faultHost = processHost({
       node: thisProcess,
       config,
       client: { isAlone: false, onClock: offsetMs => clock.setOffset(offsetMs) },
@@ -69,14 +69,14 @@ export class ExecutionNode {
       rpc,
       this.#stopped.signal,
       reason => onEnd({ wasRunning: true, reason }),
-      machine.isSlowed,
+      faultHost.isSlowed,
     )
     const engine = new Engine(patient, reason => this.#refusal.keep(reason))
     this.#client = new ClientProcess({
       ...parts,
       node: thisProcess,
       config: { client, dataDir: clientDir },
-      onPrograms: machine.setPrograms,
+      onPrograms: faultHost.setPrograms,
     })
     this.#refusal = new KeptRefusal(clientDir)
     this.#watch = new EngineWatch(patient, engine, client.startTimeoutMs)
@@ -87,7 +87,7 @@ export class ExecutionNode {
     }
     this.#node = new Node(config, log, {
       port: engine,
-      machine,
+      faultHost,
       view: own => {
         this.#own = own
         return executionView(own, { rpc, watch: this.#watch, ports: this.#ports, clock, failure })

@@ -53,7 +53,7 @@ export class Sidecar {
   readonly #metrics
   readonly #observer: Observer
   readonly #links: LinkRows
-  readonly #machine: HostLeases
+  readonly #hostFaults: HostLeases
   readonly #api: ChainApi
   readonly #client: ClientProcess
   readonly #watch: ClientWatch
@@ -81,14 +81,14 @@ export class Sidecar {
       standing: standingLinks(config, config),
       onRow: (id, change) => this.#observer.events.emit({ kind: 'faults', id, change }),
     })
-    const machine = processHost({
+    const faultHost = processHost({
       node,
       config,
       client: { isAlone: true, onClock: offsetMs => this.#clock.setOffset(offsetMs) },
     })
-    this.#clock = new ClientClock({ askTime: () => this.#api.time?.(), hasSkewedAll: machine.hasSkewedAll })
+    this.#clock = new ClientClock({ askTime: () => this.#api.time?.(), hasSkewedAll: faultHost.hasSkewedAll })
     let faults: readonly HostFault[] = []
-    this.#machine = new HostLeases(machine, {
+    this.#hostFaults = new HostLeases(faultHost, {
       onChange: (id, change, inForce) => {
         faults = inForce
         this.#observer.events.emit({ kind: 'faults', id, change })
@@ -97,7 +97,7 @@ export class Sidecar {
     })
     this.#client = new ClientProcess({
       ...parts,
-      onPrograms: machine.setPrograms,
+      onPrograms: faultHost.setPrograms,
       write: output => {
         node.write(output)
         // What fails in a client that is being stopped is no problem.
@@ -142,7 +142,7 @@ export class Sidecar {
       problem: this.#problem,
       ports: this.#ports,
       clock: this.#clock,
-      isSlowed: machine.isSlowed,
+      isSlowed: faultHost.isSlowed,
       pid: node.pid,
       startedAt: this.#startedAt,
       lagMs: () => this.#lateness.worstMs,
@@ -154,7 +154,7 @@ export class Sidecar {
 
   /** @throws the system's error for a port */
   async start(): Promise<void> {
-    await this.#machine.start()
+    await this.#hostFaults.start()
     await this.#connections.start()
     // The client first: it spends most of its start waiting, and the servers are loaded meanwhile.
     await Promise.all([this.#startClient(), this.#serve()])
@@ -228,7 +228,7 @@ export class Sidecar {
     await this.#connections.stop()
     await Promise.all(this.#servers.map(server => server.close()))
     this.#links.stop()
-    this.#machine.stop()
+    this.#hostFaults.stop()
     this.#clock.setOffset(undefined)
     this.#lateness.stop()
     this.#metrics.stop()
@@ -286,7 +286,7 @@ export class Sidecar {
     }
     return {
       faults: this.#links,
-      machine: this.#machine,
+      hostFaults: this.#hostFaults,
       lifecycle:
         adminToken === undefined || node.remote
           ? {

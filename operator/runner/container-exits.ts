@@ -46,7 +46,8 @@ export class ContainerExits {
       pending.filter(other => other !== request),
     )
     const how = isKilled && request ? { code: null, signal: 'SIGKILL' } : { code: end.exitCode, signal: null }
-    if (end.reason === 'OOMKilled' && !request) this.add(node, { at: now, code: null, reason: 'was killed because it needed too much memory' })
+    if (end.reason === 'OOMKilled' && !request)
+      this.add(node, { at: now, code: null, reason: 'was killed because it needed too much memory' })
     else this.add(node, ...readExits({ at: now, ...how }, end.message?.trim().split('\n') ?? [], request))
   }
 

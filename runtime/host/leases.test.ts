@@ -18,38 +18,38 @@ const newMachine = () => ({
 })
 
 /** Returns the leases of one process on the host. */
-function create(machine = newMachine()) {
+function create(host = newMachine()) {
   const changes: string[] = []
   const leases = new HostLeases(
     {
       unsupported: async () => ({ cpu: 'no C compiler' }),
       apply: async faults => {
         if (faults.some(({ id }) => id === 'broken')) throw new Error('the kernel refused it')
-        machine.faults = faults
+        host.faults = faults
       },
-      counters: async () => ({ ...noCounters, failedCalls: machine.failedCalls }),
+      counters: async () => ({ ...noCounters, failedCalls: host.failedCalls }),
       handOver: atExit => {
-        const left = machine.atExit()
-        machine.atExit = atExit
+        const left = host.atExit()
+        host.atExit = atExit
         return left
       },
     },
     { onChange: (id, change) => changes.push(`${id} ${change}`), onError: error => expect.unreachable(String(error)) },
   )
-  return { leases, machine, changes }
+  return { leases, host, changes }
 }
 
 test('a fault ends by itself at the end of its last renewal, and keeps what it counted until then', async () => {
-  const { leases, machine, changes } = create()
-  machine.failedCalls = 5
+  const { leases, host, changes } = create()
+  host.failedCalls = 5
   await leases.put(slow('a', 1_000))
-  machine.failedCalls += 2
+  host.failedCalls += 2
   await leases.put(slow('a', 3_000))
   await vi.advanceTimersByTimeAsync(2_999)
-  expect(machine.faults).toEqual([slow('a', 3_000)])
+  expect(host.faults).toEqual([slow('a', 3_000)])
   await vi.advanceTimersByTimeAsync(1)
-  expect(machine.faults).toEqual([])
-  machine.failedCalls += 100
+  expect(host.faults).toEqual([])
+  host.failedCalls += 100
   expect(await leases.end('a')).toMatchObject({ since: start, failedCalls: 2 })
   expect(await leases.end('a')).toBeUndefined()
   expect(changes).toEqual(['a applied', 'a replaced', 'a ended'])
@@ -59,33 +59,33 @@ test.each([
   [500, 3],
   [5_000, 1],
 ])('a fault that is applied again %i ms after it expired has then counted %i calls', async (lateMs, failedCalls) => {
-  const { leases, machine } = create()
+  const { leases, host } = create()
   await leases.put(slow('a', 1_000))
-  machine.failedCalls += 2
+  host.failedCalls += 2
   await vi.advanceTimersByTimeAsync(1_000 + lateMs)
   await leases.put(slow('a', 9_000))
-  machine.failedCalls += 1
+  host.failedCalls += 1
   expect(await leases.end('a')).toMatchObject({ failedCalls })
 })
 
 test('the next process reports the counters of a disk fault that expired before the exit', async () => {
-  const { leases, machine } = create()
+  const { leases, host } = create()
   await leases.start()
   await leases.put(slow('a', 1_000))
-  machine.failedCalls = 3
+  host.failedCalls = 3
   await vi.advanceTimersByTimeAsync(9_000)
-  const next = create(machine).leases
+  const next = create(host).leases
   await next.start()
-  expect(machine.faults).toEqual([])
+  expect(host.faults).toEqual([])
   expect(await next.end('a')).toMatchObject({ failedCalls: 3 })
 })
 
 test('ending one fault leaves the others in force', async () => {
-  const { leases, machine } = create()
+  const { leases, host } = create()
   await Promise.all([leases.put(slow('a', 1_000)), leases.put(slow('b', 1_000))])
-  expect(combineFaults(machine.faults)).toMatchObject({ delayMs: 20, errors: 0.75 })
+  expect(combineFaults(host.faults)).toMatchObject({ delayMs: 20, errors: 0.75 })
   await leases.end('a')
-  expect(machine.faults).toEqual([slow('b', 1_000)])
+  expect(host.faults).toEqual([slow('b', 1_000)])
   expect(await leases.end('a')).toBeUndefined()
 })
 

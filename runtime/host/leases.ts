@@ -12,7 +12,7 @@ export const MAX_LEASE_MS = 24 * 3_600_000
 /** A node under a CPU limit may handle a renewal only after the lease has expired and set it free. Its counters then continue. */
 const LATE_RENEWAL_MS = 2_000
 
-export interface MachineListener {
+export interface HostListener {
   /** Called after a fault has begun, changed or ended. */
   onChange(id: string, change: 'applied' | 'replaced' | 'ended', inForce: readonly HostFault[]): void
   /** The host could not end a fault that has expired. */
@@ -20,43 +20,43 @@ export interface MachineListener {
 }
 
 export class HostLeases {
-  readonly #machine: FaultHost
-  readonly #listener: MachineListener
+  readonly #host: FaultHost
+  readonly #listener: HostListener
   readonly #leases = new Map<string, HostLease>()
   readonly #expired = new Map<string, { readonly lease: HostLease; readonly status: HostFaultStatus }>()
   #timer: NodeJS.Timeout | undefined
   #changing: Promise<unknown> = Promise.resolve()
 
-  constructor(machine: FaultHost, listener: MachineListener) {
-    this.#machine = machine
+  constructor(host: FaultHost, listener: HostListener) {
+    this.#host = host
     this.#listener = listener
   }
 
   /** Continues the faults that the node's last process had when it exited. Never rejects. */
   start(): Promise<void> {
     return this.#inTurn(async () => {
-      const left = this.#machine.handOver?.(() => [...this.#expiredOfDisk(), ...this.#leases.values()]) ?? []
+      const left = this.#host.handOver?.(() => [...this.#expiredOfDisk(), ...this.#leases.values()]) ?? []
       if (left.length === 0) return
-      const totals = await this.#machine.counters()
+      const totals = await this.#host.counters()
       const lasting = left.filter(({ fault }) => fault.endsAt > Date.now())
       for (const lease of left) if (!lasting.includes(lease)) this.#keepCounters(lease, statusOf(lease, totals))
-      await this.#machine.apply(lasting.map(({ fault }) => fault))
+      await this.#host.apply(lasting.map(({ fault }) => fault))
       for (const lease of lasting) this.#leases.set(lease.fault.id, lease)
       for (const { fault } of lasting) this.#changed(fault.id, 'applied')
     }).catch(error => this.#listener.onError(error))
   }
 
   async report(): Promise<HostReport> {
-    const totals = await this.#machine.counters()
+    const totals = await this.#host.counters()
     const faults = [...this.#leases.values()].map(lease => statusOf(lease, totals))
-    return { faults, unsupported: await this.#machine.unsupported() }
+    return { faults, unsupported: await this.#host.unsupported() }
   }
 
   /** Applies the fault, or renews the one with its id, whose counters continue. @throws HttpError with the reason */
   put(fault: HostFault): Promise<'applied' | 'replaced'> {
     return this.#inTurn(async () => {
       const { id, kind, endsAt } = fault
-      const reason = kind === 'production' ? undefined : (await this.#machine.unsupported())[kind]
+      const reason = kind === 'production' ? undefined : (await this.#host.unsupported())[kind]
       if (reason !== undefined) throw new HttpError('refused', reason, 'kind')
       const leftMs = endsAt - Date.now()
       if (leftMs <= 0) throw new HttpError('refused', `fault "${id}" ended ${-leftMs} ms ago`, 'endsAt')
@@ -67,8 +67,8 @@ export class HostLeases {
         throw new HttpError('refused', `${MAX_HOST_FAULTS} faults are in force; end one first`, 'id')
       const expired = this.#expired.get(id)?.lease
       const renewed = expired && Date.now() - expired.fault.endsAt < LATE_RENEWAL_MS ? expired : undefined
-      const begun = known ?? renewed ?? { since: Date.now(), before: await this.#machine.counters() }
-      await this.#machine.apply([...this.#faultsWithout(id), fault]).catch((error: Error) => {
+      const begun = known ?? renewed ?? { since: Date.now(), before: await this.#host.counters() }
+      await this.#host.apply([...this.#faultsWithout(id), fault]).catch((error: Error) => {
         throw new HttpError('refused', error.message)
       })
       this.#leases.set(id, { ...begun, fault })
@@ -112,8 +112,8 @@ export class HostLeases {
   async #remove(lease: HostLease): Promise<HostFaultStatus> {
     const { id } = lease.fault
     this.#leases.delete(id)
-    await this.#machine.apply(this.#faultsWithout()).finally(() => this.#changed(id, 'ended'))
-    return statusOf(lease, await this.#machine.counters())
+    await this.#host.apply(this.#faultsWithout()).finally(() => this.#changed(id, 'ended'))
+    return statusOf(lease, await this.#host.counters())
   }
 
   #changed(id: string, change: 'applied' | 'replaced' | 'ended'): void {

@@ -34,7 +34,7 @@ afterEach(async () => {
 
 async function start(options: { token?: string } = {}) {
   const links = new LinkRows({ ownHost: '127.1.0.1' })
-  const machine = idleHost()
+  const hostFaults = idleHost()
   const disconnected: string[] = []
   const server = await startAdminServer({
     host: '127.0.0.1',
@@ -42,7 +42,7 @@ async function start(options: { token?: string } = {}) {
     ...options,
     control: {
       faults: links,
-      machine,
+      hostFaults,
       lifecycle,
       disconnect: async id => {
         if (id !== 'known') return false
@@ -182,7 +182,7 @@ describe('the administration server', () => {
   test('does not open itself to the network without a token', async () => {
     const control = {
       faults: new LinkRows({ ownHost: 'x' }),
-      machine: idleHost(),
+      hostFaults: idleHost(),
       lifecycle,
       disconnect: async () => false,
     }

@@ -97,18 +97,18 @@ function adminApp({ token, control, routes, onDefect }: AdminOptions): Express {
   })
   app.get('/v1/host', async (request, response) => {
     onlyQuery(request)
-    response.json(await control.machine.report())
+    response.json(await control.hostFaults.report())
   })
   app.put('/v1/host/:id', express.json({ limit: MAX_FAULT_BODY_BYTES }), async (request, response) => {
     onlyQuery(request)
     const fault = bodyOf(hostFaultSchema, 'a fault', request.body, parameter(request, 'id'))
-    const change = await control.machine.put(fault)
+    const change = await control.hostFaults.put(fault)
     response.status(change === 'applied' ? 201 : 200).json({ id: fault.id, change, endsAt: fault.endsAt })
   })
   app.delete('/v1/host/:id', async (request, response) => {
     onlyQuery(request)
     const id = parameter(request, 'id')
-    const status = await control.machine.end(id)
+    const status = await control.hostFaults.end(id)
     if (!status) throw new HttpError('not-found', `no fault "${id}" is in force`)
     response.json(status)
   })

@@ -99,7 +99,7 @@ export interface NodeControl {
     find(id: string): FaultStatus | undefined
     status(options?: { readonly ended?: boolean }): FaultStatus[]
   }
-  readonly machine: Pick<HostLeases, 'report' | 'put' | 'end'>
+  readonly hostFaults: Pick<HostLeases, 'report' | 'put' | 'end'>
   /** runtime/lifecycle/own-process.ts */
   readonly lifecycle: LifecycleActions
   /** False when no such peer is connected. */

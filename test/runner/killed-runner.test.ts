@@ -55,7 +55,7 @@ class Obedient {
       port: this.#port,
       control: {
         faults: this.links,
-        machine: idleHost(),
+        hostFaults: idleHost(),
         lifecycle: ownProcess({ dataDir: '/nonexistent', adminToken: '', servers: never }),
         disconnect: async () => false,
       },
