@@ -7,6 +7,8 @@ import { repositoryRoot, testTags } from './test-files.ts'
 
 // As bin/trellis has it, for the workers and for the processes that tests start themselves.
 process.env.NODE_COMPILE_CACHE ??= join(cacheFolder(), 'compiled')
+// Otherwise each geth spends its first six seconds of CPU time on tables that only blobs need.
+process.env.GETH_CRYPTO_KZG_LAZY ??= 'true'
 // Tests compare what programs print, and Node warns when this meets their NO_COLOR.
 delete process.env.FORCE_COLOR
 

@@ -95,7 +95,7 @@ describe.skipIf(notOurMachines)('on a platform', () => {
     await loadClient(geth, 'geth', image)
     const space = await namespace('expose-geth')
     const modules = 'eth,net,web3,txpool,testing,admin,debug,miner'
-    const client = { args: ['--http.api', modules, '--ws.api', modules] }
+    const client = { args: ['--http.api', modules, '--ws.api', modules], env: { GETH_CRYPTO_KZG_LAZY: 'true' } }
     const chain = { execution: 'geth', finality: { checkpointInterval: 4 } }
     const testnet = await space.testnet('geth', [miners(1, { expose: {}, client })], { chain, image })
     const entryPoints = [join(repository, 'test/fixtures/ethereum-application.ts')]
