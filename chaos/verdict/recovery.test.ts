@@ -556,12 +556,16 @@ describe('accepted transactions are included', () => {
     ({ canaries }) =>
       void canaries.push(...fates.map(fate => ({ ...canaries[0]!, submittedAt: 51_000, fate, refused: 'pool full' })))
   const refuses = later('refused', 'refused', 'refused')
+  const unsendable: RecordChange = ({ canaries }) => {
+    for (const canary of canaries) canary.isUnsendable = canary.fate === 'refused'
+  }
   const apartGroup: RecordChange = run => void Object.assign(run.testnet.nodes[0]!, { group: 'seed' })
   testCases('canaries', [
     ['a node refuses all since the heal', false, 'since the heal was refused by a: pool full', refuses],
     ['it has refused only two', null, 'refused by a', later('refused', 'refused')],
     ['it has time left', null, 'refused by a', all(refuses, heal({ withinMs: 30_000 }))],
     ['its group never took one', null, 'refused by a', all(first('refused'), refuses, apartGroup)],
+    ['it has no account that pays', true, '4 of 4 included', all(refuses, unsendable)],
     ['it takes one in the end', true, '5 of 5 included', later('refused', 'refused', 'refused', 'included')],
   ])
 
@@ -571,6 +575,11 @@ describe('accepted transactions are included', () => {
       passed: false,
       value: expect.stringMatching(/^3 of 4 included.*; 1 failed in a block: code 5$/),
     })
+  })
+
+  test('transactions that no node can create are not measured, and the run does not need them', () => {
+    const { passed, needed } = finding('canaries', all(fate('refused'), unsendable, unlimited))
+    expect([passed, Boolean(needed)]).toEqual([null, false])
   })
 
   test('a restart of one node does not excuse that all refuse', () => {

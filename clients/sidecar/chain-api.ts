@@ -70,14 +70,14 @@ export interface ChainApi {
   /** Returns the sender of this node's share of `spec.load`; absent where the client takes no load. */
   load?(load: ClientLoad): LoadSender
   /**
-   * Adds a block to the head, and returns its hash if that is known; absent where the client makes blocks by itself.
+   * Adds a block to the head, and returns its hash if that is known, or null if it was not its turn. Absent where the client makes blocks by itself.
    * @throws ContractError when the client refuses
    */
   produce?(block: {
     readonly height: number
     readonly producer: string
     readonly madeAt: number
-  }): Promise<string | undefined>
+  }): Promise<string | undefined | null>
   /** Resolves when the first block may be made. */
   untilProducing?(signal: AbortSignal): Promise<void>
   /** What the client's own clock shows, as the evidence of a clock fault; undefined when it does not say. */

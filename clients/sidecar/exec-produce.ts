@@ -51,7 +51,7 @@ function byRequest({ config }: ChainApiParts, request: ProduceRequest): Produce 
       const evaluation = { field: 'produce.when', text: request.when, variables }
       const isDue = await requests.evaluate(evaluation)
       if (typeof isDue !== 'boolean') throw wrongExpression(evaluation, `gave ${shownJson(isDue)}, not true or false`)
-      if (!isDue) return undefined
+      if (!isDue) return null
     }
     const { value: input } = await requests.send('produce', request, { variables, withinMs: PRODUCE_WITHIN_MS })
     if (request.hash === undefined) return hashIn(input)

@@ -75,16 +75,17 @@ export class Production {
     }
     const made = api.produce!({ height: head.height + 1, producer: schedule.producer, madeAt: Date.now() }).then(
       hash => {
-        if (hash !== undefined) dropOldest(this.#madeAt.set(hashKey(hash), Date.now()), KEPT_BLOCKS)
+        if (hash) dropOldest(this.#madeAt.set(hashKey(hash), Date.now()), KEPT_BLOCKS)
         return hash
       },
     )
     this.#pending = made.catch(() => {})
-    await made.finally(() => {
+    const hash = await made.finally(() => {
       this.#pending = undefined
     })
-    this.#hasProduced = true
     this.#refusals = undefined
+    if (hash === null) return
+    this.#hasProduced = true
     this.#logged = ''
     onBlock()
   }
