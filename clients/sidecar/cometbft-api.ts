@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto'
 import { stripVTControlCharacters } from 'node:util'
 import { WebSocket } from 'ws'
+import { hashKey } from '../../api/hash.ts'
 import { CONSENSUS_FAILURE, type ValidatorSet } from '../../api/observation.ts'
 import { pause } from '../../foundation/pause.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
@@ -191,7 +192,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   /** @throws HttpError when the client cannot tell */
   async function isPending(id: string): Promise<boolean> {
     const { txs, total } = await ask('unconfirmed_txs', { limit: String(MAX_PENDING) })
-    if (txs?.some(tx => cometbftTransactionId(tx) === id)) return true
+    if (txs?.some(tx => cometbftTransactionId(tx) === hashKey(id))) return true
     if (total > MAX_PENDING)
       throw new HttpError('busy', `CometBFT lists only ${MAX_PENDING} of its ${total} pending transactions`)
     return false
@@ -199,7 +200,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
 
   async function heightOf(id: string): Promise<number | undefined> {
     try {
-      return (await ask('tx', { hash: Buffer.from(id, 'hex').toString('base64') })).height
+      return (await ask('tx', { hash: Buffer.from(hashKey(id), 'hex').toString('base64') })).height
     } catch (error) {
       if (error instanceof RpcError && error.message.includes('not found')) return undefined
       const hasNoIndex = error instanceof RpcError && error.message.includes('indexing is disabled')

@@ -101,7 +101,11 @@ test.each<[string, ApiSettings, string]>([
   ],
   ['a wrong path in an optional field', { block: { ...block, producer: 'maker' } }, 'add `?? null`'],
   ['objects in the place of ids', { block: { ...block, transactions: 'txs' } }, 'not a list of texts'],
-  ['a wrong path of the list', { blocks: { rpc: 'range', params: { to: 9 }, each: 'all' } }, '`all` found no such block'],
+  [
+    'a wrong path of the list',
+    { blocks: { rpc: 'range', params: { to: 9 }, each: 'all' } },
+    '`all` found no such block',
+  ],
   ['a wrong method', { head: { rpc: 'tip' }, block }, 'exec.api.head: tip answered {"code":-32601'],
   ['wrong credentials', { headers: {}, block }, 'HTTP 401'],
   ['an unknown function', withHeight('$int(slot)'), '`$int(slot)` failed'],

@@ -48,24 +48,38 @@ async function expectInclusion(cli: CommandLine): Promise<void> {
   await expect.poll(() => getJson(`${url}/v1/blocks/${height}`), patiently).toMatchObject({ transactions: [sent.id] })
 }
 
-test.skipIf(!(await hasClient('geth')))('api: ethereum sends from an account of the file once it can pay', async ({ cli }) => {
-  const { address, privateKey } = developerAccounts()[0]!
-  const http = ['--http', '--http.addr={host}', '--http.port={port.api}', '--http.api=eth', '--ipcdisable']
-  const command = [copyProgram(cli, 'geth'), '--dev', '--dev.period=1', ...http]
-  await cli.up(testnet('1s', { exec: { command, api: 'ethereum', accounts: [{ address, privateKey }] } }))
-  expect(await sendCanary(cli)).toMatchObject({ status: 501, error: { message: expect.stringContaining('cannot pay') } })
+test.skipIf(!(await hasClient('geth')))(
+  'api: ethereum sends from an account of the file once it can pay',
+  async ({ cli }) => {
+    const { address, privateKey } = developerAccounts()[0]!
+    const http = ['--http', '--http.addr={host}', '--http.port={port.api}', '--http.api=eth', '--ipcdisable']
+    const command = [copyProgram(cli, 'geth'), '--dev', '--dev.period=1', ...http]
+    await cli.up(testnet('1s', { exec: { command, api: 'ethereum', accounts: [{ address, privateKey }] } }))
+    expect(await sendCanary(cli)).toMatchObject({
+      status: 501,
+      error: { message: expect.stringContaining('cannot pay') },
+    })
 
-  const { endpoints, chainId } = await envOf(cli)
-  expect(chainId).toBe('1337')
-  const call = async (method: string, ...params: unknown[]) => {
-    const body = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params })
-    const answer = await fetch(endpoints.rpc!, { method: 'POST', headers: { 'content-type': 'application/json' }, body })
-    return ((await answer.json()) as { result: string[] }).result
-  }
-  await call('eth_sendTransaction', { from: (await call('eth_accounts'))[0], to: address, value: '0xde0b6b3a7640000' })
-  await expect.poll(() => call('eth_getBalance', address, 'latest'), patiently).not.toBe('0x0')
-  await expectInclusion(cli)
-})
+    const { endpoints, chainId } = await envOf(cli)
+    expect(chainId).toBe('1337')
+    const call = async (method: string, ...params: unknown[]) => {
+      const body = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params })
+      const answer = await fetch(endpoints.rpc!, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body,
+      })
+      return ((await answer.json()) as { result: string[] }).result
+    }
+    await call('eth_sendTransaction', {
+      from: (await call('eth_accounts'))[0],
+      to: address,
+      value: '0xde0b6b3a7640000',
+    })
+    await expect.poll(() => call('eth_getBalance', address, 'latest'), patiently).not.toBe('0x0')
+    await expectInclusion(cli)
+  },
+)
 
 test.skipIf(!(await hasClient('cometbft')))('api: cometbft reads a node with keys of its own', async ({ cli }) => {
   const program = copyProgram(cli, 'cometbft')
@@ -77,19 +91,34 @@ test.skipIf(!(await hasClient('cometbft')))('api: cometbft reads a node with key
   expect([status.finalized.height, status.validators]).toEqual([status.head.height, undefined])
 })
 
-test.skipIf(!(await hasClient('bitcoind')))('api: bitcoin with produce allows a reorg, and says that no wallet pays', async ({ cli }) => {
-  const { command: program = 'bitcoind', env, args = [] } = JSON.parse(settingsOf('bitcoind'))
-  const command = [
-    ...[program, '-regtest', '-datadir={home}', '-bind={host}:{port.p2p}', '-addnode={peer}', '-whitelist=127.0.0.0/8'],
-    ...['-rpcbind={host}', '-rpcport={port.api}', '-rpcallowip=0.0.0.0/0', '-rpcuser=u', '-rpcpassword=p', ...args],
-  ]
-  const api = { standard: 'bitcoin', url: 'http://u:p@{host}:{port.api}' }
-  const produce = { rpc: 'generatetodescriptor', params: [1, 'raw(6a28{mark})'] }
-  await cli.up(testnet('500ms', { env, exec: { command, api, produce } }, 2))
-  const faults = [{ name: 'fork', select: { names: ['node-1'] }, reorg: { depth: 2 } }]
-  const { finding, record } = await expectVerdict(cli, 'passed', { faults, heal: { within: '60s' } })
-  expect(finding('effect').value).toContain('node-1 gave up 2 blocks')
-  expect(finding('canaries')).toMatchObject({ passed: null, value: expect.stringContaining("fund the node's wallet") })
-  const makers = record.events.flatMap(({ node, event }) => (event.kind === 'block' && event.from === 'self' ? node : []))
-  expect(new Set(makers)).toEqual(new Set(['node-0', 'node-1']))
-})
+test.skipIf(!(await hasClient('bitcoind')))(
+  'api: bitcoin with produce allows a reorg, and says that no wallet pays',
+  async ({ cli }) => {
+    const { command: program = 'bitcoind', env, args = [] } = JSON.parse(settingsOf('bitcoind'))
+    const command = [
+      ...[
+        program,
+        '-regtest',
+        '-datadir={home}',
+        '-bind={host}:{port.p2p}',
+        '-addnode={peer}',
+        '-whitelist=127.0.0.0/8',
+      ],
+      ...['-rpcbind={host}', '-rpcport={port.api}', '-rpcallowip=0.0.0.0/0', '-rpcuser=u', '-rpcpassword=p', ...args],
+    ]
+    const api = { standard: 'bitcoin', url: 'http://u:p@{host}:{port.api}' }
+    const produce = { rpc: 'generatetodescriptor', params: [1, 'raw(6a28{mark})'] }
+    await cli.up(testnet('500ms', { env, exec: { command, api, produce } }, 2))
+    const faults = [{ name: 'fork', select: { names: ['node-1'] }, reorg: { depth: 2 } }]
+    const { finding, record } = await expectVerdict(cli, 'passed', { faults, heal: { within: '60s' } })
+    expect(finding('effect').value).toContain('node-1 gave up 2 blocks')
+    expect(finding('canaries')).toMatchObject({
+      passed: null,
+      value: expect.stringContaining("fund the node's wallet"),
+    })
+    const makers = record.events.flatMap(({ node, event }) =>
+      event.kind === 'block' && event.from === 'self' ? node : [],
+    )
+    expect(new Set(makers)).toEqual(new Set(['node-0', 'node-1']))
+  },
+)
