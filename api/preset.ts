@@ -78,17 +78,17 @@ export function resolvePresets(testnet: object, read: PresetReader): Resolution 
 }
 
 /** Later layers win. Objects are merged field by field, `null` removes a field, and any other value replaces it. */
-const override = (...layers: readonly Fields[]): Fields =>
-  layers.reduce((below, above) =>
-    Object.fromEntries(
-      Object.entries({ ...below, ...above }).flatMap(([field, value]) => {
-        if (!Object.hasOwn(below, field) || !Object.hasOwn(above, field)) return [[field, value]]
-        if (value === null) return []
-        const old = below[field]
-        return [[field, isFields(old) && isFields(value) ? override(old, value) : value]]
-      }),
-    ),
-  )
+const override = (...layers: readonly Fields[]): Fields => layers.reduce(overrideWith)
+
+function overrideWith(below: Fields, above: Fields): Fields {
+  const fields = Object.entries({ ...below, ...above }).flatMap(([field, value]) => {
+    if (!Object.hasOwn(below, field) || !Object.hasOwn(above, field)) return [[field, value]]
+    if (value === null) return []
+    const old = below[field]
+    return [[field, isFields(old) && isFields(value) ? overrideWith(old, value) : value]]
+  })
+  return Object.fromEntries(fields)
+}
 
 /** `args` and `exec.keep` name what is added to a preset. A testnet must not drop the signing state of its preset by keeping a log. */
 function overrideClient(below: Fields, above: Fields): Fields {
