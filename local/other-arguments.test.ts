@@ -29,7 +29,11 @@ test.each([
   expect(args.at(-1)).toBe('--new')
 })
 
-test('with exec they replace all arguments, and placeholders are filled in', () => {
-  const client = '{ exec: { command: [chaind, --old], status: [status] } }'
-  expect(argumentsWith('protocol: exec', client, ['{name}', '--at={host}'])).toEqual(['a-0', '--at=127.0.0.9'])
+test('with exec they follow the words of its command, and placeholders are filled in', () => {
+  const client = '{ args: [--old], exec: { command: [chaind, --regtest], status: [status] } }'
+  expect(argumentsWith('protocol: exec', client, ['{name}', '--at={host}'])).toEqual([
+    '--regtest',
+    'a-0',
+    '--at=127.0.0.9',
+  ])
 })

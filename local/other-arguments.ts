@@ -13,14 +13,10 @@ export function otherArguments(
   args: readonly string[],
 ): Map<string, readonly string[]> {
   const testnet = record.testnet as Testnet
-  const groups = testnet.spec.groups.map(group => {
-    const { client = presetAlone } = group
-    const { exec } = client
-    const change = exec?.command
-      ? { exec: { ...exec, command: [exec.command[0]!, ...args] }, args: [] }
-      : { args: [...args] }
-    return { ...group, client: { ...client, ...change } }
-  })
+  const groups = testnet.spec.groups.map(({ client = presetAlone, ...group }) => ({
+    ...group,
+    client: { ...client, args: [...args] },
+  }))
   const configs = processConfigs(expand({ ...testnet, spec: { ...testnet.spec, groups } }), {
     ...placesOf(folder, record),
     commandOf: (_, command) => [...command],

@@ -28,7 +28,7 @@ const schema = z.strictObject({
     .max(63)
     .optional()
     .describe(
-      'On one machine only: arguments that replace `client.args`, or all words of `exec.command` after the first.',
+      'On one machine only: arguments that replace `client.args`. They follow those of the preset or of `exec.command`.',
     ),
   keep: z
     .boolean()

@@ -8,7 +8,15 @@ import { clientPorts, sidecarConfigs } from '../../testnet/sidecar-config.ts'
 import { clientKeys } from './client-keys.ts'
 
 test('no key of a client is left in its commands, its files or its log, and its identity stays', () => {
-  const command = ['run', '{key}', '0x{key.secp256k1}', 'a:{validator.key}', '{validator.key.secp256k1}', '{id.libp2p}']
+  const command = [
+    'run',
+    '{key}',
+    '0x{key.secp256k1}',
+    'a:{validator.key}',
+    '{validator.key.secp256k1}',
+    '{password}',
+    '{id.libp2p}',
+  ]
   const groups = [{ name: 'a', role: 'miner', client: { exec: { command } } }]
   const text = testnetText({ chain: { protocol: 'cometbft' }, groups })
   const testnet = parseDocuments(text, 'net.yaml', [testnetKind])[0]!.value
@@ -24,7 +32,7 @@ test('no key of a client is left in its commands, its files or its log, and its 
   const redactor = new Redactor()
   redactor.learn([...secretsIn(config), ...clientKeys(testnet)])
 
-  const expected = ['run', REDACTED, `0x${REDACTED}`, `a:${REDACTED}`, REDACTED, filled.at(-1)]
+  const expected = ['run', REDACTED, `0x${REDACTED}`, `a:${REDACTED}`, REDACTED, REDACTED, filled.at(-1)]
   expect(redactor.value(config)).toMatchObject({ client: { command: expected } })
   expect(redactor.text(`starting ${filled.join(' ')}`)).toBe(`starting ${expected.join(' ')}`)
   for (const file of ['config/node_key.json', 'config/priv_validator_key.json'])

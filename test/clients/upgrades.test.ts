@@ -28,7 +28,8 @@ setInterval(() => chain.length > haltHeight() && setTimeout(() => process.exit(0
   cli.file('old.mjs', `${chain}\n${halt}`)
   cli.file('new.mjs', chain)
   cli.file('broken.mjs', "throw new Error('the database has schema 1')")
-  const client = settingsOf('exec').replace(example, './old.mjs')
+  const { exec } = JSON.parse(settingsOf('exec'))
+  const client = JSON.stringify({ exec: { ...exec, command: ['node'] }, args: args.with(0, './old.mjs') })
   await cli.up(clientYaml('exec', 'net', `    - { name: miner, role: miner, count: 2, client: ${client} }`))
 
   const height = (await getJson(`${sidecarUrl(cli, 'miner-0')}/status`)).head.height + BLOCKS_TO_HALT
