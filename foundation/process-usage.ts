@@ -40,7 +40,8 @@ export function processTree(roots: readonly number[]): number[] {
 }
 
 /** Returns false for a process that has ended, also while no parent has waited for it. */
-export const isProcessRunning = (pid: number): boolean => /^[^ZX]/.test(read(pid, 'stat').replace(/^.*\) /s, ''))
+export const isProcessRunning = (pid: number): boolean =>
+  /^[^ZX]/.test(readProcFile(pid, 'stat').replace(/^.*\) /s, ''))
 
 /** Returns the user and system time of a process, and that of its children that have ended; undefined when it has ended itself. */
 export function readCpuTime(pid: number): { readonly ownMs: number; readonly childrenMs: number } | undefined {
