@@ -39,7 +39,7 @@ export const MAX_NODE_ERRORS = 4_000
 const MAX_NOTES = 2_000
 const MAX_LINKS = 20_000
 /** Length of NodeStatus.recent. */
-const MAX_RECENT = 64
+export const MAX_RECENT = 64
 
 const millis = z.number().min(0)
 const height = z.int().min(0)

@@ -141,6 +141,7 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
   ],
   check: [
     example('trellis check', 'can this machine run testnets?'),
+    example('trellis check examples/clients/exec.yaml', 'does this file describe its client and its chain correctly?'),
     example('trellis check --context -o json', 'can the cluster run testnets, and do you have the permissions?'),
   ],
   install: [

@@ -4,12 +4,15 @@ import { requestText } from '../foundation/http-request.ts'
 import { tryParseJson } from '../foundation/json.ts'
 
 const limits = { withinMs: 1_000, maxBytes: 1_048_576 }
-const MAX_REASON_CHARS = 300
+const MAX_REASON_CHARS = 512
 const MIN_POLL_MS = 50
 const MAX_POLL_MS = 500
 
-/** `unable`: it runs but cannot work until it is restarted. */
-export type Readiness = { readonly state: 'ready' | 'starting' } | { readonly state: 'unable'; readonly reason: string }
+/** `unable`: it runs but cannot work until it is restarted. `waitsFor` may be a mistake, but may also pass. */
+export type Readiness =
+  | { readonly state: 'ready' }
+  | { readonly state: 'starting'; readonly waitsFor?: string }
+  | { readonly state: 'unable'; readonly reason: string }
 
 /** The pause before a starting node is asked again. A slow start means a busy machine, which frequent requests would slow further. */
 export const readyPollMs = (startingForMs: number): number =>
@@ -20,8 +23,12 @@ export async function readinessOf(host: string, port: number): Promise<Readiness
   try {
     const { status, text } = await requestText({ host, port, path: '/readyz' }, limits)
     if (status === 200) return { state: 'ready' }
-    const { reason } = (tryParseJson(text) ?? {}) as { reason?: unknown }
-    if (typeof reason !== 'string') return { state: 'starting' }
+    const { reason, waitsFor } = (tryParseJson(text) ?? {}) as { reason?: unknown; waitsFor?: unknown }
+    if (typeof reason !== 'string')
+      return {
+        state: 'starting',
+        ...(typeof waitsFor === 'string' && { waitsFor: waitsFor.slice(0, MAX_REASON_CHARS) }),
+      }
     return { state: 'unable', reason: reason.slice(0, MAX_REASON_CHARS) }
   } catch {
     return undefined

@@ -35,6 +35,8 @@ import { wakeAt } from './wake.ts'
 
 /** Last lines of the log in which the reason of a crash is searched. */
 const LAST_LINES = 50
+/** A sound client answers within this time of opening its first port, so an earlier reason is not worth showing. */
+const USUAL_WAIT_MS = 3_000
 const MAX_REASON_CHARS = 300
 
 /**
@@ -384,9 +386,15 @@ export class SupervisedNode {
   async #watchReady(child: ChildProcess): Promise<void> {
     const { host, http } = this.#record.address
     const began = performance.now()
+    let waitsSince: number | undefined
     while (this.#child === child && this.#record.state === 'starting') {
       const found = await readinessOf(host, http)
       if (this.#child === child && this.#record.state === 'starting') this.#setReadiness(found)
+      const reason = found?.state === 'starting' ? found.waitsFor : undefined
+      waitsSince = reason === undefined ? undefined : (waitsSince ?? performance.now())
+      const isLasting = waitsSince !== undefined && performance.now() - waitsSince >= USUAL_WAIT_MS
+      if (isLasting && this.#child === child && this.#record.state === 'starting' && reason !== this.#record.reason)
+        this.#update({ reason })
       await pause(readyPollMs(performance.now() - began))
     }
   }

@@ -12,6 +12,7 @@ import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import type { RunRecord } from '../chaos/record.ts'
 import type { RunProgress } from '../chaos/runner/progress.ts'
 import type { ProvisionOptions } from '../local/provision.ts'
+import type { TestnetRecord } from '../local/record.ts'
 import type { EndCause } from '../local/supervise.ts'
 import type { Lifetime } from '../local/supervisor-process.ts'
 import type { ExperimentFile, TestnetFile } from './documents.ts'
@@ -136,6 +137,8 @@ export interface StartedTestnet {
   readonly local?: {
     /** The file through which Prometheus finds the nodes. */
     readonly metricsTargets: string
+    /** Returns the present state of its nodes. */
+    record(): TestnetRecord
     /** Resolves with the cause when no process is left. */
     ended(): Promise<EndCause>
     /** Returns how to continue from its data or delete them; undefined when there are none. */

@@ -26,6 +26,11 @@ const chains = {
   cometbft: testnetOf({ protocol: 'cometbft' }, 4),
   bitcoin: testnetOf({ protocol: 'bitcoin', blockInterval: '2s' }, 4),
   two: testnetOf({ protocol: 'cometbft' }, 2),
+  raft: testnetOf(
+    { protocol: 'exec', finality: { quorum: '1/2' }, promises: { blocks: 'leader', finality: 'instant' } },
+    3,
+    program,
+  ),
   forgetful: exec({ blocks: 'slots', finality: 'none', survivesCrash: 'nothing' }, 4),
   slow: exec({ blocks: 'slots', finality: 'checkpoints', finalityDistance: 64 }, 4, '12s'),
 }
@@ -51,6 +56,7 @@ test.each<[Chain, string[]]>([
   ['cometbft', [...onClients, 'reorg-of-six']],
   ['bitcoin', [...onClients, 'cut-while-syncing', 'slow-best-miner']],
   ['two', [...onClients, ...needSpare, 'reorg-of-six', 'bridge', 'majorities-ring', 'minority-third']],
+  ['raft', [...onClients, 'reorg-of-six', 'majorities-ring', 'minority-third']],
   ['forgetful', [...onClients, ...stopAll, 'reorg-of-six']],
 ])(
   'on %s only those are refused that need what it lacks, and the others ask for nothing impossible',
@@ -82,6 +88,9 @@ test.each<[string, Chain, string | undefined]>([
   ['halves', 'cometbft', 'stalls'],
   ['rolling-kills', 'cometbft', 'advances'],
   ['gone-for-good', 'cometbft', 'advances'],
+  ['isolate-miner', 'raft', 'advances'],
+  ['pause-half', 'raft', 'stalls'],
+  ['halves', 'raft', undefined],
   ['isolate-miner', 'two', undefined],
   ['slow-cpu', 'two', undefined],
   ['halves', 'bitcoin', undefined],

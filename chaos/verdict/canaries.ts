@@ -126,7 +126,7 @@ export function checkCanaries(observations: Observations): Finding {
 }
 
 /** A chain that grew by fewer blocks since the faults may not have had room, or a producer that knows the transaction. */
-const INCLUDING_BLOCKS = 20
+export const INCLUDING_BLOCKS = 20
 /** Of a validator's blocks since the faults, the first may be on the losing branch, and the last may be too new. */
 const OWN_BLOCKS = 3
 

@@ -1,42 +1,86 @@
-// trellis check: whether this machine or a cluster can run testnets, and how to fix what is missing.
+// trellis check: whether this machine or a cluster can run testnets, or whether a testnet's file describes its client correctly.
 import type { Command } from 'commander'
+import { exitCodes } from '../../api/verdict.ts'
+import type { RunProgress } from '../../chaos/runner/progress.ts'
 import { kernelRows, TRIAL, tryKernel } from '../../sdk/check/kernel.ts'
 import { machineFacts, machineRows } from '../../sdk/check/machine.ts'
 import { type CheckRow, isFit } from '../../sdk/check/row.ts'
-import { exitCode, type SetExit } from '../exit-codes.ts'
+import { checkTestnet } from '../../sdk/check/testnet.ts'
+import { smallestForm } from '../../sdk/check/trial.ts'
+import { readTestnet } from '../../sdk/documents.ts'
+import { UsageError } from '../../sdk/errors.ts'
+import { listenForInterrupts } from '../../sdk/interrupts.ts'
+import { localDriver } from '../../sdk/local/driver.ts'
+import { placements } from '../../testnet/expand.ts'
+import { type ExitCode, exitCode, type SetExit } from '../exit-codes.ts'
 import { interruptible } from '../interruptible.ts'
 import { encode, type Format, outputOption } from '../output.ts'
+import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
-import { checkText } from '../views/checks.ts'
+import { checkProgressLine, checkSummary, checkText } from '../views/checks.ts'
+import { checkReports } from './chaos-reports.ts'
 import { addPlaceOptions, clusterOf, type PlaceOptions } from './place.ts'
 
 interface CheckOptions extends PlaceOptions {
   readonly output?: Format
+  readonly allNodes?: boolean
+  readonly record?: string
 }
 
 export function addCheck(program: Command, terminal: Terminal, setExit: SetExit): void {
   addPlaceOptions(
     program
-      .command('check')
-      .summary('check whether this machine or a cluster can run testnets')
+      .command('check [file]')
+      .summary("check this machine, a cluster, or a testnet's file against its client")
       .description(
-        'Checks what testnets need. On this machine: Node, memory, disk, addresses and kernel support for faults. In a cluster: its version, the custom resource definitions, the operator, your permissions and the namespace. The exit code is 1 when a requirement is missing.',
+        'Without a file it checks what testnets need. On this machine: Node, memory, disk, addresses and kernel support for faults. In a cluster: its version, the custom resource definitions, the operator, your permissions and the namespace. With a Testnet it starts its smallest form on this machine, restarts and kills it once, and checks the answers of its clients and the promises of its chain. The exit code is 1 when a check fails.',
       ),
   )
+    .option('--all-nodes', 'start all nodes of the file, for a client that cannot run with fewer')
+    .option('--record <file>', 'write the recorded run, for `trellis chaos judge` and `replay`')
     .addOption(outputOption(['table', 'json', 'yaml']))
-    .action((options: CheckOptions) => check(options, terminal, setExit))
+    .action((file: string | undefined, options: CheckOptions) =>
+      file === undefined ? checkPlace(options, terminal, setExit) : checkFile(file, options, terminal, setExit),
+    )
   program.command(TRIAL, { hidden: true }).action(async () => {
     terminal.out(JSON.stringify(await tryKernel()))
   })
 }
 
-async function check({ output = 'table', ...options }: CheckOptions, terminal: Terminal, setExit: SetExit) {
+async function checkPlace(options: CheckOptions, terminal: Terminal, setExit: SetExit): Promise<void> {
+  const flag = options.allNodes ? '--all-nodes' : options.record && '--record'
+  if (flag) throw new UsageError(`${flag} needs the file of a testnet`, 'name one, or leave it out')
   const rows = await look(options, terminal)
-  if (output === 'json' || output === 'yaml') terminal.out(encode(rows, output))
-  else terminal.out(checkText(rows, terminal))
+  print(rows, options, terminal)
   const lacking = rows.filter(({ state }) => state === 'missing').length
   if (lacking > 0) terminal.err(`${lacking} of ${rows.length} checks failed`)
   setExit(isFit(rows) ? exitCode.ok : exitCode.failed)
+}
+
+async function checkFile(file: string, options: CheckOptions, terminal: Terminal, setExit: SetExit): Promise<void> {
+  if (options.context || options.namespace || options.kubeconfig)
+    throw new UsageError('a testnet is checked only on this machine', 'leave out the file or the cluster')
+  checkReports(options)
+  const written = readTestnet(file, undefined)
+  const testnet = options.allNodes ? written : smallestForm(written)
+  const driver = localDriver(terminal.env)
+  const progress = stderrProgress(terminal.live)
+  const { stop, force, release } = listenForInterrupts()
+  const onProgress = (now: RunProgress): void => progress.update(checkProgressLine(now))
+  const request = { testnet, file, force, recordFile: options.record, onProgress }
+  const checked = await checkTestnet(driver, request, progress, stop).finally(() => {
+    progress.clear()
+    release()
+    driver.close()
+  })
+  if (checked.log?.length) for (const line of ['the log of the node ends with:', ...checked.log]) terminal.err(line)
+  print(checked.rows, options, terminal)
+  terminal.err(checkSummary(checked, placements(testnet).length < placements(written).length))
+  setExit(exitCodes[checked.result] as ExitCode)
+}
+
+function print(rows: readonly CheckRow[], { output }: CheckOptions, terminal: Terminal): void {
+  terminal.out(output === 'json' || output === 'yaml' ? encode(rows, output) : checkText(rows, terminal))
 }
 
 async function look(options: PlaceOptions, terminal: Terminal): Promise<CheckRow[]> {

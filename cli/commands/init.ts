@@ -66,6 +66,7 @@ function describeNextSteps(folder: string, client: StarterClient, program: strin
   const isFetched = client in clients
   const commands = [
     ...(isFetched ? [['fetch', client]] : []),
+    ...(client === 'exec' ? [['check', testnet]] : []),
     ['up', testnet, '--detach'],
     ['chaos', 'run', experiment],
     ['down', STARTER_NAME],

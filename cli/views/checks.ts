@@ -1,7 +1,9 @@
 // The text of `trellis check`: one line per check.
 
+import type { RunProgress } from '../../chaos/runner/progress.ts'
 import { glyphs, type Paint, type Style } from '../../foundation/theme.ts'
 import type { CheckRow, CheckState } from '../../sdk/check/row.ts'
+import type { TestnetCheck } from '../../sdk/check/testnet.ts'
 import { formatTable } from './table.ts'
 
 /** Glyph, style and word of each state. */
@@ -33,4 +35,22 @@ export function checkText(rows: readonly CheckRow[], options: { columns: number;
     ({ name, state, found, fix }) => `${paint(marks[state][1], marks[state][0])} ${name}: ${found}; ${fix}`,
   )
   return [text, '', ...lines].join('\n')
+}
+
+/** Returns what the check of a testnet is doing during its run. */
+export function checkProgressLine({ phase }: RunProgress): string {
+  if (phase === 'preflight' || phase === 'steady-state') return 'comparing the chain with its promises'
+  return phase === 'inject' ? 'restarting nodes, and then killing them' : 'watching the chain recover'
+}
+
+/** Returns the last line of the check of a testnet. `isReduced`: it ran with fewer nodes than its file has. */
+export function checkSummary({ rows, result, isComplete, log }: TestnetCheck, isReduced: boolean): string {
+  const names = (state: CheckState): string => rows.flatMap(row => (row.state === state ? row.name : [])).join(', ')
+  if (result === 'inconclusive') return 'the check is inconclusive'
+  if (result === 'passed')
+    return `the check passed${names('without') && `; verdicts will not measure all of: ${names('without')}`}`
+  if (isComplete) return `the check failed: ${names('missing')}`
+  const mayLackNodes = isReduced && (log !== undefined || ['growth', 'agreement'].includes(names('missing')))
+  const hint = mayLackNodes ? '; if the client needs all nodes of the file, add --all-nodes' : ''
+  return `the check stopped at the first mistake${hint}`
 }

@@ -10,6 +10,7 @@ import { forwardConnections } from '../../foundation/forward-connections.ts'
 import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
+import type { Listener } from './silence.ts'
 import { readSockets } from './socket-table.ts'
 
 /** The processes of a killed client keep their ports for a moment. */
@@ -56,6 +57,18 @@ export async function whyPortIsTaken(
       await pause(SOON_MS, signal)
     }
   return undefined
+}
+
+/** Returns the open TCP ports of a client. Where it shares the network of the machine, these are only the ones that it was given. */
+export function listenersOf(
+  { client, listen }: Pick<SidecarConfig, 'client' | 'listen'>,
+  node: NodeProcess,
+): Listener[] {
+  const isOfClient = ({ localHost, localPort }: Listener): boolean =>
+    client.direct
+      ? localPort !== listen.http && localPort !== listen.admin
+      : Object.values(client.ports).includes(localPort) && [client.host, '127.0.0.1', '0.0.0.0'].includes(localHost)
+  return readSockets(node, 'tcp').filter(socket => socket.state === 'listening' && isOfClient(socket))
 }
 
 /** Knows which ports of the endpoints are open. In a pod, where the client listens on loopback, it opens them to other pods. */

@@ -29,7 +29,7 @@ import { logShutdown } from './exit.ts'
 import { runLoad } from './load.ts'
 import type { ChainApiFactory } from './load-api.ts'
 import { holdPeers } from './peer-hold.ts'
-import { EndpointPorts } from './ports.ts'
+import { EndpointPorts, listenersOf } from './ports.ts'
 import { ClientProblem } from './problem.ts'
 import { Production } from './production.ts'
 import { ClientRelays } from './relays.ts'
@@ -141,6 +141,7 @@ export class Sidecar {
       watch: this.#watch,
       problem: this.#problem,
       ports: this.#ports,
+      listeners: () => listenersOf(config, node),
       clock: this.#clock,
       isSlowed: faultHost.isSlowed,
       pid: node.pid,

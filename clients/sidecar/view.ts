@@ -9,6 +9,7 @@ import type { ClientClock } from './client-clock.ts'
 import type { ClientWatch } from './client-watch.ts'
 import type { EndpointPorts } from './ports.ts'
 import type { ClientProblem } from './problem.ts'
+import { explainSilence, type Listener } from './silence.ts'
 
 export interface ClientViewParts {
   readonly config: SidecarConfig
@@ -16,6 +17,7 @@ export interface ClientViewParts {
   readonly watch: ClientWatch
   readonly problem: ClientProblem
   readonly ports: EndpointPorts
+  readonly listeners: () => readonly Listener[]
   readonly clock: Pick<ClientClock, 'counts'>
   readonly pid: number
   readonly startedAt: number
@@ -45,7 +47,15 @@ export class ClientView implements NodeReader {
     const { watch, config, isSlowed } = this.#parts
     if (isSlowed()) return undefined
     if (watch.mistake) return watch.failure
-    return watch.failure && `${config.client.name} does not answer on port ${config.client.api}: ${watch.failure}`
+    return watch.failure && explainSilence(config.client, this.#parts.listeners(), watch.failure)
+  }
+
+  waitsFor(): string | undefined {
+    const { watch, config } = this.#parts
+    if (watch.mistake || watch.silence === undefined) return watch.mistake?.message
+    // A client without an open port is most likely still starting.
+    const listeners = this.#parts.listeners()
+    return listeners.length > 0 ? explainSilence(config.client, listeners, watch.silence) : undefined
   }
 
   /** @throws HttpError while the client does not answer: old figures would look like a chain that stands still */

@@ -55,7 +55,8 @@ function publicApp({ view, sync, usage, metrics, events, onDefect }: PublicOptio
   get('/readyz', (_request, response) => {
     const reason = view.storeFailure() ?? view.problem?.()
     const ready = reason === undefined && view.ready()
-    response.status(ready ? 200 : 503).json({ ready, ...(reason && { reason }) })
+    const waitsFor = ready || reason ? undefined : view.waitsFor?.()
+    response.status(ready ? 200 : 503).json({ ready, ...(reason && { reason }), ...(waitsFor && { waitsFor }) })
   })
   get('/status', (_request, response) => {
     response.json(view.status())

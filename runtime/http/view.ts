@@ -73,6 +73,8 @@ export interface NodeReader {
   storeFailure(): string | undefined
   /** Why its client has stopped working. Unlike a failed store, this is no reason to restart the node. */
   problem?(): string | undefined
+  /** What keeps its client from being ready, where that may be a mistake but may also pass. */
+  waitsFor?(): string | undefined
   status(): NodeStatus
   peers(): readonly PeerStatus[]
   /** Main-chain blocks of heights `from` .. `from + limit - 1`, lowest first; fewer where the chain ends. */

@@ -1,6 +1,6 @@
 // One result of `trellis check`. Pure.
 
-/** `missing`: a requirement. `without`: testnets work, except for what `fix` names. */
+/** `missing`: a requirement is not met. `without`: testnets work, but something cannot be done or measured. */
 export type CheckState = 'ok' | 'missing' | 'without'
 
 export interface CheckRow {

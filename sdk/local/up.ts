@@ -70,11 +70,22 @@ function startSupervisor(
 ): StartedTestnet {
   const { name } = record
   const interrupted = new LocalError('interrupted', 'interrupted', 'run it again')
-  let onChange = (now: TestnetRecord): void => progress.update(startLine(now))
+  let latest = record
+  let isWaitShown = false
+  let onChange = (now: TestnetRecord): void => {
+    // In full and once, because a terminal cuts the line that changes, and all nodes have the same mistake.
+    const waiting = isWaitShown ? undefined : now.nodes.find(({ state, reason }) => state === 'starting' && reason)
+    if (waiting) progress.line(`${waiting.name} is not ready yet: ${waiting.reason}`)
+    isWaitShown ||= waiting !== undefined
+    progress.update(startLine(now))
+  }
   let wasReady = false
   const supervisor = new SupervisorProcess(
     { root, name, readyTimeoutMs: timeoutMs, lifetime },
-    now => signal.aborted || onChange(now),
+    now => {
+      latest = now
+      if (!signal.aborted) onChange(now)
+    },
     message => progress.line(message),
   )
   const stop = (): void => supervisor.stop(supervisorGraceMs(record))
@@ -126,6 +137,7 @@ function startSupervisor(
     detach: () => supervisor.order('detach'),
     local: {
       metricsTargets: targetsFile(folder),
+      record: () => latest,
       ended,
       dataAdvice: () => (existsSync(folder) ? `${upAdvice(record)}, ${downAdvice(name)}` : undefined),
     },

@@ -18,7 +18,7 @@ export function startLine(record: TestnetRecord): string {
   const waiting = nodes.filter(node => node.state !== 'ready' && !cannotRun(node))
   const line = `${ready}/${nodes.length} nodes ready${unable.length > 0 ? `, cannot run: ${listed(unable)}` : ''}`
   if (waiting.length === 0) return line
-  const troubled = waiting.find(node => node.reason !== undefined)
+  const troubled = waiting.find(node => node.reason !== undefined && node.state !== 'starting')
   if (troubled)
     return `${line}, waiting for ${troubled.name}: ${troubled.reason}${troubled.state === 'waiting' ? ', restarts' : ''}`
   const [first] = waiting

@@ -1,0 +1,229 @@
+// The lines of `trellis check FILE`. They restate the verdict of its run in the terms of the testnet's file: each names the field that
+// a user has to change. Pure.
+
+import { shortHash } from '../../api/hash.ts'
+import { isCrash } from '../../api/node-exit.ts'
+import type { NodeStatus } from '../../api/observation.ts'
+import { isFinalByVotes } from '../../api/promises.ts'
+import type { Finding, FindingId, Verdict } from '../../api/verdict.ts'
+import { isOneHead } from '../../chaos/convergence.ts'
+import type { RunRecord, TestnetFacts } from '../../chaos/record.ts'
+import { INCLUDING_BLOCKS } from '../../chaos/verdict/canaries.ts'
+import { blockTimeLagMs } from '../../chaos/verdict/conditions.ts'
+import { lostStretches } from '../../chaos/verdict/invariants/durability.ts'
+import { type Observations, observe } from '../../chaos/verdict/observations.ts'
+import { highestFinalized } from '../../chaos/verdict/phases.ts'
+import { plural, span } from '../../foundation/format.ts'
+import { type CheckRow, missing, ok, without } from './row.ts'
+
+/** A client that has just started may refuse transactions, or keep them, for so long. */
+const TRANSACTION_MS = 10_000
+
+const fixes = {
+  node: 'correct `client.exec` (docs/any-program.md)',
+  growth:
+    'a client that makes no blocks by itself needs `exec.produce`, and one that makes them only for transactions `promises.emptyBlocks: false`',
+  agreement: 'each node must have the same genesis, listen on `{host}:{port.p2p}` and dial `{peers}`',
+  blocks:
+    'report the main chain from any height on, the same each time; a client that deletes old blocks needs `promises.prunes: true`',
+  times: 'report as `time` when a block was produced, or write `promises.blockTimes: other`',
+  finality: 'report `finalized`, or correct `promises.finality`',
+  submit: '`exec.submit` must give the id that the block then lists in `transactions`',
+  loading: 'let `exec.status` fail, or `api.notReady` be true, while the client loads its chain',
+  crash: 'let the client keep its chain in `{home}`, or promise less in `promises.survivesCrash`',
+} as const
+
+/** Returns the line for a node that cannot run or whose answers break the contract. The reason names the field. */
+export const nodeMistake = (reason: string): CheckRow => missing('answers', reason, fixes.node)
+
+/** Returns the line for the runner's refusal to begin with its faults. */
+export function refusalRow(problem: string): CheckRow {
+  const [, found, fix] = /^(spec\.chain\.blockInterval .*): (write .*)$/.exec(problem) ?? []
+  return found && fix ? missing('block interval', found, fix) : nodeMistake(problem)
+}
+
+/** The first transaction while it is in no block: the node refuses it, or has given it an id. */
+export interface FirstTransaction {
+  readonly id: string | undefined
+  readonly refusal: string | undefined
+  /** The blocks since the node took it. */
+  readonly blocks: number
+  /** The time since then, or since the first refusal. */
+  readonly forMs: number
+}
+
+interface FirstAnswers {
+  readonly statuses: readonly Pick<NodeStatus, 'name' | 'recent' | 'finalized'>[]
+  readonly transaction: FirstTransaction | undefined
+  readonly elapsedMs: number
+  /** The time limit for the first block. */
+  readonly withinMs: number
+}
+
+/** Returns a mistake that is certain before any run. */
+export function earlyMistake(
+  { statuses, transaction, elapsedMs, withinMs }: FirstAnswers,
+  { finality, emptyBlocks }: Pick<TestnetFacts, 'finality' | 'emptyBlocks'>,
+): CheckRow | undefined {
+  const unfinal = statuses.find(({ recent, finalized }) => recent.length >= 2 && finalized.height === 0)
+  if (finality === 'instant' && unfinal) {
+    const found = `\`promises.finality\` is \`instant\`, but ${unfinal.name} names none of its ${unfinal.recent.length} blocks as final`
+    return missing('finality', found, fixes.finality)
+  }
+  if (transaction && transaction.forMs >= TRANSACTION_MS) {
+    const { id, refusal, blocks } = transaction
+    if (id === undefined) return missing('transactions', `the node refuses them: ${refusal}`, 'correct `exec.submit`')
+    if (blocks >= INCLUDING_BLOCKS)
+      return missing('transactions', `none of the next ${blocks} blocks lists the id ${shortHash(id)}`, fixes.submit)
+  }
+  const isStill = emptyBlocks && elapsedMs >= withinMs && statuses.every(({ recent }) => recent.length === 0)
+  return isStill ? missing('growth', `no block in ${span(withinMs)}`, fixes.growth) : undefined
+}
+
+const unmeasured = (name: string, why: string, fix: string): CheckRow => without(name, `not measured: ${why}`, fix)
+
+/** Returns a line for each point that the run has reached. */
+export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
+  const seen = observe(record)
+  const start = ok('answers', `${plural(seen.names.length, 'node')} report their head as the contract says`)
+  if (!record.steady) return [start, unsteadyRow(seen)]
+  const shown = new Set<Finding['id']>()
+  /** Restates a finding. One that has failed in an inconclusive run proves nothing. */
+  const restate = (name: string, id: FindingId, fix: string): CheckRow[] => {
+    shown.add(id)
+    const { passed, value } = verdict.findings.find(finding => finding.id === id) ?? {}
+    if (value === undefined) return []
+    if (passed) return [ok(name, value)]
+    return [passed === false && verdict.result === 'failed' ? missing(name, value, fix) : unmeasured(name, value, fix)]
+  }
+  const stop = stopRow(record)
+  const loading = loadingRow(seen)
+  const hasLost = verdict.findings.some(({ id, passed }) => id === 'durability' && passed === false)
+  const hasStates = record.samples.some(({ status }) => status?.state)
+  const rows = [
+    start,
+    ...restate('old blocks', 'history', fixes.blocks),
+    agreementRow(seen),
+    ...intervalRow(record, verdict),
+    timesRow(seen),
+    ...(producersRow(seen) ??
+      withDefault(restate('producers', 'validators', 'correct `producer` of the blocks, or `promises.blocks`'), seen)),
+    ...(finalityRow(seen) ?? restate('finality', 'finality', 'correct `promises.finality` or `chain.finality.quorum`')),
+    ...restate('transactions', 'canaries', record.canaryAccounts === 0 ? 'add `exec.submit`' : fixes.submit),
+    ...restate('state', 'state', hasStates ? 'report as `stateRoot` the state after the head' : 'report `stateRoot`'),
+    ...stop,
+    ...loading,
+    ...restate('crash', 'durability', hasLost ? fixes.crash : 'say in `promises.survivesCrash` what a node keeps'),
+  ]
+  // A failed shutdown, a height of 0 and lost blocks explain what else goes wrong after a restart.
+  if (hasLost || [...stop, ...loading].some(({ state }) => state === 'missing')) return rows
+  const others = verdict.findings.filter(({ id, passed }) => passed === false && !shown.has(id))
+  if (verdict.result === 'inconclusive') return [...rows, unmeasured('recovery', verdict.reason, 'run it again')]
+  if (others.length === 0) return [...rows, ok('recovery', 'one growing chain again after a restart and a kill')]
+  const found = others.map(({ title, value }) => `${title}: ${value}`).join('; ')
+  return [...rows, missing('recovery', found, 'look into it with `trellis up` and examples/chaos/restart-all.yaml')]
+}
+
+/** The judge has no finding on validators where it has nothing to say against them. */
+const withDefault = (rows: CheckRow[], { record }: Observations): CheckRow[] =>
+  rows.length > 0 ? rows : [ok('producers', `they agree with \`promises.blocks: ${record.testnet.blocks}\``)]
+
+function unsteadyRow({ record, rounds }: Observations): CheckRow {
+  const why = record.notes.at(-1) ?? 'the nodes reach no steady state'
+  const heights = new Set(rounds.flatMap(({ views }) => views.map(({ height }) => height)))
+  if (heights.size <= 1) return missing('growth', why, fixes.growth)
+  if (!rounds.slice(-record.experiment.steadyState.samples).some(isOneHead))
+    return missing('agreement', why, fixes.agreement)
+  if (record.experiment.steadyState.finalizing)
+    return missing('finality', why, `${fixes.finality} and \`promises.finalityDistance\``)
+  return missing('block interval', why, 'write the mean time between blocks into `chain.blockInterval`')
+}
+
+function agreementRow({ before, names }: Observations): CheckRow {
+  if (names.length < 2) return unmeasured('agreement', 'the testnet has only one node', 'add a second one')
+  const found = 'all nodes follow one growing chain'
+  return before
+    .at(-1)
+    ?.digests.values()
+    .every(({ peers }) => peers !== undefined)
+    ? ok('agreement', `${found}, and their peers are known`)
+    : without('agreement', `${found}, but their peers are not measured`, 'report `peers`')
+}
+
+/** The runner has refused a declared interval that the chain contradicts. */
+function intervalRow({ testnet }: RunRecord, { phases }: Verdict): CheckRow[] {
+  const rate = phases.find(({ name }) => name === 'before')?.blockRate
+  if (!rate) return []
+  const { blockIntervalMs, triggersBlocks } = testnet
+  const source = triggersBlocks ? 'Trellis asks for one every' : 'runs expect one every'
+  return [
+    ok('block interval', `a block came every ${span(blockIntervalMs / rate)}; ${source} ${span(blockIntervalMs)}`),
+  ]
+}
+
+function timesRow(seen: Observations): CheckRow {
+  const lagMs = blockTimeLagMs(seen)
+  if (lagMs !== undefined)
+    return missing('block times', `each block is ${span(lagMs)} or more old when it appears`, fixes.times)
+  const isDated =
+    seen.record.testnet.blockTimes !== 'other' &&
+    seen.record.historyBefore?.blocks.every(({ timestamp }) => !timestamp) !== true
+  return ok(
+    'block times',
+    isDated ? 'blocks are new when they appear' : 'Trellis dates each block by when it first sees it',
+  )
+}
+
+/** Returns undefined where the blocks name their producers, so that the judge has the answer. */
+function producersRow({ blocks }: Observations): CheckRow[] | undefined {
+  if (blocks.known.values().some(({ maker }) => maker !== undefined)) return undefined
+  return [unmeasured('producers', 'no block names a validator', 'report its name or public key as `producer`')]
+}
+
+/** Returns undefined where blocks are final and the chain may say so. */
+function finalityRow({ rounds, record: { testnet } }: Observations): CheckRow[] | undefined {
+  const height = highestFinalized(rounds)
+  if (testnet.finality !== 'none')
+    return height > 0 || isFinalByVotes(testnet.finality)
+      ? undefined
+      : [unmeasured('finality', 'no block became final', 'report `finalized`, or write `promises.finality: none`')]
+  if (height === 0) return [ok('finality', 'no block is ever final, as promised')]
+  return [
+    unmeasured('finality', 'the nodes name final blocks, but the chain promises none', 'correct `promises.finality`'),
+  ]
+}
+
+function stopRow({ exits = [] }: RunRecord): CheckRow[] {
+  const stops = exits.filter(({ sent }) => sent?.includes('SIGTERM'))
+  const failed = stops.find(isCrash)
+  if (failed) {
+    const fix = failed.sent?.includes('SIGKILL')
+      ? 'raise `exec.stopTimeout`, or let a wrapper start the client with `exec`, so that it gets the signal'
+      : 'let the client end with exit code 0 at SIGTERM'
+    return [missing('stop', `${failed.node} ${failed.reason}`, fix)]
+  }
+  const slowestMs = Math.max(...stops.map(({ tookMs = 0 }) => tookMs))
+  return stops.length > 0 ? [ok('stop', `a clean end within ${span(slowestMs)} of SIGTERM`)] : []
+}
+
+/** All nodes were down together. So if the blocks are back, a node that began at height 0 had them all the time. */
+function loadingRow(seen: Observations): CheckRow[] {
+  const { testnet, samples, windows } = seen.record
+  if (testnet.survivesCrash === 'nothing' || lostStretches(seen).length > 0) return []
+  const since = Math.min(...windows.map(({ plannedStart }) => plannedStart))
+  const starts = samples.flatMap(({ node, status }) =>
+    status?.startedWith && status.startedAt >= since ? { node, ...status.startedWith } : [],
+  )
+  if (starts.length === 0) return []
+  const hadFinal = testnet.finality !== 'none' && highestFinalized(seen.before) > 0
+  const empty = starts.find(({ head, finalized }) => head.height === 0 || (hadFinal && finalized.height === 0))
+  if (!empty) return [ok('loading', 'the first answer after a start has the stored chain')]
+  const what = empty.head.height === 0 ? 'height 0' : 'no final block'
+  return [
+    missing(
+      'loading',
+      `${empty.node} reports ${what} after a start, which says that it has lost its blocks`,
+      fixes.loading,
+    ),
+  ]
+}

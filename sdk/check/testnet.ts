@@ -1,0 +1,77 @@
+// `trellis check FILE`: starts a testnet for one run, and finds out whether its adapter keeps the contract and its chain its promises.
+
+import type { Result } from '../../api/verdict.ts'
+import { PreflightFailed } from '../../chaos/runner/preflight.ts'
+import { listed } from '../../foundation/listed.ts'
+import { LocalError } from '../../local/errors.ts'
+import { canarySource } from '../../testnet/canary.ts'
+import { expand } from '../../testnet/expand.ts'
+import { testnetFacts } from '../../testnet/facts.ts'
+import { experimentOn } from '../../testnet/heal-time.ts'
+import type { RunDriver, RunRequest, StartedTestnet, StepListener, UpRequest } from '../driver.ts'
+import { InterruptedError } from '../errors.ts'
+import { run } from '../run.ts'
+import { watchFirstBlocks } from './first-blocks.ts'
+import { type CheckRow, isFit } from './row.ts'
+import { nodeMistake, refusalRow, testnetRows } from './testnet-rows.ts'
+import { trialExperiment } from './trial.ts'
+
+export interface TestnetCheck {
+  readonly rows: readonly CheckRow[]
+  readonly result: Result
+  /** False when a mistake has ended the check before its other points. */
+  readonly isComplete: boolean
+  /** The end of the log of a node whose client has ended. */
+  readonly log?: readonly string[]
+}
+
+type CheckRequest = Pick<UpRequest, 'testnet' | 'file' | 'force'> & Pick<RunRequest, 'onProgress' | 'recordFile'>
+
+/** Checks the testnet on this machine, and deletes it with its data. @throws InterruptedError, and as `driver.up` */
+export async function checkTestnet(
+  driver: RunDriver,
+  request: CheckRequest,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<TestnetCheck> {
+  const started = await driver.up({ ...request, lifetime: 'private' }, progress, signal)
+  try {
+    const checked = await checkStarted(driver, started, request, progress, signal)
+    if (signal.aborted) throw new InterruptedError('interrupted', 'run it again')
+    return checked
+  } catch (error) {
+    if (error instanceof PreflightFailed) return stoppedAt(refusalRow(error.problems[0]!))
+    if (!(error instanceof LocalError) || (error.code !== 'node-failed' && error.code !== 'not-ready')) throw error
+    const hasEnded = started.local!.record().nodes.some(({ state }) => state === 'failed')
+    const row = nodeMistake(error.message.replace(/^no node of \S+ can run; /, ''))
+    return { ...stoppedAt(row), ...(hasEnded && { log: error.detail }) }
+  } finally {
+    progress.update(`taking ${request.testnet.metadata.name} down`)
+    await started.stop()
+  }
+}
+
+const stoppedAt = (row: CheckRow): TestnetCheck => ({ rows: [row], result: 'failed', isComplete: false })
+
+async function checkStarted(
+  driver: RunDriver,
+  started: StartedTestnet,
+  request: CheckRequest,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<TestnetCheck> {
+  const { testnet } = request
+  const expanded = expand(testnet)
+  const facts = testnetFacts(expanded, () => '', Date.now())
+  const experiment = trialExperiment(testnet)
+  progress.line(`checking ${testnet.metadata.name} with ${listed(facts.nodes.map(({ name }) => name))}`)
+  await started.ready()
+  const { withinMs } = experimentOn(experiment, testnet).steadyState
+  const parts = { record: started.local!.record, facts, canaries: canarySource(expanded), withinMs }
+  const mistake = await watchFirstBlocks(parts, progress, signal)
+  if (mistake) return stoppedAt(mistake)
+  if (signal.aborted) throw new InterruptedError('interrupted', 'run it again')
+  const { record, verdict } = await run(driver, { ...request, experiment }, progress, signal)
+  const rows = testnetRows(record!, verdict)
+  return { rows, result: isFit(rows) ? verdict.result : 'failed', isComplete: record!.steady }
+}

@@ -1,0 +1,65 @@
+import { expect, test } from 'vitest'
+import { testnetKind } from '../../api/check/testnet.ts'
+import { parseDocuments } from '../../api/parse.ts'
+import { testnetText } from '../../test/fixtures/api/testnet-cases.ts'
+import { earlyMistake } from './testnet-rows.ts'
+import { smallestForm } from './trial.ts'
+
+const validators = (count: number, more: object = {}) => ({ name: 'v', role: 'validator', count, ...more })
+const cometbft = (promises: object = {}) => ({ protocol: 'cometbft', promises })
+
+test.each<[string, object, string]>([
+  ['two validators', { chain: cometbft(), groups: [validators(20, { overrides: [{ index: 7, weight: 5 }] })] }, 'v 2'],
+  ['no more than the file has', { chain: cometbft(), groups: [validators(1)] }, 'v 1'],
+  [
+    'a quorum without the node that may lose its blocks',
+    { chain: cometbft({ survivesCrash: 'nothing' }), groups: [validators(20)] },
+    'v 4',
+  ],
+  [
+    'a node of each group that is there from the start',
+    {
+      chain: cometbft(),
+      groups: [
+        validators(4, { peers: ['sentry'] }),
+        { name: 'sentry', role: 'full', count: 3 },
+        { name: 'late', role: 'full', joins: { height: 100 } },
+      ],
+    },
+    'v 2, sentry 1',
+  ],
+  [
+    'all nodes where the topology needs them',
+    { chain: cometbft(), network: { topology: { shape: 'random', degree: 6 } }, groups: [validators(9)] },
+    'v 9',
+  ],
+])('the smallest form has %s', (_, spec, groups) => {
+  const { value } = parseDocuments(testnetText({ ...spec }), 'net.yaml', [testnetKind])[0]!
+  expect(
+    smallestForm(value)
+      .spec.groups.map(({ name, count }) => `${name} ${count}`)
+      .join(', '),
+  ).toBe(groups)
+})
+
+const block = (height: number) => ({ hash: `${height}`, height })
+const growing = { name: 'v-0', recent: [block(2), block(1)], finalized: block(0) }
+const sent = { id: 'abc', refusal: undefined, blocks: 20, forMs: 10_000 }
+const refused = { id: undefined, refusal: 'no', blocks: 0, forMs: 10_000 }
+const still = { statuses: [{ ...growing, recent: [] }], elapsedMs: 60_000 }
+
+test.each<[string, object, object, string | undefined]>([
+  ['a growing chain', {}, {}, undefined],
+  ['no final block where all should be', {}, { finality: 'instant' }, 'finality'],
+  ['no final block yet', {}, { finality: 'checkpoints' }, undefined],
+  ['an id that no block lists', { transaction: sent }, {}, 'transactions'],
+  ['the same on a slow chain', { transaction: { ...sent, blocks: 3 } }, {}, undefined],
+  ['the same on a fast chain', { transaction: { ...sent, forMs: 2_000 } }, {}, undefined],
+  ['lasting refusals', { transaction: refused }, {}, 'transactions'],
+  ['a first refusal', { transaction: { ...refused, forMs: 0 } }, {}, undefined],
+  ['no block in time', still, {}, 'growth'],
+  ['no block without transactions', still, { emptyBlocks: false }, undefined],
+])('the first answers with %s', (_, answers, promises, point) => {
+  const first = { statuses: [growing], transaction: undefined, elapsedMs: 0, withinMs: 60_000, ...answers }
+  expect(earlyMistake(first, { finality: 'reported', emptyBlocks: true, ...promises })?.name).toBe(point)
+})

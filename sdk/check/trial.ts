@@ -1,0 +1,61 @@
+// What `trellis check FILE` runs: the smallest form of a testnet, and one experiment on it. Pure.
+
+import { testnetKind } from '../../api/check/testnet.ts'
+import { API_VERSION } from '../../api/metadata.ts'
+import { checkPlain } from '../../api/parse.ts'
+import { isProducer } from '../../api/roles.ts'
+import type { Testnet, TestnetGroup } from '../../api/testnet.ts'
+import { type ChaosExperiment, experimentSchema } from '../../chaos/experiment/schema.ts'
+import { experimentOn } from '../../testnet/heal-time.ts'
+import { whyUnfit } from '../../testnet/portable.ts'
+import { chainPromises } from '../../testnet/promises.ts'
+
+/** With four validators every quorum can spare one. */
+const SIZES = [2, 3, 4]
+
+const isThereFromTheStart = ({ role, joins }: TestnetGroup): boolean => role !== 'twin' && role !== 'attacker' && !joins
+
+/**
+ * Returns the experiment, which restarts nodes and then kills them. It stops all of them together, so that no peer can hide what one
+ * has lost. Where a node may lose everything, it stops only one validator.
+ */
+export function trialExperiment(testnet: Testnet): ChaosExperiment {
+  const isForgetful = chainPromises(testnet).survivesCrash === 'nothing'
+  const groups = testnet.spec.groups.filter(isThereFromTheStart).map(({ name }) => name)
+  const select = { groups, ...(isForgetful && { roles: ['validator'], count: 1, seed: 'one' }) }
+  const common = { duration: '2s', select }
+  const faults = [
+    { name: 'restart', ...common, restart: {} },
+    { name: 'kill', when: { after: 'restart', event: 'restarted', delay: '5s' }, ...common, kill: {} },
+  ]
+  return experimentSchema.parse({
+    apiVersion: API_VERSION,
+    kind: 'ChaosExperiment',
+    metadata: { name: 'check' },
+    spec: { testnet: testnet.metadata.name, portable: true, faults },
+  })
+}
+
+/**
+ * Returns the testnet with the fewest validators, from two on, that is valid and must survive the experiment. Each other group keeps a
+ * node, because it may have an adapter of its own or be the sentries of another. Without such a form it returns the testnet itself.
+ */
+export function smallestForm(testnet: Testnet): Testnet {
+  const forms = SIZES.flatMap(size => {
+    const checked = checkPlain(testnetKind, withValidators(testnet, size))
+    return 'value' in checked ? checked.value : []
+  })
+  return forms.find(form => !whyUnfit(experimentOn(trialExperiment(form), form), form)) ?? testnet
+}
+
+function withValidators(testnet: Testnet, size: number): Testnet {
+  const kept = testnet.spec.groups.filter(isThereFromTheStart)
+  let spare = size - kept.filter(isProducer).length
+  const groups = kept.map(group => {
+    const wanted = isProducer(group) ? 1 + Math.max(0, spare) : 1
+    const count = Math.min(group.count, wanted)
+    if (isProducer(group)) spare -= count - 1
+    return { ...group, count, overrides: group.overrides.filter(({ index }) => index < count) }
+  })
+  return { ...testnet, spec: { ...testnet.spec, groups } }
+}
