@@ -81,8 +81,8 @@ export function writeBack(file: number, stats: BigIntStats, { image, size, isMap
   }
   const isMarked = (page: number): boolean => (marks[page] ?? UNSAVED) !== UNSAVED
   try {
-    // The holes of a file that has grown were never written.
-    let dropped = Math.max(0, Math.min(Number(stats.size) - size, 512 * Number(stats.blocks)))
+    // The allocated blocks bound the time for a file that has grown by a hole.
+    let dropped = countAppended(file, size, Math.min(Number(stats.size), size + 512 * Number(stats.blocks)))
     const counted = isMapped ? Math.min(COUNTED_PAGES, Math.ceil(size / PAGE_BYTES)) : 0
     for (let page = 0; page < Math.max(marks.length, counted); page++)
       if (page < counted || isMarked(page)) dropped += countChanges(file, page * PAGE_BYTES, onDisk(page))
@@ -97,6 +97,17 @@ export function writeBack(file: number, stats: BigIntStats, { image, size, isMap
   } finally {
     if (saved !== undefined) closeSync(saved)
   }
+}
+
+/** Pages of zeros do not count, because a client may have allocated them without writing. */
+function countAppended(file: number, from: number, to: number): number {
+  const [buffer, zeros] = [Buffer.alloc(PAGE_BYTES), Buffer.alloc(PAGE_BYTES)]
+  let count = 0
+  for (let position = from; position < to; position += PAGE_BYTES) {
+    const length = readSync(file, buffer, { position })
+    if (buffer.compare(zeros, 0, length, 0, length) !== 0) count += length
+  }
+  return count
 }
 
 function countChanges(file: number, position: number, old: Buffer): number {

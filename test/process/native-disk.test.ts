@@ -143,9 +143,9 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
     expect([losePower(), lettersOf(read('f')), read('g')]).toEqual([{ bytes: 8_193, files: ['f', 'g'] }, 'cf.', ''])
   })
 
-  test('handles a mapped file of a terabyte, and any number of writes to one page', async () => {
+  test('handles a mapped file of a terabyte, allocated space, and any number of writes to one page', async () => {
     const { losePower, read } = await run(`fs.writeFileSync('g', 'old'); ${WATCH}
-      sh('${pageUser} f truncate ${2 ** 28} map 0 store 0 fdatasync 0 store 0')
+      sh('${pageUser} f truncate ${2 ** 28} map 0 store 0 fdatasync 0 store 0; ${pageUser} h allocate 9')
       const d = fs.openSync('g', 'r+'), bytes = Buffer.alloc(2 ** 20, 1)
       for (let count = 0; count < 600; count++) fs.writeSync(d, bytes, 0, bytes.length, 0)`)
     expect([losePower(), read('g')]).toEqual([{ bytes: 4_096 + 2 ** 20, files: ['f', 'g'] }, 'old'])
