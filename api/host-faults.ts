@@ -36,7 +36,12 @@ export const hostFaultSchema = z.discriminatedUnion('kind', [
   /** The node produces blocks only at these heights. A `reorg` sets it. */
   z.strictObject({ ...lease, kind: z.literal('production'), from: z.int().optional(), to: z.int().optional() }),
   /** Changes nothing. The machine notes which writes have no sync yet, so that a power loss can drop them. */
-  z.strictObject({ ...lease, kind: z.literal('powerLoss') }),
+  z.strictObject({
+    ...lease,
+    kind: z.literal('powerLoss'),
+    /** The next power loss is the node's last, so the process that starts after it is not watched. */
+    isLast: z.boolean().optional(),
+  }),
 ])
 export type HostFault = z.infer<typeof hostFaultSchema>
 

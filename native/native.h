@@ -22,7 +22,7 @@
 
 #define PAGE_BYTES 4096
 /** Older C libraries lack the names of these calls. */
-enum { IO_URING_SETUP = 425, IO_URING_ENTER = 426, OPENAT2 = 437, EPOLL_PWAIT2 = 441, FUTEX_WAITV = 449 };
+enum { IO_URING_SETUP = 425, IO_URING_ENTER = 426, CLOSE_RANGE = 436, OPENAT2 = 437, EPOLL_PWAIT2 = 441, FUTEX_WAITV = 449 };
 
 // The instructions of a seccomp filter. A jump names how many it skips if its condition holds, and how many otherwise.
 #define LOAD(offset) (struct sock_filter) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offset)
@@ -89,7 +89,7 @@ enum trace_user { FOR_CLOCK = 1, FOR_DISK = 2, FOR_UNSYNCED = 4, FOR_LAPSE = 8, 
 #define X86_64 0xc000003e
 #define REGISTER(name) __builtin_offsetof(struct user_regs_struct, name)
 
-/** What a process is to the faults of the disk. They act on the last three. */
+/** What a process is to the faults of the disk. They act on all but the first two. */
 enum role {
   /** A sidecar, or its child that has not called exec yet. It never has the filter of filter.c. */
   SIDECAR,
@@ -97,15 +97,24 @@ enum role {
   EXEMPT,
   /** The tracer has not tried yet to give it the filter. */
   NEW_TARGET,
+  /** Its filter spares descriptors that it has inherited or closed, and that may now be files. */
+  STALE_FILTER,
+  /** It is installing the filter, or cannot get it. */
   UNFILTERED,
   FILTERED,
 };
 enum setup_step { NO_SETUP, MAP_PAGE, DROP_PRIVILEGES, INSTALL };
+#define MAX_SPARED 32
+/** The descriptors whose writes the filter lets pass. */
+struct spared {
+  int count, descriptors[MAX_SPARED];
+};
 
 struct tracee {
   pid_t thread, process;
-  /** The same for all threads of a process. */
+  /** These two are the same for all threads of a process. */
   enum role role;
+  struct spared spared;
   bool is_stopped, is_in_group_stop, is_in_vfork;
   /** To deliver when it continues. */
   int signal;
@@ -139,7 +148,8 @@ extern struct tracee tracees[];
 extern int tracee_count;
 
 static inline bool is_target(const struct tracee *tracee) { return tracee->role >= NEW_TARGET; }
-void trace_set_role(pid_t process, enum role role);
+/** Also ends a setup of the filter that is under way. */
+void trace_set_role(pid_t process, enum role role, struct spared spared);
 /** Returns a number in /proc/THREAD/status; 0 when the thread has ended. */
 uint64_t status_field(pid_t thread, const char *name, int base);
 /** False when a tracee was killed during its stop. */
@@ -163,6 +173,8 @@ double trace_step(void);
 #define FILTER_MARK 0x7e11
 /** While it is true, each target gets the filter at its next call. */
 extern bool is_filter_wanted;
+/** Called before each call, to notice those that close a spared descriptor. */
+void filter_on_close(const struct tracee *tracee);
 /** Returns true when it has replaced the call. */
 bool filter_on_entry(struct tracee *tracee);
 void filter_on_exit(struct tracee *tracee, int64_t result);

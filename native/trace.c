@@ -86,19 +86,32 @@ static struct tracee *find(pid_t thread) {
   return NULL;
 }
 
-void trace_set_role(pid_t process, enum role role) {
-  for (struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++)
-    if (tracee->process == process) tracee->role = role;
+void trace_set_role(pid_t process, enum role role, struct spared spared) {
+  for (struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++) {
+    if (tracee->process != process) continue;
+    bool stopped_at_every_call = stops_at_every_call(tracee);
+    tracee->role = role;
+    tracee->spared = spared;
+    tracee->setup.step = NO_SETUP;
+    if (!stopped_at_every_call && stops_at_every_call(tracee) && !tracee->is_stopped) ptrace(PTRACE_INTERRUPT, tracee->thread, 0, 0);
+  }
 }
 
+/** Returns the role of a target after fork or exec, which keep its filter but not the meaning of its descriptors. */
+static enum role role_after(enum role role) { return role == FILTERED || role == STALE_FILTER ? STALE_FILTER : NEW_TARGET; }
+
 /** `parent`: the process that has just started this one, or 0. */
-static enum role first_role(pid_t process, pid_t parent) {
-  enum role role = process == node && !is_node_target ? SIDECAR : NEW_TARGET;
+static struct tracee new_tracee(pid_t thread, pid_t process, pid_t parent) {
+  struct tracee tracee = {.thread = thread, .process = process, .call = -1};
+  tracee.role = process == node && !is_node_target ? SIDECAR : NEW_TARGET;
   for (const struct tracee *other = tracees; other < tracees + tracee_count; other++) {
-    if (other->process == process) return other->role;
-    if (other->process == parent && !is_target(other)) role = other->role;
+    if (other->process == parent) tracee.role = is_target(other) ? role_after(other->role) : other->role;
+    if (other->process != process) continue;
+    tracee.role = other->role;
+    tracee.spared = other->spared;
+    break;
   }
-  return role;
+  return tracee;
 }
 
 static struct tracee *add(pid_t thread, pid_t process, pid_t parent) {
@@ -106,7 +119,7 @@ static struct tracee *add(pid_t thread, pid_t process, pid_t parent) {
     fprintf(stderr, "trellis-native: faults cannot be applied to more than %d threads\n", MAX_TRACEES);
     _exit(1);
   }
-  tracees[tracee_count] = (struct tracee){.thread = thread, .process = process, .role = first_role(process, parent), .call = -1};
+  tracees[tracee_count] = new_tracee(thread, process, parent);
   return &tracees[tracee_count++];
 }
 
@@ -160,12 +173,9 @@ static void on_entry(struct tracee *tracee, const struct call_info *info) {
   bool is_first_stop = info->place == AT_ENTRY || tracee->call == -1;
   tracee->call = info->architecture == X86_64 ? (long)info->number : FOREIGN_CALL;
   memcpy(tracee->arguments, info->arguments, sizeof info->arguments);
-  if (info->place == AT_ENTRY) {
-    if (filter_on_entry(tracee)) return;
-  } else if (info->filter_data == FILTER_MARK) {
-    // A child inherits the filter.
-    if (is_target(tracee) && tracee->role != FILTERED) trace_set_role(tracee->process, FILTERED);
-  } else if (users & FOR_LAPSE) lapse_on_entry(tracee, info->stack);
+  filter_on_close(tracee);
+  if (info->place == AT_ENTRY && filter_on_entry(tracee)) return;
+  if (info->place != AT_ENTRY && info->filter_data != FILTER_MARK && users & FOR_LAPSE) lapse_on_entry(tracee, info->stack);
   tracee->is_entering = is_first_stop && is_target(tracee);
   if (tracee->is_entering) disk_on_entry(tracee);
 }
@@ -193,7 +203,7 @@ static void on_exec(struct tracee *tracee) {
   enum role role = tracee->role;
   bool is_spared = is_exempt(process), may_have_filter = users & FOR_LAPSE || (users & FOR_FILTER && role != SIDECAR);
   if (is_spared) role = EXEMPT;
-  else if (role != FILTERED && process != node) role = NEW_TARGET;
+  else if (role != SIDECAR || process != node) role = role_after(role);
   unsigned long former = process;
   ptrace(PTRACE_GETEVENTMSG, process, 0, &former);
   *tracee = (struct tracee){.thread = process, .process = process, .role = role, .is_stopped = true, .call = -1};

@@ -79,7 +79,7 @@ static bool is_file(const struct tracee *tracee, const char *link, struct stat *
   return false;
 }
 
-/** The same for a file that a power loss acts on. Most writes go to sockets, and cost only one `stat`. */
+/** The same for a file that a power loss acts on. A write to a socket costs only one `stat`. */
 static bool is_watched(const struct tracee *tracee, const char *link, struct stat *file) {
   return is_file(tracee, link, file) && (has_shadow(file) || is_on_disk(link, file));
 }
@@ -329,13 +329,14 @@ static bool note_beginning(void) {
 static const char *begin_watch(void) {
   struct rlimit files;
   if (getrlimit(RLIMIT_NOFILE, &files) == 0) setrlimit(RLIMIT_NOFILE, &(struct rlimit){files.rlim_max, files.rlim_max});
-  // A watch that the last process has left is often about to end, so it gets the filter only when it is renewed.
-  is_filter_wanted = mkdir(unsynced_path(""), 0700) == 0;
+  // The watch of the last process may have left the folder.
+  mkdir(unsynced_path(""), 0700);
   const char *reason = trace_for(FOR_UNSYNCED, true);
   if (reason) return reason;
   // Otherwise a synchronous write could be under way, unseen.
   if (!trace_stop_all()) return "a process of the node still waits for its disk";
   if (!note_beginning()) return problem("%s: %s", unsynced_path(""), strerror(errno));
+  is_filter_wanted = true;
   inspect_tracees();
   return NULL;
 }
@@ -347,10 +348,7 @@ const char *unsynced_request(const char *arguments) {
   bool is_over = until <= now_ms();
   const char *reason = begins && !is_over ? begin_watch() : NULL;
   if (is_over || reason) end_watch();
-  else if (!begins && !is_blind) {
-    is_filter_wanted = true;
-    shadow_delete_unused();
-  }
+  else shadow_delete_unused();
   return reason;
 }
 

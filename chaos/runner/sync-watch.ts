@@ -20,7 +20,7 @@ const SCRIPTED_WATCH_MS = 3_000
 export class SyncWatch {
   readonly #session: Session
   readonly #id: string
-  /** The last request to each node that may have a lease. The end waits for it: a lease must not arrive after its removal. */
+  /** The last request to each node that was ever watched. The end waits for it: a lease must not arrive after its removal. */
   readonly #requests = new Map<string, Promise<void>>()
   readonly #refused = new Set<string>()
   readonly #ended = new AbortController()
@@ -39,8 +39,8 @@ export class SyncWatch {
 
   /** Prepares a fault that a script has just added. Resolves with true when it had to wait. */
   async prepare(fault: CompiledFault): Promise<boolean> {
-    if (this.#dueFor(fault).every(node => this.#requests.has(node))) return false
-    if (this.#keeping) this.#updateAll()
+    if (this.#dueFor(fault).length === 0) return false
+    if (this.#keeping) this.#renewAll()
     else void this.start()
     await pause(SCRIPTED_WATCH_MS, this.#session.signal)
     return true
@@ -79,38 +79,26 @@ export class SyncWatch {
     return (isTentative ? testnet.nodes.map(({ name }) => name) : targets).filter(node => !done.has(node))
   }
 
-  #due(): ReadonlySet<string> {
-    return new Set(this.#session.compiled.flatMap(fault => this.#dueFor(fault)))
+  /** Returns the power losses that each node may still have. */
+  #due(): ReadonlyMap<string, readonly unknown[]> {
+    return Map.groupBy(
+      this.#session.compiled.flatMap(fault => this.#dueFor(fault)),
+      node => node,
+    )
   }
 
   async #keep(): Promise<void> {
     const { signal } = this.#ended
-    this.#session.renewals.set(NAME, async node => this.#update(node, this.#due()))
-    for (; !signal.aborted; await pause(RENEW_MS, signal)) this.#updateAll()
+    this.#session.renewals.set(NAME, async node => this.#renew(node, this.#due().get(node)?.length ?? 0))
+    for (; !signal.aborted; await pause(RENEW_MS, signal)) this.#renewAll()
   }
 
-  #updateAll(): void {
-    const due = this.#due()
-    for (const node of new Set([...due, ...this.#requests.keys()])) this.#update(node, due)
+  #renewAll(): void {
+    for (const [node, losses] of this.#due()) this.#renew(node, losses.length)
   }
 
-  #update(node: string, due: ReadonlySet<string>): void {
-    if (due.has(node)) this.#renew(node)
-    else if (this.#requests.has(node)) this.#release(node)
-  }
-
-  /** The process that starts after a power loss inherits the lease, and must not be slowed for longer than necessary. */
-  #release(node: string): void {
-    const options = { signal: this.#ended.signal, timeoutMs: RENEW_MS }
-    const request: Promise<void> = this.#session.target.machines.end(node, this.#id, options).then(
-      () => void (this.#requests.get(node) === request && this.#requests.delete(node)),
-      // The next update tries again.
-      () => {},
-    )
-    this.#requests.set(node, request)
-  }
-
-  #renew(node: string): void {
+  #renew(node: string, lossesLeft: number): void {
+    if (lossesLeft === 0) return
     const { target, now, recorder, compiled } = this.#session
     // A node that is paused or down takes no renewal.
     const stoppedMs = compiled.reduce(
@@ -118,7 +106,7 @@ export class SyncWatch {
       0,
     )
     const endsAt = Math.ceil(now() + WATCH_LEASE_MS + Math.min(stoppedMs, MAX_STOPPED_MS))
-    const lease = { kind: 'powerLoss', id: this.#id, endsAt } as const
+    const lease = { kind: 'powerLoss', id: this.#id, endsAt, isLast: lossesLeft === 1 } as const
     const request = target.machines.put(node, lease, { signal: this.#ended.signal, timeoutMs: RENEW_MS }).then(
       () => {},
       error => {

@@ -6,7 +6,7 @@ import { inheritLeases, leaveWatches } from './hand-over.ts'
 import { combineFaults, type FaultHost } from './host.ts'
 import { NativeTracer } from './native.ts'
 import { realDisk } from './real-disk.ts'
-import { forgetUnsynced, forgetWatch } from './shadows.ts'
+import { forgetUnsynced, forgetWatch, hasSettled } from './shadows.ts'
 import { Throttle, whyNoThrottle } from './throttle.ts'
 
 export interface ProcessHostOptions {
@@ -62,7 +62,9 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
     },
     counters: async () => ({ ...tracer.counters(), ...(await throttle.counters()) }),
     handOver: atExit => {
-      const left = inheritLeases(node, config.dataDir, atExit)
+      const left = inheritLeases(node, config.dataDir, atExit).filter(
+        ({ fault }) => !(fault.kind === 'powerLoss' && fault.isLast && hasSettled(config.dataDir)),
+      )
       if (!left.some(({ fault }) => fault.kind === 'powerLoss' && fault.endsAt > Date.now()))
         forgetWatch(config.dataDir)
       return left

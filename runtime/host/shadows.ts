@@ -52,6 +52,9 @@ export function settleWatch(dataDir: string): void {
   forgetUnsynced(dataDir)
 }
 
+/** Whether the node has lost power, and has not been watched since. */
+export const hasSettled = (dataDir: string): boolean => existsSync(join(folderOf(dataDir), SETTLED))
+
 export interface Shadow {
   readonly image: string
   readonly size: number

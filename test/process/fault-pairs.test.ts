@@ -24,7 +24,6 @@ const program = join(root, 'client')
 afterAll(remove)
 
 const patiently = { timeout: 20_000, interval: 10 }
-const DAY_MS = 24 * 3_600_000
 const healthy = { kind: 'disk', full: false, delayMs: 0, errors: 0 }
 const leases = {
   clock: { kind: 'clock', offsetMs: 3_600_000 },
@@ -76,7 +75,7 @@ async function startNode(folder = mkdtempSync(join(root, 'data-')), env: NodeJS.
     threads,
     end,
     counters: () => ask(null),
-    apply: (id: Name, forMs = DAY_MS / 2) => ask({ ...leases[id], id, endsAt: Date.now() + forMs }),
+    apply: (id: Name, fields = {}) => ask({ ...leases[id], id, endsAt: Date.now() + 3_600_000, ...fields }),
     lift: (id: Name) => ask(id),
     logSize: () => statSync(join(folder, 'log')).size,
   }
@@ -141,7 +140,7 @@ describe.skipIf('problem' in tracer)('a client with threads', () => {
   })
 
   test('stays paused when faults end meanwhile', async () => {
-    for (const name of ['clock', 'cpu', 'slow disk'] as const) await shared.apply(name, 1_500)
+    for (const name of ['clock', 'cpu', 'slow disk'] as const) await shared.apply(name, { endsAt: Date.now() + 1_500 })
     await expectPaused(shared, 1_700)
     thaw(shared.pid)
     await expectInForce(shared)
@@ -197,11 +196,16 @@ describe.skipIf('problem' in tracer)('a client with threads', () => {
     expect([third.logSize(), watchedSince! >= killedAt]).toEqual([size, true])
 
     const fourth = await ownNode(first.folder)
+    await fourth.apply('watch', { isLast: true })
     await fourth.end('SIGKILL')
     expect(applyFileLoss(first.folder, { kind: 'powerLoss' }, Date.now())).toMatchObject({
       watchedSince,
       files: ['log'],
     })
+
+    const fifth = await ownNode(first.folder)
+    await fifth.end('SIGKILL')
+    expect(applyFileLoss(first.folder, { kind: 'powerLoss' }, Date.now())).toBeUndefined()
   })
 
   test('in a time lapse is paused, has its clock skewed, and is restarted', async () => {

@@ -152,15 +152,26 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
   })
 
   test('stops a watched process only at calls that may change a file, and lets it and its children work on afterwards', async () => {
-    const { result, read } = await run(`${WATCH}
+    const { result, read } = await run(`const sink = fs.openSync('/dev/null', 'w'); ${WATCH}
       const stops = () => Number(/^voluntary_ctxt_switches:\\s+(\\d+)/m.exec(fs.readFileSync('/proc/thread-self/status', 'utf8'))[1])
       const before = stops()
-      for (let count = 0; count < 2_000; count++) fs.existsSync('f')
+      for (let count = 0; count < 2_000; count++) fs.writeSync(sink, String(fs.existsSync('f')))
       const during = stops() - before
       await apply()
       fs.writeFileSync('f', '1'); sh('printf 2 >> f; TRELLIS_NATIVE_EXEMPT=1 sh -c "printf 3 >> f"')
       return during`)
     expect([result < 1_000, read('f')]).toEqual([true, '123'])
+  })
+
+  test('sees the writes to files that get the numbers of descriptors which it has spared', async () => {
+    const { result, losePower } = await run(`
+      const sinks = [0, 1, 2].map(() => fs.openSync('/dev/null', 'w'))
+      ${WATCH}; sh('printf 1 > child')
+      for (const sink of sinks) fs.closeSync(sink)
+      const files = []
+      for (const name of 'abc') { files.push(fs.openSync(name, 'w')); await new Promise(done => fs.write(files.at(-1), '1', done)) }
+      return files.some(file => sinks.includes(file))`)
+    expect([result, losePower()]).toEqual([true, { bytes: 4, files: ['a', 'b', 'c', 'child'] }])
   })
 
   test('drops a write however old it is, and keeps what `sync` has covered', async () => {

@@ -23,16 +23,16 @@ const [WATCHED, KILLED] = [
 export const powerLossBench: Bench = async ({ long, say }) => {
   if (!(await hasClient('cometbft'))) return []
   // The older commit watched only the last half minute, so a later fault is harder on this one.
-  const at = long ? '90s' : '30s'
+  const at = long ? '120s' : '45s'
   const older = await measure(await checkoutOf(OLD_COMMIT), at, say)
   const ours = await measure(packageFolder(), at, say)
   const note = `power loss at ${at}; the floor is commit ${OLD_COMMIT}`
-  const row = (figure: keyof typeof ours, name: string) =>
-    against(older[figure], { name, note, value: ours[figure], unit: 'ms', aim: '<= 0.5' })
-  return [row('client', 'CPU time added to a client'), row('node', 'CPU time added to a client and its tracer')]
+  return [
+    against(older, { name: 'CPU time added to a client and its tracer', note, value: ours, unit: 'ms', aim: '<= 0.5' }),
+  ]
 }
 
-async function measure(checkout: string, at: string, say: (line: string) => void) {
+async function measure(checkout: string, at: string, say: (line: string) => void): Promise<number> {
   const cli = commandLine({}, join(checkout, 'bin/trellis'))
   try {
     const testnet = JSON.parse(cometbftNodes(4))
@@ -48,8 +48,9 @@ async function measure(checkout: string, at: string, say: (line: string) => void
     const { stdout, stderr } = await run
     if (!/bytes? dropped/.test(stdout)) throw new Error(`the power loss had no effect:\n${stdout}${stderr}`)
     const mean = (nodes: readonly string[], clientOnly: boolean): number => times.sum(nodes, clientOnly) / nodes.length
-    say(`a client used ${mean(KILLED, true)} ms without the watch, and ${mean(WATCHED, true)} ms with it`)
-    return { client: mean(WATCHED, true) - mean(KILLED, true), node: mean(WATCHED, false) - mean(KILLED, false) }
+    for (const [name, nodes] of Object.entries({ unwatched: KILLED, watched: WATCHED }))
+      say(`${name}: ${mean(nodes, true)} ms for the client, ${mean(nodes, false)} ms with its tracer`)
+    return mean(WATCHED, false) - mean(KILLED, false)
   } finally {
     await cli.remove()
   }
