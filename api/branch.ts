@@ -2,7 +2,7 @@
 
 export interface Branch {
   /**
-   * Four hex digits of the hash of its first block after the fork, or `trunk` below all known forks. When the fork is older than
+   * Four characters of the hash of its first block after the fork, or `trunk` below all known forks. When the fork is older than
    * the blocks that the observer has seen, `~` and the digits of the oldest of them.
    */
   readonly name: string

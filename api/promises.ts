@@ -93,7 +93,7 @@ export const promisesOfProtocol: Readonly<Record<Protocol | StandardApi, ChainPr
   cometbft,
   cosmos: cometbft,
   bitcoin: { ...usual, blocks: 'lottery', finality: 'none' },
-  exec: { ...usual, blocks: 'unknown', finality: 'reported', prunes: false },
+  exec: { ...usual, blocks: 'unknown', finality: 'reported', prunes: false, repeatsTransactions: false },
   ethereum: { ...usual, blocks: 'unknown', finality: 'reported', survivesCrash: 'nothing', blockTimes: 'other' },
   // The API does not say from which block a client continues after a restart.
   beacon: { ...usual, blocks: 'duties', finality: 'checkpoints', survivesCrash: 'nothing' },

@@ -14,7 +14,7 @@ import { client, executionClients, type Protocol, protocols } from './protocols.
 import { roleNames } from './roles.ts'
 import { discovery, gossipsub, limitsSchema, nodeNetwork, nodeSettings } from './settings.ts'
 import { casper, kademlia, type StackName, stacks } from './stacks.ts'
-import { bytes, duration, fraction, percent, rate } from './units.ts'
+import { bytes, duration, fraction, percent, rate, milliseconds } from './units.ts'
 
 export const MAX_GROUPS = 64
 export const MAX_NODES = 5_000
@@ -62,9 +62,9 @@ const chain = z.strictObject({
       `Structure of Trellis' own chain. \`chain\`: one block of each height counts. \`dag\`: a block also merges blocks that were produced in parallel; needs the stack ${DAG_STACK}. Default: \`dag\` with that stack, otherwise \`chain\`.`,
     ),
   blockInterval: duration({ min: '50ms', max: '1h' })
-    .default('1s')
+    .optional()
     .describe(
-      'Mean time between blocks. CometBFT and Cosmos chains need at least 300ms, Bitcoin 200ms and geth 1s. With `protocol: exec`, write the interval that your chain has.',
+      'Mean time between blocks. CometBFT and Cosmos chains need at least 300ms, Bitcoin 200ms and geth 1s. Default: 1s. Where the clients of `protocol: exec` make their own blocks, each run measures it instead, or stops before its first fault if the chain contradicts this value.',
     ),
   finality: z
     .strictObject({
@@ -394,6 +394,10 @@ export const testnetDocument = (stored: { metadata: { name: string }; spec: Test
   metadata: { name: stored.metadata.name },
   spec: stored.spec,
 })
+
+/** Returns the declared block interval in milliseconds, or else the default. */
+export const blockIntervalOf = ({ chain }: { readonly chain: { readonly blockInterval?: string | undefined } }): number =>
+  milliseconds(chain.blockInterval ?? '1s')
 
 export const protocolOf = ({ chain }: Pick<Testnet['spec'], 'chain'>): Protocol => chain.protocol ?? 'trellis'
 

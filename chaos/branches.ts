@@ -1,5 +1,6 @@
 // Names the branches that nodes follow, for all screens and for the metric of the partition map (ADR 46). A branch has the name
 // of its first block after the fork, so observers agree without talking to each other. Pure.
+import { shortHash } from '../api/hash.ts'
 import type { Branch } from '../api/branch.ts'
 import { dropOldest } from '../foundation/bounded-map.ts'
 import { headGroups, type NodeChain } from './convergence.ts'
@@ -12,6 +13,7 @@ export const BRANCH_COLOURS = 7
 /** Heads so many blocks apart report no common block, so the conditions of a testnet count them as two chains. */
 export const FAR_APART_BLOCKS = 64
 
+const NAME_CHARS = 4
 /** Blocks that are remembered besides those of the latest answers. */
 const KEPT_BLOCKS = 1_024
 /** The latest branches, which `rivals` can list. */
@@ -22,8 +24,13 @@ const LASTING_BLOCKS = 3
 /** Returns `branch 3fa2`, or `trunk`. */
 export const branchLabel = (name: string): string => (name === TRUNK ? name : `branch ${name}`)
 
-/** Returns the value of `trellis_testnet_node_branch`: 1 for the trunk, otherwise the name as a hexadecimal number. */
-export const branchNumber = (name: string): number => Number.parseInt(name.replace('~', ''), 16) || 1
+/** Returns the value of `trellis_testnet_node_branch`: 1 for the trunk, otherwise the name as a hexadecimal number, or a checksum of it. */
+export function branchNumber(name: string): number {
+  if (name === TRUNK) return 1
+  const digits = name.replace('~', '')
+  if (/^[0-9a-f]*$/i.test(digits)) return Number.parseInt(digits, 16) || 1
+  return 2 + [...digits].reduce((sum, char) => (sum * 131 + char.charCodeAt(0)) % 0xfffd, 0)
+}
 
 /** Returns the branches that no other one continues. More than one is a split. */
 export const chainsOf = <B extends Pick<Branch, 'isBehind'>>(branches: readonly B[]): B[] =>
@@ -76,7 +83,7 @@ export class BranchNames {
         hash: lead.recent[0] ?? '',
         height: lead.height,
         members: members.map(({ name }) => name).sort(collator.compare),
-        forkHeight: root?.fork ? root.height - 1 : null,
+        forkHeight: root?.forkHeight ?? null,
         isBehind: own ? own.isBehind : groups.size > 1,
         rivals: [...this.#colours.keys()].filter(other => conflict(lineageOf(other), lineage)).map(nameOf),
         colour: own?.hasRival ? this.#colours.get(root!)! : 0,
@@ -133,7 +140,10 @@ const hasBlocks = ({ height, recent }: NodeChain): boolean => height > 0 && rece
 const collator = new Intl.Collator('en', { numeric: true })
 
 /** Leading zeros are skipped, because with proof of work all hashes have them. */
-const nameOf = ({ hash, fork }: Root): string => `${fork ? '' : '~'}${hash.replace(/^0+/, '').slice(0, 4)}`
+function nameOf({ hash, fork }: Root): string {
+  const short = shortHash(hash.replace(/^(0x)?0*/, ''), NAME_CHARS)
+  return `${fork ? '' : '~'}${short.slice(-NAME_CHARS)}`
+}
 
 interface Relation {
   readonly lineage: readonly Root[]

@@ -1,12 +1,57 @@
 // Whether nodes agree, from the last blocks of each node's main chain. Shared by the runner, the verdict and the terminal.
+import { type BlockRef, type NodeStatus } from '../api/observation.ts'
 import type { TestnetFacts } from './record.ts'
 
 export interface NodeChain {
   readonly name: string
   readonly height: number
-  /** Hashes of consecutive blocks of the main chain, head first. */
+  /** Hashes of the main chain, head first, each followed by that of its parent. */
   readonly recent: readonly string[]
+  /** Their heights; absent when these have no gaps. */
+  readonly heights?: readonly number[] | undefined
 }
+
+/** Returns the chain of these blocks, which are given head first. */
+export function chainOf(name: string, blocks: readonly BlockRef[]): NodeChain {
+  const height = blocks[0]?.height ?? 0
+  const hasGaps = blocks.some((block, depth) => block.height !== height - depth)
+  const recent = blocks.map(({ hash }) => hash)
+  return { name, height, recent, ...(hasGaps && { heights: blocks.map(block => block.height) }) }
+}
+
+/** Returns the chain in the status of a node, whether or not its `recent` contains the head. */
+export const chainInStatus = ({ name, head, recent }: Pick<NodeStatus, 'name' | 'head' | 'recent'>): NodeChain => {
+  const below = recent.filter(({ height }) => height < head.height)
+  // Only a list that begins with the head shows that a lower block is its parent.
+  const isLinked = recent[0]?.hash === head.hash || below[0]?.height === head.height - 1
+  return chainOf(name, [head, ...(isLinked ? below : [])])
+}
+
+/** Returns the height of the block so many below the head. Below the listed blocks it may be too high. */
+export function heightAtDepth({ height, heights }: NodeChain, depth: number): number {
+  return heights ? (heights[depth] ?? heights.at(-1)! - (depth - heights.length + 1)) : height - depth
+}
+
+/** Counts the blocks of a chain above a height; negative above its head. Below the listed blocks, gaps are taken to be as frequent as among them. */
+export function blocksAbove({ height: top, heights }: NodeChain, height: number): number {
+  if (!heights || height >= top) return top - height
+  const lowest = heights.at(-1)!
+  if (height < lowest) return Math.ceil(((top - height) * (heights.length - 1)) / (top - lowest))
+  let [above, atOrBelow] = [0, heights.length - 1]
+  while (atOrBelow - above > 1) {
+    const middle = Math.floor((above + atOrBelow) / 2)
+    if (heights[middle]! > height) above = middle
+    else atOrBelow = middle
+  }
+  return atOrBelow
+}
+
+/** Returns the height that is so many blocks of the chain below another. */
+export const heightBelow = (chain: NodeChain, height: number, blocks: number): number =>
+  heightAtDepth(chain, blocksAbove(chain, height) + blocks)
+
+/** Returns the block at a height, or in a gap the one below; undefined above the head and below the listed blocks. */
+export const hashAt = (chain: NodeChain, height: number): string | undefined => chain.recent[blocksAbove(chain, height)]
 
 /** Heads that differ only in their last block are competing blocks of one height, not a partition. */
 const TIP_FORK_DEPTH = 1
@@ -23,19 +68,17 @@ export const checkpointBlocks = ({
 /** Blocks after which a healthy network has finalized a new block: two checkpoints and their votes. */
 export const blocksToFinalize = (checkpointInterval: number): number => 2 * checkpointInterval + 2
 
-const hashAt = ({ height, recent }: NodeChain, at: number): string | undefined => recent[height - at]
-
 /**
  * Blocks below the lower of the two heads that differ: 0 when one chain continues the other.
  * undefined when the recent blocks do not reach back to the fork.
  */
 function forkDepth(a: NodeChain, b: NodeChain): number | undefined {
-  const common = Math.min(a.height, b.height)
-  for (let depth = 0; depth <= common; depth++) {
-    const left = hashAt(a, common - depth)
-    const right = hashAt(b, common - depth)
-    if (left === undefined || right === undefined) return undefined
-    if (left === right) return depth
+  const [lower, higher] = a.height <= b.height ? [a, b] : [b, a]
+  for (const [depth, hash] of lower.recent.entries()) {
+    const height = heightAtDepth(lower, depth)
+    const other = height < 0 ? undefined : hashAt(higher, height)
+    if (other === undefined) return undefined
+    if (other === hash) return Math.max(depth, blocksAbove(higher, height) - blocksAbove(higher, lower.height))
   }
   return undefined
 }
@@ -101,18 +144,20 @@ export function nodesBehind({ views, blockIntervalMs }: Pick<SampleRound, 'views
     MAX_LAG_BLOCKS + Math.max(0, Math.floor((2 * (other.seenAt - node.seenAt)) / blockIntervalMs))
   return views
     .filter(node => node.height < highest - MAX_LAG_BLOCKS)
-    .filter(node => views.some(other => other.height - node.height > allowed(node, other)))
+    .filter(node => views.some(other => blocksAbove(other, node.height) > allowed(node, other)))
     .map(({ name }) => name)
 }
 
 /** Height of the highest block that is on the chain of every node; -1 when the recent blocks do not reach back to one. */
 export function commonHeight({ views }: SampleRound): number {
-  for (let height = Math.min(...views.map(view => view.height)); height >= 0; height--) {
+  const [first] = views
+  if (!first) return -1
+  for (let depth = blocksAbove(first, Math.min(...views.map(view => view.height))); ; depth++) {
+    const height = heightAtDepth(first, depth)
     const blocks = new Set(views.map(view => hashAt(view, height)))
-    if (blocks.has(undefined)) return -1
+    if (height < 0 || blocks.has(undefined)) return -1
     if (blocks.size === 1) return height
   }
-  return -1
 }
 
 /** Returns the height of the highest head in a round; 0 without answers. */

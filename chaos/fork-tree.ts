@@ -1,5 +1,5 @@
 // The blocks that nodes have reported, as a tree whose forks are marked. chaos/branches.ts names the branches from it. Pure.
-import type { NodeChain } from './convergence.ts'
+import { type NodeChain, heightAtDepth } from './convergence.ts'
 
 /** The first block after a fork, or the oldest known block of a chain. */
 export interface Root {
@@ -7,6 +7,8 @@ export interface Root {
   readonly height: number
   /** The roots that have the same parent block, with this one; undefined when its parent is not known. */
   readonly fork: readonly Root[] | undefined
+  /** The height of its parent block; null when that is not known. */
+  readonly forkHeight: number | null
   /** The root of its parent block. */
   below: Root | undefined
   /** Height of the highest known block that descends from it. */
@@ -31,11 +33,12 @@ const MAX_CHILDREN = 64
 /** Older forks of a chain are forgotten. */
 const MAX_FORKS = 256
 
-const newRoot = (hash: string, height: number, fork?: Root[], below?: Root): Root => ({
+const newRoot = (hash: string, height: number, parent?: Block): Root => ({
   hash,
   height,
-  fork,
-  below,
+  fork: parent?.fork,
+  forkHeight: parent?.height ?? null,
+  below: parent?.root,
   top: height,
   forgotten: -1,
 })
@@ -45,20 +48,21 @@ export class ForkTree {
   readonly #blocks = new Map<string, Block>()
 
   /** Adds the blocks of a chain. One that begins above all known blocks of the root `before` is taken to continue it. */
-  add({ height, recent }: NodeChain, before?: Root): void {
+  add(chain: NodeChain, before?: Root): void {
+    const { height, recent } = chain
     const head = this.#blocks.get(recent[0]!)
     if (head) return void this.#touch(head)
     const oldestKnown = recent.findLastIndex(hash => this.#blocks.has(hash))
     const known = this.#blocks.get(recent[oldestKnown] ?? '')
     // The ancestors of a block that has a parent were added before, and may have been dropped since.
     const deepest = known?.parent === undefined ? recent.length - 1 : oldestKnown
-    const first = known?.root ?? (before && height - deepest > before.top ? before : undefined)
+    const first = known?.root ?? (before && heightAtDepth(chain, deepest) > before.top ? before : undefined)
     let below: Block | undefined
     for (let depth = deepest; depth >= 0; depth--) {
-      const [hash, at] = [recent[depth]!, height - depth]
+      const [hash, at] = [recent[depth]!, heightAtDepth(chain, depth)]
       // Where blocks were dropped, a fork would go unnoticed.
       const parent =
-        below?.height === at - 1 && at > below.root.forgotten && below.children.length < MAX_CHILDREN
+        below?.height === heightAtDepth(chain, depth + 1) && at > below.root.forgotten && below.children.length < MAX_CHILDREN
           ? below
           : undefined
       const block = this.#blocks.get(hash) ?? {
@@ -111,7 +115,7 @@ export class ForkTree {
     const continued = this.#childrenOf(block).filter(({ children }) => children.length > 0)
     if (continued.length < 2) return
     for (const child of continued.filter(({ root }) => root === block.root)) {
-      const root = newRoot(child.hash, child.height, block.fork, block.root)
+      const root = newRoot(child.hash, child.height, block)
       block.fork.push(root)
       this.#move(child, root)
     }

@@ -1,7 +1,7 @@
 // Nodes that join a testnet later and synchronise from genesis. Until such a node has caught up with the chain for the first
 // time, it only has to start when it is due and to make progress.
 import { hasCome, type JoinTime } from '../api/join-time.ts'
-import { MAX_LAG_BLOCKS, type NodeChain, type SampleRound, sameChain, withoutNodes } from './convergence.ts'
+import { MAX_LAG_BLOCKS, type NodeChain, type SampleRound, sameChain, withoutNodes, blocksAbove } from './convergence.ts'
 import type { RunNode, StatusDigest } from './record.ts'
 
 /** Time in which a node must answer once it is due: a cluster may have to pull its image first. */
@@ -81,7 +81,7 @@ function progressAfter(
   { at, digests }: AnsweredRound,
   others: readonly NodeChain[],
 ): Partial<Newcomer> {
-  const follows = others.some(other => other.height - view.height <= MAX_LAG_BLOCKS && sameChain(view, other))
+  const follows = others.some(other => blocksAbove(other, view.height) <= MAX_LAG_BLOCKS && sameChain(view, other))
   const process = digests.get(view.name)!.startedAt
   const isNew = process !== restartedAt
   return {

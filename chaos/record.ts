@@ -72,12 +72,17 @@ const runNodeSchema = z.object({
     .optional(),
 })
 
-const testnetFactsSchema = z.object({
+export const testnetFactsSchema = z.object({
   name: node,
   seed: text,
   blockIntervalMs: z.number().positive(),
+  /** Absent where Trellis sets the pace of the chain. Until a `measurement` is made, `blockIntervalMs` is the default. */
+  blockIntervalFrom: z.enum(['file', 'measurement']).optional(),
+  /** The standard error of the measurement, as a share of it. */
+  blockIntervalError: z.number().min(0).optional(),
   checkpointInterval: z.int().min(1),
-  quorum: z.object({ numerator: z.int().min(1), denominator: z.int().min(1) }),
+  /** `isMajority`: it takes more than this half of the weight, whatever the kind of finality. */
+  quorum: z.object({ numerator: z.int().min(1), denominator: z.int().min(1), isMajority: z.literal(true).optional() }),
   ...promiseFields,
   /** True when Trellis decides when blocks are produced. */
   triggersBlocks: z.boolean().optional(),
@@ -97,6 +102,8 @@ export const digestSchema = z.object({
   finalized: ref,
   /** Hashes of the main chain, head first; absent when the head is unchanged since the node's previous sample. */
   recent: z.array(hash).max(MAX_RECENT).optional(),
+  /** The heights of `recent`, where they have gaps. */
+  heights: z.array(height).max(MAX_RECENT).optional(),
   /** Absent when they are unknown. */
   peers: z.int().min(0).optional(),
   mesh: z.record(z.string().max(253), z.int().min(0)),

@@ -3,7 +3,7 @@
 import { isHonest } from '../api/attack.ts'
 import type { TestnetCondition } from '../api/conditions.ts'
 import type { NodeStatus } from '../api/observation.ts'
-import { MAX_LAG_BLOCKS } from '../chaos/convergence.ts'
+import { MAX_LAG_BLOCKS, blocksAbove, chainInStatus, type NodeChain } from '../chaos/convergence.ts'
 import { plural, pluralIs } from '../foundation/format.ts'
 import { listed } from '../foundation/listed.ts'
 import { followers, type HeadStatus, statusHeadGroups } from './head-groups.ts'
@@ -240,10 +240,13 @@ export function oneChain(answered: readonly HeadStatus[], maxLag: number): Condi
     const more = groups.length > MAX_SHOWN ? ', ...' : ''
     return { holds: false, code: 'HeadsDiffer', reason: `${groups.length} heads: ${shown.join(', ')}${more}` }
   }
-  if (high - low > maxLag)
+  if (blocksAbove(highestChain(following), low) > maxLag)
     return { holds: false, code: 'HeadsApart', reason: `one chain, but heads are from ${low} to ${high}` }
   return { holds: true, code: 'OneHead', reason: 'one head' }
 }
+
+const highestChain = (answered: readonly HeadStatus[]): NodeChain =>
+  chainInStatus(answered.reduce((a, b) => (b.head.height > a.head.height ? b : a)))
 
 /** Whether the highest head is higher than it was. */
 export function hasGrown(
@@ -259,7 +262,7 @@ export function hasGrown(
 function finality({ latest }: NetworkAnswers, checkpointInterval: number, held: boolean): ConditionState {
   if (latest.length === 0) return noAnswer([])
   const height = greatestOf(latest, ({ finalized }) => finalized.height) ?? 0
-  const lag = (greatestOf(latest, ({ head }) => head.height) ?? 0) - height
+  const lag = blocksAbove(highestChain(latest), height)
   if (height === 0) return { holds: false, code: 'NothingFinalized', reason: 'nothing finalized yet' }
   const holds = lag <= FINALITY_CHECKPOINTS * checkpointInterval * (held ? LAG_SLACK : 1)
   return {

@@ -6,26 +6,14 @@ import { clientNameOf, presetAlone } from '../api/protocols.ts'
 import { regionLink } from '../api/regions.ts'
 import { isProducer, isTwin, type Role } from '../api/roles.ts'
 import { builtInSettingsOf, mergeSettings, type Settings } from '../api/settings.ts'
-import {
-  builtInLoad,
-  CANARY_ACCOUNTS,
-  MAX_DEFAULT_SENDERS,
-  protocolOf,
-  runsClients,
-  seedOf,
-  sendsByDefault,
-  type Testnet,
-  type TestnetGroup,
-  type TestnetNetwork,
-  topologyOf,
-} from '../api/testnet.ts'
-import { byteCount, milliseconds } from '../api/units.ts'
+import { builtInLoad, CANARY_ACCOUNTS, MAX_DEFAULT_SENDERS, protocolOf, runsClients, seedOf, sendsByDefault, type Testnet, type TestnetGroup, type TestnetNetwork, topologyOf, blockIntervalOf } from '../api/testnet.ts'
+import { byteCount } from '../api/units.ts'
 import { anyProgram, withExec } from '../clients/presets/exec.ts'
 import { clients } from '../clients/presets/index.ts'
 import { seededRng } from '../foundation/random.ts'
 import { genesisOf } from './genesis.ts'
 import { derive } from './identity.ts'
-import { chainPromises } from './promises.ts'
+import { chainPromises, blockIntervalSource } from './promises.ts'
 import type { ExpandedTestnet, FundedAccount, NodeSpec, RegionLink } from './spec.ts'
 import { stackParameters } from './stack-parameters.ts'
 import { followings, peerings, twinPeerings, withListedPeers } from './topology.ts'
@@ -105,6 +93,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     const { seed: key, publicKey } = derive(seed, `canary/${index}`)
     return { seed: key, address: publicKey }
   })
+  const blockIntervalFrom = blockIntervalSource(testnet)
   const ownGenesis = (): Genesis => {
     const validators = nodes.flatMap(({ validator, weight }) =>
       validator && weight > 0 ? [{ publicKey: validator, weight }] : [],
@@ -119,6 +108,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     seed,
     protocol: protocolOf(spec),
     promises: chainPromises(testnet),
+    ...(blockIntervalFrom && { blockIntervalFrom }),
     genesis: given ?? ownGenesis(),
     ...(spec.chain.cosmos && { cosmos: spec.chain.cosmos }),
     ...(spec.network.defences && { defences: spec.network.defences }),
@@ -153,7 +143,7 @@ function staticPeersOf(
   const { shape, degree = 2 } = topologyOf(spec)
   if (shape === 'discovered') return undefined
   const members = all.filter(({ group }) => !isTwin(group))
-  const blockIntervalMs = milliseconds(spec.chain.blockInterval)
+  const blockIntervalMs = blockIntervalOf(spec)
   const joinsAt = new Map(members.map(({ name, group }) => [name, expectedJoinMs(group, blockIntervalMs)]))
   const isLight = ({ group }: Member): boolean => group.role === 'light'
   const full = members.filter(member => !isLight(member) && !member.group.peers).map(({ name }) => name)

@@ -14,7 +14,7 @@ const isFixed = ({ discovery }: NodeSpec['network']): boolean => !discovery.dht 
  * since the epoch.
  */
 export function testnetFacts(
-  { name, seed, protocol, promises, genesis, nodes, links }: ExpandedTestnet,
+  { name, seed, protocol, promises, blockIntervalFrom, genesis, nodes, links }: ExpandedTestnet,
   hostOf: (node: string) => string,
   startedAt: number,
 ): TestnetFacts {
@@ -32,8 +32,9 @@ export function testnetFacts(
     name,
     seed,
     blockIntervalMs,
+    ...(blockIntervalFrom && { blockIntervalFrom }),
     checkpointInterval,
-    quorum,
+    quorum: protocol !== 'trellis' && 2 * quorum.numerator === quorum.denominator ? { ...quorum, isMajority: true } : quorum,
     ...promises,
     triggersBlocks:
       protocol === 'trellis' ||

@@ -1,7 +1,7 @@
 // Makes the genesis of a testnet from its chain section and the identities of its nodes.
 import type { Genesis } from '../api/node-config.ts'
-import { consensusOf, protocolOf, type Testnet } from '../api/testnet.ts'
-import { byteCount, fractionParts, milliseconds } from '../api/units.ts'
+import { consensusOf, protocolOf, type Testnet, blockIntervalOf } from '../api/testnet.ts'
+import { byteCount, fractionParts } from '../api/units.ts'
 import { chainPromises } from './promises.ts'
 
 /** A testnet that was restored under another name has the id of the saved chain there. */
@@ -10,7 +10,7 @@ export const CHAIN_ID_ANNOTATION = 'trellis.dev/chain-id'
 export const chainIdOf = ({ metadata }: Testnet): string => metadata.annotations?.[CHAIN_ID_ANNOTATION] ?? metadata.name
 
 export function genesisOf(testnet: Testnet, validators: Genesis['validators'], funded: readonly string[]): Genesis {
-  const { blockInterval, finality, genesis, maxBlockBytes } = testnet.spec.chain
+  const { finality, genesis, maxBlockBytes } = testnet.spec.chain
   const { consensus = consensusOf(testnet.spec.network.stack) } = testnet.spec.chain
   const hasCheckpoints = protocolOf(testnet.spec) === 'trellis' || chainPromises(testnet).blocks === 'duties'
   return {
@@ -18,7 +18,7 @@ export function genesisOf(testnet: Testnet, validators: Genesis['validators'], f
     time: Date.parse(genesis.time),
     ...(consensus === 'dag' && { consensus }),
     ...(testnet.spec.chain.execution && { execution: true }),
-    blockIntervalMs: Math.round(milliseconds(blockInterval)),
+    blockIntervalMs: Math.round(blockIntervalOf(testnet.spec)),
     checkpointInterval: hasCheckpoints ? finality.checkpointInterval : 1,
     quorum: fractionParts(finality.quorum),
     maxBlockBytes: byteCount(maxBlockBytes),

@@ -2,19 +2,13 @@
 import type { Branch } from '../api/branch.ts'
 import type { NodeStatus } from '../api/observation.ts'
 import type { BranchNames } from '../chaos/branches.ts'
-import { headGroups as group, type HeadGroup, type NodeChain } from '../chaos/convergence.ts'
+import { headGroups as group, type HeadGroup, chainInStatus } from '../chaos/convergence.ts'
 
 export type HeadStatus = Pick<NodeStatus, 'name' | 'head' | 'recent' | 'storeFailure'>
 
 /** The nodes whose heads count. One that cannot store data still reports its last head, which would look like a fork. */
 export const followers = <T extends Pick<HeadStatus, 'storeFailure'>>(statuses: readonly T[]): T[] =>
   statuses.filter(({ storeFailure }) => storeFailure === undefined)
-
-const chainView = ({ name, head, recent }: HeadStatus): NodeChain => ({
-  name,
-  height: head.height,
-  recent: recent[0]?.hash === head.hash ? recent.map(({ hash }) => hash) : [head.hash],
-})
 
 /**
  * The chains of the `followers`, the highest head first. Nodes that differ only at the tip are one group, because that is
@@ -23,7 +17,7 @@ const chainView = ({ name, head, recent }: HeadStatus): NodeChain => ({
 export function statusHeadGroups(statuses: readonly HeadStatus[]): HeadGroup[] {
   // Chains are compared once for each head, because thousands of nodes may share one.
   const byHead = Map.groupBy(followers(statuses), ({ head }) => head.hash)
-  const views = [...byHead.values()].map(([first]) => chainView(first!))
+  const views = [...byHead.values()].map(([first]) => chainInStatus(first!))
   const nodesOf = new Map(views.map(view => [view.name, byHead.get(view.recent[0] ?? '') ?? []]))
   return group(views).map(each => ({
     ...each,
@@ -33,4 +27,4 @@ export function statusHeadGroups(statuses: readonly HeadStatus[]): HeadGroup[] {
 
 /** Returns the branches of the `followers`. `names` remembers them for its next round. */
 export const statusBranches = (names: BranchNames, statuses: readonly HeadStatus[]): Branch[] =>
-  names.of(followers(statuses).map(chainView))
+  names.of(followers(statuses).map(chainInStatus))

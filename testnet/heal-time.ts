@@ -1,8 +1,7 @@
 // The time that a healthy network may need to become one chain again.
 
 import { isFinalByVotes } from '../api/promises.ts'
-import type { Testnet } from '../api/testnet.ts'
-import { milliseconds } from '../api/units.ts'
+import { type Testnet, blockIntervalOf } from '../api/testnet.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import { type Experiment, type ExperimentFault, resolveExperiment } from '../chaos/experiment/values.ts'
 import { traitsOf } from '../chaos/faults/table.ts'
@@ -38,11 +37,8 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
     : 0
   const silentMs = longestMs(values.faults, traits => traits.splitsNetwork || stopsNodes(traits))
   const hasSeeds = testnet.spec.groups.some(({ role }) => role === 'bootstrap')
-  const {
-    blockInterval,
-    finality: { checkpointInterval },
-  } = testnet.spec.chain
-  const votingMs = blocks === 'duties' ? UNDECIDED_EPOCHS * checkpointInterval * milliseconds(blockInterval) : 0
+  const { checkpointInterval } = testnet.spec.chain.finality
+  const votingMs = blocks === 'duties' ? UNDECIDED_EPOCHS * checkpointInterval * blockIntervalOf(testnet.spec) : 0
   const needs = clients.map(client => client.healMs(silentMs, hasSeeds) + retransmitMs + votingMs)
   return { ...values, heal: { ...values.heal, withinMs: Math.max(values.heal.withinMs, ...needs) } }
 }

@@ -1,3 +1,4 @@
+import { type TestnetFacts } from '../chaos/record.ts'
 import { apiSettingsOf } from '../api/client-api.ts'
 import { type ExecSettings, hasOwnQuery } from '../api/exec.ts'
 import { type ChainPromises, promisesOfProtocol } from '../api/promises.ts'
@@ -39,4 +40,13 @@ function impliedBy({ api, produce }: ExecSettings = {}): Partial<ChainPromises> 
     ...(produce && { blocks: 'lottery' }),
     ...(standard === 'bitcoin' && { survivesCrash: 'nothing', ...(!isMarked && { blockTimes: 'other' }) }),
   }
+}
+
+/** Returns how a run knows the block interval of clients that make their own blocks; undefined where Trellis sets their pace. */
+export function blockIntervalSource({ spec }: Pick<Testnet, 'spec'>): TestnetFacts['blockIntervalFrom'] {
+  const { blocks, emptyBlocks } = chainPromises({ spec })
+  const isTriggered = spec.groups.some(({ client }) => client?.exec?.produce)
+  // The sidecar of a beacon node compares the interval with the slots that its client names.
+  if (protocolOf(spec) !== 'exec' || isTriggered || !emptyBlocks || blocks === 'duties') return undefined
+  return spec.chain.blockInterval === undefined ? 'measurement' : 'file'
 }

@@ -1,5 +1,6 @@
 // The expanded form of a Testnet: all properties of its nodes that do not depend on where they run. Plain JSON.
 
+import { type TestnetFacts } from '../chaos/record.ts'
 import type { Defences } from '../api/attack.ts'
 import type { CosmosSettings } from '../api/cosmos.ts'
 import type { Link } from '../api/link.ts'
@@ -75,6 +76,7 @@ export interface ExpandedTestnet {
   readonly seed: string
   readonly protocol: Protocol
   readonly promises: ChainPromises
+  readonly blockIntervalFrom?: TestnetFacts['blockIntervalFrom']
   readonly genesis: Genesis
   readonly cosmos?: CosmosSettings
   readonly defences?: Defences

@@ -1,7 +1,7 @@
 // Rules of testnets whose nodes have an execution client (`chain.execution`).
 import type { RuleViolation } from '../errors.ts'
 import type { Role } from '../roles.ts'
-import { consensusOf, protocolOf, type Testnet, type TestnetGroup } from '../testnet.ts'
+import { consensusOf, protocolOf, type Testnet, type TestnetGroup, blockIntervalOf } from '../testnet.ts'
 import { byteCount, milliseconds } from '../units.ts'
 
 const MIN_BLOCK_INTERVAL = '1s'
@@ -31,7 +31,7 @@ export function checkExecution({ spec }: Testnet): RuleViolation[] {
       message: `does not work on a DAG: ${execution} cannot merge blocks`,
       fix: 'write `consensus: chain` in spec.chain',
     })
-  if (milliseconds(blockInterval) < milliseconds(MIN_BLOCK_INTERVAL))
+  if (blockIntervalOf(spec) < milliseconds(MIN_BLOCK_INTERVAL))
     violations.push({
       path: ['spec', 'chain', 'blockInterval'],
       message: `${blockInterval} is too short: each block of ${execution} needs a later second than its parent`,

@@ -14,8 +14,8 @@ import {
   protocolOfClient,
 } from '../protocols.ts'
 import { producerRoles, type Role } from '../roles.ts'
-import { protocolOf, type Testnet } from '../testnet.ts'
-import { fractionParts, milliseconds } from '../units.ts'
+import { protocolOf, type Testnet, blockIntervalOf } from '../testnet.ts'
+import { fractionParts } from '../units.ts'
 import type { Rule } from './rules.ts'
 
 /** A seed is a bootstrap node. */
@@ -99,7 +99,7 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
     spec.groups.some(({ client }) => apiSettingsOf(client?.exec?.api).standard === 'beacon')
   const shortest = blockIntervals[protocol]
   return [
-    ...(shortest === null || milliseconds(blockInterval) >= shortest.leastMs
+    ...(shortest === null || blockIntervalOf(spec) >= shortest.leastMs
       ? []
       : [
           {

@@ -1,8 +1,7 @@
 // Rules of testnets with nodes behind NAT: each of them needs a node that it can dial.
 import type { RuleViolation } from '../errors.ts'
 import { expectedJoinMs } from '../join-time.ts'
-import { runsClients, type Testnet, type TestnetGroup } from '../testnet.ts'
-import { milliseconds } from '../units.ts'
+import { runsClients, type Testnet, type TestnetGroup, blockIntervalOf } from '../testnet.ts'
 import type { Rule } from './rules.ts'
 
 type Problem = Pick<RuleViolation, 'message' | 'fix'>
@@ -35,7 +34,7 @@ export function checkReachable({ spec }: Testnet): RuleViolation[] {
 function problemOf(group: TestnetGroup, spec: Testnet['spec']): Problem | undefined {
   if (runsClients(spec)) return problems.clients
   if (group.role === 'bootstrap' || group.role === 'light') return problems[group.role]
-  const intervalMs = milliseconds(spec.chain.blockInterval)
+  const intervalMs = blockIntervalOf(spec)
   // In the order of testnet/topology.ts.
   const peered = spec.groups
     .filter(({ role }) => role !== 'light' && role !== 'twin')

@@ -133,7 +133,7 @@ function drawStart(traits: FaultTraits, before: Placed | undefined, choose: Faul
 
 /** A client that promises less may never report who signed or what is final, and a run would wait for that in vain. */
 const promisedEvents = ({ testnet: { blocks, finality } }: SearchSpace): TriggerEvent[] => [
-  ...(blocks === 'unknown' ? [] : (['signed'] as const)),
+  ...(blocks === 'unknown' || blocks === 'leader' ? [] : (['signed'] as const)),
   ...(isFinalByVotes(finality) ? (['finalized'] as const) : []),
 ]
 

@@ -44,7 +44,11 @@ export function whyBeyondFaultModel(
   if (!canSpare(faulty, testnet)) return whyNotSpared(faulty, faults, testnet)
   const forgets = ({ traits: { wipesData = false } }: CompiledFault): boolean =>
     wipesData && !storage.signsSafelyAfterWipe && testnet.finality !== 'none'
-  if (faults.some(fault => fault.traits.signsTwice || forgets(fault)) && !isSafeWith(faulty, testnet))
+  const { isMajority } = testnet.quorum
+  if (isMajority && faults.some(({ traits }) => traits.signsTwice))
+    return 'a chain whose quorum is a majority survives crashes, but no validator that signs twice'
+  // There the others keep all that was final while a validator without its data catches up.
+  if (!isMajority && faults.some(fault => fault.traits.signsTwice || forgets(fault)) && !isSafeWith(faulty, testnet))
     return `a third of the weight or more could sign twice${testnet.finality === 'reported' ? '; a chain without final blocks can say `promises.finality: none`' : ''}`
   for (const compiled of faults) {
     const { traits } = compiled

@@ -1,4 +1,5 @@
 // Canary transactions: submitted to every side during the faults and after the heal, and looked up at the end.
+import { hashKey } from '../../api/hash.ts'
 import type { BlockRef } from '../../api/observation.ts'
 import type { TimeSpan } from '../connectivity.ts'
 import { highestHead, type SampleRound } from '../convergence.ts'
@@ -24,6 +25,8 @@ const NOT_IMPLEMENTED = 501
 const MAX_READINGS = 3
 /** Blocks read to find the inclusions of a canary. */
 const MAX_BLOCKS_READ = 20_000
+/** A node lists so many heights at once. Below a wider gap, only the blocks count that were read when they were new. */
+const MAX_GAP = 100
 
 export interface CanaryOptions {
   readonly source: CanarySource
@@ -169,12 +172,12 @@ export async function findFates(search: CanarySearch, signal: AbortSignal): Prom
   const canaries = search.recorder.record.canaries.filter(({ id }) => id !== null)
   if (canaries.length === 0) return
   const nodes = [...search.clients.values()]
-  const chain = await readHighestChain(search, new Set(canaries.map(({ id }) => id!)), signal)
+  const chain = await readHighestChain(search, new Set(canaries.map(({ id }) => hashKey(id!))), signal)
   await Promise.all(
     canaries.map(async canary => {
       // An earlier reading reached further down.
       if (!chain.isWhole && canary.blocks.some(({ height }) => height < Math.min(...chain.hashes.keys()))) return
-      const blocks = chain.found.get(canary.id!)?.slice(0, 16) ?? []
+      const blocks = chain.found.get(hashKey(canary.id!))?.slice(0, 16) ?? []
       if (blocks.length > 0) return Object.assign(canary, { fate: blocks.length > 1 ? 'doubled' : 'included', blocks })
       const found = await fateInPools(canary.id!, chain.hashes, nodes, signal)
       if (found.fate !== 'lost' && found.fate !== 'missing') return Object.assign(canary, { blocks }, found)
@@ -231,18 +234,27 @@ async function readChain(
   const hashes = new Map<number, string>()
   let isPruned = false
   for (let { hash, height } = head; height >= Math.max(1, fromHeight); height--) {
-    const served: ServedBlock | undefined = isPruned
-      ? undefined
-      : await client.block(height, { signal }).catch(unlessRefused)
+    const served: ServedBlock | undefined = isPruned ? undefined : await blockUpTo({ hash, height }, client, signal)
     isPruned = served === undefined
     const block = served ?? seen.get(hash)
     if (!block || hashes.size === MAX_BLOCKS_READ) return { found, hashes, isWhole: false }
     if (block.hash !== hash) return undefined
+    height = block.height
     hashes.set(height, hash)
-    for (const id of block.transactions) if (wanted.has(id)) found.getOrInsert(id, []).unshift({ hash, height })
+    for (const id of block.transactions.map(hashKey)) if (wanted.has(id)) found.getOrInsert(id, []).unshift({ hash, height })
     hash = block.parents[0] ?? ''
   }
   return { found, hashes, isWhole: true }
+}
+
+/** Returns the block at a height, or where that is a gap, the block with this hash below it. */
+async function blockUpTo({ hash, height }: BlockRef, client: NodeClient, signal: AbortSignal) {
+  const served = await client.block(height, { signal }).catch(unlessRefused)
+  if (served || height === 1) return served
+  const from = Math.max(1, height - MAX_GAP)
+  const below = await client.blocks(from, height - from, { signal }).catch(unlessRefused)
+  const parent = below?.find(block => block.hash === hash)
+  return parent && (await client.block(parent.height, { signal }).catch(unlessRefused))
 }
 
 /** Only the canary can have used up the nonce of its account, also in a block that is gone. undefined unless the nodes agree. */

@@ -1,6 +1,6 @@
 // Reads old blocks before and after the faults, so that the judge can see whether a node now tells another history.
 import { createHash } from 'node:crypto'
-import { commonHeight } from '../convergence.ts'
+import { commonHeight, heightBelow } from '../convergence.ts'
 import { HISTORY_PAGE_BLOCKS, HISTORY_PAGES, MAX_HISTORY_NODES, type OldBlock, type RunRecord } from '../record.ts'
 import type { NodeClient } from './node-client.ts'
 import { reasonOf } from './reason.ts'
@@ -26,9 +26,10 @@ export async function readHistory(session: Session): Promise<void> {
 async function readCommonChain(session: Session, nodes: number): Promise<RunRecord['history']> {
   const { sampler, signal, now } = session
   const last = sampler.lastAnswered
-  const top = (last ? commonHeight(last) : 0) - TIP_BLOCKS
+  const top = last?.views[0] ? heightBelow(last.views[0], commonHeight(last), TIP_BLOCKS) : 0
+  const chain = { prunes: session.testnet.prunes, hasGaps: session.record.samples.some(({ status }) => status?.heights) }
   const readings = (top < 1 ? [] : targetsFirst(session)).slice(0, nodes).map(async client => {
-    const reading = { node: client.name, ...(await readOldBlocks(client, top, signal)), at: now() }
+    const reading = { node: client.name, ...(await readOldBlocks(client, top, signal, chain)), at: now() }
     await addBodies(client, reading.blocks, signal)
     return reading
   })
@@ -50,15 +51,25 @@ export async function readOldBlocks(
   client: Pick<NodeClient, 'blocks'>,
   top: number,
   signal: AbortSignal,
+  { prunes = true, hasGaps = false }: { readonly prunes?: boolean | undefined; readonly hasGaps?: boolean } = {},
 ): Promise<Reading> {
   const blocks: Reading['blocks'] = []
+  let hasFailed = false
   const read = async (from: number): Promise<string | undefined> => {
     const count = Math.min(HISTORY_PAGE_BLOCKS, top - from + 1)
     try {
       const page = await client.blocks(from, count, { signal })
       blocks.push(...page.filter(({ height }) => height >= from && height < from + count))
     } catch (error) {
+      hasFailed = true
       return reasonOf(error)
+    }
+    const steps = blocks.slice(1).map((block, index) => ({ block, below: blocks[index]! }))
+    const jumps = steps.filter(({ block, below }) => block.height > below.height + 1)
+    // Where heights have gaps, only a parent shows that a block is missing.
+    if (hasGaps || jumps.some(({ block, below }) => block.parent === below.hash)) {
+      const orphan = jumps.find(({ block, below }) => below.height >= from && block.parent !== below.hash)?.block
+      return orphan && `it does not serve the parent of its block ${orphan.height}`
     }
     const served = new Set(blocks.map(({ height }) => height))
     const heights = Array.from({ length: count }, (_, index) => from + index)
@@ -67,7 +78,8 @@ export async function readOldBlocks(
   }
   for (const from of pageStarts(top)) {
     const problem = await read(from)
-    if (problem !== undefined && blocks.length > 0) return { blocks, problem }
+    // Only where a node may prune does an error for its oldest blocks mean that it has.
+    if (problem !== undefined && (blocks.length > 0 || (hasFailed && !prunes))) return { blocks, problem }
   }
   const problem = blocks.length === 0 ? await read(top) : undefined
   return { blocks, ...(problem !== undefined && { problem }) }

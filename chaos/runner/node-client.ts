@@ -146,7 +146,7 @@ export class NodeClient {
 
   /** undefined when the node knows no such transaction. */
   async transaction(id: string, options: NodeCallOptions): Promise<TransactionState | undefined> {
-    return await unlessMissing(transactionSchema, this.#public('GET', `/v1/transactions/${id}`, options))
+    return await unlessMissing(transactionSchema, this.#public('GET', `/v1/transactions/${encodeURIComponent(id)}`, options))
   }
 
   /** Returns the account's nonce at the head, and the one for its next transaction; undefined when it never had a balance. */
@@ -156,7 +156,7 @@ export class NodeClient {
 
   /** Returns a block with the ids of its transactions, by its hash or its height on the main chain; undefined when the node has none. */
   async block(id: string | number, options: NodeCallOptions): Promise<ServedBlock | undefined> {
-    return await unlessMissing(blockSchema, this.#public('GET', `/v1/blocks/${id}`, options))
+    return await unlessMissing(blockSchema, this.#public('GET', `/v1/blocks/${encodeURIComponent(id)}`, options))
   }
 
   /** Returns at most `limit` blocks of the main chain from a height on, each with its selected parent. */

@@ -1,22 +1,10 @@
 // Collects the record of a run, within the record's bounds.
 import { exitSchema, isCrash } from '../../api/node-exit.ts'
+import { chainInStatus } from '../convergence.ts'
 import type { NodeEvent, NodeStatus } from '../../api/observation.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { Newcomers } from '../newcomers.ts'
-import {
-  type Canary,
-  digestSchema,
-  type FaultStart,
-  type FaultWindow,
-  MAX_EVENTS,
-  MAX_NODE_ERRORS,
-  type NodeExit,
-  type PhaseName,
-  type RecordedEvent,
-  RUN_VERSION,
-  type RunRecord,
-  type StatusDigest,
-} from '../record.ts'
+import { type Canary, digestSchema, type FaultStart, type FaultWindow, MAX_EVENTS, MAX_NODE_ERRORS, type NodeExit, type PhaseName, type RecordedEvent, RUN_VERSION, type RunRecord, type StatusDigest, MAX_RECENT } from '../record.ts'
 import { MAX_SAMPLES } from '../run-length.ts'
 import type { RunRound } from '../verdict/observations.ts'
 import type { ResumeState } from './resume-state.ts'
@@ -64,8 +52,8 @@ export class Recorder {
       notes: [],
     }
     if (resumeState) {
-      const { baseline, during, ...taken } = structuredClone(resumeState)
-      Object.assign(this.record, taken, { samples: [...baseline, ...during] })
+      const { baseline, during, interval, ...taken } = structuredClone(resumeState)
+      Object.assign(this.record, taken, { samples: [...baseline, ...during], testnet: { ...facts.testnet, ...interval } })
       this.note('another runner continued from here: most samples between the steady state and this point are missing')
     }
   }
@@ -153,7 +141,8 @@ export class Recorder {
       else {
         digests.set(node, digest)
         answeredAt.set(node, at)
-        views.push({ name: node, height: digest.head.height, recent: digest.recent ?? [], seenAt: at })
+        const { head, recent = [], heights } = digest
+        views.push({ name: node, height: head.height, recent, ...(heights && { heights }), seenAt: at })
       }
       if (this.record.samples.length < MAX_SAMPLES)
         this.record.samples.push({ round, at, node, status: digest ? this.#withoutKnown(node, digest) : null })
@@ -167,12 +156,12 @@ export class Recorder {
   #withoutKnown(node: string, digest: StatusDigest): StatusDigest {
     const previous = this.#previous.get(node)
     this.#previous.set(node, digest)
-    const { recent, state, validators, startedWith, ...rest } = digest
+    const { recent, heights, state, validators, startedWith, ...rest } = digest
     const isNew = (field: 'state' | 'validators'): boolean =>
       JSON.stringify(digest[field]) !== JSON.stringify(previous?.[field])
     return {
       ...rest,
-      ...(previous?.head.hash !== digest.head.hash && { recent }),
+      ...(previous?.head.hash !== digest.head.hash && { recent, ...(heights && { heights }) }),
       ...(state && isNew('state') && { state }),
       ...(validators && isNew('validators') && { validators }),
       ...(startedWith && previous?.startedAt !== digest.startedAt && { startedWith }),
@@ -184,6 +173,8 @@ export class Recorder {
 function digestOf(status: NodeStatus): StatusDigest | null {
   try {
     const { pid, startedAt, now, lagMs, head, finalized, peers, mesh, pool, reorgs, state, validators } = status
+    const chain = chainInStatus(status)
+    const [recent, heights] = [chain.recent.slice(0, MAX_RECENT), chain.heights?.slice(0, MAX_RECENT)]
     return digestSchema.parse({
       pid,
       startedAt,
@@ -198,20 +189,12 @@ function digestOf(status: NodeStatus): StatusDigest | null {
       clock: now,
       ...(status.timestamps && { timestamps: status.timestamps }),
       lagMs,
-      recent: recentHashes(status),
+      recent,
+      ...(heights && { heights }),
       ...(peers && { peers: peers.inbound + peers.outbound }),
       pool: pool.count,
     })
   } catch {
     return null
   }
-}
-
-/** Hashes of consecutive blocks from the head down, whether or not `recent` contains the head. */
-function recentHashes({ head, recent }: NodeStatus): string[] {
-  const hashes = [head.hash]
-  for (const block of recent) {
-    if (block.height === head.height - hashes.length) hashes.push(block.hash)
-  }
-  return hashes.slice(0, 64)
 }

@@ -3,7 +3,7 @@
 
 import { z } from 'zod'
 import { isCrash } from '../../api/node-exit.ts'
-import { type NodeExit, type RunRecord, runRecordSchema, type Sample } from '../record.ts'
+import { type NodeExit, type RunRecord, runRecordSchema, type Sample, testnetFactsSchema, type StatusDigest } from '../record.ts'
 
 const MAX_KEPT_SAMPLES = 1_000
 
@@ -21,6 +21,8 @@ export const resumeStateSchema = runRecordSchema
     historyBefore: true,
   })
   .extend({
+    /** The block interval, once it has been measured. */
+    interval: testnetFactsSchema.pick({ blockIntervalMs: true, blockIntervalError: true }).optional(),
     /** The last round of the steady state: peers, meshes and processes before the faults. */
     baseline: z.array(runRecordSchema.shape.samples.element).max(MAX_KEPT_SAMPLES),
     /** The last round of each fault so far, which shows whether its sides had forked. */
@@ -37,6 +39,7 @@ const MAX_KEPT_LINKS = 2_000
 
 export function resumeStateOf(record: RunRecord): ResumeState {
   const { version, phases, steady, windows, starts, commands, canaries, notes, exits, historyBefore } = record
+  const { blockIntervalMs, blockIntervalError } = record.testnet
   return structuredClone({
     version,
     // Checks run after the record has ended. A runner that takes over then observes the network again.
@@ -49,6 +52,7 @@ export function resumeStateOf(record: RunRecord): ResumeState {
     notes: notes.slice(-MAX_KEPT_NOTES),
     ...(exits && { exits: keptExits(exits) }),
     ...(historyBefore && { historyBefore }),
+    ...(blockIntervalError !== undefined && { interval: { blockIntervalMs, blockIntervalError } }),
     baseline: baselineOf(record),
     during: lastRounds(record),
   })
@@ -71,14 +75,19 @@ function withinLinks(windows: RunRecord['windows']): RunRecord['windows'] {
     .toReversed()
 }
 
+function blocksListedIn(digest: StatusDigest | undefined, most?: number): Pick<StatusDigest, 'recent' | 'heights'> {
+  const { recent = [], heights } = digest ?? {}
+  return { recent: recent.slice(0, most), ...(heights && { heights: heights.slice(0, most) }) }
+}
+
 /** For each window the last round before it was lifted, numbered from 1; if not all fit, those of the newest windows. */
 function lastRounds({ samples, windows }: RunRecord): Sample[] {
   const rounds = new Map<number, Sample[]>()
-  const recents = new Map<string, readonly string[]>()
+  const recents = new Map<string, StatusDigest>()
   for (const sample of samples) {
-    if (sample.status?.recent) recents.set(sample.node, sample.status.recent)
-    const recent = [...(recents.get(sample.node) ?? [])]
-    const whole = { ...sample, status: sample.status && { ...sample.status, recent } }
+    if (sample.status?.recent) recents.set(sample.node, sample.status)
+    const listed = blocksListedIn(recents.get(sample.node))
+    const whole = { ...sample, status: sample.status && { ...sample.status, ...listed } }
     rounds.set(sample.round, [...(rounds.get(sample.round) ?? []), whole])
   }
   const inOrder = [...rounds].sort(([a], [b]) => a - b)
@@ -101,15 +110,15 @@ function baselineOf({ samples, phases }: RunRecord): Sample[] {
   const injecting = phases.find(({ phase }) => phase === 'inject')?.at
   if (injecting === undefined) return []
   const last = samples.findLast(({ at }) => at <= injecting)?.round
-  const recents = new Map<string, readonly string[]>()
+  const recents = new Map<string, StatusDigest>()
   const baseline: Sample[] = []
   for (const sample of samples) {
     if (last === undefined || sample.round > last) break
-    if (sample.status?.recent) recents.set(sample.node, sample.status.recent)
+    if (sample.status?.recent) recents.set(sample.node, sample.status)
     if (sample.round !== last || sample.at > injecting) continue
     // The list of one node shows later how many of these blocks were replaced. Of the others, two hashes identify the chain.
-    const recent = (recents.get(sample.node) ?? []).slice(0, baseline.length === 0 ? undefined : 2)
-    baseline.push({ ...sample, round: 0, status: sample.status && { ...sample.status, recent } })
+    const listed = blocksListedIn(recents.get(sample.node), baseline.length === 0 ? undefined : 2)
+    baseline.push({ ...sample, round: 0, status: sample.status && { ...sample.status, ...listed } })
   }
   // The set of one node is enough to see later who has left it.
   const { validators } = samples.findLast(({ at, status }) => at <= injecting && status?.validators)?.status ?? {}

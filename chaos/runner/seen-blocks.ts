@@ -1,5 +1,6 @@
 // Reads the transactions of each block soon after a node reports it, because a client that prunes no longer serves them at the end.
-import type { NodeEvent } from '../../api/observation.ts'
+import { heightAtDepth } from '../convergence.ts'
+import { type NodeEvent, type BlockRef } from '../../api/observation.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { RunRecord } from '../record.ts'
 import type { NodeClient, ServedBlock } from './node-client.ts'
@@ -43,12 +44,15 @@ export class SeenBlocks {
       for (const { event } of record.events.slice(next)) if (event.kind === 'block') this.#reported(event)
       next = record.events.length
       const clients = session.fullClients
-      const holders = new Map<string, NodeClient[]>()
-      for (const { name, recent, height } of sampler.rounds.at(-1)?.views ?? [])
-        for (const hash of clients.has(name) && height >= fromHeight ? recent.slice(0, height - fromHeight + 1) : [])
-          if (!this.#blocks.has(hash)) holders.getOrInsert(hash, []).push(clients.get(name)!)
+      const holders = new Map<string, { readonly height: number; readonly nodes: NodeClient[] }>()
+      for (const view of sampler.rounds.at(-1)?.views ?? [])
+        for (const [depth, hash] of view.recent.entries()) {
+          const [height, client] = [heightAtDepth(view, depth), clients.get(view.name)]
+          if (!client || height < fromHeight) break
+          if (!this.#blocks.has(hash)) holders.getOrInsert(hash, { height, nodes: [] }).nodes.push(client)
+        }
       // The oldest are pruned first. Not awaited, so that a paused node does not delay the blocks of others.
-      for (const [hash, nodes] of [...holders].reverse()) void this.#read(hash, nodes, signal)
+      for (const [hash, { height, nodes }] of [...holders].reverse()) void this.#read({ hash, height }, nodes, signal)
     }
   }
 
@@ -58,12 +62,14 @@ export class SeenBlocks {
     else if (transactions && this.#blocks.get(hash)?.transactions.length === 0) this.#forget(hash)
   }
 
-  async #read(hash: string, holders: readonly NodeClient[], signal: AbortSignal): Promise<void> {
+  async #read({ hash, height }: BlockRef, holders: readonly NodeClient[], signal: AbortSignal): Promise<void> {
     const requests = this.#requests.get(hash) ?? 0
     if (requests === MAX_REQUESTS || this.#reading.has(hash) || this.#reading.size === MAX_IN_FLIGHT) return
     dropOldest(this.#requests.set(hash, requests + 1), MAX_COUNTED)
     this.#reading.add(hash)
-    const block = await holders[requests % holders.length]!.block(hash, { signal }).catch(() => undefined)
+    // A node would take a short number for a height.
+    const id = /^\d{1,15}$/.test(hash) ? height : hash
+    const block = await holders[requests % holders.length]!.block(id, { signal }).catch(() => undefined)
     this.#reading.delete(hash)
     if (block) this.#keep(block)
   }

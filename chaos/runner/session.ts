@@ -47,7 +47,8 @@ export class Session {
   experiment: Experiment
   compiled: readonly CompiledFault[] = []
   readonly target: ChaosTarget
-  readonly testnet: TestnetFacts
+  /** Only `useInterval` changes this. */
+  testnet: TestnetFacts
   readonly signal: AbortSignal
   readonly now: () => number
   /** These two let the modules of faults count in the time of the chain. */
@@ -104,6 +105,7 @@ export class Session {
       now,
       resumeState,
     )
+    this.testnet = this.recorder.record.testnet
     this.revise(experiment)
     this.sampler = new Sampler([...this.clients.values()], this.recorder, {
       intervalMs: this.interval(SAMPLE_MS),
@@ -117,6 +119,12 @@ export class Session {
     this.experiment = this.recorder.record.experiment = experiment
     this.compiled = compile(experiment, this.testnet.nodes, this.record.starts)
     for (const compiled of this.compiled) if (!this.#faults.has(compiled.fault.name)) this.#show(compiled)
+  }
+
+  /** Sets the block interval that was measured, also in the record. */
+  useInterval(blockIntervalMs: number, blockIntervalError: number): void {
+    this.testnet = this.recorder.record.testnet = { ...this.testnet, blockIntervalMs, blockIntervalError }
+    this.sampler.intervalMs = this.interval(SAMPLE_MS)
   }
 
   /** Gives a fault the targets that the record says were picked for it. */

@@ -1,10 +1,15 @@
 // Waits for one growing, finalizing chain on all nodes, without which the run would be inconclusive.
 
+import { hasSlots } from '../../api/promises.ts'
+import { median } from '../../foundation/statistics.ts'
+import { span } from '../../foundation/format.ts'
+import { PreflightFailed } from './preflight.ts'
+import { contradictionOf, isFarFrom, LEAST_WAITS, type MeasuredInterval, measureInterval } from '../block-interval.ts'
 import { listed } from '../../foundation/listed.ts'
-import { checkpointBlocks, firstStable, headGroups, isOneHead, nodesBehind } from '../convergence.ts'
+import { checkpointBlocks, firstStable, headGroups, isOneHead, nodesBehind, blocksAbove } from '../convergence.ts'
 import type { TestnetFacts } from '../record.ts'
 import { problemTexts } from '../verdict/exits.ts'
-import type { RunRound } from '../verdict/observations.ts'
+import { type RunRound, observe } from '../verdict/observations.ts'
 import { readHistoryBefore } from './history.ts'
 import type { Session } from './session.ts'
 
@@ -16,13 +21,22 @@ const PRODUCER_BLOCKS = 32
 const PACE_BLOCKS = 30
 /** A checkpoint that lags the head by more than this many intervals is not "finalizing". */
 const MAX_FINALITY_LAG = 4
+/** A measurement of the block interval ends at this standard error, or else after half of the time for the steady state. */
+const WANTED_ERROR = 0.08
+/** So many waits for a block must agree with a declared interval. */
+const CONFIRMING_WAITS = 3
+/** While they do not and chance may explain that, the run waits for this share of the time for the steady state. */
+const COMPARING_SHARE = 0.8
 
-/** False when the steady state was not reached in time; a note then says why. */
+/** False when the steady state was not reached in time; a note then says why. Throws PreflightFailed for a wrong block interval. */
 export async function reachSteadyState(session: Session): Promise<boolean> {
-  const { experiment, testnet, now } = session
+  const { experiment, now } = session
   const { withinMs, samples, finalizing } = experiment.steadyState
   const begun = session.enteredAt('steady-state') ?? now()
   session.enter('steady-state', `one growing${finalizing ? ', finalizing' : ''} chain on all nodes`, begun + withinMs)
+  const isPaceKnown = await settleInterval(session, begun)
+  if (!isPaceKnown) return false
+  const { testnet } = session
   const producersMs =
     testnet.blocks === 'unknown' ? Math.min(withinMs / 2, PRODUCER_BLOCKS * testnet.blockIntervalMs) : 0
   const paceMs = session.record.timeLapse ? Math.min(withinMs / 2, PACE_BLOCKS * testnet.blockIntervalMs) : 0
@@ -41,11 +55,58 @@ export async function reachSteadyState(session: Session): Promise<boolean> {
   return steady === true
 }
 
+/** Measures the block interval, or compares the declared one with the chain. False when too few blocks came for a measurement. */
+async function settleInterval(session: Session, begun: number): Promise<boolean> {
+  const { testnet, experiment, sampler, signal, now } = session
+  const { withinMs } = experiment.steadyState
+  const measure = (): MeasuredInterval | undefined => measureInterval(sampler.rounds, testnet)
+  // A time lapse has its own test of the pace.
+  if (testnet.blockIntervalFrom === 'file' && !session.record.timeLapse) {
+    const declaredMs = testnet.blockIntervalMs
+    const compared = (): { readonly contradiction?: string } | undefined => {
+      const measured = measure()
+      const contradiction = measured && contradictionOf(measured, declaredMs)
+      if (contradiction) return { contradiction }
+      const isConfirmed = measured && measured.waits >= CONFIRMING_WAITS && !isFarFrom(measured, declaredMs)
+      return isConfirmed && now() - begun >= BASELINE_BLOCKS * declaredMs ? {} : undefined
+    }
+    const { contradiction } = (await sampler.until(compared, begun + COMPARING_SHARE * withinMs, signal)) ?? {}
+    if (contradiction) throw new PreflightFailed([contradiction])
+  }
+  if (testnet.blockIntervalFrom !== 'measurement') return true
+  const usable = (): MeasuredInterval | undefined => {
+    const measured = measure()
+    return measured && measured.waits >= LEAST_WAITS ? measured : undefined
+  }
+  const isDone = (): true | undefined => {
+    const measured = usable()
+    return (measured && (measured.error <= WANTED_ERROR || now() - begun >= withinMs / 2)) || undefined
+  }
+  await sampler.until(isDone, begun + withinMs, signal)
+  const measured = usable()
+  if (measured) session.useInterval(Math.ceil(slotMsOf(session, measured) ?? measured.meanMs), measured.error)
+  else if (!signal.aborted)
+    session.recorder.note(
+      whyApart(session) ??
+        `too few blocks came in ${span(withinMs)} to measure their interval: raise spec.steadyState.within, and write spec.chain.blockInterval`,
+    )
+  return measured !== undefined
+}
+
+/** Returns the length of a slot by the times of the blocks, because empty slots are counted with it; undefined without slots. */
+function slotMsOf({ testnet, record }: Session, measured: MeasuredInterval): number | undefined {
+  if (!hasSlots(testnet) || testnet.blockTimes === 'other') return undefined
+  const { known } = observe(record).blocks
+  const gaps = [...known.values()].flatMap(({ parent, madeAt }) => (known.has(parent) ? madeAt - known.get(parent)!.madeAt : []))
+  const slotMs = median(gaps)
+  return slotMs && !isFarFrom(measured, slotMs) ? slotMs : undefined
+}
+
 function isFinalizing(round: RunRound, testnet: TestnetFacts): boolean {
   const isUnknown = testnet.finality === 'reported' && testnet.finalityDistance === undefined
-  return round.views.every(({ name, height }) => {
-    const finalized = finalizedOf(round, name)
-    return finalized > 0 && (isUnknown || height - finalized <= MAX_FINALITY_LAG * checkpointBlocks(testnet))
+  return round.views.every(view => {
+    const finalized = finalizedOf(round, view.name)
+    return finalized > 0 && (isUnknown || blocksAbove(view, finalized) <= MAX_FINALITY_LAG * checkpointBlocks(testnet))
   })
 }
 
@@ -56,17 +117,18 @@ function withoutBlock({ record, recorder, testnet }: Session): string[] {
   const makers = new Set(
     record.events.flatMap(({ event }) => (event.kind === 'block' && event.producer !== '' ? [event.producer] : [])),
   )
-  if (makers.size === 0) return []
+  if (makers.size === 0 || testnet.blocks === 'leader') return []
   return testnet.nodes.flatMap(({ name, weight, validator }) =>
     weight > 0 && validator !== undefined && !makers.has(validator) && recorder.newcomers.takesPart(name) ? [name] : [],
   )
 }
 
-function whyUnsteady({ experiment, testnet, sampler }: Session): string {
-  const { withinMs, finalizing } = experiment.steadyState
+/** Returns why the nodes are not on one head; undefined when they are. */
+function whyApart({ sampler, record }: Session): string | undefined {
   const last = sampler.rounds.at(-1)
   if (!last) return 'no node was sampled yet'
-  if (last.silent.length > 0) return `no answer from ${listed(last.silent)}`
+  const error = record.statusErrors?.findLast(({ node }) => last.silent.includes(node))
+  if (last.silent.length > 0) return `no answer from ${listed(last.silent)}${error ? `; ${error.node} reports "${error.message}"` : ''}`
   const [problem] = problemTexts(last)
   if (problem) return problem
   if (!isOneHead(last)) {
@@ -74,6 +136,15 @@ function whyUnsteady({ experiment, testnet, sampler }: Session): string {
     const behind = nodesBehind(last)
     return `heads at ${heads}${behind.length > 0 ? `; behind: ${listed(behind)}` : ''}`
   }
+  return undefined
+}
+
+function whyUnsteady(session: Session): string {
+  const { experiment, testnet, sampler } = session
+  const { withinMs, finalizing } = experiment.steadyState
+  const apart = whyApart(session)
+  if (apart) return apart
+  const last = sampler.rounds.at(-1)!
   const baselineMs = BASELINE_BLOCKS * testnet.blockIntervalMs
   if (withinMs <= baselineMs)
     return `spec.steadyState.within is ${withinMs / 1_000} s, but the baseline takes ${baselineMs / 1_000} s: raise it`

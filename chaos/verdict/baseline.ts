@@ -1,4 +1,5 @@
 // Finding: block delay and block rate are as before, and no node restarted without a fault.
+import { longestMeasuredMs } from '../block-interval.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -102,7 +103,7 @@ function productionOf(observations: Observations, faultsEndedAt: number, healedA
     const begin = since + part * (to - since)
     const recorded = madeBetween(observations, begin, to)
     // When events are missing, the growth of the chain is a lower bound.
-    const made = Math.max(recorded, growthOf(after.filter(({ at }) => at >= begin)))
+    const made = Math.max(recorded, growthOf(observations, after.filter(({ at }) => at >= begin)))
     const due = expected.likely * (1 - part) * (made > 0 ? recorded / made : 1)
     return { ...idleProducers(observations, begin, due), made, forMs: to - begin }
   })
@@ -123,9 +124,9 @@ export function isProductionProven(observations: Observations): boolean {
   return isUsual || expected.likely >= PROVING_BLOCKS
 }
 
-function growthOf(rounds: readonly RunRound[]): number {
+function growthOf({ blocksBetween }: Observations, rounds: readonly RunRound[]): number {
   const heights = rounds.flatMap(round => (round.views.length > 0 ? [highestHead(round)] : []))
-  return Math.max(0, (heights.at(-1) ?? 0) - (heights[0] ?? 0))
+  return Math.max(0, blocksBetween(heights[0] ?? 0, heights.at(-1) ?? 0))
 }
 
 const madeBetween = ({ blocks }: Observations, from: number, to: number): number =>
@@ -141,10 +142,11 @@ export interface ExpectedBlocks {
 export function expectedBlocks(observations: Observations, { from, to }: TimeSpan): ExpectedBlocks {
   const { began, injecting, before, record, expected } = observations
   if (to <= from) return { likely: 0, atMost: 0 }
-  const { blockIntervalMs } = record.testnet
+  // A measured interval may be too short by chance, and no blocks are owed for that.
+  const blockIntervalMs = longestMeasuredMs(record.testnet)
   const calmShare = shareIn(observations, { from: began, to: injecting })
   const due = (injecting - began) / intervalWith(calmShare, blockIntervalMs, record.testnet)
-  const made = Math.max(madeBetween(observations, began, injecting), growthOf(before))
+  const made = Math.max(madeBetween(observations, began, injecting), growthOf(observations, before))
   const share = shareIn(observations, { from, to }, expected)
   const nominal = (to - from) / intervalWith(share, blockIntervalMs, record.testnet)
   // In a time lapse the work for a block adds much to its interval, and the steady state is long enough to show how much.

@@ -1,7 +1,7 @@
 // The blocks of a run: when and by which node each was made, when each node received it, and its parent. All times are when
 // something happened, not when a node reported it.
 import type { BlockRef } from '../../api/observation.ts'
-import type { NodeChain } from '../convergence.ts'
+import { type NodeChain, heightAtDepth } from '../convergence.ts'
 import type { RunNode } from '../record.ts'
 import type { EventOf, RunRound } from './rounds.ts'
 
@@ -32,6 +32,8 @@ export interface BlockHistory {
   readonly known: ReadonlyMap<string, BlockFacts>
   /** Parent by hash, by the events and by the chains that the samples list. */
   readonly parents: ReadonlyMap<string, string>
+  /** Height by hash, from the same sources. */
+  readonly heights: ReadonlyMap<string, number>
 }
 
 /** Clocks of machines differ by less than this. */
@@ -100,40 +102,49 @@ export function blockHistory(
     const arrival = block.arrivals.get(node)!
     block.arrivals.set(node, { ...arrival, receivedAt: Math.min(arrival.receivedAt, receivedAt) })
   }
-  return { known, parents: parentsOf(known, rounds) }
+  return { known, ...linksOf(known, rounds) }
 }
 
-function parentsOf(known: ReadonlyMap<string, BlockFacts>, rounds: readonly RunRound[]): Map<string, string> {
+function linksOf(known: ReadonlyMap<string, BlockFacts>, rounds: readonly RunRound[]): Omit<BlockHistory, 'known'> {
+  const heights = new Map([...known.values()].map(({ hash, height }) => [hash, height]))
   const parents = new Map([...known.values()].map(({ hash, parent }) => [hash, parent]))
   const read = new Set<readonly string[]>()
   for (const { views } of rounds) {
-    for (const { recent } of views) {
+    for (const view of views) {
+      const { recent } = view
       // Most rounds show the same chain as the one before, as the same list.
       if (read.has(recent)) continue
       read.add(recent)
       for (const [index, hash] of recent.entries()) {
+        heights.set(hash, heightAtDepth(view, index))
         const parent = recent[index + 1]
         if (parent !== undefined) parents.set(hash, parent)
       }
     }
   }
-  return parents
+  return { parents, heights }
 }
 
-/** Returns the hashes of a block and of its recorded ancestors, newest first, down to the height `lowest` at most. */
-export function ancestry(
-  { blocks }: { readonly blocks: BlockHistory },
-  { hash, height }: BlockRef,
-  lowest = 0,
-): string[] {
-  const hashes: string[] = []
-  for (
-    let next: string | undefined = hash;
-    next !== undefined && height - hashes.length >= lowest;
-    next = blocks.parents.get(next)
-  )
-    hashes.push(next)
-  return hashes
+/** Returns the recorded parent of a block. One whose height is not recorded is taken to be right below. */
+export function parentOf({ parents, heights }: BlockHistory, { hash, height }: BlockRef): BlockRef | undefined {
+  const parent = parents.get(hash)
+  return parent === undefined ? undefined : { hash: parent, height: Math.min(heights.get(parent) ?? height, height - 1) }
+}
+
+/** Returns a block and its recorded ancestors, newest first, down to the first one at or below the height `lowest`. */
+export function ancestry({ blocks }: { readonly blocks: BlockHistory }, { hash, height }: BlockRef, lowest = 0): BlockRef[] {
+  const chain: BlockRef[] = []
+  for (let next: BlockRef | undefined = { hash, height }; next; next = parentOf(blocks, next)) {
+    chain.push(next)
+    if (next.height <= lowest) break
+  }
+  return chain
+}
+
+/** Returns the ancestor of a block at a height, or in a gap the one below; undefined when the record does not reach back to it. */
+export function ancestorAt(observations: { readonly blocks: BlockHistory }, block: BlockRef, height: number) {
+  const oldest = ancestry(observations, block, height).at(-1)!
+  return oldest.height <= height ? oldest.hash : undefined
 }
 
 export const headOfChain = ({ height, recent: [hash = ''] }: NodeChain): BlockRef => ({ hash, height })
@@ -143,5 +154,11 @@ export function lastChain(blocks: BlockHistory, rounds: readonly RunRound[]): Re
   const views = rounds.findLast(round => round.views.length > 0)?.views ?? []
   const lead = views.reduce<NodeChain | undefined>((a, b) => (a && a.height >= b.height ? a : b), undefined)
   if (!lead) return new Map()
-  return new Map(ancestry({ blocks }, headOfChain(lead)).map((hash, depth) => [lead.height - depth, hash]))
+  return new Map(ancestry({ blocks }, headOfChain(lead)).map(({ hash, height }) => [height, hash]))
+}
+
+/** Returns a test of whether the chain is recorded at a height, which may be one of its gaps. */
+export function recordedHeights(chain: ReadonlyMap<number, string>): (height: number) => boolean {
+  const heights = [...chain.keys()]
+  return height => heights.length > 0 && height <= heights[0]! && height >= heights.at(-1)!
 }

@@ -30,9 +30,10 @@ function refusalsSinceHeal({ record, expected }: Observations): [node: string, r
 
 /** Whether the runner need not wait for any canary transaction. */
 export function areCanariesSettled(observations: Observations): boolean {
-  const { canaries, experiment } = observations.record
+  const { canaries, experiment, testnet } = observations.record
   const isExcused = (canary: Canary): boolean =>
-    experiment.heal.lostTransactions === undefined && isLostWithNode(observations, canary)
+    (canary.fate === 'doubled' && testnet.repeatsTransactions === true) ||
+    (experiment.heal.lostTransactions === undefined && isLostWithNode(observations, canary))
   return (
     refusalsSinceHeal(observations).length === 0 &&
     canaries.every(canary => ['included', 'failed', 'refused'].includes(canary.fate) || isExcused(canary))
@@ -42,9 +43,10 @@ export function areCanariesSettled(observations: Observations): boolean {
 export function checkCanaries(observations: Observations): Finding {
   const { record, faults, connectivity } = observations
   const { lostTransactions } = record.experiment.heal
+  const { repeatsTransactions = false } = record.testnet
   const allowed = lostTransactions ?? 0
   const { includedWithinMs } = record.experiment.heal
-  const limit = `at most ${allowed} lost, none twice, the others included${includedWithinMs === undefined ? '' : ` within ${span(includedWithinMs)}`}`
+  const limit = `at most ${allowed} lost, ${repeatsTransactions ? '' : 'none twice, '}the others included${includedWithinMs === undefined ? '' : ` within ${span(includedWithinMs)}`}`
   const fail = lostTransactions === undefined ? unknown : unmeasured
   if (record.canaryAccounts === 0) return fail('Trellis cannot create transactions for these clients', { limit })
   // No node takes one while faults keep all of them down.
@@ -68,7 +70,8 @@ export function checkCanaries(observations: Observations): Finding {
     })
   }
   const count = (fate: Canary['fate']): number => sent.filter(canary => canary.fate === fate).length
-  const [included, pool, doubled, unclear] = [count('included'), count('pool'), count('doubled'), count('unknown')]
+  const [pool, doubled, unclear] = [count('pool'), count('doubled'), count('unknown')]
+  const included = count('included') + (repeatsTransactions ? doubled : 0)
   const isOverdue = (canary: Canary): boolean => hadTimeToInclude(observations, canary)
   // One that may wait in a pool that cannot be read counts as lost when its time is over, or its node has ended.
   const isLost = (canary: Canary): boolean =>
@@ -90,12 +93,13 @@ export function checkCanaries(observations: Observations): Finding {
   const failed = sent.filter(({ fate }) => fate === 'failed')
   if (failed[0])
     return measured(false, { value: `${value}; ${failed.length} failed in a block: ${failed[0].failure}`, ...fields })
-  if (lost - (lostTransactions === undefined ? withNode : 0) > allowed || doubled > 0) {
+  if (lost - (lostTransactions === undefined ? withNode : 0) > allowed || (doubled > 0 && !repeatsTransactions)) {
     const mayWait = sent.some(
       canary => canary.fate === 'missing' && isLost(canary) && !isLostWithNode(observations, canary),
     )
     const doubt = mayWait ? '; the clients do not show their pools, so the lost ones may still wait there' : ''
-    return measured(false, { value: `${value}${doubt}`, ...fields })
+    const hint = doubled > 0 && record.testnet.repeatsTransactions === false ? '; a chain that allows that says `promises.repeatsTransactions: true`' : ''
+    return measured(false, { value: `${value}${doubt}${hint}`, ...fields })
   }
   const holders = listed([...new Set(waiting.map(({ node }) => node))])
   if (waiting.some(isOverdue))
@@ -143,6 +147,7 @@ function hadTimeToInclude(observations: Observations, { node, submittedAt }: Can
   const recent = [...blocks.known.values()].filter(({ madeAt, maker }) => madeAt > since && maker !== undefined)
   // Where nothing is promised, a validator may leave all blocks to a leader.
   const hasTurns =
+    record.testnet.blocks !== 'leader' &&
     nodes.some(({ name, weight }) => name === node && weight > 0) &&
     (record.testnet.blocks !== 'unknown' || blocks.known.values().some(({ maker }) => maker === node))
   const awaitsItsTurn =
@@ -150,7 +155,7 @@ function hadTimeToInclude(observations: Observations, { node, submittedAt }: Can
   return (
     !awaitsItsTurn &&
     ended - faults.to >= withinMs &&
-    heightAt(rounds, ended) - heightAt(rounds, since) >= INCLUDING_BLOCKS
+    observations.blocksBetween(heightAt(rounds, since), heightAt(rounds, ended)) >= INCLUDING_BLOCKS
   )
 }
 

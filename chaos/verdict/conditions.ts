@@ -43,7 +43,7 @@ export function checkConditions(observations: Observations): Finding {
   if (behindMs !== undefined && busy.areTimersLate) return unmeasured(overloadText, overloaded)
   if (behindMs !== undefined)
     return unmeasured(
-      `the times of all blocks are ${span(behindMs)} or more behind the clock; a client must report when a block was produced`,
+      `the times of all blocks are ${span(behindMs)} or more behind the clock; a client must report when a block was produced, or the chain must say \`promises.blockTimes: other\``,
       { limit, figures, evidence },
     )
   // The nodes have then seen another network than in true time, so a pass proves nothing either.

@@ -170,12 +170,12 @@ function isFinalizedOnlyEarly(observations: Observations, spans: readonly TimeSp
 }
 
 /** Whether the chain grew by so many blocks in the time that some of them should be final. */
-function isLong({ rounds, checkpointBlocks, record: { testnet } }: Observations, { from, to }: TimeSpan): boolean {
+function isLong({ rounds, checkpointBlocks, blocksBetween, record: { testnet } }: Observations, { from, to }: TimeSpan): boolean {
   const later = rounds.filter(
     ({ at, views }) => at >= from + inFlightMs(testnet.blockIntervalMs) && at < to && views.length > 0,
   )
   const enough = STALLED_CHECKPOINTS * checkpointBlocks
-  return later.length > 0 && highestHead(later.at(-1)!) - highestHead(later[0]!) >= enough
+  return later.length > 0 && blocksBetween(highestHead(later[0]), highestHead(later.at(-1))) >= enough
 }
 
 /** Whether no side had the quorum at any moment of the time. */

@@ -4,7 +4,7 @@ import { joinText } from '../../api/join-time.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import { blocksToFinalize, highestHead, isOneHead, MAX_LAG_BLOCKS, nodesBehind, withoutNodes } from '../convergence.ts'
+import { blocksToFinalize, highestHead, isOneHead, MAX_LAG_BLOCKS, nodesBehind, withoutNodes, hashAt } from '../convergence.ts'
 import { findLimit } from '../experiment/limits.ts'
 import { JOIN_MS } from '../newcomers.ts'
 import { intervalWith, sumOfWeights } from '../quorum.ts'
@@ -168,7 +168,7 @@ function answering(observations: Observations, last: RunRound): Answer {
 }
 
 /** Nodes that answer, but whose events have stopped. A restart or a broken stream explains a gap, not a silence until the end. */
-function reporting({ after, events, full, faults }: Observations, last: RunRound): Answer[] {
+function reporting({ after, events, full, faults, blocksBetween }: Observations, last: RunRound): Answer[] {
   const reportedAt = new Map<string, number>()
   // Light nodes import no blocks: they report their heads.
   const reports = [...events('block'), ...events('head').filter(({ node }) => !full.includes(node))]
@@ -178,7 +178,7 @@ function reporting({ after, events, full, faults }: Observations, last: RunRound
     const heights = after
       .filter(({ at }) => at > (since ?? 0) && at < last.at - IN_FLIGHT_MS)
       .flatMap(({ digests }) => digests.get(name)?.head.height ?? [])
-    if ((heights.at(-1) ?? 0) - (heights[0] ?? 0) < UNREPORTED_BLOCKS) return []
+    if (blocksBetween(heights[0] ?? 0, heights.at(-1) ?? 0) < UNREPORTED_BLOCKS) return []
     return [`${name} reported no block${since === undefined ? '' : ` since ${when(since, faults!.to)}`}`]
   })
   return texts.length > 0 ? [[null, `events are missing: ${listed(texts, 3)}`]] : []
@@ -218,7 +218,7 @@ function together(observations: Observations, last: RunRound): Answer {
   const { after, record } = observations
   const groups = chainGroups(observations, last)
   const heights = last.views.map(({ height }) => height)
-  const lag = Math.max(...heights) - Math.min(...heights)
+  const lag = observations.blocksBetween(Math.min(...heights), Math.max(...heights))
   // Nodes that do not answer at the end are reported separately.
   const gone = new Set(last.silent)
   const agrees = (round: RunRound): boolean => isOneHead(withoutNodes(gone, round))
@@ -262,7 +262,7 @@ function connected(observations: Observations, last: RunRound): Answer[] {
     const most = Math.max(usualPeers(observations, name), ...after.map(round => peersOf(round, name)))
     if (height === undefined || peersOf(last, name) >= most / 2) return false
     const before = after.findLast(round => peersOf(round, name) >= most / 2) ?? after[0]!
-    return height <= highestHead(before) + MAX_LAG_BLOCKS
+    return observations.blocksBetween(highestHead(before), height) <= MAX_LAG_BLOCKS
   })
   const text = (name: string): string => {
     const peers = last.digests.get(name)?.peers
@@ -297,7 +297,7 @@ function growing({ blocks, rounds, record, nodes, expected, faults, ended }: Obs
 
 /** Whether every node has finalized a block made since the last fault, and finality keeps up with the chain. */
 function finalized(observations: Observations, last: RunRound): Answer {
-  const { blocks, faults, rounds, record, newcomers } = observations
+  const { blocks, faults, rounds, record, newcomers, blocksBetween } = observations
   const all = last.views.map(({ name }) => name)
   // Where only the clients know their rules, some kinds of nodes may never name a final block.
   const reporting = all.filter(name => rounds.some(({ digests }) => (digests.get(name)?.finalized.height ?? 0) > 0))
@@ -338,11 +338,11 @@ function finalized(observations: Observations, last: RunRound): Answer {
   }
   const isNone = late.length === names.length
   const text = isNone
-    ? `no node finalized a block produced since the heal, in ${plural(highest - height, 'block')}`
+    ? `no node finalized a block produced since the heal, in ${plural(blocksBetween(height, highest), 'block')}`
     : `a block produced since the heal is finalized, but not on ${listed(late, 3)}`
   if (isNone && isStuckWithoutMajority(observations)) return [false, `${text}, and half of the weight or more is gone`]
   // Nodes that joined after the heal had fewer blocks for this.
-  const most = Math.max(...late.map(name => highest - Math.max(height, newcomers.get(name)?.height ?? 0)))
+  const most = Math.max(...late.map(name => blocksBetween(Math.max(height, newcomers.get(name)?.height ?? 0), highest)))
   // A block made at the time of the heal may be old or new, until the chain is far beyond it.
   const isLate = late.some(name => isNew(name) === false) ? most >= enough : most > stopped
   return [isLate ? false : null, text + lastParticipationText(observations)]
@@ -359,10 +359,10 @@ function isStuckWithoutMajority({ nodes, stopped, after }: Observations): boolea
 /** Nodes that report a finalized block where their chain has another one, or far above all heads. */
 function finalizedOffChain({ views, digests }: RunRound): string[] {
   const highest = highestHead({ views })
-  return views.flatMap(({ name, height, recent }) => {
-    const { finalized } = digests.get(name)!
-    const own = recent[height - finalized.height]
+  return views.flatMap(view => {
+    const { finalized } = digests.get(view.name)!
+    const own = hashAt(view, finalized.height)
     const isOff = own === undefined ? finalized.height > highest + MAX_LAG_BLOCKS : own !== finalized.hash
-    return isOff ? [name] : []
+    return isOff ? [view.name] : []
   })
 }

@@ -4,8 +4,8 @@ import { shortHash } from '../../api/hash.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
-import { hasQuorum, sumOfWeights } from '../quorum.ts'
-import { belowMadeAt, CLOCK_MS } from './block-history.ts'
+import { hasQuorum, sumOfWeights, exceedsQuorum } from '../quorum.ts'
+import { belowMadeAt, CLOCK_MS, ancestorAt } from './block-history.ts'
 import type { Observations } from './observations.ts'
 import type { Weights } from './validator-sets.ts'
 import { finding, moment } from './wording.ts'
@@ -74,7 +74,6 @@ export function finalityReports({ events, rounds }: Observations): FinalityRepor
 }
 
 function conflictsOf(observations: Observations, reports: readonly FinalityReport[]): string[] {
-  const { blocks } = observations
   const byHeight = new Map<number, FinalityReport>()
   const conflicts = new Set<string>()
   // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
@@ -91,9 +90,7 @@ function conflictsOf(observations: Observations, reports: readonly FinalityRepor
   for (const [index, lower] of ladder.entries()) {
     const upper = ladder[index + 1]
     if (!upper) break
-    let ancestor: string | undefined = upper.hash
-    for (let step = upper.height; step > lower.height && ancestor !== undefined; step--)
-      ancestor = blocks.parents.get(ancestor)
+    const ancestor = ancestorAt(observations, upper, lower.height)
     if (ancestor !== undefined && ancestor !== lower.hash)
       conflicts.add(
         `${shortHash(upper.hash)} at ${upper.height} does not descend from ${shortHash(lower.hash)} at ${lower.height}: ${upper.node} and ${lower.node}, ${moment(observations, Math.max(upper.at, lower.at))}`,
@@ -179,7 +176,7 @@ function quorumOf({ connectivity, record, nodes, full, windows }: Observations):
       return !hasQuorum(weight, total, record.testnet)
     })
     return [
-      `${compiled.fault.name}: ${plural(weak.length, 'node')} without the quorum${record.testnet.finality === 'instant' ? ', more than' : ' of'} ${numerator}/${denominator}`,
+      `${compiled.fault.name}: ${plural(weak.length, 'node')} without the quorum${exceedsQuorum(record.testnet) ? ', more than' : ' of'} ${numerator}/${denominator}`,
     ]
   })
 }

@@ -1,5 +1,5 @@
 // The moment at which the network had one head, between the two rounds of samples around it.
-import { isOneHead } from '../convergence.ts'
+import { isOneHead, chainOf } from '../convergence.ts'
 import { ancestry } from './block-history.ts'
 import { heightAt } from './healing.ts'
 import type { Observations, RunRound } from './observations.ts'
@@ -30,8 +30,8 @@ export function healMoment(observations: Observations, healed: RunRound): number
   // One head in the round before counts only if that was still during the faults: otherwise it was not stable.
   let since = previous.at < faults!.to && isHealed() ? faults!.to : undefined
   for (const { node, event } of heads) {
-    const recent = ancestry(observations, event, event.height - COMPARED_BLOCKS)
-    views.set(node, { name: node, height: event.height, recent, seenAt: event.at })
+    const chain = chainOf(node, ancestry(observations, event, event.height - COMPARED_BLOCKS))
+    views.set(node, { ...chain, seenAt: event.at })
     since = isHealed() ? (since ?? event.at) : undefined
   }
   const reorgs = events('reorg').filter(

@@ -18,20 +18,20 @@ export function lagIn(observations: Observations, spans: readonly TimeSpan[], no
     const highest = highestHead(round)
     for (const { name, height, seenAt } of round.views)
       if (highest - height > (lag ?? -1) && nodes.includes(name))
-        lag = Math.max(lag ?? 0, highestUntil(observations.rounds, index, seenAt) - height)
+        lag = Math.max(lag ?? 0, observations.blocksBetween(height, highestUntil(observations.rounds, index, seenAt)))
   }
   return lag
 }
 
 /** Returns by how many blocks a lag may have been larger than `lagIn` says: the most that the chain grew between answers of a round. */
 export function hiddenLagIn(observations: Observations, spans: readonly TimeSpan[]): number {
-  const { rounds } = observations
+  const { rounds, blocksBetween } = observations
   return roundsIn(observations, spans).reduce((most, [index, round]) => {
     const [oldest, newest] = [Math.min(...round.answeredAt.values()), Math.max(...round.answeredAt.values())]
     if (newest - oldest <= MOMENT_MS) return most
     const isFresh = ({ views }: RunRound) => views.length > 0 && views.every(({ seenAt }) => seenAt >= newest)
     const later = rounds.find((other, place) => place > index && isFresh(other)) ?? rounds.at(-1)
-    return Math.max(most, Math.max(highestHead(round), highestHead(later)) - highestUntil(rounds, index, oldest))
+    return Math.max(most, blocksBetween(highestUntil(rounds, index, oldest), Math.max(highestHead(round), highestHead(later))))
   }, 0)
 }
 

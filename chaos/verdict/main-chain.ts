@@ -1,8 +1,8 @@
 // Chains that reach further back than the 64 blocks of a sample, from all parents that the record contains.
 import type { BlockRef } from '../../api/observation.ts'
-import { type HeadGroup, headGroups, type NodeChain, type SampleRound } from '../convergence.ts'
+import { type HeadGroup, headGroups, type NodeChain, type SampleRound, blocksAbove, chainOf, hashAt } from '../convergence.ts'
 import type { StatusDigest } from '../record.ts'
-import { ancestry, headOfChain } from './block-history.ts'
+import { ancestry, headOfChain, ancestorAt } from './block-history.ts'
 import type { Observations } from './observations.ts'
 
 type Parents = Pick<Observations, 'blocks'>
@@ -14,15 +14,14 @@ export function chainContains(
   { hash, height }: BlockRef,
 ): boolean | undefined {
   if (height > chain.height) return false
-  const depth = chain.height - height
-  const own = chain.recent[depth] ?? ancestry(observations, headOfChain(chain), height)[depth]
+  const own = hashAt(chain, height) ?? ancestorAt(observations, headOfChain(chain), height)
   return own === undefined ? undefined : own === hash
 }
 
 /** Groups nodes by their chain. A node that is far behind on the chain of the others is in their group. */
 export function chainGroups(observations: Parents, { views }: SampleRound): HeadGroup[] {
   const lowest = Math.min(...views.map(({ height }) => height)) - 1
-  const deepened = new Map<string, readonly string[]>()
+  const deepened = new Map<string, NodeChain>()
   // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
   const empty = views.some(({ height }) => height > 0) ? views.filter(({ height }) => height === 0) : []
   const groups = headGroups(
@@ -30,8 +29,8 @@ export function chainGroups(observations: Parents, { views }: SampleRound): Head
       .filter(view => !empty.includes(view))
       .map(view => {
         const head = headOfChain(view)
-        const recent = deepened.getOrInsertComputed(head.hash, () => ancestry(observations, head, lowest))
-        return recent.length > view.recent.length ? { ...view, recent } : view
+        const chain = deepened.getOrInsertComputed(head.hash, () => chainOf('', ancestry(observations, head, lowest)))
+        return chain.recent.length > view.recent.length ? { ...chain, name: view.name } : view
       }),
   )
   return groups.map((group, index) =>
@@ -62,7 +61,7 @@ export function answersByNode({ rounds }: Observations): ReadonlyMap<string, rea
       const { hash, height } = status.startedWith.head
       const first = {
         ...answer,
-        chain: { ...chain, height, recent: [hash] },
+        chain: { ...chain, height, recent: [hash], heights: undefined },
         status: { ...status, ...status.startedWith },
       }
       return [first, answer]
@@ -75,10 +74,10 @@ export function answersByNode({ rounds }: Observations): ReadonlyMap<string, rea
 export function containing(observations: Parents, block: BlockRef): (chain: NodeChain) => boolean | undefined {
   const known = new Map<string, boolean | undefined>()
   return chain => {
-    const seen =
-      chain.height - chain.recent.length >= block.height ? chain.recent.find(hash => known.has(hash)) : undefined
+    const above = blocksAbove(chain, block.height)
+    const seen = above >= chain.recent.length ? chain.recent.find(hash => known.has(hash)) : undefined
     const answer = seen === undefined ? chainContains(observations, chain, block) : known.get(seen)
-    for (const hash of chain.recent.slice(0, Math.max(0, chain.height - block.height))) known.set(hash, answer)
+    for (const hash of chain.recent.slice(0, Math.max(0, above))) known.set(hash, answer)
     return answer
   }
 }

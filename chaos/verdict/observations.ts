@@ -3,7 +3,7 @@
 import { type NodeEvent, type NodeEventKind, UNSEEN } from '../../api/observation.ts'
 import { compile } from '../compile.ts'
 import { Connectivity, type TimeSpan } from '../connectivity.ts'
-import { checkpointBlocks, withoutNodes } from '../convergence.ts'
+import { checkpointBlocks, withoutNodes, blocksAbove, chainOf, type NodeChain } from '../convergence.ts'
 import type { FaultAction } from '../faults/table.ts'
 import { actsOnProcesses, keepsNodesDead, keepsNodesDown, losesData } from '../faults/traits.ts'
 import { actsOnLinks, type CompiledFault, isLasting, staggerOf } from '../link-rules.ts'
@@ -61,6 +61,8 @@ export interface Observations {
   readonly blocks: BlockHistory
   /** The hashes of the chain that ends in the highest head of the last answers, by height, highest first. */
   readonly finalChain: ReadonlyMap<number, string>
+  /** Counts the blocks above one height and up to another. Heights that the final chain skips do not count. */
+  blocksBetween(low: number, high: number): number
   /** True while a fault pauses or slows the node, and for the time after it in which the node reports that its timers were late. */
   isLateByFault(node: string, at: number): boolean
   /** Times in which a node may end or stop working, because its disk fails or its files are damaged. */
@@ -128,11 +130,14 @@ export function observe(record: RunRecord): Observations {
   const stopped = new Set(down.filter(({ to }) => to >= ended).map(({ node }) => node))
   const expected = names.filter(name => !stopped.has(name) && joining.takesPart(name))
   const blocks = blockHistory(events('block'), rounds, byPeer)
+  const finalChain = lastChain(blocks, rounds)
+  const counted = chainOf('', [...finalChain].map(([height, hash]) => ({ hash, height })))
+  const blocksBetween = (low: number, high: number): number => blocksAbove(counted, low) - blocksAbove(counted, high)
   return {
     record,
     nodes,
     eras,
-    checkpointBlocks: usualCheckpointBlocks(record.testnet, rounds, injecting),
+    checkpointBlocks: usualCheckpointBlocks(record.testnet, { rounds, injecting, blocksBetween }),
     names,
     compiled,
     windows,
@@ -161,7 +166,8 @@ export function observe(record: RunRecord): Observations {
       outages,
     ),
     blocks,
-    finalChain: lastChain(blocks, rounds),
+    finalChain,
+    blocksBetween,
     events,
     deliveries: (from, to) =>
       events('block').filter(({ node, event }) => {
@@ -196,12 +202,12 @@ export function observe(record: RunRecord): Observations {
 }
 
 /** Where only the clients know their rules, the distance of finality before the faults stands for the step. */
-function usualCheckpointBlocks(testnet: TestnetFacts, rounds: readonly RunRound[], injecting: number): number {
+function usualCheckpointBlocks(testnet: TestnetFacts, { rounds, injecting, blocksBetween }: Pick<Observations, 'rounds' | 'injecting' | 'blocksBetween'>): number {
   if (testnet.finality !== 'reported' || testnet.finalityDistance !== undefined) return checkpointBlocks(testnet)
   const distancesIn = (some: readonly RunRound[]): number[] =>
     some.flatMap(({ digests }) =>
       [...digests.values()].flatMap(({ head, finalized }) =>
-        finalized.height > 0 ? [head.height - finalized.height] : [],
+        finalized.height > 0 ? [blocksBetween(finalized.height, head.height)] : [],
       ),
     )
   const calm = distancesIn(rounds.filter(({ at }) => at < injecting))
@@ -269,7 +275,7 @@ function roundsOf({ samples, testnet }: RunRecord, names: readonly string[]): Ru
       blockIntervalMs: number
     }
   >()
-  const recents = new Map<string, readonly string[]>()
+  const lists = new Map<string, Pick<NodeChain, 'recent' | 'heights'>>()
   for (const { round, at, node, status } of samples) {
     let entry = rounds.get(round)
     if (!entry) {
@@ -280,12 +286,13 @@ function roundsOf({ samples, testnet }: RunRecord, names: readonly string[]): Ru
     entry.at = Math.max(entry.at, at)
     if (!status) continue
     // The sample that listed the blocks of this head may be missing.
-    const listed = recents.get(node)
-    const recent = status.recent ?? (listed?.[0] === status.head.hash ? listed : [status.head.hash])
-    recents.set(node, recent)
+    const listed = lists.get(node)
+    const earlier = listed?.recent[0] === status.head.hash ? listed : { recent: [status.head.hash] }
+    const list = status.recent ? { recent: status.recent, ...(status.heights && { heights: status.heights }) } : earlier
+    lists.set(node, list)
     entry.digests.set(node, status)
     entry.answeredAt.set(node, at)
-    entry.views.push({ name: node, height: status.head.height, recent, seenAt: at })
+    entry.views.push({ name: node, height: status.head.height, ...list, seenAt: at })
   }
   // A node without a sample in a round counts as silent.
   for (const entry of rounds.values()) entry.silent.push(...names.filter(name => !entry.digests.has(name)))

@@ -57,7 +57,7 @@ export function checkOneHead(observations: Observations): Finding {
   const watched = last.at - faults.to
   const groups = chainGroups(observations, last)
   const memberText = (node: string, head: number): string => {
-    const behind = head - last.digests.get(node)!.head.height
+    const behind = observations.blocksBetween(last.digests.get(node)!.head.height, head)
     return behind > MAX_LAG_BLOCKS ? `${node} (${plural(behind, 'block')} behind)` : node
   }
   const evidence = [

@@ -92,7 +92,7 @@ export function phaseOf(
 }
 
 /** Returns the growth of the highest chain over all rounds in the spans. In a round without any answer it has its last known height. */
-function blockRateIn({ rounds, record }: Observations, spans: readonly TimeSpan[]): number | null {
+function blockRateIn({ rounds, record, blocksBetween }: Observations, spans: readonly TimeSpan[]): number | null {
   const firstAnswerAt = rounds.find(({ views }) => views.length > 0)?.at ?? Number.POSITIVE_INFINITY
   let [blocks, ms] = [0, 0]
   for (const { from, to } of spans) {
@@ -101,7 +101,7 @@ function blockRateIn({ rounds, record }: Observations, spans: readonly TimeSpan[
     if (!first || !last) continue
     // Nodes that were all down may come back with a shorter chain, which then grows from there.
     const back = first.views.length === 0 ? inside.find(({ silent }) => silent.length === 0) : undefined
-    blocks += heightAt(rounds, last.at) - Math.min(heightAt(rounds, first.at), back ? highestHead(back) : Infinity)
+    blocks += blocksBetween(Math.min(heightAt(rounds, first.at), back ? highestHead(back) : Infinity), heightAt(rounds, last.at))
     ms += last.at - first.at
   }
   return ms > 0 ? (Math.max(0, blocks) * record.testnet.blockIntervalMs) / ms : null
@@ -130,7 +130,7 @@ function finalizedIn(observations: Observations, spans: readonly TimeSpan[]): nu
     const earlier = rounds.filter(({ at, digests }) => at < from && digests.size > 0)
     const already = isFromInside && earlier.length > 0 ? earlier : rounds.filter(({ at }) => at <= counted[0]!.at)
     // Nodes that were wiped report less than before.
-    return [Math.max(0, highestFinalized(counted) - highestFinalized(already))]
+    return [Math.max(0, observations.blocksBetween(highestFinalized(already), highestFinalized(counted)))]
   })
   return grown.length > 0 ? grown.reduce((a, b) => a + b, 0) : null
 }
@@ -150,8 +150,8 @@ export function isOneEarlierCheckpoint(
   const { rounds, blocks, checkpointBlocks: checkpointInterval } = observations
   // The votes that finalize a checkpoint are for the next one: when that was made in the time, so were they.
   const isVotedBefore = ({ from, to }: TimeSpan): boolean => {
-    const next = highestFinalized(rounds.filter(({ at }) => at >= from && at < to)) + checkpointInterval
-    return [...blocks.known.values()].some(block => block.height === next && madeAfter(block, from) !== true)
+    const final = highestFinalized(rounds.filter(({ at }) => at >= from && at < to))
+    return [...blocks.known.values()].some(block => observations.blocksBetween(final, block.height) === checkpointInterval && madeAfter(block, from) !== true)
   }
   return (
     heights <= checkpointInterval &&

@@ -1,4 +1,5 @@
 // Validators that made no block since the faults, or none that the chain kept, and whether that can be chance.
+import { recordedHeights } from './block-history.ts'
 import type { BlockRef } from '../../api/observation.ts'
 import { hasRotation } from '../../api/promises.ts'
 import { isLasting } from '../link-rules.ts'
@@ -59,9 +60,13 @@ export function idleProducers(observations: Observations, since: number, due: nu
 /** Returns the validators that must go on producing. Where nothing is promised: those that shared the work before the faults. */
 function usualProducers({ blocks, nodes, record, injecting }: Observations): RunNode[] {
   const validators = nodes.filter(({ weight }) => weight > 0)
+  if (record.testnet.blocks === 'leader') return []
   if (record.testnet.blocks !== 'unknown') return validators
-  const calm = [...blocks.known.values()].filter(({ madeAt }) => madeAt < injecting)
-  const handedOver = calm.filter(({ maker, parent }) => maker !== (blocks.known.get(parent) ?? { maker }).maker)
+  // A block that names no producer says nothing about who shares the work.
+  const calm = [...blocks.known.values()]
+    .filter(({ madeAt, maker }) => madeAt < injecting && maker !== undefined)
+    .sort((a, b) => a.height - b.height)
+  const handedOver = calm.filter(({ maker }, index) => maker !== (calm[index - 1] ?? { maker }).maker)
   const makers = new Set(calm.map(({ maker }) => maker))
   return handedOver.length >= SHARED_BLOCKS * calm.length ? validators.filter(({ name }) => makers.has(name)) : []
 }
@@ -98,9 +103,10 @@ export function rejectedProducers(observations: Observations, since: number): Re
   const { blocks, finalChain, injecting, windows, record, expected } = observations
   if (record.testnet.attackers?.length || windows.some(({ compiled }) => isLasting(compiled))) return []
   const [[top] = [0]] = finalChain
+  const isRecorded = recordedHeights(finalChain)
   const judged = [...blocks.known.values()].filter(
     ({ madeAt, height }) =>
-      (madeAt < injecting || madeAt >= since) && height <= top - TIP_BLOCKS && finalChain.has(height),
+      (madeAt < injecting || madeAt >= since) && observations.blocksBetween(height, top) >= TIP_BLOCKS && isRecorded(height),
   )
   const isStale = ({ height, hash }: BlockRef): boolean => finalChain.get(height) !== hash
   const stale = judged.filter(isStale).length

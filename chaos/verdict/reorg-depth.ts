@@ -1,5 +1,7 @@
 // Finding: how deep the reorgs went, per node.
 
+import { type BlockRef } from '../../api/observation.ts'
+import { headOfChain, parentOf } from './block-history.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
 import type { TimeSpan } from '../connectivity.ts'
@@ -28,7 +30,7 @@ export function checkReorgDepth(observations: Observations): Finding {
       observations.hasGap(node, faults.from, ended) && !observations.after.some(({ digests }) => digests.has(node)),
   )
   // Blocks that all nodes lost in a crash were reverted too.
-  const lost = lostStretches(observations).map(({ fromHeight, toHeight }) => toHeight - fromHeight + 1)
+  const lost = lostStretches(observations).map(({ heights }) => heights.length)
   const depth = Math.max(0, ...deepest.values(), ...lost)
   // Every node of the losing side reverts the same blocks: a sum over nodes would count a transaction many times.
   const perNode = [...deepest]
@@ -90,9 +92,9 @@ function reorgsBetweenSamples(observations: Observations, { from, to }: TimeSpan
 function revertedBlocks(observations: Observations, before: NodeChain, after: NodeChain): number {
   let depth = 0
   // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
-  for (let hash = before.recent[0]; hash !== undefined && depth < before.height; depth++) {
-    if (chainContains(observations, after, { hash, height: before.height - depth }) !== false) break
-    hash = observations.blocks.parents.get(hash)
+  for (let block: BlockRef | undefined = headOfChain(before); block && block.height > 0; depth++) {
+    if (chainContains(observations, after, block) !== false) break
+    block = parentOf(observations.blocks, block)
   }
   return depth
 }

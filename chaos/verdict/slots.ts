@@ -14,8 +14,8 @@ export interface EmptySlot {
 }
 
 /** Returns how far a block is below another. Where epochs follow the clock, that is in slots, because heights fall behind. */
-export function distance({ record, blocks }: Observations, upper: BlockRef, lower: BlockRef): number {
-  const heights = upper.height - lower.height
+export function distance({ record, blocks, blocksBetween }: Observations, upper: BlockRef, lower: BlockRef): number {
+  const heights = blocksBetween(lower.height, upper.height)
   const [newer, older] = [blocks.known.get(upper.hash), blocks.known.get(lower.hash)]
   if (record.testnet.blocks !== 'duties' || !newer || !older) return heights
   return Math.max(heights, Math.round((newer.madeAt - older.madeAt) / record.testnet.blockIntervalMs))

@@ -52,7 +52,7 @@ function splitHeads(observations: Observations, healedAt: number): number {
   return since.filter((isSplit, index) => isSplit && !since[index - 1]).length
 }
 
-/** How often blocks produced since the heal reached a node late. */
+/** How often blocks produced since the heal reached a node long after another one. The time in a block may be that of its template. */
 function lateBlocks({ blocks, deliveries, began, injecting }: Observations, healedAt: number): number {
   const usualMs = quantile(
     deliveries(began, injecting).map(({ event }) => event.delayMs),
@@ -62,7 +62,8 @@ function lateBlocks({ blocks, deliveries, began, injecting }: Observations, heal
   const late = deliveries(healedAt, Number.POSITIVE_INFINITY)
     .flatMap(({ node, event }) => {
       const { madeAt, arrivals } = blocks.known.get(event.hash)!
-      return madeAt >= healedAt && arrivals.get(node)!.receivedAt - madeAt > lateMs ? [madeAt] : []
+      const firstAt = Math.min(...arrivals.values().map(({ receivedAt }) => receivedAt))
+      return madeAt >= healedAt && arrivals.get(node)!.receivedAt - firstAt > lateMs ? [madeAt] : []
     })
     .sort((a, b) => a - b)
   return late.filter((at, index) => index === 0 || at - late[index - 1]! > ONE_SPLIT_MS).length

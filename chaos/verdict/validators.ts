@@ -63,7 +63,7 @@ export function checkValidators(observations: Observations): Finding | undefined
   if (working.length === 0 && (healedAt === undefined || !namesMakers(observations, faults.to)))
     return unknown([...of(true), 'their blocks could not be followed'].join('; '), fields)
   if (working.length === 0)
-    return measured(true, { value: [...of(true), 'all produced since the faults'].join('; '), ...fields })
+    return measured(true, { value: [...of(true), testnet.blocks === 'leader' ? 'a leader produced since the faults' : 'all produced since the faults'].join('; '), ...fields })
   return measured(true, { value: of(true).join('; '), ...fields })
 }
 
@@ -147,6 +147,7 @@ function unprovenWork(observations: Observations, since: number): string[] {
     const rare = rareProposers(observations, since)
     return rare.length > 0 ? [`the observation is too short for the turns of ${listed(rare, 3)}`] : []
   }
+  if (record.testnet.blocks === 'leader') return []
   // The finding on the baseline says whether that can be chance.
   const makers = new Set(
     blocks.known.values().flatMap(({ maker, madeAt }) => (maker && madeAt >= faults!.to ? [maker] : [])),

@@ -9,10 +9,10 @@ export function planText(plan: TestnetPreview, options: { wide: boolean; columns
   const { chain, promises } = plan
   const head = [
     `Testnet ${plan.testnet}: ${plural(plan.nodes.length, 'node')}, ${plural(chain.validators, 'validator')}${promises ? '' : `, ${plural(chain.accounts, 'account')}`}`,
-    ...(twoSidesCanFinalize(chain.quorum)
+    ...(!promises && twoSidesCanFinalize(chain.quorum)
       ? [`warning: with a quorum of ${chain.quorum} the sides of a partition can finalize conflicting blocks`]
       : []),
-    `a block every ${chain.blockIntervalMs / 1_000} s, ${finalityText(plan)}, genesis ${chain.genesisTime}`,
+    `${chain.isIntervalMeasured ? 'the block interval is measured in each run' : `a block every ${chain.blockIntervalMs / 1_000} s`}, ${finalityText(plan)}, genesis ${chain.genesisTime}`,
     ...(promises
       ? [
           `promises: ${Object.entries(promises)

@@ -53,6 +53,8 @@ export interface ChainApi {
   readonly seedsChain?: boolean
   /** Whether a height may have no block. `blocks` then takes a range of any width, and may return only its first blocks. */
   readonly maySkipHeights?: true
+  /** Whether hashes and ids may have any notation. Otherwise they have 64 lowercase hex digits. */
+  readonly hasOwnNotation?: true
   /** Where this takes many requests, it calls `onAnswer` after each. */
   head(onAnswer?: () => void): Promise<ClientHead>
   /** Blocks of the main chain, lowest first, without those that the client has pruned or does not have yet. */

@@ -105,6 +105,7 @@ export function execApi({ config, connections, peerAt }: ChainApiParts, { name: 
   return {
     reportsBlocks: false,
     maySkipHeights: true,
+    hasOwnNotation: true,
     async head() {
       const answer = await read(latest.height + 1)
       const { height, hash, version, finalized, problem, chainId, stateRoot: root, validators: weights } = answer

@@ -1,6 +1,7 @@
 // Sends a node's share of `spec.load` to its client, and counts what becomes of it. What a transaction looks like is up to the
 // client's `LoadSender`.
 
+import { hashKey } from '../../api/hash.ts'
 import type { BlockRef } from '../../api/observation.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
@@ -80,7 +81,7 @@ async function keepSending(parts: ClientLoadParts, awaited: Set<string>, signal:
 
   function count(answer: Submission): void {
     metrics.get('trellis_node_transactions_received_total').inc({ source: 'load', outcome: answer.kind })
-    if (answer.kind === 'accepted') awaited.add(answer.id)
+    if (answer.kind === 'accepted') awaited.add(hashKey(answer.id))
     if (!('reason' in answer) || Date.now() - warnedAt < WARN_EVERY_MS) return
     warnedAt = Date.now()
     log.warn('the client did not take a transaction of the load', { reason: answer.reason })
@@ -129,7 +130,7 @@ async function keepCounting({ sender, recent, metrics }: ClientLoadParts, awaite
       if (!results) break
       read.add(block.hash)
       for (const { id, succeeded } of results)
-        if (awaited.delete(id))
+        if (awaited.delete(hashKey(id)))
           metrics.get('trellis_node_load_transactions_total').inc({ result: succeeded ? 'succeeded' : 'failed' })
     }
   }

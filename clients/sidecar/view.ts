@@ -34,6 +34,10 @@ export class ClientView implements NodeReader {
     this.#parts = parts
   }
 
+  get hasOwnNotation(): boolean {
+    return this.#parts.api.hasOwnNotation === true
+  }
+
   ready(): boolean {
     const { watch, problem, ports } = this.#parts
     return watch.silence === undefined && problem.text === undefined && ports.isSettled

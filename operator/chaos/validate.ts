@@ -1,8 +1,8 @@
 // Whether an experiment can run on its testnet, and the plan of its run when it can. Pure.
 
+import { longestIntervalMs } from '../../chaos/block-interval.ts'
 import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../api/status.ts'
-import { testnetDocument } from '../../api/testnet.ts'
-import { milliseconds } from '../../api/units.ts'
+import { testnetDocument, blockIntervalOf } from '../../api/testnet.ts'
 import { checkAgainst, checkNodeCount } from '../../chaos/check.ts'
 import { compile } from '../../chaos/compile.ts'
 import { checkShared } from '../../chaos/experiment/document.ts'
@@ -14,7 +14,7 @@ import { secondsText } from '../../foundation/format.ts'
 import { placements } from '../../testnet/expand.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import { whyUnfit } from '../../testnet/portable.ts'
-import { chainPromises } from '../../testnet/promises.ts'
+import { chainPromises, blockIntervalSource } from '../../testnet/promises.ts'
 import { problemLines } from '../stored-document.ts'
 import { checkStored } from '../testnet/stored-testnet.ts'
 import type { StoredTestnet, ValidTestnet } from '../testnet/world.ts'
@@ -68,10 +68,11 @@ export function whyNoMatrix(
 export function planOf(experiment: ValidExperiment, testnet: ValidTestnet, now: number): RunPlan {
   const values = experimentOn(documentOf(experiment), testnetDocument(testnet))
   const compiled = compile(values, placements(testnetDocument(testnet)))
-  const { blockInterval, finality } = testnet.spec.chain
-  const { checkpointInterval } = finality
-  const pace = { ...chainPromises(testnet), blockIntervalMs: milliseconds(blockInterval), checkpointInterval }
-  const length = longestRun(values, compiled, pace)
+  const { checkpointInterval } = testnet.spec.chain.finality
+  const pace = { ...chainPromises(testnet), blockIntervalMs: blockIntervalOf(testnet.spec), checkpointInterval }
+  const interval = { ...pace, blockIntervalFrom: blockIntervalSource(testnet) }
+  const slowest = { ...pace, blockIntervalMs: longestIntervalMs(interval, values.steadyState.withinMs) }
+  const length = longestRun(values, compiled, slowest)
   const { restMs } = runLength(values, compiled, pace)
   const latest = latestStarts(compiled, pace)
   const spec = JSON.stringify(testnet.spec)

@@ -1,8 +1,8 @@
 // Assesses what was observed: the state of each group's pods, and of the chain by the nodes' answers.
+import { blockIntervalOf } from '../../api/testnet.ts'
 import { isHonest } from '../../api/attack.ts'
 import type { JoinTime } from '../../api/join-time.ts'
 import { isTwin } from '../../api/roles.ts'
-import { milliseconds } from '../../api/units.ts'
 import { groupObject, podName } from '../build/names.ts'
 import { TEMPLATE_ANNOTATION } from '../build/revision.ts'
 import { isForeign } from '../runtime/owner.ts'
@@ -31,7 +31,7 @@ export function assess(world: TestnetWorld, { groups, owner }: Blueprint, now: n
   const { testnet, stored, pods, rounds } = world
   const { name } = testnet.metadata
   const { spec } = testnet
-  const blockIntervalMs = milliseconds(spec.chain.blockInterval)
+  const blockIntervalMs = blockIntervalOf(spec)
   const readyPods = new Set(pods.filter(isReady).map(({ metadata }) => metadata.name))
   const awaited = awaitedGroups(world, now)
   const expected = ({ name, nodes }: Blueprint['groups'][number]) => (spec.suspend || awaited.has(name) ? [] : nodes)

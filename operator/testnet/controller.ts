@@ -1,7 +1,7 @@
 // The Testnet controller: observe, plan, apply, report. It is level-based: a key is only a name, and each reconciliation
 // plans from the present state.
 
-import { milliseconds } from '../../api/units.ts'
+import { blockIntervalOf } from '../../api/testnet.ts'
 import { ports } from '../build/names.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import type { OperatorConfig } from '../config.ts'
@@ -140,7 +140,7 @@ export class TestnetController {
     )
     const { status } = testnet
     const converged = status?.conditions?.some(({ type, status }) => type === 'Converged' && status === 'True') ?? false
-    const blockIntervalMs = milliseconds(testnet.spec.chain.blockInterval)
+    const blockIntervalMs = blockIntervalOf(testnet.spec)
     const of = { blockIntervalMs, nodes: targets.length }
     const { pollTimes } = this.#parts
     return {

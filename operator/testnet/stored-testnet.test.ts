@@ -40,7 +40,7 @@ test('the number of problems is limited', () => {
 test('defaults are filled in, and a generation is checked once', () => {
   const checks = new StoredTestnets()
   const first = checks.check(stored(good)).valid!
-  expect(first.spec.chain.blockInterval).toBe('1s')
+  expect(first.spec.chain.maxBlockBytes).toBe('1MiB')
   const again = checks.check({ ...stored({ ...good }), status: { observedGeneration: 1 } }).valid!
   expect(again.spec).toBe(first.spec)
   expect(again.status).toEqual({ observedGeneration: 1 })

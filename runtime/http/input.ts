@@ -1,4 +1,5 @@
 // Parses paths and query strings. Every error names the field at fault.
+import { MAX_HASH_CHARS } from '../../api/hash.ts'
 import type { Request } from 'express'
 import { HttpError } from './errors.ts'
 
@@ -11,20 +12,20 @@ export function hexParameter(request: Request, name: string): string {
   return value
 }
 
-/** A path parameter of at most 253 characters. @throws HttpError */
-export function parameter(request: Request, name: string): string {
+/** A path parameter of at most so many characters. @throws HttpError */
+export function parameter(request: Request, name: string, maxChars = 253): string {
   const value = request.params[name]
-  if (typeof value !== 'string' || value.length === 0 || value.length > 253) {
-    throw new HttpError('bad-request', `${name}: expected 1 to 253 characters`, name)
+  if (typeof value !== 'string' || value.length === 0 || value.length > maxChars) {
+    throw new HttpError('bad-request', `${name}: expected 1 to ${maxChars} characters`, name)
   }
   return value
 }
 
 /** A block's hash, or its height as a number. @throws HttpError */
-export function hashOrHeight(request: Request, name: string): string | number {
-  const value = parameter(request, name)
-  if (hex32.test(value)) return value
+export function hashOrHeight(request: Request, name: string, isAnyNotation = false): string | number {
+  const value = parameter(request, name, MAX_HASH_CHARS)
   if (/^\d{1,15}$/.test(value)) return Number(value)
+  if (isAnyNotation || hex32.test(value)) return value
   throw new HttpError('bad-request', `${name}: expected a height or a hash of 64 lowercase hex digits`, name)
 }
 

@@ -1,11 +1,12 @@
 // The public server: health, status, metrics, the read API, transaction submission and events.
+import { MAX_HASH_CHARS } from '../../api/hash.ts'
 import express, { type Express, type Request, type RequestHandler } from 'express'
 import type { Registry } from 'prom-client'
 import type { NodeUsage } from '../../api/observation.ts'
 import { type ListenOptions, listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { errorHandler, HttpError, onlyMethods, unknownRoute } from './errors.ts'
 import { type EventStreamOptions, eventStream } from './event-stream.ts'
-import { hashOrHeight, hexParameter, integerQuery, onlyQuery } from './input.ts'
+import { hashOrHeight, hexParameter, integerQuery, onlyQuery, parameter } from './input.ts'
 import type { NodeReader } from './view.ts'
 
 /** Blocks of one answer. */
@@ -79,7 +80,7 @@ function publicApp({ view, sync, usage, metrics, events, onDefect }: PublicOptio
     response.json({ blocks: await view.blocks(from, limit) })
   })
   getJson('/v1/blocks/:block', async request => {
-    const id = hashOrHeight(request, 'block')
+    const id = hashOrHeight(request, 'block', view.hasOwnNotation)
     return found(await view.block(id), `this node does not have block ${id}`)
   })
   getJson('/v1/accounts/:address', async request => {
@@ -87,7 +88,7 @@ function publicApp({ view, sync, usage, metrics, events, onDefect }: PublicOptio
     return found(await view.account(address), `no account ${address} in the head's state`)
   })
   getJson('/v1/transactions/:id', async request => {
-    const id = hexParameter(request, 'id')
+    const id = view.hasOwnNotation ? parameter(request, 'id', MAX_HASH_CHARS) : hexParameter(request, 'id')
     return found(await view.transaction(id), `this node does not know transaction ${id}`)
   })
   if (sync) get('/v1/sync/:method/:request', sync)

@@ -67,6 +67,8 @@ export type Submission =
 
 /** What the public server reads. */
 export interface NodeReader {
+  /** True when hashes and ids are in the notation of a client, and not 64 lowercase hex digits. */
+  readonly hasOwnNotation?: boolean
   /** Able to serve: the store is open, the stack listens. */
   ready(): boolean
   /** Why the store has failed; undefined while it works. The node opens it again by itself when it can. */

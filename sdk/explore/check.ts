@@ -1,5 +1,6 @@
 // Checks a candidate as `trellis plan` would, and gives a drawn one the time limits that its faults call for.
 
+import { longestIntervalMs } from '../../chaos/block-interval.ts'
 import { testnetKind } from '../../api/check/testnet.ts'
 import type { RuleViolation } from '../../api/errors.ts'
 import { checkPlain } from '../../api/parse.ts'
@@ -124,7 +125,7 @@ export function withPromisedLimits(planned: PlannedCandidate, given: Partial<Wri
     neededMs({}),
     neededMs({ faults: [silence] }),
     USUAL_HEAL_MS + Math.min(spanMs, USUAL_HEAL_MS),
-    HEAL_BLOCKS * facts.blockIntervalMs,
+    HEAL_BLOCKS * longestIntervalMs(facts, USUAL_STEADY_MS),
   )
   const steadyMs = usualSteadyMs(facts)
   const inFives = (ms: number, mostMs: number): string => tenthsText(Math.min(mostMs, Math.ceil(ms / 5_000) * 5_000))

@@ -21,6 +21,8 @@ export interface TestnetPreview {
   readonly testnet: string
   readonly chain: {
     readonly blockIntervalMs: number
+    /** Present when the file has no interval, so that `blockIntervalMs` is only the default. */
+    readonly isIntervalMeasured?: true
     readonly finality: FinalityKind
     readonly checkpointInterval: number
     readonly quorum: string
@@ -38,7 +40,7 @@ export interface TestnetPreview {
 }
 
 export function previewTestnet(
-  { name, protocol, promises, genesis, nodes, links }: ExpandedTestnet,
+  { name, protocol, promises, blockIntervalFrom, genesis, nodes, links }: ExpandedTestnet,
   addresses: ReadonlyMap<string, NodeAddress>,
 ): TestnetPreview {
   const used = [...new Set(nodes.map(node => node.region))]
@@ -48,6 +50,7 @@ export function previewTestnet(
     testnet: name,
     chain: {
       blockIntervalMs: genesis.blockIntervalMs,
+      ...(blockIntervalFrom === 'measurement' && { isIntervalMeasured: true }),
       finality: promises.finality,
       checkpointInterval: genesis.checkpointInterval,
       quorum: `${genesis.quorum.numerator}/${genesis.quorum.denominator}`,

@@ -3,8 +3,8 @@
 import type { BlockRef } from '../../../api/observation.ts'
 import type { Finding } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
-import { commonHeight } from '../../convergence.ts'
-import { ancestry } from '../block-history.ts'
+import { commonHeight, hashAt, heightBelow } from '../../convergence.ts'
+import { ancestry, recordedHeights } from '../block-history.ts'
 import { DEEP_FORK_BLOCKS } from '../healing.ts'
 import { mayHaveLostWrites } from '../impairments.ts'
 import { answersByNode, type ChainAnswer, chainContains, containing } from '../main-chain.ts'
@@ -24,6 +24,8 @@ const NEWEST_BLOCKS = 5
 export interface LostStretch {
   readonly fromHeight: number
   readonly toHeight: number
+  /** The height of each block. */
+  readonly heights: readonly number[]
   /** When the last node was seen with them; after a reorg, when all were. */
   readonly at: number
   /** The nodes that had them. */
@@ -46,13 +48,13 @@ export function checkDurability(observations: Observations): Finding {
     if (!owesOnlyFinal(stretch)) return Number.POSITIVE_INFINITY
     return isUnpromised ? storedBefore(observations) : highestFinalized(rounds.filter(({ at }) => at <= stretch.at))
   }
-  const counts = stretches.map(stretch =>
-    Math.max(0, Math.min(stretch.toHeight, promisedUpTo(stretch)) - stretch.fromHeight + 1),
-  )
+  const counts = stretches.map(stretch => {
+ const upTo = promisedUpTo(stretch)
+ return stretch.heights.filter(height => height <= upTo).length })
   const lost = counts.reduce((sum, count) => sum + count, 0)
   const evidence = stretches.map(
-    ({ fromHeight, toHeight, at }) =>
-      `${plural(toHeight - fromHeight + 1, 'block')} gone from every node: heights ${fromHeight} to ${toHeight}, last seen ${moment(observations, at)}`,
+    ({ fromHeight, toHeight, heights, at }) =>
+      `${plural(heights.length, 'block')} gone from every node: heights ${fromHeight} to ${toHeight}, last seen ${moment(observations, at)}`,
   )
   const value = evidence[0] ?? 'no block that the nodes had agreed on was lost'
   const fields = { limit, figures: { lostBlocks: lost }, evidence: evidence.slice(1) }
@@ -78,7 +80,7 @@ function mayBeUnsynced(observations: Observations, { nodes, at }: LostStretch): 
 /** Returns the height up to which the nodes had stored their chain before the run, whose faults take only later writes. */
 function storedBefore({ rounds: [first], began }: Observations): number {
   // After a takeover the first round is a later one.
-  return first && first.at <= began + FIRST_ROUND_MS ? commonHeight(first) - NEWEST_BLOCKS : 0
+  return first?.views[0] && first.at <= began + FIRST_ROUND_MS ? heightBelow(first.views[0], commonHeight(first), NEWEST_BLOCKS) : 0
 }
 
 /** Returns the stretches of agreed blocks that are gone, earliest first. */
@@ -97,15 +99,17 @@ function abandoned(observations: Observations): LostStretch[] {
   // An attacker is not sampled, so it may have had a branch of its own by then.
   if (!agreed || record.testnet.attackers?.length) return []
   const [first, last] = [agreed.views[0]!, rounds.findLast(({ views }) => views.length > 0)!]
+  const isRecorded = recordedHeights(finalChain)
   const isLeft = (height: number): boolean => {
-    const hash = first.recent[first.height - height]
-    if (hash === undefined || height === 0 || !finalChain.has(height)) return false
+    const hash = hashAt(first, height)
+    if (hash === undefined || height === 0 || !isRecorded(height)) return false
     return last.views.every(view => chainContains(observations, view, { hash, height }) === false)
   }
   const toHeight = commonHeight(agreed)
-  let depth = 0
-  while (isLeft(toHeight - depth)) depth++
-  return depth >= DEEP_FORK_BLOCKS ? [{ fromHeight: toHeight - depth + 1, toHeight, at: agreed.at, nodes }] : []
+  const heights: number[] = []
+  for (let height = toHeight; isLeft(height); height = heightBelow(first, height, 1)) heights.push(height)
+  const fromHeight = heights.at(-1)!
+  return heights.length >= DEEP_FORK_BLOCKS ? [{ fromHeight, toHeight, heights, at: agreed.at, nodes }] : []
 }
 
 function hasEndedProcess({ rounds, names, stopped }: Observations): boolean {
@@ -126,30 +130,31 @@ function lostInCrashes(observations: Observations): LostStretch[] {
   for (const round of rounds) {
     const height = 2 * round.views.length >= names.length ? commonHeight(round) : -1
     const [view] = round.views
-    const hash = view?.recent[view.height - height]
+    const hash = view && hashAt(view, height)
     if (hash !== undefined && final.get(height) !== hash) tips.getOrInsert(hash, { hash, height, at: round.at })
   }
-  const forks = new Map<string, { readonly root: BlockRef; toHeight: number }>()
+  const forks = new Map<string, { readonly root: BlockRef; readonly heights: readonly number[] }>()
+  const isRecorded = recordedHeights(final)
   for (const tip of tips.values()) {
-    const branch = ancestry(observations, tip, 1).map((hash, depth) => ({ hash, height: tip.height - depth }))
+    const branch = ancestry(observations, tip, 1).filter(({ height }) => height > 0)
     // Only another block at the same height, or a younger one below it, proves that the chain has left a branch.
     const root = branch.findLast(({ hash, height }) =>
-      final.has(height) ? final.get(height) !== hash : height > finalHeight && tip.at < finalMadeAt,
+      isRecorded(height) ? final.get(height) !== hash : height > finalHeight && tip.at < finalMadeAt,
     )
     if (!root) continue
-    const fork = forks.getOrInsert(root.hash, { root, toHeight: tip.height })
-    fork.toHeight = Math.max(fork.toHeight, tip.height)
+    const heights = branch.slice(0, branch.indexOf(root) + 1).map(({ height }) => height)
+    if (heights.length > (forks.get(root.hash)?.heights.length ?? 0)) forks.set(root.hash, { root, heights })
   }
   const answers = forks.size > 0 ? [...answersByNode(observations)] : []
-  return [...forks.values()].flatMap(({ root, toHeight }) => {
-    const replacement = observations.blocks.known.get(final.get(root.height) ?? '')
+  return [...forks.values()].flatMap(({ root, heights }) => {
+    const replacement = observations.blocks.known.get([...final].findLast(([height]) => height >= root.height)?.[1] ?? '')
     const ends = answers.flatMap(([node, own]) => endWith(observations, node, own, root) ?? [])
     // A node may also have left the branch for a longer one as soon as it had started again.
     const isForgotten = ends.some(
       ({ node, how }) => how === 'shrank' || (how === 'restarted' && node === replacement?.maker),
     )
     const at = Math.max(...ends.map(end => end.at))
-    const stretch = { fromHeight: root.height, toHeight, at, nodes: ends.map(({ node }) => node) }
+    const stretch = { fromHeight: root.height, toHeight: heights[0]!, heights, at, nodes: ends.map(({ node }) => node) }
     return isForgotten && ends.every(({ how }) => how !== 'kept') ? [stretch] : []
   })
 }

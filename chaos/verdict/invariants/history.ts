@@ -1,9 +1,10 @@
 // Invariant: old blocks, read again after the faults, are those of the chain, and the same on all nodes.
 
+import { recordedHeights } from '../block-history.ts'
 import { shortHash } from '../../../api/hash.ts'
 import type { Finding } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
-import type { OldBlock, RunRecord } from '../../record.ts'
+import { type OldBlock, type RunRecord, HISTORY_PAGE_BLOCKS } from '../../record.ts'
 import { chainContains } from '../main-chain.ts'
 import type { Observations } from '../observations.ts'
 import { finding } from '../wording.ts'
@@ -22,13 +23,25 @@ export function checkHistory(observations: Observations): Finding {
     return readings.includes(reading) ? [] : [`${node}: a reorg reached the blocks that were read`]
   })
   const blocks = readings.reduce((sum, { blocks }) => sum + blocks.length, 0)
-  const changes = readings.flatMap(changeFinder(observations))
+  const changes = [...readings.flatMap(changeFinder(observations)), ...lostStarts(observations.record)]
   const fields = { limit, figures: { blocks, changed: changes.length }, evidence: [...changes.slice(1), ...problems] }
   if (changes[0]) return measured(false, { value: changes[0], ...fields })
   if (problems[0]) return unmeasured(problems[0], { ...fields, evidence: problems.slice(1) })
   if (blocks === 0) return unknown('no old blocks were read', { limit })
   const value = `${plural(blocks, 'old block')} read again from ${plural(readings.length, 'node')}`
   return measured(true, { value, ...fields })
+}
+
+/** Names the nodes of a chain that does not prune which lack its first blocks. Every reading asks for the first page. */
+function lostStarts({ testnet, history, historyBefore }: RunRecord): string[] {
+  const starts = [historyBefore ?? [], history].flat().flatMap(({ node, blocks: [first] }) => (first ? { node, height: first.height } : []))
+  const [oldest] = starts.toSorted((a, b) => a.height - b.height)
+  if (testnet.prunes !== false || !oldest || oldest.height > HISTORY_PAGE_BLOCKS) return []
+  return history.flatMap(({ node, blocks: [first], problem }) =>
+    first && problem === undefined && first.height > oldest.height
+      ? `${node} does not serve block ${oldest.height}, as ${oldest.node} did; the oldest that was read is ${first.height}. A chain that prunes says \`promises.prunes: true\``
+      : [],
+  )
 }
 
 /** What a block has for good, and the words for a difference. An empty text or 0 means that the client does not know it. */
@@ -88,10 +101,12 @@ function wasSettled(observations: Observations, { node, at, blocks }: Reading): 
   const top = blocks.at(-1)?.height ?? 0
   const before = rounds.findLastIndex(round => round.at <= at && round.digests.has(node))
   const own = rounds.slice(Math.max(0, before)).flatMap(({ views }) => views.filter(({ name }) => name === node))
+  const isRecorded = recordedHeights(finalChain)
   // The sample of a node can be older than the blocks that it serves.
   return own.every(view => {
-    const height = Math.min(view.height, top)
-    const hash = finalChain.get(height)
-    return hash === undefined || chainContains(observations, view, { hash, height }) !== false
+    const reached = Math.min(view.height, top)
+    if (!isRecorded(reached)) return true
+    const [height, hash] = finalChain.entries().find(([height]) => height <= reached)!
+    return chainContains(observations, view, { hash, height }) !== false
   })
 }

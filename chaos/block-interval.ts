@@ -1,0 +1,78 @@
+// Measures the mean time between blocks, and compares it with the one that the testnet's file declares. Pure.
+import { span } from '../foundation/format.ts'
+import { blocksAbove, isOneHead, type SampleRound } from './convergence.ts'
+import type { TestnetFacts } from './record.ts'
+import { poissonCeiling, poissonFloor } from './verdict/poisson.ts'
+
+/** The scatter of fewer waits for a new head says nothing. */
+export const LEAST_WAITS = 8
+/** A declared interval may be off by this factor. The judge allows for that much, and a busy machine can cause it. */
+const TOLERATED_FACTOR = 1.5
+/** Chance explains a difference less often than this. It is that small because the comparison is repeated with each block. */
+const BY_CHANCE = 1e-6
+/** The same in standard errors. These are estimated from few waits, so it takes more of them than for a normal distribution. */
+const CERTAIN_ERRORS = 7
+
+export interface MeasuredInterval {
+  readonly meanMs: number
+  /** The standard error of the mean, as a share of it. */
+  readonly error: number
+  readonly blocks: number
+  /** How often a new head was seen. Several blocks may come between two rounds. */
+  readonly waits: number
+}
+
+/**
+ * Measures the interval by when the rounds show new heads, from the first round with one head on. The times in the blocks play no part,
+ * because they may mean anything. Returns undefined before the second new head.
+ */
+export function measureInterval(
+  rounds: readonly SampleRound[],
+  { blocks: schedule }: Pick<TestnetFacts, 'blocks'>,
+): MeasuredInterval | undefined {
+  const start = rounds.findIndex(isOneHead)
+  const heads: { readonly at: number; readonly blocks: number }[] = []
+  let height: number | undefined
+  for (const { views } of start < 0 ? [] : rounds.slice(start)) {
+    const [lead] = views.toSorted((a, b) => b.height - a.height || a.seenAt - b.seenAt)
+    if (!lead || lead.height <= (height ?? -1)) continue
+    if (height !== undefined) heads.push({ at: lead.seenAt, blocks: blocksAbove(lead, height) })
+    height = lead.height
+  }
+  const waits = heads.slice(1).map(({ at, blocks }, before) => ({ ms: at - heads[before]!.at, blocks }))
+  const ms = waits.reduce((sum, wait) => sum + wait.ms, 0)
+  const blocks = waits.reduce((sum, wait) => sum + wait.blocks, 0)
+  if (ms <= 0) return undefined
+  const meanMs = ms / blocks
+  const scatter = Math.sqrt(waits.reduce((sum, wait) => sum + (wait.ms - wait.blocks * meanMs) ** 2, 0)) / ms
+  // A few blocks of a lottery can look regular by chance.
+  const isRandom = schedule === 'lottery' || waits.length < LEAST_WAITS
+  return { meanMs, error: isRandom ? 1 / Math.sqrt(blocks) : scatter, blocks, waits: waits.length }
+}
+
+/** Whether the measurement is too far from the declared interval, which may still be chance. */
+export const isFarFrom = ({ meanMs }: MeasuredInterval, declaredMs: number): boolean =>
+  Math.max(meanMs / declaredMs, declaredMs / meanMs) > TOLERATED_FACTOR
+
+/** Returns how the chain contradicts the declared interval, with the fix; undefined when it does not, or chance explains it. */
+export function contradictionOf(measured: MeasuredInterval, declaredMs: number): string | undefined {
+  const { meanMs, error, blocks, waits } = measured
+  if (!isFarFrom(measured, declaredMs) || waits < LEAST_WAITS) return undefined
+  const due = (blocks * meanMs) / declaredMs
+  const isCertain =
+    blocks < poissonFloor(due, BY_CHANCE) ||
+    blocks > poissonCeiling(due, BY_CHANCE) ||
+    Math.abs(Math.log(meanMs / declaredMs)) > CERTAIN_ERRORS * error
+  if (!isCertain) return undefined
+  return `spec.chain.blockInterval is ${span(declaredMs)}, but the chain made a block every ${span(meanMs)} (${blocks} blocks in ${span(blocks * meanMs)}): write \`blockInterval: ${Math.round(Number(meanMs.toPrecision(2)))}ms\`, or leave it out and Trellis measures it`
+}
+
+/** Returns the longest interval that a run may have to work with, where it has this time for its steady state. */
+export const longestIntervalMs = (
+  { blockIntervalMs, blockIntervalFrom }: Pick<TestnetFacts, 'blockIntervalMs' | 'blockIntervalFrom'>,
+  steadyMs: number,
+): number => (blockIntervalFrom === 'measurement' ? Math.max(blockIntervalMs, steadyMs / LEAST_WAITS) : blockIntervalMs)
+
+/** Returns the upper end of what a measured interval may be, which is three standard errors above it. Other intervals are exact. */
+export const longestMeasuredMs = ({ blockIntervalMs, blockIntervalError = 0 }: TestnetFacts): number =>
+  blockIntervalMs * Math.exp(3 * blockIntervalError)
