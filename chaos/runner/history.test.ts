@@ -34,3 +34,24 @@ test.each<[string, (height: number) => boolean, boolean, number, string | undefi
   const reading = await readOldBlocks({ blocks }, 100, new AbortController().signal)
   expect([reading.blocks.length, reading.problem]).toEqual([count, problem])
 })
+
+/** Serves the blocks of a chain that skips every fifth height. */
+const withGaps = (has: (height: number) => boolean) => ({
+  blocks: async (from: number, limit: number) =>
+    Array.from({ length: limit }, (_, index) => from + index)
+      .filter(height => height % 5 > 0 && has(height))
+      .map(height => ({ height, hash: `${height}`, parent: `${height - (height % 5 === 1 ? 2 : 1)}` })),
+})
+
+test.each<[string, (height: number) => boolean, string | undefined]>([
+  ['all blocks', () => true, undefined],
+  ['all but one beside a gap', height => height !== 46, 'it does not serve the parent of its block 47'],
+])('tells a gap from a missing block at a node that serves %s', async (_, has, problem) => {
+  expect((await readOldBlocks(withGaps(has), 99, new AbortController().signal)).problem).toBe(problem)
+})
+
+test('an error for the oldest blocks is not taken for pruning where the chain does not prune', async () => {
+  const { blocks } = withGaps(() => true)
+  const client = { blocks: (from: number, limit: number) => (from === 1 ? Promise.reject(new Error('busy')) : blocks(from, limit)) }
+  expect((await readOldBlocks(client, 99, new AbortController().signal, { prunes: false })).problem).toBe('busy')
+})

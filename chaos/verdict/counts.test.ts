@@ -83,6 +83,12 @@ describe('canaries', () => {
     ],
     ['one refused', true, '3 of 3 included, 0 in the pool, 0 lost, 0 duplicated; 1 more refused', fate('refused')],
     ['doubled', false, '1 duplicated', fate('doubled')],
+    [
+      'doubled where the chain allows that',
+      true,
+      '1 duplicated',
+      all(fate('doubled'), run => void Object.assign(run.testnet, { repeatsTransactions: true })),
+    ],
     ['unclear', null, '1 unclear', fate('unknown')],
     [
       'all refused',

@@ -31,7 +31,7 @@ const EXEC_CLIENT = `      client:
           # validators, and {validator.key} the key of this one. A word that begins with ./ is a path relative to this file.
           command: [./mychaind, --home, '{home}', --genesis, '{genesis}', --key, '{validator.key}',
             --listen, '{host}:{port.p2p}', --api, '{host}:{port.api}', --peers, '{peers}']
-          # Write this script. It prints the head, and the main chain from height {from} on. Hashes have 64 hex digits:
+          # Write this script. It prints the head, and the main chain from height {from} on. A hash may be any text:
           #   { "height": 12, "hash": "...", "blocks": [{ "height": 12, "hash": "...", "parent": "...", "time": 1767225600000 }] }
           # If your program serves the Beacon API, write \`api: beacon\` instead.
           status: [./status.sh, '{host}:{port.api}', '{from}']
@@ -55,8 +55,8 @@ ${client === 'exec' ? EXEC_CLIENT : presetClient(client)}`
 
 const chainLines = (client: Exclude<StarterClient, PresetFile>): string => `  chain:
     ${client === 'trellis' ? 'protocol: trellis' : chainFieldOf(client)}
-    # The mean time between blocks${client === 'exec' ? ' that your chain has' : ''}.
-    blockInterval: ${client === 'btcd' ? '2s' : '1s'}`
+    # The mean time between blocks${client === 'exec' ? '. Without it, each run measures it' : ''}.
+    ${client === 'exec' ? '# ' : ''}blockInterval: ${client === 'btcd' ? '2s' : '1s'}`
 
 /** Returns the text of the testnet's file. */
 export function renderStarterTestnet(client: StarterClient): string {

@@ -1,3 +1,4 @@
+import { ContractError } from './contract-error.ts'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { UNSEEN } from '../../api/observation.ts'
 import { ClientWatch, type ClientWatchParts } from './client-watch.ts'
@@ -215,4 +216,74 @@ test.each([
   await moveTo(named('a', 3))
   Object.assign(client, { chain: ['a1', 'b2', 'b3', 'b4', 'b5'], stale: stale.split(' ') })
   expect(await pollUntil(() => watch.silence)).toContain(reason)
+})
+
+/** A client whose blocks are named after their branch and their height, such as `a12`, and have no time. */
+async function watchedWithGaps(first: string) {
+  const client = { chain: first, now: 10_000, error: undefined as Error | undefined }
+  const seen = { blocks: [] as string[], times: [] as number[], reorgs: [] as object[], skipped: [] as number[] }
+  const blocks = () =>
+    client.chain
+      .split(' ')
+      .map((hash, index, all) => ({ hash, height: Number(hash.slice(1)), parent: all[index - 1], transactionCount: 0 }))
+  const api = {
+    maySkipHeights: true,
+    start: async () => {},
+    head: () => (client.error ? Promise.reject(client.error) : blocks().at(-1)),
+    blocks: async (from: number, to: number) => blocks().filter(({ height }) => height >= from && height <= to),
+    peers: async () => [],
+    pool: async () => ({ count: 0, bytes: 0 }),
+  }
+  const observer = {
+    head: (_: unknown, change: { reverted: string[] }) => change.reverted.length > 0 && seen.reorgs.push(change),
+    block: ({ hash, timestamp }: { hash: string; timestamp: number }) => {
+      seen.blocks.push(hash)
+      seen.times.push(timestamp)
+    },
+    skipped: (height: number) => seen.skipped.push(height),
+  }
+  const parts = { api, observer, now: () => client.now, connections: () => [] }
+  const watch = new ClientWatch(parts as unknown as ClientWatchParts)
+  onTestFinished(() => watch.stop())
+  const pollUntil = (isDone: () => unknown) =>
+    vi.waitUntil(() => isDone() || watch.pollNow(), { timeout: 5_000, interval: 1 })
+  const moveTo = async (chain: string): Promise<void> => {
+    client.chain = chain
+    await pollUntil(() => watch.head?.hash === chain.split(' ').at(-1))
+  }
+  await watch.start()
+  await pollUntil(() => watch.hasAnswered)
+  return { client, seen, watch, moveTo, pollUntil }
+}
+
+test('heights may have gaps, and a block without a time is dated by the poll that still lacked it', async () => {
+  const { client, seen, watch, moveTo } = await watchedWithGaps('a1 a3')
+  client.now += 900
+  await moveTo('a1 a3 a4 a9 a300')
+  expect(seen).toEqual({ blocks: ['a4', 'a9', 'a300'], times: [10_000, 10_000, 10_000], reorgs: [], skipped: [] })
+  expect(watch.recent.map(({ height }) => height)).toEqual([300, 9, 4, 3, 1])
+})
+
+test.each(['a1 a3 b6 b12', 'a1 a3 b12', 'a1 a3 b4', 'a1 a3 b5 b9 b10'])(
+  'a reorg from "a1 a3 a5 a9" to "%s" is two blocks deep',
+  async chain => {
+    const { seen, watch, moveTo } = await watchedWithGaps('a1 a3 a5 a9')
+    await moveTo(chain)
+    expect(seen.reorgs).toMatchObject([{ reverted: ['a9', 'a5'], ancestor: { hash: 'a3' }, fromHeight: 9 }])
+    expect(watch.recent.map(({ hash }) => hash).reverse()).toEqual(chain.split(' '))
+  },
+)
+
+test('a mistake in the answers is told from a client that does not answer, and makes the node unable when it lasts', async () => {
+  const { client, watch, pollUntil } = await watchedWithGaps('a1')
+  const failWith = async (error: Error): Promise<void> => {
+    Object.assign(client, { error, now: client.now + 5_000 })
+    await pollUntil(() => watch.silence === error.message)
+  }
+  await failWith(new Error('connection refused'))
+  expect(watch.mistake).toBeUndefined()
+  await failWith(new ContractError('a misspelt field', 'finalised'))
+  expect([watch.mistake?.field, watch.lastingMistake]).toEqual(['finalised', undefined])
+  client.now += 5_000
+  expect(watch.lastingMistake).toBe('a misspelt field')
 })

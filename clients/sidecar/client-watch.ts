@@ -344,7 +344,9 @@ export class ClientWatch {
 
   /** Returns the block at a height, or where that may be a gap, the next one up to `to`. */
   async #firstFrom(height: number, to: number): Promise<ClientBlock | undefined> {
-    return (await this.#batch(height, this.#parts.api.maySkipHeights ? to : height))[0]
+    // Usually there is one, and a range may cost a request for each height.
+    const [block] = await this.#batch(height, height)
+    return block ?? (this.#parts.api.maySkipHeights && to > height ? (await this.#batch(height + 1, to))[0] : undefined)
   }
 
   /** Whether the client's chain of this height is known to lack a block. One that it has pruned counts as kept. */

@@ -4,7 +4,9 @@ import type { Chance } from '../../foundation/chance.ts'
 import type { Story } from './simulation.ts'
 import { validatorKeyOf } from './testnet.ts'
 
-const { trellis, bitcoin, cometbft, exec } = promisesOfProtocol
+const { trellis, bitcoin, cometbft } = promisesOfProtocol
+/** Some nodes of the stories prune. */
+const exec = { ...promisesOfProtocol.exec, prunes: true }
 
 /** Named after how blocks come and how they become final. */
 export const chains = {

@@ -88,7 +88,7 @@ export function testnetOf(
     kind: 'Testnet',
     metadata: { name: 'mutant' },
     spec: {
-      chain: { protocol: 'exec', blockInterval: '300ms', promises: promises[style] },
+      chain: { protocol: 'exec', blockInterval: '300ms', promises: { ...promises[style], prunes: prunes === true || bug === 'prunes-too-much' } },
       ...(!isDirect && { chaos: { kernel: false } }),
       groups: [
         { name: 'miner', role: 'miner', count: NODES, client },

@@ -412,6 +412,13 @@ describe('history does not change', () => {
     ],
     ['a node that has pruned', true, '35 old blocks', run => void run.history[0]!.blocks.splice(0, 5)],
     [
+      'the same on a chain that does not prune',
+      false,
+      'a does not serve block 1, as b did',
+      all(promises({ prunes: false }), run => void run.history[0]!.blocks.splice(0, 5)),
+    ],
+    ['all of them on such a chain', true, '40 old blocks', promises({ prunes: false })],
+    [
       'a node that refuses',
       null,
       'a: busy',
