@@ -34,7 +34,7 @@ export function heightAtDepth({ height, heights }: NodeChain, depth: number): nu
 
 /** Counts the blocks of a chain above a height; negative above its head. Below the listed blocks, gaps are taken to be as frequent as among them. */
 export function blocksAbove({ height: top, heights }: NodeChain, height: number): number {
-  if (!heights || height >= top) return top - height
+  if (!heights || heights.length < 2 || height >= top) return top - height
   const lowest = heights.at(-1)!
   if (height < lowest) return Math.ceil(((top - height) * (heights.length - 1)) / (top - lowest))
   let [above, atOrBelow] = [0, heights.length - 1]
@@ -152,12 +152,14 @@ export function nodesBehind({ views, blockIntervalMs }: Pick<SampleRound, 'views
 export function commonHeight({ views }: SampleRound): number {
   const [first] = views
   if (!first) return -1
-  for (let depth = blocksAbove(first, Math.min(...views.map(view => view.height))); ; depth++) {
+  const lowestHead = Math.min(...views.map(view => view.height))
+  for (let depth = blocksAbove(first, lowestHead); depth < first.recent.length; depth++) {
     const height = heightAtDepth(first, depth)
     const blocks = new Set(views.map(view => hashAt(view, height)))
     if (height < 0 || blocks.has(undefined)) return -1
     if (blocks.size === 1) return height
   }
+  return -1
 }
 
 /** Returns the height of the highest head in a round; 0 without answers. */

@@ -21,7 +21,8 @@ function outcomeOf(record: RunRecord) {
   return {
     result,
     findings: findings.map(({ id, passed, figures: { deepestBlocks, lostBlocks } }) => ({ id, passed, deepestBlocks, lostBlocks })),
-    phases: phases.map(({ blockRate, lag, finalized, finalityLag }) => ({ blockRate, lag, finalized, finalityLag })),
+    // The steady state begins at the genesis, whose height no block tells.
+    phases: phases.slice(1).map(({ blockRate, lag, finalized, finalityLag }) => ({ blockRate, lag, finalized, finalityLag })),
   }
 }
 
