@@ -14,7 +14,7 @@ import { client, executionClients, type Protocol, protocols } from './protocols.
 import { roleNames } from './roles.ts'
 import { discovery, gossipsub, limitsSchema, nodeNetwork, nodeSettings } from './settings.ts'
 import { casper, kademlia, type StackName, stacks } from './stacks.ts'
-import { bytes, duration, fraction, percent, rate, milliseconds } from './units.ts'
+import { bytes, duration, fraction, milliseconds, percent, rate } from './units.ts'
 
 export const MAX_GROUPS = 64
 export const MAX_NODES = 5_000
@@ -396,8 +396,11 @@ export const testnetDocument = (stored: { metadata: { name: string }; spec: Test
 })
 
 /** Returns the declared block interval in milliseconds, or else the default. */
-export const blockIntervalOf = ({ chain }: { readonly chain: { readonly blockInterval?: string | undefined } }): number =>
-  milliseconds(chain.blockInterval ?? '1s')
+export const blockIntervalOf = ({
+  chain,
+}: {
+  readonly chain: { readonly blockInterval?: string | undefined }
+}): number => milliseconds(chain.blockInterval ?? '1s')
 
 export const protocolOf = ({ chain }: Pick<Testnet['spec'], 'chain'>): Protocol => chain.protocol ?? 'trellis'
 

@@ -54,14 +54,17 @@ test('a chain that skips every fifth second does not', () => {
   expect(firstContradiction(rounds, 'unknown', 1_000)).toBeUndefined()
 })
 
-test.each(['lottery', 'unknown'] as const)('chance contradicts nothing, and adds no debt, with `blocks: %s`', blocks => {
-  const runs = Array.from({ length: 300 }, (_, seed) => {
-    const [chance, meanMs] = [new Chance(`${seed}`), [300, 1_000, 3_000][seed % 3]!]
-    const rounds = roundsOf(lottery(meanMs, chance), chance)
-    const { meanMs: blockIntervalMs, error: blockIntervalError } = measureInterval(rounds, { blocks })!
-    const longestMs = longestMeasuredMs({ blockIntervalMs, blockIntervalError })
-    // The judge expects four fifths of the rate.
-    return { text: firstContradiction(rounds, blocks, meanMs), isTooShort: longestMs < 0.8 * meanMs }
-  })
-  expect(runs.filter(({ text, isTooShort }) => text || isTooShort)).toEqual([])
-})
+test.each(['lottery', 'unknown'] as const)(
+  'chance contradicts nothing, and adds no debt, with `blocks: %s`',
+  blocks => {
+    const runs = Array.from({ length: 300 }, (_, seed) => {
+      const [chance, meanMs] = [new Chance(`${seed}`), [300, 1_000, 3_000][seed % 3]!]
+      const rounds = roundsOf(lottery(meanMs, chance), chance)
+      const { meanMs: blockIntervalMs, error: blockIntervalError } = measureInterval(rounds, { blocks })!
+      const longestMs = longestMeasuredMs({ blockIntervalMs, blockIntervalError })
+      // The judge expects four fifths of the rate.
+      return { text: firstContradiction(rounds, blocks, meanMs), isTooShort: longestMs < 0.8 * meanMs }
+    })
+    expect(runs.filter(({ text, isTooShort }) => text || isTooShort)).toEqual([])
+  },
+)

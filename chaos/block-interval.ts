@@ -74,5 +74,8 @@ export const longestIntervalMs = (
 ): number => (blockIntervalFrom === 'measurement' ? Math.max(blockIntervalMs, steadyMs / LEAST_WAITS) : blockIntervalMs)
 
 /** Returns the upper end of what a measured interval may be, which is three standard errors above it. Other intervals are exact. */
-export const longestMeasuredMs = ({ blockIntervalMs, blockIntervalError = 0 }: Pick<TestnetFacts, 'blockIntervalMs' | 'blockIntervalError'>): number =>
+export const longestMeasuredMs = ({
+  blockIntervalMs,
+  blockIntervalError = 0,
+}: Pick<TestnetFacts, 'blockIntervalMs' | 'blockIntervalError'>): number =>
   blockIntervalMs * Math.exp(3 * blockIntervalError)

@@ -1,7 +1,8 @@
 // Names the branches that nodes follow, for all screens and for the metric of the partition map (ADR 46). A branch has the name
 // of its first block after the fork, so observers agree without talking to each other. Pure.
-import { shortHash } from '../api/hash.ts'
+
 import type { Branch } from '../api/branch.ts'
+import { shortHash } from '../api/hash.ts'
 import { dropOldest } from '../foundation/bounded-map.ts'
 import { headGroups, type NodeChain } from './convergence.ts'
 import { ForkTree, lineageOf, type Root } from './fork-tree.ts'

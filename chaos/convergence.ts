@@ -1,5 +1,5 @@
 // Whether nodes agree, from the last blocks of each node's main chain. Shared by the runner, the verdict and the terminal.
-import { type BlockRef, type NodeStatus } from '../api/observation.ts'
+import type { BlockRef, NodeStatus } from '../api/observation.ts'
 import type { TestnetFacts } from './record.ts'
 
 export interface NodeChain {

@@ -1,5 +1,5 @@
 // The blocks that nodes have reported, as a tree whose forks are marked. chaos/branches.ts names the branches from it. Pure.
-import { type NodeChain, heightAtDepth } from './convergence.ts'
+import { heightAtDepth, type NodeChain } from './convergence.ts'
 
 /** The first block after a fork, or the oldest known block of a chain. */
 export interface Root {
@@ -62,7 +62,9 @@ export class ForkTree {
       const [hash, at] = [recent[depth]!, heightAtDepth(chain, depth)]
       // Where blocks were dropped, a fork would go unnoticed.
       const parent =
-        below?.height === heightAtDepth(chain, depth + 1) && at > below.root.forgotten && below.children.length < MAX_CHILDREN
+        below?.height === heightAtDepth(chain, depth + 1) &&
+        at > below.root.forgotten &&
+        below.children.length < MAX_CHILDREN
           ? below
           : undefined
       const block = this.#blocks.get(hash) ?? {

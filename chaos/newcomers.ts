@@ -1,7 +1,14 @@
 // Nodes that join a testnet later and synchronise from genesis. Until such a node has caught up with the chain for the first
 // time, it only has to start when it is due and to make progress.
 import { hasCome, type JoinTime } from '../api/join-time.ts'
-import { MAX_LAG_BLOCKS, type NodeChain, type SampleRound, sameChain, withoutNodes, blocksAbove } from './convergence.ts'
+import {
+  blocksAbove,
+  MAX_LAG_BLOCKS,
+  type NodeChain,
+  type SampleRound,
+  sameChain,
+  withoutNodes,
+} from './convergence.ts'
 import type { RunNode, StatusDigest } from './record.ts'
 
 /** Time in which a node must answer once it is due: a cluster may have to pull its image first. */

@@ -22,11 +22,7 @@ export const exceedsQuorum = ({ quorum, finality }: Pick<TestnetFacts, 'quorum' 
   finality === 'instant' || quorum.isMajority === true
 
 /** Whether validators of this weight can finalize blocks. */
-export function hasQuorum(
-  weight: number,
-  total: number,
-  testnet: Pick<TestnetFacts, 'quorum' | 'finality'>,
-): boolean {
+export function hasQuorum(weight: number, total: number, testnet: Pick<TestnetFacts, 'quorum' | 'finality'>): boolean {
   const { numerator, denominator } = testnet.quorum
   const [has, needed] = [weight * denominator, total * numerator]
   return total > 0 && (exceedsQuorum(testnet) ? has > needed : has >= needed)

@@ -6,14 +6,27 @@ import { clientNameOf, presetAlone } from '../api/protocols.ts'
 import { regionLink } from '../api/regions.ts'
 import { isProducer, isTwin, type Role } from '../api/roles.ts'
 import { builtInSettingsOf, mergeSettings, type Settings } from '../api/settings.ts'
-import { builtInLoad, CANARY_ACCOUNTS, MAX_DEFAULT_SENDERS, protocolOf, runsClients, seedOf, sendsByDefault, type Testnet, type TestnetGroup, type TestnetNetwork, topologyOf, blockIntervalOf } from '../api/testnet.ts'
+import {
+  blockIntervalOf,
+  builtInLoad,
+  CANARY_ACCOUNTS,
+  MAX_DEFAULT_SENDERS,
+  protocolOf,
+  runsClients,
+  seedOf,
+  sendsByDefault,
+  type Testnet,
+  type TestnetGroup,
+  type TestnetNetwork,
+  topologyOf,
+} from '../api/testnet.ts'
 import { byteCount } from '../api/units.ts'
 import { anyProgram, withExec } from '../clients/presets/exec.ts'
 import { clients } from '../clients/presets/index.ts'
 import { seededRng } from '../foundation/random.ts'
 import { genesisOf } from './genesis.ts'
 import { derive } from './identity.ts'
-import { chainPromises, blockIntervalSource } from './promises.ts'
+import { blockIntervalSource, chainPromises } from './promises.ts'
 import type { ExpandedTestnet, FundedAccount, NodeSpec, RegionLink } from './spec.ts'
 import { stackParameters } from './stack-parameters.ts'
 import { followings, peerings, twinPeerings, withListedPeers } from './topology.ts'

@@ -34,7 +34,8 @@ export function testnetFacts(
     blockIntervalMs,
     ...(blockIntervalFrom && { blockIntervalFrom }),
     checkpointInterval,
-    quorum: protocol !== 'trellis' && 2 * quorum.numerator === quorum.denominator ? { ...quorum, isMajority: true } : quorum,
+    quorum:
+      protocol !== 'trellis' && 2 * quorum.numerator === quorum.denominator ? { ...quorum, isMajority: true } : quorum,
     ...promises,
     triggersBlocks:
       protocol === 'trellis' ||

@@ -1,6 +1,6 @@
 // Makes the genesis of a testnet from its chain section and the identities of its nodes.
 import type { Genesis } from '../api/node-config.ts'
-import { consensusOf, protocolOf, type Testnet, blockIntervalOf } from '../api/testnet.ts'
+import { blockIntervalOf, consensusOf, protocolOf, type Testnet } from '../api/testnet.ts'
 import { byteCount, fractionParts } from '../api/units.ts'
 import { chainPromises } from './promises.ts'
 

@@ -2,7 +2,7 @@
 import type { Branch } from '../api/branch.ts'
 import type { NodeStatus } from '../api/observation.ts'
 import type { BranchNames } from '../chaos/branches.ts'
-import { headGroups as group, type HeadGroup, chainInStatus } from '../chaos/convergence.ts'
+import { chainInStatus, headGroups as group, type HeadGroup } from '../chaos/convergence.ts'
 
 export type HeadStatus = Pick<NodeStatus, 'name' | 'head' | 'recent' | 'storeFailure'>
 

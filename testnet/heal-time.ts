@@ -1,7 +1,7 @@
 // The time that a healthy network may need to become one chain again.
 
 import { isFinalByVotes } from '../api/promises.ts'
-import { type Testnet, blockIntervalOf } from '../api/testnet.ts'
+import { blockIntervalOf, type Testnet } from '../api/testnet.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import { type Experiment, type ExperimentFault, resolveExperiment } from '../chaos/experiment/values.ts'
 import { traitsOf } from '../chaos/faults/table.ts'

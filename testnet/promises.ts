@@ -1,10 +1,10 @@
-import { type TestnetFacts } from '../chaos/record.ts'
 import { apiSettingsOf } from '../api/client-api.ts'
 import { type ExecSettings, hasOwnQuery } from '../api/exec.ts'
 import { type ChainPromises, promisesOfProtocol } from '../api/promises.ts'
 import { type ClientSettings, clientNameOf, presetAlone } from '../api/protocols.ts'
 import { isProducer } from '../api/roles.ts'
 import { protocolOf, type Testnet } from '../api/testnet.ts'
+import type { TestnetFacts } from '../chaos/record.ts'
 import { clients } from '../clients/presets/index.ts'
 
 /** A checkpoint becomes final two epochs after its slot, and stays the newest final one for a third. */

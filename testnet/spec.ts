@@ -1,6 +1,5 @@
 // The expanded form of a Testnet: all properties of its nodes that do not depend on where they run. Plain JSON.
 
-import { type TestnetFacts } from '../chaos/record.ts'
 import type { Defences } from '../api/attack.ts'
 import type { CosmosSettings } from '../api/cosmos.ts'
 import type { Link } from '../api/link.ts'
@@ -10,6 +9,7 @@ import type { ClientSettings, Protocol } from '../api/protocols.ts'
 import type { Role } from '../api/roles.ts'
 import type { Settings } from '../api/settings.ts'
 import type { TestnetGroup } from '../api/testnet.ts'
+import type { TestnetFacts } from '../chaos/record.ts'
 import type { Client } from '../clients/presets/client.ts'
 import type { StackParameters } from './stack-parameters.ts'
 

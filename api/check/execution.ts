@@ -1,7 +1,7 @@
 // Rules of testnets whose nodes have an execution client (`chain.execution`).
 import type { RuleViolation } from '../errors.ts'
 import type { Role } from '../roles.ts'
-import { consensusOf, protocolOf, type Testnet, type TestnetGroup, blockIntervalOf } from '../testnet.ts'
+import { blockIntervalOf, consensusOf, protocolOf, type Testnet, type TestnetGroup } from '../testnet.ts'
 import { byteCount, milliseconds } from '../units.ts'
 
 const MIN_BLOCK_INTERVAL = '1s'

@@ -14,7 +14,7 @@ import {
   protocolOfClient,
 } from '../protocols.ts'
 import { producerRoles, type Role } from '../roles.ts'
-import { protocolOf, type Testnet, blockIntervalOf } from '../testnet.ts'
+import { blockIntervalOf, protocolOf, type Testnet } from '../testnet.ts'
 import { fractionParts } from '../units.ts'
 import type { Rule } from './rules.ts'
 

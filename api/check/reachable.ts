@@ -1,7 +1,7 @@
 // Rules of testnets with nodes behind NAT: each of them needs a node that it can dial.
 import type { RuleViolation } from '../errors.ts'
 import { expectedJoinMs } from '../join-time.ts'
-import { runsClients, type Testnet, type TestnetGroup, blockIntervalOf } from '../testnet.ts'
+import { blockIntervalOf, runsClients, type Testnet, type TestnetGroup } from '../testnet.ts'
 import type { Rule } from './rules.ts'
 
 type Problem = Pick<RuleViolation, 'message' | 'fix'>

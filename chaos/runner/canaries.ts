@@ -241,7 +241,8 @@ async function readChain(
     if (block.hash !== hash) return undefined
     height = block.height
     hashes.set(height, hash)
-    for (const id of block.transactions.map(hashKey)) if (wanted.has(id)) found.getOrInsert(id, []).unshift({ hash, height })
+    for (const id of block.transactions.map(hashKey))
+      if (wanted.has(id)) found.getOrInsert(id, []).unshift({ hash, height })
     hash = block.parents[0] ?? ''
   }
   return { found, hashes, isWhole: true }

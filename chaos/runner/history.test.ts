@@ -52,6 +52,8 @@ test.each<[string, (height: number) => boolean, string | undefined]>([
 
 test('an error for the oldest blocks is not taken for pruning where the chain does not prune', async () => {
   const { blocks } = withGaps(() => true)
-  const client = { blocks: (from: number, limit: number) => (from === 1 ? Promise.reject(new Error('busy')) : blocks(from, limit)) }
+  const client = {
+    blocks: (from: number, limit: number) => (from === 1 ? Promise.reject(new Error('busy')) : blocks(from, limit)),
+  }
   expect((await readOldBlocks(client, 99, new AbortController().signal, { prunes: false })).problem).toBe('busy')
 })

@@ -27,7 +27,10 @@ async function readCommonChain(session: Session, nodes: number): Promise<RunReco
   const { sampler, signal, now } = session
   const last = sampler.lastAnswered
   const top = last?.views[0] ? heightBelow(last.views[0], commonHeight(last), TIP_BLOCKS) : 0
-  const chain = { prunes: session.testnet.prunes, hasGaps: session.record.samples.some(({ status }) => status?.heights) }
+  const chain = {
+    prunes: session.testnet.prunes,
+    hasGaps: session.record.samples.some(({ status }) => status?.heights),
+  }
   const readings = (top < 1 ? [] : targetsFirst(session)).slice(0, nodes).map(async client => {
     const reading = { node: client.name, ...(await readOldBlocks(client, top, signal, chain)), at: now() }
     await addBodies(client, reading.blocks, signal)

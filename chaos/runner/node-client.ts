@@ -146,7 +146,10 @@ export class NodeClient {
 
   /** undefined when the node knows no such transaction. */
   async transaction(id: string, options: NodeCallOptions): Promise<TransactionState | undefined> {
-    return await unlessMissing(transactionSchema, this.#public('GET', `/v1/transactions/${encodeURIComponent(id)}`, options))
+    return await unlessMissing(
+      transactionSchema,
+      this.#public('GET', `/v1/transactions/${encodeURIComponent(id)}`, options),
+    )
   }
 
   /** Returns the account's nonce at the head, and the one for its next transaction; undefined when it never had a balance. */

@@ -1,10 +1,24 @@
 // Collects the record of a run, within the record's bounds.
 import { exitSchema, isCrash } from '../../api/node-exit.ts'
-import { chainInStatus } from '../convergence.ts'
 import type { NodeEvent, NodeStatus } from '../../api/observation.ts'
 import { truncated } from '../../foundation/truncated.ts'
+import { chainInStatus } from '../convergence.ts'
 import { Newcomers } from '../newcomers.ts'
-import { type Canary, digestSchema, type FaultStart, type FaultWindow, MAX_EVENTS, MAX_NODE_ERRORS, type NodeExit, type PhaseName, type RecordedEvent, RUN_VERSION, type RunRecord, type StatusDigest, MAX_RECENT } from '../record.ts'
+import {
+  type Canary,
+  digestSchema,
+  type FaultStart,
+  type FaultWindow,
+  MAX_EVENTS,
+  MAX_NODE_ERRORS,
+  MAX_RECENT,
+  type NodeExit,
+  type PhaseName,
+  type RecordedEvent,
+  RUN_VERSION,
+  type RunRecord,
+  type StatusDigest,
+} from '../record.ts'
 import { MAX_SAMPLES } from '../run-length.ts'
 import type { RunRound } from '../verdict/observations.ts'
 import type { ResumeState } from './resume-state.ts'
@@ -53,7 +67,10 @@ export class Recorder {
     }
     if (resumeState) {
       const { baseline, during, interval, ...taken } = structuredClone(resumeState)
-      Object.assign(this.record, taken, { samples: [...baseline, ...during], testnet: { ...facts.testnet, ...interval } })
+      Object.assign(this.record, taken, {
+        samples: [...baseline, ...during],
+        testnet: { ...facts.testnet, ...interval },
+      })
       this.note('another runner continued from here: most samples between the steady state and this point are missing')
     }
   }

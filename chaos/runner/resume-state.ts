@@ -3,7 +3,14 @@
 
 import { z } from 'zod'
 import { isCrash } from '../../api/node-exit.ts'
-import { type NodeExit, type RunRecord, runRecordSchema, type Sample, testnetFactsSchema, type StatusDigest } from '../record.ts'
+import {
+  type NodeExit,
+  type RunRecord,
+  runRecordSchema,
+  type Sample,
+  type StatusDigest,
+  testnetFactsSchema,
+} from '../record.ts'
 
 const MAX_KEPT_SAMPLES = 1_000
 

@@ -1,7 +1,8 @@
 // Reads the transactions of each block soon after a node reports it, because a client that prunes no longer serves them at the end.
-import { heightAtDepth } from '../convergence.ts'
-import { type NodeEvent, type BlockRef } from '../../api/observation.ts'
+
+import type { BlockRef, NodeEvent } from '../../api/observation.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
+import { heightAtDepth } from '../convergence.ts'
 import type { RunRecord } from '../record.ts'
 import type { NodeClient, ServedBlock } from './node-client.ts'
 import type { Sampler } from './sampler.ts'

@@ -47,7 +47,7 @@ export class Session {
   experiment: Experiment
   compiled: readonly CompiledFault[] = []
   readonly target: ChaosTarget
-  /** Only `useInterval` changes this. */
+  /** Only `setMeasuredInterval` changes this. */
   testnet: TestnetFacts
   readonly signal: AbortSignal
   readonly now: () => number
@@ -122,7 +122,7 @@ export class Session {
   }
 
   /** Sets the block interval that was measured, also in the record. */
-  useInterval(blockIntervalMs: number, blockIntervalError: number): void {
+  setMeasuredInterval(blockIntervalMs: number, blockIntervalError: number): void {
     this.testnet = this.recorder.record.testnet = { ...this.testnet, blockIntervalMs, blockIntervalError }
     this.sampler.intervalMs = this.interval(SAMPLE_MS)
   }

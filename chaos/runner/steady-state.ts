@@ -1,16 +1,16 @@
 // Waits for one growing, finalizing chain on all nodes, without which the run would be inconclusive.
 
 import { hasSlots } from '../../api/promises.ts'
-import { median } from '../../foundation/statistics.ts'
 import { span } from '../../foundation/format.ts'
-import { PreflightFailed } from './preflight.ts'
-import { contradictionOf, isFarFrom, LEAST_WAITS, type MeasuredInterval, measureInterval } from '../block-interval.ts'
 import { listed } from '../../foundation/listed.ts'
-import { checkpointBlocks, firstStable, headGroups, isOneHead, nodesBehind, blocksAbove } from '../convergence.ts'
+import { median } from '../../foundation/statistics.ts'
+import { contradictionOf, isFarFrom, LEAST_WAITS, type MeasuredInterval, measureInterval } from '../block-interval.ts'
+import { blocksAbove, checkpointBlocks, firstStable, headGroups, isOneHead, nodesBehind } from '../convergence.ts'
 import type { TestnetFacts } from '../record.ts'
 import { problemTexts } from '../verdict/exits.ts'
-import { type RunRound, observe } from '../verdict/observations.ts'
+import { observe, type RunRound } from '../verdict/observations.ts'
 import { readHistoryBefore } from './history.ts'
+import { PreflightFailed } from './preflight.ts'
 import type { Session } from './session.ts'
 
 /** Block intervals of steady state that the baseline of delays and peers needs. */
@@ -84,7 +84,7 @@ async function settleInterval(session: Session, begun: number): Promise<boolean>
   }
   await sampler.until(isDone, begun + withinMs, signal)
   const measured = usable()
-  if (measured) session.useInterval(Math.ceil(slotMsOf(session, measured) ?? measured.meanMs), measured.error)
+  if (measured) session.setMeasuredInterval(Math.ceil(slotMsOf(session, measured) ?? measured.meanMs), measured.error)
   else if (!signal.aborted)
     session.recorder.note(
       whyApart(session) ??
@@ -97,7 +97,9 @@ async function settleInterval(session: Session, begun: number): Promise<boolean>
 function slotMsOf({ testnet, record }: Session, measured: MeasuredInterval): number | undefined {
   if (!hasSlots(testnet) || testnet.blockTimes === 'other') return undefined
   const { known } = observe(record).blocks
-  const gaps = [...known.values()].flatMap(({ parent, madeAt }) => (known.has(parent) ? madeAt - known.get(parent)!.madeAt : []))
+  const gaps = [...known.values()].flatMap(({ parent, madeAt }) =>
+    known.has(parent) ? madeAt - known.get(parent)!.madeAt : [],
+  )
   const slotMs = median(gaps)
   return slotMs && !isFarFrom(measured, slotMs) ? slotMs : undefined
 }
@@ -128,7 +130,8 @@ function whyApart({ sampler, record }: Session): string | undefined {
   const last = sampler.rounds.at(-1)
   if (!last) return 'no node was sampled yet'
   const error = record.statusErrors?.findLast(({ node }) => last.silent.includes(node))
-  if (last.silent.length > 0) return `no answer from ${listed(last.silent)}${error ? `; ${error.node} reports "${error.message}"` : ''}`
+  if (last.silent.length > 0)
+    return `no answer from ${listed(last.silent)}${error ? `; ${error.node} reports "${error.message}"` : ''}`
   const [problem] = problemTexts(last)
   if (problem) return problem
   if (!isOneHead(last)) {

@@ -1,9 +1,10 @@
 // Finding: block delay and block rate are as before, and no node restarted without a fault.
-import { longestMeasuredMs } from '../block-interval.ts'
+
 import type { Finding } from '../../api/verdict.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { median, quantile } from '../../foundation/statistics.ts'
+import { longestMeasuredMs } from '../block-interval.ts'
 import type { TimeSpan } from '../connectivity.ts'
 import { highestHead } from '../convergence.ts'
 import { disturbsNodes } from '../faults/traits.ts'
@@ -103,7 +104,13 @@ function productionOf(observations: Observations, faultsEndedAt: number, healedA
     const begin = since + part * (to - since)
     const recorded = madeBetween(observations, begin, to)
     // When events are missing, the growth of the chain is a lower bound.
-    const made = Math.max(recorded, growthOf(observations, after.filter(({ at }) => at >= begin)))
+    const made = Math.max(
+      recorded,
+      growthOf(
+        observations,
+        after.filter(({ at }) => at >= begin),
+      ),
+    )
     const due = expected.likely * (1 - part) * (made > 0 ? recorded / made : 1)
     return { ...idleProducers(observations, begin, due), made, forMs: to - begin }
   })

@@ -1,7 +1,7 @@
 // The blocks of a run: when and by which node each was made, when each node received it, and its parent. All times are when
 // something happened, not when a node reported it.
 import type { BlockRef } from '../../api/observation.ts'
-import { type NodeChain, heightAtDepth } from '../convergence.ts'
+import { heightAtDepth, type NodeChain } from '../convergence.ts'
 import type { RunNode } from '../record.ts'
 import type { EventOf, RunRound } from './rounds.ts'
 
@@ -128,11 +128,17 @@ function linksOf(known: ReadonlyMap<string, BlockFacts>, rounds: readonly RunRou
 /** Returns the recorded parent of a block. One whose height is not recorded is taken to be right below. */
 export function parentOf({ parents, heights }: BlockHistory, { hash, height }: BlockRef): BlockRef | undefined {
   const parent = parents.get(hash)
-  return parent === undefined ? undefined : { hash: parent, height: Math.min(heights.get(parent) ?? height, height - 1) }
+  return parent === undefined
+    ? undefined
+    : { hash: parent, height: Math.min(heights.get(parent) ?? height, height - 1) }
 }
 
 /** Returns a block and its recorded ancestors, newest first, down to the first one at or below the height `lowest`. */
-export function ancestry({ blocks }: { readonly blocks: BlockHistory }, { hash, height }: BlockRef, lowest = 0): BlockRef[] {
+export function ancestry(
+  { blocks }: { readonly blocks: BlockHistory },
+  { hash, height }: BlockRef,
+  lowest = 0,
+): BlockRef[] {
   const chain: BlockRef[] = []
   for (let next: BlockRef | undefined = { hash, height }; next; next = parentOf(blocks, next)) {
     chain.push(next)

@@ -98,7 +98,10 @@ export function checkCanaries(observations: Observations): Finding {
       canary => canary.fate === 'missing' && isLost(canary) && !isLostWithNode(observations, canary),
     )
     const doubt = mayWait ? '; the clients do not show their pools, so the lost ones may still wait there' : ''
-    const hint = doubled > 0 && record.testnet.repeatsTransactions === false ? '; a chain that allows that says `promises.repeatsTransactions: true`' : ''
+    const hint =
+      doubled > 0 && record.testnet.repeatsTransactions === false
+        ? '; a chain that allows that says `promises.repeatsTransactions: true`'
+        : ''
     return measured(false, { value: `${value}${doubt}${hint}`, ...fields })
   }
   const holders = listed([...new Set(waiting.map(({ node }) => node))])

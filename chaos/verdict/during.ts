@@ -170,7 +170,10 @@ function isFinalizedOnlyEarly(observations: Observations, spans: readonly TimeSp
 }
 
 /** Whether the chain grew by so many blocks in the time that some of them should be final. */
-function isLong({ rounds, checkpointBlocks, blocksBetween, record: { testnet } }: Observations, { from, to }: TimeSpan): boolean {
+function isLong(
+  { rounds, checkpointBlocks, blocksBetween, record: { testnet } }: Observations,
+  { from, to }: TimeSpan,
+): boolean {
   const later = rounds.filter(
     ({ at, views }) => at >= from + inFlightMs(testnet.blockIntervalMs) && at < to && views.length > 0,
   )

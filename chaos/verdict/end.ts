@@ -4,7 +4,15 @@ import { joinText } from '../../api/join-time.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import { blocksToFinalize, highestHead, isOneHead, MAX_LAG_BLOCKS, nodesBehind, withoutNodes, hashAt } from '../convergence.ts'
+import {
+  blocksToFinalize,
+  hashAt,
+  highestHead,
+  isOneHead,
+  MAX_LAG_BLOCKS,
+  nodesBehind,
+  withoutNodes,
+} from '../convergence.ts'
 import { findLimit } from '../experiment/limits.ts'
 import { JOIN_MS } from '../newcomers.ts'
 import { intervalWith, sumOfWeights } from '../quorum.ts'

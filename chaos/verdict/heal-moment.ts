@@ -1,5 +1,5 @@
 // The moment at which the network had one head, between the two rounds of samples around it.
-import { isOneHead, chainOf } from '../convergence.ts'
+import { chainOf, isOneHead } from '../convergence.ts'
 import { ancestry } from './block-history.ts'
 import { heightAt } from './healing.ts'
 import type { Observations, RunRound } from './observations.ts'

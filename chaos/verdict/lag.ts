@@ -31,7 +31,10 @@ export function hiddenLagIn(observations: Observations, spans: readonly TimeSpan
     if (newest - oldest <= MOMENT_MS) return most
     const isFresh = ({ views }: RunRound) => views.length > 0 && views.every(({ seenAt }) => seenAt >= newest)
     const later = rounds.find((other, place) => place > index && isFresh(other)) ?? rounds.at(-1)
-    return Math.max(most, blocksBetween(highestUntil(rounds, index, oldest), Math.max(highestHead(round), highestHead(later))))
+    return Math.max(
+      most,
+      blocksBetween(highestUntil(rounds, index, oldest), Math.max(highestHead(round), highestHead(later))),
+    )
   }, 0)
 }
 

@@ -1,8 +1,16 @@
 // Chains that reach further back than the 64 blocks of a sample, from all parents that the record contains.
 import type { BlockRef } from '../../api/observation.ts'
-import { type HeadGroup, headGroups, type NodeChain, type SampleRound, blocksAbove, chainOf, hashAt } from '../convergence.ts'
+import {
+  blocksAbove,
+  chainOf,
+  type HeadGroup,
+  hashAt,
+  headGroups,
+  type NodeChain,
+  type SampleRound,
+} from '../convergence.ts'
 import type { StatusDigest } from '../record.ts'
-import { ancestry, headOfChain, ancestorAt } from './block-history.ts'
+import { ancestorAt, ancestry, headOfChain } from './block-history.ts'
 import type { Observations } from './observations.ts'
 
 type Parents = Pick<Observations, 'blocks'>

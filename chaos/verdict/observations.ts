@@ -3,7 +3,7 @@
 import { type NodeEvent, type NodeEventKind, UNSEEN } from '../../api/observation.ts'
 import { compile } from '../compile.ts'
 import { Connectivity, type TimeSpan } from '../connectivity.ts'
-import { checkpointBlocks, withoutNodes, blocksAbove, chainOf, type NodeChain } from '../convergence.ts'
+import { blocksAbove, chainOf, checkpointBlocks, type NodeChain, withoutNodes } from '../convergence.ts'
 import type { FaultAction } from '../faults/table.ts'
 import { actsOnProcesses, keepsNodesDead, keepsNodesDown, losesData } from '../faults/traits.ts'
 import { actsOnLinks, type CompiledFault, isLasting, staggerOf } from '../link-rules.ts'
@@ -131,7 +131,10 @@ export function observe(record: RunRecord): Observations {
   const expected = names.filter(name => !stopped.has(name) && joining.takesPart(name))
   const blocks = blockHistory(events('block'), rounds, byPeer)
   const finalChain = lastChain(blocks, rounds)
-  const counted = chainOf('', [...finalChain].map(([height, hash]) => ({ hash, height })))
+  const counted = chainOf(
+    '',
+    [...finalChain].map(([height, hash]) => ({ hash, height })),
+  )
   const blocksBetween = (low: number, high: number): number => blocksAbove(counted, low) - blocksAbove(counted, high)
   return {
     record,
@@ -202,7 +205,10 @@ export function observe(record: RunRecord): Observations {
 }
 
 /** Where only the clients know their rules, the distance of finality before the faults stands for the step. */
-function usualCheckpointBlocks(testnet: TestnetFacts, { rounds, injecting, blocksBetween }: Pick<Observations, 'rounds' | 'injecting' | 'blocksBetween'>): number {
+function usualCheckpointBlocks(
+  testnet: TestnetFacts,
+  { rounds, injecting, blocksBetween }: Pick<Observations, 'rounds' | 'injecting' | 'blocksBetween'>,
+): number {
   if (testnet.finality !== 'reported' || testnet.finalityDistance !== undefined) return checkpointBlocks(testnet)
   const distancesIn = (some: readonly RunRound[]): number[] =>
     some.flatMap(({ digests }) =>

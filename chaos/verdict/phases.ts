@@ -101,7 +101,10 @@ function blockRateIn({ rounds, record, blocksBetween }: Observations, spans: rea
     if (!first || !last) continue
     // Nodes that were all down may come back with a shorter chain, which then grows from there.
     const back = first.views.length === 0 ? inside.find(({ silent }) => silent.length === 0) : undefined
-    blocks += blocksBetween(Math.min(heightAt(rounds, first.at), back ? highestHead(back) : Infinity), heightAt(rounds, last.at))
+    blocks += blocksBetween(
+      Math.min(heightAt(rounds, first.at), back ? highestHead(back) : Infinity),
+      heightAt(rounds, last.at),
+    )
     ms += last.at - first.at
   }
   return ms > 0 ? (Math.max(0, blocks) * record.testnet.blockIntervalMs) / ms : null
@@ -151,7 +154,10 @@ export function isOneEarlierCheckpoint(
   // The votes that finalize a checkpoint are for the next one: when that was made in the time, so were they.
   const isVotedBefore = ({ from, to }: TimeSpan): boolean => {
     const final = highestFinalized(rounds.filter(({ at }) => at >= from && at < to))
-    return [...blocks.known.values()].some(block => observations.blocksBetween(final, block.height) === checkpointInterval && madeAfter(block, from) !== true)
+    return [...blocks.known.values()].some(
+      block =>
+        observations.blocksBetween(final, block.height) === checkpointInterval && madeAfter(block, from) !== true,
+    )
   }
   return (
     heights <= checkpointInterval &&

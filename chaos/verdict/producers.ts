@@ -1,10 +1,11 @@
 // Validators that made no block since the faults, or none that the chain kept, and whether that can be chance.
-import { recordedHeights } from './block-history.ts'
+
 import type { BlockRef } from '../../api/observation.ts'
 import { hasRotation } from '../../api/promises.ts'
 import { isLasting } from '../link-rules.ts'
 import { sumOfWeights } from '../quorum.ts'
 import type { RunNode } from '../record.ts'
+import { recordedHeights } from './block-history.ts'
 import type { Observations } from './observations.ts'
 
 export interface IdleProducers {
@@ -106,7 +107,9 @@ export function rejectedProducers(observations: Observations, since: number): Re
   const isRecorded = recordedHeights(finalChain)
   const judged = [...blocks.known.values()].filter(
     ({ madeAt, height }) =>
-      (madeAt < injecting || madeAt >= since) && observations.blocksBetween(height, top) >= TIP_BLOCKS && isRecorded(height),
+      (madeAt < injecting || madeAt >= since) &&
+      observations.blocksBetween(height, top) >= TIP_BLOCKS &&
+      isRecorded(height),
   )
   const isStale = ({ height, hash }: BlockRef): boolean => finalChain.get(height) !== hash
   const stale = judged.filter(isStale).length

@@ -1,13 +1,13 @@
 // Finding: how deep the reorgs went, per node.
 
-import { type BlockRef } from '../../api/observation.ts'
-import { headOfChain, parentOf } from './block-history.ts'
+import type { BlockRef } from '../../api/observation.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
 import type { TimeSpan } from '../connectivity.ts'
 import type { NodeChain } from '../convergence.ts'
 import { findLimit, type Limit } from '../experiment/limits.ts'
 import type { Experiment } from '../experiment/values.ts'
+import { headOfChain, parentOf } from './block-history.ts'
 import { lostStretches } from './invariants/durability.ts'
 import { chainContains } from './main-chain.ts'
 import type { Observations } from './observations.ts'

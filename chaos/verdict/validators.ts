@@ -63,7 +63,13 @@ export function checkValidators(observations: Observations): Finding | undefined
   if (working.length === 0 && (healedAt === undefined || !namesMakers(observations, faults.to)))
     return unknown([...of(true), 'their blocks could not be followed'].join('; '), fields)
   if (working.length === 0)
-    return measured(true, { value: [...of(true), testnet.blocks === 'leader' ? 'a leader produced since the faults' : 'all produced since the faults'].join('; '), ...fields })
+    return measured(true, {
+      value: [
+        ...of(true),
+        testnet.blocks === 'leader' ? 'a leader produced since the faults' : 'all produced since the faults',
+      ].join('; '),
+      ...fields,
+    })
   return measured(true, { value: of(true).join('; '), ...fields })
 }
 

@@ -1,7 +1,7 @@
-import { ContractError } from './contract-error.ts'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { UNSEEN } from '../../api/observation.ts'
 import { ClientWatch, type ClientWatchParts } from './client-watch.ts'
+import { ContractError } from './contract-error.ts'
 
 const MS_PER_BLOCK = 20
 const named = (letter: string, length: number): string[] =>

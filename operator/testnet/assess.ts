@@ -1,8 +1,9 @@
 // Assesses what was observed: the state of each group's pods, and of the chain by the nodes' answers.
-import { blockIntervalOf } from '../../api/testnet.ts'
+
 import { isHonest } from '../../api/attack.ts'
 import type { JoinTime } from '../../api/join-time.ts'
 import { isTwin } from '../../api/roles.ts'
+import { blockIntervalOf } from '../../api/testnet.ts'
 import { groupObject, podName } from '../build/names.ts'
 import { TEMPLATE_ANNOTATION } from '../build/revision.ts'
 import { isForeign } from '../runtime/owner.ts'

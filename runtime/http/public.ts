@@ -1,7 +1,8 @@
 // The public server: health, status, metrics, the read API, transaction submission and events.
-import { MAX_HASH_CHARS } from '../../api/hash.ts'
+
 import express, { type Express, type Request, type RequestHandler } from 'express'
 import type { Registry } from 'prom-client'
+import { MAX_HASH_CHARS } from '../../api/hash.ts'
 import type { NodeUsage } from '../../api/observation.ts'
 import { type ListenOptions, listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { errorHandler, HttpError, onlyMethods, unknownRoute } from './errors.ts'

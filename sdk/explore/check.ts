@@ -1,11 +1,11 @@
 // Checks a candidate as `trellis plan` would, and gives a drawn one the time limits that its faults call for.
 
-import { longestIntervalMs } from '../../chaos/block-interval.ts'
 import { testnetKind } from '../../api/check/testnet.ts'
 import type { RuleViolation } from '../../api/errors.ts'
 import { checkPlain } from '../../api/parse.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
+import { longestIntervalMs } from '../../chaos/block-interval.ts'
 import { checkAgainst, checkForMachine, checkWithoutKernel } from '../../chaos/check.ts'
 import { compile, whyOnlyKernel } from '../../chaos/compile.ts'
 import { experimentKind } from '../../chaos/experiment/document.ts'

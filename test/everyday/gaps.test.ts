@@ -12,7 +12,8 @@ function withGaps(text: string): RunRecord {
   const isHeight = (key: string): boolean => key === 'height' || key === 'fromHeight'
   const record: RunRecord = JSON.parse(text, (key, value) => (isHeight(key) ? spread(value) : value))
   for (const { status } of record.samples)
-    if (status?.recent) status.heights = status.recent.map((_, depth) => spread(Math.floor(status.head.height / 7) - depth))
+    if (status?.recent)
+      status.heights = status.recent.map((_, depth) => spread(Math.floor(status.head.height / 7) - depth))
   return record
 }
 
@@ -20,9 +21,16 @@ function outcomeOf(record: RunRecord) {
   const { result, findings, phases } = judge(record)
   return {
     result,
-    findings: findings.map(({ id, passed, figures: { deepestBlocks, lostBlocks } }) => ({ id, passed, deepestBlocks, lostBlocks })),
+    findings: findings.map(({ id, passed, figures: { deepestBlocks, lostBlocks } }) => ({
+      id,
+      passed,
+      deepestBlocks,
+      lostBlocks,
+    })),
     // The steady state begins at the genesis, whose height no block tells.
-    phases: phases.slice(1).map(({ blockRate, lag, finalized, finalityLag }) => ({ blockRate, lag, finalized, finalityLag })),
+    phases: phases
+      .slice(1)
+      .map(({ blockRate, lag, finalized, finalityLag }) => ({ blockRate, lag, finalized, finalityLag })),
   }
 }
 

@@ -88,7 +88,11 @@ export function testnetOf(
     kind: 'Testnet',
     metadata: { name: 'mutant' },
     spec: {
-      chain: { protocol: 'exec', blockInterval: '300ms', promises: { ...promises[style], prunes: prunes === true || bug === 'prunes-too-much' } },
+      chain: {
+        protocol: 'exec',
+        blockInterval: '300ms',
+        promises: { ...promises[style], prunes: prunes === true || bug === 'prunes-too-much' },
+      },
       ...(!isDirect && { chaos: { kernel: false } }),
       groups: [
         { name: 'miner', role: 'miner', count: NODES, client },

@@ -51,7 +51,14 @@ function shownBy<T>(
 
 /** The record's own answer, from the parents of its blocks and the reorgs that nodes reported. */
 function truthOf(run: Observations): Shown & { readonly losers: string[] } {
-  const chains = new Map(lastApart(run).views.map(view => [view.name, ancestry(run, headOfChain(view)).map(({ hash }) => hash).reverse()]))
+  const chains = new Map(
+    lastApart(run).views.map(view => [
+      view.name,
+      ancestry(run, headOfChain(view))
+        .map(({ hash }) => hash)
+        .reverse(),
+    ]),
+  )
   const firstOwn = (own: string[], other: string[]): number => own.findIndex(hash => !other.includes(hash))
   const apart = namesOf(run, node => {
     const own = chains.get(node)!

@@ -49,8 +49,9 @@ export function checkDurability(observations: Observations): Finding {
     return isUnpromised ? storedBefore(observations) : highestFinalized(rounds.filter(({ at }) => at <= stretch.at))
   }
   const counts = stretches.map(stretch => {
- const upTo = promisedUpTo(stretch)
- return stretch.heights.filter(height => height <= upTo).length })
+    const upTo = promisedUpTo(stretch)
+    return stretch.heights.filter(height => height <= upTo).length
+  })
   const lost = counts.reduce((sum, count) => sum + count, 0)
   const evidence = stretches.map(
     ({ fromHeight, toHeight, heights, at }) =>
@@ -80,7 +81,9 @@ function mayBeUnsynced(observations: Observations, { nodes, at }: LostStretch): 
 /** Returns the height up to which the nodes had stored their chain before the run, whose faults take only later writes. */
 function storedBefore({ rounds: [first], began }: Observations): number {
   // After a takeover the first round is a later one.
-  return first?.views[0] && first.at <= began + FIRST_ROUND_MS ? heightBelow(first.views[0], commonHeight(first), NEWEST_BLOCKS) : 0
+  return first?.views[0] && first.at <= began + FIRST_ROUND_MS
+    ? heightBelow(first.views[0], commonHeight(first), NEWEST_BLOCKS)
+    : 0
 }
 
 /** Returns the stretches of agreed blocks that are gone, earliest first. */
@@ -147,7 +150,9 @@ function lostInCrashes(observations: Observations): LostStretch[] {
   }
   const answers = forks.size > 0 ? [...answersByNode(observations)] : []
   return [...forks.values()].flatMap(({ root, heights }) => {
-    const replacement = observations.blocks.known.get([...final].findLast(([height]) => height >= root.height)?.[1] ?? '')
+    const replacement = observations.blocks.known.get(
+      [...final].findLast(([height]) => height >= root.height)?.[1] ?? '',
+    )
     const ends = answers.flatMap(([node, own]) => endWith(observations, node, own, root) ?? [])
     // A node may also have left the branch for a longer one as soon as it had started again.
     const isForgotten = ends.some(

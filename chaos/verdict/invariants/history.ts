@@ -1,10 +1,10 @@
 // Invariant: old blocks, read again after the faults, are those of the chain, and the same on all nodes.
 
-import { recordedHeights } from '../block-history.ts'
 import { shortHash } from '../../../api/hash.ts'
 import type { Finding } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
-import { type OldBlock, type RunRecord, HISTORY_PAGE_BLOCKS } from '../../record.ts'
+import { HISTORY_PAGE_BLOCKS, type OldBlock, type RunRecord } from '../../record.ts'
+import { recordedHeights } from '../block-history.ts'
 import { chainContains } from '../main-chain.ts'
 import type { Observations } from '../observations.ts'
 import { finding } from '../wording.ts'
@@ -34,7 +34,9 @@ export function checkHistory(observations: Observations): Finding {
 
 /** Names the nodes of a chain that does not prune which lack its first blocks. Every reading asks for the first page. */
 function lostStarts({ testnet, history, historyBefore }: RunRecord): string[] {
-  const starts = [historyBefore ?? [], history].flat().flatMap(({ node, blocks: [first] }) => (first ? { node, height: first.height } : []))
+  const starts = [historyBefore ?? [], history]
+    .flat()
+    .flatMap(({ node, blocks: [first] }) => (first ? { node, height: first.height } : []))
   const [oldest] = starts.toSorted((a, b) => a.height - b.height)
   if (testnet.prunes !== false || !oldest || oldest.height > HISTORY_PAGE_BLOCKS) return []
   return history.flatMap(({ node, blocks: [first], problem }) =>

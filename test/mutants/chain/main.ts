@@ -39,7 +39,7 @@ function answer(from: number): unknown {
   }
 }
 
-const withNextProposer = (block: Block): unknown =>
+const withNextProposer = ({ attestations: _, ...block }: Block): unknown =>
   replica instanceof Turns ? { ...block, nextProposer: replica.proposerOf(0, block.height + 1) } : block
 
 function submit(text: string): string {
