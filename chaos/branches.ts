@@ -142,8 +142,12 @@ const collator = new Intl.Collator('en', { numeric: true })
 
 /** Leading zeros are skipped, because with proof of work all hashes have them. */
 function nameOf({ hash, fork }: Root): string {
-  const short = shortHash(hash.replace(/^(0x)?0*/, ''), NAME_CHARS)
-  return `${fork ? '' : '~'}${short.slice(-NAME_CHARS)}`
+  const digits = hash.replace(/^(0x)?0*/, '')
+  // Short hashes other than hex usually count up at their end.
+  const name = /^\d*[a-f][0-9a-f]*$/i.test(digits)
+    ? digits.slice(0, NAME_CHARS)
+    : shortHash(digits, NAME_CHARS).slice(-NAME_CHARS)
+  return `${fork ? '' : '~'}${name}`
 }
 
 interface Relation {

@@ -32,7 +32,7 @@ export interface BlockHistory {
   readonly known: ReadonlyMap<string, BlockFacts>
   /** Parent by hash, by the events and by the chains that the samples list. */
   readonly parents: ReadonlyMap<string, string>
-  /** Height by hash, from the same sources. */
+  /** Height by hash, from the same sources. Where they differ it is the highest, so that one wrong answer makes no gap. */
   readonly heights: ReadonlyMap<string, number>
 }
 
@@ -116,7 +116,7 @@ function linksOf(known: ReadonlyMap<string, BlockFacts>, rounds: readonly RunRou
       if (read.has(recent)) continue
       read.add(recent)
       for (const [index, hash] of recent.entries()) {
-        heights.set(hash, heightAtDepth(view, index))
+        heights.set(hash, Math.max(heightAtDepth(view, index), heights.get(hash) ?? 0))
         const parent = recent[index + 1]
         if (parent !== undefined) parents.set(hash, parent)
       }

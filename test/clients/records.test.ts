@@ -31,3 +31,19 @@ test('the standstill of CometBFT in a partition does not fail a run that ends so
   damage(record, 'ends soon after the heal', new Chance('any'))
   expect(judge(record)).toMatchObject({ result: 'inconclusive' })
 })
+
+test.each([
+  ['skips every fifth height', 'heights-with-gaps'],
+  ['gets a new leader, and names no producer in some blocks', 'new-leader'],
+  ['gives a block the time of its template', 'template-times'],
+  ['has hashes in base64, wide gaps, no times and no declared interval', 'base64-measured'],
+])('a sound chain that %s passes', (_, name) => {
+  const { result, reason } = judge(recordOf(name))
+  expect(result, reason).toBe('passed')
+})
+
+test('the record holds the interval that was measured, and the block rate counts blocks and not heights', () => {
+  const record = recordOf('base64-measured')
+  expect(record.testnet.blockIntervalMs / 1_500).toBeCloseTo(1, 0.6)
+  expect(judge(record).phases.at(-1)?.blockRate).toBeCloseTo(1, 0.4)
+})
