@@ -115,7 +115,9 @@ export function hiddenFailures(observations: Observations): string[] {
 export const exitText = (observations: Observations, exit: NodeExit): string =>
   `at ${new Date(exit.at).toISOString().slice(11, 19)} UTC, ${momentOf(observations, exit)}, ${exit.node} ${exit.reason}`
 
-function momentOf({ windows, faults }: Observations, { node, at }: NodeExit): string {
+function momentOf({ windows, faults }: Observations, { node, at, askedBy }: NodeExit): string {
+  // A fault counts from the end of its shutdowns.
+  if (askedBy) return 'in a shutdown'
   for (const { compiled, record } of windows) {
     const hit = record.hits?.find(other => other.node === node && other.at <= at && at <= (other.until ?? at))
     if (hit && compiled.traits.changesBuild) return `${span(at - hit.at)} after ${record.fault} started the other build`
