@@ -54,7 +54,7 @@ export interface TestnetDocument {
      */
     chain?: {
       /**
-       * The chain that the nodes run. `trellis`: Trellis' own. `cometbft`, `bitcoin`: a client of that protocol. `cosmos`: an application of the Cosmos SDK (docs/cosmos.md). `exec`: any program that `client.exec` of the groups describes (docs/clients.md). Default: `trellis`.
+       * The chain that the nodes run. `trellis`: Trellis' own. `cometbft`, `bitcoin`: a client of that protocol. `cosmos`: an application of the Cosmos SDK (docs/cosmos.md). `exec`: any program that `client.exec` of the groups describes (docs/clients.md). Default: that of a preset in a file, or `trellis`.
        */
       protocol?: 'trellis' | 'cometbft' | 'cosmos' | 'bitcoin' | 'exec'
       /**
@@ -66,11 +66,11 @@ export interface TestnetDocument {
        */
       consensus?: 'chain' | 'dag'
       /**
-       * Mean time between blocks. CometBFT and Cosmos chains need at least 300ms, Bitcoin 200ms and geth 1s. With `protocol: exec`, write the interval that your chain has. Default: `1s`. A duration, from `50ms` to `1h`.
+       * Mean time between blocks. CometBFT and Cosmos chains need at least 300ms, Bitcoin 200ms and geth 1s. Default: 1s. Where the clients of `protocol: exec` make their own blocks, each run measures it instead, or stops before its first fault if the chain contradicts this value. A duration, from `50ms` to `1h`.
        */
       blockInterval?: string
       /**
-       * How Trellis' own chain finalizes blocks: validators vote on checkpoints.
+       * How many blocks and votes finality needs.
        */
       finality?: {
         /**
@@ -78,7 +78,7 @@ export interface TestnetDocument {
          */
         checkpointInterval?: number
         /**
-         * Share of the validators' weight whose votes justify a checkpoint. `2/3` is safe while less than a third of the weight is faulty. With `1/2` or less, the sides of a partition can finalize conflicting blocks, which experiments with `expect: apart` need. Default: `2/3`. A fraction, at most `1/1`.
+         * Share of the validators' weight whose votes justify a checkpoint. `2/3` is safe while less than a third of the weight is faulty. With `1/2` or less, the sides of a partition can finalize conflicting blocks, which experiments with `expect: apart` need. With `protocol: exec` it is the quorum of your chain, and `1/2` means a majority, as in Raft. Default: `2/3`. A fraction, at most `1/1`.
          */
         quorum?: string
       }
@@ -134,15 +134,15 @@ export interface TestnetDocument {
        */
       promises?: {
         /**
-         * Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin, `duties` with `api: beacon`, `unknown` for exec.
+         * Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `leader`: one validator produces all blocks until another one replaces it, as in Raft. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin and with `exec.produce`, `duties` with `api: beacon`, `unknown` for exec.
          */
-        blocks?: 'lottery' | 'turns' | 'slots' | 'duties' | 'unknown'
+        blocks?: 'lottery' | 'turns' | 'slots' | 'duties' | 'leader' | 'unknown'
         /**
          * With `false` the chain produces blocks only for transactions, so an experiment sends some during the whole run. Default: `true`.
          */
         emptyBlocks?: boolean
         /**
-         * How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `checkpoints` with `api: beacon`, `reported` for exec.
+         * How blocks become final. `checkpoints`: later, with the votes of the quorum. `instant`: immediately, with the votes of more than the quorum. That is two thirds of the weight, unless `chain.finality.quorum` says otherwise. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `checkpoints` with `api: beacon`, `reported` for exec.
          */
         finality?: 'checkpoints' | 'instant' | 'reported' | 'none'
         /**
@@ -158,9 +158,21 @@ export interface TestnetDocument {
          */
         reportsDoubleSigning?: boolean
         /**
-         * What a node still has after its process was killed: all `blocks` that it had reported, those that it had `finalized`, or possibly `nothing`. Default: `nothing` with `client.exec.api`, otherwise `blocks`.
+         * What a node still has after its process was killed: all `blocks` that it had reported, those that it had `finalized`, or possibly `nothing`. Default: `nothing` with `api: ethereum`, `bitcoin` and `beacon`, otherwise `blocks`.
          */
         survivesCrash?: 'blocks' | 'finalized' | 'nothing'
+        /**
+         * What the time of a block means. `production`: the moment at which it was produced. `other`: anything else, such as the time of a template or of an earlier vote; Trellis then dates a block by when it first sees it. Default: `other` with `api: ethereum`, and with `api: bitcoin` unless `produce` marks the blocks; otherwise `production`.
+         */
+        blockTimes?: 'production' | 'other'
+        /**
+         * With `true` a node may lack old blocks, because it deletes them or starts from a snapshot. With `false` a node that no longer serves them fails a run. Default: `false` for exec without `api: beacon`, otherwise `true`.
+         */
+        prunes?: boolean
+        /**
+         * With `true` a transaction may be in two blocks of one chain, because only its execution rejects the second copy. Default: `true` for cometbft and cosmos, otherwise `false`.
+         */
+        repeatsTransactions?: boolean
       }
       /**
        * Maximum size of a block. geth needs at least 512KiB. Default: `1MiB`. A size, from `1KiB` to `4MiB`.
@@ -527,19 +539,25 @@ export interface TestnetDocument {
         | 'cometbft'
         | 'cosmos'
         | 'btcd'
-        | 'bitcoind'
         | 'geth'
+        | 'bitcoind'
+        | 'etcd'
+        | 'monero'
         | {
             /**
              * A client that Trellis knows; the other fields adjust it. Default: `cometbft` and `cosmos` for those protocols, `btcd` for bitcoin, or the client in `chain.execution`.
              */
-            preset?: 'cometbft' | 'cosmos' | 'btcd' | 'bitcoind' | 'geth'
+            preset?: 'cometbft' | 'cosmos' | 'btcd' | 'geth' | 'bitcoind' | 'etcd' | 'monero'
+            /**
+             * A file of `kind: Preset`: its path relative to this file, or the name of an npm package. The other fields and `spec.chain` override its fields. For a cluster, `trellis up` and `trellis plan --resolved` replace it with them (docs/presets.md). At most 4096 characters.
+             */
+            from?: string
             /**
              * How to start and query the program. `protocol: exec` requires it. With a preset, each field replaces that part of the preset (docs/any-program.md).
              */
             exec?: {
               /**
-               * The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets SIGTERM. A word that begins with `./` or `../` is a path relative to this file. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.index}`, `{validator.name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{peers}`, `{peers.GROUP}`, `{port.NAME}`. From 1 to 64 items.
+               * The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets SIGTERM. A word that begins with `./` or `../` is a path relative to this file. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{password}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.index}`, `{validator.name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{port.NAME}`, `{peers}`, `{members}`, `{peer}`, `{member}` (docs/any-program.md). From 1 to 64 items.
                *
                * @minItems 1
                * @maxItems 64
@@ -596,7 +614,7 @@ export interface TestnetDocument {
                */
               closedMethods?: string[]
               /**
-               * The accounts that your genesis funds, for `trellis env` and the library; those of the first group count. Default: the preset's. At most 64 items.
+               * The accounts that your genesis funds, for `trellis env` and the library; those of the first group count. With `api: ethereum` they pay for Trellis' transactions. Default: the preset's. At most 64 items.
                *
                * @maxItems 64
                */
@@ -627,6 +645,10 @@ export interface TestnetDocument {
                */
               startTimeout?: string
               /**
+               * How long the processes of a node may take together to end after SIGTERM. Those that still run then are killed, which fails a run. Default: `30s`. A duration, from `1s` to `4m`.
+               */
+              stopTimeout?: string
+              /**
                * The command that prints the client's head as JSON, with its blocks from height `{from}` on (docs/any-program.md). It runs about every second and must finish within 3s. Without a preset, one of `status`, `watch` and `api` is required. From 1 to 64 items.
                *
                * @minItems 1
@@ -641,30 +663,319 @@ export interface TestnetDocument {
                */
               watch?: string[]
               /**
-               * The standard API that the client serves at `{host}:{port.api}`: `beacon` is Ethereum's Beacon API. Not with `status`, `watch` or `submit`.
+               * How Trellis reads the client over HTTP, instead of `status` or `watch`: the name of a standard API, or a mapping of requests and fields (docs/client-apis.md). A name is short for `{ standard: NAME }`.
                */
-              api?: 'beacon'
+              api?:
+                | 'ethereum'
+                | 'bitcoin'
+                | 'cometbft'
+                | 'beacon'
+                | {
+                    /**
+                     * The standard API that the client serves. Without it, `head` and one of `block` and `blocks` map its API.
+                     */
+                    standard?: 'ethereum' | 'bitcoin' | 'cometbft' | 'beacon'
+                    /**
+                     * Where the client serves its API, with a user and a password if it needs them. Default: `http://{host}:{port.api}`. At most 4096 characters.
+                     */
+                    url?: string
+                    /**
+                     * HTTP headers of every request.
+                     */
+                    headers?: {
+                      [k: string]: string
+                    }
+                    /**
+                     * With `standard: bitcoin` on regtest: Trellis gives every node the same 101 first blocks, and its transactions spend their coins. Default: the node's wallet pays.
+                     */
+                    startingBlocks?: boolean
+                    /**
+                     * True for an answer with which the client says that it cannot tell yet, to any request. At most 4096 characters.
+                     */
+                    notReady?: string
+                    /**
+                     * The request for the head, and JSONata expressions that take its fields from the answer.
+                     */
+                    head?: {
+                      /**
+                       * The JSON-RPC method to call at `api.url`. The answer is its `result`. At most 4096 characters.
+                       */
+                      rpc?: string
+                      /**
+                       * The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                       */
+                      params?: unknown
+                      /**
+                       * The path of a GET request. At most 4096 characters.
+                       */
+                      get?: string
+                      /**
+                       * The path of a POST request. At most 4096 characters.
+                       */
+                      post?: string
+                      /**
+                       * The body of `post`, which is sent as JSON. A text is sent as it is.
+                       */
+                      body?: unknown
+                      /**
+                       * The height of the head. Default: `height`. At most 4096 characters.
+                       */
+                      height?: string
+                      /**
+                       * The hash of the head. Default: that of the block at this height. At most 4096 characters.
+                       */
+                      hash?: string
+                      /**
+                       * The height of the newest final block, or an object with its `height` and `hash`. At most 4096 characters.
+                       */
+                      finalized?: string
+                      /**
+                       * The names, ids or addresses of the peers. Default: the open TCP connections. At most 4096 characters.
+                       */
+                      peers?: string
+                      /**
+                       * The version of the client. At most 4096 characters.
+                       */
+                      version?: string
+                      /**
+                       * The id of the chain, for applications. At most 4096 characters.
+                       */
+                      chainId?: string
+                      /**
+                       * A text that identifies the state after the head. At most 4096 characters.
+                       */
+                      stateRoot?: string
+                      /**
+                       * An object with the weight of each validator. At most 4096 characters.
+                       */
+                      validators?: string
+                      /**
+                       * The time by the client's clock. Default: the `Date` header of the answer. At most 4096 characters.
+                       */
+                      now?: string
+                      /**
+                       * Why the client does not work although it answers, or `null`. At most 4096 characters.
+                       */
+                      problem?: string
+                    }
+                    /**
+                     * The request for the block of the main chain at `$height`, and expressions for its fields.
+                     */
+                    block?: {
+                      /**
+                       * The JSON-RPC method to call at `api.url`. The answer is its `result`. At most 4096 characters.
+                       */
+                      rpc?: string
+                      /**
+                       * The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                       */
+                      params?: unknown
+                      /**
+                       * The path of a GET request. At most 4096 characters.
+                       */
+                      get?: string
+                      /**
+                       * The path of a POST request. At most 4096 characters.
+                       */
+                      post?: string
+                      /**
+                       * The body of `post`, which is sent as JSON. A text is sent as it is.
+                       */
+                      body?: unknown
+                      /**
+                       * True for an answer which says that there is no such block, because its height was skipped or pruned. Default: HTTP 404, or `null`. At most 4096 characters.
+                       */
+                      absent?: string
+                      /**
+                       * The height of the block. Default: `$height` in `block`, and `height` in `blocks`. At most 4096 characters.
+                       */
+                      height?: string
+                      /**
+                       * Its hash. Default: `hash`. At most 4096 characters.
+                       */
+                      hash?: string
+                      /**
+                       * The hash of its parent. Default: `parent`. At most 4096 characters.
+                       */
+                      parent?: string
+                      /**
+                       * Its time, in seconds, milliseconds or nanoseconds since the epoch, or as text. Default: `time`. At most 4096 characters.
+                       */
+                      time?: string
+                      /**
+                       * The name or public key of the validator that produced it. At most 4096 characters.
+                       */
+                      producer?: string
+                      /**
+                       * The ids of its transactions. `exec.submit` needs them. At most 4096 characters.
+                       */
+                      transactions?: string
+                      /**
+                       * The validators that signed it. At most 4096 characters.
+                       */
+                      signers?: string
+                      /**
+                       * The validators against which it contains a proof of double signing. At most 4096 characters.
+                       */
+                      doubleSigners?: string
+                      /**
+                       * The validator whose turn follows it. At most 4096 characters.
+                       */
+                      nextProposer?: string
+                    }
+                    /**
+                     * The request for the blocks from `$from` to `$to`, at most `$limit`, and expressions for their fields.
+                     */
+                    blocks?: {
+                      /**
+                       * The JSON-RPC method to call at `api.url`. The answer is its `result`. At most 4096 characters.
+                       */
+                      rpc?: string
+                      /**
+                       * The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                       */
+                      params?: unknown
+                      /**
+                       * The path of a GET request. At most 4096 characters.
+                       */
+                      get?: string
+                      /**
+                       * The path of a POST request. At most 4096 characters.
+                       */
+                      post?: string
+                      /**
+                       * The body of `post`, which is sent as JSON. A text is sent as it is.
+                       */
+                      body?: unknown
+                      /**
+                       * True for an answer which says that there is no such block, because its height was skipped or pruned. Default: HTTP 404, or `null`. At most 4096 characters.
+                       */
+                      absent?: string
+                      /**
+                       * The list of blocks in the answer. The other expressions get one block. Default: the answer. At most 4096 characters.
+                       */
+                      each?: string
+                      /**
+                       * The height of the block. Default: `$height` in `block`, and `height` in `blocks`. At most 4096 characters.
+                       */
+                      height?: string
+                      /**
+                       * Its hash. Default: `hash`. At most 4096 characters.
+                       */
+                      hash?: string
+                      /**
+                       * The hash of its parent. Default: `parent`. At most 4096 characters.
+                       */
+                      parent?: string
+                      /**
+                       * Its time, in seconds, milliseconds or nanoseconds since the epoch, or as text. Default: `time`. At most 4096 characters.
+                       */
+                      time?: string
+                      /**
+                       * The name or public key of the validator that produced it. At most 4096 characters.
+                       */
+                      producer?: string
+                      /**
+                       * The ids of its transactions. `exec.submit` needs them. At most 4096 characters.
+                       */
+                      transactions?: string
+                      /**
+                       * The validators that signed it. At most 4096 characters.
+                       */
+                      signers?: string
+                      /**
+                       * The validators against which it contains a proof of double signing. At most 4096 characters.
+                       */
+                      doubleSigners?: string
+                      /**
+                       * The validator whose turn follows it. At most 4096 characters.
+                       */
+                      nextProposer?: string
+                    }
+                  }
               /**
-               * The command that sends the text `{transaction}` as a transaction and prints its id. Default: the preset's transactions. Without any, verdicts do not measure transactions. From 1 to 64 items.
-               *
-               * @minItems 1
-               * @maxItems 64
+               * The command that sends the text `{transaction}` as a transaction and prints its id, or such a request. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions.
                */
-              submit?: string[]
+              submit?:
+                | string[]
+                | {
+                    /**
+                     * The JSON-RPC method to call at `api.url`. The answer is its `result`. At most 4096 characters.
+                     */
+                    rpc?: string
+                    /**
+                     * The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                     */
+                    params?: unknown
+                    /**
+                     * The path of a GET request. At most 4096 characters.
+                     */
+                    get?: string
+                    /**
+                     * The path of a POST request. At most 4096 characters.
+                     */
+                    post?: string
+                    /**
+                     * The body of `post`, which is sent as JSON. A text is sent as it is.
+                     */
+                    body?: unknown
+                    /**
+                     * The id of the transaction, as blocks list it. Default: the answer. At most 4096 characters.
+                     */
+                    id?: string
+                  }
               /**
-               * How each peer is written in `{peers}`. It may contain `{name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{host}`, `{port}`, `{port.NAME}`. Default: `{host}:{port}`, with CometBFT `{id}@{host}:{port}`. At most 4096 characters.
+               * The command or request that makes one block. Trellis calls it on the producers by their weight, and can then force a `reorg` (docs/client-apis.md). Default: the client makes blocks by itself.
+               */
+              produce?:
+                | string[]
+                | {
+                    /**
+                     * The JSON-RPC method to call at `api.url`. The answer is its `result`. At most 4096 characters.
+                     */
+                    rpc?: string
+                    /**
+                     * The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                     */
+                    params?: unknown
+                    /**
+                     * The path of a GET request. At most 4096 characters.
+                     */
+                    get?: string
+                    /**
+                     * The path of a POST request. At most 4096 characters.
+                     */
+                    post?: string
+                    /**
+                     * The body of `post`, which is sent as JSON. A text is sent as it is.
+                     */
+                    body?: unknown
+                    /**
+                     * The request is sent only while this is true, for example while the node is the leader. At most 4096 characters.
+                     */
+                    when?: string
+                    /**
+                     * The hash of the new block. Default: the answer, if that is a hash or a list with one. At most 4096 characters.
+                     */
+                    hash?: string
+                  }
+              /**
+               * How each peer is written in `{peers}` and `{peer}`. It may contain `{name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{host}`, `{port}`, `{index}`, `{validator.index}`, `{port.NAME}`. Default: `{host}:{port}`, with CometBFT `{id}@{host}:{port}`. At most 4096 characters.
                */
               peer?: string
               /**
-               * The paths in the node's folder that a wipe deletes. Default: those of the preset, or everything. From 1 to 64 items.
+               * How each node is written in `{members}` and `{member}`, with the same placeholders. Default: as in `peer`. At most 4096 characters.
+               */
+              member?: string
+              /**
+               * The files and folders in the node's folder that a wipe keeps, besides those of the preset. Name what keeps a validator from signing twice. A wipe deletes everything else. At most 64 items.
                *
-               * @minItems 1
                * @maxItems 64
                */
-              chainData?: string[]
+              keep?: string[]
             }
             /**
-             * Another binary that takes the preset's arguments: a name in PATH, or a path relative to this file. Default: the preset's binary. At most 4096 characters.
+             * Another build of the program of the preset or of `exec.command`: a name in PATH, or a path relative to this file. Default: that program. At most 4096 characters.
              */
             command?: string
             /**
@@ -672,7 +983,7 @@ export interface TestnetDocument {
              */
             image?: string
             /**
-             * Further arguments, after the preset's. They, `env` and `files` may contain the placeholders of `exec.command`. At most 64 items.
+             * Further arguments, after those of the preset or of `exec.command`. They, `env` and `files` may contain the placeholders of `exec.command`. At most 64 items.
              *
              * @maxItems 64
              */
@@ -1189,6 +1500,10 @@ export interface ExperimentDocument {
      */
     testnet: string
     /**
+     * With `true` the experiment is written for any testnet (examples/chaos/README.md). The times of its faults and `heal.within` grow with a block interval above 1s, and clients get at least the time that they need to reconnect. A limit on `finality` that the chain does not promise under these faults is left out. A chain that need not survive the faults refuses the experiment. Default: `false`.
+     */
+    portable?: boolean
+    /**
      * On Kubernetes: waits until the Testnet has this value in its annotation `trellis.dev/version`. An experiment that is applied together with a change of its Testnet needs it, or it may run before the change (docs/gitops.md). At most 128 characters.
      */
     testnetVersion?: string
@@ -1325,6 +1640,10 @@ export interface ExperimentDocument {
          * Only this many of the matching nodes, chosen by the seed. Not with `percent`. From 1 to 10000.
          */
         count?: number
+        /**
+         * Faults with the same `select` and the same value here choose the same nodes. Default: the fault's name. For example `halves`. At most 63 characters.
+         */
+        seed?: string
       }
       /**
        * Cuts the links between sets of nodes.
@@ -1558,7 +1877,7 @@ export interface ExperimentDocument {
          */
         image?: string
         /**
-         * On one machine only: arguments that replace `client.args`, or all words of `exec.command` after the first. At most 63 items.
+         * On one machine only: arguments that replace `client.args`. They follow those of the preset or of `exec.command`. At most 63 items.
          *
          * @maxItems 63
          */

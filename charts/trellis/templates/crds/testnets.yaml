@@ -112,7 +112,6 @@ spec:
                 chain:
                   description: "The blockchain: its protocol, block interval, finality and genesis. It cannot change in a live testnet."
                   default:
-                    blockInterval: 1s
                     finality:
                       checkpointInterval: 8
                       quorum: 2/3
@@ -124,7 +123,7 @@ spec:
                   type: object
                   properties:
                     protocol:
-                      description: "The chain that the nodes run. `trellis`: Trellis' own. `cometbft`, `bitcoin`: a client of that protocol. `cosmos`: an application of the Cosmos SDK (docs/cosmos.md). `exec`: any program that `client.exec` of the groups describes (docs/clients.md). Default: `trellis`."
+                      description: "The chain that the nodes run. `trellis`: Trellis' own. `cometbft`, `bitcoin`: a client of that protocol. `cosmos`: an application of the Cosmos SDK (docs/cosmos.md). `exec`: any program that `client.exec` of the groups describes (docs/clients.md). Default: that of a preset in a file, or `trellis`."
                       type: string
                       enum:
                         - trellis
@@ -144,8 +143,7 @@ spec:
                         - chain
                         - dag
                     blockInterval:
-                      default: 1s
-                      description: "Mean time between blocks. CometBFT and Cosmos chains need at least 300ms, Bitcoin 200ms and geth 1s. With `protocol: exec`, write the interval that your chain has. Default: `1s`. A duration, from `50ms` to `1h`."
+                      description: "Mean time between blocks. CometBFT and Cosmos chains need at least 300ms, Bitcoin 200ms and geth 1s. Default: 1s. Where the clients of `protocol: exec` make their own blocks, each run measures it instead, or stops before its first fault if the chain contradicts this value. A duration, from `50ms` to `1h`."
                       type: string
                       maxLength: 32
                       pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -155,7 +153,7 @@ spec:
                         - rule: duration(self) <= duration('1h')
                           message: must be at most 1h
                     finality:
-                      description: "How Trellis' own chain finalizes blocks: validators vote on checkpoints."
+                      description: How many blocks and votes finality needs.
                       default:
                         checkpointInterval: 8
                         quorum: 2/3
@@ -169,7 +167,7 @@ spec:
                           maximum: 1024
                         quorum:
                           default: 2/3
-                          description: "Share of the validators' weight whose votes justify a checkpoint. `2/3` is safe while less than a third of the weight is faulty. With `1/2` or less, the sides of a partition can finalize conflicting blocks, which experiments with `expect: apart` need. Default: `2/3`. A fraction, at most `1/1`."
+                          description: "Share of the validators' weight whose votes justify a checkpoint. `2/3` is safe while less than a third of the weight is faulty. With `1/2` or less, the sides of a partition can finalize conflicting blocks, which experiments with `expect: apart` need. With `protocol: exec` it is the quorum of your chain, and `1/2` means a majority, as in Raft. Default: `2/3`. A fraction, at most `1/1`."
                           type: string
                           maxLength: 32
                           pattern: ^[1-9]\d{0,5}\/[1-9]\d{0,5}$
@@ -250,8 +248,9 @@ spec:
                             - turns
                             - slots
                             - duties
+                            - leader
                             - unknown
-                          description: "Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin, `duties` with `api: beacon`, `unknown` for exec."
+                          description: "Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `leader`: one validator produces all blocks until another one replaces it, as in Raft. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin and with `exec.produce`, `duties` with `api: beacon`, `unknown` for exec."
                         emptyBlocks:
                           type: boolean
                           description: "With `false` the chain produces blocks only for transactions, so an experiment sends some during the whole run. Default: `true`."
@@ -262,7 +261,7 @@ spec:
                             - instant
                             - reported
                             - none
-                          description: "How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `checkpoints` with `api: beacon`, `reported` for exec."
+                          description: "How blocks become final. `checkpoints`: later, with the votes of the quorum. `instant`: immediately, with the votes of more than the quorum. That is two thirds of the weight, unless `chain.finality.quorum` says otherwise. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `checkpoints` with `api: beacon`, `reported` for exec."
                         finalityDistance:
                           description: "Largest usual distance between the head and the newest final block, in blocks, or with `blocks: duties` in slots. For `finality: checkpoints` or `reported` only. Default: three epochs with `blocks: duties`, otherwise measured before the faults. From 0 to 100000."
                           type: integer
@@ -283,7 +282,19 @@ spec:
                             - blocks
                             - finalized
                             - nothing
-                          description: "What a node still has after its process was killed: all `blocks` that it had reported, those that it had `finalized`, or possibly `nothing`. Default: `nothing` with `client.exec.api`, otherwise `blocks`."
+                          description: "What a node still has after its process was killed: all `blocks` that it had reported, those that it had `finalized`, or possibly `nothing`. Default: `nothing` with `api: ethereum`, `bitcoin` and `beacon`, otherwise `blocks`."
+                        blockTimes:
+                          description: "What the time of a block means. `production`: the moment at which it was produced. `other`: anything else, such as the time of a template or of an earlier vote; Trellis then dates a block by when it first sees it. Default: `other` with `api: ethereum`, and with `api: bitcoin` unless `produce` marks the blocks; otherwise `production`."
+                          type: string
+                          enum:
+                            - production
+                            - other
+                        prunes:
+                          description: "With `true` a node may lack old blocks, because it deletes them or starts from a snapshot. With `false` a node that no longer serves them fails a run. Default: `false` for exec without `api: beacon`, otherwise `true`."
+                          type: boolean
+                        repeatsTransactions:
+                          description: "With `true` a transaction may be in two blocks of one chain, because only its execution rejects the second copy. Default: `true` for cometbft and cosmos, otherwise `false`."
+                          type: boolean
                       description: What the chain of another project's clients guarantees, and therefore what a verdict demands of it (docs/verdict.md). Trellis' own chain refuses it.
                     maxBlockBytes:
                       default: 1MiB
@@ -1779,7 +1790,7 @@ spec:
                   message: more than 64 bootstrap nodes
                   fieldPath: .groups
                 - rule: self.network.topology.shape != 'discovered' || self.chain.?protocol.orValue('trellis') != 'trellis' || has(self.chain.execution) || self.groups.map(g, g.count).sum() == 1 || self.groups.exists(g, g.role == 'bootstrap')
-                  message: "nodes cannot find each other: add a group of role bootstrap, or a static topology"
+                  message: "nodes cannot find each other: add a group of role bootstrap, or a static topology; if a group names a preset file, apply what `trellis plan FILE --resolved` prints"
                   fieldPath: .groups
                 - rule: self.network.stack == 'gossipsub' || !(has(self.network) && has(self.network.gossipsub))
                   message: applies to the stack gossipsub only
