@@ -1,6 +1,7 @@
 // Asks a node of Bitcoin or of one of its forks. Only with the starting blocks does it assume that blocks have Bitcoin's format.
 import { Block, Transaction } from 'bitcoinjs-lib'
 import { z } from 'zod'
+import { hashKey } from '../../api/hash.ts'
 import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
@@ -167,7 +168,7 @@ function apiOfDialect(parts: ChainApiParts, rpc: BitcoinDialect, hasStartingBloc
     },
     async transaction(id): Promise<TransactionView | undefined> {
       try {
-        const { blockhash, confirmations } = await rpc.ask(transactionSchema, 'getrawtransaction', id, 1)
+        const { blockhash, confirmations } = await rpc.ask(transactionSchema, 'getrawtransaction', hashKey(id), 1)
         if (blockhash === undefined) return { id, state: 'pending' }
         // Bitcoin Core's index keeps the transactions of reverted blocks, also those that did not return to the pool.
         if (confirmations === 0) return undefined

@@ -54,6 +54,7 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
 
   return {
     reportsBlocks: false,
+    hasOwnNotation: true,
     async head() {
       // Before the head, so that it is one of its ancestors.
       const tagged =

@@ -22,6 +22,7 @@ const amount = z
   .string()
   .regex(/^0x[0-9a-f]{1,64}$/i)
   .transform(BigInt)
+const feeSchema = z.object({ baseFeePerGas: amount.nullish() })
 
 /** Without a key, the client signs. */
 interface Account {
@@ -84,7 +85,7 @@ export class EthereumWallet {
     const { address, privateKey } = account
     const call = { from: address, to: address, value: '0x0', data }
     try {
-      const gasPrice = roundedPrice(await rpc.ask(amount, 'eth_gasPrice'))
+      const gasPrice = await this.#price()
       if ((await rpc.ask(amount, 'eth_getBalance', address, 'latest')) < gasPrice * TRANSFER_GAS)
         return { kind: 'refused', isUnsendable: true, reason: `${address} cannot pay the fee; ${NO_PAYER}` }
       const gasLimit = await rpc.ask(amount, 'eth_estimateGas', call)
@@ -107,6 +108,17 @@ export class EthereumWallet {
     }
   }
 
+  /**
+   * Returns a power of ten that is at least twice the base fee, or 0 on a free chain, whose accounts may have no balance. The price
+   * that a client suggests follows what these transactions have paid, so a multiple of it would grow without an end.
+   */
+  async #price(): Promise<bigint> {
+    if ((await this.#rpc.ask(amount, 'eth_gasPrice')) === 0n) return 0n
+    const { baseFeePerGas } = await this.#rpc.ask(feeSchema, 'eth_getBlockByNumber', 'latest', false)
+    const least = 2n * (baseFeePerGas ?? 0n)
+    return least <= LEAST_PRICE_WEI ? LEAST_PRICE_WEI : 10n ** BigInt(String(least).length)
+  }
+
   async #sendSigned(signed: string): Promise<Submission> {
     try {
       return { kind: 'accepted', id: await this.#rpc.ask(ethereumHash, 'eth_sendRawTransaction', signed) }
@@ -120,7 +132,3 @@ export class EthereumWallet {
     }
   }
 }
-
-/** Returns a power of ten that is at least twice the client's price. On a free chain the accounts may have no balance. */
-const roundedPrice = (wei: bigint): bigint =>
-  wei === 0n ? 0n : 2n * wei <= LEAST_PRICE_WEI ? LEAST_PRICE_WEI : 10n ** BigInt(String(2n * wei).length)

@@ -15,12 +15,12 @@ import { textLoad } from './load.ts'
 type Send = (transaction: string) => Promise<string>
 
 /** Returns the parts of an API that `exec.submit` replaces. */
-export function execSubmit(parts: ChainApiParts, api: ChainApi): Pick<ChainApi, 'submit' | 'load'> {
+export function execSubmit(parts: ChainApiParts, api: ChainApi): Pick<ChainApi, 'submit' | 'load' | 'hasOwnNotation'> {
   const { name, client } = parts.config
   const action = client.submit!
   const create = () => submitWith(Array.isArray(action) ? byCommand(parts, action) : byRequest(parts, action))
   // The commands of the load run apart from those of canaries, which a slow one would block.
-  return { submit: create(), load: load => textLoad(name, load, { ...api, submit: create() }) }
+  return { hasOwnNotation: true, submit: create(), load: load => textLoad(name, load, { ...api, submit: create() }) }
 }
 
 const submitWith =
