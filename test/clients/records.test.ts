@@ -42,6 +42,13 @@ test.each([
   expect(result, reason).toBe('passed')
 })
 
+test('two of three members of etcd may finalize, but only because their quorum is a majority', () => {
+  const record = recordOf('etcd-halves')
+  expect(judge(record).result).toBe('passed')
+  record.testnet.quorum = { numerator: 2, denominator: 3 }
+  expect(judge(record)).toMatchObject({ result: 'failed', reason: expect.stringContaining('only 200 of 300') })
+})
+
 test('the record holds the interval that was measured, and the block rate counts blocks and not heights', () => {
   const record = recordOf('base64-measured')
   expect(record.testnet.blockIntervalMs / 1_500).toBeCloseTo(1, 0.6)

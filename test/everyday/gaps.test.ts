@@ -41,7 +41,7 @@ test.each([
   'sound-turns.back-without-data',
   'commits-with-half.halves',
   'finality-halts.halves',
-  'loses-final-blocks.kill-all',
+  'flushes-at-exit.kill-all',
   'mines-invalid-blocks.isolate-miner',
   'remakes-chain.isolate-miner',
   'reverts-final.isolate-miner',
