@@ -1,7 +1,7 @@
 // The execution port on one real geth, launched as in a testnet but without a node.
 // @module-tag full
 
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { z } from 'zod'
 import { testnetKind } from '../../api/check/testnet.ts'
 import { USUAL_START_TIMEOUT_MS } from '../../api/exec.ts'
@@ -24,9 +24,6 @@ import { until } from '../cluster/until.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import { EMPTY_BLOB_HASH, sendBlobAndWithdrawal, sendEthereumTransaction } from './geth.ts'
 import { clientYaml, hasClient } from './testnet.ts'
-
-// This file sends a blob, whose request would otherwise wait for geth's tables.
-vi.stubEnv('GETH_CRYPTO_KZG_LAZY', 'false')
 
 const wait = { withinMs: 60_000 }
 

@@ -1,10 +1,11 @@
 // What tests that ask geth itself share.
 import { utf8ToBytes } from '@noble/hashes/utils.js'
-import { commitmentToVersionedHash, concat, fromRlp, type Hex, parseGwei, slice, toHex, toRlp } from 'viem'
+import { commitmentToVersionedHash, concat, fromRlp, type Hex, pad, parseGwei, slice, toHex, toRlp } from 'viem'
 import { privateKeyToAccount } from 'viem/accounts'
 import type { ExecutionConfig } from '../../api/execution-config.ts'
 import { CHAIN_ID, canarySender, canaryText, signToSelf } from '../../clients/presets/ethereum.ts'
 import { developerKeys } from '../../clients/presets/ethereum-keys.ts'
+import { until } from '../cluster/until.ts'
 
 /** From the canary account of this index, without a timeout, because it cannot be sent twice. Returns the id that geth gives it. */
 export async function sendEthereumTransaction(
@@ -23,6 +24,7 @@ export const EMPTY_BLOB_HASH = commitmentToVersionedHash({ commitment: INFINITY 
 
 /** Sends a transaction with a blob, and one that asks the beacon chain for a withdrawal (EIP-7002). Returns their ids. */
 export async function sendBlobAndWithdrawal(node: ExecutionConfig): Promise<string[]> {
+  await untilBlobsCanBeChecked(node)
   const [first, second] = developerKeys.map(key => privateKeyToAccount(key as Hex))
   const fields = {
     chainId: CHAIN_ID,
@@ -49,14 +51,36 @@ export async function sendBlobAndWithdrawal(node: ExecutionConfig): Promise<stri
   ]
 }
 
-async function sendSigned({ client }: ExecutionConfig, signed: string): Promise<string> {
-  const params = [signed]
+/** The first check of a proof loads tables. On a busy machine that takes longer than geth allows a request. */
+async function untilBlobsCanBeChecked(node: ExecutionConfig): Promise<void> {
+  // The precompiled contract of EIP-4844, with the proof that the empty blob is 0 at 0.
+  const proof = {
+    to: pad('0x0a', { size: 20 }),
+    data: concat([EMPTY_BLOB_HASH, pad('0x', { size: 64 }), INFINITY, INFINITY]),
+  }
+  let answer: RpcAnswer = {}
+  await until('geth checks a proof', { withinMs: 60_000, describe: () => JSON.stringify(answer) }, async () => {
+    answer = await call(node, 'eth_call', proof, 'latest')
+    return answer.result
+  })
+}
+
+interface RpcAnswer {
+  readonly result?: string
+  readonly error?: unknown
+}
+
+async function call({ client }: ExecutionConfig, method: string, ...params: unknown[]): Promise<RpcAnswer> {
   const response = await fetch(`http://${client.host}:${client.api}`, {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
-    body: JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'eth_sendRawTransaction', params }),
+    body: JSON.stringify({ jsonrpc: '2.0', id: 1, method, params }),
   })
-  const { result, error } = (await response.json()) as { result?: string; error?: unknown }
+  return (await response.json()) as RpcAnswer
+}
+
+async function sendSigned(node: ExecutionConfig, signed: string): Promise<string> {
+  const { result, error } = await call(node, 'eth_sendRawTransaction', signed)
   if (result === undefined) throw new Error(`geth refused the transaction: ${JSON.stringify(error)}`)
   return result.slice(2)
 }
