@@ -5,7 +5,7 @@ import type { RunProgress } from '../../chaos/runner/progress.ts'
 import { kernelRows, TRIAL, tryKernel } from '../../sdk/check/kernel.ts'
 import { machineFacts, machineRows } from '../../sdk/check/machine.ts'
 import { type CheckRow, isFit } from '../../sdk/check/row.ts'
-import { checkTestnet } from '../../sdk/check/testnet.ts'
+import { tryTestnet } from '../../sdk/check/testnet.ts'
 import { smallestForm } from '../../sdk/check/trial.ts'
 import { readTestnet } from '../../sdk/documents.ts'
 import { UsageError } from '../../sdk/errors.ts'
@@ -68,7 +68,7 @@ async function checkFile(file: string, options: CheckOptions, terminal: Terminal
   const { stop, force, release } = listenForInterrupts()
   const onProgress = (now: RunProgress): void => progress.update(checkProgressLine(now))
   const request = { testnet, file, force, recordFile: options.record, onProgress }
-  const checked = await checkTestnet(driver, request, progress, stop).finally(() => {
+  const checked = await tryTestnet(driver, request, progress, stop).finally(() => {
     progress.clear()
     release()
     driver.close()

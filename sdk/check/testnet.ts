@@ -28,7 +28,7 @@ export interface TestnetCheck {
 type CheckRequest = Pick<UpRequest, 'testnet' | 'file' | 'force'> & Pick<RunRequest, 'onProgress' | 'recordFile'>
 
 /** Checks the testnet on this machine, and deletes it with its data. @throws InterruptedError, and as `driver.up` */
-export async function checkTestnet(
+export async function tryTestnet(
   driver: RunDriver,
   request: CheckRequest,
   progress: StepListener,
