@@ -66,13 +66,13 @@ const answerSchema = z.strictObject({
   /** The blocks of the main chain, lowest first. */
   blocks: z.array(blockSchema),
 })
-export type Answer = z.infer<typeof answerSchema>
+export type ClientAnswer = z.infer<typeof answerSchema>
 
 /**
  * Checks an answer against the contract. `source` begins each message, for example "the command `status`".
  * @throws ContractError that names the field and the fix
  */
-export function parseAnswer(json: unknown, source: string): Answer {
+export function parseAnswer(json: unknown, source: string): ClientAnswer {
   const { success, data, error } = answerSchema.safeParse(json)
   if (!success) {
     // A misspelt field also causes a missing one, and explains it.

@@ -7,7 +7,7 @@ import { fill } from '../../api/placeholders.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { TransactionView } from '../../runtime/http/view.ts'
-import { type Answer, parseAnswer } from './answer.ts'
+import { type ClientAnswer, parseAnswer } from './answer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock, ClientPeer } from './chain-api.ts'
 import { type ClientTime, stepOf } from './client-times.ts'
 import { ContractError } from './contract-error.ts'
@@ -42,7 +42,7 @@ export function execApi({ config, connections, peerAt }: ChainApiParts, { name: 
   )
   /** Transactions of the blocks that were read last, by hash of the block. */
   const transactions = new Map<string, { readonly height: number; readonly ids: readonly string[] }>()
-  let latest: Answer = { height: 0, version: '', blocks: [] }
+  let latest: ClientAnswer = { height: 0, version: '', blocks: [] }
   const keyOf = (validator: string): string => producers.get(validator.replace(/^0x/, '')) ?? validator
   let validators: ValidatorSet | undefined
   const ownKey = producers.get(config.name)
@@ -54,14 +54,14 @@ export function execApi({ config, connections, peerAt }: ChainApiParts, { name: 
   let shownTime: ClientTime | undefined
 
   /** Trellis sends an unknown program no request of its own, so this is `now` of an answer, or the time of a new block of its validator. */
-  function timeIn({ now, blocks }: Answer, askedAt: number): ClientTime | undefined {
+  function timeIn({ now, blocks }: ClientAnswer, askedAt: number): ClientTime | undefined {
     const own = blocks.findLast(({ height, producer }) => height > latest.height && keyOf(producer) === ownKey)
     const time = now ?? (client.blockTimes === 'other' ? undefined : own?.time)
     if (time === undefined) return undefined
     return { time, stepMs: stepOf(time), from: now === undefined ? latestAt : askedAt, to: Date.now() }
   }
 
-  async function read(from: number, to?: number): Promise<Answer> {
+  async function read(from: number, to?: number): Promise<ClientAnswer> {
     const askedAt = Date.now()
     const answer = parseAnswer(await ask(from, to), source)
     for (const { hash, height, transactions: ids } of answer.blocks) {
@@ -81,7 +81,7 @@ export function execApi({ config, connections, peerAt }: ChainApiParts, { name: 
     return answer
   }
 
-  const blocksOf = ({ blocks }: Answer, from: number, to: number): ClientBlock[] =>
+  const blocksOf = ({ blocks }: ClientAnswer, from: number, to: number): ClientBlock[] =>
     blocks
       .filter(({ height }) => height >= from && height <= to)
       .map(({ hash, parent, height, time, producer, nextProposer, transactions, signers, doubleSigners }) => ({
