@@ -34,7 +34,7 @@ const identities: Readonly<Record<Identity, (node: NodeSpec, publicKey: string) 
 }
 
 /** Where other nodes reach a node. */
-export type NodePlace = Pick<ClientNode['peers'][number], 'name' | 'host' | 'port' | 'ports'>
+type NodePlace = Pick<ClientNode['peers'][number], 'name' | 'host' | 'port' | 'ports'>
 
 /** The values of the nodes of one testnet. */
 export class Placeholders {

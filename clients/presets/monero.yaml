@@ -22,8 +22,8 @@ spec:
       api:
         url: http://{host}:{port.api}/json_rpc
         notReady: status = 'BUSY'
-        # get_last_block_header would report height 0 until the node is synchronized.
-        head: { rpc: get_info, height: height - 1, hash: top_block_hash }
+        # get_last_block_header would report height 0 until the node is synchronized, and get_info waits for the end of a reorg.
+        head: { get: /get_height, height: height - 1, hash: hash }
         blocks:
           rpc: get_block_headers_range
           params: { start_height: $from, end_height: $to }

@@ -7,4 +7,4 @@ metadata:
 spec:
   testnet: monero
   faults:
-    - { name: cut, duration: 15s, partition: { shape: halves } }
+    - { name: cut, duration: 10s, partition: { shape: halves } }

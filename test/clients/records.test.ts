@@ -21,6 +21,12 @@ test.each([
   expect(judge(recordOf(name))).toMatchObject({ result: 'passed', fidelity: 'kernel', reason })
 })
 
+// `crashes`: a kill, a wipe, a power loss and a restart in turn. bitcoind is Litecoin Core with -nosettings.
+test.each(['etcd-halves', 'monero-halves', 'monero-crashes', 'bitcoind-crashes'])(
+  'the recorded run %s of a preset in a file passes',
+  name => expect(judge(recordOf(name))).toMatchObject({ result: 'passed', fidelity: 'kernel' }),
+)
+
 test('a recorded Ethereum devnet that has lost one of its two validators fails, although the record ends early', () => {
   const { result, reason } = judge(recordOf('beacon-half-gone'))
   expect([result, reason]).toEqual(['failed', expect.stringContaining('half of the weight or more is gone')])
