@@ -55,7 +55,7 @@ export function settleWatch(dataDir: string): void {
 /** Whether the node has lost power, and has not been watched since. */
 export const hasSettled = (dataDir: string): boolean => existsSync(join(folderOf(dataDir), SETTLED))
 
-export interface Shadow {
+interface Shadow {
   readonly image: string
   readonly size: number
   readonly isMapped: boolean
