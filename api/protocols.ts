@@ -30,10 +30,6 @@ export const protocolOfClient = {
   geth: 'trellis',
   exec: 'exec',
 } as const satisfies Record<ClientName | 'exec', Protocol>
-/** The clients of a protocol. */
-export type ClientOf<P extends Protocol> = {
-  [Name in ClientName]: (typeof protocolOfClient)[Name] extends P ? Name : never
-}[ClientName]
 
 const MAX_FILE_CHARS = 262_144
 
