@@ -218,7 +218,7 @@ describe('what a chain must survive', () => {
       undefined,
     ],
     ['damage to a client', cometbft(4), [{ ...on(0), disk: { damage: { file: '*', how: 'flip' } } }], /damaged files/],
-    ['a kill of all that may forget everything', forgetful, [{ duration: '5s', kill: {} }], /quorum/],
+    ['a kill of all that may forget everything', forgetful, [{ duration: '5s', kill: {} }], /may lose their blocks/],
     ['a validator that stays down', miners(4), [{ select: on(0).select, kill: {} }], undefined],
     [
       'the same where it may be removed',
