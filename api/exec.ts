@@ -20,6 +20,14 @@ export const clientPath = z
     /^[A-Za-z0-9_-][A-Za-z0-9._-]*(\/[A-Za-z0-9_-][A-Za-z0-9._-]*)*$/,
     'expected a path below the data of the node',
   )
+/** Also below a hidden folder, because `HOME` is the node's folder. */
+const keptPath = z
+  .string()
+  .max(512)
+  .regex(
+    /^\.?[A-Za-z0-9_-][A-Za-z0-9._-]*(\/\.?[A-Za-z0-9_-][A-Za-z0-9._-]*)*$/,
+    'expected a path below the data of the node',
+  )
 export const environment = z.record(z.string().min(1).max(256), z.string().max(4_096))
 
 const command = z.array(clientText).min(1).max(64)
@@ -157,7 +165,7 @@ export const execSettings = z.strictObject({
       'How each node is written in `{members}` and `{member}`, with the same placeholders. Default: as in `peer`.',
     ),
   keep: z
-    .array(clientPath)
+    .array(keptPath)
     .max(64)
     .optional()
     .describe(

@@ -229,6 +229,8 @@ export type NodeEvent = { readonly at: number } & (
   | ({ readonly kind: 'start' } & ClientStart)
   /** A sidecar has ended a process of its client, and runs on. A supervisor reports all other ends. */
   | ({ readonly kind: 'exit' } & Omit<ProcessExit, 'at'>)
+  /** A sidecar has given up a query that its client did not answer in time. */
+  | { readonly kind: 'timeout'; readonly reason: string }
 )
 
 export type NodeEventKind = NodeEvent['kind']

@@ -124,6 +124,7 @@ const eventFields: { readonly [Kind in NodeEventKind]: { readonly [Field in Fiel
   faults: { id: 'string', change: 'string' },
   start: { data: 'string', heldMs: 'number' },
   exit: { reason: 'string' },
+  timeout: { reason: 'string' },
 }
 
 const hasType = (value: unknown, type: FieldType): boolean =>

@@ -58,3 +58,11 @@ test('an end that a sidecar reports is among the others, unless it is from befor
   for (const at of [0, 2]) own.event('a', { kind: 'exit', ...exit('a', at) })
   expect([own.record.exits, own.record.events]).toEqual([[exit('a', 2)], []])
 })
+
+test('a query that timed out between two samples is among the errors of its node', () => {
+  const own = recorder()
+  own.phase('steady-state')
+  own.event('a', { kind: 'timeout', at: 2, reason: 'no answer within 3 s' })
+  expect(own.record.statusErrors).toEqual([{ node: 'a', at: 2, message: 'no answer within 3 s' }])
+  expect(own.record.events).toEqual([])
+})

@@ -102,10 +102,13 @@ export class Recorder {
   }
 
   event(node: string, event: NodeEvent): void {
-    if (event.kind === 'exit') {
+    if (event.kind === 'exit' || event.kind === 'timeout') {
+      if (!this.record.phases.some(({ phase, at }) => phase === 'steady-state' && at <= event.at)) return
       const exit = exitSchema.safeParse(event).data
-      const isOfRun = this.record.phases.some(({ phase, at }) => phase === 'steady-state' && at <= event.at)
-      if (exit && isOfRun) this.exit({ node, ...exit })
+      // What a silent node answers is recorded already, and explains more.
+      if (event.kind === 'timeout' && this.#statusErrors.get(node) === undefined)
+        this.#addStatusError(node, event.at, event.reason)
+      if (exit) this.exit({ node, ...exit })
       return
     }
     if (this.record.events.length < MAX_EVENTS) this.record.events.push({ node, event })
@@ -136,10 +139,13 @@ export class Recorder {
   statusError(node: string, error: string | undefined): void {
     if (this.#statusErrors.get(node) === error) return
     this.#statusErrors.set(node, error)
-    if (error === undefined) return
+    if (error !== undefined) this.#addStatusError(node, this.#now(), error)
+  }
+
+  #addStatusError(node: string, at: number, error: string): void {
     const all = this.record.statusErrors ?? []
     const dropped = all.filter(other => other.node === node).at(-MAX_ERRORS_OF_NODE)
-    const entry = { node, at: this.#now(), message: truncated(error, MAX_ERROR_CHARS) }
+    const entry = { node, at, message: truncated(error, MAX_ERROR_CHARS) }
     this.record.statusErrors = [...all.filter(other => other !== dropped), entry].slice(-MAX_NODE_ERRORS)
   }
 

@@ -126,6 +126,7 @@ function textOf(event: NodeEvent, nameOf: (id: string) => string): string {
     case 'start':
       return clientStartText(event)
     case 'exit':
+    case 'timeout':
       return event.reason
     case 'faults':
       return `link rules of ${event.id} ${event.change}`

@@ -2,13 +2,12 @@
 import { type ApiRequest, isExpression } from '../../api/client-api.ts'
 import { fill } from '../../api/placeholders.ts'
 import { tryParseJson } from '../../foundation/json.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { ContractError } from './contract-error.ts'
 import { type Evaluation, evaluate, type RequestFunctions, type Variables, wrongExpression } from './expressions.ts'
 import { type ApiClient, apiTargetOf, exchangeText, shownJson } from './json-request.ts'
 import { METHOD_NOT_FOUND } from './json-rpc.ts'
+import { QUERY_WITHIN_MS } from './query-limit.ts'
 
-const ANSWER_WITHIN_MS = workLimitMs(3_000)
 const MAX_ANSWER_BYTES = 16 * 1_024 * 1_024
 const NOT_FOUND = 404
 /** These say that the request is wrong, and not the moment. */
@@ -87,7 +86,7 @@ export class ApiRequests {
 
   async #exchange(field: string, request: ApiRequest, options: SendOptions): Promise<Reply> {
     const { rpc, params, get, post, body = {} } = request
-    const { blocks, variables, withinMs = ANSWER_WITHIN_MS } = options
+    const { blocks, variables, withinMs = QUERY_WITHIN_MS } = options
     const url = new URL(get ?? post ?? '', this.#target.url).href
     const sent = rpc === undefined ? body : { jsonrpc: '2.0', id: 1, method: rpc, params }
     const text = get !== undefined ? undefined : typeof sent === 'string' ? sent : JSON.stringify(sent)

@@ -1,11 +1,10 @@
 // Requests to the Beacon API (github.com/ethereum/beacon-APIs), and the forms that several answers share.
 import { z } from 'zod'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { getJson } from './json-request.ts'
+import { QUERY_WITHIN_MS } from './query-limit.ts'
 
 /** A block with its transactions, or a state: with the mainnet preset that has 6 MB, and 500 bytes for each validator. */
 const MAX_ANSWER_BYTES = 32 * 1_024 * 1_024
-const ANSWER_WITHIN_MS = workLimitMs(3_000)
 const MAX_SHOWN_CHARS = 200
 
 /** 64 hex digits; the client writes `0x` before them. */
@@ -41,7 +40,7 @@ export type AskBeacon = <S extends z.ZodType>(schema: S, path: string) => Promis
 
 export function beaconRequests({ host, api }: { readonly host: string; readonly api: number }): AskBeacon {
   return async (schema, path) => {
-    const limits = { withinMs: ANSWER_WITHIN_MS, maxBytes: MAX_ANSWER_BYTES }
+    const limits = { withinMs: QUERY_WITHIN_MS, maxBytes: MAX_ANSWER_BYTES }
     const answer = await getJson(`http://${host}:${api}/eth/${path}`, limits)
     const { success, data } = schema.safeParse(answer)
     if (success) return data

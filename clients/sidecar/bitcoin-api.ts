@@ -19,8 +19,6 @@ import { RpcError } from './json-rpc.ts'
 import { textLoad } from './load.ts'
 
 const START_RETRY_MS = 200
-/** A peer that takes longer to start may never do so. */
-const PEERS_WITHIN_MS = workLimitMs(30_000)
 /** Error codes of the API. */
 const NOT_FOUND = -5
 const PRUNED = -1
@@ -103,10 +101,12 @@ function apiOfDialect(parts: ChainApiParts, rpc: BitcoinDialect, hasStartingBloc
    * a peer while it is behind, which would make the start of a testnet a matter of luck.
    */
   async function waitForPeers(signal: AbortSignal): Promise<void> {
+    // A peer that takes longer to start may never do so.
+    const withinMs = workLimitMs(config.client.startTimeoutMs)
     const { firstPeers = 0 } = config.nodes.find(({ name }) => name === config.name) ?? {}
     for (
       let ms = 0;
-      ms < PEERS_WITHIN_MS && (connections()?.length ?? 0) < firstPeers && !signal.aborted;
+      ms < withinMs && (connections()?.length ?? 0) < firstPeers && !signal.aborted;
       ms += START_RETRY_MS
     ) {
       const best = await rpc.best().catch(() => undefined)

@@ -2,16 +2,16 @@
 import type { Block } from 'bitcoinjs-lib'
 import { z } from 'zod'
 import { pause } from '../../foundation/pause.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { STARTING_HEIGHT, startingBlock } from '../presets/bitcoin-blocks.ts'
 import { type BitcoinDialect, bitcoinHash } from './bitcoin-dialect.ts'
 import type { ChainApiParts } from './chain-api.ts'
 import { ContractError } from './contract-error.ts'
 import { apiTargetOf } from './json-request.ts'
 import { callRpc, parseResult, RpcError } from './json-rpc.ts'
+import { QUERY_WITHIN_MS } from './query-limit.ts'
 
 /** The largest answer is a block of 4 MB, in hex. */
-const limits = { withinMs: workLimitMs(3_000), maxBytes: 16 * 1_024 * 1_024 }
+const limits = { withinMs: QUERY_WITHIN_MS, maxBytes: 16 * 1_024 * 1_024 }
 /** The time for which the client keeps a request for the next block. */
 const WAIT_MS = 1_000
 /** Every second nonce is good. */

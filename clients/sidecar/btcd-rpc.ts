@@ -4,10 +4,9 @@ import { join } from 'node:path'
 import { WebSocket } from 'ws'
 import { z } from 'zod'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { RpcError, rpcAnswerSchema } from './json-rpc.ts'
+import { QUERY_WITHIN_MS } from './query-limit.ts'
 
-const ANSWER_WITHIN_MS = workLimitMs(3_000)
 /** A block of 4 MB, in hex. */
 const MAX_ANSWER_BYTES = 16 * 1_024 * 1_024
 /** btcd makes it at its first start, and signs it itself. */
@@ -48,8 +47,8 @@ export class BtcdRpc {
   async #send(socket: WebSocket, method: string, params: readonly unknown[]): Promise<unknown> {
     const id = ++this.#lastId
     const answer = Promise.withResolvers<unknown>()
-    const late = new Error(`no answer to ${method} within ${ANSWER_WITHIN_MS / 1_000} s`)
-    const timer = setTimeout(() => answer.reject(late), ANSWER_WITHIN_MS)
+    const late = new Error(`no answer to ${method} within ${QUERY_WITHIN_MS / 1_000} s`)
+    const timer = setTimeout(() => answer.reject(late), QUERY_WITHIN_MS)
     this.#asked.set(id, answer)
     try {
       socket.send(JSON.stringify({ jsonrpc: '1.0', id, method, params }))
@@ -67,7 +66,7 @@ export class BtcdRpc {
       // It names the machine, not the address.
       checkServerIdentity: () => undefined as never,
       auth: `trellis:${client.password}`,
-      handshakeTimeout: ANSWER_WITHIN_MS,
+      handshakeTimeout: QUERY_WITHIN_MS,
       maxPayload: MAX_ANSWER_BYTES,
     })
     const opened = Promise.withResolvers<void>()

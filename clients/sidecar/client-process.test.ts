@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, type TestContext, test } from 'vitest'
+import { execSettings } from '../../api/exec.ts'
 import { isCrash } from '../../api/node-exit.ts'
 import type { ClientConfig } from '../../api/sidecar-config.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
@@ -74,9 +75,10 @@ test.concurrent('a crash names the other processes that end with it', async cont
 })
 
 test.concurrent('a wipe deletes all that the client has stored, also in its HOME, apart from what is to be kept', async context => {
-  const store = 'mkdir -p data/app.db keys ~/.cache && touch data/signed data/blocks keys/own ~/.cache/peers'
+  const store =
+    'mkdir -p data/app.db keys ~/.cache && touch data/signed data/blocks keys/own ~/.cache/peers ~/.cache/key'
   const script = `[ -e data ] || { ${store}; }; echo ready; exec sleep 600`
-  const keep = ['data/signed', 'keys', 'missing/file']
+  const keep = execSettings.shape.keep.parse(['data/signed', 'keys', 'missing/file', '.cache/key'])!
   const { process, dataDir } = await started(context, script, { keep, files: { 'config.toml': '' } })
   const stored = () => readdirSync(dataDir, { recursive: true }).sort()
   expect(stored()).toContain('.cache/peers')
@@ -84,5 +86,5 @@ test.concurrent('a wipe deletes all that the client has stored, also in its HOME
   writeFileSync(join(dataDir, WIPE_FILE), '')
   expect(process.data).toEqual({ data: 'wiped', kept: keep })
   await process.restart(() => {})
-  expect(stored()).toEqual(['config.toml', 'data', 'data/signed', 'keys', 'keys/own'])
+  expect(stored()).toEqual(['.cache', '.cache/key', 'config.toml', 'data', 'data/signed', 'keys', 'keys/own'])
 })

@@ -9,16 +9,12 @@ import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
+import { clientEnvironment } from './client-environment.ts'
 import { ClientFolder } from './client-folder.ts'
 import { isListening, whyPortIsTaken } from './ports.ts'
 import { RunningProgram } from './running-program.ts'
 
 const CONNECT_EVERY_MS = 100
-/** Settings for the sidecar (local/program.ts), and folders of the user in which a wipe would not find what the client stores. */
-const NOT_INHERITED = [
-  ...['MALLOC_ARENA_MAX', 'MALLOC_MMAP_THRESHOLD_'],
-  ...['XDG_CACHE_HOME', 'XDG_CONFIG_HOME', 'XDG_DATA_HOME', 'XDG_STATE_HOME'],
-]
 
 export interface ClientEnd extends Partial<ProcessExit> {
   /** False when it could not be started at all. */
@@ -143,10 +139,9 @@ export class ClientProcess {
   /** Resolves when the program has ended; undefined when the sidecar ended it. */
   async #run({ name, command, env }: Program, signal: AbortSignal): Promise<ClientEnd | undefined> {
     const { config, write, node, onPrograms } = this.#parts
-    const removed = Object.fromEntries(NOT_INHERITED.map(variable => [variable, undefined]))
     const child = node.spawn(command, {
       cwd: config.dataDir,
-      env: { ...removed, HOME: config.dataDir, ...config.client.env, ...env },
+      env: { ...clientEnvironment(config.dataDir, config.client), ...env },
     })
     const program = new RunningProgram(child, name, write)
     this.#children.add(program)

@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { UNSEEN } from '../../api/observation.ts'
+import { Events } from '../../runtime/observe/events.ts'
 import { ClientWatch, type ClientWatchParts } from './client-watch.ts'
 import { ContractError } from './contract-error.ts'
 
@@ -60,7 +61,9 @@ async function watched(first = {}) {
     peers: async () => [],
     pool: async () => ({ count: 0, bytes: 0 }),
   }
+  const events = new Events()
   const observer = {
+    events,
     head: (_: unknown, { reverted }: { reverted: string[] }, returned: number) =>
       reverted.length > 0 && seen.reorgs.push({ depth: reverted.length, returned }),
     block: ({ hash }: { hash: string }, _: number, sender: string) => {
@@ -83,8 +86,20 @@ async function watched(first = {}) {
   await watch.start()
   const { startedWith } = watch
   await pollUntil(() => watch.hasAnswered)
-  return { client, seen, watch, moveTo, pollUntil, startedWith, headsWhenFinal }
+  return { client, seen, watch, moveTo, pollUntil, startedWith, headsWhenFinal, api, events }
 }
+
+test('a query that fails at its time limit is an event, and one that fails at once is not', async () => {
+  const { client, api, events, pollUntil } = await watched()
+  const durations = [0, 3_000]
+  api.head = async () => {
+    const ms = durations.shift() ?? 0
+    client.now += ms
+    throw new Error(`failed after ${ms} ms`)
+  }
+  await pollUntil(() => events.last > 0)
+  expect(events.after(0)).toMatchObject([{ event: { kind: 'timeout', reason: 'failed after 3000 ms' } }])
+})
 
 test('a client that prunes its head before the first poll has read it is never shown without blocks', async () => {
   const { headsWhenFinal } = await watched({

@@ -8,6 +8,7 @@ import type { Observer } from '../../runtime/observe/observer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 import { ContractError } from './contract-error.ts'
 import type { Production } from './production.ts'
+import { QUERY_WITHIN_MS } from './query-limit.ts'
 
 const POLL_EVERY_MS = 1_000
 /** A poll comes up to this much earlier, by chance: in step with the blocks, two sidecars might never see the same head. */
@@ -199,7 +200,7 @@ export class ClientWatch {
     const { signal } = this.#ended
     while (!signal.aborted) {
       this.#isDue = false
-      const before = this.head
+      const [before, from] = [this.head, this.#parts.now()]
       try {
         await this.#poll()
         this.#answeredAt = this.#parts.now()
@@ -211,6 +212,8 @@ export class ClientWatch {
           error instanceof ContractError ? { error, since: this.#mistake?.since ?? this.#parts.now() } : undefined
         const { message, cause } = error as Error
         this.#error = cause instanceof Error ? `${message}: ${cause.message}` : message
+        if (!signal.aborted && this.#parts.now() - from >= QUERY_WITHIN_MS)
+          this.#parts.observer.events.emit({ kind: 'timeout', reason: this.#error })
       }
       if (this.#isDue) continue
       const wasReported = this.#parts.api.reportsBlocks && this.head !== before

@@ -1,15 +1,15 @@
 // The load of a CometBFT node.
 import { createHash } from 'node:crypto'
 import { z } from 'zod'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { Submission } from '../../runtime/http/view.ts'
 import { postJson } from './json-request.ts'
 import { RpcError, rpcAnswerSchema } from './json-rpc.ts'
 import type { ClientLoad } from './load.ts'
+import { QUERY_WITHIN_MS } from './query-limit.ts'
 
 /** Calls in one request: the default of `rpc.max_request_batch_size`. */
 export const BROADCAST_BATCH = 10
-const limits = { withinMs: workLimitMs(3_000), maxBytes: 1_024 * 1_024 }
+const limits = { withinMs: QUERY_WITHIN_MS, maxBytes: 1_024 * 1_024 }
 
 const answerSchema = rpcAnswerSchema.extend({
   id: z.int(),

@@ -1,9 +1,9 @@
 // The methods of CometBFT's JSON-RPC that sidecars use, and the parts of their answers that they read.
 import { z } from 'zod'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { callRpc, parseResult } from './json-rpc.ts'
+import { QUERY_WITHIN_MS } from './query-limit.ts'
 
-export const limits = { withinMs: workLimitMs(3_000), maxBytes: 64 * 1_024 * 1_024 }
+export const limits = { withinMs: QUERY_WITHIN_MS, maxBytes: 64 * 1_024 * 1_024 }
 
 /** Whole numbers are texts. */
 const count = z

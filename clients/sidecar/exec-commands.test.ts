@@ -11,6 +11,10 @@ test('a command answers with its standard output', async () => {
   expect(await commandRunner(place)(sh('cat; echo noise >&2; echo answer'))).toBe('answer\n')
 })
 
+test('a command has the HOME of the client, where tools look for its cookie', async () => {
+  expect(await commandRunner(place)(sh('echo "$HOME"'))).toBe(`${config.dataDir}\n`)
+})
+
 test.each([
   [sh('echo no state >&2; exit 3'), 'ended with exit code 3: no state'],
   [['./no-such-program'], 'ENOENT'],

@@ -5,8 +5,9 @@ import { type CommandExit, RunningCommand } from '../../foundation/running-comma
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
 import type { ChainApiParts } from './chain-api.ts'
+import { clientEnvironment } from './client-environment.ts'
+import { QUERY_WITHIN_MS } from './query-limit.ts'
 
-const ANSWER_WITHIN_MS = workLimitMs(3_000)
 /** A command that keeps running loads its libraries first. */
 const FIRST_ANSWER_WITHIN_MS = workLimitMs(10_000)
 /** The end of its errors is enough for the reason and a stack trace below it. */
@@ -20,7 +21,11 @@ interface Place extends Pick<ChainApiParts, 'node'> {
 /** Starts a command in the node's process group, so that it pauses and ends with the node. */
 function start({ node, config: { client, dataDir } }: Place, words: readonly string[], onPrint = (): void => {}) {
   const name = words.join(' ').slice(0, MAX_SHOWN_CHARS)
-  const child = node.spawn(words, { cwd: dataDir, env: { ...client.env, ...exemptFromFaults }, hasInput: true })
+  const child = node.spawn(words, {
+    cwd: dataDir,
+    env: { ...clientEnvironment(dataDir, client), ...exemptFromFaults },
+    hasInput: true,
+  })
   const command = new RunningCommand(child, { maxChars: MAX_CHARS })
   child.stdout.on('data', () => (command.stdout.isCut ? command.close() : onPrint()))
   const failure = ({ code, signal, error }: CommandExit): Error =>
@@ -31,10 +36,7 @@ function start({ node, config: { client, dataDir } }: Place, words: readonly str
 }
 
 /** Returns a function that runs a command and resolves with what it prints. One that takes too long must end before the next starts. */
-export function commandRunner(
-  place: Place,
-  withinMs = ANSWER_WITHIN_MS,
-): (words: readonly string[]) => Promise<string> {
+export function commandRunner(place: Place, withinMs = QUERY_WITHIN_MS): (words: readonly string[]) => Promise<string> {
   let late: string | undefined
   return async words => {
     if (late) throw new Error(`${late}, and still runs`)
@@ -76,7 +78,7 @@ export function lineRunner(place: Place, words: readonly string[]): (line: strin
   }
 
   async function ask(line: string): Promise<string> {
-    const ms = running ? ANSWER_WITHIN_MS : FIRST_ANSWER_WITHIN_MS
+    const ms = running ? QUERY_WITHIN_MS : FIRST_ANSWER_WITHIN_MS
     answer = Promise.withResolvers()
     running ??= launch()
     const { name, command, input } = running

@@ -26,6 +26,7 @@ const kindTable: Record<NodeEventKind, true> = {
   faults: true,
   start: true,
   exit: true,
+  timeout: true,
 }
 const allKinds = Object.keys(kindTable)
 

@@ -70,6 +70,7 @@ export function eventLine(
     case 'exit':
       return line('warn', event.reason)
     case 'start':
+    case 'timeout':
     case 'block':
     case 'head':
     case 'voted':
