@@ -22,7 +22,7 @@ test.each([
 })
 
 // `crashes`: a kill, a wipe, a power loss and a restart in turn. bitcoind is Litecoin Core with -nosettings.
-test.each(['etcd-halves', 'monero-halves', 'monero-crashes', 'bitcoind-crashes'])(
+test.each(['etcd-preset-halves', 'monero-halves', 'monero-crashes', 'bitcoind-crashes'])(
   'the recorded run %s of a preset in a file passes',
   name => expect(judge(recordOf(name))).toMatchObject({ result: 'passed', fidelity: 'kernel' }),
 )
