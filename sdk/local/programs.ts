@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { placeholdersOf } from '../../api/check/exec.ts'
 import { placeholdersIn } from '../../api/placeholders.ts'
+import { presetAlone } from '../../api/protocols.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import type { ProgramFinder } from '../../chaos/faults/fault-type.ts'
@@ -61,8 +62,8 @@ export function withPrograms(
 function checkArguments(args: readonly string[], spec: Testnet['spec'], fault: string): void {
   if (!runsClients(spec))
     throw new UsageError(`fault ${fault}: Trellis' own nodes take no arguments`, 'remove `replace.args`')
-  const known = spec.groups.flatMap(({ client }) => (client?.exec ? placeholdersOf(client, spec) : []))
-  const unknown = known.length > 0 && placeholdersIn(args).find(name => !known.includes(name))
+  const known = spec.groups.flatMap(({ client = presetAlone }) => placeholdersOf(client, spec))
+  const unknown = placeholdersIn(args).find(name => !known.includes(name))
   if (unknown)
     throw new UsageError(
       `fault ${fault}: \`replace.args\` has the unknown placeholder {${unknown}}`,

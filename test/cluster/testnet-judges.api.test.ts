@@ -59,6 +59,7 @@ const refusedEarlier: ReadonlySet<string> = new Set([
   'a preset that was not resolved',
   'an unknown placeholder',
   'blocks that need transactions, without a command that sends one',
+  ...bad.flatMap(({ name, problems }) => (/\.client\.exec\.(api|produce)\b/.test(problems[0]![0]) ? name : [])),
 ])
 
 const create = (text: string): Promise<ApiAnswer> =>

@@ -139,6 +139,8 @@ test('the package runs a testnet and writes below HOME only', { timeout: 5 * MAX
     'charts/testnet/Chart.yaml',
   ])
     expect(existsSync(join(packageFolder, path)), path).toBe(true)
+  const etcd = join(packageFolder, 'examples/clients/etcd.yaml')
+  expect(await run('trellis', 'plan', etcd, '--resolved')).toContain('--initial-cluster={members}')
 
   const file = join(home, 'testnet.yaml')
   writeFileSync(file, testnetYaml('installed', { miner: 3 }, '{ blockInterval: 1s }'))
