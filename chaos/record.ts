@@ -76,7 +76,7 @@ export const testnetFactsSchema = z.object({
   name: node,
   seed: text,
   blockIntervalMs: z.number().positive(),
-  /** Absent where Trellis sets the pace of the chain. Until a `measurement` is made, `blockIntervalMs` is the default. */
+  /** Absent where the interval is taken on trust, as when Trellis sets the pace. Until a `measurement` is made, `blockIntervalMs` is the default. */
   blockIntervalFrom: z.enum(['file', 'measurement']).optional(),
   /** The standard error of the measurement, as a share of it. */
   blockIntervalError: z.number().min(0).optional(),

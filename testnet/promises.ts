@@ -42,11 +42,13 @@ function impliedBy({ api, produce }: ExecSettings = {}): Partial<ChainPromises> 
   }
 }
 
-/** Returns how a run knows the block interval of clients that make their own blocks; undefined where Trellis sets their pace. */
+/** Returns how a run knows the block interval of clients that make their own blocks; undefined where it neither measures nor compares it. */
 export function blockIntervalSource({ spec }: Pick<Testnet, 'spec'>): TestnetFacts['blockIntervalFrom'] {
   const { blocks, emptyBlocks } = chainPromises({ spec })
   const isTriggered = spec.groups.some(({ client }) => client?.exec?.produce)
   // The sidecar of a beacon node compares the interval with the slots that its client names.
   if (protocolOf(spec) !== 'exec' || isTriggered || !emptyBlocks || blocks === 'duties') return undefined
-  return spec.chain.blockInterval === undefined ? 'measurement' : 'file'
+  if (spec.chain.blockInterval === undefined) return 'measurement'
+  // Until all validators have joined, a sound chain may be slower than its file says.
+  return spec.groups.some(group => isProducer(group) && group.joins) ? undefined : 'file'
 }

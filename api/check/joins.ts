@@ -3,7 +3,7 @@
 import type { RuleViolation } from '../errors.ts'
 import { isProducer } from '../roles.ts'
 import { builtInSettings } from '../settings.ts'
-import type { Testnet, TestnetGroup } from '../testnet.ts'
+import { protocolOf, type Testnet, type TestnetGroup } from '../testnet.ts'
 import { fractionParts } from '../units.ts'
 import { isProducerInCel, type Rule } from './rules.ts'
 
@@ -39,7 +39,9 @@ function checkQuorum({ groups, defaults, chain }: Testnet['spec']): RuleViolatio
   const miners = groups.filter(isProducer)
   const [all, first] = [sum(miners), sum(miners.filter(({ joins }) => !joins))]
   const { numerator, denominator } = fractionParts(chain.finality.quorum)
-  if (first * denominator >= all * numerator) return []
+  const isMajority = protocolOf({ chain }) !== 'trellis' && 2 * numerator === denominator
+  if (first === all || (isMajority ? 2 * first > all : first * denominator >= all * numerator)) return []
+  const lack = isMajority ? 'which is no majority' : `less than the quorum of ${chain.finality.quorum}`
   const late = groups.findIndex(({ role, joins }) => isProducer({ role }) && joins)
   return [
     {
@@ -48,7 +50,7 @@ function checkQuorum({ groups, defaults, chain }: Testnet['spec']): RuleViolatio
       message:
         first === 0
           ? 'all validators join later, so no node would produce the first block'
-          : `the other validators have ${first} of ${all} of the weight, less than the quorum of ${chain.finality.quorum}: nothing would be finalized before this group joins`,
+          : `the other validators have ${first} of ${all} of the weight, ${lack}: nothing would be finalized before this group joins`,
       fix: 'have more validators, or more weight, in groups without `joins`',
     },
   ]

@@ -3,12 +3,14 @@ import { type PlannedCandidate, planCandidate } from '../../sdk/explore/check.ts
 import { searchOf } from '../../test/fixtures/search.ts'
 import { whyBeyondFaultModel } from './fault-model.ts'
 
-/** Returns why a chain of five members with this quorum need not survive a wipe of so many. */
-function whyNotWiped(quorum: string, finality: string, count: number): string | undefined {
+/** Returns why a chain with this quorum need not survive a wipe of so many. */
+function whyNotWiped(quorum: string, finality: string, count: number, members = 5): string | undefined {
   const { candidateWith } = searchOf({
     image: 'raft',
     chain: { protocol: 'exec', finality: { quorum }, promises: { blocks: 'leader', finality } },
-    groups: [{ name: 'member', role: 'validator', count: 5, client: { exec: { command: ['a'], status: ['b'] } } }],
+    groups: [
+      { name: 'member', role: 'validator', count: members, client: { exec: { command: ['a'], status: ['b'] } } },
+    ],
   })
   const names = Array.from({ length: count }, (_, index) => `member-${index}`)
   const candidate = candidateWith([{ duration: '5s', select: { names }, kill: { wipe: true } }])
@@ -19,6 +21,7 @@ function whyNotWiped(quorum: string, finality: string, count: number): string | 
 test.each(['instant', 'reported'])('a majority with `finality: %s` must survive the wipe of a minority', finality => {
   expect(whyNotWiped('1/2', finality, 2)).toBeUndefined()
   expect(whyNotWiped('1/2', finality, 3)).toContain('quorum')
+  expect(whyNotWiped('1/2', finality, 2, 4)).toContain('quorum')
 })
 
 test('two thirds need not survive as much', () => expect(whyNotWiped('2/3', 'instant', 2)).toContain('quorum'))

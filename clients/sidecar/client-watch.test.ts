@@ -234,13 +234,19 @@ test.each([
 })
 
 /** A client whose blocks are named after their branch and their height, such as `a12`, and have no time. */
-async function watchedWithGaps(first: string) {
+async function watchedWithGaps(first: string, timestamp?: number, blockTimes?: 'other') {
   const client = { chain: first, now: 10_000, error: undefined as Error | undefined }
   const seen = { blocks: [] as string[], times: [] as number[], reorgs: [] as object[], skipped: [] as number[] }
   const blocks = () =>
     client.chain
       .split(' ')
-      .map((hash, index, all) => ({ hash, height: Number(hash.slice(1)), parent: all[index - 1], transactionCount: 0 }))
+      .map((hash, index, all) => ({
+        hash,
+        height: Number(hash.slice(1)),
+        parent: all[index - 1],
+        timestamp,
+        transactionCount: 0,
+      }))
   const api = {
     maySkipHeights: true,
     start: async () => {},
@@ -257,7 +263,7 @@ async function watchedWithGaps(first: string) {
     },
     skipped: (height: number) => seen.skipped.push(height),
   }
-  const parts = { api, observer, now: () => client.now, connections: () => [] }
+  const parts = { api, observer, blockTimes, now: () => client.now, connections: () => [] }
   const watch = new ClientWatch(parts as unknown as ClientWatchParts)
   onTestFinished(() => watch.stop())
   const pollUntil = (isDone: () => unknown) =>
@@ -277,6 +283,16 @@ test('heights may have gaps, and a block without a time is dated by the poll tha
   await moveTo('a1 a3 a4 a9 a300')
   expect(seen).toEqual({ blocks: ['a4', 'a9', 'a300'], times: [10_000, 10_000, 10_000], reorgs: [], skipped: [] })
   expect(watch.recent.map(({ height }) => height)).toEqual([300, 9, 4, 3, 1])
+})
+
+test.each([
+  [undefined, 2_000],
+  ['other', 10_000],
+] as const)('with `blockTimes: %s`, a block that bears the time 2000 is dated %i', async (blockTimes, time) => {
+  const { client, seen, moveTo } = await watchedWithGaps('a1', 2_000, blockTimes)
+  client.now += 900
+  await moveTo('a1 a2')
+  expect([seen.blocks, seen.times]).toEqual([['a2'], [time]])
 })
 
 test.each(['a1 a3 b6 b12', 'a1 a3 b12', 'a1 a3 b4', 'a1 a3 b5 b9 b10'])(

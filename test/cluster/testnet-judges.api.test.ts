@@ -101,7 +101,7 @@ describe.skipIf(tier.missing !== undefined)('the API server', () => {
   test('fills in the defaults that the parser fills in', async () => {
     const { body } = await create(testnetText())
     expect(body.spec).toMatchObject({
-      chain: { blockInterval: '1s', finality: { checkpointInterval: 8, quorum: '2/3' }, maxBlockBytes: '1MiB' },
+      chain: { finality: { checkpointInterval: 8, quorum: '2/3' }, maxBlockBytes: '1MiB' },
       network: { stack: 'gossipsub', topology: { shape: 'discovered' }, regions: [], links: [] },
       defaults: {},
       groups: [
