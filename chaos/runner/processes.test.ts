@@ -41,7 +41,7 @@ test('with overlapping faults, a node is down during any kill and otherwise paus
       }),
       async steps => {
         const model = new Model()
-        const processes = new Processes(model)
+        const processes = new Processes(model, () => 0)
         const inForce: { kind: 'kill' | 'pause'; until: number }[] = []
         for (const { begin, fault: kind, until, pick, restart } of steps) {
           if (restart) await processes.restart('n')
@@ -68,7 +68,7 @@ test('with overlapping faults, a node is down during any kill and otherwise paus
 test('lifts the faults of an earlier runner', async () => {
   const model = new Model()
   await model.kill('n', { until: 5 })
-  const processes = new Processes(model)
+  const processes = new Processes(model, () => 0)
   processes.adopt('n', 'kill', 5)
   await processes.revive('n', 5)
   expect([model.state, model.starts]).toEqual(['up', 1])
@@ -77,8 +77,20 @@ test('lifts the faults of an earlier runner', async () => {
 test('acts on a node one action at a time, and continues after a failure', async () => {
   const model = new Model()
   model.state = 'down'
-  const processes = new Processes(model)
+  const processes = new Processes(model, () => 0)
   const [pause, kill] = await Promise.allSettled([processes.pause('n', 5), processes.kill('n', 5)])
   expect([pause.status, kill.status]).toEqual(['rejected', 'fulfilled'])
   expect(model.state).toBe('down')
+})
+
+test.each(['kill', 'pause'] as const)('a %s that has waited for a slow shutdown lasts as long as it was to', async kind => {
+  let now = 0
+  const model = new Model()
+  model.restart = async () => {
+    now += 20_000
+    return { pid: 1 }
+  }
+  const processes = new Processes(model, () => now)
+  await Promise.all([processes.restart('n'), processes[kind]('n', 5_000)])
+  expect(model.until).toBe(25_000)
 })

@@ -15,11 +15,13 @@ interface Holds {
 
 export class Processes {
   readonly #lifecycle: Lifecycle | undefined
+  readonly #now: () => number
   readonly #holds = new Map<string, Holds>()
   // Faults must be undone even when the run was aborted.
   readonly #always = new AbortController().signal
 
-  constructor(lifecycle: Lifecycle | undefined) {
+  constructor(lifecycle: Lifecycle | undefined, now: () => number) {
+    this.#now = now
     this.#lifecycle = lifecycle
   }
 
@@ -30,9 +32,10 @@ export class Processes {
   }
 
   kill(node: string, until: number, options: Pick<KillOptions, 'how' | 'loss'> = {}): Promise<ProcessAct> {
+    const end = this.#delayed(until)
     return this.#next(node, async (lifecycle, { kills }) => {
       kills.push(until)
-      return await lifecycle.kill(node, { until: Math.max(...kills), signal: this.#always, ...options })
+      return await lifecycle.kill(node, { until: Math.max(...kills, end()), signal: this.#always, ...options })
     })
   }
 
@@ -54,9 +57,10 @@ export class Processes {
   }
 
   pause(node: string, until: number): Promise<ProcessAct> {
+    const end = this.#delayed(until)
     return this.#next(node, async (lifecycle, { kills, pauses }) => {
       pauses.push(until)
-      return kills.length === 0 ? await lifecycle.pause(node, Math.max(...pauses), this.#always) : noProcess
+      return kills.length === 0 ? await lifecycle.pause(node, Math.max(...pauses, end()), this.#always) : noProcess
     })
   }
 
@@ -93,6 +97,12 @@ export class Processes {
       if (pauses.length > 0) await lifecycle.pause(node, Math.max(...pauses), this.#always)
       return acted
     })
+  }
+
+  /** Returns a function that moves the end by the time since this call: a fault may have to wait for a slow shutdown. */
+  #delayed(until: number): () => number {
+    const askedAt = this.#now()
+    return () => until + (this.#now() - askedAt)
   }
 
   #of(node: string): Holds {

@@ -97,6 +97,7 @@ export class Session {
     const { lifecycle, fidelity } = target
     this.processes = new Processes(
       lifecycle && fidelity === 'userspace' ? withLostRowsCovered(lifecycle, this) : lifecycle,
+      now,
     )
     const canaryAccounts = target.canaries?.addresses.length ?? 0
     const lapse = target.timeLapse && { timeLapse: target.timeLapse.factor }

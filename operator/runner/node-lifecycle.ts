@@ -39,6 +39,8 @@ export function nodeLifecycle(options: NodeLifecycleOptions): Lifecycle {
   const { adminUrl, adminToken, deletePod, changeImage, onEnding, now } = options
   /** Ends of the kills and pauses in force, by node. */
   const ends = new Map<string, number>()
+  /** The process of each node that a restart has asked to shut down. */
+  const leaving = new Map<string, ProcessAct['pid']>()
   const ask = async (
     node: string,
     method: string,
@@ -67,10 +69,29 @@ export function nodeLifecycle(options: NodeLifecycleOptions): Lifecycle {
     wipe
       ? await ask(node, 'PUT', '/kill', signal, { until: now() + POD_HOLD_MS, wipe })
       : await ask(node, 'GET', '', signal).catch(() => ({ pid: null }))
+  /** Waits for the process after a restart, because a client whose shutdown is paused gets killed. False when none comes in time. */
+  const untilRestarted = async (node: string, until: number, signal: AbortSignal): Promise<boolean> => {
+    while (leaving.has(node)) {
+      const present = await ask(node, 'GET', '', signal).catch(() => undefined)
+      if (now() >= until || signal.aborted) return false
+      if (present && present.pid !== leaving.get(node)) leaving.delete(node)
+      else await pause(AGAIN_MS, signal)
+    }
+    return true
+  }
+  const restart: Lifecycle['restart'] = async (node, signal, build) => {
+    onEnding?.(node, 'SIGTERM')
+    if (build === undefined) return await ask(node, 'POST', '/restart', signal)
+    if (build && build.image === undefined) throw new Error('in a cluster, `replace` needs `image`')
+    const last = await lastOf(node, signal, false)
+    return (await changeImage(node, build?.image ?? null, signal)) ? last : { pid: null }
+  }
   return {
     kill: async (node, { until, signal, how, loss }) => {
       const wipe = loss?.kind === 'wipe'
       ends.set(node, Math.ceil(until))
+      // The processes of another pod may have the same number.
+      leaving.delete(node)
       if (how !== 'pod' || wipe) onEnding?.(node, 'SIGKILL')
       if (loss && loss.kind !== 'wipe') {
         // The container ends with the node, so the child that serves a pause changes the files first.
@@ -85,15 +106,14 @@ export function nodeLifecycle(options: NodeLifecycleOptions): Lifecycle {
     revive: async (node, signal) => await undo(node, '/kill', signal),
     pause: async (node, until, signal) => {
       ends.set(node, Math.ceil(until))
+      if (!(await untilRestarted(node, until, signal))) return { pid: null }
       return await ask(node, 'PUT', '/pause', signal, { until })
     },
     resume: async (node, signal) => await undo(node, '/pause', signal),
     restart: async (node, signal, build) => {
-      onEnding?.(node, 'SIGTERM')
-      if (build === undefined) return await ask(node, 'POST', '/restart', signal)
-      if (build && build.image === undefined) throw new Error('in a cluster, `replace` needs `image`')
-      const last = await lastOf(node, signal, false)
-      return (await changeImage(node, build?.image ?? null, signal)) ? last : { pid: null }
+      const ended = await restart(node, signal, build)
+      if (ended.pid !== null) leaving.set(node, ended.pid)
+      return ended
     },
   }
 }

@@ -74,7 +74,7 @@ export async function runFaultOf({ run, fault, nodes, key, lease, notAfter }: Ru
       },
       // Faults of links need nothing of the session.
       session: {} as Session,
-      processes: new Processes(undefined),
+      processes: new Processes(undefined, Date.now),
       window,
       id,
       lease,
