@@ -83,14 +83,17 @@ test('acts on a node one action at a time, and continues after a failure', async
   expect(model.state).toBe('down')
 })
 
-test.each(['kill', 'pause'] as const)('a %s that has waited for a slow shutdown lasts as long as it was to', async kind => {
-  let now = 0
-  const model = new Model()
-  model.restart = async () => {
-    now += 20_000
-    return { pid: 1 }
-  }
-  const processes = new Processes(model, () => now)
-  await Promise.all([processes.restart('n'), processes[kind]('n', 5_000)])
-  expect(model.until).toBe(25_000)
-})
+test.each(['kill', 'pause'] as const)(
+  'a %s that has waited for a slow shutdown lasts as long as it was to',
+  async kind => {
+    let now = 0
+    const model = new Model()
+    model.restart = async () => {
+      now += 20_000
+      return { pid: 1 }
+    }
+    const processes = new Processes(model, () => now)
+    await Promise.all([processes.restart('n'), processes[kind]('n', 5_000)])
+    expect(model.until).toBe(25_000)
+  },
+)

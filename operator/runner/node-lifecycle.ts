@@ -84,7 +84,10 @@ export function nodeLifecycle(options: NodeLifecycleOptions): Lifecycle {
     if (build === undefined) return await ask(node, 'POST', '/restart', signal)
     if (build && build.image === undefined) throw new Error('in a cluster, `replace` needs `image`')
     const last = await lastOf(node, signal, false)
-    return (await changeImage(node, build?.image ?? null, signal)) ? last : { pid: null }
+    if (!(await changeImage(node, build?.image ?? null, signal))) return { pid: null }
+    // A paused process cannot handle the kubelet's SIGTERM.
+    await ask(node, 'DELETE', '/pause', signal).catch(() => {})
+    return last
   }
   return {
     kill: async (node, { until, signal, how, loss }) => {
