@@ -7,8 +7,10 @@ import { byteCount, milliseconds } from '../api/units.ts'
 import { checkAgainst } from '../chaos/check.ts'
 import { checkShared, type MatrixRun, testnetOfRun, violationsInRuns } from '../chaos/experiment/document.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
+import type { Experiment } from '../chaos/experiment/values.ts'
 import { traitsOf } from '../chaos/faults/table.ts'
 import { type ExperimentPlan, planExperiment, type TestnetOutlook, type Warning } from '../chaos/plan.ts'
+import { listed } from '../foundation/listed.ts'
 import { unsupportedHere } from '../local/program.ts'
 import { expand, placements } from '../testnet/expand.ts'
 import { testnetFacts } from '../testnet/facts.ts'
@@ -20,9 +22,14 @@ import { UnfitError, UsageError } from './errors.ts'
 /** A transaction beside its payload: sender, recipient, amount, nonce and signature. */
 const TRANSACTION_BYTES = 180
 
-const leftOut: Warning = {
-  fatal: false,
-  text: 'the limit on finality is left out, because this chain does not promise that under these faults',
+/** Returns a warning that names the limits which a portable experiment has lost on this chain, if there are any. */
+function leftOut({ spec }: ChaosExperiment, { limits = [], heal }: Experiment): Warning[] {
+  const names: string[] = (spec.limits ?? [])
+    .filter(({ figure, during }) => !limits.some(kept => kept.figure === figure && kept.during === during))
+    .map(({ figure }) => figure)
+  if (spec.heal.lostTransactions !== heal.lostTransactions) names.push('lostTransactions')
+  const text = `the limit on ${listed([...new Set(names)])} is left out, because this chain does not promise that under these faults`
+  return names.length > 0 ? [{ fatal: false, text }] : []
 }
 
 /** A warning ends with advice on how to change the experiment, which is of no use to somebody who only runs it. */
@@ -85,10 +92,7 @@ export function planRuns(
     const doubt = plan.warnings.find(({ fault }) => fault !== undefined)?.text
     if (value.spec.portable)
       refuseIfPortable(withoutAdvice(obstacle) ?? whyUnfit(experiment, testnet) ?? withoutAdvice(doubt))
-    const warnings = [
-      ...plan.warnings,
-      ...(experiment.limits?.length === run.experiment.spec.limits?.length ? [] : [leftOut]),
-    ]
+    const warnings = [...plan.warnings, ...leftOut(run.experiment, experiment)]
     spentMs += Math.max(0, ...plan.faults.map(({ toMs }) => toMs ?? 0))
     planned.push({ ...run, testnet, plan: { ...plan, warnings } })
     return []

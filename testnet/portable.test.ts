@@ -99,11 +99,28 @@ test.each<[string, Chain, string | undefined]>([
   expect(fitted(name, chain).limits?.[0]?.is).toBe(is)
 })
 
+test('limits that only our own chain keeps are left out elsewhere, with a warning', () => {
+  const demands = (name: string, testnet: Testnet) => {
+    const { limits = [], heal } = experimentOn(library.get(name)!.value, testnet)
+    return [...limits.map(({ figure }) => figure), heal.lostTransactions]
+  }
+  expect(demands('rolling-kills', chains.quickstart)).toEqual(['finality', 'reorgDepth', 0])
+  const fast = structuredClone(chains.quickstart)
+  Object.assign(fast.spec.chain, { blockInterval: '250ms' })
+  expect(demands('rolling-kills', fast)).toEqual(['finality', 0])
+  expect(demands('rolling-kills', chains.cometbft)).toEqual(['finality', undefined])
+  expect(demands('reorg-of-six', chains.bitcoin)).toEqual(['reorgDepth', undefined])
+  expect(planOf('rolling-kills', 'cometbft')).toMatchObject({
+    warnings: [{ text: expect.stringMatching(/^the limit on reorgDepth\W.*lostTransactions is left out/) }],
+  })
+})
+
 test('times grow with the block interval, and clients get the time that they need', () => {
   const { faults, heal, steadyState } = fitted('kills-while-apart', 'slow')
   expect(faults[1]).toMatchObject({ atMs: 24_000, durationMs: 24_000, action: { staggerMs: 60_000 } })
   expect(heal.withinMs).toBeGreaterThanOrEqual(360_000)
   expect(steadyState.withinMs).toBeGreaterThan(2 * 64 * 12_000)
+  expect(fitted('restart-all', 'slow').heal.observeMs).toBeGreaterThan(64 * 12_000)
   expect(fitted('halves', 'quickstart').heal.withinMs).toBe(20_000)
   expect(fitted('halves', 'cometbft').heal.withinMs).toBe(50_000)
 })

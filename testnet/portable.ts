@@ -12,7 +12,7 @@ import { type StoragePromises, whyBeyondFaultModel } from '../chaos/explore/faul
 import { type CompiledFault, endOf } from '../chaos/link-rules.ts'
 import { votingPower } from '../chaos/quorum.ts'
 import type { TestnetFacts } from '../chaos/record.ts'
-import { usualSteadyMs } from '../chaos/run-length.ts'
+import { usualObserveMs, usualSteadyMs } from '../chaos/run-length.ts'
 import { plannedConnectivity, plannedSpan } from '../chaos/timeline.ts'
 import { expand } from './expand.ts'
 import { testnetFacts } from './facts.ts'
@@ -35,18 +35,22 @@ export function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedT
   }
 }
 
-/** Returns the experiment with its times stretched to the pace of the chain, and without limits on finality that it does not promise. */
+/** Returns the experiment with its times stretched to the pace of the chain, and without the limits that it does not promise. */
 export function fitToChain(experiment: Experiment, testnet: Testnet): Experiment {
   const facts = testnetFacts(expand(testnet), () => '', 0)
   const factor = Math.max(1, facts.blockIntervalMs / WRITTEN_INTERVAL_MS)
   const stretch = (ms: number): number => Math.round(ms * factor)
-  const { seed, steadyState, heal, limits } = experiment
+  const { seed, steadyState, limits } = experiment
+  const { lostTransactions, observeMs, ...heal } = experiment.heal
+  const isOwnChain = !runsClients(testnet.spec)
+  const isAsWritten = isOwnChain && facts.blockIntervalMs >= WRITTEN_INTERVAL_MS
+  const holds = (limit: Limit): boolean => (dependsOnPace(limit) ? isAsWritten : isPromised(limit, compiled, facts))
   const faults = experiment.faults.map(fault => stretched(fault, stretch))
   const compiled = compile({ seed, faults }, facts.nodes)
   return {
     ...experiment,
     faults,
-    ...(limits && { limits: limits.filter(limit => isPromised(limit, compiled, facts)) }),
+    ...(limits && { limits: limits.filter(holds) }),
     steadyState: { ...steadyState, withinMs: Math.max(steadyState.withinMs, usualSteadyMs(facts)) },
     heal: {
       // Such a chain does not say for how long a validator may be away.
@@ -55,6 +59,11 @@ export function fitToChain(experiment: Experiment, testnet: Testnet): Experiment
       }),
       ...heal,
       withinMs: stretch(heal.withinMs),
+      ...(observeMs !== undefined && {
+        observeMs: Math.max(stretch(observeMs), usualObserveMs(steadyState.finalizing, facts)),
+      }),
+      // No other client promises to keep its pool when it stops, and Trellis cannot send transactions to every one.
+      ...(lostTransactions !== undefined && isOwnChain && { lostTransactions }),
     },
   }
 }
@@ -91,7 +100,11 @@ function stretched(fault: ExperimentFault, stretch: (ms: number) => number): Exp
   }
 }
 
-/** Whether a sound chain keeps the limit under these faults. Only limits on finality depend on the chain in that way. */
+/** Whether the bound rests on how many blocks fit into a fault, who makes them, and how soon nodes reconnect. An exact depth does not. */
+const dependsOnPace = ({ figure, atLeast }: Limit): boolean =>
+  figure === 'producers' || ((figure === 'lag' || figure === 'reorgDepth') && atLeast === undefined)
+
+/** Whether the chain promises what a limit on finality expects under these faults. Other limits always stay. */
 function isPromised({ figure, during, is }: Limit, all: readonly CompiledFault[], facts: TestnetFacts): boolean {
   if (figure !== 'finality') return true
   if (!isFinalByVotes(facts.finality)) return false

@@ -153,7 +153,7 @@ export const experimentSpecSchema = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'With `true` the experiment is written for any testnet (examples/chaos/README.md). The times of its faults and `heal.within` grow with a block interval above 1s, and clients get at least the time that they need to reconnect. A limit on `finality` that the chain does not promise under these faults is left out. A chain that need not survive the faults refuses the experiment. Default: `false`.',
+      'With `true` the experiment is written for any testnet (examples/chaos/README.md). The times of its faults and `heal.within` grow with a block interval above 1s, and clients get at least the time that they need to reconnect. A limit that the chain does not promise under these faults is left out, with a warning. A chain that need not survive the faults refuses the experiment. Default: `false`.',
     ),
   testnetVersion: z
     .string()

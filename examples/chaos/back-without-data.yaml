@@ -12,5 +12,8 @@ spec:
       duration: 10s
       select: { roles: [validator], count: 1 }
       kill: { wipe: true }
+  limits:
+    # The others have the quorum.
+    - { figure: producers, during: lost, atLeast: 2 }
   heal:
     within: 20s

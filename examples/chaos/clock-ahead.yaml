@@ -15,5 +15,6 @@ spec:
       clock: { ahead: 3s }
   limits:
     - { figure: finality, during: faults, is: advances }
+    - { figure: reorgDepth, during: recovery, atMost: 20 }
   heal:
     within: 20s

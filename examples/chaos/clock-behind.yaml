@@ -14,5 +14,6 @@ spec:
       clock: { behind: 5s }
   limits:
     - { figure: finality, during: faults, is: advances }
+    - { figure: reorgDepth, during: recovery, atMost: 20 }
   heal:
     within: 20s

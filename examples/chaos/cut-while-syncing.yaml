@@ -20,5 +20,7 @@ spec:
       partition: { shape: isolate }
   limits:
     - { figure: finality, during: faults, is: advances }
+    - { figure: reorgDepth, during: recovery, atMost: 30 }
   heal:
     within: 30s
+    lostTransactions: 0

@@ -14,5 +14,6 @@ spec:
       partition: { shape: halves }
   limits:
     - { figure: finality, during: faults, is: stalls }
+    - { figure: reorgDepth, during: recovery, atMost: 40 }
   heal:
     within: 20s

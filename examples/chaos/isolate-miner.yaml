@@ -14,5 +14,6 @@ spec:
       partition: { shape: isolate }
   limits:
     - { figure: finality, during: faults, is: advances }
+    - { figure: reorgDepth, during: recovery, atMost: 30 }
   heal:
     within: 20s

@@ -1,4 +1,4 @@
-# Cuts the link between two validators. All other nodes reach both, so finality continues.
+# Cuts the link between two validators. All other nodes reach both, so finality continues and no node falls far behind.
 #   trellis chaos run examples/chaos/one-link.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -15,5 +15,6 @@ spec:
       partition: { shape: halves }
   limits:
     - { figure: finality, during: faults, is: advances }
+    - { figure: lag, during: faults, atMost: 10 }
   heal:
     within: 20s

@@ -15,5 +15,7 @@ spec:
       partition:
         shape: isolate
         direction: in
+  limits:
+    - { figure: reorgDepth, during: recovery, atMost: 40 }
   heal:
     within: 20s

@@ -14,5 +14,7 @@ spec:
       pause: {}
   limits:
     - { figure: finality, during: faults, is: stalls }
+    - { figure: reorgDepth, during: recovery, atMost: 30 }
   heal:
     within: 30s
+    lostTransactions: 0

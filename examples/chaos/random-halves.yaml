@@ -12,5 +12,7 @@ spec:
     - name: random
       duration: 20s
       partition: { shape: random-halves }
+  limits:
+    - { figure: reorgDepth, during: recovery, atMost: 40 }
   heal:
     within: 20s

@@ -14,5 +14,7 @@ spec:
       kill: { stagger: 6s }
   limits:
     - { figure: finality, during: faults, is: advances }
+    - { figure: reorgDepth, during: recovery, atMost: 20 }
   heal:
     within: 30s
+    lostTransactions: 0

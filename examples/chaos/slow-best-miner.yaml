@@ -19,5 +19,6 @@ spec:
       bandwidth: { rate: 64kbit/s }
   limits:
     - { figure: finality, during: faults, is: advances }
+    - { figure: reorgDepth, during: recovery, atMost: 20 }
   heal:
     within: 20s

@@ -1500,7 +1500,7 @@ export interface ExperimentDocument {
      */
     testnet: string
     /**
-     * With `true` the experiment is written for any testnet (examples/chaos/README.md). The times of its faults and `heal.within` grow with a block interval above 1s, and clients get at least the time that they need to reconnect. A limit on `finality` that the chain does not promise under these faults is left out. A chain that need not survive the faults refuses the experiment. Default: `false`.
+     * With `true` the experiment is written for any testnet (examples/chaos/README.md). The times of its faults and `heal.within` grow with a block interval above 1s, and clients get at least the time that they need to reconnect. A limit that the chain does not promise under these faults is left out, with a warning. A chain that need not survive the faults refuses the experiment. Default: `false`.
      */
     portable?: boolean
     /**

@@ -90,7 +90,7 @@ spec:
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                   description: Name of the testnet on which the experiment runs. On Kubernetes it must be in the same namespace. For example `quickstart`. At most 63 characters.
                 portable:
-                  description: "With `true` the experiment is written for any testnet (examples/chaos/README.md). The times of its faults and `heal.within` grow with a block interval above 1s, and clients get at least the time that they need to reconnect. A limit on `finality` that the chain does not promise under these faults is left out. A chain that need not survive the faults refuses the experiment. Default: `false`."
+                  description: "With `true` the experiment is written for any testnet (examples/chaos/README.md). The times of its faults and `heal.within` grow with a block interval above 1s, and clients get at least the time that they need to reconnect. A limit that the chain does not promise under these faults is left out, with a warning. A chain that need not survive the faults refuses the experiment. Default: `false`."
                   type: boolean
                 testnetVersion:
                   description: "On Kubernetes: waits until the Testnet has this value in its annotation `trellis.dev/version`. An experiment that is applied together with a change of its Testnet needs it, or it may run before the change (docs/gitops.md). At most 128 characters."
