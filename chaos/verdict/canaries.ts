@@ -98,11 +98,16 @@ export function checkCanaries(observations: Observations): Finding {
       canary => canary.fate === 'missing' && isLost(canary) && !isLostWithNode(observations, canary),
     )
     const doubt = mayWait ? '; the clients do not show their pools, so the lost ones may still wait there' : ''
+    // A wrong path in a mapping looks like empty blocks.
+    const mapping =
+      mayWait && included + doubled === 0
+        ? '; none was found, so check that `transactions` of a block lists the ids that `exec.submit` gives'
+        : ''
     const hint =
       doubled > 0 && record.testnet.repeatsTransactions === false
         ? '; a chain that allows that says `promises.repeatsTransactions: true`'
         : ''
-    return measured(false, { value: `${value}${doubt}${hint}`, ...fields })
+    return measured(false, { value: `${value}${doubt}${mapping}${hint}`, ...fields })
   }
   const holders = listed([...new Set(waiting.map(({ node }) => node))])
   if (waiting.some(isOverdue))

@@ -480,6 +480,7 @@ describe('accepted transactions are included', () => {
       },
     ],
     ['in no block, and the pools cannot be read', false, '4 lost', fate('missing')],
+    ['with none found, the reason names the mapping', false, 'check that `transactions` of a block', fate('missing')],
     ['the reason says that they may wait', false, 'may still wait there', first('missing')],
     ['that is allowed, but gets no tick', null, '4 lost', all(fate('missing'), heal({ lostTransactions: 4 }))],
     ['later than the limit', false, 'one waited for 9.8 s after the faults', heal({ includedWithinMs: 9_000 })],

@@ -46,3 +46,14 @@ test('reports a problem while the client keeps refusing its first block', async 
   isBroken = false
   await expect.poll(() => production.problem, { timeout: 30_000 }).toBeUndefined()
 })
+
+test('reports a problem while the calls keep failing after its first block', async () => {
+  let isBroken = true
+  const { production } = start(height => {
+    if (isBroken && height > 1) throw new Error('not ready')
+    return `b${height}`
+  })
+  await expect.poll(() => production.problem, { timeout: 30_000 }).toBe('no block produced: not ready')
+  isBroken = false
+  await expect.poll(() => production.problem, { timeout: 30_000 }).toBeUndefined()
+})

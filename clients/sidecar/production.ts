@@ -8,7 +8,7 @@ import type { ChainApi } from './chain-api.ts'
 import { ContractError } from './contract-error.ts'
 
 const RETRY_MS = 1_000
-/** A client that has just started may refuse once or twice. */
+/** A client that has just started, or that takes a block of a peer at that moment, may refuse once or twice. */
 const CERTAIN_REFUSALS = 3
 /** A client shows its new block a moment before it answers the request for it. */
 const ANSWER_FOLLOWS_MS = 500
@@ -29,7 +29,7 @@ export class Production {
   readonly #madeAt = new Map<string, number>()
   #pending: Promise<unknown> | undefined
   #hasProduced = false
-  /** The refusals in a row before the first block. Later ones may be the effect of a fault, and are only logged. */
+  /** The failed calls in a row. */
   #refusals: { readonly count: number; readonly text: string } | undefined
   #logged = ''
 
@@ -37,7 +37,7 @@ export class Production {
     this.#parts = parts
   }
 
-  /** Why the client has not made a single block; undefined unless it keeps refusing. */
+  /** Why the client makes no blocks, so that the verdict does not blame its chain without a word; undefined unless it keeps refusing. */
   get problem(): string | undefined {
     return this.#refusals && this.#refusals.count >= CERTAIN_REFUSALS ? this.#refusals.text : undefined
   }
@@ -59,7 +59,9 @@ export class Production {
     for (let dueAt = performance.now(); !signal.aborted; ) {
       // Miners find blocks at random times. The time of a request counts towards the wait, but no burst follows a stall.
       const gapMs = schedule.isRegular ? schedule.everyMs : -Math.log(1 - Math.random()) * schedule.everyMs
-      dueAt = Math.max(dueAt + (this.#refusals ? RETRY_MS : gapMs), performance.now())
+      // Once blocks come, a single refusal must not change their pace.
+      const isRetry = this.#hasProduced ? this.problem !== undefined : this.#refusals !== undefined
+      dueAt = Math.max(dueAt + (isRetry ? RETRY_MS : gapMs), performance.now())
       await pause(Math.max(0, dueAt - performance.now()), signal)
       if (!signal.aborted) await this.#produce().catch(error => signal.aborted || this.#failed(error))
     }
@@ -91,8 +93,10 @@ export class Production {
   }
 
   #failed(error: Error): void {
-    const isRefusal = error instanceof ContractError && !this.#hasProduced
-    this.#refusals = isRefusal ? { count: (this.#refusals?.count ?? 0) + 1, text: error.message } : undefined
+    const text = error instanceof ContractError ? error.message : `no block produced: ${error.message}`
+    // Before its first block, a client may be slow or not ready for a long time.
+    const counts = error instanceof ContractError || this.#hasProduced
+    this.#refusals = counts ? { count: (this.#refusals?.count ?? 0) + 1, text } : undefined
     if (error.message !== this.#logged) this.#parts.log.warn('no block produced', { error: error.message })
     this.#logged = error.message
   }
