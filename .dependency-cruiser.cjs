@@ -45,7 +45,7 @@ module.exports = {
     {
       name: 'take-down-is-the-command-down',
       severity: 'error',
-      from: { pathNot: ['^sdk/local/(driver|up)\\.ts$', tests] },
+      from: { pathNot: ['^sdk/local/(driver|up)\\.ts$', '^test/'] },
       to: { path: '^local/take-down\\.ts$' },
     },
     {
