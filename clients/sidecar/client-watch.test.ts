@@ -238,15 +238,13 @@ async function watchedWithGaps(first: string, timestamp?: number, blockTimes?: '
   const client = { chain: first, now: 10_000, error: undefined as Error | undefined }
   const seen = { blocks: [] as string[], times: [] as number[], reorgs: [] as object[], skipped: [] as number[] }
   const blocks = () =>
-    client.chain
-      .split(' ')
-      .map((hash, index, all) => ({
-        hash,
-        height: Number(hash.slice(1)),
-        parent: all[index - 1],
-        timestamp,
-        transactionCount: 0,
-      }))
+    client.chain.split(' ').map((hash, index, all) => ({
+      hash,
+      height: Number(hash.slice(1)),
+      parent: all[index - 1],
+      timestamp,
+      transactionCount: 0,
+    }))
   const api = {
     maySkipHeights: true,
     start: async () => {},
