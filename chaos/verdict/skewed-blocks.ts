@@ -25,6 +25,7 @@ const seenAt = ({ event }: Report): number => event.receivedAt ?? event.at
 /**
  * Returns the reports with the delays that blocks had by the true clock. A block was made after the last sample in which the node that
  * reported it first was below its height, and before that report. Its timestamp counts as one of the clock that fits this time best.
+ * Where a node reports the block as its own, that report has the time.
  */
 export function withTrueTimes(
   reports: readonly Report[],
@@ -56,7 +57,13 @@ export function withTrueTimes(
     const begun = skews.filter(({ from }) => from <= latest)
     const mostAheadMs = sum(begun.filter(({ offsetMs }) => offsetMs > 0))
     const suspects = begun.filter(({ to }) => timestamp <= to + mostAheadMs)
-    if (suspects.length === 0 || height <= oldHeight || !sendersOfSidecars.has(sender)) continue
+    if (suspects.length === 0 || height <= oldHeight) continue
+    const own = all.find(({ event }) => event.from === 'self')
+    if (own) {
+      const shiftMs = seenAt(own) - timestamp
+      if (Math.abs(shiftMs) > ON_ITS_WAY_MS) shifts.set(hash, shiftMs)
+    }
+    if (own || !sendersOfSidecars.has(sender)) continue
 
     const below = heights.get(first.node)?.findLast(seen => seen.height < height && seen.from < latest)
     const mostBehindMs = -sum(suspects.filter(({ offsetMs }) => offsetMs < 0))
@@ -78,7 +85,8 @@ export function withTrueTimes(
   }
   return reports.map(({ node, event }) => {
     const shiftMs = shifts.get(event.hash)
-    return { node, event: shiftMs === undefined ? event : shifted(event, shiftMs) }
+    const isKept = shiftMs === undefined || !sendersOfSidecars.has(event.from)
+    return { node, event: isKept ? event : shifted(event, shiftMs) }
   })
 }
 

@@ -18,6 +18,20 @@ const skewOf =
   (madeAt, maker) =>
     madeAt > from && madeAt < to && (node ?? maker) === maker ? madeAt + offsetMs : madeAt
 
+function skewedRecord(offsetMs: number, stamp: Stamp) {
+  const record = parseRunRecord(text)
+  const [fault] = record.experiment.faults
+  const skew = { ...fault!, name: 'skew', select: { names: ['miner-1'] }, action: { kind: 'clock', offsetMs } } as const
+  record.experiment = { ...record.experiment, faults: [fault!, skew] }
+  record.windows.push({ ...record.windows[0]!, fault: 'skew', targets: ['miner-1'] })
+  for (const { event } of record.events) {
+    if (event.kind !== 'block') continue
+    const { madeAt, maker } = truth.blocks.known.get(event.hash)!
+    Object.assign(event, { delayMs: event.receivedAt! - stamp(madeAt, maker) })
+  }
+  return record
+}
+
 /** A sidecar asks this client every second. */
 const BETWEEN_POLLS_MS = 1_500
 
@@ -34,19 +48,24 @@ test.each<[string, number, Stamp, number]>([
   ],
   ['times stay ahead after the fault', 60_000, at => (at > from ? Math.min(at, to) + 60_000 : at), BETWEEN_POLLS_MS],
 ])('dates blocks when %s', (_, offsetMs, stamp, toleranceMs) => {
-  const record = parseRunRecord(text)
-  const [fault] = record.experiment.faults
-  const skew = { ...fault!, name: 'skew', select: { names: ['miner-1'] }, action: { kind: 'clock', offsetMs } } as const
-  record.experiment = { ...record.experiment, faults: [fault!, skew] }
-  record.windows.push({ ...record.windows[0]!, fault: 'skew', targets: ['miner-1'] })
-  for (const { event } of record.events) {
-    if (event.kind !== 'block') continue
-    const { madeAt, maker } = truth.blocks.known.get(event.hash)!
-    Object.assign(event, { delayMs: event.receivedAt! - stamp(madeAt, maker) })
-  }
+  const record = skewedRecord(offsetMs, stamp)
   const errors = [...observe(record).blocks.known.values()].map(({ hash, madeAt }) =>
     Math.abs(madeAt - truth.blocks.known.get(hash)!.madeAt),
   )
   expect(errors.length).toBeGreaterThan(30)
   expect(Math.max(...errors)).toBeLessThanOrEqual(toleranceMs)
+})
+
+test('peers of a node that reports a block as its own get their delays from that report', () => {
+  const record = skewedRecord(-60_000, skewOf(-60_000))
+  for (const { node, event } of record.events)
+    if (event.kind === 'block' && truth.blocks.known.get(event.hash)!.maker === node)
+      Object.assign(event, { from: 'self' })
+  const { events, blocks } = observe(record)
+  const isSkewed = (hash: string) =>
+    truth.blocks.known.get(hash)!.madeAt > from && truth.blocks.known.get(hash)!.madeAt < to
+  const peers = events('block').filter(({ event }) => event.from !== 'self' && isSkewed(event.hash))
+  expect(peers.length).toBeGreaterThan(5)
+  for (const { event } of peers)
+    expect(event.receivedAt! - event.delayMs).toBeCloseTo(blocks.known.get(event.hash)!.madeAt)
 })
