@@ -51,6 +51,10 @@ export function usualObserveMs(isFinalizing: boolean, pace: Pace): number {
 /** Returns the time in which a healthy chain almost certainly reaches its steady state, in milliseconds. */
 export const usualSteadyMs = (pace: Pace): number => (20 + 6 * checkpointBlocks(pace)) * pace.blockIntervalMs
 
+/** Returns the time limit of the heal at this pace, in milliseconds. */
+export const healLimitMs = ({ heal }: Pick<Experiment, 'heal'>, pace: Pace): number =>
+  Math.max(heal.withinMs, Math.round((heal.withinBlocks ?? 0) * pace.blockIntervalMs))
+
 /** Minimum observation of a healed network, milliseconds. */
 export const observeMs = ({ heal, steadyState }: Pick<Experiment, 'heal' | 'steadyState'>, pace: Pace): number =>
   heal.observeMs ?? usualObserveMs(steadyState.finalizing, pace)
@@ -117,7 +121,7 @@ export function runLength(
   const waits = Math.max(0, ...compiled.map(({ fault }) => latest.get(fault.name)! - fault.atMs))
   return {
     steadyMs: experiment.steadyState.withinMs,
-    restMs: endOf(compiled) + waits + experiment.heal.withinMs + settleMs(experiment, pace) + checksMs(experiment),
+    restMs: endOf(compiled) + waits + healLimitMs(experiment, pace) + settleMs(experiment, pace) + checksMs(experiment),
   }
 }
 

@@ -5,6 +5,7 @@ import { expect, test } from 'vitest'
 import { testnetKind } from '../api/check/testnet.ts'
 import { parseDocuments } from '../api/parse.ts'
 import type { Testnet } from '../api/testnet.ts'
+import { healLimitMs } from '../chaos/run-length.ts'
 import { readExperiment, readTestnet } from '../sdk/documents.ts'
 import { UnfitError } from '../sdk/errors.ts'
 import { planRuns } from '../sdk/experiment-plan.ts'
@@ -27,7 +28,12 @@ const chains = {
   bitcoin: testnetOf({ protocol: 'bitcoin', blockInterval: '2s' }, 4),
   two: testnetOf({ protocol: 'cometbft' }, 2),
   raft: testnetOf(
-    { protocol: 'exec', finality: { quorum: '1/2' }, promises: { blocks: 'leader', finality: 'instant' } },
+    {
+      protocol: 'exec',
+      blockInterval: '1s',
+      finality: { quorum: '1/2' },
+      promises: { blocks: 'leader', finality: 'instant' },
+    },
     3,
     program,
   ),
@@ -123,6 +129,17 @@ test('times grow with the block interval, and clients get the time that they nee
   expect(fitted('restart-all', 'slow').heal.observeMs).toBeGreaterThan(64 * 12_000)
   expect(fitted('halves', 'quickstart').heal.withinMs).toBe(20_000)
   expect(fitted('halves', 'cometbft').heal.withinMs).toBe(50_000)
+})
+
+test('a chain whose interval is measured gets its time to heal in blocks, and no limit that a slow one would miss', () => {
+  const testnet = testnetOf({ protocol: 'exec', promises: { blocks: 'turns', finality: 'instant' } }, 4, program)
+  const { value } = library.get('isolate-miner')!
+  const steadyState = { ...value.spec.steadyState, within: '2m' }
+  const experiment = experimentOn({ ...value, spec: { ...value.spec, steadyState } }, testnet)
+  const { withinMs, withinBlocks = 0 } = experiment.heal
+  const at = (blockIntervalMs: number) => healLimitMs(experiment, { blockIntervalMs, checkpointInterval: 1 })
+  expect([at(200), at(6_000)]).toEqual([withinMs, withinBlocks * 6_000])
+  expect(experiment.limits).toEqual([])
 })
 
 test('faults with the same `select.seed` hit the same node', () => {

@@ -3,6 +3,7 @@
 import { isFinalByVotes } from '../api/promises.ts'
 import { runsClients, type Testnet } from '../api/testnet.ts'
 import { expectedPeers, MISSING_PEERS_MS } from '../api/wipe.ts'
+import { longestIntervalMs } from '../chaos/block-interval.ts'
 import { compile } from '../chaos/compile.ts'
 import type { Reachability } from '../chaos/connectivity.ts'
 import { blocksToFinalize, checkpointBlocks } from '../chaos/convergence.ts'
@@ -44,14 +45,17 @@ export function fitToChain(experiment: Experiment, testnet: Testnet): Experiment
   const { lostTransactions, observeMs, ...heal } = experiment.heal
   const isOwnChain = !runsClients(testnet.spec)
   const isAsWritten = isOwnChain && facts.blockIntervalMs >= WRITTEN_INTERVAL_MS
-  const holds = (limit: Limit): boolean => (dependsOnPace(limit) ? isAsWritten : isPromised(limit, compiled, facts))
+  const steadyMs = Math.max(steadyState.withinMs, usualSteadyMs(facts))
+  // The faults are planned before a run measures the interval, so their limits must hold for the slowest chain that it can measure.
+  const slowest = { ...facts, blockIntervalMs: longestIntervalMs(facts, steadyMs) }
+  const holds = (limit: Limit): boolean => (dependsOnPace(limit) ? isAsWritten : isPromised(limit, compiled, slowest))
   const faults = experiment.faults.map(fault => stretched(fault, stretch))
   const compiled = compile({ seed, faults }, facts.nodes)
   return {
     ...experiment,
     faults,
     ...(limits && { limits: limits.filter(holds) }),
-    steadyState: { ...steadyState, withinMs: Math.max(steadyState.withinMs, usualSteadyMs(facts)) },
+    steadyState: { ...steadyState, withinMs: steadyMs },
     heal: {
       // Such a chain does not say for how long a validator may be away.
       ...(facts.validators === 'changing' && {
@@ -59,6 +63,7 @@ export function fitToChain(experiment: Experiment, testnet: Testnet): Experiment
       }),
       ...heal,
       withinMs: stretch(heal.withinMs),
+      ...(facts.blockIntervalFrom === 'measurement' && { withinBlocks: heal.withinMs / WRITTEN_INTERVAL_MS }),
       ...(observeMs !== undefined && {
         observeMs: Math.max(stretch(observeMs), usualObserveMs(steadyState.finalizing, facts)),
       }),

@@ -73,6 +73,8 @@ export interface Experiment {
   readonly expect?: 'apart' | undefined
   readonly heal: {
     readonly withinMs: number
+    /** Raises `withinMs` to so many block intervals, once these are measured. */
+    readonly withinBlocks?: number | undefined
     readonly samples: number
     readonly lostTransactions?: number | undefined
     readonly lostBlocks: number

@@ -7,7 +7,7 @@ import { type Experiment, writtenName } from '../experiment/values.ts'
 import { actsOnProcesses, keepsNodesDead } from '../faults/traits.ts'
 import { type CompiledFault, stopsForGood } from '../link-rules.ts'
 import type { PhaseName, RunRecord, TestnetFacts } from '../record.ts'
-import { SAMPLE_MS, sampleIntervalMs } from '../run-length.ts'
+import { healLimitMs, SAMPLE_MS, sampleIntervalMs } from '../run-length.ts'
 import type { RunRound } from '../verdict/observations.ts'
 import { withLostRowsCovered } from './lost-rows.ts'
 import { NodeClient } from './node-client.ts'
@@ -117,7 +117,8 @@ export class Session {
 
   /** Replaces the experiment, also in the record. Faults that have begun keep their targets, which follow from seed and name. */
   revise(experiment: Experiment): void {
-    this.experiment = this.recorder.record.experiment = experiment
+    const heal = { ...experiment.heal, withinMs: healLimitMs(experiment, this.testnet) }
+    this.experiment = this.recorder.record.experiment = { ...experiment, heal }
     this.compiled = compile(experiment, this.testnet.nodes, this.record.starts)
     for (const compiled of this.compiled) if (!this.#faults.has(compiled.fault.name)) this.#show(compiled)
   }
@@ -125,6 +126,7 @@ export class Session {
   /** Sets the block interval that was measured, also in the record. */
   setMeasuredInterval(blockIntervalMs: number, blockIntervalError: number): void {
     this.testnet = this.recorder.record.testnet = { ...this.testnet, blockIntervalMs, blockIntervalError }
+    this.revise(this.experiment)
     this.sampler.intervalMs = this.interval(SAMPLE_MS)
   }
 

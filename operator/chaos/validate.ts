@@ -9,7 +9,7 @@ import { checkShared } from '../../chaos/experiment/document.ts'
 import { hasCommands, VERSION_ANNOTATION } from '../../chaos/experiment/schema.ts'
 import { healWithinMs, writtenName } from '../../chaos/experiment/values.ts'
 import { isLasting, lengthOf } from '../../chaos/link-rules.ts'
-import { latestStarts, runLength } from '../../chaos/run-length.ts'
+import { healLimitMs, latestStarts, runLength } from '../../chaos/run-length.ts'
 import { secondsText } from '../../foundation/format.ts'
 import { placements } from '../../testnet/expand.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
@@ -72,6 +72,7 @@ export function planOf(experiment: ValidExperiment, testnet: ValidTestnet, now: 
   const pace = { ...chainPromises(testnet), blockIntervalMs: blockIntervalOf(testnet.spec), checkpointInterval }
   const interval = { ...pace, blockIntervalFrom: blockIntervalSource(testnet) }
   const slowest = { ...pace, blockIntervalMs: longestIntervalMs(interval, values.steadyState.withinMs) }
+  const healMs = healLimitMs(values, slowest)
   const length = longestRun(values, compiled, slowest)
   const { restMs } = runLength(values, compiled, pace)
   const latest = latestStarts(compiled, pace)
@@ -79,7 +80,7 @@ export function planOf(experiment: ValidExperiment, testnet: ValidTestnet, now: 
   return {
     seed: values.seed,
     endsBy: new Date(now + length).toISOString(),
-    ...(values.heal.withinMs > healWithinMs(experiment.spec) && { healWithin: secondsText(values.heal.withinMs) }),
+    ...(healMs > healWithinMs(experiment.spec) && { healWithin: secondsText(healMs) }),
     testnet: { uid: testnet.metadata.uid ?? '', ...(spec.length <= MAX_PLANNED_TESTNET_CHARS && { spec }) },
     faults: [...Map.groupBy(compiled, ({ fault }) => writtenName(fault))].map(([name, repetitions]) => {
       const [first, last] = [repetitions[0]!, repetitions.at(-1)!]

@@ -8,8 +8,8 @@ import { phaseLimitDraws, type SimulatedPhase } from './phase-limits.ts'
 import type { Intervention, Simulation } from './simulation.ts'
 
 type Heal = Experiment['heal']
-/** `experiment.ts` draws the first three, because the runner reads them. The others need stories of their own, in `defects.ts`. */
-type DrawnElsewhere = 'withinMs' | 'samples' | 'observeMs' | 'lostBlocks' | 'validators' | 'checks'
+/** `experiment.ts` draws the times and samples, because the runner reads them. The others need stories of their own, in `defects.ts`. */
+type DrawnElsewhere = 'withinMs' | 'withinBlocks' | 'samples' | 'observeMs' | 'lostBlocks' | 'validators' | 'checks'
 
 /** A limit of `heal` without a draw does not compile. */
 const healDraws: Record<Exclude<keyof Heal, DrawnElsewhere> | 'reorgDepth' | 'phase', Intervention> = {
