@@ -17,7 +17,7 @@ import { interruptible } from '../interruptible.ts'
 import { encode, type Format, outputOption } from '../output.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
-import { checkProgressLine, checkSummary, checkText } from '../views/checks.ts'
+import { ALL_NODES_HINT, checkProgressLine, checkSummary, checkText } from '../views/checks.ts'
 import { checkReports } from './chaos-reports.ts'
 import { addPlaceOptions, clusterOf, type PlaceOptions } from './place.ts'
 
@@ -65,6 +65,8 @@ async function checkFile(file: string, options: CheckOptions, terminal: Terminal
   const testnet = options.allNodes ? written : smallestForm(written)
   const driver = localDriver(terminal.env)
   const progress = stderrProgress(terminal.live)
+  const [started, all] = [placements(testnet).length, placements(written).length]
+  if (started < all) progress.line(`the check starts ${started} of ${all} nodes; ${ALL_NODES_HINT}`)
   const { stop, force, release } = listenForInterrupts()
   const onProgress = (now: RunProgress): void => progress.update(checkProgressLine(now))
   const request = { testnet, file, force, recordFile: options.record, onProgress }
@@ -75,7 +77,7 @@ async function checkFile(file: string, options: CheckOptions, terminal: Terminal
   })
   if (checked.log?.length) for (const line of ['the log of the node ends with:', ...checked.log]) terminal.err(line)
   print(checked.rows, options, terminal)
-  terminal.err(checkSummary(checked, placements(testnet).length < placements(written).length))
+  terminal.err(checkSummary(checked, started < all))
   setExit(exitCodes[checked.result] as ExitCode)
 }
 

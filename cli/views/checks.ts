@@ -44,14 +44,14 @@ export function checkProgressLine({ phase }: RunProgress): string {
   return phase === 'inject' ? 'restarting nodes, and then killing them' : 'watching the chain recover'
 }
 
+export const ALL_NODES_HINT = 'if the client needs all nodes of the file, add --all-nodes'
+
 /** Returns the last line of the check of a testnet. `isReduced`: it ran with fewer nodes than its file has. */
-export function checkSummary({ rows, result, isComplete, log }: TestnetCheck, isReduced: boolean): string {
+export function checkSummary({ rows, result, isComplete }: TestnetCheck, isReduced: boolean): string {
   const names = (state: CheckState): string => rows.flatMap(row => (row.state === state ? row.name : [])).join(', ')
   if (result === 'inconclusive') return 'the check is inconclusive'
   if (result === 'passed')
     return `the check passed${names('without') && `; verdicts will not measure all of: ${names('without')}`}`
   if (isComplete) return `the check failed: ${names('missing')}`
-  const mayLackNodes = isReduced && (log !== undefined || ['growth', 'agreement'].includes(names('missing')))
-  const hint = mayLackNodes ? '; if the client needs all nodes of the file, add --all-nodes' : ''
-  return `the check stopped at the first mistake${hint}`
+  return `the check stopped at the first mistake${isReduced ? `; ${ALL_NODES_HINT}` : ''}`
 }

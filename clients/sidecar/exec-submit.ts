@@ -1,6 +1,7 @@
 // Sends transactions through `exec.submit`, a command or a request.
 import type { SubmitRequest } from '../../api/client-api.ts'
 import { fill } from '../../api/placeholders.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
 import type { Submission } from '../../runtime/http/view.ts'
 import { hashSchema } from './answer.ts'
 import { ApiRequests } from './api-requests.ts'
@@ -31,6 +32,7 @@ const submitWith =
     try {
       return { kind: 'accepted', id: await send(text) }
     } catch (error) {
+      if (error instanceof ContractError) throw new HttpError('bad-answer', error.message, error.field)
       return { kind: 'refused', reason: (error as Error).message }
     }
   }
@@ -41,7 +43,9 @@ function byCommand(parts: ChainApiParts, command: readonly string[]): Send {
     const printed = (await run(fill(command, { transaction }))).trim()
     const id = hashSchema.safeParse(printed)
     if (id.success) return id.data
-    throw new ContractError(`the command \`submit\` printed no transaction id: ${shownJson(printed)}`, 'submit')
+    const message = `the command \`submit\` printed no transaction id: ${shownJson(printed)}`
+    // A pipeline prints nothing when the client refuses its request.
+    throw printed === '' ? new Error(message) : new ContractError(message, 'submit')
   }
 }
 

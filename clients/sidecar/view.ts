@@ -55,8 +55,8 @@ export class ClientView implements NodeReader {
   }
 
   waitsFor(): string | undefined {
-    const { watch, config } = this.#parts
-    if (watch.mistake || watch.silence === undefined) return watch.mistake?.message
+    const { watch, config, problem } = this.#parts
+    if (watch.mistake || watch.silence === undefined) return watch.mistake?.message ?? problem.text
     // A client without an open port is most likely still starting.
     const listeners = this.#parts.listeners()
     return listeners.length > 0 ? explainSilence(config.client, listeners, watch.silence) : undefined
@@ -154,8 +154,15 @@ export class ClientView implements NodeReader {
     return this.#parts.api.transaction(id)
   }
 
-  submit(bytes: Uint8Array): Promise<Submission> {
-    return this.#parts.api.submit(bytes)
+  async submit(bytes: Uint8Array): Promise<Submission> {
+    const { api, config } = this.#parts
+    try {
+      return await api.submit(bytes)
+    } catch (error) {
+      if (error instanceof HttpError) throw error
+      // The client does not answer, as while it starts or stops.
+      return { kind: 'busy', reason: `${config.client.name}: ${(error as Error).message}` }
+    }
   }
 
   #viewOf(block: ClientBlock): BlockView {

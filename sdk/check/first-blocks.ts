@@ -1,4 +1,5 @@
 // Follows a new testnet up to its first blocks and its first transaction. A run would show a mistake in these only at its end.
+// The same holds for what the nodes report while the run waits for its steady state.
 
 import { hashKey } from '../../api/hash.ts'
 import type { NodeStatus } from '../../api/observation.ts'
@@ -6,11 +7,12 @@ import { MAX_RECENT, type TestnetFacts } from '../../chaos/record.ts'
 import { NodeClient, NodeRefused } from '../../chaos/runner/node-client.ts'
 import type { CanarySource } from '../../chaos/runner/target.ts'
 import { pause } from '../../foundation/pause.ts'
+import { readinessOf } from '../../local/readiness.ts'
 import { cannotRun, type TestnetRecord } from '../../local/record.ts'
-import { askNode } from '../../runtime/http/request-status.ts'
+import { askNode, type PollTarget } from '../../runtime/http/request-status.ts'
 import type { StepListener } from '../driver.ts'
 import type { CheckRow } from './row.ts'
-import { earlyMistake, type FirstTransaction, nodeMistake } from './testnet-rows.ts'
+import { earlyMistake, type FirstTransaction, nodeMistake, reorgMistake } from './testnet-rows.ts'
 
 const POLL_MS = 500
 const ANSWER_MS = 2_000
@@ -18,25 +20,69 @@ const ANSWER_MS = 2_000
 const LONELY_MS = 4_000
 /** The HTTP status of a sidecar that cannot create a transaction for its client. */
 const NOT_IMPLEMENTED = 501
+/** That of a sidecar whose client does not fit the request in the file. */
+const BAD_ANSWER = 502
 
 export interface FirstBlocksParts {
   /** Returns the present state of the nodes. */
   readonly record: () => TestnetRecord
+  readonly questions: NodeQuestions
   readonly facts: TestnetFacts
   readonly canaries: CanarySource | undefined
   readonly withinMs: number
 }
 
+/** Asks the nodes that are there from the start, and shows the first problem that each reports. */
+export class NodeQuestions {
+  readonly targets: readonly PollTarget[]
+  readonly #testnet: string
+  readonly #facts: TestnetFacts
+  readonly #progress: StepListener
+  readonly #shown = new Set<string>()
+
+  constructor({ name, nodes }: TestnetRecord, facts: TestnetFacts, progress: StepListener) {
+    this.targets = nodes
+      .filter(({ name, joins }) => !joins && facts.nodes.some(node => node.name === name))
+      .map(({ name, address }) => ({ name, host: address.host, port: address.http }))
+    this.#testnet = name
+    this.#facts = facts
+    this.#progress = progress
+  }
+
+  /** Returns the statuses of the nodes that answer, and a mistake that they make certain. */
+  async ask(): Promise<{ readonly statuses: NodeStatus[]; readonly mistake: CheckRow | undefined }> {
+    const options = { testnet: this.#testnet, maxRecent: MAX_RECENT, withinMs: ANSWER_MS }
+    const answers = await Promise.all(this.targets.map(async to => ({ ...to, ...(await askNode(to, options)) })))
+    const statuses = answers.flatMap(({ status }) => status ?? [])
+    for (const { name, host, port, status, isMistake, error } of answers) {
+      if (isMistake) return { statuses, mistake: nodeMistake(`${name}: ${error}`) }
+      if (status?.problem === undefined) continue
+      // The sidecar knows whether the problem may still pass.
+      const readiness = await readinessOf(host, port)
+      if (readiness?.state === 'unable') return { statuses, mistake: nodeMistake(`${name}: ${readiness.reason}`) }
+      if (!this.#shown.has(name)) this.#progress.line(`${name} reports a problem: ${status.problem}`)
+      this.#shown.add(name)
+    }
+    return { statuses, mistake: reorgMistake(statuses, this.#facts) }
+  }
+
+  /** Returns the first mistake, or undefined when the signal aborts before it. */
+  async untilMistake(signal: AbortSignal): Promise<CheckRow | undefined> {
+    for (; !signal.aborted; await pause(2 * POLL_MS, signal)) {
+      const { mistake } = await this.ask()
+      if (mistake && !signal.aborted) return mistake
+    }
+    return undefined
+  }
+}
+
 /** Returns the first mistake. Returns undefined when there is none, when only the run can tell, and when the signal aborts. */
 export async function watchFirstBlocks(
-  { record, facts, canaries, withinMs }: FirstBlocksParts,
+  { record, questions, facts, canaries, withinMs }: FirstBlocksParts,
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<CheckRow | undefined> {
-  const { name: testnet, nodes } = record()
-  const targets = nodes
-    .filter(({ name, joins }) => !joins && facts.nodes.some(node => node.name === name))
-    .map(({ name, address }) => ({ name, host: address.host, port: address.http }))
+  const { targets } = questions
   const sender = targets.find(({ name }) => facts.nodes.some(node => node.name === name && node.weight > 0))!
   const client = new NodeClient({ name: sender.name, statusUrl: `http://${sender.host}:${sender.port}`, adminUrl: '' })
   // Transactions with a nonce are those of Trellis' own chain, which has no adapter.
@@ -46,11 +92,8 @@ export async function watchFirstBlocks(
   for (; !signal.aborted; await pause(POLL_MS, signal)) {
     const unable = record().nodes.find(cannotRun)
     if (unable) return nodeMistake(`${unable.name}: ${unable.reason}`)
-    const ask = { testnet, maxRecent: MAX_RECENT, withinMs: ANSWER_MS }
-    const answers = await Promise.all(targets.map(async target => ({ ...target, ...(await askNode(target, ask)) })))
-    const wrong = answers.find(({ isMistake }) => isMistake)
-    if (wrong) return nodeMistake(`${wrong.name}: ${wrong.error}`)
-    const statuses = answers.flatMap(({ status }) => status ?? [])
+    const { statuses, mistake: wrong } = await questions.ask()
+    if (wrong) return wrong
     const own = statuses.find(({ name }) => name === sender.name)
     if (own && (own.head.height > 0 || !facts.emptyBlocks)) await probe?.step(own, signal)
     const [elapsedMs, transaction] = [Date.now() - began, probe?.state]
@@ -78,7 +121,7 @@ class TransactionProbe {
   readonly #seen = new Set<string>()
   #since = 0
   #id: string | undefined
-  #refusal: string | undefined
+  #refusal: FirstTransaction['refusal']
   #blocks = 0
   isDone = false
 
@@ -124,7 +167,7 @@ class TransactionProbe {
       else {
         if (this.#refusal === undefined)
           this.#progress.line(`${this.#client.name} refuses a transaction: ${error.message}`)
-        this.#refusal = error.message
+        this.#refusal = { text: error.message, isMistake: error.status === BAD_ANSWER }
       }
     }
   }

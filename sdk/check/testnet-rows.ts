@@ -10,6 +10,7 @@ import { isOneHead } from '../../chaos/convergence.ts'
 import type { RunRecord, TestnetFacts } from '../../chaos/record.ts'
 import { INCLUDING_BLOCKS } from '../../chaos/verdict/canaries.ts'
 import { blockTimeLagMs } from '../../chaos/verdict/conditions.ts'
+import { problemTexts } from '../../chaos/verdict/exits.ts'
 import { lostStretches } from '../../chaos/verdict/invariants/durability.ts'
 import { type Observations, observe } from '../../chaos/verdict/observations.ts'
 import { highestFinalized } from '../../chaos/verdict/phases.ts'
@@ -26,6 +27,7 @@ const fixes = {
   agreement: 'each node must have the same genesis, listen on `{host}:{port.p2p}` and dial `{peers}`',
   blocks:
     'report the main chain from any height on, the same each time; a client that deletes old blocks needs `promises.prunes: true`',
+  order: 'the query must give the same block for a height each time, so check how it orders and numbers them',
   times: 'report as `time` when a block was produced, or write `promises.blockTimes: other`',
   finality: 'report `finalized`, or correct `promises.finality`',
   submit: '`exec.submit` must give the id that the block then lists in `transactions`',
@@ -45,7 +47,8 @@ export function refusalRow(problem: string): CheckRow {
 /** The first transaction while it is in no block: the node refuses it, or has given it an id. */
 export interface FirstTransaction {
   readonly id: string | undefined
-  readonly refusal: string | undefined
+  /** `isMistake`: the request or its answer does not fit the file. Other refusals may pass, as when funds must mature first. */
+  readonly refusal: { readonly text: string; readonly isMistake: boolean } | undefined
   /** The blocks since the node took it. */
   readonly blocks: number
   /** The time since then, or since the first refusal. */
@@ -53,11 +56,22 @@ export interface FirstTransaction {
 }
 
 interface FirstAnswers {
-  readonly statuses: readonly Pick<NodeStatus, 'name' | 'recent' | 'finalized'>[]
+  readonly statuses: readonly Pick<NodeStatus, 'name' | 'recent' | 'finalized' | 'problem'>[]
   readonly transaction: FirstTransaction | undefined
   readonly elapsedMs: number
   /** The time limit for the first block. */
   readonly withinMs: number
+}
+
+/** Returns the line for a node that has replaced blocks before any fault, although each is final at once. */
+export function reorgMistake(
+  statuses: readonly Pick<NodeStatus, 'name' | 'reorgs'>[],
+  { finality }: Pick<TestnetFacts, 'finality'>,
+): CheckRow | undefined {
+  const node = finality === 'instant' ? statuses.find(({ reorgs }) => reorgs.count > 0) : undefined
+  if (!node) return undefined
+  const found = `\`promises.finality\` is \`instant\`, but ${node.name} now reports another block for a height than before (${plural(node.reorgs.count, 'reorg')}, depth ${node.reorgs.deepest})`
+  return missing('old blocks', found, `${fixes.order}, or correct \`promises.finality\``)
 }
 
 /** Returns a mistake that is certain before any run. */
@@ -72,12 +86,18 @@ export function earlyMistake(
   }
   if (transaction && transaction.forMs >= TRANSACTION_MS) {
     const { id, refusal, blocks } = transaction
-    if (id === undefined) return missing('transactions', `the node refuses them: ${refusal}`, 'correct `exec.submit`')
-    if (blocks >= INCLUDING_BLOCKS)
+    // Without a block, no funds mature.
+    if (id === undefined && (refusal?.isMistake || !emptyBlocks))
+      return missing('transactions', `the node refuses them: ${refusal?.text}`, 'correct `exec.submit`')
+    if (id !== undefined && blocks >= INCLUDING_BLOCKS)
       return missing('transactions', `none of the next ${blocks} blocks lists the id ${shortHash(id)}`, fixes.submit)
   }
   const isStill = emptyBlocks && elapsedMs >= withinMs && statuses.every(({ recent }) => recent.length === 0)
-  return isStill ? missing('growth', `no block in ${span(withinMs)}`, fixes.growth) : undefined
+  if (!isStill) return undefined
+  const troubled = statuses.find(({ problem }) => problem !== undefined)
+  return troubled
+    ? nodeMistake(`${troubled.name}: ${troubled.problem}`)
+    : missing('growth', `no block in ${span(withinMs)}`, fixes.growth)
 }
 
 const unmeasured = (name: string, why: string, fix: string): CheckRow => without(name, `not measured: ${why}`, fix)
@@ -128,12 +148,18 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
 const withDefault = (rows: CheckRow[], { record }: Observations): CheckRow[] =>
   rows.length > 0 ? rows : [ok('producers', `they agree with \`promises.blocks: ${record.testnet.blocks}\``)]
 
-function unsteadyRow({ record, rounds }: Observations): CheckRow {
+function unsteadyRow({ record, rounds, events }: Observations): CheckRow {
+  const [problem] = rounds.slice(-1).flatMap(problemTexts)
+  if (problem) return nodeMistake(problem)
   const why = record.notes.at(-1) ?? 'the nodes reach no steady state'
   const heights = new Set(rounds.flatMap(({ views }) => views.map(({ height }) => height)))
   if (heights.size <= 1) return missing('growth', why, fixes.growth)
-  if (!rounds.slice(-record.experiment.steadyState.samples).some(isOneHead))
-    return missing('agreement', why, fixes.agreement)
+  if (!rounds.slice(-record.experiment.steadyState.samples).some(isOneHead)) {
+    const reorgs = events('reorg').length
+    if (reorgs === 0) return missing('agreement', why, fixes.agreement)
+    const found = `${why}; the block at a height has changed in ${plural(reorgs, 'reorg')}`
+    return missing('agreement', found, `unless the chain forks, ${fixes.order}; ${fixes.agreement}`)
+  }
   if (record.experiment.steadyState.finalizing)
     return missing('finality', why, `${fixes.finality} and \`promises.finalityDistance\``)
   return missing('block interval', why, 'write the mean time between blocks into `chain.blockInterval`')
@@ -211,8 +237,14 @@ function loadingRow(seen: Observations): CheckRow[] {
   const { testnet, samples, windows } = seen.record
   if (testnet.survivesCrash === 'nothing' || lostStretches(seen).length > 0) return []
   const since = Math.min(...windows.map(({ plannedStart }) => plannedStart))
+  // A chain without empty blocks may have had none before the stop.
+  const firstWithBlock = new Map<string, number>()
+  for (const { node, status } of samples)
+    if (status && status.head.height > 0) firstWithBlock.getOrInsert(node, status.startedAt)
   const starts = samples.flatMap(({ node, status }) =>
-    status?.startedWith && status.startedAt >= since ? { node, ...status.startedWith } : [],
+    status?.startedWith && status.startedAt >= since && status.startedAt > (firstWithBlock.get(node) ?? Infinity)
+      ? { node, ...status.startedWith }
+      : [],
   )
   if (starts.length === 0) return []
   const hadFinal = testnet.finality !== 'none' && highestFinalized(seen.before) > 0

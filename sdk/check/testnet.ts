@@ -2,6 +2,7 @@
 
 import type { Result } from '../../api/verdict.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
+import type { RunProgress } from '../../chaos/runner/progress.ts'
 import { listed } from '../../foundation/listed.ts'
 import { LocalError } from '../../local/errors.ts'
 import { canarySource } from '../../testnet/canary.ts'
@@ -11,7 +12,7 @@ import { experimentOn } from '../../testnet/heal-time.ts'
 import type { RunDriver, RunRequest, StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { InterruptedError } from '../errors.ts'
 import { run } from '../run.ts'
-import { watchFirstBlocks } from './first-blocks.ts'
+import { NodeQuestions, watchFirstBlocks } from './first-blocks.ts'
 import { type CheckRow, isFit } from './row.ts'
 import { nodeMistake, refusalRow, testnetRows } from './testnet-rows.ts'
 import { trialExperiment } from './trial.ts'
@@ -67,11 +68,27 @@ async function checkStarted(
   progress.line(`checking ${testnet.metadata.name} with ${listed(facts.nodes.map(({ name }) => name))}`)
   await started.ready()
   const { withinMs } = experimentOn(experiment, testnet).steadyState
-  const parts = { record: started.local!.record, facts, canaries: canarySource(expanded), withinMs }
+  const questions = new NodeQuestions(started.local!.record(), facts, progress)
+  const parts = { record: started.local!.record, questions, facts, canaries: canarySource(expanded), withinMs }
   const mistake = await watchFirstBlocks(parts, progress, signal)
   if (mistake) return stoppedAt(mistake)
   if (signal.aborted) throw new InterruptedError('interrupted', 'run it again')
-  const { record, verdict } = await run(driver, { ...request, experiment }, progress, signal)
+  const [faultsBegin, mistaken] = [new AbortController(), new AbortController()]
+  const watching = questions.untilMistake(faultsBegin.signal).then(found => {
+    if (found) mistaken.abort(new Error('the check has found a mistake'))
+    return found
+  })
+  const onProgress = (now: RunProgress): void => {
+    if (now.phase !== 'preflight' && now.phase !== 'steady-state') faultsBegin.abort()
+    request.onProgress?.(now)
+  }
+  const stop = AbortSignal.any([signal, mistaken.signal])
+  const [ran] = await Promise.allSettled([run(driver, { ...request, experiment, onProgress }, progress, stop)])
+  faultsBegin.abort()
+  const late = await watching
+  if (late) return stoppedAt(late)
+  if (ran.status === 'rejected') throw ran.reason
+  const { record, verdict } = ran.value
   const rows = testnetRows(record!, verdict)
   return { rows, result: isFit(rows) ? verdict.result : 'failed', isComplete: record!.steady }
 }

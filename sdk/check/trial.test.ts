@@ -1,8 +1,11 @@
 import { expect, test } from 'vitest'
 import { testnetKind } from '../../api/check/testnet.ts'
 import { parseDocuments } from '../../api/parse.ts'
+import type { RunRecord } from '../../chaos/record.ts'
+import { judge } from '../../chaos/verdict/judge.ts'
 import { testnetText } from '../../test/fixtures/api/testnet-cases.ts'
-import { earlyMistake } from './testnet-rows.ts'
+import { healthyRun, times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { earlyMistake, reorgMistake, testnetRows } from './testnet-rows.ts'
 import { smallestForm } from './trial.ts'
 
 const validators = (count: number, more: object = {}) => ({ name: 'v', role: 'validator', count, ...more })
@@ -45,7 +48,8 @@ test.each<[string, object, string]>([
 const block = (height: number) => ({ hash: `${height}`, height })
 const growing = { name: 'v-0', recent: [block(2), block(1)], finalized: block(0) }
 const sent = { id: 'abc', refusal: undefined, blocks: 20, forMs: 10_000 }
-const refused = { id: undefined, refusal: 'no', blocks: 0, forMs: 10_000 }
+const refused = { id: undefined, refusal: { text: 'no', isMistake: true }, blocks: 0, forMs: 10_000 }
+const immature = { ...refused, refusal: { text: 'no funds', isMistake: false } }
 const still = { statuses: [{ ...growing, recent: [] }], elapsedMs: 60_000 }
 
 test.each<[string, object, object, string | undefined]>([
@@ -55,11 +59,38 @@ test.each<[string, object, object, string | undefined]>([
   ['an id that no block lists', { transaction: sent }, {}, 'transactions'],
   ['the same on a slow chain', { transaction: { ...sent, blocks: 3 } }, {}, undefined],
   ['the same on a fast chain', { transaction: { ...sent, forMs: 2_000 } }, {}, undefined],
-  ['lasting refusals', { transaction: refused }, {}, 'transactions'],
+  ['refusals that later blocks may end', { transaction: immature }, {}, undefined],
+  ['the same where no block comes by itself', { transaction: immature }, { emptyBlocks: false }, 'transactions'],
+  ['a problem and no block', { ...still, statuses: [{ ...growing, recent: [], problem: '500' }] }, {}, 'answers'],
+  ['a lasting mistake in `submit`', { transaction: refused }, {}, 'transactions'],
   ['a first refusal', { transaction: { ...refused, forMs: 0 } }, {}, undefined],
   ['no block in time', still, {}, 'growth'],
   ['no block without transactions', still, { emptyBlocks: false }, undefined],
 ])('the first answers with %s', (_, answers, promises, point) => {
   const first = { statuses: [growing], transaction: undefined, elapsedMs: 0, withinMs: 60_000, ...answers }
   expect(earlyMistake(first, { finality: 'reported', emptyBlocks: true, ...promises })?.name).toBe(point)
+})
+
+test('a reorg is a mistake only where blocks are final at once', () => {
+  const statuses = [{ name: 'v-0', reorgs: { count: 1, deepest: 2 } }]
+  expect(reorgMistake(statuses, { finality: 'instant' })?.found).toContain('v-0 now reports another block')
+  expect(reorgMistake(statuses, { finality: 'reported' })).toBeUndefined()
+})
+
+const rowOf = (run: RunRecord, name: string) => testnetRows(run, judge(run)).find(row => row.name === name)
+
+test.each([
+  ['had blocks', true, 'missing'],
+  ['had none', false, undefined],
+])('a start at height 0 of a node that %s', (_, hadBlocks, state) => {
+  const run = structuredClone(healthyRun())
+  const genesis = { hash: 'm0', height: 0 }
+  for (const { node, at, status } of run.samples) {
+    if (node !== 'a' || !status) continue
+    if (at > times.lifted)
+      Object.assign(status, { startedAt: times.lifted, startedWith: { head: genesis, finalized: genesis } })
+    else if (!hadBlocks) Object.assign(status, { head: genesis, finalized: genesis, recent: [] })
+  }
+  run.testnet = { ...run.testnet, survivesCrash: 'finalized', finality: 'none' }
+  expect(rowOf(run, 'loading')?.state).toBe(state)
 })

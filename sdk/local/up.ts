@@ -137,7 +137,8 @@ function startSupervisor(
     detach: () => supervisor.order('detach'),
     local: {
       metricsTargets: targetsFile(folder),
-      record: () => latest,
+      // Once the nodes are ready, only a supervisor in the foreground reports changes.
+      record: () => (wasReady && findTestnet(root, name)?.record) || latest,
       ended,
       dataAdvice: () => (existsSync(folder) ? `${upAdvice(record)}, ${downAdvice(name)}` : undefined),
     },
