@@ -213,6 +213,8 @@ const canarySchema = z.object({
    * in a block, but its execution failed.
    */
   fate: z.enum(['included', 'pool', 'lost', 'missing', 'doubled', 'failed', 'refused', 'unknown']),
+  /** Why its fate is `unknown`, where there is more to say than that no node answered. */
+  doubt: message.optional(),
   /** Why its execution failed. */
   failure: message.optional(),
   blocks: z.array(ref).max(16),

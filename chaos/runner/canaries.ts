@@ -19,8 +19,10 @@ const RETRY_MS = 1_000
 /** Nodes that are tried for one canary, one after the other, until one answers. */
 const MAX_ASKED = 3
 const NO_ANSWER = 'no answer'
-/** The HTTP status of a sidecar that cannot create a transaction for its client. */
+/** The HTTP status of a sidecar that cannot create a transaction for its client, or cannot read those of its blocks. */
 const NOT_IMPLEMENTED = 501
+/** The HTTP status of a sidecar whose transaction was displaced by another one of Trellis. */
+const GONE = 410
 /** A chain that is reorganised while it is read is read again. */
 const MAX_READINGS = 3
 /** Blocks read to find the inclusions of a canary. */
@@ -169,7 +171,7 @@ export interface CanarySearch extends Pick<CanaryOptions, 'clients' | 'recorder'
 
 /** Finds each canary's fate: the blocks of the highest chain that include it, or else whether any pool holds it. */
 export async function findFates(search: CanarySearch, signal: AbortSignal): Promise<void> {
-  const canaries = search.recorder.record.canaries.filter(({ id }) => id !== null)
+  const canaries = search.recorder.record.canaries.filter(({ id, fate }) => id !== null && fate !== 'refused')
   if (canaries.length === 0) return
   const nodes = [...search.clients.values()]
   const chain = await readHighestChain(search, new Set(canaries.map(({ id }) => hashKey(id!))), signal)
@@ -281,7 +283,7 @@ async function fateInPools(
   hashes: ReadChain['hashes'],
   clients: readonly NodeClient[],
   signal: AbortSignal,
-): Promise<Pick<Canary, 'fate'> & Partial<Pick<Canary, 'blocks' | 'failure'>>> {
+): Promise<Pick<Canary, 'fate'> & Partial<Canary>> {
   const answers = await Promise.allSettled(clients.map(client => client.transaction(id, { signal })))
   const found = answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : []))
   const inclusions = found.flatMap(each =>
@@ -294,12 +296,16 @@ async function fateInPools(
   const failed = found.find(each => each?.state === 'failed')
   if (failed) return { fate: 'failed', blocks: [{ hash: failed.block, height: failed.height }], failure: failed.reason }
   if (found.some(each => each?.state === 'pending')) return { fate: 'pool' }
+  const errors = answers.map(answer =>
+    answer.status === 'rejected' && answer.reason instanceof NodeRefused ? answer.reason : undefined,
+  )
+  const displaced = errors.find(error => error?.status === GONE)
+  if (displaced) return { fate: 'refused', refused: displaced.message, isUnsendable: true }
   // A running node that cannot tell may have it. One on standby refuses its status too.
-  const refusing = clients.filter((_, index) => {
-    const answer = answers[index]!
-    return answer.status === 'rejected' && answer.reason instanceof NodeRefused && answer.reason.status === 503
-  })
+  const refusing = clients.filter((_, index) => errors[index]?.status === 503)
   const statuses = await Promise.allSettled(refusing.map(client => client.status({ signal })))
   if (statuses.some(({ status }) => status === 'fulfilled')) return { fate: 'missing' }
-  return { fate: found.length > 0 ? 'lost' : 'unknown' }
+  if (found.length > 0) return { fate: 'lost' }
+  const unreadable = errors.find(error => error?.status === NOT_IMPLEMENTED)
+  return { fate: 'unknown', ...(unreadable && { doubt: unreadable.message }) }
 }

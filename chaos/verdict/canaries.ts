@@ -98,7 +98,7 @@ export function checkCanaries(observations: Observations): Finding {
       canary => canary.fate === 'missing' && isLost(canary) && !isLostWithNode(observations, canary),
     )
     const doubt = mayWait ? '; the clients do not show their pools, so the lost ones may still wait there' : ''
-    // A wrong path in a mapping looks like empty blocks.
+    // Ids in another form than those of `submit` are never found.
     const mapping =
       mayWait && included + doubled === 0
         ? '; none was found, so check that `transactions` of a block lists the ids that `exec.submit` gives'
@@ -132,8 +132,10 @@ export function checkCanaries(observations: Observations): Finding {
     return hasStopped ? measured(false, { value: text, ...fields }) : unmeasured(text, fields)
   }
   if (waiting.length > 0) return unmeasured(`${value}; those sent to ${holders} still wait`, fields)
-  if (lostTransactions === undefined ? unclear > 0 : lost + unclear > allowed)
-    return unmeasured(`${value}, ${unclear} unclear`, fields)
+  if (lostTransactions === undefined ? unclear > 0 : lost + unclear > allowed) {
+    const doubt = sent.find(({ fate, doubt }) => fate === 'unknown' && doubt)?.doubt
+    return unmeasured(`${value}, ${unclear} unclear${doubt ? `: ${doubt}` : ''}`, fields)
+  }
   return included === 0 ? fail(value, fields) : measured(true, { value, ...fields })
 }
 

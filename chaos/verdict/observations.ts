@@ -1,5 +1,6 @@
 // The record in the form that findings need, built once. Contains no judgement.
 
+import { hashKey } from '../../api/hash.ts'
 import { type NodeEvent, type NodeEventKind, UNSEEN } from '../../api/observation.ts'
 import { compile } from '../compile.ts'
 import { Connectivity, type TimeSpan } from '../connectivity.ts'
@@ -83,7 +84,21 @@ export interface Observations {
   hasGap(node: string, from: number, to: number): boolean
 }
 
-export function observe(record: RunRecord): Observations {
+/** A block with an id proves only one of the canaries that have it. An earlier one may have been lost before the last was sent. */
+function withDistinctCanaries(record: RunRecord): RunRecord {
+  const found = record.canaries.filter(({ id, fate }) => id !== null && (fate === 'included' || fate === 'doubled'))
+  const byId = Map.groupBy(found, ({ id }) => hashKey(id!))
+  const earlier = new Set(byId.values().flatMap(same => same.slice(0, -1)))
+  if (earlier.size === 0) return record
+  const doubt = 'a later canary has the same id'
+  const canaries = record.canaries.map(canary =>
+    earlier.has(canary) ? { ...canary, fate: 'unknown' as const, doubt, blocks: [] } : canary,
+  )
+  return { ...record, canaries }
+}
+
+export function observe(recorded: RunRecord): Observations {
+  const record = withDistinctCanaries(recorded)
   const eras = validatorEras(record)
   const weights = eras.at(-1)?.weights
   const nodes = record.testnet.nodes.map(node => (weights ? { ...node, weight: weights.get(node.name) ?? 0 } : node))

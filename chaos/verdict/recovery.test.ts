@@ -528,6 +528,12 @@ describe('accepted transactions are included', () => {
     ],
     ['a pause that ends is no excuse', false, '1 lost', all(first('lost'), action('pause', ['a']), unlimited)],
     ['that excuses no other node', false, '4 lost (1 with', all(fate('lost'), restart, unlimited)],
+    [
+      'two with one id are not two successes',
+      null,
+      '3 of 4 included, 0 in the pool, 0 lost, 0 duplicated, 1 unclear: a later canary has the same id',
+      ({ canaries }) => void Object.assign(canaries[3]!, { id: canaries[0]!.id }),
+    ],
     ['an unclear one', null, '1 unclear', all(first('unknown'), unlimited)],
     ['it may be lost', true, '3 of 4 included', all(first('unknown'), heal({ lostTransactions: 1 }))],
     ['no fault, so no time limit', null, 'still wait', all(first('pool'), run => void run.windows.splice(0))],
@@ -555,7 +561,9 @@ describe('accepted transactions are included', () => {
   const later =
     (...fates: Canary['fate'][]): RecordChange =>
     ({ canaries }) =>
-      void canaries.push(...fates.map(fate => ({ ...canaries[0]!, submittedAt: 51_000, fate, refused: 'pool full' })))
+      void canaries.push(
+        ...fates.map(fate => ({ ...canaries[0]!, id: 'late', submittedAt: 51_000, fate, refused: 'pool full' })),
+      )
   const refuses = later('refused', 'refused', 'refused')
   const unsendable: RecordChange = ({ canaries }) => {
     for (const canary of canaries) canary.isUnsendable = canary.fate === 'refused'

@@ -104,7 +104,10 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
             finalized: place.height <= ((await this.head()).finalized?.height ?? 0),
           }
         }
-        return (await wallet.isKnown(hash)) ? { id, state: 'pending' } : undefined
+        if (await wallet.isKnown(hash)) return { id, state: 'pending' }
+        if (await wallet.isDisplaced(hash))
+          throw new HttpError('gone', 'another transaction of its account took its nonce; give each node two accounts')
+        return undefined
       } catch (error) {
         // For example while it builds its index of transactions.
         throw error instanceof EthereumError ? new HttpError('busy', error.message) : error

@@ -1,11 +1,12 @@
 // Sends transactions to any client of Ethereum, from `exec.accounts` or from the accounts that the client has unlocked.
 //
-// Nodes may have to share an account, and a node that restarts forgets the nonces in its pool. Two different transactions with one nonce
-// would make one of them look lost. So a canary contains no text, and its fee is rounded: each nonce of an account has one transaction.
+// A canary contains its text, so no other transaction has its id. But two can get one nonce: nodes may share an account, and a node that
+// restarts forgets transactions that its peers still have. The one that gives way is not lost by the client, and `isDisplaced` tells that.
 import { keccak_256 } from '@noble/hashes/sha3.js'
 import { Transaction } from 'micro-eth-signer'
 import { z } from 'zod'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { Submission } from '../../runtime/http/view.ts'
 import { quantity } from '../presets/ethereum.ts'
 import { isTextCanary } from '../presets/exec.ts'
@@ -16,12 +17,15 @@ import { allSucceeded, type ClientLoad, type LoadSender } from './load.ts'
 /** A hundred times the base fee with which a chain usually begins. */
 const LEAST_PRICE_WEI = 100n * 10n ** 9n
 const TRANSFER_GAS = 21_000n
+/** A run sends fewer in the time for which it looks for one. */
+const KEPT_CANARIES = 10_000
 const NO_PAYER = 'write a funded account in `exec.accounts`'
 
 const amount = z
   .string()
   .regex(/^0x[0-9a-f]{1,64}$/i)
   .transform(BigInt)
+const nonceSchema = z.object({ nonce: ethereumNumber })
 const feeSchema = z.object({ baseFeePerGas: amount.nullish() })
 
 /** Without a key, the client signs. */
@@ -35,6 +39,8 @@ export class EthereumWallet {
   readonly #given: readonly Account[] | undefined
   readonly #nodeIndex: number
   #chainId: bigint | undefined
+  /** The accepted canaries, by id. */
+  readonly #canaries = new Map<string, { readonly address: string; readonly nonce: number }>()
 
   constructor(rpc: EthereumRpc, { client, name, nodes }: SidecarConfig) {
     this.#rpc = rpc
@@ -46,7 +52,30 @@ export class EthereumWallet {
   async submit(bytes: Uint8Array): Promise<Submission> {
     if (!isTextCanary(bytes)) return await this.#sendSigned(`0x${bytes.toHex()}`)
     const accounts = await this.#accounts()
-    return await this.#transfer(accounts[this.#nodeIndex % Math.ceil(accounts.length / 2)], '0x')
+    const account = accounts[this.#nodeIndex % Math.ceil(accounts.length / 2)]
+    const { nonce, ...submission } = await this.#transfer(account, `0x${bytes.toHex()}`)
+    if (submission.kind === 'accepted') await this.#remember(submission.id, account!.address, nonce).catch(() => {})
+    return submission
+  }
+
+  /** Whether another transaction has used the nonce of a canary that the client does not know. */
+  async isDisplaced(id: string): Promise<boolean> {
+    const sent = this.#canaries.get(id)
+    if (!sent) return false
+    return (await this.#rpc.ask(ethereumNumber, 'eth_getTransactionCount', sent.address, 'latest')) > sent.nonce
+  }
+
+  /** `signedNonce` is undefined where the client has chosen it. */
+  async #remember(id: string, address: string, signedNonce: number | undefined): Promise<void> {
+    const nonce = signedNonce ?? (await this.#rpc.ask(nonceSchema, 'eth_getTransactionByHash', id)).nonce
+    if (signedNonce === undefined) await this.#forgetLost(address, nonce)
+    dropOldest(this.#canaries.set(id, { address, nonce }), KEPT_CANARIES)
+  }
+
+  /** The client offers this nonce again. A canary with it that the client no longer knows was lost first, and not displaced. */
+  async #forgetLost(address: string, nonce: number): Promise<void> {
+    for (const [id, sent] of this.#canaries)
+      if (sent.nonce === nonce && sent.address === address && !(await this.isKnown(id))) this.#canaries.delete(id)
   }
 
   /** The second half of the accounts pays for the load. A single account pays for both, without a payload. */
@@ -79,7 +108,7 @@ export class EthereumWallet {
   }
 
   /** Sends nothing but the data from the account to itself. */
-  async #transfer(account: Account | undefined, data: string): Promise<Submission> {
+  async #transfer(account: Account | undefined, data: string): Promise<Submission & { readonly nonce?: number }> {
     if (!account) return { kind: 'refused', isUnsendable: true, reason: `the client has no account; ${NO_PAYER}` }
     const rpc = this.#rpc
     const { address, privateKey } = account
@@ -94,11 +123,12 @@ export class EthereumWallet {
         return { kind: 'accepted', id: await rpc.ask(ethereumHash, 'eth_sendTransaction', priced) }
       }
       this.#chainId ??= await rpc.ask(amount, 'eth_chainId')
-      const nonce = BigInt(await rpc.ask(ethereumNumber, 'eth_getTransactionCount', address, 'pending'))
+      const nonce = await rpc.ask(ethereumNumber, 'eth_getTransactionCount', address, 'pending')
+      await this.#forgetLost(address, nonce)
       // Every chain takes the oldest type of transaction.
-      const fields = { chainId: this.#chainId, to: address, value: 0n, data, nonce, gasPrice, gasLimit }
+      const fields = { chainId: this.#chainId, to: address, value: 0n, data, nonce: BigInt(nonce), gasPrice, gasLimit }
       const unsigned = Transaction.prepare({ type: 'legacy', ...fields }, false)
-      return await this.#sendSigned(unsigned.signBy(privateKey, false).toHex())
+      return { ...(await this.#sendSigned(unsigned.signBy(privateKey, false).toHex())), nonce }
     } catch (error) {
       if (!(error instanceof EthereumError)) throw error
       const isLocked = privateKey === undefined && /unlock|authenticat|not (supported|available)/i.test(error.message)

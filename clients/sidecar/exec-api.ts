@@ -24,6 +24,8 @@ export interface AnswerSource {
   readonly name: string
   /** Returns the answer with the first blocks from `from` on. It may leave out those above `to`. */
   ask(from: number, to?: number): Promise<unknown>
+  /** Returns a reason while blocks without transactions may as well be a mistake of the source. */
+  whyNoTransactions?(): string | undefined
 }
 
 /** Returns the command `status` or `watch` as a source. */
@@ -35,7 +37,10 @@ export function commandSource(parts: ChainApiParts): AnswerSource {
   return { name, ask: async from => jsonOf(await query(String(from)), name) }
 }
 
-export function execApi({ config, connections, peerAt }: ChainApiParts, { name: source, ask }: AnswerSource): ChainApi {
+export function execApi(
+  { config, connections, peerAt }: ChainApiParts,
+  { name: source, ask, whyNoTransactions }: AnswerSource,
+): ChainApi {
   const { client, nodes } = config
   const producers = new Map(
     nodes.flatMap(({ name, validator }) => (validator ? [name, validator].map(key => [key, validator] as const) : [])),
@@ -160,6 +165,8 @@ export function execApi({ config, connections, peerAt }: ChainApiParts, { name: 
         const finalized = height <= (latest.finalized?.height ?? 0)
         if (now?.hash === hash) return { id, state: 'included', block: hash, height, finalized }
       }
+      const doubt = whyNoTransactions?.()
+      if (doubt) throw new HttpError('not-implemented', doubt)
       throw new HttpError('busy', 'this client does not report pending transactions')
     },
     async start() {},

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import type { ApiSettings } from '../../api/client-api.ts'
 import { parseAnswer } from './answer.ts'
 import { ContractError } from './contract-error.ts'
@@ -40,7 +40,7 @@ async function serve(api: ApiSettings, tip: object = { slot: '4', final: 2 }) {
   const speaks = { headers: { 'x-key': 'secret' }, head: { get: '/tip', height: 'slot' }, ...api }
   const source = mappedSource({ host: '127.0.0.1', api: (server.address() as AddressInfo).port, speaks })
   const ask = async (from = 1) => parseAnswer(await source.ask(from), source.name)
-  return Object.assign(ask, { connections: () => connections })
+  return Object.assign(ask, { connections: () => connections, source })
 }
 
 const fields = { hash: 'id', parent: 'below', time: 'stamp', transactions: 'txs.id' }
@@ -89,6 +89,30 @@ test('takes an answer that says "not ready" neither for height 0 nor for a mista
   const error = await ask().catch(error => error)
   expect(error).not.toBeInstanceOf(ContractError)
   expect(error.message).toBe('not ready: GET /tip answered {"status":"BUSY","slot":0}')
+})
+
+test.each([
+  '2026-01-01T00:00:00',
+  '2026-01-01 00:00:00.000',
+  'Thu Jan 1 00:00:00 2026',
+  '2026-01-01T00:00:00Z',
+  '2026-01-01T02:00:00+02:00',
+  '2026-01-01 02:00:00 +0200',
+  'Thu, 01 Jan 2026 00:00:00 GMT',
+])('reads the date %s alike in every time zone', async date => {
+  vi.stubEnv('TZ', 'Asia/Tokyo')
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const ask = await serve({ block: { ...block, time: `'${date}'` } })
+  expect((await ask()).blocks[0]!.time).toBe(SECONDS * 1_000)
+})
+
+test.each([
+  ['txs.id', undefined],
+  ['tx.id', expect.stringContaining('`exec.api.block.transactions` has never given a value')],
+])('tells whether %s has ever given transactions', async (transactions, doubt) => {
+  const ask = await serve({ block: { ...block, transactions } })
+  await ask()
+  expect(ask.source.whyNoTransactions!()).toEqual(doubt)
 })
 
 const withHeight = (height: string): ApiSettings => ({ head: { get: '/tip', height }, block })

@@ -40,8 +40,14 @@ function heightOf(value: unknown): number | undefined {
   return Number.isSafeInteger(height) && height >= 0 ? height : undefined
 }
 
+const ZONE = /:\d\d(\.\d+)?\s*(Z|[+-]\d)|\s[+-]\d{4}\b|\b(GMT|UTC?|[ECMP][SD]T)\b/i
+
+/** A date without a zone is in UTC, whatever the zone of this machine. */
+const parseDate = (date: string): number =>
+  Date.parse(ZONE.test(date) ? date : `${date}${/\dT\d/i.test(date) ? 'Z' : ' UTC'}`)
+
 function millisecondsOf(value: unknown): number | undefined {
-  let ms = numberOf(value) ?? (typeof value === 'string' ? Date.parse(value) : Number.NaN)
+  let ms = numberOf(value) ?? (typeof value === 'string' ? parseDate(value) : Number.NaN)
   if (!Number.isFinite(ms)) return undefined
   if (ms < LEAST_TIME_MS) ms *= 1_000
   while (ms >= 1_000 * LEAST_TIME_MS) ms /= 1_000
@@ -87,10 +93,13 @@ export function mappedSource(client: ApiClient): AnswerSource {
   const blockFields = { height: api.block ? '$height' : 'height', hash: 'hash', parent: 'parent', time: 'time ?? null' }
   const place = `api.${kind}`
 
+  let hasListedTransactions = false
+
   /** Returns undefined where an optional field is null. */
   async function readField(name: FieldName, evaluation: Evaluation, isRequired: boolean): Promise<unknown> {
     const { expected, read, isList } = forms[name]
     const value = await requests.evaluate(evaluation)
+    hasListedTransactions ||= name === 'transactions' && value !== undefined && value !== null
     if (value === undefined && isList) return []
     if (value === null && !isRequired) return undefined
     const found = value === undefined || value === null ? undefined : read(value)
@@ -171,6 +180,10 @@ export function mappedSource(client: ApiClient): AnswerSource {
 
   return {
     name: '`exec.api`',
+    whyNoTransactions: () =>
+      hasListedTransactions
+        ? undefined
+        : `\`exec.${place}.transactions\` has never given a value, so its path is wrong or all blocks are empty`,
     async ask(from, to = Number.POSITIVE_INFINITY) {
       const { finalized, ...head } = await readHead()
       if (head.height === 0) return { ...head, blocks: [] }

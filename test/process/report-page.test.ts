@@ -54,6 +54,7 @@ function crowdedRun(): RunRecord {
   run.canaries = fates.map((fate, index) => ({
     ...run.canaries[0]!,
     index,
+    id: `tx${index}`,
     fate,
     submittedAt: 22_000 + index * 2_500,
     side: index % 2,

@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest'
+import type { Canary } from '../record.ts'
+import { findFates } from './canaries.ts'
+import { type NodeClient, NodeRefused } from './node-client.ts'
+import type { Recorder } from './recorder.ts'
+
+/** A node without blocks that answers the question for a transaction with this HTTP status. */
+const nodeWith = (status: number) =>
+  ({
+    status: async () => ({ head: { hash: 'genesis', height: 0 } }),
+    transaction: async () => (status === 404 ? undefined : Promise.reject(new NodeRefused(status, 'why'))),
+  }) as unknown as NodeClient
+
+test.each<[string, number[], Partial<Canary>]>([
+  ['no node knows it', [404, 404], { fate: 'lost' }],
+  ['another one of Trellis has displaced it', [404, 410], { fate: 'refused', refused: 'why', isUnsendable: true }],
+  ['no node has ever read a transaction', [501, 501], { fate: 'unknown', doubt: 'why' }],
+  ['one has, and cannot read its pool', [501, 503], { fate: 'missing' }],
+])('the fate of a canary in no block when %s', async (_, statuses, expected) => {
+  const canary = { id: 'aa', blocks: [] as Canary['blocks'] } as Canary
+  const clients = new Map(statuses.map((status, index) => [`n-${index}`, nodeWith(status)]))
+  const recorder = { record: { canaries: [canary] } } as Recorder
+  const round = { views: [{ name: 'n-0', height: 0, recent: [], seenAt: 0 }] }
+  await findFates({ clients, recorder, fromHeight: 1, round, seen: new Map() }, new AbortController().signal)
+  expect(canary).toMatchObject(expected)
+})
