@@ -26,13 +26,17 @@ export function checkFinalityKept(observations: Observations): Finding | undefin
   const { names, rounds, record } = observations
   const hasFinalized = rounds.some(({ digests }) => digests.values().some(({ finalized }) => finalized.height > 0))
   if (record.testnet.finality === 'none' || !hasFinalized) return undefined
-  const setbacks = earliestFirst(
-    [...answersByNode(observations)].flatMap(([node, answers]) => firstSetback(observations, node, answers) ?? []),
-  )
+  const all = [...answersByNode(observations)]
+  const setbacksIf = (mayForget: boolean): Setback[] =>
+    earliestFirst(all.flatMap(([node, answers]) => firstSetback(observations, node, answers, mayForget) ?? []))
+  const mayForget = record.testnet.survivesCrash === 'nothing'
+  const setbacks = setbacksIf(mayForget)
   const certain = setbacks.filter(({ isCertain }) => isCertain)
   const fields = { limit, figures: { nodes: certain.length }, evidence: setbacks.map(({ text }) => text) }
   if (certain[0]) return measured(false, { value: certain[0].text, ...fields })
   if (setbacks[0]) return unmeasured(`${setbacks[0].text}, in one sample`, fields)
+  const [excused] = mayForget ? setbacksIf(false) : []
+  if (excused) return unknown(`${excused.text}, which \`promises.survivesCrash: nothing\` allows`, fields)
   const unseen = new Set(
     clientStarts(observations).flatMap(({ node, event }) => (event.data === 'kept' && event.ranOut ? [node] : [])),
   )
@@ -44,8 +48,13 @@ export function checkFinalityKept(observations: Observations): Finding | undefin
   return measured(true, { value: `on ${plural(names.length, 'node')}`, ...fields })
 }
 
-function firstSetback(observations: Observations, node: string, answers: readonly ChainAnswer[]): Setback | undefined {
-  const { record } = observations
+/** `mayForget`: a new process need not have what the one before it had finalized. */
+function firstSetback(
+  observations: Observations,
+  node: string,
+  answers: readonly ChainAnswer[],
+  mayForget: boolean,
+): Setback | undefined {
   /** `wasOnChain`: a node that syncs may know of a final block before it has it. */
   let best:
     | { block: BlockRef; at: number; startedAt: number; isOn: ReturnType<typeof containing>; wasOnChain: boolean }
@@ -56,12 +65,7 @@ function firstSetback(observations: Observations, node: string, answers: readonl
   for (const { at, chain, status } of answers) {
     const { finalized, startedAt, head } = status
     const isRestart = best !== undefined && startedAt > best.startedAt
-    if (
-      best &&
-      isRestart &&
-      (record.testnet.survivesCrash === 'nothing' || losesDataBetween(observations, node, best.at, at))
-    )
-      best = undefined
+    if (best && isRestart && (mayForget || losesDataBetween(observations, node, best.at, at))) best = undefined
     // A node may notice damage long after its start, and begin again then.
     if (best && at > damagedAt && finalized.height < best.block.height) best = undefined
     const isOnChain = best?.isOn(chain)

@@ -123,9 +123,15 @@ describe('finality never goes back', () => {
     ],
     [
       'where nothing survives a crash',
+      null,
+      '`promises.survivesCrash: nothing` allows',
+      all(lower(57_000), restarted(['b'], 55_000), promises({ survivesCrash: 'nothing' })),
+    ],
+    [
+      'there, with all that it had',
       true,
       '4 nodes',
-      all(lower(57_000), restarted(['b'], 55_000), promises({ survivesCrash: 'nothing' })),
+      all(restarted(['b'], 55_000), promises({ survivesCrash: 'nothing' })),
     ],
     ['there, without a crash', false, 'b went back', all(lower(57_000), promises({ survivesCrash: 'nothing' }))],
     [
