@@ -2,6 +2,7 @@
 // what the preset would do.
 import { z } from 'zod'
 import { apiSettings, apiSettingsOf, produceRequest, standardApis, submitRequest } from './client-api.ts'
+import { stopSignals } from './node-exit.ts'
 import { listPlaceholders, nodePlaceholders, peerPlaceholders, setupPlaceholders } from './placeholders.ts'
 import { duration, milliseconds } from './units.ts'
 
@@ -68,7 +69,7 @@ export const execSettings = z.strictObject({
   command: command
     .optional()
     .describe(
-      `The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets SIGTERM. A word that begins with \`./\` or \`../\` is a path relative to this file. All commands may contain ${inBraces([...nodePlaceholders, 'port.NAME', ...listPlaceholders])} (docs/any-program.md).`,
+      `The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets its \`stopSignal\`. A word that begins with \`./\` or \`../\` is a path relative to this file. All commands may contain ${inBraces([...nodePlaceholders, 'port.NAME', ...listPlaceholders])} (docs/any-program.md).`,
     ),
   processes: z
     .array(sideProcess)
@@ -124,7 +125,18 @@ export const execSettings = z.strictObject({
   stopTimeout: duration({ min: '1s', max: '4m' })
     .optional()
     .describe(
-      'How long the processes of a node may take together to end after SIGTERM. Those that still run then are killed, which fails a run. Default: `30s`.',
+      'How long the processes of a node may take together to end after their `stopSignal`. Those that still run then are killed, which fails a run. Default: `30s`.',
+    ),
+  stopSignal: z
+    .enum(stopSignals)
+    .optional()
+    .describe('The signal that asks the processes of a node to shut down. Default: `SIGTERM`.'),
+  cleanExitCodes: z
+    .array(z.int().min(1).max(255))
+    .max(16)
+    .optional()
+    .describe(
+      'The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for.',
     ),
   status: command
     .optional()

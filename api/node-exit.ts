@@ -9,6 +9,8 @@ const MAX_REASON_CHARS = 400
 const MAX_OUTPUT = { lines: 5, chars: 500 }
 /** Shells and the JVM end with 128 plus the number of the signal, and some programs treat SIGTERM like SIGINT. */
 const CLEAN_ENDS = new Set([0, 130, 143, 'SIGINT', 'SIGTERM'])
+/** The signals with which a client can be asked to shut down. */
+export const stopSignals = ['SIGTERM', 'SIGINT', 'SIGQUIT', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'] as const
 
 export const exitSchema = z.object({
   /** Milliseconds since the epoch. */
@@ -19,13 +21,15 @@ export const exitSchema = z.object({
   askedBy: z.enum(['experiment', 'user', 'trellis']).optional(),
   /** The signals that Trellis sent to it, in order. */
   sent: z
-    .array(z.enum(['SIGTERM', 'SIGKILL']))
+    .array(z.enum([...stopSignals, 'SIGKILL']))
     .max(2)
     .optional(),
   /** The time since the first of them, in true milliseconds. */
   tookMs: z.number().min(0).optional(),
   /** The exit code of the client, where a sidecar runs one; null when a signal ended it or it could not be started. */
   code: z.int().nullable(),
+  /** Present when `exec.cleanExitCodes` lists the code. */
+  hasCleanCode: z.literal(true).optional(),
   /** The signal that ended it. */
   signal: z.string().max(16).optional(),
   /** Continues a sentence that begins with the node: `ended with exit code 2: panic: wrong app hash`. */
@@ -38,14 +42,20 @@ export type ProcessExit = z.infer<typeof exitSchema>
 /** Tells whether a process ended without a request, or failed in a shutdown: it ended with an error, or had to be killed. */
 export const isCrash = (exit: ProcessExit): boolean => exit.askedBy === undefined || hasFailedToStop(exit)
 
-const hasFailedToStop = ({ sent = [], code, signal }: Pick<ProcessExit, 'sent' | 'code' | 'signal'>): boolean =>
-  sent.includes('SIGTERM') && (sent.includes('SIGKILL') || !CLEAN_ENDS.has(signal ?? code ?? ''))
+/** Returns the signal that asked the process to shut down; undefined when it was only killed, or got no signal. */
+export const stopSignalOf = ({ sent }: Pick<ProcessExit, 'sent'>) => sent?.find(signal => signal !== 'SIGKILL')
+
+function hasFailedToStop({ sent = [], code, signal, hasCleanCode }: Omit<ProcessExit, 'reason'>): boolean {
+  const asked = stopSignalOf({ sent })
+  const isClean = hasCleanCode || signal === asked || CLEAN_ENDS.has(signal ?? code ?? '')
+  return asked !== undefined && (sent.includes('SIGKILL') || !isClean)
+}
 
 /** Returns the crashes in the record of a run or of a node. */
 export const crashesOf = <Exit extends ProcessExit>({ exits = [] }: { readonly exits?: readonly Exit[] | undefined }) =>
   exits.filter(isCrash)
 
-interface SeenEnd extends Pick<ProcessExit, 'at' | 'process' | 'sent' | 'tookMs' | 'code'> {
+interface SeenEnd extends Pick<ProcessExit, 'at' | 'process' | 'sent' | 'tookMs' | 'code' | 'hasCleanCode'> {
   readonly signal: string | null
   /** The end of what it wrote. */
   readonly output: string
@@ -59,11 +69,12 @@ interface SeenEnd extends Pick<ProcessExit, 'at' | 'process' | 'sent' | 'tookMs'
 export function describeExit({ output, words = output, limit, sent = [], tookMs = 0, ...end }: SeenEnd): ProcessExit {
   const facts = { ...end, signal: end.signal ?? undefined, ...(sent.length > 0 && { sent, tookMs }) }
   const how = endText(end.code, end.signal, sent.length === 0 || hasFailedToStop(facts) ? words : '')
-  const story = !sent.includes('SIGTERM')
+  const asked = stopSignalOf({ sent })
+  const story = !asked
     ? how
     : sent.includes('SIGKILL')
-      ? `still ran ${span(tookMs)} after SIGTERM${limit ? ` (\`${limit}\`)` : ''}, and ${endText(null, 'SIGKILL', words)}`
-      : `got SIGTERM, and ${span(tookMs)} later ${how}`
+      ? `still ran ${span(tookMs)} after ${asked}${limit ? ` (\`${limit}\`)` : ''}, and ${endText(null, 'SIGKILL', words)}`
+      : `got ${asked}, and ${span(tookMs)} later ${how}`
   const last = output.trimEnd().split('\n').slice(-MAX_OUTPUT.lines).join('\n').slice(-MAX_OUTPUT.chars)
   const reason = truncated(`${end.process ? `process ${end.process} ` : ''}${story}`, MAX_REASON_CHARS)
   return { ...facts, reason, ...(last !== '' && { output: last.toWellFormed() }) }

@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { apiSettings, produceRequest, standardApis, submitRequest } from './client-api.ts'
 import { logLevels } from './log-line.ts'
 import { genesisSchema, loadSchema, MAX_ROSTER, rosterSchema } from './node-config.ts'
+import { stopSignals } from './node-exit.ts'
 import { promiseFields } from './promises.ts'
 import { clientNames } from './protocols.ts'
 
@@ -73,8 +74,10 @@ const clientSchema = z.strictObject({
     .optional(),
   /** The time limit for the client's first answer. */
   startTimeoutMs: z.number().positive(),
-  /** The time from SIGTERM until the processes that still run are killed. */
+  /** The time from `stopSignal` until the processes that still run are killed. */
   stopTimeoutMs: z.number().positive(),
+  stopSignal: z.enum(stopSignals).optional(),
+  cleanExitCodes: z.array(z.int()).optional(),
   /** The time limit for each command of the setup and of `prepare`; absent unless the file sets it. */
   commandTimeoutMs: z.number().positive().optional(),
   /** Prints the state of the client, where the sidecar does not know its API. */

@@ -130,6 +130,11 @@ test('the port between the processes of a node is not for applications', () => {
   expect(clientsOf(cometbft, validator(withApplication))[0]!.endpointPorts).toEqual(['api', 'metrics', 'rest'])
 })
 
+test('the sidecar learns how its client shuts down', () => {
+  const exec = { stopSignal: 'SIGINT', cleanExitCodes: [1] }
+  expect(clientsOf(cometbft, validator({ exec }))[0]).toMatchObject(exec)
+})
+
 test('an application in a process of its own gets no transactions of the key-value application', () => {
   const canariesOf = (client: object) => canarySource(expand(testnetOf(cometbft, validator(client))))
   expect(canariesOf(withApplication)).toBeUndefined()

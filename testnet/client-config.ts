@@ -71,6 +71,8 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
       },
     }),
     ...timeoutsOf(exec),
+    ...(exec.stopSignal && { stopSignal: exec.stopSignal }),
+    ...(exec.cleanExitCodes && { cleanExitCodes: exec.cleanExitCodes }),
     ...(status && { status: absolute(status) }),
     ...(watch && { watch: absolute(watch) }),
     ...(speaks && { speaks }),

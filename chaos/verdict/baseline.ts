@@ -10,12 +10,12 @@ import { highestHead } from '../convergence.ts'
 import { disturbsNodes } from '../faults/traits.ts'
 import { intervalWith, sumOfWeights } from '../quorum.ts'
 import { PROVING_BLOCKS } from '../run-length.ts'
-import { hiddenFailures, unexpectedExits } from './exits.ts'
+import { hiddenFailures } from './exits.ts'
 import { healedRound } from './healing.ts'
 import type { Observations, RunRound } from './observations.ts'
 import { poissonFloor } from './poisson.ts'
 import { type IdleProducers, idleProducers, rejectedProducers } from './producers.ts'
-import { unexpectedRestarts } from './restarts.ts'
+import { restartsText, unexpectedRestarts } from './restarts.ts'
 import { slowdownSince } from './slowdown.ts'
 import { finding, IMPOSSIBLE } from './wording.ts'
 
@@ -46,7 +46,7 @@ export function checkBaseline(observations: Observations): Finding {
   const healed = healedRound(observations)
   if (restarts.length > 0)
     return measured(false, {
-      value: `${plural(restarts.length, 'node')} ${unexpectedExits(observations).length > 0 ? `ended unexpectedly: ${restarts.slice(0, 3).join('; ')}` : 'restarted unexpectedly'}`,
+      value: restartsText(observations, restarts),
       limit,
       figures: { restarts: restarts.length },
       evidence: restarts,

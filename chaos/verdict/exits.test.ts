@@ -241,5 +241,7 @@ test('shutdowns that panic or have to be killed fail the run, which names both n
     all(upgrade({ pid: 101 }), panics, shutsDown('b', null, ['SIGTERM', 'SIGKILL'], '')),
   )
   expect(result).toBe('failed')
-  expect(reason).toMatch(/a got SIGTERM.*panic: store is closed.*b still ran 900 ms after SIGTERM/)
+  expect(reason).toMatch(
+    /2 nodes failed to shut down: .*a got SIGTERM.*panic: store is closed.*b still ran 900 ms after SIGTERM.*cleanExitCodes/,
+  )
 })

@@ -1,4 +1,5 @@
 // Processes that ended, or replaced others, although no fault ended them.
+import { plural } from '../../foundation/format.ts'
 import { allHalts, exitText, isHalted, unexpectedExits } from './exits.ts'
 import { isInSpans } from './impairments.ts'
 import { type Observations, type Replacement, replacementsOf } from './observations.ts'
@@ -24,6 +25,18 @@ export function unexpectedRestarts(observations: Observations): string[] {
   )
   const others = observations.names.filter(node => !exits.has(node))
   return [...ended, ...seenInSamples(observations, new Set(others))]
+}
+
+/** Sums up the lines of `unexpectedRestarts`. */
+export function restartsText(observations: Observations, lines: readonly string[]): string {
+  const exits = unexpectedExits(observations)
+  const nodes = plural(lines.length, 'node')
+  if (exits.length === 0) return `${nodes} restarted unexpectedly`
+  const what = exits.every(({ askedBy }) => askedBy) ? 'failed to shut down' : 'ended unexpectedly'
+  const fix = exits.some(({ askedBy, sent }) => askedBy && !sent?.includes('SIGKILL'))
+    ? '; if a client shuts down like this by design, set `client.exec.stopSignal` or `client.exec.cleanExitCodes`'
+    : ''
+  return `${nodes} ${what}: ${lines.slice(0, 3).join('; ')}${fix}`
 }
 
 function seenInSamples(observations: Observations, nodes: ReadonlySet<string>): string[] {

@@ -14,7 +14,7 @@ const sh = (script: string): string[] => ['sh', '-c', script]
 const atTerm = (action: string): string => `trap '${action}' TERM; echo ready; while :; do sleep 0.05; done`
 
 /** Resolves when each process has printed `ready`. */
-async function started({ onTestFinished }: TestContext, script: string, fields: Partial<ClientConfig> = {}) {
+async function started({ onTestFinished, expect }: TestContext, script: string, fields: Partial<ClientConfig> = {}) {
   const dataDir = mkdtempSync(join(tmpdir(), 'trellis-client-'))
   const empty = { processes: [], env: {}, files: {}, initial: {}, keep: [], prepare: [], ports: {}, udp: [] }
   const client = { ...empty, command: sh(script), stopTimeoutMs: 20_000, ...fields } as ClientConfig
@@ -60,6 +60,19 @@ test.concurrent('a panic in a shutdown is quoted, and is in the log', async cont
   expect(seen.log).toContain('panic: store is closed')
 })
 
+test.concurrent.for<[string, Partial<ClientConfig>, boolean, string]>([
+  ['nothing', {}, true, 'got SIGTERM, .* exit code 1: ready'],
+  ['another code', { cleanExitCodes: [2] }, true, 'got SIGTERM, .* exit code 1: ready'],
+  ['that code', { cleanExitCodes: [1] }, false, 'got SIGTERM, .* exit code 1$'],
+  ['a signal that it handles', { stopSignal: 'SIGINT' }, false, 'got SIGINT, .* exit code 0$'],
+  ['a signal that ends it', { stopSignal: 'SIGHUP' }, false, 'got SIGHUP, .* ended by SIGHUP$'],
+])('a client answers SIGTERM with the code 1, and its file names %s', async ([, fields, crashes, reason], context) => {
+  const { process } = await started(context, `trap 'exit 0' INT; ${atTerm('exit 1')}`, fields)
+  const [exit] = await process.stop()
+  expect(exit!.reason).toMatch(new RegExp(reason))
+  expect(isCrash({ ...exit!, askedBy: 'experiment' })).toBe(crashes)
+})
+
 test.concurrent('a client behind a script that does not pass on SIGTERM shuts down in order', async context => {
   const { process } = await started(context, `(${atTerm('sleep 0.3; echo flushed; exit 0')}); echo never`)
   expect(await process.stop()).toMatchObject([{ sent: ['SIGTERM'], output: expect.stringMatching(/flushed$/) }])
@@ -69,7 +82,7 @@ test.concurrent('a crash names the other processes that end with it', async cont
   const processes = [{ name: 'signer', command: sh(atTerm('exit 0')) }]
   const { process, seen } = await started(context, atTerm('exit 4'), { processes })
   globalThis.process.kill(process.pids[1]!)
-  await expect
+  await context.expect
     .poll(() => seen.ends, { timeout: 20_000 })
     .toMatchObject([{ code: 4, others: [{ process: 'signer', askedBy: 'trellis' }] }])
 })

@@ -143,7 +143,7 @@ export class ClientProcess {
       cwd: config.dataDir,
       env: { ...clientEnvironment(config.dataDir, config.client), ...env },
     })
-    const program = new RunningProgram(child, name, write)
+    const program = new RunningProgram(child, name, write, config.client)
     this.#children.add(program)
     child.once('spawn', () => onPrograms?.(this.pids))
     const error = await program.closed

@@ -1,5 +1,6 @@
 // One process of a client: passes on what it writes, and shuts it down.
 import { describeExit, type ProcessExit } from '../../api/node-exit.ts'
+import type { ClientConfig } from '../../api/sidecar-config.ts'
 import { pause } from '../../foundation/pause.ts'
 import { isProcessRunning, processTree } from '../../foundation/process-usage.ts'
 import { sendSignal } from '../../foundation/signals.ts'
@@ -12,11 +13,14 @@ const MAX_TAIL_CHARS = 32_768
 const LAST_WORDS_MS = workLimitMs(1_000)
 const STOP_POLL_MS = workLimitMs(50)
 
+type Shutdown = Pick<ClientConfig, 'stopSignal' | 'cleanExitCodes'>
+
 export class RunningProgram {
   /** Resolves when the process has ended and its last words have arrived, or with the error if it could not be started. */
   readonly closed: Promise<Error | undefined>
   readonly #child: NodeChild
   readonly #name: string | undefined
+  readonly #shutdown: Shutdown
   readonly #exited = Promise.withResolvers<void>()
   readonly #sent: NonNullable<ProcessExit['sent']> = []
   #tail = ''
@@ -25,8 +29,9 @@ export class RunningProgram {
   #stopped: Promise<ProcessExit> | undefined
 
   /** The main process has no name. `write` takes whole lines. */
-  constructor(child: NodeChild, name: string | undefined, write: (output: Buffer) => void) {
+  constructor(child: NodeChild, name: string | undefined, write: (output: Buffer) => void, shutdown: Shutdown) {
     this.#child = child
+    this.#shutdown = shutdown
     this.#name = name
     const outputs = [child.stdout, child.stderr].map(stream => {
       const lines = wholeLines(name ? `[${name}] ` : '', write)
@@ -65,7 +70,14 @@ export class RunningProgram {
   get exit(): ProcessExit {
     const { exitCode: code, signalCode: signal } = this.#child
     const facts = { at: this.#endedAt ?? Date.now(), code, signal, sent: this.#sent, tookMs: this.#tookMs }
-    return describeExit({ ...facts, process: this.#name, output: this.#tail, limit: 'client.exec.stopTimeout' })
+    const isListed = this.#sent.length > 0 && code !== null && this.#shutdown.cleanExitCodes?.includes(code)
+    return describeExit({
+      ...facts,
+      ...(isListed && { hasCleanCode: true }),
+      process: this.#name,
+      output: this.#tail,
+      limit: 'client.exec.stopTimeout',
+    })
   }
 
   /** How it is about to end, because another process of its node has crashed. */
@@ -74,7 +86,7 @@ export class RunningProgram {
     return { ...describeExit({ ...facts, sent: ['SIGKILL'] }), askedBy: 'trellis' }
   }
 
-  /** Sends SIGTERM, and at the deadline SIGKILL. `gone` aborts when the whole node has been killed. */
+  /** Sends its stop signal, and at the deadline SIGKILL. `gone` aborts when the whole node has been killed. */
   stop(deadline: number, gone?: AbortSignal): Promise<ProcessExit> {
     this.#stopped ??= this.#stop(deadline, gone)
     return this.#stopped
@@ -98,18 +110,19 @@ export class RunningProgram {
   }
 
   /**
-   * Waits for the process and its descendants, and returns those of them that still run. They get SIGTERM when it has ended before
+   * Waits for the process and its descendants, and returns those of them that still run. They get the signal when it has ended before
    * them, as a shell script does that has started the client without `exec`.
    */
   async #terminate(deadline: number, gone?: AbortSignal): Promise<number[]> {
     let descendants = this.#descendants([])
-    this.#send('SIGTERM')
+    const { stopSignal = 'SIGTERM' } = this.#shutdown
+    this.#send(stopSignal)
     const hasTime = (): boolean => Date.now() < deadline && !gone?.aborted
     while (this.#endedAt === undefined && hasTime()) {
       await Promise.race([this.#exited.promise, pause(STOP_POLL_MS)])
       descendants = this.#descendants(descendants)
     }
-    if (hasTime()) for (const pid of descendants) sendSignal(pid, 'SIGTERM')
+    if (hasTime()) for (const pid of descendants) sendSignal(pid, stopSignal)
     while (descendants.length > 0 && hasTime()) {
       await pause(STOP_POLL_MS)
       descendants = this.#descendants(descendants)
@@ -123,7 +136,7 @@ export class RunningProgram {
     return [...new Set(processTree([...own, ...known]))].filter(pid => pid !== this.pid && isProcessRunning(pid))
   }
 
-  #send(signal: 'SIGTERM' | 'SIGKILL'): void {
+  #send(signal: NonNullable<ProcessExit['sent']>[number]): void {
     this.#sent.push(signal)
     this.#child.kill(signal)
   }

@@ -2,7 +2,7 @@
 // a user has to change. Pure.
 
 import { shortHash } from '../../api/hash.ts'
-import { isCrash } from '../../api/node-exit.ts'
+import { isCrash, stopSignalOf } from '../../api/node-exit.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { Finding, FindingId, Verdict } from '../../api/verdict.ts'
@@ -220,16 +220,16 @@ function finalityRow({ rounds, record: { testnet } }: Observations): CheckRow[] 
 }
 
 function stopRow({ exits = [] }: RunRecord): CheckRow[] {
-  const stops = exits.filter(({ sent }) => sent?.includes('SIGTERM'))
+  const stops = exits.filter(stopSignalOf)
   const failed = stops.find(isCrash)
   if (failed) {
     const fix = failed.sent?.includes('SIGKILL')
-      ? 'raise `exec.stopTimeout`, or let a wrapper start the client with `exec`, so that it gets the signal'
-      : 'let the client end with exit code 0 at SIGTERM'
+      ? 'raise `exec.stopTimeout`, set `exec.stopSignal`, or let a wrapper start the client with `exec`, so that it gets the signal'
+      : 'if the client ends like this by design, set `exec.stopSignal` or `exec.cleanExitCodes`'
     return [missing('stop', `${failed.node} ${failed.reason}`, fix)]
   }
   const slowestMs = Math.max(...stops.map(({ tookMs = 0 }) => tookMs))
-  return stops.length > 0 ? [ok('stop', `a clean end within ${span(slowestMs)} of SIGTERM`)] : []
+  return stops.length > 0 ? [ok('stop', `a clean end within ${span(slowestMs)} of ${stopSignalOf(stops[0]!)}`)] : []
 }
 
 /** All nodes were down together. So if the blocks are back, a node that began at height 0 had them all the time. */

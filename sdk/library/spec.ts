@@ -557,7 +557,7 @@ export interface TestnetDocument {
              */
             exec?: {
               /**
-               * The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets SIGTERM. A word that begins with `./` or `../` is a path relative to this file. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{password}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.index}`, `{validator.name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{port.NAME}`, `{peers}`, `{members}`, `{peer}`, `{member}` (docs/any-program.md). From 1 to 64 items.
+               * The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets its `stopSignal`. A word that begins with `./` or `../` is a path relative to this file. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{password}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.index}`, `{validator.name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{port.NAME}`, `{peers}`, `{members}`, `{peer}`, `{member}` (docs/any-program.md). From 1 to 64 items.
                *
                * @minItems 1
                * @maxItems 64
@@ -645,9 +645,19 @@ export interface TestnetDocument {
                */
               startTimeout?: string
               /**
-               * How long the processes of a node may take together to end after SIGTERM. Those that still run then are killed, which fails a run. Default: `30s`. A duration, from `1s` to `4m`.
+               * How long the processes of a node may take together to end after their `stopSignal`. Those that still run then are killed, which fails a run. Default: `30s`. A duration, from `1s` to `4m`.
                */
               stopTimeout?: string
+              /**
+               * The signal that asks the processes of a node to shut down. Default: `SIGTERM`.
+               */
+              stopSignal?: 'SIGTERM' | 'SIGINT' | 'SIGQUIT' | 'SIGHUP' | 'SIGUSR1' | 'SIGUSR2'
+              /**
+               * The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for. At most 16 items.
+               *
+               * @maxItems 16
+               */
+              cleanExitCodes?: number[]
               /**
                * The command that prints the client's head as JSON, with its blocks from height `{from}` on (docs/any-program.md). It runs about every second and must finish within 3s. Without a preset, one of `status`, `watch` and `api` is required. From 1 to 64 items.
                *
