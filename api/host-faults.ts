@@ -101,6 +101,10 @@ export const lostDataSchema = z.object({
   watchedSince: z.number().optional(),
   /** Why a power loss could drop nothing, as the rest of a sentence that begins with the name of the node. */
   blind: z.string().max(4_096).optional(),
+  /** Present when the watch saw no write in the node's data folder. */
+  wroteNothing: z.literal(true).optional(),
+  /** The first file outside of that folder that the node synced. */
+  syncedOutside: z.string().max(4_096).optional(),
 })
 export type LostData = z.infer<typeof lostDataSchema>
 

@@ -29,6 +29,8 @@ static struct shadow {
   uint64_t size, shortest;
   /** Any page may change without a call, so all are saved. */
   bool is_mapped;
+  /** It was opened with O_TMPFILE and had no name, but may get one. */
+  bool was_nameless;
   uint8_t *marks;
   uint64_t mark_count, marked_pages;
 } shadows[MAX_SHADOWS];
@@ -151,11 +153,16 @@ void shadow_delete_all(void) {
   shadow_problem = NULL;
 }
 
+static bool is_deleted(const struct shadow *shadow) {
+  struct stat file;
+  if (fstat(shadow->file, &file) < 0 || file.st_nlink > 0) return false;
+  // The kernel refuses this lease while the file is open for writing. Otherwise it ends with the shadow.
+  return !shadow->was_nameless || fcntl(shadow->file, F_SETLEASE, F_RDLCK) == 0 || errno != EAGAIN;
+}
+
 void shadow_delete_unused(void) {
-  for (int index = shadow_count - 1; index >= 0; index--) {
-    struct stat file;
-    if (shadows[index].size == CLEAN || (fstat(shadows[index].file, &file) == 0 && file.st_nlink == 0)) delete_shadow(&shadows[index]);
-  }
+  for (int index = shadow_count - 1; index >= 0; index--)
+    if (shadows[index].size == CLEAN || is_deleted(&shadows[index])) delete_shadow(&shadows[index]);
 }
 
 static struct shadow *find(const struct stat *file) {
@@ -166,11 +173,18 @@ static struct shadow *find(const struct stat *file) {
 
 bool has_shadow(const struct stat *file) { return find(file); }
 
+/** Tells a file from O_TMPFILE, which the kernel calls "#INODE", from a deleted one, which can never get a name again. */
+static bool may_get_name(const char *link) {
+  char path[PATH_MAX] = "";
+  const char *name = readlink(link, path, sizeof path - 1) > 0 ? strrchr(path, '/') : NULL;
+  return name && name[1] == '#';
+}
+
 /** Returns NULL for a file that needs none, and after a failure. */
 static struct shadow *add_shadow(const char *link, const struct stat *file) {
   if (shadow_count == MAX_SHADOWS || used_bytes > MAX_BYTES / 2) shadow_delete_unused();
   if (shadow_count == MAX_SHADOWS) shadow_problem = "has more than 4096 files with unsynced changes";
-  if (shadow_problem || file->st_nlink == 0) return NULL;
+  if (shadow_problem || (file->st_nlink == 0 && !may_get_name(link))) return NULL;
   int opened = open(link, O_RDONLY | O_NONBLOCK);
   struct stat same;
   struct statvfs disk;
@@ -182,6 +196,7 @@ static struct shadow *add_shadow(const char *link, const struct stat *file) {
   }
   struct shadow *shadow = &shadows[shadow_count++];
   *shadow = (struct shadow){.device = file->st_dev, .inode = file->st_ino, .file = opened, .image = -1, .opened_at = now_ms(), .size = CLEAN};
+  shadow->was_nameless = file->st_nlink == 0;
   shadow->index = open(path_of(shadow, ""), O_WRONLY | O_CREAT | O_TRUNC, 0600);
   return check(shadow->index >= 0) ? shadow : NULL;
 }

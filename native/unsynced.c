@@ -16,6 +16,8 @@ static double until;
 static bool is_blind;
 /** Until a file of the data folder is mapped for reading, `mprotect` cannot make one writable. */
 static bool has_read_only_mapping;
+/** Whether the notes "written" and "outside" exist. They show whether the node keeps its data where the watch sees it. */
+static bool has_written, has_synced_outside;
 
 const char *unsynced_path(const char *name) {
   static char path[PATH_MAX + 128];
@@ -41,9 +43,11 @@ static void end_watch(void) {
   unlink(unsynced_path("settled"));
   stop_tracing();
   unlink(unsynced_path("blind"));
+  unlink(unsynced_path("written"));
+  unlink(unsynced_path("outside"));
   rmdir(unsynced_path(""));
   until = 0;
-  is_blind = false;
+  is_blind = has_written = has_synced_outside = false;
 }
 
 /** The reason continues a sentence that begins with the name of the node. */
@@ -83,6 +87,8 @@ static bool is_file(const struct tracee *tracee, const char *link, struct stat *
 static bool is_watched(const struct tracee *tracee, const char *link, struct stat *file) {
   return is_file(tracee, link, file) && (has_shadow(file) || is_on_disk(link, file));
 }
+
+static void note_write(void) { has_written = has_written || write_note("written", ""); }
 
 /** Sets `link` to a link to the file. Returns a descriptor that the caller must close. */
 static int link_to(int folder, const char *path, char link[static MAX_LINK]) {
@@ -137,6 +143,7 @@ static void on_write(struct tracee *tracee, const char *link) {
   uint64_t position;
   unsigned flags, own_flags = tracee->call == SYS_pwritev2 ? tracee->arguments[5] : 0;
   if (!is_watched(tracee, link, &file)) return;
+  note_write();
   read_text(info, sizeof info, "/proc/%d/fdinfo%s", tracee->thread, strrchr(link, '/'));
   if (sscanf(info, "pos: %lu flags: %o", &position, &flags) != 2) {
     on_unreadable(tracee);
@@ -175,8 +182,17 @@ static void on_truncate_path(const struct tracee *tracee, int folder, uint64_t a
 static void on_map(const struct tracee *tracee, const char *link, bool is_writable) {
   struct stat file;
   if (!is_watched(tracee, link, &file)) return;
-  if (is_writable) shadow_before_mapping(link, &file);
-  else has_read_only_mapping = true;
+  if (is_writable) {
+    note_write();
+    shadow_before_mapping(link, &file);
+  } else has_read_only_mapping = true;
+}
+
+static void on_sync(const char *link, const struct stat *file) {
+  shadow_sync(file->st_ino, 0, TO_THE_END);
+  if (has_synced_outside || file->st_nlink == 0 || has_shadow(file)) return;
+  char path[PATH_MAX] = "";
+  if (readlink(link, path, sizeof path - 1) > 0 && !starts_with(path, data_folder)) has_synced_outside = write_note("outside", path);
 }
 
 /** A part of a file that is mapped as shared. */
@@ -301,7 +317,7 @@ void unsynced_before_call(struct tracee *tracee) {
   if (access == WRITES) on_write(tracee, link);
   else if (access == OTHER) on_other_call(tracee);
   // A sync covers only what was written before it began, so its end needs no stop. sync_file_range promises nothing.
-  else if (tracee->call != SYS_sync_file_range && is_file(tracee, link, &file)) shadow_sync(file.st_ino, 0, TO_THE_END);
+  else if (tracee->call != SYS_sync_file_range && is_file(tracee, link, &file)) on_sync(link, &file);
   if (shadow_problem) go_blind(shadow_problem);
 }
 

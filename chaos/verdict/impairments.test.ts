@@ -101,6 +101,18 @@ test.each<[string, string, RegExp, RecordChange]>([
   ['loses power after a whole watch', 'passed', /^(?!.*durability)/, watched({ watchedSince: 0 })],
   ['loses power after a late watch', 'passed', /not measured: .*durability/, watched({ watchedSince: 24_000 })],
   [
+    'loses power and has written nothing',
+    'passed',
+    /not measured: .*durability/,
+    watched({ watchedSince: 0, wroteNothing: true }),
+  ],
+  [
+    'loses power and syncs elsewhere',
+    'passed',
+    /not measured: .*durability/,
+    watched({ watchedSince: 0, syncedOutside: '/db' }),
+  ],
+  [
     'loses power and hides its syncs',
     'inconclusive',
     /durability was not measured: b uses io_uring/,
@@ -180,4 +192,10 @@ test.each<[string, boolean, RecordChange]>([
 ])('when %s, the machine counts as overloaded: %s', (_, isOverloaded, change) => {
   const onTime = samplesOf(0, END, names, status => Object.assign(status, { lagMs: 5 }))
   expect(finding('conditions', all(onTime, change)).figures.overloaded).toBe(isOverloaded ? 1 : undefined)
+})
+
+test('the verdict lists the beginning of a watch', () => {
+  expect(judgeWith(watched({ watchedSince: 1_000 })).processes).toEqual([
+    expect.stringMatching(/^00:00:01.000 UTC b is traced .* seccomp filter and no_new_privs$/),
+  ])
 })

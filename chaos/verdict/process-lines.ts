@@ -19,12 +19,22 @@ export function processLines(observations: Observations): string[] {
   const entries = [
     ...(observations.record.exits ?? []).map(exit => ({ ...exit, text: endLine(exit) })),
     ...clientStarts(observations).map(({ node, event }) => ({ node, at: event.at, text: clientStartText(event) })),
+    ...watchLines(observations),
   ]
   const lines = entries
     .sort((a, b) => a.at - b.at)
     .map(({ at, node, text }) => `${new Date(at).toISOString().slice(11, 23)} UTC ${node} ${text}`)
   if (lines.length <= MAX_LINES) return lines
   return [...lines.slice(0, MAX_LINES - 1), `and ${lines.length - MAX_LINES + 1} more, which are in the record`]
+}
+
+/** Returns the beginning of each watch that led to a power loss. */
+function watchLines({ record }: Observations) {
+  const text = 'is traced for a power loss from now on, with a seccomp filter and no_new_privs'
+  const lines = record.windows
+    .flatMap(({ hits = [] }) => hits)
+    .flatMap(({ node, lost }) => (lost?.watchedSince === undefined ? [] : [{ node, at: lost.watchedSince, text }]))
+  return [...new Map(lines.map(line => [`${line.node} ${line.at}`, line])).values()]
 }
 
 function endLine(exit: NodeExit): string {

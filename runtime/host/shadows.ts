@@ -22,6 +22,8 @@ const [UNSAVED, SAVED] = [0, 1]
 const COUNTED_PAGES = 16_384
 /** The note of when the watch began has this name once a power loss has left nothing unsynced. */
 const SETTLED = 'settled'
+/** The notes that the watch of the next process continues. */
+const LASTING = [SETTLED, 'written', 'outside']
 
 /** The folder exists while the node is watched. */
 const folderOf = (dataDir: string): string => join(dataDir, HOST_FOLDER, 'unsynced')
@@ -29,20 +31,26 @@ const folderOf = (dataDir: string): string => join(dataDir, HOST_FOLDER, 'unsync
 /** Deletes the shadows, which become wrong as soon as an untraced process writes. */
 export function forgetUnsynced(dataDir: string): void {
   const folder = folderOf(dataDir)
-  if (existsSync(folder)) for (const name of readdirSync(folder)) if (name !== SETTLED) rmSync(join(folder, name))
+  if (existsSync(folder))
+    for (const name of readdirSync(folder)) if (!LASTING.includes(name)) rmSync(join(folder, name))
 }
 
 /** Removes the watch, for a process that does not continue that of the one before it. */
 export const forgetWatch = (dataDir: string): void => rmSync(folderOf(dataDir), { recursive: true, force: true })
 
 /** Returns what the tracer has noted about its watch; undefined without one. `now` counts for a process whose watch has not begun yet. */
-export function readWatch(dataDir: string, now: number): Pick<LostData, 'watchedSince' | 'blind'> | undefined {
+export function readWatch(dataDir: string, now: number): Omit<LostData, 'bytes' | 'files'> | undefined {
   const folder = folderOf(dataDir)
   if (!existsSync(folder)) return undefined
-  const [since, settled, blind] = ['since', SETTLED, 'blind'].map(name =>
+  const [since, blind, settled, written, outside] = ['since', 'blind', ...LASTING].map(name =>
     existsSync(join(folder, name)) ? readFileSync(join(folder, name), 'utf8') : undefined,
   )
-  return { watchedSince: Number(since || settled || now), ...(blind !== undefined && { blind }) }
+  return {
+    watchedSince: Number(since || settled || now),
+    ...(blind !== undefined && { blind }),
+    ...(written === undefined && { wroteNothing: true }),
+    ...(outside && { syncedOutside: outside }),
+  }
 }
 
 /** Notes that all shadows were written back, so that the next process continues the watch without a gap. */

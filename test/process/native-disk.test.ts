@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import fc from 'fast-check'
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { HOST_FOLDER } from '../../api/host-faults.ts'
 import { buildNativeTracer } from '../../foundation/native-build.ts'
 import { applyFileLoss } from '../../runtime/host/lose-data.ts'
 import { NativeTracer } from '../../runtime/host/native.ts'
@@ -179,6 +180,27 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
     expect([late.losePower(3_600_000), late.read('f')]).toEqual([{ bytes: 1, files: ['f'] }, ''])
     const synced = await run(`${WATCH}; fs.writeFileSync('f', '1'); sh('sync -f .')`)
     expect([synced.losePower(), synced.read('f')]).toEqual([{ bytes: 0, files: [] }, '1'])
+  })
+
+  test('says that it saw no write, and names a file outside that was synced', async () => {
+    const { losePower } = await run(`${WATCH}; fs.writeFileSync('../db', '1', { flush: true })`)
+    expect(losePower()).toEqual({
+      bytes: 0,
+      files: [],
+      wroteNothing: true,
+      syncedOutside: expect.stringMatching(/\/db$/),
+    })
+  })
+
+  test('drops the content of a file that got its name after it was written', async () => {
+    // The flags are O_TMPFILE and O_RDWR. A new lease makes the tracer forget the files that are deleted.
+    const { result, losePower, read } = await run(`${WATCH}
+      const [d, unused] = [0, 1].map(() => fs.openSync('.', 0o20200002))
+      fs.writeSync(d, '1'); fs.writeSync(unused, '1'); fs.closeSync(unused)
+      await apply({ kind: 'powerLoss', endsAt: Date.now() + 90_000 })
+      sh('ln -L /proc/' + process.pid + '/fd/' + d + ' f')
+      return fs.readdirSync('${HOST_FOLDER}/unsynced').filter(name => /^\\d/.test(name)).length`)
+    expect([result, losePower(), read('f')]).toEqual([1, { bytes: 1, files: ['f'] }, ''])
   })
 
   test('drops nothing once the watch has ended, and does not claim that all was synced', async () => {

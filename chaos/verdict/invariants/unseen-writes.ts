@@ -10,8 +10,9 @@ export function whyNothingDropped({ node, lost }: PowerLossHit): string | undefi
   return lost.blind === undefined ? undefined : `${node} ${lost.blind}`
 }
 
-/** Returns a reason for each power loss of a node that was not watched from the beginning of the faults' schedule on. */
-export function unseenWrites({ record, windows }: Observations): string[] {
+/** Returns a reason for each power loss of a node that was not watched from the beginning of the faults' schedule on, or keeps its data elsewhere. */
+export function unseenWrites(observations: Observations): string[] {
+  const { record, windows } = observations
   const scheduledAt = record.phases.find(({ phase }) => phase === 'inject')?.at ?? 0
   const whyTooFew = ({ node, at, lost }: PowerLossHit): string | undefined => {
     const since = lost?.watchedSince ?? 0
@@ -21,5 +22,14 @@ export function unseenWrites({ record, windows }: Observations): string[] {
   return windows
     .filter(({ compiled }) => compiled.traits.dropsUnsyncedWrites)
     .flatMap(({ record }) => record.hits ?? [])
-    .flatMap(hit => whyNothingDropped(hit) ?? whyTooFew(hit) ?? [])
+    .flatMap(hit => whyNothingDropped(hit) ?? whyElsewhere(observations, hit) ?? whyTooFew(hit) ?? [])
+}
+
+function whyElsewhere({ rounds, full }: Observations, { node, at, lost }: PowerLossHit): string | undefined {
+  const fix = 'a power loss acts only on the files in `{home}`'
+  if (lost?.syncedOutside) return `${node} synced ${lost.syncedOutside}, but ${fix}`
+  if (!lost?.wroteNothing || !full.includes(node)) return undefined
+  const watched = rounds.filter(round => (lost.watchedSince ?? 0) <= round.at && round.at < at)
+  const heads = new Set(watched.flatMap(({ digests }) => digests.get(node)?.head.hash ?? []))
+  return heads.size > 1 ? `${node} got new blocks without a write to its folder, and ${fix}` : undefined
 }
