@@ -15,7 +15,7 @@ const end = (containerID: string, more = {}) => ({
 const [clean, killed] = [{ exitCode: 0 }, { exitCode: 137 }]
 const crash = 'ended with exit code 2: no space left'
 
-test.each<[string, (Pod | 'SIGTERM' | 'SIGKILL')[], string[]]>([
+test.each<[string, (Pod | 'SIGTERM' | 'SIGKILL' | 'in vain' | 'takeover')[], string[]]>([
   ['a crash once', [pod({ state: end('x') }), pod({ lastState: end('x') }), pod({ lastState: end('x') })], [crash]],
   [
     'each of two crashes',
@@ -34,6 +34,11 @@ test.each<[string, (Pod | 'SIGTERM' | 'SIGKILL')[], string[]]>([
     ['SIGTERM', 'SIGKILL', pod({ state: end('x', killed) })],
     [],
   ],
+  ['a crash after a kill that ended nothing', ['in vain', pod({ state: end('x') })], [crash]],
+  ['a crash after a takeover', ['takeover', pod({ state: end('x') })], [crash]],
+  ['no crash in a kill before a takeover', ['takeover', pod({ state: end('x', killed) })], []],
+  ['no crash in a restart before a takeover', ['takeover', pod({ state: end('x', clean) })], []],
+  ['a crash in the next pod', ['SIGKILL', pod({}, { uid: '2' }), pod({ state: end('x') }, { uid: '2' })], [crash]],
   ['no end of a deleted pod', [pod({ state: end('x') }, { deletionTimestamp: '2026-01-01T00:00:00Z' })], []],
   [
     'a lack of memory',
@@ -44,7 +49,9 @@ test.each<[string, (Pod | 'SIGTERM' | 'SIGKILL')[], string[]]>([
   const exits = new ContainerExits()
   let before = pod({})
   for (const [time, step] of steps.entries()) {
-    if (typeof step === 'string') exits.expect('a', time, step)
+    if (step === 'in vain') exits.expect('a', time, 'SIGKILL')()
+    else if (step === 'takeover') exits.expect('a', time)
+    else if (typeof step === 'string') exits.expect('a', time, step)
     else {
       exits.update('a', before, step, time)
       before = step

@@ -1,5 +1,5 @@
 // Collects the ends of the nodes' containers. Pure: pods and times are arguments.
-import { type EndRequest, type ProcessExit, readExits } from '../../api/node-exit.ts'
+import { type EndRequest, isCrash, type ProcessExit, readExits } from '../../api/node-exit.ts'
 import type { NodeExit } from '../../chaos/record.ts'
 import type { Pod } from '../runtime/resource.ts'
 import { isTerminating, nodeContainer } from '../testnet/pods.ts'
@@ -25,35 +25,47 @@ export class ContainerExits {
     return [...this.#exits.values()].flat()
   }
 
-  /** Notes that the runner is ending the node's process, with this signal if that is known. */
-  expect(node: string, now: number, signal?: 'SIGTERM' | 'SIGKILL'): void {
+  /** Notes that the runner is ending the node's process, with this signal if that is known. Returns a function that takes this back. */
+  expect(node: string, now: number, signal?: 'SIGTERM' | 'SIGKILL'): () => void {
     const request: EndRequest = { askedBy: 'experiment', at: now, sent: signal && [signal] }
     this.#requested.set(node, [...this.#pending(node, now), request])
+    return () => this.#forget(node, request)
   }
 
   /** Collects the end that a change of the pod reports. It gets the time `now`, because the kubelet has another clock. */
   update(node: string, before: Pod, after: Pod, now: number): void {
-    if (isTerminating(after) || before.metadata.uid !== after.metadata.uid) return
+    if (isTerminating(after) || before.metadata.uid !== after.metadata.uid) {
+      this.#requested.delete(node)
+      return
+    }
     const known = endsOf(before).map(idOf)
     const end = endsOf(after)[0]
     if (!end || known.includes(idOf(end))) return
     const pending = this.#pending(node, now)
+    if (end.reason === 'OOMKilled' && pending.every(({ sent }) => !sent?.includes('SIGKILL'))) {
+      this.add(node, { at: now, code: null, reason: 'was killed because it needed too much memory' })
+      return
+    }
     const isKilled = end.exitCode === KILLED
+    const read = (request?: EndRequest): ProcessExit[] => {
+      const how = isKilled && request ? { code: null, signal: 'SIGKILL' } : { code: end.exitCode, signal: null }
+      return readExits({ at: now, ...how }, end.message?.trim().split('\n') ?? [], request)
+    }
     // A request may have found nothing to end, so the end belongs to one that explains it.
     const request = pending.find(({ sent }) => !sent || sent.includes('SIGKILL') === isKilled) ?? pending[0]
-    this.#requested.set(
-      node,
-      pending.filter(other => other !== request),
-    )
-    const how = isKilled && request ? { code: null, signal: 'SIGKILL' } : { code: end.exitCode, signal: null }
-    if (end.reason === 'OOMKilled' && !request)
-      this.add(node, { at: now, code: null, reason: 'was killed because it needed too much memory' })
-    else this.add(node, ...readExits({ at: now, ...how }, end.message?.trim().split('\n') ?? [], request))
+    this.#forget(node, request)
+    // An earlier runner may have asked for nothing, so it explains only a kill or a clean shutdown.
+    const [doubted] = request && !request.sent && !isKilled ? read({ ...request, sent: ['SIGTERM'] }) : []
+    this.add(node, ...read(doubted && (!doubted.sent || isCrash(doubted)) ? undefined : request))
   }
 
   add(node: string, ...exits: readonly ProcessExit[]): void {
     const all = [...(this.#exits.get(node) ?? []), ...exits.map(exit => ({ node, ...exit }))]
     this.#exits.set(node, all.slice(-MAX_EXITS_OF_NODE))
+  }
+
+  #forget(node: string, request: EndRequest | undefined): void {
+    this.#requested.set(node, this.#requested.get(node)?.filter(other => other !== request) ?? [])
   }
 
   #pending(node: string, now: number): EndRequest[] {

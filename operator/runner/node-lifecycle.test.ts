@@ -8,7 +8,7 @@ import { nodeLifecycle } from './node-lifecycle.ts'
 const signal = new AbortController().signal
 
 /** Returns the lifecycle of a node whose process 1 needs this long to shut down, and is then replaced by process 2. */
-async function slowToStop(shutdownMs: number) {
+async function slowToStop(shutdownMs: number, announced = new Set<string>()) {
   let endsAt = Number.POSITIVE_INFINITY
   const pid = (): number => (Date.now() < endsAt ? 1 : 2)
   const unused = () => expect.unreachable()
@@ -18,7 +18,7 @@ async function slowToStop(shutdownMs: number) {
       get pid() {
         return pid()
       },
-      kill: unused,
+      kill: async () => noAction,
       revive: unused,
       pause: async () => ({ pid: pid() }),
       resume: async () => noAction,
@@ -33,7 +33,11 @@ async function slowToStop(shutdownMs: number) {
   onTestFinished(() => void server.close())
   await once(server, 'listening')
   const adminUrl = () => `http://127.0.0.1:${(server.address() as AddressInfo).port}`
-  return nodeLifecycle({ adminUrl, adminToken: '', deletePod: unused, changeImage: unused, now: Date.now })
+  const onEnding = (_: string, sent: string) => {
+    announced.add(sent)
+    return () => void announced.delete(sent)
+  }
+  return nodeLifecycle({ adminUrl, adminToken: '', deletePod: unused, changeImage: unused, onEnding, now: Date.now })
 }
 
 test.each([
@@ -43,4 +47,12 @@ test.each([
   const pods = await slowToStop(shutdownMs)
   await pods.restart('n', signal)
   expect(await pods.pause('n', Date.now() + pauseMs, signal)).toEqual({ pid })
+})
+
+test('an end stays announced only if the request found a process', async () => {
+  const announced = new Set<string>()
+  const pods = await slowToStop(0, announced)
+  await pods.restart('n', signal)
+  await pods.kill('n', { until: Date.now() + 1_000, signal })
+  expect([...announced]).toEqual(['SIGTERM'])
 })

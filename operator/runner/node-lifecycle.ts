@@ -30,8 +30,8 @@ export interface NodeLifecycleOptions {
   readonly deletePod: (node: string, signal: AbortSignal) => Promise<void>
   /** Gives the node's present pod another image, or its own again with null. False when it has that image. */
   readonly changeImage: (node: string, image: string | null, signal: AbortSignal) => Promise<boolean>
-  /** Called before each request that ends the node's container and leaves its pod. */
-  readonly onEnding?: (node: string, signal: 'SIGTERM' | 'SIGKILL') => void
+  /** Called before each request that ends the node's container and leaves its pod. Its result is called if the request ended nothing. */
+  readonly onEnding?: (node: string, signal: 'SIGTERM' | 'SIGKILL') => () => void
   readonly now: () => number
 }
 
@@ -64,11 +64,9 @@ export function nodeLifecycle(options: NodeLifecycleOptions): Lifecycle {
       }
     }
   }
-  /** The node's last process, requested before its pod is deleted. The data is wiped while the volume is still mounted. */
-  const lastOf = async (node: string, signal: AbortSignal, wipe: boolean): Promise<ProcessAct> =>
-    wipe
-      ? await ask(node, 'PUT', '/kill', signal, { until: now() + POD_HOLD_MS, wipe })
-      : await ask(node, 'GET', '', signal).catch(() => ({ pid: null }))
+  /** Returns the node's last process, before its pod is deleted or changed. */
+  const lastOf = async (node: string, signal: AbortSignal): Promise<ProcessAct> =>
+    await ask(node, 'GET', '', signal).catch(() => ({ pid: null }))
   /** Waits for the process after a restart, because a client whose shutdown is paused gets killed. False when none comes in time. */
   const untilRestarted = async (node: string, until: number, signal: AbortSignal): Promise<boolean> => {
     while (leaving.has(node)) {
@@ -79,12 +77,30 @@ export function nodeLifecycle(options: NodeLifecycleOptions): Lifecycle {
     }
     return true
   }
+  /** Announces an end, and takes that back when it is certain that the request has ended nothing. */
+  const ending = async (
+    node: string,
+    signal: 'SIGTERM' | 'SIGKILL',
+    request: () => Promise<ProcessAct>,
+  ): Promise<ProcessAct> => {
+    const takeBack = onEnding?.(node, signal)
+    const acted = await request().catch(error => {
+      if (error.code === 'ECONNREFUSED' || (error instanceof NodeRefused && error.status < 500)) takeBack?.()
+      throw error
+    })
+    if (acted.pid === null) takeBack?.()
+    return acted
+  }
   const restart: Lifecycle['restart'] = async (node, signal, build) => {
-    onEnding?.(node, 'SIGTERM')
-    if (build === undefined) return await ask(node, 'POST', '/restart', signal)
+    if (build === undefined) return await ending(node, 'SIGTERM', () => ask(node, 'POST', '/restart', signal))
     if (build && build.image === undefined) throw new Error('in a cluster, `replace` needs `image`')
-    const last = await lastOf(node, signal, false)
-    if (!(await changeImage(node, build?.image ?? null, signal))) return { pid: null }
+    // Another image also ends a container that stands by or does not answer.
+    const takeBack = onEnding?.(node, 'SIGTERM')
+    const last = await lastOf(node, signal)
+    if (!(await changeImage(node, build?.image ?? null, signal))) {
+      takeBack?.()
+      return { pid: null }
+    }
     // A paused process cannot handle the kubelet's SIGTERM.
     await ask(node, 'DELETE', '/pause', signal).catch(() => {})
     return last
@@ -95,14 +111,15 @@ export function nodeLifecycle(options: NodeLifecycleOptions): Lifecycle {
       ends.set(node, Math.ceil(until))
       // The processes of another pod may have the same number.
       leaving.delete(node)
-      if (how !== 'pod' || wipe) onEnding?.(node, 'SIGKILL')
+      const kill = (terms: Terms) => ending(node, 'SIGKILL', () => ask(node, 'PUT', '/kill', signal, terms))
       if (loss && loss.kind !== 'wipe') {
         // The container ends with the node, so the child that serves a pause changes the files first.
         await ask(node, 'PUT', '/pause', signal, { until })
-        return await ask(node, 'PUT', '/kill', signal, { until, loss })
+        return await kill({ until, loss })
       }
-      if (how !== 'pod') return await ask(node, 'PUT', '/kill', signal, { until, wipe })
-      const last = await lastOf(node, signal, wipe)
+      if (how !== 'pod') return await kill({ until, wipe })
+      // The data is wiped while the volume is still mounted.
+      const last = wipe ? await kill({ until: now() + POD_HOLD_MS, wipe }) : await lastOf(node, signal)
       await deletePod(node, signal)
       return last
     },
