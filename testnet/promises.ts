@@ -1,6 +1,7 @@
 import { apiSettingsOf } from '../api/client-api.ts'
-import { type ExecSettings, hasOwnQuery } from '../api/exec.ts'
-import { type ChainPromises, promisesOfProtocol } from '../api/promises.ts'
+import { defaultPromises } from '../api/default-promises.ts'
+import type { ExecSettings } from '../api/exec.ts'
+import type { ChainPromises } from '../api/promises.ts'
 import { type ClientSettings, clientNameOf, presetAlone } from '../api/protocols.ts'
 import { isProducer } from '../api/roles.ts'
 import { protocolOf, type Testnet } from '../api/testnet.ts'
@@ -18,12 +19,9 @@ export function chainPromises({ spec }: Pick<Testnet, 'spec'>): ChainPromises {
     const name = clientNameOf(spec.chain, own)
     return protocol === 'trellis' || name === undefined || name === 'exec' ? undefined : clients[name].promises?.(own)
   }
-  const api = apiSettingsOf(settings.find(({ exec }) => exec?.api)?.exec?.api).standard
-  // What the API of a preset reports, the file's own query may not.
-  const source = api ?? (spec.groups.some(({ client }) => hasOwnQuery(client?.exec)) ? 'exec' : protocol)
   const promises: ChainPromises = Object.assign(
     {},
-    promisesOfProtocol[source],
+    defaultPromises(spec),
     ...settings.map(({ exec }) => impliedBy(exec)),
     ...settings.map(implied),
     spec.chain.promises,

@@ -1,5 +1,6 @@
 // Rules of groups that join later: the other groups must find each other, produce blocks and finalize them alone.
 
+import { defaultPromises } from '../default-promises.ts'
 import type { RuleViolation } from '../errors.ts'
 import { isProducer } from '../roles.ts'
 import { builtInSettings } from '../settings.ts'
@@ -40,8 +41,13 @@ function checkQuorum({ groups, defaults, chain }: Testnet['spec']): RuleViolatio
   const [all, first] = [sum(miners), sum(miners.filter(({ joins }) => !joins))]
   const { numerator, denominator } = fractionParts(chain.finality.quorum)
   const isMajority = protocolOf({ chain }) !== 'trellis' && 2 * numerator === denominator
-  if (first === all || (isMajority ? 2 * first > all : first * denominator >= all * numerator)) return []
-  const lack = isMajority ? 'which is no majority' : `less than the quorum of ${chain.finality.quorum}`
+  const needsMore =
+    isMajority || (chain.promises?.finality ?? defaultPromises({ chain, groups }).finality) === 'instant'
+  const spare = first * denominator - all * numerator
+  if (first === all || (needsMore ? spare > 0 : spare >= 0)) return []
+  const lack = isMajority
+    ? 'which is no majority'
+    : `${needsMore ? 'not more' : 'less'} than the quorum of ${chain.finality.quorum}`
   const late = groups.findIndex(({ role, joins }) => isProducer({ role }) && joins)
   return [
     {
