@@ -48,6 +48,13 @@ test('so does a lottery that is four times as slow', () => {
   expect(firstContradiction(roundsOf(lottery(1_000, chance), chance), 'lottery', 250)).toContain('leave it out')
 })
 
+test('a lottery that promises nothing does not, although its first waits are long and much alike', () => {
+  const first = [2_000, 1_700, 2_400, 1_900, 2_200, 1_600, 2_300, 2_000, 1_800, 2_100]
+  const rounds = roundsOf(() => first.shift() ?? 800, new Chance('any'))
+  expect(firstContradiction(rounds, 'turns', 1_000)).toBeDefined()
+  expect(firstContradiction(rounds, 'unknown', 1_000)).toBeUndefined()
+})
+
 test('a chain that skips every fifth second does not', () => {
   let count = 0
   const rounds = roundsOf(() => (++count % 4 === 0 ? 2_000 : 1_000), new Chance('any'))

@@ -12,6 +12,8 @@ const TOLERATED_FACTOR = 1.5
 const BY_CHANCE = 1e-6
 /** The same in standard errors. These are estimated from few waits, so it takes more of them than for a normal distribution. */
 const CERTAIN_ERRORS = 7
+/** The same for the evenness of waits. It is smaller still, because the rounds make waits look more even than they are. */
+const EVEN_BY_CHANCE = 1e-8
 
 export interface MeasuredInterval {
   readonly meanMs: number
@@ -20,6 +22,8 @@ export interface MeasuredInterval {
   readonly blocks: number
   /** How often a new head was seen. Several blocks may come between two rounds. */
   readonly waits: number
+  /** Nothing is promised, and the waits are not too even for a lottery. A small `error` may then be chance. */
+  readonly mayBeLottery: boolean
 }
 
 /**
@@ -47,7 +51,10 @@ export function measureInterval(
   const scatter = Math.sqrt(waits.reduce((sum, wait) => sum + (wait.ms - wait.blocks * meanMs) ** 2, 0)) / ms
   // A few blocks of a lottery can look regular by chance.
   const isRandom = schedule === 'lottery' || waits.length < LEAST_WAITS
-  return { meanMs, error: isRandom ? 1 / Math.sqrt(blocks) : scatter, blocks, waits: waits.length }
+  // In a lottery, the shortest of n waits is above a share s of their mean with the probability (1 - s)^(n - 1).
+  const shortest = blocks === waits.length ? Math.min(...waits.map(wait => wait.ms)) / meanMs : 0
+  const mayBeLottery = schedule === 'unknown' && (1 - shortest) ** (blocks - 1) > EVEN_BY_CHANCE
+  return { meanMs, error: isRandom ? 1 / Math.sqrt(blocks) : scatter, blocks, waits: waits.length, mayBeLottery }
 }
 
 /** Whether the measurement is too far from the declared interval, which may still be chance. */
@@ -56,13 +63,13 @@ export const isFarFrom = ({ meanMs }: MeasuredInterval, declaredMs: number): boo
 
 /** Returns how the chain contradicts the declared interval, with the fix; undefined when it does not, or chance explains it. */
 export function contradictionOf(measured: MeasuredInterval, declaredMs: number): string | undefined {
-  const { meanMs, error, blocks, waits } = measured
+  const { meanMs, error, blocks, waits, mayBeLottery } = measured
   if (!isFarFrom(measured, declaredMs) || waits < LEAST_WAITS) return undefined
   const due = (blocks * meanMs) / declaredMs
   const isCertain =
     blocks < poissonFloor(due, BY_CHANCE) ||
     blocks > poissonCeiling(due, BY_CHANCE) ||
-    Math.abs(Math.log(meanMs / declaredMs)) > CERTAIN_ERRORS * error
+    (!mayBeLottery && Math.abs(Math.log(meanMs / declaredMs)) > CERTAIN_ERRORS * error)
   if (!isCertain) return undefined
   return `spec.chain.blockInterval is ${span(declaredMs)}, but the chain made a block every ${span(meanMs)} (${blocks} blocks in ${span(blocks * meanMs)}): write \`blockInterval: ${Math.round(Number(meanMs.toPrecision(2)))}ms\`, or leave it out and Trellis measures it`
 }

@@ -25,7 +25,10 @@ const next = mine
 mine = () => chain.length > haltHeight() || next()
 setInterval(() => chain.length > haltHeight() && setTimeout(() => process.exit(0), 500), 20)`
   cli.file('halt', '')
-  cli.file('old.mjs', `${chain}\n${halt}`)
+  // A lottery may reach the halt while the run still compares its pace with the declared one.
+  const even = chain.replace('-Math.log(Math.random())', '(0.5 + Math.random())')
+  expect(even).not.toBe(chain)
+  cli.file('old.mjs', `${even}\n${halt}`)
   cli.file('new.mjs', chain)
   cli.file('broken.mjs', "throw new Error('the database has schema 1')")
   const { exec } = JSON.parse(settingsOf('exec'))

@@ -195,6 +195,18 @@ test('a steadyState.within that is too short for the baseline is reported', asyn
   expect(verdict.reason).toMatch(/spec\.steadyState\.within is .* s, but the baseline takes .* s: raise it/)
 })
 
+test('a declared interval that the chain contradicts stops the run before its fault', async () => {
+  const toy = startToyNetwork()
+  const testnet = { ...toy.facts, blockIntervalMs: 500, blockIntervalFrom: 'file' } as const
+  const calls: string[] = []
+  const kill = experiment({ faults: [{ ...halves, action: { kind: 'kill' } }] })
+  await expect(runAndJudge({ target: toy.target({ testnet }, calls), experiment: kill })).rejects.toMatchObject({
+    name: 'PreflightFailed',
+    problems: [expect.stringMatching(/^spec.chain.blockInterval is 500 ms, but the chain made a block every/)],
+  })
+  expect(calls).toEqual([])
+})
+
 test('a network that is split already never gets the fault', async () => {
   const toy = startToyNetwork()
   const peers = toy.nodes.map(({ name, peerId }) => ({ name, peerId, host: 'x' }))
