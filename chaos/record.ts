@@ -86,6 +86,8 @@ export const testnetFactsSchema = z.object({
   ...promiseFields,
   /** True when Trellis decides when blocks are produced. */
   triggersBlocks: z.boolean().optional(),
+  /** Present when the clients may run an application that accepts the canary transactions, but has no use for them. */
+  guessesTransactions: z.literal(true).optional(),
   /** Longest one-way delay between two regions, with its jitter; 0 when absent. */
   latencyMs: millis.optional(),
   nodes: z.array(runNodeSchema).min(1).max(MAX_RUN_NODES),

@@ -7,6 +7,7 @@ import { readyTimeoutMs } from '../local/ready-timeout.ts'
 import { testnetText } from '../test/fixtures/api/testnet-cases.ts'
 import { canarySource } from './canary.ts'
 import { expand } from './expand.ts'
+import { testnetFacts } from './facts.ts'
 import { clientPorts, podClientPorts, sidecarConfigs } from './sidecar-config.ts'
 
 const cometbft = { protocol: 'cometbft' }
@@ -140,6 +141,14 @@ test('an application in a process of its own gets no transactions of the key-val
   expect(canariesOf(withApplication)).toBeUndefined()
   expect(canariesOf({ command: './build/cometbft' })).toBeDefined()
   expect(canariesOf({ exec: { processes: [{ name: 'signer', command: ['signer'] }] } })).toBeDefined()
+})
+
+test('the transactions for another build are a guess, unless the file says how to send them', () => {
+  const isGuess = (client: object) =>
+    testnetFacts(expand(testnetOf(cometbft, validator(client))), () => '', 0).guessesTransactions
+  const command = './build/cometbft'
+  const clients = [{}, { command }, { command, exec: { submit: ['send', '{transaction}'] } }]
+  expect(clients.map(isGuess)).toEqual([undefined, true, undefined])
 })
 
 test('a node that joins later dials those that list its group', () => {

@@ -1,6 +1,7 @@
 // The facts that a chaos run needs about a testnet, for processes of one machine and for pods.
 
 import { isHonest } from '../api/attack.ts'
+import { apiSettingsOf } from '../api/client-api.ts'
 import { joinTimeOf } from '../api/join-time.ts'
 import type { TestnetFacts } from '../chaos/record.ts'
 import { seedNodesOf } from './seeds.ts'
@@ -8,6 +9,13 @@ import type { ExpandedTestnet, NodeSpec } from './spec.ts'
 
 /** True for a node without discovery. */
 const isFixed = ({ discovery }: NodeSpec['network']): boolean => !discovery.dht && !discovery.exchange
+
+/** True for another build of CometBFT, which gets `key=value` as transactions whatever application it contains. */
+function getsKeyValues({ client }: NodeSpec): boolean {
+  const { command, image, exec } = client?.settings ?? {}
+  const api = apiSettingsOf(exec?.api).standard ?? client?.client.api
+  return api === 'cometbft' && !exec?.submit && Boolean(command ?? image ?? exec?.command)
+}
 
 /**
  * `hostOf` returns a node's IP address; empty when it is not known. `startedAt`: when the testnet was started, milliseconds
@@ -41,6 +49,7 @@ export function testnetFacts(
       protocol === 'trellis' ||
       (promises.blocks === 'lottery' &&
         nodes.every(({ weight, client }) => weight === 0 || client?.client.isTriggered)),
+    ...(nodes.some(getsKeyValues) && { guessesTransactions: true }),
     latencyMs: Math.max(0, ...links.map(({ link: { delayMs = 0, jitterMs = 0 } }) => delayMs + jitterMs)),
     ...(attackers.length > 0 && {
       attackers: attackers.map(node => node.name),

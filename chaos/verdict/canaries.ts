@@ -90,6 +90,13 @@ export function checkCanaries(observations: Observations): Finding {
     )
   const value = `${included} of ${sent.length} included, ${pool} in the pool${moved > 0 ? ` (${moved} returned from a lost branch)` : ''}, ${lost} lost${withNode > 0 ? ` (${withNode} with a node that a fault stopped)` : ''}, ${doubled} duplicated${refused > 0 ? `; ${refused} more refused` : ''}`
   const fields = { limit, figures, evidence }
+  if (
+    record.testnet.guessesTransactions &&
+    sent.every(
+      ({ blocks, duringFault, fate }) => blocks.length === 0 && duringFault !== 'included' && fate !== 'included',
+    )
+  )
+    return fail(`${value}; the application may have no use for these transactions, so write \`exec.submit\``, fields)
   const failed = sent.filter(({ fate }) => fate === 'failed')
   if (failed[0])
     return measured(false, { value: `${value}; ${failed.length} failed in a block: ${failed[0].failure}`, ...fields })

@@ -49,6 +49,21 @@ describe('sides reconnected', () => {
       },
     ],
     [
+      'a single node',
+      null,
+      'only one node',
+      run => {
+        run.testnet = { ...run.testnet, nodes: run.testnet.nodes.slice(0, 1) }
+        run.experiment = {
+          ...run.experiment,
+          faults: run.experiment.faults.map(fault => ({ ...fault, action: { kind: 'restart' } })),
+        }
+        run.samples = run.samples.filter(({ node }) => node === 'a')
+        run.events = []
+        Object.assign(run.windows[0]!, { targets: ['a'], sides: [] })
+      },
+    ],
+    [
       'no samples before',
       null,
       'no samples',

@@ -19,6 +19,7 @@ export function checkReconnected(observations: Observations): Finding {
   const { withinMs } = record.experiment.heal
   const limit = `first connection or block across the cut within ${span(withinMs)}, and at least half of the peers at the end`
   if (!faults) return unknown('no fault was injected', { limit })
+  if (observations.names.length === 1) return unknown('the testnet has only one node', { limit })
   const back = after.find(round =>
     observations.expected.every(node => (shareOf(observations, round, node) ?? 0) >= BACK_SHARE),
   )

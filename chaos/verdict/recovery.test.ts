@@ -586,6 +586,18 @@ describe('accepted transactions are included', () => {
     })
   })
 
+  test('guessed transactions can be lost only if the chain has included one', () => {
+    const guessed: RecordChange = run => {
+      run.testnet = { ...run.testnet, guessesTransactions: true }
+    }
+    const dropped: RecordChange = run => {
+      for (const canary of run.canaries) Object.assign(canary, { fate: 'lost', duringFault: 'pool', blocks: [] })
+    }
+    expect(finding('canaries', all(dropped, unlimited)).passed).toBe(false)
+    expect(finding('canaries', all(guessed, dropped, unlimited))).toMatchObject({ passed: null, needed: false })
+    expect(finding('canaries', all(guessed, first('lost'), unlimited)).passed).toBe(false)
+  })
+
   test('transactions that no node can create are not measured, and the run does not need them', () => {
     const { passed, needed } = finding('canaries', all(fate('refused'), unsendable, unlimited))
     expect([passed, Boolean(needed)]).toEqual([null, false])
