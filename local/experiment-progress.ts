@@ -28,7 +28,7 @@ const fault = z.object({
   /** Their names. */
   members: z.array(z.array(z.string())),
 })
-const progress = z.object({
+const run = z.object({
   experiment: z.string(),
   pid: z.number(),
   /** Milliseconds since the epoch. */
@@ -54,7 +54,11 @@ const progress = z.object({
   /** Changes of the phase and of faults, oldest first; times are milliseconds since the epoch. */
   timeline: z.array(z.object({ at: z.number(), text: z.string() })).max(MAX_TIMELINE),
 })
+const endedRun = run.pick({ experiment: true, pid: true, startedAt: true, outcome: true })
+/** `previous` is the run before this one: a queued run replaces its result sooner than the metrics may read it. */
+const progress = run.extend({ previous: endedRun.optional() })
 export type StoredProgress = z.infer<typeof progress>
+export type StoredRun = z.infer<typeof endedRun>
 
 /** The last progress; undefined when there is none, or none that this version can read. */
 export function readProgress(folder: string): StoredProgress | undefined {
@@ -72,6 +76,7 @@ export class ProgressWriter {
   readonly #startedAt = Date.now()
   readonly #length: RunLength
   readonly #fidelity: StoredProgress['fidelity']
+  readonly #previous: StoredRun | undefined
   #endsBy: number
   #writtenAt = 0
   #key = ''
@@ -83,6 +88,7 @@ export class ProgressWriter {
     this.#folder = folder
     this.#experiment = experiment
     this.#length = length
+    this.#previous = endedRun.safeParse(readProgress(folder)).data
     this.#endsBy = this.#startedAt + length.steadyMs + length.restMs + JUDGE_MS
   }
 
@@ -136,10 +142,10 @@ export class ProgressWriter {
       sides: sides.map(({ length }) => length),
       members: sides,
     }))
-    const run = { experiment: this.#experiment, pid: process.pid, startedAt: this.#startedAt, fidelity: this.#fidelity }
+    const own = { experiment: this.#experiment, pid: process.pid, startedAt: this.#startedAt, fidelity: this.#fidelity }
     const now = { phase, message, until, endsBy: this.#endsBy, faults, verdict, outcome, timeline: this.#timeline }
     try {
-      writeFileWhole(progressFile(this.#folder), JSON.stringify({ ...run, ...now }))
+      writeFileWhole(progressFile(this.#folder), JSON.stringify({ ...own, ...now, previous: this.#previous }))
     } catch {
       // The testnet's folder was deleted, or the disk is full.
     }

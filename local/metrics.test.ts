@@ -7,6 +7,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { RunningServer } from '../foundation/http-listener.ts'
 import { servePlain } from '../foundation/plain-server.ts'
 import { claimTestnet } from './experiment-claim.ts'
+import { ProgressWriter } from './experiment-progress.ts'
 import { type LocalMetrics, serveMetrics } from './metrics.ts'
 import type { NodeRecord, TestnetRecord } from './record.ts'
 
@@ -102,4 +103,11 @@ test('an experiment is shown from its claim on, and counted once when it is over
     expect(after).toContain(`trellis_experiments_total{${own},verdict="passed"} 1`)
     expect(after).toContain(`trellis_experiment_heal_seconds_sum{${own}} 1.5`)
   }
+})
+
+test('a run is counted although the next one has replaced its result before anybody read it', async () => {
+  for (const name of ['first', 'queued'])
+    new ProgressWriter(folder, name, { steadyMs: 0, restMs: 0 }, 'userspace').close(undefined, true)
+  for (let scrapes = 0; scrapes < 2; scrapes++)
+    expect(await scrape(0.4)).toContain(`trellis_experiments_total{${own},verdict="aborted"} 2`)
 })

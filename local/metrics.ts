@@ -33,18 +33,22 @@ export async function serveMetrics(folder: string, supervisor: Pick<Supervisor, 
   const metrics = registerMetrics(testnetMetrics)
   const outside = new OutsideMetrics(metrics)
   const { name } = supervisor.record
-  // A run that ended under an earlier supervisor is not counted again.
-  const found = readProgress(folder)
-  let counted = found && localOutcomeOf(name, found, claimed(folder)) ? runKey(found) : ''
-  const poll = () => {
+  const read = () => {
     const running = claimed(folder)
     const progress = readProgress(folder)
-    const outcome = progress && runKey(progress) !== counted ? localOutcomeOf(name, progress, running) : undefined
-    if (progress && outcome) {
-      counted = runKey(progress)
-      outside.count(outcome)
-    }
-    return seenExperiment(name, running, progress)
+    const outcomes = new Map([
+      ...(progress?.previous ? [[runKey(progress.previous), localOutcomeOf(name, progress.previous, undefined)] as const] : []),
+      ...(progress ? [[runKey(progress), localOutcomeOf(name, progress, running)] as const] : []),
+    ])
+    return { outcomes, experiment: seenExperiment(name, running, progress) }
+  }
+  // A run that ended under an earlier supervisor is not counted again.
+  let counted = read().outcomes
+  const poll = () => {
+    const { outcomes, experiment } = read()
+    for (const [key, outcome] of outcomes) if (outcome && !counted.get(key)) outside.count(outcome)
+    if (outcomes.size > 0) counted = outcomes
+    return experiment
   }
   const timer = setInterval(poll, POLL_MS)
   const names = new BranchNames()

@@ -7,7 +7,7 @@ import { followers, statusBranches } from '../testnet/head-groups.ts'
 import type { RunOutcome } from '../testnet/outside-metrics.ts'
 import type { SeenExperiment, SeenTestnet } from '../testnet/outside-view.ts'
 import type { ExperimentClaim } from './experiment-claim.ts'
-import type { StoredProgress } from './experiment-progress.ts'
+import type { StoredProgress, StoredRun } from './experiment-progress.ts'
 import type { TestnetRecord } from './record.ts'
 
 /** Value of the label `namespace`. */
@@ -55,12 +55,12 @@ export function seenExperiment(
 }
 
 /** Identifies a run. */
-export const runKey = ({ experiment, pid, startedAt }: StoredProgress): string => `${experiment} ${pid} ${startedAt}`
+export const runKey = ({ experiment, pid, startedAt }: StoredRun): string => `${experiment} ${pid} ${startedAt}`
 
 /** The outcome of the run; undefined while it is running. It is inconclusive when its process died. */
 export function localOutcomeOf(
   testnet: string,
-  progress: StoredProgress,
+  progress: StoredRun,
   running: Pick<ExperimentClaim, 'pid'> | undefined,
 ): RunOutcome | undefined {
   const of = { namespace: LOCAL_NAMESPACE, testnet }

@@ -23,9 +23,13 @@ const experiment = cli.file(
 )
 const WAIT_MS = 120_000
 
-/** Returns options for Node with which the first node that logs runs this code, in a timer of its own. */
+/**
+ * Returns options for Node with which the first node that logs runs this code, in a timer of its own. The code gets the id of the
+ * simulator as `realPid`, because each simulated node has a `process.pid` of its own.
+ */
 function planted(name: string, code: string): string {
   const source = `const stringify = JSON.stringify
+    const realPid = process.pid
     if (process.argv[1].endsWith('sim.js')) JSON.stringify = (value, ...rest) => {
       const text = stringify(value, ...rest)
       if (!text?.includes('"level":') || !text.includes('"node":')) return text
@@ -39,7 +43,7 @@ const crashing = { NODE_OPTIONS: planted('crash', `throw new Error('planted bug'
 const looping = (pidFile: string): string =>
   planted(
     pidFile,
-    `require('node:fs').writeFileSync(${JSON.stringify(join(cli.folder, pidFile))}, String(process.pid)); for (;;);`,
+    `require('node:fs').writeFileSync(${JSON.stringify(join(cli.folder, pidFile))}, String(realPid)); for (;;);`,
   )
 const loopingPid = (pidFile: string): Promise<number> =>
   eventually(
@@ -94,9 +98,11 @@ test('a simulation in which virtual time stands still ends as a defect', async (
 test('a simulator that hangs ends with a command that is killed', async () => {
   const { child } = cli.start(['chaos', 'run', experiment, '--simulated'], { NODE_OPTIONS: looping('orphan') })
   const pid = await loopingPid('orphan')
+  const identity = identityOf(pid)
+  expect(identity).toBeDefined()
   child.kill('SIGKILL')
   await eventually(
-    () => identityOf(pid) === undefined,
+    () => identityOf(pid) !== identity,
     () => pid,
   )
 })
