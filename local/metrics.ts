@@ -37,7 +37,9 @@ export async function serveMetrics(folder: string, supervisor: Pick<Supervisor, 
     const running = claimed(folder)
     const progress = readProgress(folder)
     const outcomes = new Map([
-      ...(progress?.previous ? [[runKey(progress.previous), localOutcomeOf(name, progress.previous, undefined)] as const] : []),
+      ...(progress?.previous
+        ? [[runKey(progress.previous), localOutcomeOf(name, progress.previous, undefined)] as const]
+        : []),
       ...(progress ? [[runKey(progress), localOutcomeOf(name, progress, running)] as const] : []),
     ])
     return { outcomes, experiment: seenExperiment(name, running, progress) }
