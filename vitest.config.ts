@@ -23,7 +23,7 @@ const phases: readonly Phase[] = [
   },
   // These wait for most of their time.
   { maxWorkers: 4, projects: { api: { globalSetup: ['test/cluster/api-tier.setup.ts'] }, process: {} } },
-  { maxWorkers: 1, projects: { kernel: { globalSetup: ['test/agent/tools.setup.ts'] } } },
+  { maxWorkers: 3, projects: { kernel: { globalSetup: ['test/agent/tools.setup.ts'] } } },
   { maxWorkers: 3, projects: { judging: {} } },
   { maxWorkers: 1, projects: { alone: {} } },
   { maxWorkers: 2, projects: { untimed: limits(900_000) } },
