@@ -102,7 +102,7 @@ async function waitForCause(
         // The node's clock may be a little ahead.
         return height === undefined ? undefined : { at: Math.min(report.at, now()), node, height }
       })
-    : firstRestart(session, deadline, watched, since)
+    : firstRestart(session, deadline, watched, since, restartedFrom(session, compiled) ?? since)
   const cause = await waitFor(`the event \`${event}\``, first)
   if (cause) return cause
   const isUnobservable =
@@ -131,8 +131,15 @@ async function firstEvent<T>(
   return result
 }
 
+/** Returns the start of the fault of `when.after` if it acts only then, as a restart does. Quick nodes are back before it is lifted. */
+function restartedFrom({ compiled, record }: Session, { fault: { when } }: CompiledFault): number | undefined {
+  const before = compiled.find(({ fault }) => fault.name === when?.after?.fault)
+  if (!before?.traits.isMomentary || before.traits.staggerMs) return undefined
+  return record.windows.find(({ fault }) => fault === before.fault.name)?.plannedStart
+}
+
 /**
- * Waits for a new process that first answers after `since`; one that is slow to start may be older. The first process of a node that
+ * Waits for a new process that first answers after `from`; one that is slow to start may be older. The first process of a node that
  * joins is no restart.
  */
 function firstRestart(
@@ -140,11 +147,12 @@ function firstRestart(
   deadline: number,
   watched: ReadonlyMap<string, unknown>,
   since: number,
+  from: number,
 ): Promise<Cause | undefined> {
   const known = new Map<string, number>()
-  for (const { node, at, status } of record.samples) if (status && at <= since) known.set(node, status.startedAt)
+  for (const { node, at, status } of record.samples) if (status && at <= from) known.set(node, status.startedAt)
   const isNew = (node: string, startedAt: number): boolean =>
-    startedAt > (known.get(node) ?? since) && startedAt !== recorder.newcomers.byName.get(node)?.startedAt
+    startedAt > (known.get(node) ?? from) && startedAt !== recorder.newcomers.byName.get(node)?.startedAt
   return sampler.until(
     rounds => {
       for (const [node, { startedAt, head }] of rounds.at(-1)?.digests ?? [])

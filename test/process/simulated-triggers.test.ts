@@ -84,6 +84,14 @@ test('a process that started during the earlier fault counts as restarted when i
   expect(again!.targets).toEqual(['miner-3'])
 })
 
+test('a process that answers before its restart is over counts as restarted too', async () => {
+  const { record } = await run(
+    '{ name: bounce, duration: 5s, select: { names: [miner-3] }, restart: {} }',
+    '{ name: again, when: { after: bounce, event: restarted }, duration: 3s, select: { pick: event-node }, kill: {} }',
+  )
+  expect(record.windows[1]?.targets).toEqual(['miner-3'])
+})
+
 test('a node is isolated a moment after its reorg', async () => {
   const { record, verdict } = await run(
     '{ name: split, duration: 10s, partition: { shape: halves } }',
