@@ -68,7 +68,6 @@ export class EthereumWallet {
   /** `signedNonce` is undefined where the client has chosen it. */
   async #remember(id: string, address: string, signedNonce: number | undefined): Promise<void> {
     const nonce = signedNonce ?? (await this.#rpc.ask(nonceSchema, 'eth_getTransactionByHash', id)).nonce
-    if (signedNonce === undefined) await this.#forgetLost(address, nonce)
     dropOldest(this.#canaries.set(id, { address, nonce }), KEPT_CANARIES)
   }
 
@@ -118,13 +117,13 @@ export class EthereumWallet {
       if ((await rpc.ask(amount, 'eth_getBalance', address, 'latest')) < gasPrice * TRANSFER_GAS)
         return { kind: 'refused', isUnsendable: true, reason: `${address} cannot pay the fee; ${NO_PAYER}` }
       const gasLimit = await rpc.ask(amount, 'eth_estimateGas', call)
+      const nonce = await rpc.ask(ethereumNumber, 'eth_getTransactionCount', address, 'pending')
+      await this.#forgetLost(address, nonce)
       if (privateKey === undefined) {
         const priced = { ...call, gas: quantity(gasLimit), gasPrice: quantity(gasPrice) }
         return { kind: 'accepted', id: await rpc.ask(ethereumHash, 'eth_sendTransaction', priced) }
       }
       this.#chainId ??= await rpc.ask(amount, 'eth_chainId')
-      const nonce = await rpc.ask(ethereumNumber, 'eth_getTransactionCount', address, 'pending')
-      await this.#forgetLost(address, nonce)
       // Every chain takes the oldest type of transaction.
       const fields = { chainId: this.#chainId, to: address, value: 0n, data, nonce: BigInt(nonce), gasPrice, gasLimit }
       const unsigned = Transaction.prepare({ type: 'legacy', ...fields }, false)

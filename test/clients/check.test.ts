@@ -78,7 +78,8 @@ describe.concurrent('trellis check', () => {
 
   test('stops at a promise that the first blocks contradict', async context => {
     const { failed } = await check(context, { api }, { finality: 'instant' })
-    expect(failed).toEqual({ finality: expect.stringContaining('`promises.finality` is `instant`') })
+    // An early fork of the two miners contradicts it too, in another line.
+    expect(Object.values(failed)).toEqual([expect.stringContaining('`promises.finality` is `instant`')])
   })
 
   test('names the address of a client that listens elsewhere, before its time to start is over', async context => {
