@@ -66,7 +66,7 @@ require('node:child_process').spawn('sh', args, { detached: process.platform ===
       does: 'answers something else',
       client: '{ command: ./client }',
       script: server(`response.end('<html>hello</html>')`),
-      says: 'cometbft does not answer on port 26657: Unexpected token',
+      says: 'cometbft does not answer on port 26657: it answered HTTP 200 without JSON: "<html>hello</html>"',
     },
     {
       does: 'begins an answer and never ends it',
