@@ -5,6 +5,7 @@ import { beforeAll, describe, expect, inject, test } from 'vitest'
 import { parseAllDocuments } from 'yaml'
 import { $ } from 'zx'
 import type { TestnetStatus } from '../../api/status.ts'
+import { readTestnet } from '../../sdk/documents.ts'
 import { askApi } from '../cluster/api-request.ts'
 import { installDefinitions } from '../cluster/definitions.ts'
 import { testnetText } from '../fixtures/api/testnet-cases.ts'
@@ -30,6 +31,9 @@ const documents = readdirSync(examples, { recursive: true, encoding: 'utf8' })
     ),
   )
 
+/** The examples that name a preset file, which kubectl cannot resolve. */
+const withPresetFile = ['clients/bitcoind.yaml', 'clients/etcd.yaml', 'clients/monero.yaml']
+
 const experiment = (fault: object, spec: object = {}) => ({
   apiVersion: 'trellis.dev/v1alpha1',
   kind: 'ChaosExperiment',
@@ -47,18 +51,30 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
     expect(status, body.message).toBe(201)
   })
 
-  test.each(documents)('%s holds what the server takes, or lacks the image of its client', async (file, document) => {
-    const { status, body } = await create(document, document.kind)
-    // A cluster replaces images, and that example replaces arguments.
-    if (file === 'cosmos/upgrade.yaml' && document.kind === 'ChaosExperiment')
-      return expect(body.message).toContain('works on one machine only')
-    const lacksImage = ['bitcoin', 'cosmos', 'exec'].includes(document.spec.chain?.protocol ?? '')
-    expect(status, body.message).toBe(lacksImage ? 422 : 201)
-    if (!lacksImage) return
-    expect(body.message).toContain('needs an image with the client')
-    const spec = { ...document.spec, image: 'registry.example.com/client:1' }
-    expect((await create({ ...document, spec }, document.kind)).status).toBe(201)
+  test.each(withPresetFile)('%s is refused with the way to resolve it, and taken once it is resolved', async file => {
+    const [, written] = documents.find(([name]) => name === file)!
+    expect((await create(written, 'Testnet')).body.message).toContain('trellis plan FILE --resolved')
+    const testnet = readTestnet(join(examples, file), undefined)
+    const spec = { ...testnet.spec, image: 'registry.example.com/client:1' }
+    const { status, body } = await create({ ...testnet, spec }, 'Testnet')
+    expect(status, body.message).toBe(201)
   })
+
+  test.each(documents.filter(([file]) => !withPresetFile.includes(file)))(
+    '%s holds what the server takes, or lacks the image of its client',
+    async (file, document) => {
+      const { status, body } = await create(document, document.kind)
+      // A cluster replaces images, and that example replaces arguments.
+      if (file === 'cosmos/upgrade.yaml' && document.kind === 'ChaosExperiment')
+        return expect(body.message).toContain('works on one machine only')
+      const lacksImage = ['bitcoin', 'cosmos', 'exec'].includes(document.spec.chain?.protocol ?? '')
+      expect(status, body.message).toBe(lacksImage ? 422 : 201)
+      if (!lacksImage) return
+      expect(body.message).toContain('needs an image with the client')
+      const spec = { ...document.spec, image: 'registry.example.com/client:1' }
+      expect((await create({ ...document, spec }, document.kind)).status).toBe(201)
+    },
+  )
 
   test.each([
     ['no action', experiment({}), 'exactly one thing'],
