@@ -291,7 +291,7 @@ export const runRecordSchema = z.object({
   events: z.array(z.object({ node, event: eventSchema })).max(MAX_EVENTS),
   /** Changes of the testnet that the experiment did not make. */
   changes: z.array(changeSchema).max(MAX_NOTES),
-  /** The ends of processes, whoever asked for them; absent without any, and where the supervisor reports none. */
+  /** All ends of processes, requested or not; absent without any, and where the supervisor reports none. */
   exits: z.array(exitSchema.extend({ node })).max(MAX_NODE_ERRORS).optional(),
   /** What nodes answered instead of a status, each time that it changed; absent without any. */
   statusErrors: z

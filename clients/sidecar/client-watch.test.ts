@@ -303,7 +303,7 @@ test.each(['a1 a3 b6 b12', 'a1 a3 b12', 'a1 a3 b4', 'a1 a3 b5 b9 b10'])(
   },
 )
 
-test('a mistake in the answers is told from a client that does not answer, and makes the node unable when it lasts', async () => {
+test('a mistake in the answers is reported apart from a missing answer, and makes the node unable when it lasts', async () => {
   const { client, watch, pollUntil } = await watchedWithGaps('a1')
   const failWith = async (error: Error): Promise<void> => {
     Object.assign(client, { error, now: client.now + 5_000 })
