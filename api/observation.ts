@@ -63,8 +63,10 @@ export interface NodeStatus {
   readonly dialFailure?: string
   /** Why the node can no longer store data; it is inactive until it is restarted. Absent while it can. */
   readonly storeFailure?: string
-  /** Why a client that runs and answers does not work. The node is then not ready. See also CONSENSUS_FAILURE. */
+  /** Why a client that runs and answers does not work. The node is then not ready. */
   readonly problem?: string
+  /** The `problem` is a crash, although the process lives on. */
+  readonly hasCrashed?: true
   /** Names of the ports of a client's endpoints at which nothing listens. */
   readonly closedPorts?: readonly string[]
   readonly parameters?: ChainParameters
@@ -100,6 +102,11 @@ export interface NodeUsage {
   readonly memoryBytes: number
   /** The CPU time since the start of the process. */
   readonly cpuMs: number
+  /**
+   * For how long its threads could run but waited for a CPU, summed over all of them, in true milliseconds since the start of the
+   * process. It never goes down. Absent where the kernel does not count it.
+   */
+  readonly waitMs?: number
   readonly diskBytes: number
 }
 
@@ -166,6 +173,9 @@ export interface ClientStart {
   readonly nice?: number
 }
 
+/** Why a node refuses a peer that has misbehaved: it has banned it, or its score is too low. Only disconnections have one. */
+export type PeerPenalty = 'ban' | 'score'
+
 /** One line of /v1/events and of the node's event log. `at` is the node's clock, milliseconds since the epoch. */
 export type NodeEvent = { readonly at: number } & (
   | {
@@ -211,6 +221,7 @@ export type NodeEvent = { readonly at: number } & (
       readonly name: string
       readonly direction: 'inbound' | 'outbound'
       readonly reason: string
+      readonly penalty?: PeerPenalty
     }
   | { readonly kind: 'mesh'; readonly topic: string; readonly peers: readonly string[] }
   | { readonly kind: 'sync'; readonly state: 'started' | 'finished'; readonly height: number; readonly target: number }

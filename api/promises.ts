@@ -2,12 +2,23 @@
 import { z } from 'zod'
 import type { StandardApi } from './client-api.ts'
 import type { Protocol } from './protocols.ts'
+import { duration } from './units.ts'
 
 /** `unknown` is what Trellis assumes of a program that does not say. */
 const blockSchedules = ['lottery', 'turns', 'slots', 'duties', 'leader', 'unknown'] as const
 /** With `reported`, the clients may name final blocks, by rules that only they know. */
 const finalityKinds = ['checkpoints', 'instant', 'reported', 'none'] as const
 export type FinalityKind = (typeof finalityKinds)[number]
+
+const MAX_PATTERN_CHARS = 200
+
+function isPattern(text: string): boolean {
+  try {
+    return Boolean(new RegExp(text, 'i'))
+  } catch {
+    return false
+  }
+}
 
 export const promiseFields = {
   blocks: z
@@ -59,7 +70,7 @@ export const promiseFields = {
     .boolean()
     .optional()
     .describe(
-      'With `true` a node may lack old blocks, because it deletes them or starts from a snapshot. With `false` a node that no longer serves them fails a run. Default: `false` for exec without `api: beacon`, otherwise `true`.',
+      'With `true` a node may lack old blocks, because it deletes them or starts from a snapshot. With `false` a node that no longer serves them fails a run. Default: `true` for cosmos, with `api: beacon`, and where the settings of a client turn on state sync, `prune` or `min-retain-blocks`; otherwise `false`.',
     ),
   repeatsTransactions: z
     .boolean()
@@ -67,7 +78,28 @@ export const promiseFields = {
     .describe(
       'With `true` a transaction may be in two blocks of one chain, because only its execution rejects the second copy. Default: `true` for cometbft and cosmos, otherwise `false`.',
     ),
+  blockWithin: duration({ min: '100ms' })
+    .optional()
+    .describe(
+      'Longest time that connected, healthy validators with the quorum may need for the next block, during faults and after them. With votes or turns and no leader, it counts once for each validator that is missing. Where blocks come by chance, they get at least 18 times their mean interval. Default: `15s`, or 10 block intervals if that is longer.',
+    ),
+  respondsWithin: duration({ min: '100ms' })
+    .optional()
+    .describe(
+      'Longest time for which a node that no fault touches may give no answer, or stand behind the others. Shorter spells add up within four times this time. Default: `5s`, and for standing behind 5 block intervals if that is longer.',
+    ),
+  haltMessage: z
+    .string()
+    .min(1)
+    .max(MAX_PATTERN_CHARS)
+    .refine(isPattern, 'is not a regular expression of JavaScript, such as `halt|upgrade`')
+    .optional()
+    .describe(
+      'A regular expression for the last words with which a release halts at the height of an upgrade. Case is ignored, and the words must also name the height. Default: `\\b(halt|upgrade)`.',
+    ),
 }
+/** The promises that a file may state for Trellis' own chain. The others follow from its code. */
+export const ownChainPromises: readonly string[] = ['blockWithin', 'respondsWithin']
 const promises = z.strictObject(promiseFields)
 export type ChainPromises = Readonly<z.infer<typeof promises>>
 
@@ -75,10 +107,10 @@ export type ChainPromises = Readonly<z.infer<typeof promises>>
 export const promisesSpec = promises
   .partial()
   .describe(
-    "What the chain of another project's clients guarantees, and therefore what a verdict demands of it (docs/verdict.md). Trellis' own chain refuses it.",
+    "What the chain guarantees, and therefore what a verdict demands of it (docs/verdict.md). Trellis' own chain takes only `blockWithin` and `respondsWithin`.",
   )
 
-const usual = { emptyBlocks: true, validators: 'fixed', survivesCrash: 'blocks', prunes: true } as const
+const usual = { emptyBlocks: true, validators: 'fixed', survivesCrash: 'blocks', prunes: false } as const
 const cometbft: ChainPromises = {
   ...usual,
   blocks: 'turns',
@@ -91,12 +123,13 @@ const cometbft: ChainPromises = {
 export const promisesOfProtocol: Readonly<Record<Protocol | StandardApi, ChainPromises>> = {
   trellis: { ...usual, blocks: 'lottery', finality: 'checkpoints', reportsDoubleSigning: true },
   cometbft,
-  cosmos: cometbft,
+  // An application may delete blocks whatever the settings of CometBFT say.
+  cosmos: { ...cometbft, prunes: true },
   bitcoin: { ...usual, blocks: 'lottery', finality: 'none' },
-  exec: { ...usual, blocks: 'unknown', finality: 'reported', prunes: false, repeatsTransactions: false },
+  exec: { ...usual, blocks: 'unknown', finality: 'reported', repeatsTransactions: false },
   ethereum: { ...usual, blocks: 'unknown', finality: 'reported', survivesCrash: 'nothing', blockTimes: 'other' },
   // The API does not say from which block a client continues after a restart.
-  beacon: { ...usual, blocks: 'duties', finality: 'checkpoints', survivesCrash: 'nothing' },
+  beacon: { ...usual, blocks: 'duties', finality: 'checkpoints', survivesCrash: 'nothing', prunes: true },
 }
 
 /** Whether votes of the quorum make blocks final, all the time in a healthy network. */

@@ -31,7 +31,7 @@ export const validatorSetSchema = z.object({
   members: z.array(z.object({ key: text, weight: z.number().min(0) })).max(MAX_VALIDATORS),
 })
 export const timestampCountsSchema = z.object({ skewed: count, unskewed: count, patched: z.boolean().optional() })
-export const usageSchema = z.object({ memoryBytes: count, cpuMs: count, diskBytes: count })
+export const usageSchema = z.object({ memoryBytes: count, cpuMs: count, waitMs: count.optional(), diskBytes: count })
 
 const nodeStatusSchema = z.object({
   name: text,
@@ -61,6 +61,7 @@ const nodeStatusSchema = z.object({
   dialFailure: failure.optional(),
   storeFailure: failure.optional(),
   problem: failure.optional(),
+  hasCrashed: z.literal(true).optional(),
   closedPorts: z.array(text).max(MAX_CLIENT_PORTS).optional(),
   parameters: z
     .record(text, text)

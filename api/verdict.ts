@@ -64,8 +64,10 @@ export interface PhaseFigures {
   readonly lag: number | null
   /** Growth of the highest chain; 1 is one block every interval of the testnet. */
   readonly blockRate: number | null
-  /** Blocks that each validator produced, on all branches. */
-  readonly producers: readonly { readonly node: string; readonly blocks: number }[] | null
+  /** Blocks that each validator produced, on all branches, and the mean `transactions` of those that stayed; null without any. */
+  readonly producers:
+    | readonly { readonly node: string; readonly blocks: number; readonly transactions: number | null }[]
+    | null
   /** Longest time without a new block on any node. */
   readonly longestPauseMs: number | null
   /** Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots. */

@@ -465,7 +465,9 @@ function chanceWarnings(experiment: Experiment, faults: readonly PlannedFault[],
     })),
   ]
   return phases.flatMap(({ fault, during, ms }) => {
-    const least = findLimit(experiment, 'blockRate', during)?.atLeast ?? 0
+    const limit = findLimit(experiment, 'blockRate', during)
+    // Before the faults the rate is about 100%.
+    const least = limit?.atLeast ?? limit?.atLeastTimes ?? 0
     const neededMs = (-Math.log(IMPOSSIBLE) * testnet.blockIntervalMs) / least
     if (least === 0 || ms > neededMs) return []
     const text = `the limit on blockRate cannot fail in ${span(ms)}, because chance explains even no block at all: choose more than ${span(neededMs)}`

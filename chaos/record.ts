@@ -119,6 +119,8 @@ export const digestSchema = z.object({
   lagMs: millis.optional(),
   /** Why its client does not work although it answers. */
   problem: message.optional(),
+  /** The `problem` is a crash, although the process lives on. */
+  hasCrashed: z.literal(true).optional(),
   /** Absent when the node reports none, and when it is as in the node's previous sample. */
   state: stateSchema.optional(),
   /** The same. */
@@ -253,9 +255,20 @@ const historySchema = z.object({
   node,
   at: millis,
   blocks: z.array(oldBlockSchema).max(HISTORY_PAGES * HISTORY_PAGE_BLOCKS),
-  /** Why they could not be read. */
+  /** The highest block that was asked for; `pageStarts` gives the pages. */
+  upTo: height.optional(),
+  /** The first error of a request. The other pages were still read, and a page that only lacks blocks is no error. */
   problem: message.optional(),
+  /** How many readings of this node in a row ended with a `problem`; absent without one. */
+  failures: z.int().min(1).optional(),
 })
+
+/** Returns the first heights of pages that do not overlap: all of a short chain, else from its start to its top in even steps. */
+export function pageStarts(top: number): number[] {
+  const pages = Math.min(HISTORY_PAGES, Math.ceil(top / HISTORY_PAGE_BLOCKS))
+  const step = Math.max(HISTORY_PAGE_BLOCKS, (top - HISTORY_PAGE_BLOCKS) / Math.max(1, pages - 1))
+  return Array.from({ length: pages }, (_, page) => 1 + Math.round(page * step))
+}
 
 const eventSchema = z.custom<NodeEvent>(isNodeEvent, { error: 'is not an event of a node' })
 

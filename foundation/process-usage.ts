@@ -1,5 +1,6 @@
-// Measures the memory and CPU time of a process with its descendants. Needs Linux's /proc.
+// Measures the memory, the CPU time and the waits for a CPU of a process with its descendants. Needs Linux's /proc.
 import { readdirSync, readFileSync } from 'node:fs'
+import { dropOldest } from './bounded-map.ts'
 
 export interface ProcessUsage {
   /** Resident. */
@@ -13,6 +14,8 @@ export const CPU_TICK_MS = 10
 /** The name of the process that limits the CPU time of a node. It is not part of the node's usage. */
 export const THROTTLE_NAME = 'trellis-cpu'
 const MAX_PROCESSES = 256
+/** The waits of further threads are not counted. A client has some dozen. */
+const MAX_THREADS = 2_048
 
 /** Returns a file of the process in /proc, which is empty when the process has ended. */
 export function readProcFile(pid: number, path: string): string {
@@ -23,18 +26,21 @@ export function readProcFile(pid: number, path: string): string {
   }
 }
 
+/** Returns the ids of the threads of a process; none when it has ended. */
+function threadsOf(pid: number): string[] {
+  try {
+    return readdirSync(`/proc/${pid}/task`)
+  } catch {
+    return []
+  }
+}
+
 /** Returns the processes and their descendants, parents first. */
 export function processTree(roots: readonly number[]): number[] {
   const pids = [...roots]
   for (const pid of pids) {
-    try {
-      const children = readdirSync(`/proc/${pid}/task`).flatMap(
-        task => readProcFile(pid, `task/${task}/children`).match(/\d+/g) ?? [],
-      )
-      pids.push(...children.map(Number).slice(0, MAX_PROCESSES - pids.length))
-    } catch {
-      // It has just ended.
-    }
+    const children = threadsOf(pid).flatMap(task => readProcFile(pid, `task/${task}/children`).match(/\d+/g) ?? [])
+    pids.push(...children.map(Number).slice(0, MAX_PROCESSES - pids.length))
   }
   return pids
 }
@@ -84,4 +90,33 @@ export function readProcessUsage(roots: readonly number[]): ProcessUsage | undef
     }
   }
   return total
+}
+
+/**
+ * Adds up the time for which threads could run but waited for a CPU (Linux's Documentation/scheduler/sched-stats.rst). The kernel
+ * forgets that time when a thread ends, so this keeps what it last saw of each.
+ */
+export class CpuWaits {
+  /** Nanoseconds by thread id. Threads that were not seen stay for a while, because a list of children may miss one that lives. */
+  readonly #seen = new Map<string, number>()
+  #totalNs: number | undefined
+
+  /** Returns the milliseconds of the processes and their descendants, and of all earlier ones; undefined where the kernel counts none. */
+  read(roots: readonly number[]): number | undefined {
+    const threads = processTree(roots)
+      .filter(pid => !isThrottle(pid))
+      .flatMap(pid => threadsOf(pid).map(thread => ({ pid, thread })))
+    for (const { pid, thread } of threads.slice(0, MAX_THREADS)) {
+      const [, waitedNs = 0, turns] = readProcFile(pid, `task/${thread}/schedstat`).split(' ').map(Number)
+      // A kernel that does not count prints zeros, or has no such file.
+      if (!turns) continue
+      const before = this.#seen.get(thread) ?? 0
+      // A smaller number belongs to a new thread with the same id.
+      this.#totalNs = (this.#totalNs ?? 0) + (waitedNs < before ? waitedNs : waitedNs - before)
+      this.#seen.delete(thread)
+      this.#seen.set(thread, waitedNs)
+    }
+    dropOldest(this.#seen, 2 * MAX_THREADS)
+    return this.#totalNs === undefined ? undefined : Math.floor(this.#totalNs / 1e6)
+  }
 }

@@ -288,7 +288,8 @@ export class Network implements StackEvents, ChainListener {
     this.#snapshotSyncer?.onDisconnected(peer.id)
     this.#signingGate?.onDisconnected(peer.id)
     this.peering.disconnected(peer)
-    this.#context.observer.peer('disconnected', peer, this.names.of(peer.id), reason)
+    const penalty = this.peering.keeper.scores.penalty(peer.id, steadyNow())
+    this.#context.observer.peer('disconnected', peer, this.names.of(peer.id), reason, penalty)
   }
 
   onDiscovered(...found: Parameters<StackEvents['onDiscovered']>): void {

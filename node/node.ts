@@ -23,7 +23,7 @@ import { Lateness } from '../runtime/observe/lateness.ts'
 import type { Log } from '../runtime/observe/log.ts'
 import { createMetrics, type Metrics } from '../runtime/observe/metrics.ts'
 import { Observer } from '../runtime/observe/observer.ts'
-import { measureUsage } from '../runtime/observe/usage.ts'
+import { createUsageMeter } from '../runtime/observe/usage.ts'
 import { BrowserPeers } from './browsers/browser-peers.ts'
 import type { Chain } from './chain/index.ts'
 import type { ExecutionPort } from './execution/port.ts'
@@ -377,7 +377,7 @@ export class Node {
     const view = this.#execution?.view(own) ?? own
     const onClients = (count: number): void => metrics.get('trellis_node_event_clients').set(count)
     const events = { events: observer.events, startedAt: this.#startedAt, onClients }
-    const usage = () => measureUsage([process.pid], config.dataDir)
+    const usage = createUsageMeter(() => [process.pid], config.dataDir)
     this.#servers.push(
       await startPublicServer({ host, port: http, view, sync: syncRequests(sync), usage, metrics, events, onDefect }),
     )

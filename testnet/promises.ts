@@ -24,10 +24,34 @@ export function chainPromises({ spec }: Pick<Testnet, 'spec'>): ChainPromises {
     defaultPromises(spec),
     ...settings.map(({ exec }) => impliedBy(exec)),
     ...settings.map(implied),
+    spec.groups.some(mayLackOldBlocks) && { prunes: true },
     spec.chain.promises,
   )
   if (promises.blocks !== 'duties' || promises.finality !== 'checkpoints') return promises
   return { finalityDistance: FINALITY_EPOCHS * spec.chain.finality.checkpointInterval, ...promises }
+}
+
+/** The settings of Bitcoin Core and btcd, of CometBFT, and of the Cosmos SDK, with which a node lacks old blocks. */
+const PRUNING = [
+  /\bprune[ =]+[1-9]/,
+  /statesync[._]enable\b(?![ =]+false)/i,
+  /\[statesync\][^[]*^\s*enable *= *true/m,
+  /retain[-_]blocks[ =]+[1-9]/i,
+]
+
+/** Whether the group starts from a snapshot or deletes blocks, as far as its settings show. */
+function mayLackOldBlocks({ sync, client }: Testnet['spec']['groups'][number]): boolean {
+  const settings = client ? asText([client.exec?.command, client.args, client.env, client.files]) : ''
+  return sync === 'snapshot' || PRUNING.some(pattern => pattern.test(settings))
+}
+
+/** Writes lists as words, and objects as `key.key=value`. */
+function asText(value: unknown, path?: string): string {
+  if (Array.isArray(value)) return value.map(item => asText(item, path)).join(' ')
+  if (typeof value !== 'object' || value === null) return path ? `${path}=${value}` : `${value ?? ''}`
+  return Object.entries(value)
+    .map(([key, inner]) => asText(inner, path ? `${path}.${key}` : key))
+    .join('\n')
 }
 
 /** Returns what follows from `produce`, and what `api: bitcoin` cannot assume of a client that is not btcd. */

@@ -4,7 +4,7 @@ import { apiSettingsOf } from '../client-api.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { sendsTransactions } from '../exec.ts'
 import { valueAt } from '../explain.ts'
-import { promisesOfProtocol } from '../promises.ts'
+import { ownChainPromises, promisesOfProtocol } from '../promises.ts'
 import {
   type ClientName,
   type ClientSettings,
@@ -60,15 +60,14 @@ export const chainFieldOf = (client: ClientName | 'exec'): string =>
 
 export function checkProtocol({ spec }: Testnet): RuleViolation[] {
   const protocol = protocolOf(spec)
-  if (protocol === 'trellis' && spec.chain.promises)
-    return [
-      {
-        path: ['spec', 'chain', 'promises'],
-        atKey: true,
-        message: "does not apply to Trellis' own chain",
-        fix: 'remove it',
-      },
-    ]
+  const foreign = Object.keys(spec.chain.promises ?? {}).filter(name => !ownChainPromises.includes(name))
+  if (protocol === 'trellis' && foreign.length > 0)
+    return foreign.map(name => ({
+      path: ['spec', 'chain', 'promises', name],
+      atKey: true,
+      message: "does not apply to Trellis' own chain",
+      fix: 'remove it',
+    }))
   if (protocol === 'trellis')
     return spec.groups.flatMap(({ client }, index) =>
       client === undefined || spec.chain.execution !== undefined

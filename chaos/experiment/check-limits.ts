@@ -2,7 +2,7 @@
 import type { Path, RuleViolation } from '../../api/errors.ts'
 import { didYouMean } from '../../api/explain.ts'
 import { checkPlain } from '../../api/parse.ts'
-import { boundNames, figures, type LimitSpec, resolveLimit, wholePhases } from './limits.ts'
+import { absoluteFigures, boundNames, factorOf, figures, type LimitSpec, resolveLimit, wholePhases } from './limits.ts'
 
 interface Limited {
   readonly limits?: readonly LimitSpec[] | undefined
@@ -45,13 +45,18 @@ function checkBounds(limit: LimitSpec, path: Path): RuleViolation[] {
     if (!bounds.includes(name))
       return [{ path: at, atKey: true, message: `does not apply to \`${limit.figure}\``, fix: example }]
     if (name === 'is') return []
+    const factor = factorOf(limit[name])
+    if (factor !== undefined && absoluteFigures.includes(limit.figure))
+      return [{ path: at, message: `cannot be relative for \`${limit.figure}\``, fix: example }]
+    if (factor === 0) return [{ path: at, message: 'the factor must be above 0', fix: 'write for example `1.5x`' }]
+    if (factor !== undefined) return []
     const checked = checkPlain({ kind: 'bound', schema: unit.schema }, limit[name])
     return 'violations' in checked
       ? checked.violations.map(wrong => ({ ...wrong, path: at, fix: wrong.fix || example }))
       : []
   })
   if (violations.length > 0) return violations
-  const { atLeast = 0, atMost = Number.POSITIVE_INFINITY } = resolveLimit(limit)
+  const { atLeast = 0, atMost = Infinity, atLeastTimes = 0, atMostTimes = Infinity } = resolveLimit(limit)
   const message = 'no run could pass, because `atLeast` is above `atMost`'
-  return atLeast > atMost ? [{ path, message, fix: 'swap them, or remove one' }] : []
+  return atLeast > atMost || atLeastTimes > atMostTimes ? [{ path, message, fix: 'swap them, or remove one' }] : []
 }

@@ -102,6 +102,12 @@ export const figures = {
     range,
     'Transactions per second in the blocks that stayed on the chain.',
   ),
+  transactionsPerBlock: perNode(
+    'transactions in a block',
+    rate,
+    range,
+    'Mean number of transactions in the blocks that each validator produced and that stayed on the chain.',
+  ),
   medianInclusion: ofChain(
     'median time to inclusion',
     time,
@@ -126,6 +132,13 @@ export const figures = {
 export type Figure = keyof typeof figures
 export const figureNames = Object.keys(figures) as Figure[]
 
+/** These figures take no bound that is relative to the time before the faults: one is no number, and the other is usually 0 then. */
+export const absoluteFigures: readonly Figure[] = ['finality', 'reorgDepth']
+
+/** Returns the factor of a relative bound such as `1.5x`; undefined for any other bound. */
+export const factorOf = (bound: string | number | undefined): number | undefined =>
+  /^\d+(\.\d+)?x$/.test(String(bound)) ? Number.parseFloat(String(bound)) : undefined
+
 // A custom resource cannot give a field a type that depends on another field, so chaos/experiment/check-limits.ts checks the unit.
 const bound = z
   .union([z.int().min(0), z.string().max(MAX_UNIT_CHARS)], {
@@ -144,8 +157,16 @@ const limitSchema = z.strictObject({
     .describe(
       'Each node that matches all criteria must keep the limit by itself. Default: all nodes, or for the `lag` during one fault its targets.',
     ),
-  atLeast: bound.optional().describe('Lowest value that passes, in the unit of the figure.'),
-  atMost: bound.optional().describe('Highest value that passes, in the unit of the figure.'),
+  atLeast: bound
+    .optional()
+    .describe(
+      'Lowest value that passes, in the unit of the figure, or as a multiple of its value before the faults, such as `0.8x`.',
+    ),
+  atMost: bound
+    .optional()
+    .describe(
+      'Highest value that passes, in the unit of the figure, or as a multiple of its value before the faults, such as `1.5x`.',
+    ),
   is: z.enum(['advances', 'stalls']).optional().describe('What `finality` must do.'),
   name: objectName(63, 'rpc-lag')
     .optional()
@@ -164,16 +185,21 @@ export interface Limit extends Pick<LimitSpec, 'figure' | 'during' | 'is'> {
   readonly select?: Criteria | undefined
   readonly atLeast?: number | undefined
   readonly atMost?: number | undefined
+  /** In place of `atLeast`: a multiple of the figure before the faults. */
+  readonly atLeastTimes?: number | undefined
+  /** The same in place of `atMost`. */
+  readonly atMostTimes?: number | undefined
 }
 
 /** Converts the bounds of a checked limit to numbers. */
 export function resolveLimit({ name: _name, atLeast, atMost, ...limit }: LimitSpec): Limit {
   const { parse } = figures[limit.figure].unit
-  return {
-    ...limit,
-    ...(atLeast !== undefined && { atLeast: parse(String(atLeast)) }),
-    ...(atMost !== undefined && { atMost: parse(String(atMost)) }),
+  const resolved = (name: 'atLeast' | 'atMost', bound: LimitSpec['atMost']): Partial<Limit> => {
+    if (bound === undefined) return {}
+    const factor = factorOf(bound)
+    return factor === undefined ? { [name]: parse(String(bound)) } : { [`${name}Times`]: factor }
   }
+  return { ...limit, ...resolved('atLeast', atLeast), ...resolved('atMost', atMost) }
 }
 
 /** Returns the limit on the figure that selects no nodes. An experiment has at most one for each value of `during`. */

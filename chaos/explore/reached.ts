@@ -3,7 +3,6 @@ import { isFinalByVotes } from '../../api/promises.ts'
 import type { TestnetFacts } from '../record.ts'
 import { isSynced } from '../triggers.ts'
 import type { Observations } from '../verdict/observations.ts'
-import { FOR_MISBEHAVIOUR } from '../verdict/recognised.ts'
 
 interface NotableState {
   /** Whether the chain can have it. Default: any can. */
@@ -57,7 +56,7 @@ const states: Readonly<Record<string, NotableState>> = {
       rounds.some(({ at, digests }) => at > injecting && digests.values().some(({ peers }) => peers === 0)),
   },
   'a ban that a node reported': {
-    isIn: ({ events }) => events('peer').some(({ event }) => FOR_MISBEHAVIOUR.test(event.reason)),
+    isIn: ({ events }) => events('peer').some(({ event }) => event.penalty !== undefined),
   },
   'a proof of double signing': {
     canHave: ({ reportsDoubleSigning = false }) => reportsDoubleSigning,

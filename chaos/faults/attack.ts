@@ -4,7 +4,7 @@ import { z } from 'zod'
 import type { AttackOrder, AttackTally, StrategyName, Tactic } from '../../api/attack.ts'
 import { attackStrategies, floodRate, isHonest, strategyOfTactic, tacticSchema } from '../../api/attack.ts'
 import { isProducer } from '../../api/roles.ts'
-import { duration, milliseconds } from '../../api/units.ts'
+import { duration, milliseconds, percent, percentage } from '../../api/units.ts'
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { faultOn } from '../explore/choices.ts'
@@ -35,6 +35,9 @@ const schema = z.strictObject({
   dropWithin: duration({ min: '1s', max: '1h' })
     .optional()
     .describe('Time limit for each victim to drop an identity that attacks it. Default: no limit.'),
+  timelyBlocks: percent()
+    .optional()
+    .describe('Share of the deliveries of blocks between honest nodes that must stay timely. Default: `99%`.'),
 })
 
 export interface AttackAction {
@@ -44,17 +47,20 @@ export interface AttackAction {
   readonly requestsPerSecond: number
   readonly recoverWithinMs: number
   readonly dropWithinMs?: number
+  /** From 0 to 1; 0.99 when it is absent. */
+  readonly timelyShare?: number
 }
 
 export const attackFault: FaultType<typeof schema, AttackAction> = {
   meaning:
     'All nodes of role `attacker` attack the selected nodes (docs/attacks.md). An experiment may have one attack.',
   schema,
-  resolve: ({ recoverWithin, dropWithin, ...fields }) => ({
+  resolve: ({ recoverWithin, dropWithin, timelyBlocks, ...fields }) => ({
     kind: 'attack',
     ...fields,
     recoverWithinMs: milliseconds(recoverWithin),
     ...(dropWithin && { dropWithinMs: milliseconds(dropWithin) }),
+    ...(timelyBlocks && { timelyShare: percentage(timelyBlocks) }),
   }),
   traits: attack => ({ attack, standsAlone: true }),
   rules: ({ strategy, tactic }, { repeat, select }) => [

@@ -51,6 +51,8 @@ export function phaseTable({ phases }: Pick<Verdict, 'phases'>, each: boolean): 
       ({ transactionsPerSecond }) => transactionsPerSecond,
       rate => rate.toFixed(1),
     ),
+    ...optional('fullest blocks', phase => byTransactions(phase).at(0), transactionsText),
+    ...optional('emptiest blocks', phase => byTransactions(phase).at(-1), transactionsText),
     ...optional(
       'time to inclusion',
       ({ inclusion }) => inclusion,
@@ -60,11 +62,25 @@ export function phaseTable({ phases }: Pick<Verdict, 'phases'>, each: boolean): 
     ...(each ? producersOf(phases) : []).map(node =>
       row(`blocks of ${node}`, ({ producers }) => String(producers?.find(other => other.node === node)?.blocks ?? '')),
     ),
+    ...(each ? producersOf(phases) : []).flatMap(node =>
+      optional(
+        `tx/block of ${node}`,
+        ({ producers }) => producers?.find(other => other.node === node)?.transactions,
+        mean => mean.toFixed(1),
+      ),
+    ),
   ]
 }
 
 type Producers = NonNullable<PhaseFigures['producers']>
 const active = (producers: Producers): Producers => producers.filter(({ blocks }) => blocks > 0)
+
+/** Returns the producers that have a mean of transactions in a block, the highest first. */
+const byTransactions = ({ producers }: PhaseFigures): Producers =>
+  (producers ?? [])
+    .filter(({ transactions }) => typeof transactions === 'number')
+    .sort((a, b) => b.transactions! - a.transactions!)
+const transactionsText = ({ node, transactions }: Producers[number]): string => `${node} ${transactions!.toFixed(1)} tx`
 
 /** The producer at this place, by the blocks it made, and its part of all. */
 function shareOf(producers: Producers, place: number): string {

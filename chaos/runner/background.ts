@@ -4,27 +4,33 @@ import { CANARY_ACCOUNTS } from '../../api/testnet.ts'
 import { pause } from '../../foundation/pause.ts'
 import { MAX_USAGE_SAMPLES } from '../record.ts'
 import { runLength } from '../run-length.ts'
+import type { NodeClient } from './node-client.ts'
 import type { Session } from './session.ts'
 import { elapse } from './time.ts'
 
 const USAGE_EVERY_MS = 2_000
+/** A node that gets little CPU time answers late, and its answer is the one that shows why. */
+const USAGE_TIMEOUT_MS = 10_000
 /** Nodes that get a transaction in each block interval. The next interval goes on with the next ones. */
 const FED_NODES = 8
 
-/** Records the memory, CPU time and disk space of each node that reports them. */
+/** Records the usage of each node that reports it, also while it has no status. A silent node does not delay the others. */
 export async function sampleUsage(session: Session, signal: AbortSignal): Promise<void> {
   const { clients, record, now } = session
   if (!session.target.reportsUsage) return
   const { steadyMs, restMs } = runLength(session.experiment, session.compiled, session.testnet)
   const everyMs = Math.max(USAGE_EVERY_MS, ((steadyMs + restMs) * clients.size) / MAX_USAGE_SAMPLES)
-  while (!signal.aborted) {
-    const samples = [...clients.values()].map(async client => {
-      const usage = await client.usage({ signal, timeoutMs: USAGE_EVERY_MS }).catch(() => undefined)
-      if (usage && record.usage.length < MAX_USAGE_SAMPLES)
-        record.usage.push({ at: now(), node: client.name, ...usage })
-    })
-    await Promise.all([...samples, pause(everyMs, signal)])
+  const pending = new Map<string, Promise<void>>()
+  const sample = async (client: NodeClient): Promise<void> => {
+    const usage = await client.usage({ signal, timeoutMs: USAGE_TIMEOUT_MS }).catch(() => undefined)
+    if (usage && record.usage.length < MAX_USAGE_SAMPLES) record.usage.push({ at: now(), node: client.name, ...usage })
+    pending.delete(client.name)
   }
+  while (!signal.aborted) {
+    for (const client of clients.values()) if (!pending.has(client.name)) pending.set(client.name, sample(client))
+    await pause(everyMs, signal)
+  }
+  await Promise.all(pending.values())
 }
 
 /** Sends transactions to a chain that makes no empty blocks, so that it grows as others do. They are no canaries. */

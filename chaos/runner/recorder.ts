@@ -209,6 +209,7 @@ function digestOf(status: NodeStatus): StatusDigest | null {
       validators,
       startedWith: status.startedWith,
       ...((status.problem ?? status.storeFailure) !== undefined && { problem: status.problem ?? status.storeFailure }),
+      ...(status.hasCrashed && { hasCrashed: true }),
       clock: now,
       ...(status.timestamps && { timestamps: status.timestamps }),
       lagMs,

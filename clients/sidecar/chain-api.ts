@@ -84,8 +84,8 @@ export interface ChainApi {
   untilProducing?(signal: AbortSignal): Promise<void>
   /** What the client's own clock shows, as the evidence of a clock fault; undefined when it does not say. */
   time?(): Promise<ClientTime | undefined>
-  /** Returns what is wrong when this line of the client's output says that it has stopped working. */
-  problemIn?(line: string): string | undefined
+  /** Returns what is wrong when this line of the client's output says that it has crashed, although its process lives on. */
+  crashIn?(line: string): string | undefined
   /** undefined when the client does not know it. */
   transaction(id: string): Promise<TransactionView | undefined>
   /**

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { stripVTControlCharacters } from 'node:util'
 import { WebSocket } from 'ws'
 import { hashKey } from '../../api/hash.ts'
-import { CONSENSUS_FAILURE, type ValidatorSet } from '../../api/observation.ts'
+import type { ValidatorSet } from '../../api/observation.ts'
 import { pause } from '../../foundation/pause.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { TransactionView } from '../../runtime/http/view.ts'
@@ -171,7 +171,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       return { batch: BROADCAST_BATCH, send: accounts => broadcast(url, accounts.map(next)), results: readResults }
     },
     time: () => askDateHeader(config.client),
-    problemIn: consensusFailureIn,
+    crashIn: consensusFailureIn,
     async transaction(id): Promise<TransactionView | undefined> {
       let height = await heightOf(id).catch(unlessNoIndex)
       if (height === undefined) {
@@ -224,7 +224,7 @@ const GIVEN_UP = /CONSENSUS FAILURE|Error in validation.*wrong Block\.Header\.(A
 function consensusFailureIn(line: string): string | undefined {
   if (!GIVEN_UP.test(line)) return undefined
   const [, quoted, word] = /\berr"?[=:](?:"((?:[^"\\]|\\.)*)|(\S+))/.exec(stripVTControlCharacters(line)) ?? []
-  return `${CONSENSUS_FAILURE}${quoted ?? word ?? 'see its log'}`
+  return `consensus failure: ${quoted ?? word ?? 'see its log'}`
 }
 
 /** Subscribes to new blocks, and again whenever the connection ends. */

@@ -13,13 +13,13 @@ const RECOVERED_AFTER_MS = 5_000
 const LASTING_MS = workLimitMs(10_000)
 
 export class ClientProblem {
-  readonly #api: Pick<ChainApi, 'problemIn'>
+  readonly #api: Pick<ChainApi, 'crashIn'>
   readonly #watch: Pick<ClientWatch, 'head' | 'headSince' | 'problem'>
   readonly #production: Pick<Production, 'problem'> | undefined
   #printed: { readonly text: string; readonly since: number } | undefined
 
   constructor(
-    api: Pick<ChainApi, 'problemIn'>,
+    api: Pick<ChainApi, 'crashIn'>,
     watch: Pick<ClientWatch, 'head' | 'headSince' | 'problem'>,
     production?: Pick<Production, 'problem'>,
   ) {
@@ -30,9 +30,9 @@ export class ClientProblem {
 
   /** Takes whole lines that the client writes. */
   read(output: Buffer): void {
-    if (!this.#api.problemIn) return
+    if (!this.#api.crashIn) return
     for (const line of output.toString('utf8').split('\n')) {
-      const text = this.#api.problemIn(line.slice(0, MAX_LINE_CHARS))
+      const text = this.#api.crashIn(line.slice(0, MAX_LINE_CHARS))
       // Later errors usually follow from the first.
       if (text !== undefined && this.#stillPrinted === undefined) this.#printed = { text, since: Date.now() }
     }
@@ -51,6 +51,11 @@ export class ClientProblem {
       this.#production?.problem ??
       (problem && Date.now() - problem.since >= LASTING_MS ? problem.text : undefined)
     )
+  }
+
+  /** Whether `text` is a crash that the client has printed. */
+  get hasCrashed(): boolean {
+    return this.#stillPrinted !== undefined
   }
 
   get #stillPrinted(): string | undefined {

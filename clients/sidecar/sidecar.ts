@@ -18,7 +18,7 @@ import type { Log } from '../../runtime/observe/log.ts'
 import { measureLinks } from '../../runtime/observe/measure-links.ts'
 import { createMetrics, createSharedMetrics } from '../../runtime/observe/metrics.ts'
 import { Observer } from '../../runtime/observe/observer.ts'
-import { measureUsage } from '../../runtime/observe/usage.ts'
+import { createUsageMeter } from '../../runtime/observe/usage.ts'
 import type { ChainApi } from './chain-api.ts'
 import { ClientClock } from './client-clock.ts'
 import { ClientProcess, type ClientProcessParts, launchFields } from './client-process.ts'
@@ -264,7 +264,7 @@ export class Sidecar {
     const view = this.#view
     const onClients = (count: number): void => this.#metrics.get('trellis_node_event_clients').set(count)
     const events = { events: this.#observer.events, startedAt: this.#startedAt, onClients }
-    const usage = () => measureUsage(this.#client.pids, config.dataDir)
+    const usage = createUsageMeter(() => this.#client.pids, config.dataDir)
     this.#servers.push(
       await startPublicServer({
         host,

@@ -1,6 +1,7 @@
 // Scores peers by misbehaviour. A score is at most 0 and decays towards it. Below one threshold the peer is disconnected,
 // below another it is banned. Thresholds and half-life are those of Lodestar's peer score (-20, -50, ten minutes).
 
+import type { PeerPenalty } from '../../api/observation.ts'
 import type { PeerId } from '../port/stack.ts'
 import type { SyncOffence } from '../sync/offences.ts'
 
@@ -102,6 +103,11 @@ export class PeerScores {
     const entry = this.#entries.get(peer)
     if (entry === undefined || entry.standing === 'good') return 'good'
     return decayed(entry, now) > RETURN_ABOVE ? 'good' : entry.standing
+  }
+
+  /** The standing as events name it; undefined while it is good. */
+  penalty(peer: PeerId, now: number): PeerPenalty | undefined {
+    return ({ good: undefined, disconnect: 'score', ban: 'ban' } as const)[this.standing(peer, now)]
   }
 
   /** Why the peer may not be connected, or null. */

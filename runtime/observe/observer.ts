@@ -1,5 +1,5 @@
 // Turns what happens in the node into events (for people and the chaos runner), log lines and metrics.
-import { UNSEEN, type ValidatorReports } from '../../api/observation.ts'
+import { type PeerPenalty, UNSEEN, type ValidatorReports } from '../../api/observation.ts'
 import { ClockOffset } from './clock-offset.ts'
 import { Events } from './events.ts'
 import type { Log } from './log.ts'
@@ -131,10 +131,19 @@ export class Observer {
     peer: { readonly id: string; readonly direction: 'inbound' | 'outbound' },
     name: string,
     reason: string,
+    penalty?: PeerPenalty,
   ): void {
     if (change === 'disconnected')
       this.#metrics.get('trellis_node_disconnects_total').inc({ reason: this.#kindOf(reason) })
-    this.events.emit({ kind: 'peer', change, peer: peer.id, name, direction: peer.direction, reason })
+    this.events.emit({
+      kind: 'peer',
+      change,
+      peer: peer.id,
+      name,
+      direction: peer.direction,
+      reason,
+      ...(penalty && { penalty }),
+    })
   }
 
   mesh(topic: string, peers: readonly string[]): void {

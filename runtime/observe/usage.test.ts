@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { HOST_FOLDER } from '../../api/host-faults.ts'
-import { measureUsage } from './usage.ts'
+import { createUsageMeter } from './usage.ts'
 
 test.runIf(process.platform === 'linux')("the size of a node's data leaves out the files of faults", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'trellis-usage-'))
@@ -12,5 +12,5 @@ test.runIf(process.platform === 'linux')("the size of a node's data leaves out t
     mkdirSync(join(folder, name))
     writeFileSync(join(folder, name, 'file'), '0123')
   }
-  expect(await measureUsage([process.pid], folder)).toMatchObject({ diskBytes: 4 })
+  expect(await createUsageMeter(() => [process.pid], folder)()).toMatchObject({ diskBytes: 4 })
 })

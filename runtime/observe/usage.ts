@@ -3,15 +3,27 @@ import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { HOST_FOLDER } from '../../api/host-faults.ts'
 import type { NodeUsage } from '../../api/observation.ts'
-import { readProcessUsage } from '../../foundation/process-usage.ts'
+import { CpuWaits, readProcessUsage } from '../../foundation/process-usage.ts'
 
 /** A database has some hundred files. Those beyond this number are not counted. */
 const MAX_FILES = 20_000
 
-/** Returns the usage of the processes with their descendants, and the size of their data; undefined without a process or /proc. */
-export async function measureUsage(pids: readonly number[], dataDir: string): Promise<NodeUsage | undefined> {
-  const used = readProcessUsage(pids)
-  return used && { memoryBytes: used.memoryBytes, cpuMs: used.cpuMs, diskBytes: await bytesBelow(dataDir) }
+/**
+ * Returns a function that measures the usage of the processes with their descendants, and the size of their data. Its result is
+ * undefined without a process or /proc.
+ */
+export function createUsageMeter(
+  pidsOf: () => readonly number[],
+  dataDir: string,
+): () => Promise<NodeUsage | undefined> {
+  const waits = new CpuWaits()
+  return async () => {
+    // This takes longest, so it comes first: the times are then those of the moment of the answer.
+    const diskBytes = await bytesBelow(dataDir)
+    const used = readProcessUsage(pidsOf())
+    const waitMs = waits.read(pidsOf())
+    return used && { ...used, ...(waitMs !== undefined && { waitMs }), diskBytes }
+  }
 }
 
 async function bytesBelow(root: string): Promise<number> {

@@ -130,7 +130,7 @@ export interface TestnetDocument {
         stake?: string
       }
       /**
-       * What the chain of another project's clients guarantees, and therefore what a verdict demands of it (docs/verdict.md). Trellis' own chain refuses it.
+       * What the chain guarantees, and therefore what a verdict demands of it (docs/verdict.md). Trellis' own chain takes only `blockWithin` and `respondsWithin`.
        */
       promises?: {
         /**
@@ -166,13 +166,25 @@ export interface TestnetDocument {
          */
         blockTimes?: 'production' | 'other'
         /**
-         * With `true` a node may lack old blocks, because it deletes them or starts from a snapshot. With `false` a node that no longer serves them fails a run. Default: `false` for exec without `api: beacon`, otherwise `true`.
+         * With `true` a node may lack old blocks, because it deletes them or starts from a snapshot. With `false` a node that no longer serves them fails a run. Default: `true` for cosmos, with `api: beacon`, and where the settings of a client turn on state sync, `prune` or `min-retain-blocks`; otherwise `false`.
          */
         prunes?: boolean
         /**
          * With `true` a transaction may be in two blocks of one chain, because only its execution rejects the second copy. Default: `true` for cometbft and cosmos, otherwise `false`.
          */
         repeatsTransactions?: boolean
+        /**
+         * Longest time that connected, healthy validators with the quorum may need for the next block, during faults and after them. With votes or turns and no leader, it counts once for each validator that is missing. Where blocks come by chance, they get at least 18 times their mean interval. Default: `15s`, or 10 block intervals if that is longer. A duration, from `100ms` to `168h`.
+         */
+        blockWithin?: string
+        /**
+         * Longest time for which a node that no fault touches may give no answer, or stand behind the others. Shorter spells add up within four times this time. Default: `5s`, and for standing behind 5 block intervals if that is longer. A duration, from `100ms` to `168h`.
+         */
+        respondsWithin?: string
+        /**
+         * A regular expression for the last words with which a release halts at the height of an upgrade. Case is ignored, and the words must also name the height. Default: `\b(halt|upgrade)`. At most 200 characters.
+         */
+        haltMessage?: string
       }
       /**
        * Maximum size of a block. geth needs at least 512KiB. Default: `1MiB`. A size, from `1KiB` to `4MiB`.
@@ -1869,6 +1881,10 @@ export interface ExperimentDocument {
          * Time limit for each victim to drop an identity that attacks it. Default: no limit. A duration, from `1s` to `1h`.
          */
         dropWithin?: string
+        /**
+         * Share of the deliveries of blocks between honest nodes that must stay timely. Default: `99%`. A percentage, at most `100%`.
+         */
+        timelyBlocks?: string
       }
       /**
        * Restarts the selected nodes with another build and the same keys and data, to test an upgrade. They return to their own build when the fault ends. Needs `command`, `image` or `args`.
@@ -1938,6 +1954,7 @@ export interface ExperimentDocument {
         | 'producers'
         | 'blockShare'
         | 'transactionRate'
+        | 'transactionsPerBlock'
         | 'medianInclusion'
         | 'p99Inclusion'
         | 'memory'
@@ -1952,11 +1969,11 @@ export interface ExperimentDocument {
        */
       select?: SpecFaultsWhenNodes
       /**
-       * Lowest value that passes, in the unit of the figure. For example `3` or `10s`. At most 32 characters.
+       * Lowest value that passes, in the unit of the figure, or as a multiple of its value before the faults, such as `0.8x`. For example `3` or `10s`. At most 32 characters.
        */
       atLeast?: number | string
       /**
-       * Highest value that passes, in the unit of the figure. For example `3` or `10s`. At most 32 characters.
+       * Highest value that passes, in the unit of the figure, or as a multiple of its value before the faults, such as `1.5x`. For example `3` or `10s`. At most 32 characters.
        */
       atMost?: number | string
       /**

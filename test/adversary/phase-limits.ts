@@ -100,7 +100,10 @@ const usage =
   }
 
 /** `producers` also draws `blockShare`, and limits.ts draws `reorgDepth`. `nodes` draws a limit with a selection. */
-export const phaseLimitDraws: Record<Exclude<Figure, 'blockShare' | 'reorgDepth'> | 'nodes', Draw> = {
+export const phaseLimitDraws: Record<
+  Exclude<Figure, 'blockShare' | 'reorgDepth' | 'transactionsPerBlock'> | 'nodes',
+  Draw
+> = {
   finality: ({ network, chance, record }, { from, to, lagging }) => {
     const during = network.finalizations.filter(({ at }) => at > from && at < to)
     // For a block made before the cut it is unclear whether it was finalized during the cut or only reported then.

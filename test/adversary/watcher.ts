@@ -1,8 +1,7 @@
 // Records the simulated nodes as the runner records real ones: a status of each node in every round, and their event streams,
 // which break when a process ends.
 import type { NodeEvent } from '../../api/observation.ts'
-import { HISTORY_PAGE_BLOCKS, type RunRecord, type Sample, type StatusDigest } from '../../chaos/record.ts'
-import { pageStarts } from '../../chaos/runner/history.ts'
+import { HISTORY_PAGE_BLOCKS, pageStarts, type RunRecord, type Sample, type StatusDigest } from '../../chaos/record.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { Agenda } from './agenda.ts'
 import { commonAncestor, recentOf, type SimulatedBlock } from './ledger.ts'

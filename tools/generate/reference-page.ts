@@ -4,7 +4,7 @@ import { ANY_VALUE } from '../../api/protocols.ts'
 import { experimentStatusSchema, testnetStatusSchema } from '../../api/status.ts'
 import { testnetSchema } from '../../api/testnet.ts'
 import { RANGE } from '../../api/units.ts'
-import { figures } from '../../chaos/experiment/limits.ts'
+import { absoluteFigures, figures } from '../../chaos/experiment/limits.ts'
 import { experimentSchema } from '../../chaos/experiment/schema.ts'
 import { allFaultTypes } from '../../chaos/faults/table.ts'
 import { asCode, type FieldSchema, toDocumentedSchema } from './documented.ts'
@@ -37,6 +37,7 @@ ${allFaultTypes.map(({ kind, tookEffectWhen }) => `| ${kind} | ${tookEffectWhen}
 ### Figures
 
 What an entry of \`spec.limits\` can name. [The verdict](verdict.md#limits) explains how limits are judged.
+A bound such as \`1.5x\` is a multiple of the figure before the faults; ${absoluteFigures.map(asCode).join(' and ')} take none.
 
 | figure | bounds | for example | with \`select\` | meaning |
 |---|---|---|---|---|

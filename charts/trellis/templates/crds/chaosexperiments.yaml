@@ -778,6 +778,14 @@ spec:
                                 message: must be at least 1s
                               - rule: duration(self) <= duration('1h')
                                 message: must be at most 1h
+                          timelyBlocks:
+                            description: "Share of the deliveries of blocks between honest nodes that must stay timely. Default: `99%`. A percentage, at most `100%`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^\d{1,3}(\.\d+)?%$
+                            x-kubernetes-validations:
+                              - rule: double(self.replace('%', '')) <= double('100')
+                                message: must be at most 100%
                         required:
                           - strategy
                         x-kubernetes-validations:
@@ -928,6 +936,7 @@ spec:
                           - producers
                           - blockShare
                           - transactionRate
+                          - transactionsPerBlock
                           - medianInclusion
                           - p99Inclusion
                           - memory
@@ -985,13 +994,13 @@ spec:
                               maxLength: 253
                             x-kubernetes-list-type: atomic
                       atLeast:
-                        description: Lowest value that passes, in the unit of the figure. For example `3` or `10s`. At most 32 characters.
+                        description: Lowest value that passes, in the unit of the figure, or as a multiple of its value before the faults, such as `0.8x`. For example `3` or `10s`. At most 32 characters.
                         minimum: 0
                         maximum: 9007199254740991
                         maxLength: 32
                         x-kubernetes-int-or-string: true
                       atMost:
-                        description: Highest value that passes, in the unit of the figure. For example `3` or `10s`. At most 32 characters.
+                        description: Highest value that passes, in the unit of the figure, or as a multiple of its value before the faults, such as `1.5x`. For example `3` or `10s`. At most 32 characters.
                         minimum: 0
                         maximum: 9007199254740991
                         maxLength: 32
@@ -1012,17 +1021,17 @@ spec:
                       - figure
                       - during
                     x-kubernetes-validations:
-                      - rule: '!has(self.atLeast) || self.figure in ["lag","finalityLag","reorgDepth","blockRate","longestPause","missedSlots","producers","blockShare","transactionRate","medianInclusion","p99Inclusion"]'
-                        message: applies only to lag, finalityLag, reorgDepth, blockRate, longestPause, missedSlots, producers, blockShare, transactionRate, medianInclusion, p99Inclusion
+                      - rule: '!has(self.atLeast) || self.figure in ["lag","finalityLag","reorgDepth","blockRate","longestPause","missedSlots","producers","blockShare","transactionRate","transactionsPerBlock","medianInclusion","p99Inclusion"]'
+                        message: applies only to lag, finalityLag, reorgDepth, blockRate, longestPause, missedSlots, producers, blockShare, transactionRate, transactionsPerBlock, medianInclusion, p99Inclusion
                         fieldPath: .atLeast
-                      - rule: '!has(self.atMost) || self.figure in ["lag","finalityLag","reorgDepth","blockRate","longestPause","missedSlots","blockShare","transactionRate","medianInclusion","p99Inclusion","memory","cpu","disk"]'
-                        message: applies only to lag, finalityLag, reorgDepth, blockRate, longestPause, missedSlots, blockShare, transactionRate, medianInclusion, p99Inclusion, memory, cpu, disk
+                      - rule: '!has(self.atMost) || self.figure in ["lag","finalityLag","reorgDepth","blockRate","longestPause","missedSlots","blockShare","transactionRate","transactionsPerBlock","medianInclusion","p99Inclusion","memory","cpu","disk"]'
+                        message: applies only to lag, finalityLag, reorgDepth, blockRate, longestPause, missedSlots, blockShare, transactionRate, transactionsPerBlock, medianInclusion, p99Inclusion, memory, cpu, disk
                         fieldPath: .atMost
                       - rule: '!has(self.is) || self.figure in ["finality"]'
                         message: applies only to finality
                         fieldPath: .is
-                      - rule: '!has(self.select) || self.figure in ["lag","finalityLag","reorgDepth","blockShare","memory","cpu","disk"]'
-                        message: applies only to lag, finalityLag, reorgDepth, blockShare, memory, cpu, disk
+                      - rule: '!has(self.select) || self.figure in ["lag","finalityLag","reorgDepth","blockShare","transactionsPerBlock","memory","cpu","disk"]'
+                        message: applies only to lag, finalityLag, reorgDepth, blockShare, transactionsPerBlock, memory, cpu, disk
                         fieldPath: .select
                       - rule: has(self.atLeast) || has(self.atMost) || has(self.is)
                         message: "a limit needs a bound: give one of atLeast, atMost, is"

@@ -290,12 +290,37 @@ spec:
                             - production
                             - other
                         prunes:
-                          description: "With `true` a node may lack old blocks, because it deletes them or starts from a snapshot. With `false` a node that no longer serves them fails a run. Default: `false` for exec without `api: beacon`, otherwise `true`."
+                          description: "With `true` a node may lack old blocks, because it deletes them or starts from a snapshot. With `false` a node that no longer serves them fails a run. Default: `true` for cosmos, with `api: beacon`, and where the settings of a client turn on state sync, `prune` or `min-retain-blocks`; otherwise `false`."
                           type: boolean
                         repeatsTransactions:
                           description: "With `true` a transaction may be in two blocks of one chain, because only its execution rejects the second copy. Default: `true` for cometbft and cosmos, otherwise `false`."
                           type: boolean
-                      description: What the chain of another project's clients guarantees, and therefore what a verdict demands of it (docs/verdict.md). Trellis' own chain refuses it.
+                        blockWithin:
+                          description: "Longest time that connected, healthy validators with the quorum may need for the next block, during faults and after them. With votes or turns and no leader, it counts once for each validator that is missing. Where blocks come by chance, they get at least 18 times their mean interval. Default: `15s`, or 10 block intervals if that is longer. A duration, from `100ms` to `168h`."
+                          type: string
+                          maxLength: 32
+                          pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                          x-kubernetes-validations:
+                            - rule: duration(self) >= duration('100ms')
+                              message: must be at least 100ms
+                            - rule: duration(self) <= duration('168h')
+                              message: must be at most 168h
+                        respondsWithin:
+                          description: "Longest time for which a node that no fault touches may give no answer, or stand behind the others. Shorter spells add up within four times this time. Default: `5s`, and for standing behind 5 block intervals if that is longer. A duration, from `100ms` to `168h`."
+                          type: string
+                          maxLength: 32
+                          pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                          x-kubernetes-validations:
+                            - rule: duration(self) >= duration('100ms')
+                              message: must be at least 100ms
+                            - rule: duration(self) <= duration('168h')
+                              message: must be at most 168h
+                        haltMessage:
+                          description: "A regular expression for the last words with which a release halts at the height of an upgrade. Case is ignored, and the words must also name the height. Default: `\\b(halt|upgrade)`. At most 200 characters."
+                          type: string
+                          minLength: 1
+                          maxLength: 200
+                      description: What the chain guarantees, and therefore what a verdict demands of it (docs/verdict.md). Trellis' own chain takes only `blockWithin` and `respondsWithin`.
                     maxBlockBytes:
                       default: 1MiB
                       description: "Maximum size of a block. geth needs at least 512KiB. Default: `1MiB`. A size, from `1KiB` to `4MiB`."
