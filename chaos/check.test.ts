@@ -168,6 +168,9 @@ test.each([
   ['figure: lag, during: a, atMost: 5s', 'spec.limits[0].atMost: expected a number, got "5s"'],
   ['figure: transactionRate, during: a, atLeast: 0.5', 'or a decimal in quotes, got 0.5'],
   ['figure: longestPause, during: a, atLeast: 1m, atMost: 30s', 'because `atLeast` is above `atMost`'],
+  ['figure: reorgDepth, during: a, atMost: 2x', 'atMost: cannot be relative for `reorgDepth`'],
+  ['figure: blockRate, during: a, atLeast: 0x', 'the factor must be above 0'],
+  ['figure: blockRate, during: a, atLeast: 2x, atMost: 1.5x', 'because `atLeast` is above `atMost`'],
   ['figure: blockRate, during: a, select: {groups: [miner]}, atLeast: 5%', 'is a figure of the whole chain'],
   ['figure: lag, during: a, atMost: 1}, {figure: lag, during: a, atMost: 2', '`spec.limits[0]` already limits it'],
   [

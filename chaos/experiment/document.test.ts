@@ -50,6 +50,14 @@ function problemsOf(text: string): string[] {
   return []
 }
 
+test('a bound may be a multiple of the figure before the faults', () => {
+  const limits = '  limits: [{ figure: transactionsPerBlock, during: faults, atLeast: 0.8x, atMost: 20 }]'
+  const [run] = runsOf(experiment('{ field: limits.transactionsPerBlock.atMost, values: [1.5x] }', limits))
+  expect(resolveExperiment(run!.experiment).limits).toEqual([
+    { figure: 'transactionsPerBlock', during: 'faults', atLeastTimes: 0.8, atMostTimes: 1.5 },
+  ])
+})
+
 test('the bounds of a limit are read in the unit of its figure', () => {
   const limits = `  limits:
     - { figure: cpu, during: faults, atMost: 150% }

@@ -40,6 +40,12 @@ const peersSchema = withData(
     z.object({ peer_id: z.string(), last_seen_p2p_address: z.string(), direction: z.enum(['inbound', 'outbound']) }),
   ),
 )
+/** The specification names the status of an error `code`; servers built on Fastify name it `statusCode`. */
+const headerOrNoneSchema = z.union([
+  headerSchema,
+  z.object({ code: z.literal(404) }),
+  z.object({ statusCode: z.literal(404) }),
+])
 type BeaconHeader = z.infer<typeof headerSchema>['data']
 
 interface BeaconFacts extends BeaconChain {
@@ -132,7 +138,9 @@ export function beaconApi({ config, peerAt }: BeaconApiParts): ChainApi {
       return blocks.reverse()
     },
     async reread({ hash, height }) {
-      const { root, header } = (await ask(headerSchema, `v1/beacon/headers/${known.get(hash)!.slot}`)).data
+      const answer = await ask(headerOrNoneSchema, `v1/beacon/headers/${known.get(hash)!.slot}`)
+      if (!('data' in answer)) return undefined
+      const { root, header } = answer.data
       const { slot, proposer_index: proposer, parent_root } = header.message
       return shown({ hash: root, parent: height === 1 ? genesisHash : parent_root, height, slot, proposer })
     },

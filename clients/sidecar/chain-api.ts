@@ -57,10 +57,10 @@ export interface ChainApi {
   readonly hasOwnNotation?: true
   /** Where this takes many requests, it calls `onAnswer` after each. */
   head(onAnswer?: () => void): Promise<ClientHead>
-  /** Blocks of the main chain, lowest first, without those that the client has pruned or does not have yet. */
+  /** Blocks of the main chain, lowest first, without those that the client has pruned or does not have yet. It may give only the first ones. */
   blocks(from: number, to: number): Promise<readonly ClientBlock[]>
-  /** Where `blocks` answers from memory: asks the client what it now has in the place of this block. */
-  reread?(block: ClientBlock): Promise<ClientBlock>
+  /** Where `blocks` answers from memory: asks the client what it now has in the place of this block; undefined when it has none. */
+  reread?(block: ClientBlock): Promise<ClientBlock | undefined>
   /** Ids of the transactions of a block. Where reorgs occur, also of a reverted block. */
   transactions(block: Pick<ClientBlock, 'hash' | 'height'>): Promise<readonly string[]>
   /** The validators of the newest block that was read; absent where the client does not say. */

@@ -9,6 +9,7 @@ import type { ClientClock } from './client-clock.ts'
 import type { ClientWatch } from './client-watch.ts'
 import type { EndpointPorts } from './ports.ts'
 import type { ClientProblem } from './problem.ts'
+import { servedBlocks } from './served-blocks.ts'
 import { explainSilence, type Listener } from './silence.ts'
 
 export interface ClientViewParts {
@@ -127,9 +128,7 @@ export class ClientView implements NodeReader {
   async blocks(from: number, limit: number): Promise<BlockView[]> {
     const { api, watch } = this.#parts
     const to = Math.min(from + limit - 1, watch.head?.height ?? 0)
-    const blocks = await api.blocks(from, to)
-    const served = await Promise.allSettled(blocks.map(block => api.reread?.(block) ?? block))
-    return served.flatMap(answer => (answer.status === 'fulfilled' ? [this.#viewOf(answer.value)] : []))
+    return (await servedBlocks(api, from, to)).map(block => this.#viewOf(block))
   }
 
   /** Finds a block. By hash it finds only the latest ones. */

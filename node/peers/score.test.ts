@@ -32,6 +32,14 @@ describe('scores', () => {
     expect(scores.blocked('p', HALF_LIFE_MS + 1)).toBeNull()
   })
 
+  test('a peer has a penalty for as long as it is refused', () => {
+    const scores = new PeerScores()
+    const offences = ['sync-no-answer', 'rejected-block', 'wrong-network']
+    for (const offence of offences) scores.offend(offence, offence, 0)
+    expect(offences.map(peer => scores.penalty(peer, 0))).toEqual([undefined, 'score', 'ban'])
+    expect(scores.penalty('rejected-block', HALF_LIFE_MS + 1)).toBeUndefined()
+  })
+
   test('a lesser offence does not shorten a ban', () => {
     const scores = new PeerScores()
     scores.offend('p', 'wrong-network', 0)

@@ -98,6 +98,7 @@ describe.skipIf(!canRun)('two validators of CometBFT', () => {
       async path => (await fetch(`${sidecarUrl(cli, 'a-0')}/${path}`)).status,
     )
     expect(await Promise.all(answers)).toEqual([503, 200, 200])
+    expect(await (await fetch(`${sidecarUrl(cli, 'a-0')}/status`)).json()).toMatchObject({ hasCrashed: true })
   })
 
   test('leave no process after `down`', async () => {
