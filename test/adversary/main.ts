@@ -1,22 +1,10 @@
 // `npm run adversary`: judges simulated runs on all processors and prints where the verdict is wrong.
-import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
-import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
-import { isMainThread, parentPort, Worker } from 'node:worker_threads'
-import { type ChainKind, chainKinds } from './chains.ts'
+import { chainKinds } from './chains.ts'
+import { runSeeds } from './parallel.ts'
 import { TrialCounts } from './tally.ts'
-import { caseOf, kindOf, type Trial, type TrialKind, trial, trialKinds } from './trial.ts'
-
-/** Seeds in one job of a worker. */
-const SLICE = 200
-
-interface Slice {
-  readonly from: number
-  readonly to: number
-  readonly only: TrialKind | undefined
-  readonly chain: ChainKind | undefined
-}
+import { caseOf, trialKinds } from './trial.ts'
 
 const USAGE = `usage: npm run adversary -- [--seeds COUNT] [--from SEED] [--only KIND] [--chain CHAIN] [--record FILE]
 kinds: ${trialKinds.join(', ')}
@@ -47,37 +35,9 @@ async function main(): Promise<number> {
     return 0
   }
   const tally = new TrialCounts()
-  let next = from
-  const slice = (): Slice | undefined => {
-    if (next >= from + count) return undefined
-    const begin = next
-    next = Math.min(begin + SLICE, from + count)
-    return { from: begin, to: next, only, chain }
-  }
-  await Promise.all(Array.from({ length: availableParallelism() }, () => work(slice, tally)))
+  await runSeeds({ from, count, only, chain }, trial => tally.add(trial))
   console.log(tally.lines().join('\n'))
   return tally.disagreements > 0 ? 1 : 0
 }
 
-/** Gives a worker jobs until none are left. */
-async function work(next: () => Slice | undefined, tally: TrialCounts): Promise<void> {
-  // Simulated runs make many objects that live as long as a run.
-  const worker = new Worker(new URL(import.meta.url), { resourceLimits: { maxYoungGenerationSizeMb: 64 } })
-  try {
-    for (let slice = next(); slice; slice = next()) {
-      worker.postMessage(slice)
-      const [trials] = (await once(worker, 'message')) as [Trial[]]
-      for (const trial of trials) tally.add(trial)
-    }
-  } finally {
-    await worker.terminate()
-  }
-}
-
-if (isMainThread) process.exitCode = await main()
-else
-  parentPort!.on('message', ({ from, to, only, chain }: Slice) => {
-    const trials: Trial[] = []
-    for (let seed = from; seed < to; seed++) trials.push(trial(seed, only ?? kindOf(seed), chain))
-    parentPort!.postMessage(trials)
-  })
+process.exitCode = await main()

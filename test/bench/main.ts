@@ -1,5 +1,5 @@
 // `npm run bench -- [--long] NAME...`: runs benchmarks and prints their tables. A table that a page shows is replaced there.
-// `clients`, its part `cosmos`, `time-lapse`, `mutants` and `explore` also take `--only REGEX` and `--trials N`, and `versus`, `validators` and `attacks` take `--only REGEX`. A selection
+// `clients`, its part `cosmos`, `time-lapse`, `mutants`, `verdicts` and `explore` also take `--only REGEX` and `--trials N`, and `versus`, `validators` and `attacks` take `--only REGEX`. A selection
 // of rows is only printed, and so is everything with `--dry-run`.
 
 import { loadavg } from 'node:os'
@@ -21,6 +21,7 @@ import { pageBench } from './page.ts'
 import { record, table } from './report.ts'
 import type { Bench } from './row.ts'
 import { simulation } from './simulation.ts'
+import { verdicts } from './verdicts/index.ts'
 import { versus } from './versus/index.ts'
 import { worlds } from './worlds.ts'
 
@@ -40,6 +41,7 @@ const benches: Readonly<Record<string, Bench>> = {
   'chaos-cluster': chaosCluster,
   attacks,
   mutants,
+  verdicts,
   explore,
 }
 

@@ -18,6 +18,7 @@ interface BenchRun {
 const pages = [
   'docs/benchmarks.md',
   'docs/attacks.md',
+  'docs/verdict.md',
   'docs/clients.md',
   'docs/machine-faults.md',
   'docs/time-lapse.md',

@@ -22,7 +22,7 @@ export interface Row {
 export interface BenchOptions {
   /** The whole measurement instead of the version of a few minutes. */
   readonly long: boolean
-  /** For `clients`, `mutants` and `explore`: the rows to measure, by their names up to a colon. For `versus`: its parts. */
+  /** For `clients`, `mutants` and `explore`: the rows to measure, by their names up to a colon. For `versus` and `verdicts`: its parts. */
   readonly only: RegExp
   /** For `clients`: how often to measure each, for `mutants` each sound chain and for `explore` each bug, instead of the usual number. */
   readonly trials?: number | undefined

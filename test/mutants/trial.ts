@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { parse } from 'yaml'
 import type { ChainPromises } from '../../api/promises.ts'
 import type { Verdict } from '../../api/verdict.ts'
-import { commandLine, realNodes } from '../local/command-line.ts'
+import { cacheFolder } from '../../foundation/cache-folder.ts'
+import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'
 import { EFFECT_MARK, type Style } from './planting.ts'
 
 /** The times of a library's experiment are divided so that its faults end after this many seconds. */
@@ -56,18 +57,21 @@ export async function runTrial(trial: Trial): Promise<TrialOutcome> {
     const logs = globSync(join(cli.home, '**/*.log*'))
     return {
       verdict: JSON.parse(cli.read('verdict.json')),
-      // The words of a client can contain paths.
-      record: cli
-        .read('run.json')
-        .replaceAll(cli.home, '/state')
-        .replaceAll(process.execPath, 'node')
-        .replaceAll(join(import.meta.dirname, '../..'), '/trellis'),
+      record: withoutLocalPaths(cli.read('run.json'), cli),
       tookEffect: logs.some(log => readFileSync(log, 'utf8').includes(EFFECT_MARK)),
     }
   } finally {
     await cli.remove()
   }
 }
+
+/** Replaces the paths of this machine in a recorded run, where the words of a client can contain them. */
+export const withoutLocalPaths = (record: string, { home }: CommandLine): string =>
+  record
+    .replaceAll(home, '/state')
+    .replaceAll(process.execPath, 'node')
+    .replaceAll(cacheFolder(), '/cache')
+    .replaceAll(join(import.meta.dirname, '../..'), '/trellis')
 
 /** Returns the Testnet `mutant`, which produces no block before `startFile` exists. */
 export function testnetOf(

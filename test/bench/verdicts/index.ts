@@ -1,0 +1,37 @@
+// How often the verdict is right. `--only` selects the parts `quiet`, `busy`, `planted`, `adversary` and `overhead`. `--trials` is the
+// number of live runs in each half, of seeds, or of timed runs of each build. live.ts describes the variables of the live runs.
+import { runSeeds } from '../../adversary/parallel.ts'
+import { disagrees } from '../../adversary/trial.ts'
+import type { Bench, Row } from '../row.ts'
+import { soundClients } from './live.ts'
+import { overhead } from './overhead.ts'
+import { plantedBugs } from './planted.ts'
+
+const adversary: Bench = async ({ trials: count = 100_000, say }) => {
+  const wrong = { passed: 0, failed: 0, inconclusive: 0 }
+  await runSeeds({ from: 1, count }, trial => {
+    if (!disagrees(trial)) return
+    wrong[trial.result]++
+    say(`seed ${trial.seed}: ${trial.result}, but ${trial.allowed.join(' or ')}: ${trial.reason}`)
+  })
+  const note = `${count.toLocaleString('en')} seeds`
+  return [
+    { name: 'the adversary: wrong passes', note, value: wrong.passed, unit: 'runs', aim: '0' },
+    { name: 'the adversary: wrong failures', note, value: wrong.failed, unit: 'runs', aim: '0' },
+    { name: 'the adversary: wrongly inconclusive', note, value: wrong.inconclusive, unit: 'runs' },
+  ]
+}
+
+const parts: Readonly<Record<string, Bench>> = {
+  quiet: soundClients('quiet'),
+  busy: soundClients('busy'),
+  planted: plantedBugs,
+  adversary,
+  overhead,
+}
+
+export const verdicts: Bench = async options => {
+  const rows: Row[] = []
+  for (const [name, part] of Object.entries(parts)) if (options.only.test(name)) rows.push(...(await part(options)))
+  return rows
+}

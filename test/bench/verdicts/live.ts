@@ -1,0 +1,145 @@
+// Live runs of sound real clients, each on a new testnet, on a quiet machine or while all cores are kept busy. Needs Linux.
+//   RECORDS=FOLDER  keeps each run there: NAME.json.gz, NAME.outcome.json and NAME.logs. A run with an outcome is not run again,
+//                   and the table judges all records of the folder with the judge of this checkout.
+//   JOBS=N          runs so many testnets at a time.
+//   BURN=idle       says that other work loads the machine, so that the burners only use the time that it leaves.
+import { copyFileSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { gunzipSync, gzipSync } from 'node:zlib'
+import type { Verdict } from '../../../api/verdict.ts'
+import { parseRunRecord } from '../../../chaos/record.ts'
+import { judge } from '../../../chaos/verdict/judge.ts'
+import { type CommandLine, commandLine, realNodes } from '../../local/command-line.ts'
+import { temporaryRoot } from '../../local/testnet-folder.ts'
+import { withoutLocalPaths } from '../../mutants/trial.ts'
+import { commit } from '../machine.ts'
+import type { Bench, BenchOptions, Row } from '../row.ts'
+import { type CpuUse, measureCpuUse, startBurners } from './busy.ts'
+import { runUntil, untilInterrupted, upUntil } from './commands.ts'
+import { type CountedAs, countsOf } from './counts.ts'
+import { ownFailures } from './own-failures.ts'
+import { type Half, libraryFile, type ScheduledRun, scheduleOf } from './schedule.ts'
+
+const RUN_LIMIT_MS = 10 * 60_000
+/** Between the first runs of two jobs, because the start of a testnet takes the most CPU time. */
+const STAGGER_MS = 5_000
+const defaultJobs = { quiet: 3, busy: 6 }
+
+/** What is kept of a run beside its record. */
+interface LiveOutcome extends Pick<ScheduledRun, 'client' | 'experiment'>, CpuUse {
+  readonly commit: string
+  readonly seconds: number
+  /** As the command gave it. */
+  readonly verdict?: Verdict
+  /** Why there is no verdict. */
+  readonly error?: string
+}
+
+export const soundClients =
+  (half: Half): Bench =>
+  options =>
+    untilInterrupted(async stop => {
+      const { root, remove } = temporaryRoot()
+      const folder = process.env.RECORDS ?? root
+      try {
+        mkdirSync(folder, { recursive: true })
+        await runMissing(half, folder, options, stop)
+        return stop.aborted ? [] : rowsOf(half, folder, options)
+      } finally {
+        remove()
+      }
+    })
+
+async function runMissing(half: Half, folder: string, { trials = 100, say }: BenchOptions, stop: AbortSignal) {
+  const { JOBS = `${defaultJobs[half]}`, BURN } = process.env
+  if (!/^[1-9]\d*$/.test(JOBS)) throw new Error(`JOBS: expected a whole number from 1, not ${JOBS}`)
+  if (BURN !== undefined && BURN !== 'idle') throw new Error(`BURN: expected idle, not ${BURN}`)
+  const schedule = await scheduleOf(half, trials, say)
+  const queue = schedule.values()
+  const isKept = ({ number }: ScheduledRun) => globSync(`*.${number}.${half}.outcome.json`, { cwd: folder }).length > 0
+  if (schedule.every(isKept)) return
+  const testedCommit = commit()
+  const work = async (job: number): Promise<void> => {
+    await delay(job * STAGGER_MS, undefined, { signal: stop }).catch(() => {})
+    for (const run of queue) {
+      if (stop.aborted) return
+      if (isKept(run)) continue
+      const name = `${run.client}.${run.experiment}.${run.number}.${half}`
+      const outcome = await runLive(run, join(folder, name), testedCommit, stop)
+      if (outcome) say(`${name}, ${progressOf(outcome)}`)
+    }
+  }
+  const stopBurners = half === 'busy' ? startBurners(BURN === 'idle') : undefined
+  // One job that throws must not end the process while the testnets of the others run.
+  const jobs = await Promise.allSettled(Array.from({ length: Number(JOBS) }, (_, job) => work(job)))
+  await stopBurners?.()
+  for (const job of jobs) if (job.status === 'rejected') throw job.reason
+}
+
+function progressOf({ seconds, utilization, verdict, error }: LiveOutcome): string {
+  const said = verdict ? `${verdict.result}: ${verdict.reason}` : `no verdict: ${error!.replaceAll('\n', ' ')}`
+  return `${Math.round(seconds)} s, CPU ${Math.round(100 * utilization)} %: ${said}`
+}
+
+/** Makes the run, and keeps it in files whose paths begin with `stem`. A run that `stop` has interrupted is not kept. */
+async function runLive(run: ScheduledRun, stem: string, commit: string, stop: AbortSignal) {
+  const cli = commandLine(realNodes)
+  try {
+    const began = performance.now()
+    const cpuUse = measureCpuUse()
+    const ending = await verdictOf(cli, run, AbortSignal.any([stop, AbortSignal.timeout(RUN_LIMIT_MS)])).then(
+      verdict => ({ verdict }),
+      (error: unknown) => ({ error: String(error) }),
+    )
+    if (stop.aborted) return undefined
+    const seconds = (performance.now() - began) / 1_000
+    const { client, experiment } = run
+    const outcome: LiveOutcome = { client, experiment, commit, seconds, ...cpuUse(), ...ending }
+    if (existsSync(join(cli.folder, 'run.json')))
+      writeFileSync(
+        `${stem}.json.gz`,
+        gzipSync(JSON.stringify(JSON.parse(withoutLocalPaths(cli.read('run.json'), cli)))),
+      )
+    // Also of a run that passed, because a later judge may fail it.
+    copyLogs(join(cli.home, run.testnetName), `${stem}.logs`)
+    writeFileSync(`${stem}.outcome.json`, JSON.stringify(outcome, null, 2))
+    return outcome
+  } finally {
+    await cli.remove()
+  }
+}
+
+/** @throws Error with the output of the command when there is no verdict */
+async function verdictOf(cli: CommandLine, run: ScheduledRun, stop: AbortSignal): Promise<Verdict> {
+  await upUntil(cli, run.testnet, stop)
+  const args = ['chaos', 'run', libraryFile(run.experiment), '--on', run.testnetName, '--record', 'run.json']
+  const { stdout, stderr } = await runUntil(cli, [...args, '-o', 'json'], stop)
+  if (stdout === '') throw new Error(`trellis chaos run printed no verdict:\n${stderr}`)
+  return JSON.parse(stdout)
+}
+
+function copyLogs(testnetFolder: string, target: string): void {
+  mkdirSync(target, { recursive: true })
+  // Databases deeper in the folder have files with such names too.
+  for (const log of globSync(['*.log*', 'nodes/*/*.log*'], { cwd: testnetFolder }))
+    copyFileSync(join(testnetFolder, log), join(target, log.replace('nodes/', '').replaceAll('/', '.')))
+}
+
+function rowsOf(half: Half, folder: string, { say }: BenchOptions): Row[] {
+  const files = globSync(`*.${half}.outcome.json`, { cwd: folder }).sort()
+  const results = files.map((file): CountedAs => {
+    const name = file.replace('.outcome.json', '')
+    const { client, experiment, verdict }: LiveOutcome = JSON.parse(readFileSync(join(folder, file), 'utf8'))
+    if (!verdict) return 'without a verdict'
+    const text = gunzipSync(readFileSync(join(folder, `${name}.json.gz`))).toString('utf8')
+    const { result, reason } = judge(parseRunRecord(text))
+    const own = ownFailures.find(
+      each =>
+        result === 'failed' && each.client === client && each.experiment === experiment && each.reason.test(reason),
+    )
+    if (result !== 'passed') say(`${name}, judged again: ${result}: ${own?.what ?? reason}`)
+    return own ? "the client's own failures" : result
+  })
+  return countsOf(`sound real clients, ${half} machine`, results, ["the client's own failures", 'without a verdict'])
+}

@@ -1,0 +1,12 @@
+// Runs in which a real client really fails. Add one only after the logs of its nodes have shown what happened.
+
+interface OwnFailure {
+  readonly client: string
+  readonly experiment: string
+  /** Words of the verdict's reason, so that another failure of the same run still counts against the judge. */
+  readonly reason: RegExp
+  /** What the logs show. */
+  readonly what: string
+}
+
+export const ownFailures: readonly OwnFailure[] = []

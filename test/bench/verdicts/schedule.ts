@@ -1,0 +1,124 @@
+// Which client runs which experiment of the library, and in which order.
+import { writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { API_VERSION } from '../../../api/metadata.ts'
+import { Chance } from '../../../foundation/chance.ts'
+import { packageFolder } from '../../../foundation/package-folder.ts'
+import { shuffled } from '../../../foundation/random.ts'
+import { filesInFolder, readExperimentFile, readTestnetFile } from '../../../sdk/documents.ts'
+import { UnfitError } from '../../../sdk/errors.ts'
+import { planRuns } from '../../../sdk/experiment-plan.ts'
+import { debianClient } from '../../clients/debian.ts'
+import { hasClient } from '../../clients/testnet.ts'
+import { temporaryRoot } from '../../local/testnet-folder.ts'
+
+export type Half = 'quiet' | 'busy'
+
+interface SoundClient {
+  readonly program: 'cometbft' | 'cosmos' | 'btcd' | 'geth' | Parameters<typeof debianClient>[0]
+  /** Its runs among a hundred. Clients that need less CPU time get more. */
+  readonly share: number
+  readonly nodes: number
+  readonly chain?: object
+  readonly settings?: object
+}
+
+const blockInterval = '1s'
+const soundClients: Readonly<Record<string, SoundClient>> = {
+  cometbft: {
+    program: 'cometbft',
+    share: 19,
+    nodes: 4,
+    chain: { protocol: 'cometbft', blockInterval },
+    settings: { args: ['--proxy_app', 'persistent_kvstore'] },
+  },
+  cosmos: { program: 'cosmos', share: 14, nodes: 4, chain: { protocol: 'cosmos', blockInterval } },
+  btcd: { program: 'btcd', share: 18, nodes: 4, chain: { protocol: 'bitcoin', blockInterval } },
+  litecoin: { program: 'bitcoind', share: 17, nodes: 4, chain: { blockInterval } },
+  monero: { program: 'monero', share: 8, nodes: 3 },
+  etcd: { program: 'etcd', share: 16, nodes: 3 },
+  geth: { program: 'geth', share: 8, nodes: 4, chain: { execution: 'geth', blockInterval } },
+}
+
+export interface ScheduledRun {
+  readonly client: string
+  readonly experiment: string
+  /** Its place in its half, from 1. */
+  readonly number: number
+  readonly half: Half
+  /** The Testnet, as JSON. */
+  readonly testnet: string
+  readonly testnetName: string
+}
+
+export const libraryFile = (experiment: string): string => join(packageFolder(), 'examples/chaos', `${experiment}.yaml`)
+
+/**
+ * Returns the first runs of a half. The order is always the same: the client that is furthest behind its share runs the
+ * experiment that it has run least, and of those the one that all have run least. @throws Error when a client is not installed
+ */
+export async function scheduleOf(wanted: Half, count: number, say: (line: string) => void): Promise<ScheduledRun[]> {
+  const names = filesInFolder(join(packageFolder(), 'examples/chaos'))!.map(file => basename(file, '.yaml'))
+  const library = shuffled(names, new Chance('verdicts').rng)
+  const clients = []
+  for (const [name, client] of Object.entries(soundClients)) {
+    const spec = await specOf(client, say)
+    const fitting = fittingExperiments(library, testnetText(name, spec))
+    say(`${name} fits ${fitting.toSorted().join(', ')}`)
+    clients.push({ name, share: client.share, spec, fitting })
+  }
+  const runs: ScheduledRun[] = []
+  const times = (client?: string, experiment?: string): number =>
+    runs.filter(run => run.client === (client ?? run.client) && run.experiment === (experiment ?? run.experiment))
+      .length
+  for (let number = 1; number <= count; number++) {
+    const { name, spec, fitting } = clients.toSorted((a, b) => times(a.name) / a.share - times(b.name) / b.share)[0]!
+    for (const half of ['quiet', 'busy'] as const) {
+      const [experiment] = fitting.toSorted(
+        (a, b) => times(name, a) - times(name, b) || times(undefined, a) - times(undefined, b),
+      )
+      // The name is the seed of the testnet, so each run has other keys.
+      const testnetName = `${name}-${half}-${number}`
+      const testnet = testnetText(testnetName, spec)
+      runs.push({ client: name, experiment: experiment!, number, half, testnet, testnetName })
+    }
+  }
+  return runs.filter(({ half }) => half === wanted)
+}
+
+async function specOf({ program, nodes, chain, settings }: SoundClient, say: (line: string) => void): Promise<object> {
+  const specWith = (client?: object) => ({
+    chain,
+    groups: [{ name: 'validator', role: 'validator', count: nodes, client }],
+  })
+  if (program === 'bitcoind' || program === 'etcd' || program === 'monero') {
+    const found = await debianClient(program, say)
+    if ('missing' in found) throw new Error(found.missing)
+    return specWith(found.client)
+  }
+  if (!(await hasClient(program))) throw new Error(`${program} is not installed`)
+  return specWith(settings)
+}
+
+const testnetText = (name: string, spec: object): string =>
+  JSON.stringify({ apiVersion: API_VERSION, kind: 'Testnet', metadata: { name }, spec })
+
+/** Returns those that `trellis chaos run` would accept, without starting a node. */
+function fittingExperiments(library: readonly string[], text: string): string[] {
+  const { root, remove } = temporaryRoot()
+  try {
+    const file = join(root, 'testnet.yaml')
+    writeFileSync(file, text)
+    const { testnet } = readTestnetFile(file, undefined)
+    return library.filter(experiment => {
+      try {
+        return planRuns(readExperimentFile(libraryFile(experiment)).parsed, { testnet, world: 'local' }, Date.now())
+      } catch (error) {
+        if (error instanceof UnfitError) return false
+        throw error
+      }
+    })
+  } finally {
+    remove()
+  }
+}
