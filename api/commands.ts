@@ -64,3 +64,6 @@ export const commandRunSchema = z.object({
   output: z.string().max(MAX_OUTPUT_CHARS),
 })
 export type CommandRun = z.infer<typeof commandRunSchema>
+
+/** As in `git bisect run`, the exit code 125 of a check means "cannot tell". A shell gives 126 and 127 for what it cannot start, and more for signals. */
+export const CANNOT_TELL = 125

@@ -11,6 +11,9 @@ export const UNSEEN = 'unseen'
 /** The sender in events of a client, which does not say which peer sent a block. */
 export const UNKNOWN_SENDER = 'unknown'
 
+/** How a node measures `lagMs`: a timer fires every `tickMs`, and a status shows the latest one of the last `shownMs`. */
+export const lateness = { tickMs: 500, shownMs: 5_000 } as const
+
 export interface BlockRef {
   /** As the client writes it; 64 lowercase hex digits on Trellis' own chain. */
   readonly hash: string

@@ -1,50 +1,64 @@
 // The verdict on a recorded run.
 
+/** In the order of the report. */
 export const findingIds = [
-  'effect',
-  'conditions',
-  'reconnected',
-  'mesh',
-  'one-head',
-  'apart',
-  'end',
-  'reorg-depth',
-  'finality',
-  'finality-kept',
-  'durability',
-  'history',
+  'fork',
   'state',
   'signing',
-  'twins',
-  'validators',
+  'durability',
+  'history',
+  'transactions',
+  'crash',
+  'halt',
   'responsive',
-  'bans',
-  'during',
-  'canaries',
-  'blocks',
-  'baseline',
-  'victims',
-  'honest-delivery',
-  'recognised',
-  'attacked-join',
-  'double-signing',
-  'attack-cost',
+  'healed',
+  'finalizing',
+  'validators',
+  'pace',
+  'attack',
+  'limits',
+  'conditions',
+  'effect',
 ] as const
 export type FindingId = (typeof findingIds)[number]
+
+/** `limits` has the user's own limits and checks, and `validity` says whether the run was a valid test. */
+export type FindingGroup = 'safety' | 'durability' | 'liveness' | 'limits' | 'validity'
+
+/**
+ * Why a finding fails. `proof`: the answers of the nodes contradict each other or their past, or a process crashed. `promise`: a limit
+ * of the experiment or of the chain was not kept. `comparison`: a statistical test shows that the chain is worse than before the faults.
+ */
+export type Ground = 'proof' | 'promise' | 'comparison'
+
+/** Why a finding is unknown (docs/verdict.md). */
+export type Doubt =
+  | 'late-machine'
+  | 'too-short'
+  | 'missing-data'
+  | 'no-effect'
+  | 'no-steady-state'
+  | 'failed-command'
+  | 'changed-testnet'
+  | 'aborted'
+  | 'internal-error'
+
+export type Cause = Ground | Doubt
 
 export interface Finding {
   /** `own-1`, `own-2`... for the checks that a user of the library added; `step-NAME` and `check-NAME` for commands. */
   readonly id: FindingId | `own-${number}` | `${'step' | 'check'}-${string}`
+  readonly group: FindingGroup
   readonly title: string
   /** What was measured, for people. */
   readonly value: string
   /** The limit, for people. */
   readonly limit: string
-  /** null when it was not measured; `value` says why. */
+  /** false fails the run. null means unknown, and makes a run inconclusive that has not failed. */
   readonly passed: boolean | null
-  /** An unmeasured finding that is needed makes the run inconclusive. */
-  readonly needed: boolean
-  /** The figures behind `value`, in the unit their name ends with. */
+  /** Absent when it has passed. */
+  readonly cause?: Cause
+  /** The figures behind `value`, in the unit their name ends with. They are only displayed. */
   readonly figures: Readonly<Record<string, number>>
   /** At most MAX_EVIDENCE lines: the observations that decided. */
   readonly evidence: readonly string[]
@@ -52,7 +66,20 @@ export interface Finding {
   readonly output?: string
 }
 
+/** Something that the judge noticed, and that decides nothing. */
+export interface Remark {
+  /** The check that made it, which may have no finding in this run. */
+  readonly id: Finding['id']
+  readonly text: string
+  /** The text says why a part of that check is not possible with these clients. */
+  readonly isUnmeasured: boolean
+}
+
 export const MAX_EVIDENCE = 16
+/** The `value` of a finding that has not passed names so many reasons. Its `evidence` has the others. */
+export const MAX_REASONS = 3
+/** The most lines in `Verdict.processes`. The record has the others. */
+export const MAX_PROCESS_LINES = 64
 
 /** Figures of one phase of the run. */
 export interface PhaseFigures {
@@ -112,6 +139,8 @@ export interface Verdict {
   readonly testnet: string
   readonly result: Result
   readonly reason: string
+  /** The finding that decided, and why; absent when the run has passed. */
+  readonly cause?: { readonly finding: Finding['id']; readonly kind: Cause } | undefined
   /** What made the faults on links: rules of the kernel, the nodes themselves, below encryption, or the simulator. */
   readonly fidelity: 'kernel' | 'userspace' | 'simulated'
   /** How many times as fast as true time the nodes ran. All times of the verdict are those of the chain. */
@@ -124,6 +153,7 @@ export interface Verdict {
   /** The figures before, during and after the faults. */
   readonly phases: readonly PhaseFigures[]
   readonly findings: readonly Finding[]
+  readonly remarks: readonly Remark[]
 }
 
 /** The runs of a matrix or of a folder, for comparison. */

@@ -67,8 +67,8 @@ export function contradictionOf(measured: MeasuredInterval, declaredMs: number):
   if (!isFarFrom(measured, declaredMs) || waits < LEAST_WAITS) return undefined
   const due = (blocks * meanMs) / declaredMs
   const isCertain =
-    blocks < poissonFloor(due, BY_CHANCE) ||
-    blocks > poissonCeiling(due, BY_CHANCE) ||
+    poissonAtMost(blocks, due) < BY_CHANCE ||
+    poissonAtLeast(blocks, due) < BY_CHANCE ||
     (!mayBeLottery && Math.abs(Math.log(meanMs / declaredMs)) > CERTAIN_ERRORS * error)
   if (!isCertain) return undefined
   return `spec.chain.blockInterval is ${span(declaredMs)}, but the chain made a block every ${span(meanMs)} (${blocks} blocks in ${span(blocks * meanMs)}): write \`blockInterval: ${Math.round(Number(meanMs.toPrecision(2)))}ms\`, or leave it out and Trellis measures it`
@@ -86,3 +86,13 @@ export const longestMeasuredMs = ({
   blockIntervalError = 0,
 }: Pick<TestnetFacts, 'blockIntervalMs' | 'blockIntervalError'>): number =>
   blockIntervalMs * Math.exp(3 * blockIntervalError)
+
+/** Some node reports some block sooner than this, also on a busy machine. */
+const OLD_TIME_MS = 4_000
+
+/** Returns the age of the youngest block that a node reported, by the time in its header, if that is too old for a new block. */
+export function blockTimeLagMs({ events, testnet }: RunRecord): number | undefined {
+  const ages = events.flatMap(({ event }) => (event.kind === 'block' ? event.delayMs : []))
+  const least = ages.reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY)
+  return ages.length >= LEAST_WAITS && least >= Math.max(OLD_TIME_MS, testnet.blockIntervalMs) ? least : undefined
+}

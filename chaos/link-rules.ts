@@ -92,3 +92,7 @@ export function rowsOf(
   }
   return rows
 }
+
+/** Returns the targets of a fault, without the rest of the network from which it isolates some nodes. That is its last side. */
+export const aimedAt = ({ traits, targets, sides }: CompiledFault): readonly string[] =>
+  traits.isolates && sides ? sides.slice(0, -1).flat() : targets

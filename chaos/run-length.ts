@@ -10,7 +10,8 @@ export const MAX_FAULT_MS = 24 * 3_600_000
 /** The record of a run holds so many samples. */
 export const MAX_SAMPLES = 200_000
 
-const OBSERVE_BLOCKS = 10
+/** Block intervals that show the pace of a chain: few where blocks come regularly, and more where they come by chance. */
+const BASELINE_BLOCKS = { regular: 4, byChance: 8 }
 const MIN_OBSERVE_MS = 5_000
 const MIN_WAIT_MS = 60_000
 /** A height that a fault waits for may come later than the nominal block rate predicts, by this factor. */
@@ -18,13 +19,10 @@ const LATE_HEIGHT_FACTOR = 2
 /** Checkpoint intervals in which a healthy chain almost certainly finalizes a new block, despite forks. */
 const CERTAIN_CHECKPOINTS = 8
 
-/** Block intervals after which it is known which validators make blocks: four equal ones have then all made one, almost surely. */
-export const PROVING_BLOCKS = 36
-/** ... and after which a healthy network has made up for bad luck. */
-const DOUBTFUL_BLOCKS = 64
-/** Where nothing is known of the order of producers, only so many show that one of four equal ones has stopped. Finality by unknown rules gets as many. */
-const DOUBTFUL_UNKNOWN_BLOCKS = 128
-
+/** The default time limit for an event, in block intervals. */
+const EVENT_BLOCKS = 64
+/** The longest observation, in block intervals. So many show that one of eight equal miners has stopped. */
+const DOUBTFUL_BLOCKS = 128
 /** A fault may outlive its planned end by this much: time to inject the last target and to lift the fault in order. */
 export const ALLOWANCE_MS = 4_000
 
@@ -42,10 +40,14 @@ export const SAMPLE_MS = 500
 export type Pace = Pick<TestnetFacts, 'blockIntervalMs' | 'checkpointInterval' | 'finalityDistance'> &
   Partial<Pick<TestnetFacts, 'blocks' | 'finality'>>
 
-/** Returns the default of `heal.observe` in milliseconds, which is enough for ten blocks and for finality. */
+/** Returns the least number of block intervals for which a chain is observed before the faults, and after the heal. */
+export const baselineBlocks = ({ blocks = 'unknown' }: Pick<Pace, 'blocks'>): number =>
+  BASELINE_BLOCKS[hasRotation({ blocks }) || blocks === 'leader' ? 'regular' : 'byChance']
+
+/** Returns the default of `heal.observe` in milliseconds, which is enough for the pace and for finality. */
 export function usualObserveMs(isFinalizing: boolean, pace: Pace): number {
   const blocks = isFinalizing ? blocksToFinalize(checkpointBlocks(pace)) : 0
-  return Math.max(MIN_OBSERVE_MS, Math.max(OBSERVE_BLOCKS, blocks) * pace.blockIntervalMs)
+  return Math.max(MIN_OBSERVE_MS, Math.max(baselineBlocks(pace), blocks) * pace.blockIntervalMs)
 }
 
 /** Returns the time in which a healthy chain almost certainly reaches its steady state, in milliseconds. */
@@ -65,18 +67,17 @@ export function settleMs(experiment: Pick<Experiment, 'heal' | 'steadyState'>, p
     experiment.steadyState.finalizing || pace.finalityDistance !== undefined
       ? CERTAIN_CHECKPOINTS * checkpointBlocks(pace) * pace.blockIntervalMs
       : 0
-  const doubtful = pace.blocks === 'unknown' || pace.finality === 'reported' ? DOUBTFUL_UNKNOWN_BLOCKS : DOUBTFUL_BLOCKS
   return Math.max(
     observeMs(experiment, pace),
     finality,
-    doubtful * pace.blockIntervalMs,
+    DOUBTFUL_BLOCKS * pace.blockIntervalMs,
     experiment.heal.includedWithinMs ?? 0,
   )
 }
 
 /** Returns the default time limit for an event, and that for the turn of a proposer, in milliseconds. */
 export const usualWaitMs = (pace: Pace): number =>
-  Math.max(MIN_WAIT_MS, Math.max(DOUBTFUL_BLOCKS, CERTAIN_CHECKPOINTS * checkpointBlocks(pace)) * pace.blockIntervalMs)
+  Math.max(MIN_WAIT_MS, Math.max(EVENT_BLOCKS, CERTAIN_CHECKPOINTS * checkpointBlocks(pace)) * pace.blockIntervalMs)
 
 /** Returns how long a fault waits for its height or its event, in milliseconds. */
 export function longestWaitMs({ fault }: CompiledFault, all: readonly CompiledFault[], pace: Pace): number {

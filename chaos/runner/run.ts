@@ -128,14 +128,14 @@ async function record(session: Session, work: () => Promise<void>, vanished: (re
     await work()
     isComplete = true
   } finally {
-    // Before the last round, which ends the record.
-    await session.noteChanges()
+    // First, so that the record ends with the round that the judge has seen.
     await sampler.stop()
     session.noteExits()
     collecting.abort()
     await Promise.all(collectors)
     // What a check does to the chain is not judged, so the record of the nodes ends here.
     recorder.phase('done')
+    await session.noteChanges()
     if (isComplete) await runChecks(session)
     if (signal.aborted) recorder.record.aborted = reasonOf(signal.reason)
     session.enter('done', '', null)

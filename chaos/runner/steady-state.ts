@@ -13,11 +13,9 @@ import { readHistoryBefore } from './history.ts'
 import { PreflightFailed } from './preflight.ts'
 import type { Session } from './session.ts'
 
-/** Block intervals of steady state that the baseline of delays and peers needs. */
-const BASELINE_BLOCKS = 8
 /** Where nothing is promised, the judge expects blocks of the validators that had one before the faults. They get so many intervals. */
 const PRODUCER_BLOCKS = 32
-/** In a time lapse the judge expects the block rate of the steady state, which so many intervals show. */
+/** A time lapse, and a limit such as `1.5x`, depend on the figures of the steady state, which so many intervals show. */
 const PACE_BLOCKS = 30
 /** A checkpoint that lags the head by more than this many intervals is not "finalizing". */
 const MAX_FINALITY_LAG = 4
@@ -39,10 +37,11 @@ export async function reachSteadyState(session: Session): Promise<boolean> {
   const { testnet } = session
   const producersMs =
     testnet.blocks === 'unknown' ? Math.min(withinMs / 2, PRODUCER_BLOCKS * testnet.blockIntervalMs) : 0
-  const paceMs = session.record.timeLapse ? Math.min(withinMs / 2, PACE_BLOCKS * testnet.blockIntervalMs) : 0
+  const isCompared = experiment.limits?.some(({ atLeastTimes, atMostTimes }) => atLeastTimes ?? atMostTimes)
+  const paceMs = session.record.timeLapse || isCompared ? Math.min(withinMs / 2, PACE_BLOCKS * testnet.blockIntervalMs) : 0
   const isSteady = (rounds: readonly RunRound[]): true | undefined => {
     const last = rounds.at(-1)
-    if (!last || now() - begun < BASELINE_BLOCKS * testnet.blockIntervalMs || !isOneHead(last)) return undefined
+    if (!last || now() - begun < baselineBlocks(testnet) * testnet.blockIntervalMs || !isOneHead(last)) return undefined
     if (now() - begun < paceMs || (finalizing && !isFinalizing(last, testnet))) return undefined
     if (now() - begun < producersMs && withoutBlock(session).length > 0) return undefined
     return firstStable(rounds, samples) && true
@@ -68,7 +67,7 @@ async function settleInterval(session: Session, begun: number): Promise<boolean>
       const contradiction = measured && contradictionOf(measured, declaredMs)
       if (contradiction) return { contradiction }
       const isConfirmed = measured && measured.waits >= CONFIRMING_WAITS && !isFarFrom(measured, declaredMs)
-      return isConfirmed && now() - begun >= BASELINE_BLOCKS * declaredMs ? {} : undefined
+      return isConfirmed && now() - begun >= baselineBlocks(testnet) * declaredMs ? {} : undefined
     }
     const { contradiction } = (await sampler.until(compared, begun + COMPARING_SHARE * withinMs, signal)) ?? {}
     if (contradiction) throw new PreflightFailed([contradiction])
@@ -97,8 +96,8 @@ async function settleInterval(session: Session, begun: number): Promise<boolean>
 function slotMsOf({ testnet, record }: Session, measured: MeasuredInterval): number | undefined {
   if (!hasSlots(testnet) || testnet.blockTimes === 'other') return undefined
   const { known } = observe(record).blocks
-  const gaps = [...known.values()].flatMap(({ parent, madeAt }) =>
-    known.has(parent) ? madeAt - known.get(parent)!.madeAt : [],
+  const gaps = [...known.values()].flatMap(({ parent, stampedAt }) =>
+    known.has(parent) ? stampedAt - known.get(parent)!.stampedAt : [],
   )
   const slotMs = median(gaps)
   return slotMs && !isFarFrom(measured, slotMs) ? slotMs : undefined
@@ -148,7 +147,7 @@ function whyUnsteady(session: Session): string {
   const apart = whyApart(session)
   if (apart) return apart
   const last = sampler.rounds.at(-1)!
-  const baselineMs = BASELINE_BLOCKS * testnet.blockIntervalMs
+  const baselineMs = baselineBlocks(testnet) * testnet.blockIntervalMs
   if (withinMs <= baselineMs)
     return `spec.steadyState.within is ${withinMs / 1_000} s, but the baseline takes ${baselineMs / 1_000} s: raise it`
   if (finalizing && !isFinalizing(last, testnet))

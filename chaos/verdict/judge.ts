@@ -1,171 +1,148 @@
 // The verdict: a pure function of the recorded run. docs/verdict.md defines what it means.
 
-import type { Finding, FindingId, Result, Verdict } from '../../api/verdict.ts'
-import type { RunRecord } from '../record.ts'
-import { checkApart } from './apart.ts'
-import { checkAttackCost } from './attack.ts'
-import { checkBans } from './bans.ts'
-import { checkBaseline } from './baseline.ts'
-import { checkBlocks } from './blocks.ts'
-import { checkCanaries } from './canaries.ts'
-import { commandEndText, failedStep } from './command-runs.ts'
-import { checkCommands } from './commands.ts'
-import { checkConditions } from './conditions.ts'
-import { checkDoubleSigning } from './double-signing.ts'
-import { checkDuringFaults } from './during.ts'
-import { checkEffect } from './effect.ts'
-import { checkEnd } from './end.ts'
-import { checkFinality } from './finality.ts'
-import { checkHonestDelivery } from './honest-delivery.ts'
-import { checkDurability } from './invariants/durability.ts'
-import { checkFinalityKept } from './invariants/finality-kept.ts'
-import { checkHistory } from './invariants/history.ts'
-import { checkSigning } from './invariants/signing.ts'
-import { checkState } from './invariants/state.ts'
-import { checkJoinedUnderAttack } from './joined-under-attack.ts'
-import { checkMesh } from './mesh.ts'
-import { type Observations, observe } from './observations.ts'
-import { checkOneHead } from './one-head.ts'
-import { phasesOf } from './phases.ts'
-import { processLines } from './process-lines.ts'
-import { checkAttackersRecognised } from './recognised.ts'
-import { checkReconnected } from './reconnected.ts'
-import { checkReorgDepth } from './reorg-depth.ts'
-import { checkResponsive } from './responsive.ts'
-import { timeLapseDoubt } from './time-lapse.ts'
-import { checkTwinsNoticed } from './twins.ts'
-import { checkValidators } from './validators.ts'
-import { checkVictimsView } from './victims.ts'
-
-/** Returns undefined when the finding does not apply to the experiment. */
-type Check = (observations: Observations) => Finding | undefined
-
 interface CheckEntry {
-  readonly check: Check
-  /** The end that the experiment must expect; any when absent. */
-  readonly expects?: 'healed' | 'apart'
-  /** Whether the finding has proof of a violated invariant, which no load and no idle fault can explain. */
-  readonly isDecisive?: (finding: Finding, record: RunRecord) => boolean
-  /** The word for it in the last line of a pass, when it could not be measured. */
-  readonly subject?: string
+  readonly group: FindingGroup
+  readonly title: string
+  readonly check: (history: RunHistory) => CheckResult
 }
 
-/** A testnet that was changed from outside may have lost data with its pods. */
-const hasFailed: CheckEntry['isDecisive'] = ({ passed }, { changes }) => passed === false && changes.length === 0
-const hasConflicts: CheckEntry['isDecisive'] = ({ figures }, { experiment }) =>
-  (figures.conflicts ?? 0) > 0 && experiment.expect !== 'apart'
-
-/** The checks, in the order of the report. */
+/** The checks, in the order of the report. Among failures on the same ground, an earlier one explains the later ones. */
 const checks: Readonly<Record<FindingId, CheckEntry>> = {
-  effect: { check: checkEffect },
-  conditions: { check: checkConditions },
-  reconnected: { check: checkReconnected, expects: 'healed' },
-  mesh: { check: checkMesh, expects: 'healed' },
-  'one-head': { check: checkOneHead, expects: 'healed' },
-  apart: { check: checkApart, expects: 'apart' },
-  end: { check: checkEnd },
-  'reorg-depth': { check: checkReorgDepth },
-  finality: { check: checkFinality, isDecisive: hasConflicts, subject: 'finality' },
-  'finality-kept': { check: checkFinalityKept, isDecisive: hasFailed, subject: 'durability of a restarted node' },
-  durability: { check: checkDurability, expects: 'healed', isDecisive: hasFailed, subject: 'durability' },
-  history: { check: checkHistory, expects: 'healed', isDecisive: hasFailed, subject: 'history' },
-  state: { check: checkState, isDecisive: hasFailed, subject: 'state' },
-  signing: { check: checkSigning, isDecisive: hasFailed, subject: 'double signing' },
-  twins: { check: checkTwinsNoticed },
-  validators: { check: checkValidators, expects: 'healed', subject: 'validators' },
-  responsive: { check: checkResponsive },
-  bans: { check: checkBans, expects: 'healed' },
-  during: { check: checkDuringFaults },
-  canaries: { check: checkCanaries, expects: 'healed', subject: 'transactions' },
-  blocks: { check: checkBlocks, expects: 'healed' },
-  baseline: { check: checkBaseline, expects: 'healed' },
-  victims: { check: checkVictimsView, expects: 'healed' },
-  'honest-delivery': { check: checkHonestDelivery, expects: 'healed' },
-  recognised: { check: checkAttackersRecognised, expects: 'healed' },
-  'attacked-join': { check: checkJoinedUnderAttack, expects: 'healed' },
-  'double-signing': { check: checkDoubleSigning, expects: 'healed' },
-  'attack-cost': { check: checkAttackCost, expects: 'healed' },
+  fork: { group: 'safety', title: 'No fork', check: checkFork },
+  state: { group: 'safety', title: 'One state', check: checkState },
+  signing: { group: 'safety', title: 'No double signing', check: checkSigning },
+  durability: { group: 'durability', title: 'No lost blocks', check: checkDurability },
+  history: { group: 'durability', title: 'No lost history', check: onOneChain(checkOldBlocks) },
+  transactions: { group: 'durability', title: 'No lost transactions', check: onOneChain(checkTransactions) },
+  crash: { group: 'liveness', title: 'No crash', check: checkCrash },
+  halt: { group: 'liveness', title: 'No halt', check: onEachSide(checkHalt) },
+  responsive: { group: 'liveness', title: 'No hang', check: onEachSide(checkResponsive) },
+  healed: { group: 'liveness', title: 'Healed', check: checkHealedOrApart },
+  finalizing: { group: 'liveness', title: 'Finality advances', check: onEachSide(checkFinalizing) },
+  validators: { group: 'liveness', title: 'Validators at work', check: onEachSide(checkValidators) },
+  pace: { group: 'liveness', title: 'Block rate as before', check: onEachSide(checkPace) },
+  attack: { group: 'liveness', title: 'Attack withstood', check: onOneChain(checkAttack) },
+  limits: { group: 'limits', title: 'Your limits', check: checkLimits },
+  conditions: { group: 'validity', title: 'Valid test conditions', check: checkConditions },
+  effect: { group: 'validity', title: 'The faults took effect', check: checkEffect },
 }
 
-const entryOf = (id: Finding['id']): CheckEntry | undefined => checks[id as FindingId]
+/** Runs a check. One that throws is unknown, and so is a failure that a change of the testnet can explain. */
+function resultOf(history: RunHistory, id: FindingId): CheckResult {
+  try {
+    const result = checks[id].check(history)
+    // A pod that was deleted from outside may have taken its process, its data and its keys' state with it.
+    if (history.changes.length === 0 || id === 'fork' || id === 'state') return result
+    const doubted = (answer: Answer): Answer =>
+      answer.holds === false ? doubts('changed-testnet', `${answer.text}, but the testnet was changed`) : answer
+    return { ...result, answers: result.answers.map(doubted) }
+  } catch (error) {
+    const text = `the check \`${id}\` threw ${error}; please report that with the record of this run`
+    return { answers: [doubts('internal-error', text)] }
+  }
+}
 
-/** Returns the findings that failed, apart from that on the effect of the faults. Those that explain the others come first. */
-export function failedFindings({ findings }: Pick<Verdict, 'findings'>): Finding[] {
-  const isInvariant = ({ id, figures }: Finding): boolean =>
-    entryOf(id)?.isDecisive === hasFailed || !!figures.conflicts
-  const rank = (finding: Finding): number => (isInvariant(finding) ? 0 : finding.id === 'end' ? 1 : 2)
-  return findings.filter(({ id, passed }) => passed === false && id !== 'effect').sort((a, b) => rank(a) - rank(b))
+const isFinalFailure = ({ holds, isOpen }: Answer): boolean => holds === false && !isOpen
+
+/**
+ * Returns the findings that a longer observation can change. With none, the evidence suffices and the run can end. A failure
+ * that cannot change ends it too: a crash or a fork immediately, and any other once the network has healed or its time is over.
+ */
+export function openFindings(history: RunHistory): FindingId[] {
+  const isHealing = resultOf(history, 'healed').answers.some(({ isOpen }) => isOpen)
+  const isEarly = isHealing && history.lastRoundAt < history.deadline
+  const ids: readonly FindingId[] = isEarly ? ['crash', 'fork'] : findingIds
+  const all = ids.map(id => ({ id, answers: resultOf(history, id).answers }))
+  if (all.some(({ answers }) => answers.some(isFinalFailure))) return []
+  return isEarly ? ['healed'] : all.flatMap(({ id, answers }) => (answers.some(({ isOpen }) => isOpen) ? id : []))
 }
 
 /** Returns the verdict on a run. `own`: findings of the user's checks, which count like the others. */
 export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict {
-  const observations = observe(record)
-  const expected = record.experiment.expect ?? 'healed'
-  const findings = Object.values(checks).flatMap(({ check, expects = expected }) =>
-    expects === expected ? (check(observations) ?? []) : [],
-  )
-  findings.push(...checkCommands(observations), ...own)
-  const processes = processLines(observations)
+  const history = historyOf(record)
+  const results = [...findingIds.map(id => ({ id, ...checks[id], ...resultOf(history, id) })), ...checkCommands(history)]
+  // What still had time when the run ended for another reason has not failed.
+  const wasCutShort = record.aborted !== null || results.some(({ answers }) => answers.some(isFinalFailure))
+  const settled = (answer: Answer): Answer =>
+    wasCutShort && answer.holds === false && answer.isOpen ? doubts('too-short', answer.text) : answer
+  const findings = [
+    ...results.flatMap(result => findingOf({ ...result, answers: result.answers.map(settled) }) ?? []),
+    ...own,
+  ]
+  const remarks = results.flatMap(({ id, remarks = [], unmeasured = [] }): Remark[] => [
+    ...remarks.map(text => ({ id, text, isUnmeasured: false })),
+    ...unmeasured.map(text => ({ id, text, isUnmeasured: true })),
+  ])
+  const processes = processLines(history)
   return {
     experiment: record.experiment.name,
     testnet: record.testnet.name,
-    ...conclude(record, findings),
+    ...conclude(record, findings, remarks),
     fidelity: record.injector,
     ...(record.timeLapse && { timeLapse: record.timeLapse }),
     ...(record.simulation && { simulation: record.simulation }),
     targets: record.windows.map(({ fault, targets, sides }) => {
-      const repetitionOf = observations.compiled.get(fault)?.fault.repetition?.of
+      const repetitionOf = history.compiled.get(fault)?.fault.repetition?.of
       return { fault, ...(repetitionOf !== undefined && { repetitionOf }), nodes: targets, sides }
     }),
     ...(processes.length > 0 && { processes }),
-    phases: phasesOf(observations),
+    phases: phasesOf(history),
     findings,
+    remarks,
   }
 }
 
-/**
- * A violated invariant always fails a run. Otherwise a run is inconclusive unless it began in a steady state, ran to its
- * end in valid test conditions, its steps succeeded, and its faults took effect. Then any failed finding fails it, and a needed finding that could not be
- * measured makes it inconclusive.
- */
-function conclude(record: RunRecord, findings: readonly Finding[]): { result: Result; reason: string } {
-  const { aborted, steady, notes, experiment } = record
-  const of = (result: Result, reason: string): { result: Result; reason: string } => ({ result, reason })
-  const find = (id: FindingId): Finding => findings.find(finding => finding.id === id)!
-  const named = (list: readonly Finding[]): string => list.map(({ title, value }) => `${title}: ${value}`).join('; ')
-  const violated = findings.filter(finding => entryOf(finding.id)?.isDecisive?.(finding, record))
-  if (violated.length > 0) return of('failed', named(violated))
-  if (aborted !== null) return of('inconclusive', `aborted: ${aborted}`)
-  if (!steady) return of('inconclusive', `no steady state to start from${notes.length > 0 ? `: ${notes.at(-1)}` : ''}`)
-  const step = failedStep(record)
-  if (step) return of('inconclusive', `the step ${step.name} ${commandEndText(step)}`)
-  const fair = find('conditions')
-  if (fair.needed && fair.passed === null) return of('inconclusive', fair.value)
-  const fault = find('effect')
-  // A network that the earlier faults broke has no events for the later ones.
-  const brokeEarly = fault.figures.waitedInVain && experiment.expect !== 'apart' && find('end').passed === false
-  if (fault.passed !== true && !brokeEarly)
-    return of('inconclusive', `no proof that the faults took effect: ${fault.value}`)
-  const failed = findings.filter(({ passed }) => passed === false)
-  if (failed.length > 0 && fair.figures.overloaded) return of('inconclusive', `${fair.value}; ${named(failed)}`)
-  const doubt = timeLapseDoubt(record, failed)
-  if (doubt) return of('inconclusive', `${doubt}; ${named(failed)}`)
-  if (failed.length > 0) {
-    // A network that is unhealthy at the end explains the other failures: that finding comes first.
-    const first = failed.find(({ id }) => id === 'end')
-    const reasons = failed
-      .filter(finding => finding !== first)
-      .map(({ title, value, limit }) => `${title}: ${value} (limit: ${limit})`)
-    return of('failed', [...(first ? [first.value] : []), ...reasons].join('; '))
+/** A result with the name of its finding. */
+export type NamedResult = CheckResult & Pick<Finding, 'id' | 'group' | 'title'>
+
+function findingOf({ id, group, title, answers, limit = '', figures = {}, evidence = [], output }: NamedResult) {
+  const [worst] = [false, null, true].flatMap(holds => answers.find(answer => answer.holds === holds) ?? [])
+  if (!worst) return undefined
+  const textsOf = (some: readonly Answer[]): string[] => [...new Set(some.map(({ text }) => text))]
+  const deciding = textsOf(answers.filter(({ holds }) => holds === worst.holds))
+  const shown = deciding.slice(0, worst.holds ? MAX_EVIDENCE : MAX_REASONS)
+  const others = [...new Set([...deciding, ...textsOf(answers)])].filter(text => !shown.includes(text))
+  const more = deciding.length > shown.length ? `; and ${deciding.length - shown.length} more` : ''
+  return {
+    id,
+    group,
+    title,
+    value: shown.join('; ') + more,
+    limit,
+    passed: worst.holds,
+    ...(worst.cause && { cause: worst.cause }),
+    figures,
+    evidence: firstLines([...others, ...evidence], MAX_EVIDENCE),
+    ...(output && { output }),
+  } satisfies Finding
+}
+
+/** Returns the findings that failed. Those that rest on proof come first, because they explain the others. */
+export const failedFindings = ({ findings }: Pick<Verdict, 'findings'>): Finding[] =>
+  findings
+    .filter(({ passed }) => passed === false)
+    .sort((a, b) => Number(b.cause === 'proof') - Number(a.cause === 'proof'))
+
+/** The worst finding decides. A run that was no valid test explains the other doubts, so only that is named. */
+function conclude(
+  { experiment }: RunRecord,
+  findings: readonly Finding[],
+  remarks: readonly Remark[],
+): Pick<Verdict, 'result' | 'reason' | 'cause'> {
+  const failed = failedFindings({ findings })
+  const unknown = findings.filter(({ passed }) => passed === null)
+  const invalid = unknown.filter(({ group }) => group === 'validity').slice(0, 1)
+  const deciding = [failed, invalid, unknown].find(some => some.length > 0)
+  if (deciding) {
+    const { id, cause } = deciding[0]!
+    const reason = deciding.map(({ value }) => value).join('; ')
+    return { result: deciding === failed ? 'failed' : 'inconclusive', reason, cause: { finding: id, kind: cause! } }
   }
-  const open = findings.filter(({ passed, needed }) => needed && passed === null)
-  if (open.length > 0) return of('inconclusive', `not measured: ${named(open)}`)
-  const unknown = findings.flatMap(({ id, passed }) => (passed === null ? (entryOf(id)?.subject ?? []) : []))
+  const unmeasured = new Set(remarks.flatMap(({ id, isUnmeasured }) => (isUnmeasured ? id : [])))
   const parts = [
     ...(experiment.faults.length === 0 ? ['no faults'] : []),
-    experiment.expect === 'apart' ? find('apart').value : `one head on all nodes ${find('one-head').value}`,
-    ...(fair.figures.overloaded ? ['the machine was overloaded, so times may be too long'] : []),
-    ...(unknown.length > 0 ? [`not measured: ${unknown.join(', ')}`] : []),
+    ...findings.flatMap(({ id, value }) => (id === 'healed' ? value : [])),
+    ...(unmeasured.size > 0 ? [`not measured: ${[...unmeasured].join(', ')}`] : []),
   ]
-  return of('passed', parts.join('; '))
+  return { result: 'passed', reason: parts.join('; ') }
 }

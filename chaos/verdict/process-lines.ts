@@ -6,8 +6,6 @@ import { listed } from '../../foundation/listed.ts'
 import type { NodeExit } from '../record.ts'
 import type { Observations } from './observations.ts'
 
-/** The record has the others. */
-const MAX_LINES = 64
 const askers = { experiment: 'the experiment', user: 'the user', trellis: 'Trellis' }
 
 /** Returns the starts of clients during the run. */
@@ -15,7 +13,7 @@ export const clientStarts = ({ events, began }: Observations) =>
   events('start').filter(({ event }) => event.at >= began)
 
 /** Returns lines such as `12:00:41.250 UTC miner-0 got SIGTERM, and 5.0 s later ended with exit code 0 (asked by the experiment)`. */
-export function processLines(observations: Observations): string[] {
+export function processLines(observations: Observations): readonly string[] {
   const entries = [
     ...(observations.record.exits ?? []).map(exit => ({ ...exit, text: endLine(exit) })),
     ...clientStarts(observations).map(({ node, event }) => ({ node, at: event.at, text: clientStartText(event) })),
@@ -24,8 +22,7 @@ export function processLines(observations: Observations): string[] {
   const lines = entries
     .sort((a, b) => a.at - b.at)
     .map(({ at, node, text }) => `${new Date(at).toISOString().slice(11, 23)} UTC ${node} ${text}`)
-  if (lines.length <= MAX_LINES) return lines
-  return [...lines.slice(0, MAX_LINES - 1), `and ${lines.length - MAX_LINES + 1} more, which are in the record`]
+  return firstLines(lines, MAX_PROCESS_LINES)
 }
 
 /** Returns the beginning of each watch that led to a power loss. */

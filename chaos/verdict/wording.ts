@@ -1,4 +1,4 @@
-// The texts that findings and reports share, and the functions that make a finding.
+// The texts that findings and reports share.
 import { type Finding, MAX_EVIDENCE, type Result, type Verdict } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import type { TimeSpan } from '../connectivity.ts'
@@ -9,16 +9,19 @@ export const resultWords: Readonly<Record<Result, string>> = {
   inconclusive: '○ Inconclusive',
 }
 
-/** Returns a time of the run as `3.2 s after the last fault`, or relative to the first. */
+/** Returns a time as the logs of clients have it: `12:00:41 UTC`. */
+export const clockText = (at: number): string => `${new Date(at).toISOString().slice(11, 19)} UTC`
+
+/** Returns a time of the run as `3.2 s after the last fault (12:00:41 UTC)`, or relative to the first. */
 export function moment({ faults }: { readonly faults: TimeSpan | null }, at: number): string {
-  if (!faults || at < faults.from) return 'before the faults'
-  return at < faults.to
-    ? `${span(at - faults.from)} after the first fault began`
-    : `${span(at - faults.to)} after the last fault`
+  if (!faults || at < faults.from) return `before the faults (${clockText(at)})`
+  const [since, what] = at < faults.to ? [faults.from, 'the first fault began'] : [faults.to, 'the last fault']
+  return `${span(at - since)} after ${what} (${clockText(at)})`
 }
 
-/** A finding fails only for what happens to a healthy network in fewer runs than this. */
-export const IMPOSSIBLE = 1e-9
+/** Returns at most so many lines, of which the last counts those that are left out. */
+export const firstLines = (lines: readonly string[], most: number): readonly string[] =>
+  lines.length <= most ? lines : [...lines.slice(0, most - 1), `and ${lines.length - most + 1} more`]
 
 /** Bytes per second as the field `rate` takes them: `24kbit/s`. */
 export function rateText(bytesPerSecond: number, digits = 2): string {
@@ -32,46 +35,6 @@ export function rateText(bytesPerSecond: number, digits = 2): string {
           ? [bits / 1e6, 'Mbit']
           : [bits / 1e9, 'Gbit']
   return `${size}${unit}/s`
-}
-
-type FindingFields = {
-  value: string
-  limit?: string
-  figures?: Readonly<Record<string, number>>
-  evidence?: readonly string[]
-  output?: string | undefined
-}
-
-/** Functions that make the finding with this id and title, one for each outcome. */
-export function finding(id: Finding['id'], title: string) {
-  const make = (
-    passed: boolean | null,
-    needed: boolean,
-    { value, limit = '', figures = {}, evidence = [], output }: FindingFields,
-  ): Finding => ({
-    id,
-    title,
-    value,
-    limit,
-    passed,
-    needed,
-    figures,
-    evidence:
-      evidence.length <= MAX_EVIDENCE
-        ? evidence
-        : [...evidence.slice(0, MAX_EVIDENCE - 1), `and ${evidence.length - MAX_EVIDENCE + 1} more`],
-    ...(output && { output }),
-  })
-  return {
-    /** It was measured against a limit. */
-    measured: (passed: boolean, fields: FindingFields): Finding => make(passed, true, fields),
-    /** It should have been measured and could not be. */
-    unmeasured: (why: string, fields: Omit<FindingFields, 'value'> = {}): Finding =>
-      make(null, true, { value: why, ...fields }),
-    /** It could not be measured, and the run can be judged without it. */
-    unknown: (why: string, fields: Omit<FindingFields, 'value'> = {}): Finding =>
-      make(null, false, { value: why, ...fields }),
-  }
 }
 
 export const fidelityLines: Readonly<Record<Verdict['fidelity'], string>> = {

@@ -1,9 +1,5 @@
 // Measures how late timers fire, which shows that the event loop or the machine was busy.
 
-const TICK_MS = 500
-/** A status shows the ticks of this time. The judge relies on it after a fault that has held a node up. */
-const SHOWN_MS = 5_000
-
 export class Lateness {
   #ticks: readonly { readonly at: number; readonly lateMs: number }[] = []
   readonly #now: () => number
@@ -30,12 +26,12 @@ export class Lateness {
   }
 
   #wait(): void {
-    this.#due = this.#now() + TICK_MS
-    this.#timer = setTimeout(() => this.#whenRunning(() => this.#tick()), TICK_MS).unref()
+    this.#due = this.#now() + lateness.tickMs
+    this.#timer = setTimeout(() => this.#whenRunning(() => this.#tick()), lateness.tickMs).unref()
   }
 
   #recentTicks() {
-    const since = this.#now() - SHOWN_MS
+    const since = this.#now() - lateness.shownMs
     return this.#ticks.filter(({ at }) => at > since)
   }
 

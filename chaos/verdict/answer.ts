@@ -1,0 +1,78 @@
+// What a check says: answers that are true, false or unknown. The worst of them becomes its finding.
+
+export interface Answer {
+  /** null when the record does not show it. */
+  readonly holds: boolean | null
+  /** A sentence that stands by itself, with the nodes, blocks and times that a user needs to check it. */
+  readonly text: string
+  /** The ground of a failure, or the kind of a doubt. */
+  readonly cause?: Cause
+  /** A longer observation can change it, so the runner goes on. */
+  readonly isOpen: boolean
+}
+
+/** Without answers, a check does not apply to the run and gives no finding. */
+export interface CheckResult {
+  readonly answers: readonly Answer[]
+  /** What is demanded, for people. */
+  readonly limit?: string
+  readonly figures?: Readonly<Record<string, number>>
+  readonly evidence?: readonly string[]
+  /** What is worth knowing and decides nothing. */
+  readonly remarks?: readonly string[]
+  /** Why a part of the check is not possible with these clients, which decides nothing either. */
+  readonly unmeasured?: readonly string[]
+  readonly output?: string | undefined
+}
+
+export const passes = (text: string, isOpen = false): Answer => ({ holds: true, text, isOpen })
+
+export const fails = (cause: Ground, text: string, isOpen = false): Answer => ({ holds: false, text, cause, isOpen })
+
+export const doubts = (cause: Doubt, text: string, isOpen = cause === 'too-short'): Answer => ({
+  holds: null,
+  text,
+  cause,
+  isOpen,
+})
+
+/** Returns the answers, or else one that passes with this text. */
+export const orPasses = (answers: readonly Answer[], text: string): readonly Answer[] =>
+  answers.length > 0 ? answers : [passes(text)]
+
+/** A contradiction in the record. `at` is the first moment that shows it. */
+export interface Violation {
+  readonly at: number
+  readonly text: string
+}
+
+/** Returns a failure for each violation, the earliest first. */
+export const proofsOf = (violations: readonly Violation[]): Answer[] =>
+  violations.toSorted((a, b) => a.at - b.at).map(({ text }) => fails('proof', text))
+
+/** A time limit that was not kept. */
+export interface Miss extends TimeSpan {
+  /** How much of the time must have been lost for the limit to hold without it. */
+  readonly missedMs: number
+  /** The node that owed the work; all nodes when absent. */
+  readonly node?: string | undefined
+  readonly isOpen?: boolean
+}
+
+/** Returns the answer on a missed time limit: a broken promise, unless the machine was late enough in that time to account for it. */
+export function missedLimit(history: RunHistory, { missedMs, node, isOpen = false, ...time }: Miss, text: string): Answer {
+  const lostMs = lateMs(history, time, node)
+  if (lostMs === 0 || lostMs < missedMs) return fails('promise', text, isOpen)
+  return doubts('late-machine', `${text}, but ${latenessText(history, lostMs)}`, time.to >= history.lastRoundAt)
+}
+
+/** Returns the answer on a count that has reached its limit since a time after the faults. It may be made up for until `heal.within`. */
+export function missedCount(
+  history: RunHistory,
+  { from, node, count, limit }: Pick<Miss, 'from' | 'node'> & { readonly count: number; readonly limit: number },
+  text: string,
+): Answer {
+  const to = history.lastRoundAt
+  const missedMs = (to - from) * (1 - limit / count)
+  return missedLimit(history, { from, to, node, missedMs, isOpen: to < history.deadline }, text)
+}

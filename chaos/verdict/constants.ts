@@ -1,0 +1,68 @@
+// Every number that the judge chooses, with its reason. docs/verdict.md names those that a user meets. Times are in milliseconds.
+
+// How exact a record is.
+
+/** The clocks of machines differ by less, and a supervisor answers sooner after it has acted. */
+export const CLOCK_MS = 250
+/** Two answers are of one moment when they are this close, because their dates include the time of the request. */
+export const MOMENT_MS = 50
+/** A sidecar polls its client this often, so an answer or an event shows a change up to this late. */
+export const POLL_MS = 1_000
+/** A poll may be skipped or late. Only a longer time without news is a silence, and only a longer split is one. */
+export const SPELL_MS = 2_000
+/** A process needs time to end after the call that failed: it may close its files, or write a panic. */
+export const ENDING_MS = 3_000
+/** Processes lose up to this share of the time on a quiet machine too, so it excuses nothing. */
+export const USUAL_LATENESS = 0.1
+
+// The defaults of promises.
+
+/** `promises.respondsWithin`. The query of a sidecar gives up after 3 s, and one such failure must not fail a run. */
+export const RESPONDS_WITHIN_MS = 5_000
+/** Spells add up within this many times `respondsWithin`, so a node that is away for more than a quarter of the time fails. */
+export const SPELL_WINDOWS = 4
+/** `promises.blockWithin`. CometBFT needs 5 s to replace a proposer, and an election in Raft takes up to 10 s with common settings. */
+export const BLOCK_WITHIN_MS = 15_000
+/** The same for slow chains, whose timeouts are a few block intervals. */
+export const BLOCK_WITHIN_INTERVALS = 10
+/** An ordinary fork replaces fewer blocks, and a node catches up with an ordinary delay in fewer block intervals. */
+export const DEEP_BLOCKS = 5
+/** A validator on a healthy network misses single turns, but not this many in a row. */
+export const MISSED_TURNS = 5
+/** A block is stored with the first two thirds of its signatures, so a validator that signs may be missing in fewer. */
+export const UNSIGNED_BLOCKS = 12
+/** A chain that grew by fewer blocks may have had no room for a transaction, or no producer that knew it. */
+export const INCLUDING_BLOCKS = 20
+/** Forks delay finality by a checkpoint or two. A chain that grows by this many without a final one has stalled. */
+export const STALLED_CHECKPOINTS = 4
+/** A node that starts or is busy gives a wrong answer once or twice. This many in a row are no accident. */
+export const REPEATS = 3
+
+// Statistical tests.
+
+/**
+ * A test fails a run below this p-value. A run has four tests, and the runner repeats them while it observes, which multiplies
+ * their errors by less than 25. So a sound run fails less than once in 10,000.
+ */
+export const FAILS_BELOW = 1e-6
+/** Below this p-value a run does not pass, and the runner observes longer. */
+export const DOUBTED_BELOW = 0.01
+/** The wait for a block of a lottery is longer than this many mean intervals with the probability e^-18, which is 1 in 65 million. */
+export const CHANCE_INTERVALS = 18
+/** The rate of a healthy chain varies with its load. It has kept its pace while it has this share of it. */
+export const USUAL_PACE = 0.8
+/** The runner observes until the blocks rule out that the chain has only this share of its pace. */
+export const RULED_OUT_PACE = 0.5
+/** In a rotation, a validator's next block is overdue after this many of its turns, because weights do not divide evenly. */
+export const USUAL_TURNS = 1.5
+/** Under one leader, fewer than this share of the blocks have another producer than their parent. */
+export const SHARED_BLOCKS = 1 / 5
+
+// Attacks and time lapses.
+
+/** Fewer deliveries say nothing about a share. */
+export const FEWEST_DELIVERIES = 20
+/** A delivery that takes more than this many medians is a stall. One before an attack must not excuse late blocks during it. */
+export const STALL_MEDIANS = 10
+/** Nodes that run this many times slower than a time lapse have seen another network than they would in true time. */
+export const LAPSE_SLOWDOWN = 3

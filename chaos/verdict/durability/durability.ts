@@ -1,0 +1,55 @@
+// Finding: a node comes back from a restart with its final blocks, and the chain keeps the blocks that the nodes had agreed on.
+
+export function checkDurability(history: RunHistory): CheckResult {
+  const { record, rounds } = history
+  const { survivesCrash, finality } = record.testnet
+  const setbacks = finality === 'none' ? [] : setbacksOf(history).filter(({ isRestart }) => isRestart)
+  const stretches = record.experiment.expect === 'apart' ? [] : lostStretches(history)
+  const hasFinal = highestFinalized(rounds) > 0
+  /** Returns the height up to which the blocks of a stretch were promised. That promise is about crashes; without one none may be lost. */
+  const promisedUpTo = (stretch: LostStretch): number => {
+    if (!hasEndedProcess(history)) return Infinity
+    if (survivesCrash === 'nothing') return 0
+    if (survivesCrash === 'blocks' && !mayBeUnsynced(history, stretch)) return Infinity
+    if (survivesCrash === 'blocks' && !hasFinal) return storedBefore(history)
+    return highestFinalized(rounds.filter(({ at }) => at <= stretch.at))
+  }
+  const losses = stretches.map(stretch => {
+    const { fromHeight, toHeight, heights, at, nodes } = stretch
+    const upTo = promisedUpTo(stretch)
+    const text = `${plural(heights.length, 'block')} gone from every node: heights ${fromHeight} to ${toHeight}, last seen on ${listed(nodes, 3)} ${moment(history, at)}`
+    return { text, count: heights.filter(height => height <= upTo).length }
+  })
+  const lostBlocks = losses.reduce((sum, { count }) => sum + count, 0)
+  const allowed = record.experiment.heal.lostBlocks
+  const { broken = [], kept = [] } = Object.groupBy(losses, ({ count }) => (count > 0 && lostBlocks > allowed ? 'broken' : 'kept'))
+  const mayForget = survivesCrash === 'nothing'
+  const failures = [...(mayForget ? [] : proofsOf(setbacks)), ...broken.map(({ text }) => fails('proof', text))]
+  const unseen = clientStarts(history).flatMap(({ node, event }) => (hasFinal && event.data === 'kept' && event.ranOut ? node : []))
+  const unmeasured = [
+    ...(mayForget && hasEndedProcess(history) ? ['this chain does not promise that blocks survive a crash'] : unseenWrites(history).slice(0, 1)),
+    ...(unseen.length > 0 ? [`${listed([...new Set(unseen)])} may have synced before the first answer after a start, which would hide a loss`] : []),
+  ]
+  return {
+    answers: failures.length > 0 || unmeasured.length > 0 ? failures : [passes('no promised block was lost')],
+    limit: `no node loses a final block, and at most ${plural(allowed, 'block')} gone from every node`,
+    figures: { lostBlocks },
+    unmeasured,
+    remarks: [
+      ...kept.map(({ text }) => `${text}; a limit on \`reorgDepth\` can forbid that`),
+      ...(mayForget ? setbacks.slice(0, 1).map(({ text }) => `${text}, which \`promises.survivesCrash: nothing\` allows`) : []),
+    ],
+  }
+}
+
+/** A client need not sync a block before it is final. But a node that was only killed still has what it wrote. */
+function mayBeUnsynced(history: RunHistory, { nodes, at }: LostStretch): boolean {
+  const others = nodes.filter(node => !timelineOf(history, node).mayHaveLostWrites)
+  return others.length < nodes.length && others.every(node => losesDataAfter(history, node, at))
+}
+
+/** Returns the height up to which the nodes had stored their chain before the run, whose faults take only later writes. */
+function storedBefore({ rounds: [first], began }: RunHistory): number {
+  // After a takeover the first round is a later one. The newest blocks may still wait in a buffer of the client.
+  return first?.views[0] && first.at <= began + POLL_MS ? heightBelow(first.views[0], commonHeight(first), DEEP_BLOCKS) : 0
+}

@@ -1,0 +1,112 @@
+// Blocks that the nodes had agreed on, and that a crash or a deep reorg has taken from all of them.
+
+/** Consecutive blocks that the nodes had agreed on, and that none of them has any more. */
+export interface LostStretch {
+  readonly fromHeight: number
+  readonly toHeight: number
+  /** The height of each block. */
+  readonly heights: readonly number[]
+  /** When the last node was seen with them; after a reorg, when all were. */
+  readonly at: number
+  /** The nodes that had them. */
+  readonly nodes: readonly string[]
+}
+
+/** Returns the stretches of agreed blocks that are gone, earliest first. */
+export function lostStretches(observations: Observations): LostStretch[] {
+  const inCrashes = lostInCrashes(observations)
+  const isCounted = ({ toHeight }: LostStretch): boolean => inCrashes.some(({ fromHeight }) => fromHeight <= toHeight)
+  return [...abandoned(observations).filter(stretch => !isCounted(stretch)), ...inCrashes]
+}
+
+/** Returns the blocks that all nodes had before the faults and have left since, if these are more than an ordinary fork replaces. */
+function abandoned(observations: Observations): LostStretch[] {
+  const { rounds, faults, finalChain, record, names: nodes } = observations
+  const agreed = rounds.findLast(
+    ({ at, views, silent }) => faults && at <= faults.from && views.length > 0 && silent.length === 0,
+  )
+  // An attacker is not sampled, so it may have had a branch of its own by then.
+  if (!agreed || record.testnet.attackers?.length) return []
+  const [first, last] = [agreed.views[0]!, rounds.findLast(({ views }) => views.length > 0)!]
+  const isRecorded = recordedHeights(finalChain)
+  const isLeft = (height: number): boolean => {
+    const hash = hashAt(first, height)
+    if (hash === undefined || height === 0 || !isRecorded(height)) return false
+    return last.views.every(view => chainContains(observations, view, { hash, height }) === false)
+  }
+  const toHeight = commonHeight(agreed)
+  const heights: number[] = []
+  for (let height = toHeight; isLeft(height); height = heightBelow(first, height, 1)) heights.push(height)
+  const fromHeight = heights.at(-1)!
+  return heights.length >= DEEP_BLOCKS ? [{ fromHeight, toHeight, heights, at: agreed.at, nodes }] : []
+}
+
+/** Whether any process ended during the run. */
+export const hasEndedProcess = (history: RunHistory): boolean =>
+  timelinesOf(history)
+    .values()
+    .some(({ processes, stops }) => processes.length > 1 || stops.some(({ how }) => how !== 'pause'))
+
+/** Whether a fault may have deleted the node's data after a time: a wipe, damage, or the end of a pod without a volume. */
+export const losesDataAfter = (history: RunHistory, node: string, time: number): boolean =>
+  timelineOf(history, node).stops.some(({ data, from }) => data === 'lost' && from >= time - POLL_MS)
+
+/** Returns the agreed blocks that are not on the final chain although no running node replaced them. */
+function lostInCrashes(observations: Observations): LostStretch[] {
+  const { rounds, names } = observations
+  if (!hasEndedProcess(observations)) return []
+  const final = observations.finalChain
+  const [[finalHeight, finalHash] = [0, '']] = final
+  const finalMadeAt = observations.blocks.known.get(finalHash)?.madeAt ?? 0
+  const tips = new Map<string, BlockRef & { readonly at: number }>()
+  for (const round of rounds) {
+    const height = 2 * round.views.length >= names.length ? commonHeight(round) : -1
+    const [view] = round.views
+    const hash = view && hashAt(view, height)
+    if (hash !== undefined && final.get(height) !== hash) tips.getOrInsert(hash, { hash, height, at: round.at })
+  }
+  const forks = new Map<string, { readonly root: BlockRef; readonly heights: readonly number[] }>()
+  const isRecorded = recordedHeights(final)
+  for (const tip of tips.values()) {
+    const branch = ancestry(observations, tip, 1).filter(({ height }) => height > 0)
+    // Only another block at the same height, or a younger one below it, proves that the chain has left a branch.
+    const root = branch.findLast(({ hash, height }) =>
+      isRecorded(height) ? final.get(height) !== hash : height > finalHeight && tip.at < finalMadeAt,
+    )
+    if (!root) continue
+    const heights = branch.slice(0, branch.indexOf(root) + 1).map(({ height }) => height)
+    if (heights.length > (forks.get(root.hash)?.heights.length ?? 0)) forks.set(root.hash, { root, heights })
+  }
+  return [...forks.values()].flatMap(({ root, heights }) => {
+    const replacement = observations.blocks.known.get(
+      [...final].findLast(([height]) => height >= root.height)?.[1] ?? '',
+    )
+    const ends = names.flatMap(node => endWith(observations, node, root) ?? [])
+    // A node may also have left the branch for a longer one as soon as it had started again.
+    const isForgotten = ends.some(
+      ({ node, how }) => how === 'shrank' || (how === 'restarted' && node === replacement?.maker),
+    )
+    const at = Math.max(...ends.map(end => end.at))
+    const stretch = { fromHeight: root.height, toHeight: heights[0]!, heights, at, nodes: ends.map(({ node }) => node) }
+    return isForgotten && ends.every(({ how }) => how !== 'kept') ? [stretch] : []
+  })
+}
+
+/**
+ * Returns when the node last had the block, and what came then: it `kept` its data, or a new process had another chain, which
+ * `shrank` or not. undefined when it never had the block.
+ */
+function endWith(observations: Observations, node: string, block: BlockRef) {
+  const answers = timelineOf(observations, node).processes.flatMap(process => process.answers)
+  const hasBlock = containing(observations, block)
+  const index = answers.findLastIndex(({ chain }) => hasBlock(chain))
+  const [last, next] = [answers[index], answers[index + 1]]
+  if (!last) return undefined
+  const hasReorged = observations
+    .events('reorg')
+    .some(({ node: name, event }) => name === node && event.at > last.at && event.from.hash === last.status.head.hash)
+  const isWiped = losesDataAfter(observations, node, last.at)
+  const isKept = next ? next.status.startedAt === last.status.startedAt || hasReorged : !isWiped
+  const hasShrunk = !next || next.chain.height < last.chain.height
+  return { node, at: last.at, how: isKept ? 'kept' : hasShrunk ? 'shrank' : 'restarted' } as const
+}

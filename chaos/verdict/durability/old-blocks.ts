@@ -1,0 +1,120 @@
+// Finding: old blocks, read again after the faults, are all there, are those of the chain, and are the same on all nodes.
+
+type Reading = RunRecord['history'][number]
+
+export function checkOldBlocks(history: RunHistory): CheckResult {
+  const all = history.record.history
+  const settled = all.filter(reading => wasSettled(history, reading))
+  const blocks = settled.reduce((sum, { blocks }) => sum + blocks.length, 0)
+  const changes = settled.flatMap(changeFinder(history)).map(text => fails('proof', text))
+  const answers = [
+    ...changes,
+    ...all.flatMap(reading =>
+      settled.includes(reading)
+        ? missingBlocks(history, reading)
+        : doubts('missing-data', `a reorg reached the blocks that were read from ${reading.node}`, true),
+    ),
+  ]
+  if (answers.length + blocks === 0) return { answers, unmeasured: healOf(history) ? ['no old blocks were read'] : [] }
+  return {
+    answers: orPasses(answers, `${plural(blocks, 'old block')} read again from ${plural(settled.length, 'node')}`),
+    limit: 'every node serves the same old blocks as before',
+    figures: { blocks, changed: changes.length },
+  }
+}
+
+/** A node may lack its oldest blocks if the chain says that it prunes, but never one above a block that it serves. */
+function missingBlocks(history: RunHistory, { node, at, blocks, upTo, problem, failures = 1 }: Reading): Answer[] {
+  const { testnet, historyBefore, history: all } = history.record
+  const top = upTo ?? Math.max(...all.map(reading => reading.blocks.at(-1)?.height ?? 0))
+  const starts = pageStarts(top)
+  // Pages that touch are one range. Where heights have gaps, only a parent shows that a block is missing.
+  const isRead = (height: number): boolean => starts.some(start => height >= start && height < start + HISTORY_PAGE_BLOCKS)
+  const [hole] = blocks.slice(1).flatMap(({ height, parent }, index) => {
+    const below = blocks[index]!
+    const isInRange = height - below.height <= HISTORY_PAGE_BLOCKS * HISTORY_PAGES && starts.every(start => start <= below.height || start > height || isRead(start - 1))
+    return height > below.height + 1 && parent !== below.hash && isInRange ? { from: below.height, to: height } : []
+  })
+  if (hole) return [fails('proof', `${node} has lost history: it serves the blocks ${hole.from} and ${hole.to}, but none between them`)]
+  if (problem !== undefined) {
+    const text = `${node} did not serve its old blocks ${moment(history, at)}: ${problem}`
+    const isLasting = failures >= REPEATS && historyBefore !== undefined && historyBefore.problem === undefined
+    return [isLasting ? missedCount(history, { from: history.faults!.to, node, count: 2, limit: 1 }, text) : doubts('missing-data', text, true)]
+  }
+  const [oldest] = [historyBefore ?? [], all]
+    .flat()
+    .flatMap(reading => (reading.blocks[0] ? { node: reading.node, height: reading.blocks[0].height } : []))
+    .sort((a, b) => a.height - b.height)
+  const own = blocks[0]?.height ?? Infinity
+  if (testnet.prunes || !oldest || !isRead(oldest.height) || own <= oldest.height) return []
+  const serves = blocks[0] ? `its oldest is ${own}` : 'it serves none'
+  const text = `${node} has lost history: ${oldest.node} served block ${oldest.height}, but ${serves}`
+  return [fails('promise', `${text}. A chain that prunes says \`promises.prunes: true\``)]
+}
+
+/** What a block has for good, and the words for a difference. An empty text or 0 means that the client does not know it. */
+const lasting = {
+  producer: 'another producer',
+  timestamp: 'another time',
+  body: 'another list of transactions',
+} as const
+const lastingFields = Object.keys(lasting) as (keyof typeof lasting)[]
+
+/** Returns a function that names the first block of a reading that differs from the record, or from the readings before it. */
+function changeFinder({ finalChain, blocks, events, record }: Observations): (reading: Reading) => string[] {
+  const known = new Map<string, { readonly value: string | number; readonly source: string }>()
+  /** Remembers the first value of a fact, and returns that one when this value contradicts it. */
+  function contradicted(fact: string, value: string | number | undefined, source: string) {
+    if (value === undefined) return undefined
+    const first = known.getOrInsert(fact, { value, source })
+    return first.value === value ? undefined : first
+  }
+
+  function changeIn(node: string, block: OldBlock, below: OldBlock | undefined): string | undefined {
+    const { height, hash, parent, transactionCount: count } = block
+    const right = contradicted(`hash ${height}`, hash, node)
+    if (right)
+      return `${node} serves ${shortHash(hash)} at height ${height}, where ${right.source} has ${shortHash(`${right.value}`)}`
+    if (below?.height === height - 1 && below.hash !== parent)
+      return `block ${height} of ${node} is not the child of its block ${below.height}`
+    const served = `${node} serves block ${height} with`
+    // More than in the events is no change: a client may show a new block before it has the body.
+    const had = blocks.known.get(hash)?.transactions ?? 0
+    if (count !== undefined && count < had) return `${served} ${plural(count, 'transaction')}, but it had ${had}`
+    const counted = contradicted(`count ${hash}`, count, node)
+    if (counted) return `${served} ${plural(count!, 'transaction')}, but ${counted.source} with ${counted.value}`
+    for (const field of lastingFields) {
+      const other = contradicted(`${field} ${hash}`, block[field] || undefined, node)
+      if (other) return `${served} ${lasting[field]} than ${other.source}`
+    }
+    return undefined
+  }
+
+  for (const [height, hash] of finalChain) contradicted(`hash ${height}`, hash, 'the chain')
+  for (const { node, event } of events('block'))
+    contradicted(`producer ${event.hash}`, event.producer || undefined, `the events of ${node}`)
+  const source = `${record.historyBefore?.node} before the faults`
+  for (const block of record.historyBefore?.blocks ?? []) {
+    contradicted(`hash ${block.height}`, block.hash, source)
+    contradicted(`count ${block.hash}`, block.transactionCount, source)
+    for (const field of lastingFields) contradicted(`${field} ${block.hash}`, block[field] || undefined, source)
+  }
+  return ({ node, blocks }) =>
+    blocks.flatMap((block, index) => changeIn(node, block, blocks[index - 1]) ?? []).slice(0, 1)
+}
+
+/** Whether no reorg reached the heights of the reading from just before it until the end. */
+function wasSettled(observations: Observations, { node, at, blocks }: Reading): boolean {
+  const { rounds, finalChain } = observations
+  const top = blocks.at(-1)?.height ?? 0
+  const before = rounds.findLastIndex(round => round.at <= at && round.digests.has(node))
+  const own = rounds.slice(Math.max(0, before)).flatMap(({ views }) => views.filter(({ name }) => name === node))
+  const isRecorded = recordedHeights(finalChain)
+  // The sample of a node can be older than the blocks that it serves.
+  return own.every(view => {
+    const reached = Math.min(view.height, top)
+    if (!isRecorded(reached)) return true
+    const [height, hash] = finalChain.entries().find(([height]) => height <= reached)!
+    return chainContains(observations, view, { hash, height }) !== false
+  })
+}

@@ -1,0 +1,26 @@
+// What the record shows of the effect of each fault. The module of a fault knows its counters.
+
+export type WindowEffect = FaultEffect & { readonly window: Window }
+
+export const effectsOf = oncePerHistory((history): readonly WindowEffect[] =>
+  history.windows.map(window => ({ window, ...faultTypeOf(window.compiled.fault.action).effect(history, window) })),
+)
+
+/** Returns the partitions that were in force, one-way ones included. */
+export const partitionsOf = ({ windows }: Pick<RunHistory, 'windows'>): Window[] =>
+  windows.filter(({ compiled }) => compiled.traits.splitsNetwork)
+
+/** Returns the faults that may have let messages pass although they were meant to cut links or stop nodes. */
+export const unprovenBarriers = (history: RunHistory): Window[] =>
+  effectsOf(history).flatMap(({ window, holds, isIdle }) => {
+    const { traits } = window.compiled
+    const isBarrier = traits.splitsNetwork || stopsNodes(traits) || (traits.link?.loss ?? 0) >= 1
+    return isBarrier && !holds && !isIdle ? window : []
+  })
+
+/** Whether the faults of these times are known to have done their harm, so that a limit may demand that harm. */
+export function didHarm(history: RunHistory, spans: readonly TimeSpan[]): boolean {
+  const isInside = (window: Window): boolean => spans.some(({ from, to }) => window.from <= to && from <= window.gone)
+  const hasEffect = effectsOf(history).some(({ window, holds }) => holds && isInside(window))
+  return history.compiled.size === 0 || (hasEffect && !unprovenBarriers(history).some(isInside))
+}

@@ -1,0 +1,113 @@
+// When each node owes its work. A node is healthy from the steady state on, except while a fault touches it and until it has recovered.
+
+interface Disturbance extends TimeSpan {
+  /** The node missed blocks or lost its connections, so it has recovered only when it gets a new block. */
+  readonly wasAway: boolean
+}
+
+/** Returns for each node the times in which it was healthy. */
+export const healthOf = oncePerHistory((history): ReadonlyMap<string, readonly TimeSpan[]> => {
+  const run = { from: history.injecting, to: history.lastRoundAt }
+  const cutOff = cutOffSpans(history, run)
+  const touched = Map.groupBy(touches(history), ({ node }) => node)
+  const leadOf = leadFinder(history)
+  return new Map(
+    [...timelinesOf(history)].map(([name, timeline]) => {
+      if (history.stopped.has(name) && timeline.answers.length === 0) return [name, []]
+      const restarts = timeline.processes.flatMap(({ cause, startedAt }) => (cause === 'first' ? [] : startedAt))
+      const away = [
+        ...timeline.stops,
+        ...timeline.mayEnd,
+        ...[...timeline.crashes.map(({ at }) => at), ...restarts].map(at => ({ from: at, to: at })),
+        ...unionOf(cutOff.get(name) ?? []),
+        ...(history.newcomers.has(name) ? [{ from: run.from, to: timeline.answers[0]?.at ?? Infinity }] : []),
+      ]
+      const disturbances = [...(touched.get(name) ?? []), ...away.map(({ from, to }) => ({ from, to, wasAway: true }))]
+      const spans = disturbances.map(it => ({ from: it.from, to: recoveredAt(history, timeline, it, leadOf) }))
+      return [name, partsOutside(spans, run)]
+    }),
+  )
+})
+
+/** Every fault touches its targets, unless it found nothing to act on. Of a plain cut, `cutOffSpans` knows whom it touches. */
+function touches(history: RunHistory): (Disturbance & { readonly node: string })[] {
+  const { record, rounds } = history
+  return record.windows.flatMap(window => {
+    const compiled = history.compiled.get(window.fault)
+    const effect = effectsOf(history).find(effect => effect.window.record === window)
+    if (!compiled || effect?.isIdle) return []
+    const { traits, fault } = compiled
+    if (effect && traits.splitsNetwork && !traits.signsTwice && !traits.hasOwnLength) return []
+    const end = (isLasting(compiled) ? window.injectedAt : window.endedAt) ?? window.plannedEnd + LEASE_MS
+    // An old release may stop before the height of its upgrade shows.
+    const haltHeight = traits.changesBuild ? (fault.when?.height ?? Infinity) - 1 : Infinity
+    const haltedAt = haltHeight === Infinity ? Infinity : rounds.find(round => highestHead(round) >= haltHeight)?.at
+    const start = Math.min(window.plannedStart, haltedAt ?? Infinity)
+    const staggerMs = traits.changesBuild ? 0 : staggerOf(compiled)
+    return window.targets.map((node, turn) => {
+      const hit = staggerMs > 0 ? window.hits?.find(hit => hit.node === node) : undefined
+      const from = Math.min(start + turn * staggerMs, hit?.at ?? Infinity)
+      return { node, from, to: hit?.until ?? end, wasAway: traits.splitsNetwork === true }
+    })
+  })
+}
+
+/**
+ * Returns when each node was cut off from the quorum, or had a link that was cut only in one direction or while a way around it remained.
+ * Protocols that do not relay their messages promise nothing then. Without the quorum there is no leader, who may be needed for an answer.
+ */
+function cutOffSpans(history: RunHistory, run: TimeSpan): Map<string, TimeSpan[]> {
+  const spans = new Map<string, TimeSpan[]>()
+  for (const { from, to, network } of history.connectivity.between(run)) {
+    const cuts = partitionsOf(history).flatMap(window => (isWithin([window], from) ? (window.compiled.grudge ?? []) : []))
+    const sides = network.sides()
+    for (const side of sides) {
+      const members = new Set(side)
+      const isWeak = !holdsQuorum(history, members) && (sides.length > 1 || history.record.testnet.blocks === 'leader')
+      const partly = cuts.flatMap(grudge =>
+        [...grudge].flatMap(([node, deaf]) =>
+          [...deaf].flatMap(other => {
+            const isClean = drops(grudge, node, other) && members.has(node) !== members.has(other)
+            return isClean ? [] : [node, other].filter(name => members.has(name))
+          }),
+        ),
+      )
+      for (const node of isWeak ? members : new Set(partly)) spans.getOrInsert(node, []).push({ from, to })
+    }
+  }
+  return spans
+}
+
+/** Whether these nodes hold the quorum, with the weights at the start and with those at the end. */
+export function holdsQuorum({ record: { testnet }, nodes }: RunHistory, names: ReadonlySet<string>): boolean {
+  return [testnet, { ...testnet, nodes: [...nodes] }].every(facts => votingPower(names, facts).hasQuorum)
+}
+
+/** Returns a function that gives the highest chain among the nodes that a node could hear at its answer. */
+function leadFinder({ rounds, connectivity }: RunHistory): (answer: NodeAnswer) => NodeChain {
+  const leads = new Map<number, Map<ReadonlySet<string>, NodeChain>>()
+  return ({ round, at, chain }) =>
+    leads
+      .getOrInsertComputed(round, () => new Map())
+      .getOrInsertComputed(connectivity.at(at).heardBy(chain.name), heard =>
+        rounds[round]!.views.reduce<NodeChain>((a, b) => (heard.has(b.name) && b.height > a.height ? b : a), chain),
+      )
+}
+
+/** A node has recovered when it follows the chain again. If other faults go on, it must do so within `heal.within`. */
+function recoveredAt(
+  history: RunHistory,
+  { name, answers }: NodeTimeline,
+  { to, wasAway }: Disturbance,
+  leadOf: (answer: NodeAnswer) => NodeChain,
+): number {
+  const later = answers.slice(lastIndexUpTo(answers, ({ at }) => at, to) + 1)
+  const oldHeight = wasAway && later[0] ? leadOf(later[0]).height : -1
+  const follows = later.find(answer => {
+    const [{ chain }, lead] = [answer, leadOf(answer)]
+    return chain.height > oldHeight && blocksAbove(lead, chain.height) <= MAX_LAG_BLOCKS && sameChain(chain, lead)
+  })
+  const [followsAt, dueAt] = [follows?.at ?? Infinity, to + history.record.experiment.heal.withinMs]
+  if (followsAt <= dueAt || dueAt >= (history.faults?.to ?? 0)) return followsAt
+  return Math.min(followsAt, dueAt + lateMs(history, { from: to, to: followsAt }, name))
+}

@@ -1,0 +1,53 @@
+// Where a node gave up a block that it had finalized, although no fault deleted or damaged its data. A power loss and a failing disk
+// excuse nothing: a node must have synced a block before it calls it final.
+
+export interface Setback extends Violation {
+  /** A new process came back with less. Otherwise a running one went back. */
+  readonly isRestart: boolean
+  /** One sample alone may have been recorded out of order. */
+  readonly isCertain: boolean
+}
+
+/** Returns for each node its first setback in a process, and its first one at a restart. */
+export const setbacksOf = oncePerHistory((history): readonly Setback[] =>
+  [...timelinesOf(history).values()].flatMap(timeline => {
+    const all = [...setbacksIn(history, timeline)]
+    const running = all.filter(({ isRestart }) => !isRestart)
+    return [all.find(({ isRestart }) => isRestart), running.find(({ isCertain }) => isCertain) ?? running[0]].flatMap(it => it ?? [])
+  }),
+)
+
+function* setbacksIn(history: RunHistory, { name, processes, damagedAt }: NodeTimeline): Generator<Setback> {
+  /** `wasOnChain`: a node that syncs may know of a final block before it has it. */
+  let best: { block: BlockRef; isOn: ReturnType<typeof containing>; wasOnChain: boolean } | undefined
+  for (const { answers, mayHaveLostData } of processes) {
+    if (mayHaveLostData) best = undefined
+    let isRestart = true
+    let previous: Setback | undefined
+    for (const { at, chain, status: { finalized, head } } of answers) {
+      // A node may notice damage long after its start, and begin again then.
+      if (best && at > damagedAt && finalized.height < best.block.height) best = undefined
+      const isLower = best !== undefined && finalized.height < best.block.height
+      if (best && (isLower || (best.wasOnChain && best.isOn(chain) === false))) {
+        const { hash, height } = best.block
+        const what = isLower
+          ? `${isRestart ? 'came back from a restart with' : 'went back to'} the final height ${finalized.height}, after ${height}`
+          : `reverted its final block ${shortHash(hash)} at height ${height}, for a head at ${head.height}`
+        const setback: Setback = { at, text: `${name} ${what}, ${moment(history, at)}`, isRestart, isCertain: isRestart }
+        yield previous ? { ...previous, isCertain: true } : setback
+        if (previous) return
+        if (!isRestart) {
+          previous = setback
+          continue
+        }
+        // What it finalizes from here on is judged by itself.
+        best = undefined
+      }
+      ;[isRestart, previous] = [false, undefined]
+      if (finalized.height === 0) continue
+      const same = finalized.hash === best?.block.hash ? best : undefined
+      const isOn = same?.isOn ?? containing(history, finalized)
+      best = { block: finalized, isOn, wasOnChain: same?.wasOnChain || isOn(chain) === true }
+    }
+  }
+}

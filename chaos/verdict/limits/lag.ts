@@ -1,0 +1,48 @@
+// How far nodes were behind the highest head. The answers of one round differ in age, because a sidecar asks some clients only
+// every second, and the chain grows between them.
+import type { TimeSpan } from '../connectivity.ts'
+import { highestHead } from '../convergence.ts'
+import type { Observations, RunRound } from './observations.ts'
+import { GONE_MS, type Silence } from './silences.ts'
+
+const roundsIn = ({ rounds }: Observations, spans: readonly TimeSpan[]): [number, RunRound][] =>
+  [...rounds.entries()].filter(([, { at, views }]) => views.length > 0 && isWithin(spans, at))
+
+/** Returns the largest distance from the highest head that one of the nodes certainly had; null when none of them answered. */
+export function lagIn(observations: Observations, spans: readonly TimeSpan[], nodes: readonly string[]): number | null {
+  let lag: number | null = null
+  for (const [index, round] of roundsIn(observations, spans)) {
+    const highest = highestHead(round)
+    for (const { name, height, seenAt } of round.views)
+      if (highest - height > (lag ?? -1) && nodes.includes(name))
+        lag = Math.max(lag ?? 0, observations.blocksBetween(height, highestUntil(observations.rounds, index, seenAt)))
+  }
+  return lag
+}
+
+/** Returns by how many blocks a lag may have been larger than `lagIn` says: the most that the chain grew between answers of a round. */
+export function hiddenLagIn(observations: Observations, spans: readonly TimeSpan[]): number {
+  const { rounds, blocksBetween } = observations
+  return roundsIn(observations, spans).reduce((most, [index, round]) => {
+    const [oldest, newest] = [Math.min(...round.answeredAt.values()), Math.max(...round.answeredAt.values())]
+    if (newest - oldest <= MOMENT_MS) return most
+    const isFresh = ({ views }: RunRound) => views.length > 0 && views.every(({ seenAt }) => seenAt >= newest)
+    const later = rounds.find((other, place) => place > index && isFresh(other)) ?? rounds.at(-1)
+    return Math.max(
+      most,
+      blocksBetween(highestUntil(rounds, index, oldest), Math.max(highestHead(round), highestHead(later))),
+    )
+  }, 0)
+}
+
+/** The highest head of a round, as far as answers show that the chain had reached it by that time. */
+function highestUntil(rounds: readonly RunRound[], index: number, time: number): number {
+  let highest = 0
+  for (let place = index; place >= 0; place--) {
+    const { views } = rounds[place]!
+    const earlier = views.filter(({ seenAt }) => seenAt <= time + MOMENT_MS)
+    highest = Math.max(highest, ...earlier.map(({ height }) => height))
+    if (earlier.length === views.length) break
+  }
+  return Math.min(highest, highestHead(rounds[index]))
+}

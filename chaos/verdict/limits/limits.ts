@@ -1,0 +1,169 @@
+// Finding: the limits that the experiment sets for figures during and after its faults.
+
+import { isFinalByVotes } from '../../api/promises.ts'
+import type { Finding } from '../../api/verdict.ts'
+import { listed } from '../../foundation/listed.ts'
+import type { Reachability, TimeSpan } from '../connectivity.ts'
+import { blocksToFinalize, highestHead } from '../convergence.ts'
+import type { Limit } from '../experiment/limits.ts'
+import { type Experiment, writtenName } from '../experiment/values.ts'
+import type { CompiledFault } from '../link-rules.ts'
+import { votingPower } from '../quorum.ts'
+import { finalityReports } from './finality.ts'
+import { healedRounds } from './healing.ts'
+import { holdsThroughout, type JudgedPhase, judgeLimit, type LimitAnswer, wasDown } from './limits.ts'
+import type { Observations } from './observations.ts'
+import { heldByAll, inFlightMs, inForce, isOneEarlierCheckpoint, phaseOf } from './phases.ts'
+import { reorgLimit } from './reorg-depth.ts'
+import { finding } from './wording.ts'
+
+export function checkLimits(history: RunHistory): CheckResult {
+  const { limits = [] } = history.record.experiment
+  if (!history.faults) return { answers: [] }
+  const answers = limits.flatMap((limit): Answer[] => {
+    const phases = phasesFor(limit, history)
+    if (phases.length === 0) return [doubts('no-effect', `${limit.during}: the fault was not injected`)]
+    return phases.flatMap(judged => {
+      const isRunning = judged.spans.some(({ to }) => to >= history.ended)
+      return (limit.is ? [judgeFinality(limit, judged)] : judgeBounds(limit, judged)).map(answer => ({
+        ...answer,
+        text: `${judged.phase.name}: ${answer.text}`,
+        isOpen: answer.isOpen && isRunning,
+      }))
+    })
+  })
+  return { answers, limit: 'set by the experiment' }
+}
+
+/** Returns the phases in each of which the limit must hold; none if it names a fault that was not injected. */
+function phasesFor(limit: Limit, observations: Observations): JudgedPhase[] {
+  const { figure, during, select, is } = limit
+  const { windows, ended } = observations
+  const measure = (name: string, spans: readonly TimeSpan[], nodes?: readonly string[]): JudgedPhase => ({
+    phase: phaseOf(observations, name, spans, nodes),
+    observations,
+    spans,
+  })
+  if (during === 'recovery') return [measure('after', [{ from: recoveryStart(limit, observations), to: ended }])]
+  if (observations.compiled.size === 0) return [measure('after', [{ from: observations.faults!.to, to: ended }])]
+  const own = windows.filter(({ compiled }) => writtenName(compiled.fault) === during)
+  if (during !== 'faults' && own.length === 0) return []
+  const [name, spans] = during === 'faults' ? ['during', inForce(windows)] : [during, own.map(heldByAll)]
+  // `stalls` must hold in each stretch of faults by itself, the other limits over all of them together.
+  if (is === 'stalls' && spans.length > 1) return spans.map(span => measure(name, [span]))
+  // The lag of a fault is that of its targets, which differ between repetitions.
+  if (figure === 'lag' && during !== 'faults' && !select)
+    return own.map(window => {
+      const time = [heldByAll(window)]
+      // A last answer at the moment a node was stopped says nothing about its lag.
+      const running = aimedAt(window.compiled).filter(node => !wasDown(observations, node, time))
+      return measure(own.length > 1 ? window.record.fault : name, time, running)
+    })
+  const whole = measure(name, spans)
+  if (is !== 'advances' || whole.phase.finalized === 0) return [whole]
+  // A short stretch may finalize nothing by chance, but one in which finality stood still is not made up for by the others.
+  const rests = restsOf(spans, windows.map(heldByAll))
+    .filter(span => isLong(observations, span) || lacksQuorum(observations, span))
+    .map(span => {
+      const inside = windows.filter(window => heldByAll(window).from < span.to && heldByAll(window).to > span.from)
+      return measure(`during ${listed(inside.map(({ record }) => record.fault))}`, [span])
+    })
+  return [whole, ...rests.filter(({ phase }) => phase.finalized === 0)]
+}
+
+/**
+ * Returns the time from which a limit on the recovery counts. The lag counts from the first stable head, because nodes catch up until
+ * then. Reorgs count from the first fault, because the first of them come while the last fault is being lifted.
+ */
+function recoveryStart({ figure }: Limit, observations: Observations): number {
+  const { from, to } = observations.faults!
+  if (figure === 'lag') return healOf(observations)?.first.at ?? to
+  return figure === 'reorgDepth' ? from : to
+}
+
+function judgeFinality({ is }: Limit, judged: JudgedPhase): Answer {
+  const { history, spans, phase } = judged
+  const { value, mayBeHigher } = measures.finality(judged)
+  const unclear = value === null ? 'finality was not measured' : whyFinalityUnclear(history, spans, value, is)
+  if (unclear && value !== null && is === 'stalls' && spans.every(span => comesToAStand(history, span)))
+    return passes('nothing finalized but one checkpoint, by votes from before this phase')
+  if (unclear) return doubts('too-short', `${unclear}, expected "${is}"`)
+  const text = `${value ? `${plural(value, 'height')} finalized` : 'nothing finalized'}, expected "${is}"`
+  if (!value && mayBeHigher) return doubts('missing-data', `${text}, but ${mayBeHigher}`)
+  if (Boolean(value) === (is === 'advances')) return passes(text)
+  if (is === 'stalls') return didHarm(history, spans) ? fails('promise', text) : doubts('no-effect', `${text}, but a fault may have had no effect`)
+  const time = { from: spans[0]!.from, to: spans.at(-1)!.to, isOpen: history.lastRoundAt < history.deadline }
+  // No machine is fast enough for votes that are missing.
+  const missedMs = spans.every(span => lacksQuorum(history, span)) ? Infinity : phase.ms - usualFinalityMs(history)
+  return missedLimit(history, { ...time, missedMs }, text)
+}
+
+const usualFinalityMs = ({ checkpointBlocks, record }: RunHistory): number =>
+  blocksToFinalize(checkpointBlocks) * record.testnet.blockIntervalMs
+
+const EARLIER_VOTES = 'votes from before this phase may explain all that was finalized'
+
+/** Why `heights` finalized in the time decide nothing about the limit; undefined when they do. */
+function whyFinalityUnclear(
+  observations: Observations,
+  spans: readonly TimeSpan[],
+  heights: number | null,
+  limit: Limit['is'],
+): string | undefined {
+  if (limit === 'stalls')
+    return heights && isOneEarlierCheckpoint(observations, spans, heights) ? EARLIER_VOTES : undefined
+  if (limit !== 'advances' || heights !== 0) return undefined
+  if (isFinalizedOnlyEarly(observations, spans)) return EARLIER_VOTES
+  const usualMs = usualFinalityMs(observations)
+  const isChance = spans.every(span => span.to - span.from < usualMs && !lacksQuorum(observations, span))
+  return isChance ? 'nothing finalized, which may be chance in so short a time' : undefined
+}
+
+/**
+ * Whether the quorum was missing, and nothing was finalized in the second half of the time. The votes of validators that are gone
+ * count when those of the others arrive, which may be some blocks later.
+ */
+function comesToAStand(observations: Observations, { from, to }: TimeSpan): boolean {
+  const rest = phaseOf(observations, 'during', [{ from: (from + to) / 2, to }])
+  return lacksQuorum(observations, { from, to }) && rest.finalized === 0
+}
+
+/** The rest of each time, from every moment in it at which a fault begins or ends. Finality may pause in a time, but not stop. */
+function restsOf(spans: readonly TimeSpan[], faults: readonly TimeSpan[]): TimeSpan[] {
+  const edges = [...new Set(faults.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)
+  return spans.flatMap(({ from, to }) => edges.filter(at => at >= from && at < to).map(at => ({ from: at, to })))
+}
+
+/**
+ * Blocks finalized at the very start may be due to earlier votes: finality is then neither advancing nor stalled, unless many
+ * blocks followed and none of them became final.
+ */
+function isFinalizedOnlyEarly(observations: Observations, spans: readonly TimeSpan[]): boolean {
+  const firstReports = new Map<string, number>()
+  for (const { hash, at } of finalityReports(observations))
+    firstReports.set(hash, Math.min(at, firstReports.get(hash) ?? Number.POSITIVE_INFINITY))
+  return spans.some(
+    span => !isLong(observations, span) && firstReports.values().some(at => at >= span.from && at < span.to),
+  )
+}
+
+/** Whether the chain grew by so many blocks in the time that some of them should be final. */
+function isLong(
+  { rounds, checkpointBlocks, blocksBetween, record: { testnet } }: Observations,
+  { from, to }: TimeSpan,
+): boolean {
+  const later = rounds.filter(
+    ({ at, views }) => at >= from + inFlightMs(testnet.blockIntervalMs) && at < to && views.length > 0,
+  )
+  const enough = STALLED_CHECKPOINTS * checkpointBlocks
+  return later.length > 0 && blocksBetween(highestHead(later[0]), highestHead(later.at(-1))) >= enough
+}
+
+/** Whether no side had the quorum at any moment of the time, apart from its edges. */
+function lacksQuorum(history: RunHistory, { from, to }: TimeSpan): boolean {
+  const testnet = { ...history.record.testnet, nodes: [...history.nodes] }
+  const stretches = history.connectivity.between({ from: from + 2 * CLOCK_MS, to: to - 2 * CLOCK_MS })
+  const isWeak = (network: Reachability): boolean =>
+    network.sides().every(([first]) => !votingPower(network.heardBy(first!), testnet).hasQuorum)
+  return isFinalByVotes(testnet.finality) && stretches.length > 0 && stretches.every(({ network }) => isWeak(network))
+}

@@ -1,0 +1,101 @@
+// Measures a figure in a phase, with what the record leaves open about it. A figure without an entry in `measures` does not compile.
+
+export interface JudgedPhase {
+  readonly phase: PhaseFigures
+  readonly history: RunHistory
+  readonly spans: readonly TimeSpan[]
+}
+
+export interface Measure {
+  /** null when it was not measured. */
+  readonly value: number | null
+  /** The node that it belongs to, where the limit names none. */
+  readonly node?: string | undefined
+  readonly format?: (value: number) => string
+  readonly detail?: string
+  /** The number of blocks of which it is a share, if it varies by chance. */
+  readonly total?: number | undefined
+  /** Why the true value may be higher, or lower, by any amount. */
+  readonly mayBeHigher?: string | undefined
+  readonly mayBeLower?: string | undefined
+  /** By how much it may have been higher between two answers. */
+  readonly hidden?: number
+}
+
+/** Measures the figure of one node, or without `node` that of the whole phase. */
+export const measures: Readonly<Record<Figure, (judged: JudgedPhase, node?: string) => Measure>> = {
+  finality: judged => ({ value: judged.phase.finalized, mayBeHigher: unanswered(judged, undefined, 'at the end') }),
+  lag: (judged, node) => {
+    const { phase, history, spans } = judged
+    const value = node ? lagIn(history, spans, [node]) : phase.lag
+    return { value, hidden: hiddenLagIn(history, spans), mayBeHigher: unanswered(judged, node) }
+  },
+  finalityLag: (judged, node) => {
+    const { phase, history, spans } = judged
+    const value = node && phase.finalityLag !== null ? finalityLagIn(history, spans, node) : phase.finalityLag
+    return { value, format: lag => plural(lag, phase.finalityLagUnit ?? 'block'), mayBeHigher: unanswered(judged, node) }
+  },
+  reorgDepth: (judged, node) => {
+    const { history, spans } = judged
+    const depths = spans.flatMap(span => [...deepestReorgs(history, span)].filter(([name]) => name === (node ?? name)))
+    const [deepest, depth = 0] = depths.sort((a, b) => b[1] - a[1])[0] ?? []
+    // Blocks that all nodes lost in a crash were reverted too, although no node reports that.
+    const isWhole = !node && spans.some(({ to }) => to >= history.ended)
+    const lost = Math.max(0, ...(isWhole ? lostStretches(history) : []).map(({ heights }) => heights.length))
+    const unseen = history.names.filter(name => name === (node ?? name) && spans.some(span => hasEventGap(history, name, span)))
+    const mayBeHigher = unseen.map(name => unanswered(judged, name)).find(Boolean)
+    return { value: Math.max(depth, lost), ...(!node && depth > lost && { detail: `on ${deepest}` }), mayBeHigher }
+  },
+  blockRate: judged => {
+    const { testnet } = judged.history.record
+    const total = hasRotation(testnet) ? undefined : judged.phase.ms / testnet.blockIntervalMs
+    return { value: judged.phase.blockRate, total, mayBeHigher: unanswered(judged, undefined, 'at the end') }
+  },
+  longestPause: ({ phase, history, spans }) => {
+    const isUnseen = history.expected.every(node => spans.some(span => hasEventGap(history, node, span)))
+    return { value: phase.longestPauseMs, mayBeLower: isUnseen ? 'events are missing' : undefined }
+  },
+  missedSlots: ({ phase, history, spans }) => ({ value: phase.missedSlots, detail: whoMissed(emptySlotsIn(history, spans) ?? []) }),
+  producers: judged => {
+    const unlucky = unluckyProducers(judged)
+    const value = judged.phase.producers?.filter(({ blocks }) => blocks > 0).length ?? null
+    return { value, hidden: unlucky.length, detail: unlucky.length > 0 ? `${listed(unlucky)} may have had none by chance` : '' }
+  },
+  blockShare: (judged, node) => {
+    const total = blocksIn(judged.phase)
+    const blocks = judged.phase.producers?.find(producer => producer.node === node)?.blocks ?? 0
+    return { value: total > 0 ? blocks / total : null, total, hidden: unluckyProducers(judged).includes(node!) ? 1 : 0 }
+  },
+  transactionsPerBlock: ({ phase }, node) => ({ value: phase.producers?.find(producer => producer.node === node)?.transactions ?? null }),
+  transactionRate: ({ phase }) => ({ value: phase.transactionsPerSecond }),
+  medianInclusion: ({ phase }) => ({ value: phase.inclusion?.medianMs ?? null }),
+  p99Inclusion: ({ phase }) => ({ value: phase.inclusion?.p99Ms ?? null }),
+  memory: usageMeasure('memory'),
+  cpu: usageMeasure('cpu'),
+  disk: usageMeasure('disk'),
+}
+
+/** Names the running nodes that gave no samples. Heights only grow, so for them only a silence at the end of the phase counts. */
+function unanswered({ history, spans }: JudgedPhase, node?: string, when?: 'at the end'): string | undefined {
+  const isLong = (silences: readonly Silence[], time: TimeSpan): boolean =>
+    partsInside(silences, time).some(({ from, to }) => to - from > SPELL_MS + POLL_MS && (!when || to >= time.to - POLL_MS))
+  const silent = (node ? [node] : history.names).filter(name => spans.some(time => isLong(timelineOf(history, name).silences, time)))
+  return silent.length > 0 ? `${listed(silent)} did not answer` : undefined
+}
+
+/** Without a node, the one that uses the most decides. */
+function usageMeasure(figure: UsageFigure) {
+  return ({ phase }: JudgedPhase, node?: string): Measure =>
+    usersOf(phase, figure).find(user => user.node === (node ?? user.node)) ?? { value: null }
+}
+
+const blocksIn = ({ producers }: PhaseFigures): number => (producers ?? []).reduce((sum, { blocks }) => sum + blocks, 0)
+
+/** Returns the running validators that have no block in the phase, where chance or a short time explains that. */
+function unluckyProducers({ phase, history, spans }: JudgedPhase): string[] {
+  const all = (phase.producers ?? []).map(producer => ({ ...producer, weight: history.nodeOf(producer.node)?.weight ?? 0 }))
+  const mayHaveNone = (turns: number): boolean => (hasRotation(history.record.testnet) ? turns < REPEATS : Math.exp(-turns) > FAILS_BELOW)
+  return all.flatMap(({ node, blocks, weight }) =>
+    blocks === 0 && mayHaveNone((blocksIn(phase) * weight) / sumOfWeights(all)) && !wasDown(history, node, spans) ? node : [],
+  )
+}

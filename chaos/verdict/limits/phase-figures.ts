@@ -1,0 +1,97 @@
+// Further figures of a phase: pauses, the distance of finality, transactions, and what the nodes use of their machines.
+import type { NodeUsageFigures, PhaseFigures } from '../../api/verdict.ts'
+import { nearestRank } from '../../foundation/statistics.ts'
+import type { TimeSpan } from '../connectivity.ts'
+import type { Observations } from './observations.ts'
+import { distance, type EmptySlot, emptySlots } from './slots.ts'
+
+const largest = (values: readonly number[]): number | null =>
+  values.length > 0 ? values.reduce((a, b) => Math.max(a, b)) : null
+
+/** Returns the longest time inside one of the spans in which no node produced a block. */
+export function longestPauseIn({ blocks }: Observations, spans: readonly TimeSpan[]): number | null {
+  if (blocks.known.size === 0) return null
+  const made = [...blocks.known.values()].map(({ madeAt }) => madeAt).sort((a, b) => a - b)
+  const pauses = spans.flatMap(span => {
+    const times = [span.from, ...made.filter(at => isWithin([span], at)), span.to]
+    return times.slice(1).map((at, before) => Math.round(at - times[before]!))
+  })
+  return largest(pauses)
+}
+
+/**
+ * Returns the largest distance between the head of `node`, or of any node, and its newest final block. A node that syncs has old ones,
+ * and is left out.
+ */
+export function finalityLagIn(observations: Observations, spans: readonly TimeSpan[], node?: string): number | null {
+  const lags = observations.rounds
+    .filter(({ at, digests }) => isWithin(spans, at) && digests.size > 0)
+    .flatMap(({ digests }) => {
+      const highestFinal = Math.max(...digests.values().map(({ finalized }) => finalized.height))
+      return [...digests]
+        .filter(([name, { head }]) => name === (node ?? name) && head.height >= highestFinal)
+        .map(([, { head, finalized }]) => Math.max(0, distance(observations, head, finalized)))
+    })
+  return largest(lags)
+}
+
+/** Returns the slots that have no block on the final chain; null for a chain without slots. */
+export const emptySlotsIn = (observations: Observations, spans: readonly TimeSpan[]): EmptySlot[] | null =>
+  emptySlots(observations)?.filter(({ at }) => isWithin(spans, at)) ?? null
+
+/** Returns the rate of transactions in blocks of the final chain; null when no block of the run had any. */
+export function transactionRateIn(observations: Observations, spans: readonly TimeSpan[]): number | null {
+  const { blocks } = observations
+  const ms = totalMs(spans)
+  if (ms <= 0 || blocks.known.values().every(({ transactions }) => transactions === 0)) return null
+  const kept = keptBlocks(observations)
+  return (1_000 * kept.reduce((sum, block) => sum + (isWithin(spans, block.madeAt) ? block.transactions : 0), 0)) / ms
+}
+
+/** Returns the times until inclusion of the canaries that were sent in the spans. One that still waits counts until the end. */
+export function inclusionIn(
+  { record, blocks, ended }: Observations,
+  spans: readonly TimeSpan[],
+): PhaseFigures['inclusion'] {
+  const times = record.canaries
+    .filter(({ submittedAt, fate }) => isWithin(spans, submittedAt) && ['included', 'pool', 'missing'].includes(fate))
+    .flatMap(({ submittedAt, fate, blocks: [block] }) => {
+      const at = fate === 'included' ? blocks.known.get(block?.hash ?? '')?.madeAt : ended
+      return at === undefined ? [] : [Math.round(Math.max(0, at - submittedAt))]
+    })
+  return times.length > 0 ? { medianMs: nearestRank(times, 0.5)!, p99Ms: nearestRank(times, 0.99)! } : null
+}
+
+/** Returns the most memory and disk space, and the mean CPU time, of each node that reported them in the spans. */
+export function usageIn({ record }: Observations, spans: readonly TimeSpan[]): NodeUsageFigures[] {
+  return [...Map.groupBy(record.usage, ({ node }) => node)].flatMap(([node, all]) => {
+    const inside = all.filter(({ at }) => isWithin(spans, at))
+    if (inside.length === 0) return []
+    // The CPU time of a new process begins at zero.
+    const steps = all.slice(1).flatMap(({ at, cpuMs }, index) => {
+      const before = all[index]!
+      return isWithin(spans, at)
+        ? [{ ms: at - before.at, cpuMs: cpuMs >= before.cpuMs ? cpuMs - before.cpuMs : cpuMs }]
+        : []
+    })
+    const ms = steps.reduce((sum, step) => sum + step.ms, 0)
+    return {
+      node,
+      memoryBytes: largest(inside.map(({ memoryBytes }) => memoryBytes))!,
+      diskBytes: largest(inside.map(({ diskBytes }) => diskBytes))!,
+      cpuShare: ms > 0 ? steps.reduce((sum, { cpuMs }) => sum + cpuMs, 0) / ms : null,
+    }
+  })
+}
+
+const usageFields = { memory: 'memoryBytes', cpu: 'cpuShare', disk: 'diskBytes' } as const
+export type UsageFigure = keyof typeof usageFields
+
+/** Returns the nodes that reported the figure, the one with the highest value first. */
+export function usersOf(
+  { usage }: Pick<PhaseFigures, 'usage'>,
+  figure: UsageFigure,
+): { readonly node: string; readonly value: number }[] {
+  const values = usage.flatMap(({ node, [usageFields[figure]]: value }) => (value === null ? [] : [{ node, value }]))
+  return values.sort((a, b) => b.value - a.value)
+}

@@ -1,0 +1,185 @@
+// The figures of a phase: finalized heights, lag of the nodes, block rate and producers.
+import { isFinalByVotes } from '../../api/promises.ts'
+import type { PhaseFigures } from '../../api/verdict.ts'
+import type { TimeSpan } from '../connectivity.ts'
+import { highestHead } from '../convergence.ts'
+import { lastChain, madeAfter } from './block-history.ts'
+import { heightAt } from './healing.ts'
+import { lagIn } from './lag.ts'
+import type { Observations, RunRound, Window } from './observations.ts'
+import {
+  emptySlotsIn,
+  finalityLagIn,
+  inclusionIn,
+  longestPauseIn,
+  transactionRateIn,
+  usageIn,
+} from './phase-figures.ts'
+
+/** Returns for how long votes and blocks from before a moment may still arrive. */
+export const inFlightMs = (blockIntervalMs: number): number => Math.max(SPELL_MS, MAX_LAG_BLOCKS * blockIntervalMs)
+
+/** The steady state, the time in which any fault was in force, and the time after the last one. */
+export function phasesOf(observations: Observations): PhaseFigures[] {
+  const { began, injecting, faults, ended, windows } = observations
+  const of = (name: string, spans: readonly TimeSpan[], nodes?: readonly string[]): PhaseFigures =>
+    phaseOf(observations, name, spans, nodes)
+  if (!faults) return [of('before', [{ from: began, to: Math.min(injecting, ended) }])]
+  const steady = [{ from: began, to: injecting }]
+  // A slot whose block a fault took later was not missed before the faults.
+  const finalChain = lastChain(observations.blocks, observations.before)
+  const missedSlots = emptySlotsIn({ ...observations, finalChain, ended: injecting }, steady)?.length ?? null
+  return [
+    { ...of('before', steady), missedSlots },
+    ...(windows.length > 0 ? [of('during', inForce(windows))] : []),
+    of('after', [{ from: faults.to, to: ended }]),
+  ]
+}
+
+/**
+ * The time in which all targets had the fault. A fault that stops them one after the other, and never all at once, counts from
+ * the first to the last. So does an upgrade: the time in which two builds run side by side is what it tests.
+ */
+export function heldByAll({ compiled, record, from, to }: Window): TimeSpan {
+  if (compiled.traits.changesBuild) return { from, to }
+  const hits = record.hits ?? []
+  const all = {
+    from: Math.max(from, ...hits.map(({ at }) => at)),
+    to: Math.min(to, ...hits.map(({ until }) => until ?? to)),
+  }
+  return all.from < all.to ? all : { from, to }
+}
+
+/** The time in which any of the faults was in force, without overlaps, in order. Steps count only where there is no other fault. */
+export function inForce(windows: readonly Window[]): TimeSpan[] {
+  const others = windows.filter(({ compiled }) => !compiled.traits.step)
+  return unionOf((others.length > 0 ? others : windows).map(heldByAll))
+}
+
+/** `nodes`: those whose lag is measured; all running ones by default. */
+export function phaseOf(
+  observations: Observations,
+  name: string,
+  spans: readonly TimeSpan[],
+  nodes: readonly string[] = observations.names,
+): PhaseFigures {
+  return {
+    name,
+    ms: Math.round(totalMs(spans)),
+    finalized: hasFinality(observations) ? finalizedIn(observations, spans) : null,
+    lag: lagIn(observations, spans, nodes),
+    blockRate: blockRateIn(observations, spans),
+    producers: producersIn(observations, spans),
+    longestPauseMs: longestPauseIn(observations, spans),
+    finalityLag: hasFinality(observations) ? finalityLagIn(observations, spans) : null,
+    ...(observations.record.testnet.blocks === 'duties' && { finalityLagUnit: 'slot' }),
+    missedSlots: emptySlotsIn(observations, spans)?.length ?? null,
+    transactionsPerSecond: transactionRateIn(observations, spans),
+    inclusion: inclusionIn(observations, spans),
+    usage: usageIn(observations, spans),
+  }
+}
+
+/** Returns the growth of the highest chain over all rounds in the spans. In a round without any answer it has its last known height. */
+function blockRateIn({ rounds, record, blocksBetween }: Observations, spans: readonly TimeSpan[]): number | null {
+  const firstAnswerAt = rounds.find(({ views }) => views.length > 0)?.at ?? Number.POSITIVE_INFINITY
+  let [blocks, ms] = [0, 0]
+  for (const { from, to } of spans) {
+    const inside = rounds.filter(({ at }) => at >= Math.max(from, firstAnswerAt) && at < to)
+    const [first, last] = [inside[0], inside.at(-1)]
+    if (!first || !last) continue
+    // Nodes that were all down may come back with a shorter chain, which then grows from there.
+    const back = first.views.length === 0 ? inside.find(({ silent }) => silent.length === 0) : undefined
+    blocks += blocksBetween(
+      Math.min(heightAt(rounds, first.at), back ? highestHead(back) : Infinity),
+      heightAt(rounds, last.at),
+    )
+    ms += last.at - first.at
+  }
+  return ms > 0 ? (Math.max(0, blocks) * record.testnet.blockIntervalMs) / ms : null
+}
+
+/** Clients that report no final block may have none. */
+const hasFinality = ({ record, rounds }: Observations): boolean =>
+  isFinalByVotes(record.testnet.finality) || (record.testnet.finality === 'reported' && highestFinalized(rounds) > 0)
+
+/**
+ * Heights finalized by any node in the time, according to the samples; null when there are too few. Earlier votes may still
+ * finalize blocks at the start, and returning nodes report old ones late: only a block made in the time was certainly finalized
+ * in it.
+ */
+function finalizedIn(observations: Observations, spans: readonly TimeSpan[]): number | null {
+  const { rounds, record } = observations
+  const { blocks, blockIntervalMs, checkpointInterval } = record.testnet
+  // Votes count at the end of their epoch, or of the next one.
+  const countedMs = blocks === 'duties' ? 2 * checkpointInterval * blockIntervalMs : 0
+  const grown = spans.flatMap(({ from, to }) => {
+    const inside = rounds.filter(({ at, digests }) => at >= from && at < to && digests.size > 0)
+    const isFromInside = blocksFinalizedIn(observations, { from, to }).some(made => made === true)
+    const start = from === observations.began || isFromInside ? from : from + countedMs + inFlightMs(blockIntervalMs)
+    const counted = inside.filter(({ at }) => at >= start)
+    if (counted.length < 2) return []
+    const earlier = rounds.filter(({ at, digests }) => at < from && digests.size > 0)
+    const already = isFromInside && earlier.length > 0 ? earlier : rounds.filter(({ at }) => at <= counted[0]!.at)
+    // Nodes that were wiped report less than before.
+    return [Math.max(0, observations.blocksBetween(highestFinalized(already), highestFinalized(counted)))]
+  })
+  return grown.length > 0 ? grown.reduce((a, b) => a + b, 0) : null
+}
+
+/**
+ * True when at most one checkpoint was finalized in the time, and it was made before. Votes for it may come from a validator that
+ * returned, or finality may go on, slowly.
+ */
+export function isOneEarlierCheckpoint(
+  observations: Observations,
+  spans: readonly TimeSpan[],
+  heights: number,
+): boolean {
+  const { rounds, blocks, checkpointBlocks: checkpointInterval } = observations
+  // The votes that finalize a checkpoint are for the next one: when that was made in the time, so were they.
+  const isVotedBefore = ({ from, to }: TimeSpan): boolean => {
+    const final = highestFinalized(rounds.filter(({ at }) => at >= from && at < to))
+    return [...blocks.known.values()].some(
+      block =>
+        observations.blocksBetween(final, block.height) === checkpointInterval && wasMadeAfter(block, from) !== true,
+    )
+  }
+  return (
+    heights <= checkpointInterval &&
+    spans.every(span => isVotedBefore(span) && blocksFinalizedIn(observations, span).every(made => made === false))
+  )
+}
+
+/** Returns for each newest finalized block in the samples of a time whether it was made in that time; null when that is not known. */
+function blocksFinalizedIn({ rounds, blocks }: Observations, { from, to }: TimeSpan): (boolean | null)[] {
+  return rounds
+    .filter(({ at }) => at >= from && at < to)
+    .flatMap(({ digests }) =>
+      [...digests.values()].map(({ finalized: { hash } }) => {
+        const block = blocks.known.get(hash)
+        return block ? wasMadeAfter(block, from) : null
+      }),
+    )
+}
+
+/** Whether a block was made after a time; null when the record does not show it. */
+const wasMadeAfter = ({ notBefore, seenAt }: BlockFacts, at: number): boolean | null =>
+  notBefore > at + CLOCK_MS ? true : seenAt < at - CLOCK_MS ? false : null
+
+/** Returns the blocks of each validator that ran, in the testnet's order; null when no recorded block says who made it. */
+function producersIn(history: RunHistory, spans: readonly TimeSpan[]): PhaseFigures['producers'] {
+  const { blocks, nodes, newcomers, finalChain } = history
+  const all = [...blocks.known.values()]
+  if (all.every(({ maker }) => maker === undefined)) return null
+  const made = Map.groupBy(all.filter(({ madeAt }) => isWithin(spans, madeAt)), ({ maker }) => maker)
+  const hasTransactions = all.some(({ transactions }) => transactions > 0)
+  const ran = (node: string): boolean => !newcomers.has(node) || newcomers.get(node)?.answeredAt !== undefined
+  return nodes
+    .filter(({ name, weight }) => made.has(name) || (weight > 0 && ran(name)))
+    .map(({ name: node }) => {
+      const own = made.get(node) ?? []
+      const kept = own.flatMap(({ height, hash, transactions }) => (finalChain.get(height) === hash ? transactions : []))
+      return { node, blocks: own.length, transactions: hasTransactions && kept.length > 0 ? meanOf(kept) : null }
+    })
+}

@@ -1,0 +1,85 @@
+// Experiments with `expect: apart`: the sides finalize different blocks and keep them. Each side must then be live by itself.
+
+type Check = (history: RunHistory) => CheckResult
+type Side = BlockRef & { readonly members: string[] }
+
+const staysApart = ({ record }: RunHistory): boolean => record.experiment.expect === 'apart'
+
+/** Returns a check that applies only where the nodes should end on one chain. */
+export const onOneChain =
+  (check: Check): Check =>
+  history =>
+    staysApart(history) ? { answers: [] } : check(history)
+
+/** Returns a check that judges each side as a network of its own, where the sides should stay apart. */
+export const onEachSide =
+  (check: Check): Check =>
+  history => {
+    if (!staysApart(history)) return check(history)
+    const results = sideHistories(history).map(side => {
+      const result = check(side)
+      const named = (answer: Answer): Answer => ({ ...answer, text: `${listed(side.expected, 3)}: ${answer.text}` })
+      return { ...result, answers: result.answers.map(named) }
+    })
+    return { limit: results[0]?.limit ?? '', answers: results.flatMap(({ answers }) => answers) }
+  }
+
+const sideHistories = oncePerHistory(history =>
+  sidesOf(history).map(({ members }) => historyOf(history.record, new Set(members))),
+)
+
+/** Groups the nodes by their last final blocks. Each group has the highest of these. */
+function sidesOf(history: RunHistory): Side[] {
+  const sides: Side[] = []
+  for (const name of history.expected) {
+    const finalized = timelineOf(history, name).answers.at(-1)?.status.finalized ?? { hash: '', height: 0 }
+    const side = sides.find(other => areOnOneChain(history, other, finalized) !== false)
+    if (!side) sides.push({ ...finalized, members: [name] })
+    else {
+      side.members.push(name)
+      if (finalized.height > side.height) Object.assign(side, finalized)
+    }
+  }
+  return sides
+}
+
+export function checkHealedOrApart(history: RunHistory): CheckResult {
+  const { faults, record, lastRoundAt, deadline } = history
+  if (!staysApart(history) || !faults) return checkHealed(history)
+  const sides = sidesOf(history)
+  const limit = `the sides finalized different blocks, and each kept its chain for ${span(record.experiment.heal.withinMs)}`
+  const evidence = sides.map(({ members, height }) => `${listed(members)}: finalized up to height ${height}`)
+  const fields = { limit, evidence, figures: { chains: sides.length } }
+  if (sides.length < 2) return { answers: [notApart(history)], ...fields }
+  const apart =
+    lastRoundAt < deadline
+      ? doubts('too-short', `the sides were observed for only ${span(lastRoundAt - faults.to)}`)
+      : passes(`${sides.length} chains, each with finalized blocks of its own`)
+  const ofSides = onEachSide(checkHealed)(history).answers.filter(({ holds, isOpen }) => !holds || isOpen)
+  return { answers: [apart, ...brokenSides(history, sides), ...ofSides], ...fields }
+}
+
+function notApart(history: RunHistory): Answer {
+  const { after, faults } = history
+  const one = after.find(({ views }) => views.length > 1 && headGroups(views).length === 1)
+  if (!one) return doubts('too-short', 'the sides finalized nothing that keeps them apart')
+  const text = `the nodes had one chain again ${moment(history, one.at)}, but the experiment says \`expect: apart\``
+  return didHarm(history, [faults!]) ? fails('promise', text) : doubts('no-effect', text)
+}
+
+/** Names the sides of a partition that finalized a block of their own in it, and later had nodes on a chain without that block. */
+function brokenSides(history: RunHistory, settled: readonly Side[]): Answer[] {
+  const { blocks, rounds } = history
+  return partitionsOf(history).flatMap(window =>
+    (window.compiled.sides ?? []).flatMap(side => {
+      const [own] = rounds
+        .filter(({ at }) => isWithin([window], at))
+        .flatMap(({ digests }) => side.flatMap(name => digests.get(name)?.finalized ?? []))
+        .filter(({ hash }) => (blocks.known.get(hash)?.notBefore ?? 0) > window.from)
+        .sort((a, b) => b.height - a.height)
+      const chains = settled.filter(({ members }) => members.some(name => side.includes(name)))
+      if (!own || chains.every(chain => areOnOneChain(history, chain, own) !== false)) return []
+      return fails('proof', `${listed(side, 3)} were one side that finalized block ${own.height}, and some ended without it`)
+    }),
+  )
+}

@@ -1,0 +1,154 @@
+// Finding: the honest nodes kept the limits that the fault `attack` sets. A run has at most one attack.
+
+export interface AttackWindow extends Window {
+  readonly action: AttackAction
+  readonly tallies: readonly AttackTally[]
+}
+
+export function checkAttack(history: RunHistory): CheckResult {
+  const window = history.windows.find(({ compiled }) => compiled.traits.attack)
+  if (!window) return { answers: [] }
+  const attack = { ...window, action: window.compiled.traits.attack!, tallies: talliesOf(window) }
+  const parts = [victimsView, honestDelivery, droppedAttackers, joiningNodes, doubleSigningProofs, attackCost].map(part => part(history, attack))
+  return {
+    answers: parts.flatMap(({ answers }) => answers),
+    limit: parts.flatMap(({ limit }) => limit ?? []).join('; '),
+    figures: Object.assign({}, ...parts.map(({ figures }) => figures)),
+    evidence: parts.flatMap(({ evidence = [] }) => evidence),
+    remarks: parts.flatMap(({ remarks = [] }) => remarks),
+  }
+}
+
+/** A longer observation after the faults adds nothing to an attack that is over. */
+const tooShort = (text: string): Answer => doubts('too-short', `${text}: make the attack longer`, false)
+
+function victimsView(history: RunHistory, { from, to, compiled, action }: AttackWindow): CheckResult {
+  const { rounds, full } = history
+  const { recoverWithinMs: limitMs } = action
+  const during = rounds.filter(({ at }) => at >= from && at <= to)
+  const bystanders = full.filter(name => !compiled.targets.includes(name))
+  // Victims may share a branch, so they count for each other only when there is nobody else.
+  const witnesses = new Set(bystanders.length > 0 ? bystanders : full)
+  const victims = compiled.targets.map(node => ({ node, ...timeOffChain(during, node, witnesses) }))
+  const worst = victims.reduce((a, b) => (b.longestMs > a.longestMs ? b : a))
+  const describe = ({ node, longestMs }: typeof worst): string => `${node} was off the honest chain for ${span(longestMs)}`
+  const answers = victims.flatMap((victim): Answer[] => {
+    const { node, longestMs, seenMs, atMostMs, lastMs } = victim
+    if (longestMs > limitMs) return [missedLimit(history, { from, to, node, missedMs: longestMs - limitMs }, describe(victim))]
+    if (seenMs < (to - from) / 2) return [doubts('missing-data', `samples of ${node} cover less than half of the attack`)]
+    if (atMostMs > limitMs) return [doubts('missing-data', `no sample shows that ${node} recovered in time`)]
+    // Blocks arrive in bursts, so a node that is off the chain for a moment may only be late.
+    return lastMs > POLL_MS ? [tooShort(`${node} had not recovered`)] : []
+  })
+  return {
+    answers: orPasses(answers, worst.longestMs > 0 ? describe(worst) : 'all victims followed the honest chain'),
+    limit: `no victim off the honest chain for more than ${span(limitMs)}`,
+    figures: { offChainMs: worst.longestMs },
+  }
+}
+
+/**
+ * Counts only the time between successive rounds in which the node answered. `lastMs`: the stretch that had not ended.
+ * `atMostMs`: the longest stretch if the node was also off the chain whenever it was not seen.
+ */
+function timeOffChain(rounds: readonly RunRound[], node: string, witnesses: ReadonlySet<string>) {
+  const time = { longestMs: 0, lastMs: 0, seenMs: 0, atMostMs: 0 }
+  let onChainAt = rounds[0]?.at ?? 0
+  let before: { at: number; isOff: boolean } | undefined
+  for (const round of rounds) {
+    const isOff = isOffChain(round, node, witnesses)
+    if (before && isOff !== undefined) time.seenMs += round.at - before.at
+    if (before?.isOff && isOff) time.lastMs += round.at - before.at
+    time.atMostMs = Math.max(time.atMostMs, round.at - onChainAt)
+    if (isOff === false) [time.lastMs, onChainAt] = [0, round.at]
+    time.longestMs = Math.max(time.longestMs, time.lastMs)
+    before = isOff === undefined ? undefined : { at: round.at, isOff }
+  }
+  return time
+}
+
+/** Whether the node has none of the newest blocks of the highest other witness; undefined when there is nothing to compare. */
+function isOffChain({ views }: RunRound, node: string, witnesses: ReadonlySet<string>): boolean | undefined {
+  const own = views.find(({ name }) => name === node)
+  const others = views.filter(view => view !== own && witnesses.has(view.name))
+  if (!own || others.length === 0) return undefined
+  const highest = others.reduce((a, b) => (b.height > a.height ? b : a))
+  return !highest.recent.slice(0, MAX_LAG_BLOCKS + 1).some(hash => own.recent.includes(hash))
+}
+
+/** It decides a verdict only when the attack has `dropWithin`. */
+function droppedAttackers(history: RunHistory, attack: AttackWindow): CheckResult {
+  const { from, to, action, tallies, record } = attack
+  const changes = history.events('peer').filter(({ event }) => event.at >= record.plannedStart && event.at <= to)
+  const changesOf = Map.groupBy(changes, ({ node, event }) => `${node} ${event.peer}`)
+  const pairs = tallies.flatMap(({ peerId, reached }) =>
+    reached.map(node => {
+      const own = (changesOf.get(`${node} ${peerId}`) ?? []).map(({ event }) => event)
+      const drop = own.find(({ penalty }) => penalty)
+      // A victim cannot recognise a peer before they meet.
+      const metAt = own[0]?.change === 'connected' ? Math.max(from, own[0].at) : from
+      return { node, peerId, drop, metAt, afterMs: Math.max(0, (drop?.at ?? to) - metAt) }
+    }),
+  )
+  const dropped = pairs.filter(({ drop }) => drop)
+  const lastDropMs = dropped.reduce((most, { afterMs }) => Math.max(most, afterMs), 0)
+  const text = `victims dropped ${dropped.length} of ${plural(pairs.length, 'attacking peer')}${dropped.length > 0 ? `, the last after ${span(lastDropMs)}` : ''}`
+  const figures = { attacking: pairs.length, dropped: dropped.length, ...(dropped.length > 0 && { lastDropMs }) }
+  const evidence = dropped.map(({ node, peerId, drop }) => `${node} dropped ${peerId}: ${drop!.reason}`)
+  const { dropWithinMs } = action
+  if (dropWithinMs === undefined) return { answers: [], remarks: [text], figures, evidence }
+  const answers = pairs.flatMap(({ node, peerId, drop, metAt, afterMs }): Answer[] => {
+    const kept = `${node} kept the attacker ${peerId} for ${span(afterMs)}`
+    if (afterMs <= dropWithinMs) return drop ? [] : [tooShort('`dropWithin` had not passed')]
+    if (hasEventGap(history, node, attack)) return [doubts('missing-data', `events of ${node} may be missing`)]
+    return [missedLimit(history, { from: metAt, to: metAt + afterMs, node, missedMs: afterMs - dropWithinMs }, kept)]
+  })
+  const limit = `attackers dropped within ${span(dropWithinMs)}`
+  return { answers: pairs.length > 0 ? orPasses(answers, text) : [doubts('no-effect', 'no attacker acted')], limit, figures, evidence }
+}
+
+/** An attack on others can keep a node from joining. */
+function joiningNodes(history: RunHistory, { from, to, action }: AttackWindow): CheckResult {
+  const joining = [...history.newcomers].flatMap(([node, { answeredAt = Infinity, followsAt = Infinity }]) => {
+    const { stops, slowed } = timelineOf(history, node)
+    const [wait] = stops.length + slowed.length > 0 ? [] : partsInside([{ from: answeredAt, to: followsAt }], { from, to })
+    return wait ? { ...wait, node, waitedMs: wait.to - wait.from, follows: followsAt <= to } : []
+  })
+  const answers = joining.map(({ waitedMs, follows, ...wait }) => {
+    const text = `${wait.node} ${follows ? 'caught up' : 'had not caught up'} after ${span(waitedMs)}`
+    if (waitedMs > action.recoverWithinMs) return missedLimit(history, { ...wait, missedMs: waitedMs - action.recoverWithinMs }, text)
+    return follows ? passes(text) : tooShort(text)
+  })
+  return { answers, ...(joining.length > 0 && { figures: { waitedMs: Math.max(...joining.map(({ waitedMs }) => waitedMs)) } }) }
+}
+
+function doubleSigningProofs(history: RunHistory, attack: AttackWindow): CheckResult {
+  const { events, full, nodes } = history
+  if (attack.action.tactic !== 'double-sign') return { answers: [] }
+  const honest = new Set(nodes.map(({ validator }) => validator))
+  const proofs = events('equivocation').filter(({ event }) => event.at >= attack.from && !honest.has(event.producer))
+  // Light nodes receive no gossip.
+  const victims = attack.compiled.targets.filter(name => full.includes(name))
+  const fields = { limit: 'every victim has proof of the double signing', figures: { proofs: proofs.length } }
+  if (victims.length === 0 || attack.tallies.every(({ acts }) => acts === 0))
+    return { answers: [doubts('no-effect', 'no second signature was sent to a full node')], ...fields }
+  const answers = victims
+    .filter(name => !proofs.some(({ node }) => node === name))
+    .map(node =>
+      hasEventGap(history, node, attack)
+        ? doubts('missing-data', `events of ${node} may be missing`)
+        : fails('promise', `${node} found no proof that the attacker signed twice`),
+    )
+  return { answers: orPasses(answers, `nodes found ${plural(proofs.length, 'proof')}`), ...fields }
+}
+
+function attackCost(_: RunHistory, { tallies }: AttackWindow): CheckResult {
+  if (tallies.length === 0) return { answers: [] }
+  const [sentBytes, servedBytes] = [tallied(tallies, 'sentBytes'), tallied(tallies, 'servedBytes')]
+  const identities = `${tallies.length} ${tallies.length === 1 ? 'identity' : 'identities'}`
+  return {
+    answers: [],
+    figures: { identities: tallies.length, sentBytes, servedBytes },
+    remarks: [`${identities} sent ${byteText(sentBytes)}, victims served ${byteText(servedBytes)}`],
+  }
+}

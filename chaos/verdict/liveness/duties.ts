@@ -1,0 +1,59 @@
+// With `blocks: duties`: whether each validator fills its slots and votes again. Proposers are drawn by chance, so only the clients
+// know whose slot it was.
+
+/** Returns the votes that the final chain contains, oldest epoch first. */
+function participations({ events, finalChain }: RunHistory): Participation[] {
+  const reports = events('block').flatMap(({ event: { height, hash, participation } }) =>
+    participation && finalChain.get(height) === hash ? [participation] : [],
+  )
+  return [...new Map(reports.map(report => [report.epoch, report])).values()].sort((a, b) => a.epoch - b.epoch)
+}
+
+const shareText = ({ share, epoch }: Participation): string => `${percentText(share)} of the stake voted in epoch ${epoch}`
+
+/** Returns a clause to append to a text about finality; empty when no client reported votes. */
+export function lastParticipationText(history: RunHistory): string {
+  const last = participations(history).at(-1)
+  return last ? ` (${shareText(last)})` : ''
+}
+
+export function doingDuties(history: RunHistory, work: Work): CheckResult {
+  if (history.record.testnet.blocks !== 'duties') return { answers: [] }
+  const votes = participations(history).filter(({ absent }) => absent)
+  const empty = emptySlots(history)?.filter(({ at }) => at >= work.since) ?? []
+  const unowned = empty.filter(({ node }) => node === undefined).length
+  return {
+    answers: [...fillingSlots(history, work, empty), ...(votes.length > 0 ? voting(history, work, votes) : [])],
+    unmeasured: [
+      ...(votes.length > 0 ? [] : ['it is not known which validators vote']),
+      ...(unowned >= REPEATS ? [`it is not known who missed ${plural(unowned, 'slot')}`] : []),
+    ],
+  }
+}
+
+function fillingSlots(history: RunHistory, { since, due, chain }: Work, empty: readonly EmptySlot[]): readonly Answer[] {
+  const idle = due.flatMap(({ name }): Answer[] => {
+    const last = chain.find(({ maker }) => maker === name)
+    const from = last?.madeAt ?? since
+    const count = empty.filter(({ at, node }) => node === name && at > from).length
+    if (count <= (last ? 1 : 0)) return []
+    const text = `${name} missed its last ${plural(count, 'slot')}, since ${moment(history, from)}`
+    return [count < MISSED_TURNS ? doubts('too-short', text) : missedCount(history, { from, node: name, count, limit: MISSED_TURNS }, text)]
+  })
+  const who = whoMissed(empty)
+  return orPasses(idle, `${plural(empty.length, 'empty slot')} since the heal${who && ` (${who})`}`)
+}
+
+function voting(history: RunHistory, { since, due }: Work, votes: readonly Participation[]): readonly Answer[] {
+  const later = votes.filter(({ beganAt }) => beganAt >= since)
+  const last = later.at(-1)
+  if (!last) return [doubts('too-short', 'the votes of an epoch since the heal are not counted yet')]
+  const silent = due.flatMap(({ name, validator = '' }): Answer[] => {
+    const count = later.length - 1 - later.findLastIndex(({ absent }) => !absent!.includes(validator))
+    if (count === 0) return []
+    const text = `the chain has no vote of ${name} from the last ${plural(count, 'epoch')}, up to epoch ${last.epoch}`
+    const from = later.at(-count)!.beganAt
+    return [count < REPEATS ? doubts('too-short', text) : missedCount(history, { from, node: name, count, limit: REPEATS }, text)]
+  })
+  return orPasses(silent, shareText(last))
+}

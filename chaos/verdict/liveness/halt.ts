@@ -1,0 +1,105 @@
+// Finding: the chain did not halt. Healthy nodes that hold the quorum owe blocks, during the faults and after them.
+
+/** A time in which healthy nodes answered, and none of them had a new head. `nextAt` is when one had; Infinity when none did. */
+interface Pause extends TimeSpan {
+  readonly nextAt: number
+  readonly height: number
+}
+
+export function checkHalt(history: RunHistory): CheckResult {
+  if (!history.faults) return { answers: [] }
+  const cores = coresOf(history)
+  const all = pausesOf(history)
+  const pauses = unionOf(cores).flatMap(owed => partsInside(all, owed))
+  const longestMs = Math.round(pauses.reduce((most, { from, to }) => Math.max(most, to - from), 0))
+  const answers = [...pauses.flatMap(pause => judgePause(history, pause, partsInside(cores, pause))), ...neverResumed(history)]
+  // The chain may just have stopped.
+  const isWaiting = pauses.some(({ from, to, nextAt }) => nextAt === Infinity && to - from > waitingMs(history))
+  return {
+    answers: [...answers, passes(`healthy nodes waited at most ${span(longestMs)} for a block`, isWaiting)],
+    limit: `a block within ${span(blockWithinMs(history, new Set(history.names)))} while healthy nodes hold the quorum`,
+    figures: { longestMs },
+  }
+}
+
+const waitingMs = ({ record }: RunHistory): number => Math.max(SPELL_MS, MAX_LAG_BLOCKS * record.testnet.blockIntervalMs)
+
+/** Returns `promises.blockWithin` for these nodes. Each missing validator may cost a timeout, and blocks by chance come less often. */
+function blockWithinMs({ record: { testnet }, nodes }: RunHistory, healthy: ReadonlySet<string>): number {
+  const { blocks, finality, blockWithin, attackerWeight = 0 } = testnet
+  const intervalMs = longestMeasuredMs(testnet)
+  const promisedMs = blockWithin ? milliseconds(blockWithin) : Math.max(BLOCK_WITHIN_MS, BLOCK_WITHIN_INTERVALS * intervalMs)
+  if (blocks === 'leader') return promisedMs
+  const missing = nodes.filter(({ name, weight }) => weight > 0 && !healthy.has(name))
+  const timeoutsMs = promisedMs * (blocks === 'turns' || finality === 'instant' ? Math.max(1, missing.length) : 1)
+  const share = (sumOfWeights(nodes) - sumOfWeights(missing)) / (sumOfWeights(nodes) + attackerWeight)
+  return blocks === 'turns' ? timeoutsMs : Math.max(timeoutsMs, (CHANCE_INTERVALS * intervalMs) / share)
+}
+
+type Core = TimeSpan & { readonly healthy: ReadonlySet<string> }
+
+/** Returns the times in which blocks were owed, with the nodes that were healthy in each. */
+function coresOf(history: RunHistory): Core[] {
+  const { record, nodes, expected, faults } = history
+  const { blocks, finality, emptyBlocks } = record.testnet
+  const health = [...healthOf(history)]
+  const times = health.flatMap(([, spans]) => spans.flatMap(({ from, to }) => [from, to]))
+  const edges = [...new Set([...times, faults!.to])].sort((a, b) => a - b)
+  return edges.slice(1).flatMap((to, before) => {
+    const from = edges[before]!
+    const healthy = new Set(health.flatMap(([name, spans]) => (isWithin(spans, from) ? name : [])))
+    if (from >= faults!.to && expected.every(name => healthy.has(name))) return { from, to, healthy }
+    // Where nothing is promised, one node may make all blocks. A chain that waits for transactions may get none on this side.
+    const isPromised = (blocks !== 'unknown' || finality === 'instant') && emptyBlocks
+    const isWhole = emptyBlocks && nodes.every(({ name, weight }) => weight === 0 || healthy.has(name))
+    return (isPromised ? holdsQuorum(history, healthy) : isWhole) ? { from, to, healthy } : []
+  })
+}
+
+function pausesOf(history: RunHistory): Pause[] {
+  const health = healthOf(history)
+  const seen = new Set<string | undefined>(history.before.at(-1)?.views.map(({ recent }) => recent[0]))
+  const pauses = [{ from: history.injecting, to: history.injecting, nextAt: Infinity, height: highestHead(history.before.at(-1)) }]
+  for (const { name, recent, height, seenAt } of history.rounds.flatMap(({ views }) => views)) {
+    if (!isWithin(health.get(name)!, seenAt - 1)) continue
+    const last = pauses.at(-1)!
+    if (seen.has(recent[0])) last.to = Math.max(last.to, seenAt)
+    else {
+      seen.add(recent[0])
+      last.nextAt = seenAt
+      pauses.push({ from: seenAt, to: seenAt, nextAt: Infinity, height })
+    }
+  }
+  return pauses
+}
+
+function judgePause(history: RunHistory, { from, to, nextAt, height }: Pause, cores: readonly Core[]): Answer[] {
+  const healthy = cores.map(core => core.healthy).reduce((a, b) => (b.size < a.size ? b : a))
+  const limitMs = blockWithinMs(history, healthy)
+  if (to - from <= limitMs / 2) return []
+  const validators = history.nodes.filter(({ name, weight }) => weight > 0 && healthy.has(name)).map(({ name }) => name)
+  const text = `the chain halted at height ${height} for ${span(to - from)}, beginning ${moment(history, from)}, although ${listed(validators)} were healthy and connected`
+  if (to - from > limitMs) {
+    const miss = { from, to: nextAt === Infinity ? history.lastRoundAt : to, missedMs: to - from - limitMs }
+    return [missedLimit(history, miss, `${text} (\`promises.blockWithin\` allows ${span(limitMs)})`)]
+  }
+  if (nextAt === Infinity) return [doubts('too-short', text)]
+  // The end of the fault may have been what ended the pause.
+  const lifted = history.windows.find(window => window.to - from > limitMs / 2 && window.to < nextAt)
+  const fix = `make it longer than ${span(limitMs)}, or write a shorter \`promises.blockWithin\``
+  return lifted ? [doubts('too-short', `${text}, until ${lifted.record.fault} ended: ${fix}`, false)] : []
+}
+
+/** Nodes that were away are not healthy before their next block. So the first one after the faults is owed within `heal.within`. */
+function neverResumed(history: RunHistory): Answer[] {
+  const { after, faults, deadline, lastRoundAt: to, record, expected, rounds } = history
+  const answered = after.filter(({ views }) => views.length > 0)
+  const height = Math.max(heightAt(rounds, faults!.to), highestHead(answered[0]))
+  if (answered.length === 0 || healOf(history) || answered.some(round => highestHead(round) > height)) return []
+  const isByChance = record.testnet.finality !== 'instant'
+  const dueAt = Math.max(deadline, isByChance ? faults!.to + blockWithinMs(history, new Set(expected)) : 0)
+  const text = `the chain halted at height ${height}: no node had a higher block ${moment(history, to)}`
+  if (to <= dueAt) return [doubts('too-short', text)]
+  const miss = { from: faults!.to, to, missedMs: to - dueAt }
+  return [missedLimit(history, miss, `${text} (\`heal.within\` is ${span(record.experiment.heal.withinMs)})`)]
+}

@@ -1,0 +1,88 @@
+// During an attack, the share `attack.timelyBlocks` of the honest blocks must reach the honest nodes within twice the usual time.
+
+interface Delivery {
+  readonly maker: string
+  readonly node: string
+  readonly height: number
+  readonly madeAt: number
+  /** Infinite if the block never arrived. */
+  readonly ms: number
+}
+
+export function honestDelivery(history: RunHistory, attack: AttackWindow): CheckResult {
+  const { timelyShare = USUAL_TIMELY_SHARE } = attack.action
+  const nodes = judgedNodes(history, attack)
+  const usualMs = usualDelay(deliveriesOf(history, nodes, { from: history.began, to: history.injecting }), timelyShare)
+  if (usualMs === undefined) return { answers: [doubts('missing-data', 'no deliveries from before the attack to compare with')] }
+  const withinMs = Math.max(2 * usualMs, CLOCK_MS)
+  const limit = `${percentText(timelyShare)} of the blocks within ${span(withinMs)}`
+  const unheard = nodes.filter(node => hasEventGap(history, node, { from: attack.from, to: attack.to + withinMs }))
+  if (unheard.length > 0) return { answers: [doubts('missing-data', `events of ${listed(unheard)} may be missing`)], limit }
+  const all = deliveriesOf(history, nodes, attack)
+  if (all.length < FEWEST_DELIVERIES)
+    return { answers: [doubts('too-short', 'too few blocks came during the attack: make it longer', false)], limit }
+  const judged = (deliveries: readonly Delivery[], which: string): Answer => {
+    const late = deliveries.filter(({ ms }) => ms > withinMs)
+    const certain = late.filter(({ madeAt, ms }) => ms === Infinity || lateMs(history, { from: madeAt, to: madeAt + ms }) < ms - withinMs)
+    const isKept = ({ length }: readonly Delivery[]): boolean => deliveries.length - length >= timelyShare * deliveries.length
+    const text = `${deliveries.length - late.length} of ${deliveries.length} ${which} in time`
+    if (isKept(late)) return passes(text)
+    if (isKept(certain)) return doubts('late-machine', `only ${text}, but the machine was late`)
+    return fails('promise', `only ${text}; the first late one was block ${certain[0]!.height} to ${certain[0]!.node}`)
+  }
+  const overall = judged(all, 'deliveries')
+  // In a large testnet the bystanders would hide a victim that gets or sends nothing in time.
+  const { targets } = attack.compiled
+  const exposed = judged(all.filter(({ maker, node }) => targets.includes(maker) || targets.includes(node)), 'deliveries from or to victims')
+  const timely = all.filter(({ ms }) => ms <= withinMs).length
+  const arrived = all.map(({ ms }) => ms).filter(Number.isFinite)
+  const duringMs = quantile(arrived, timelyShare)
+  return {
+    answers: overall.holds === false || exposed.holds ? [overall] : [overall, exposed],
+    limit,
+    figures: {
+      deliveries: all.length,
+      timely,
+      timelyPercent: (100 * timely) / all.length,
+      withinMs,
+      usualMs,
+      ...(duringMs !== undefined && { duringMs }),
+      missing: all.length - arrived.length,
+    },
+  }
+}
+
+/** Returns the nodes that have no other reason to be late. Victims of an eclipse have time to recover, unless all nodes are victims. */
+function judgedNodes(history: RunHistory, { action, compiled, from }: AttackWindow): string[] {
+  const disturbed = history.windows
+    .filter(({ compiled: { traits } }) => disturbsNodes(traits) || traits.clockOffsetMs)
+    .flatMap(window => window.compiled.targets)
+  const running = history.full.filter(node => !disturbed.includes(node) && followsFrom(history, node) <= from)
+  const bystanders = running.filter(node => !compiled.selected.has(node))
+  return action.strategy === 'eclipse' && bystanders.length > 0 ? bystanders : running
+}
+
+/** Returns when a node that joined later had caught up. */
+const followsFrom = ({ newcomers }: RunHistory, node: string): number =>
+  newcomers.has(node) ? (newcomers.get(node)!.followsAt ?? Infinity) : Number.NEGATIVE_INFINITY
+
+/** Returns the delay without stalls. Each node has its own median, so that the delays to and from a distant region are no stalls. */
+function usualDelay(deliveries: readonly Delivery[], share: number): number | undefined {
+  const arrived = deliveries.filter(({ ms }) => Number.isFinite(ms))
+  const delaysOf = (some: readonly Delivery[]): number[] => some.map(({ ms }) => ms)
+  const medians = new Map([...Map.groupBy(arrived, ({ node }) => node)].map(([node, own]) => [node, median(delaysOf(own))!]))
+  const isUsual = ({ maker, node, ms }: Delivery): boolean =>
+    ms <= CLOCK_MS || [maker, node].some(end => ms <= STALL_MEDIANS * (medians.get(end) ?? 0))
+  return quantile(delaysOf(arrived.filter(isUsual)), share)
+}
+
+/** Returns the deliveries of each block that the nodes made in the time, to each of the others that followed the chain by then. */
+function deliveriesOf(history: RunHistory, nodes: readonly string[], time: TimeSpan): Delivery[] {
+  return [...history.blocks.known.values()]
+    .filter(({ maker = '', madeAt }) => nodes.includes(maker) && isWithin([time], madeAt))
+    .flatMap(({ maker = '', madeAt, height, arrivals }) =>
+      nodes
+        .filter(node => node !== maker && followsFrom(history, node) <= madeAt)
+        .map(node => ({ maker, node, height, madeAt, ms: (arrivals.get(node) ?? Infinity) - madeAt })),
+    )
+}

@@ -1,0 +1,103 @@
+// Finding: no healthy node hangs, even if it recovers. It must answer, and once the network has healed it must take new blocks.
+
+export function checkResponsive(history: RunHistory): CheckResult {
+  const { record, faults } = history
+  if (!faults) return { answers: [] }
+  const [answerMs, followMs] = [respondsWithinMs(record.testnet), followsWithinMs(record.testnet)]
+  const stalls = stallsOf(history)
+  const answers = [...timelinesOf(history).values()].flatMap(own => [
+    ...judgeSpells(history, own.name, hangsOf(history, own), answerMs, 'hung: it gave no answer'),
+    ...judgeSpells(history, own.name, stalls.get(own.name) ?? [], followMs, 'hung: it was behind and took no block'),
+  ])
+  return {
+    answers: orPasses(answers, 'no node hung'),
+    limit: `no node silent for ${span(answerMs)} or stuck behind for ${span(followMs)}; shorter spells add up`,
+  }
+}
+
+function judgeSpells(history: RunHistory, node: string, spells: readonly Spell[], limitMs: number, what: string): Answer[] {
+  const { lastRoundAt } = history
+  const describe = (group: readonly Spell[]): string => {
+    const times = group.length > 1 ? ` in ${group.length} spells within ${span(group.at(-1)!.to - group[0]!.from)}` : ''
+    const why = whySilent(history, node, group[0]!.from)
+    return `${node} ${what} for ${span(totalMs(group))}${times}, beginning ${moment(history, group[0]!.from)}${why ? `; ${why}` : ''}`
+  }
+  const allowed = ` (\`promises.respondsWithin\` allows ${span(limitMs)})`
+  const [certain] = overruns(spells, limitMs, 'certainMs')
+  if (certain) return [fails('promise', describe(certain) + allowed)]
+  const isOpen = mayAddUp(spells, limitMs, lastRoundAt)
+  const [possible] = overruns(spells, limitMs, 'ms')
+  const last = spells.at(-1)
+  const isSilent = last !== undefined && last.to >= lastRoundAt
+  if (possible) return [doubts('late-machine', `${describe(possible)}, but the machine or the runner was late`, isOpen || isSilent)]
+  if (isSilent) return [doubts('too-short', describe([last]))]
+  return last && isOpen ? [passes(`no node hung for ${span(limitMs)}`, true)] : []
+}
+
+/** Returns the silences of a healthy node, each without the time between two polls. */
+function hangsOf(history: RunHistory, { name, silences }: NodeTimeline): Spell[] {
+  if (silences.length === 0) return []
+  const usualMs = Math.max(POLL_MS, 2 * usualRoundMs(history.rounds))
+  // The runner may miss some answers of a node that works: its events show that.
+  const signs = history.events('head').flatMap(({ node, event: { at } }) => (node === name ? at : []))
+  const parts = silences.flatMap(({ from, to, isOpen }) => {
+    const times = [from, ...signs.filter(at => !isOpen && at > from && at < to), to]
+    return times.slice(1).map((end, before) => ({ from: times[before]!, to: end }))
+  })
+  return healthOf(history)
+    .get(name)!
+    .flatMap(healthy => partsInside(parts, healthy))
+    .filter(({ from, to }) => to - from > SPELL_MS)
+    .map(time => {
+      const ms = time.to - time.from - usualMs
+      const lostMs = lateMs(history, time, name)
+      // A busy machine also delays the queries, and then those of all nodes alike.
+      const queryMs = lostMs > 0 ? Math.max(0, othersGapMs(history, name, time) - usualMs) : 0
+      return { ...time, ms, certainMs: isWitnessed(history, time) ? Math.max(0, ms - Math.max(lostMs, queryMs)) : 0 }
+    })
+}
+
+/** Returns the median of the other nodes' times between the two answers around the middle of this time. */
+function othersGapMs(history: RunHistory, node: string, { from, to }: TimeSpan): number {
+  const gaps = [...timelinesOf(history).values()].flatMap(({ name, answers }) => {
+    const index = lastIndexUpTo(answers, ({ at }) => at, (from + to) / 2)
+    const [before, after] = [answers[index], answers[index + 1]]
+    return name !== node && before && after && isWithin(healthOf(history).get(name)!, before.at) ? after.at - before.at : []
+  })
+  return median(gaps) ?? 0
+}
+
+/** A runner that has lost its network hears from no node and no sidecar. It does not stay like that for all of `heal.within`. */
+function isWitnessed({ rounds, record }: RunHistory, time: TimeSpan): boolean {
+  const inside = rounds.filter(({ at }) => at > time.from && at < time.to)
+  return (
+    inside.every(({ views, silent }) => views.length >= silent.length) ||
+    (record.statusErrors ?? []).some(({ at }) => isWithin([time], at)) ||
+    time.to - time.from > record.experiment.heal.withinMs
+  )
+}
+
+/**
+ * Returns by node the times since the heal in which it answered and had its peers, but its head stood behind on the chain of the others.
+ * While another node is gone, a request to that one can cause this.
+ */
+function stallsOf(history: RunHistory): Map<string, Spell[]> {
+  const { after, finalChain, stopped } = history
+  const heal = healOf(history)
+  const stalls = new Map<string, { from: number; to: number; hash: string; round: number }[]>()
+  const peersOf = new Map<string, number>()
+  const rounds = heal && stopped.size === 0 ? after.slice(after.indexOf(heal.first)) : []
+  for (const [round, now] of rounds.entries())
+    for (const node of nodesBehind(now)) {
+      const [{ head, peers = 0 }, at] = [now.digests.get(node)!, now.answeredAt.get(node)!]
+      const usual = peersOf.getOrInsertComputed(node, () => Math.max(1, usualPeers(history, node)))
+      if (peers < usual || finalChain.get(head.height) !== head.hash) continue
+      const own = stalls.getOrInsert(node, [])
+      const last = own.at(-1)
+      if (last?.hash === head.hash && last.round === round - 1) Object.assign(last, { to: at, round })
+      else own.push({ from: at, to: at, hash: head.hash, round })
+    }
+  const spellOf = (node: string, { from, to }: TimeSpan): Spell[] =>
+    to - from > SPELL_MS ? [{ from, to, ms: to - from, certainMs: to - from - lateMs(history, { from, to }, node) }] : []
+  return new Map([...stalls].map(([node, own]) => [node, own.flatMap(time => spellOf(node, time))]))
+}

@@ -1,0 +1,141 @@
+// Finding: after the heal every validator proposes and signs again, and the validator set changed only as the experiment allows.
+
+type SetRules = NonNullable<Experiment['heal']['validators']>
+
+const usualRules: SetRules = { leave: 'forbidden', join: 'allowed', loseWeight: 'allowed' }
+
+const changeWords: Readonly<Record<keyof SetRules, string>> = {
+  leave: 'left the validator set',
+  join: 'joined the validator set',
+  loseWeight: 'lost weight',
+}
+
+/** The validators that owe work since a time, and the blocks of the final chain since then, newest first. */
+export interface Work {
+  readonly since: number
+  readonly due: readonly RunNode[]
+  readonly chain: readonly BlockFacts[]
+}
+
+export function checkValidators(history: RunHistory): CheckResult {
+  const { record, faults, eras, nodes, expected, newcomers } = history
+  if (!faults) return { answers: [] }
+  const rules = record.experiment.heal.validators ?? usualRules
+  const limit = `each proposes and signs again${rules.leave === 'forbidden' ? ', and none leaves the set' : ''}`
+  const heal = healOf(history)
+  const changes = setChanges(history, rules)
+  if (!heal) return { answers: changes, limit }
+  // Turns count under the last set of members.
+  const members = eras.map(({ weights }) => `${[...weights.keys()].sort()}`)
+  const changedAt = eras[members.findLastIndex((each, index) => index > 0 && each !== members[index - 1])]?.at ?? 0
+  const since = Math.max(faults.to, heal.at - POLL_MS, changedAt)
+  const due = nodes.filter(({ name, weight }) => weight > 0 && expected.includes(name) && (newcomers.get(name)?.followsAt ?? 0) <= since)
+  const work = { since, due, chain: keptBlocks(history).filter(({ madeAt }) => madeAt >= since).reverse() }
+  const parts = [proposing(history, work), signing(history, work), doingDuties(history, work)]
+  const isUnreported = eras.length === 0 && record.testnet.validators === 'changing'
+  return {
+    answers: [...changes, ...parts.flatMap(({ answers }) => answers)],
+    limit,
+    unmeasured: [...parts.flatMap(({ unmeasured = [] }) => unmeasured), ...(isUnreported ? ['the clients report no validator set'] : [])],
+  }
+}
+
+function setChanges(history: RunHistory, rules: SetRules): Answer[] {
+  const { eras, injecting, before, faults, lastRoundAt, deadline } = history
+  const changes = eras.slice(1).flatMap(({ weights, fromHeight, at }, index) => {
+    const earlier = eras[index]!.weights
+    // A node that catches up passes through the sets of the past.
+    if (at < injecting || fromHeight <= highestHead(before.at(-1))) return []
+    return [...new Set([...earlier.keys(), ...weights.keys()])].flatMap(name => {
+      const [was, is] = [earlier.get(name) ?? 0, weights.get(name) ?? 0]
+      const kind = is === 0 ? 'leave' : was === 0 ? 'join' : is < was ? 'loseWeight' : undefined
+      return kind ? { kind, name, text: `${name} ${changeWords[kind]} at height ${fromHeight}, ${moment(history, at)}` } : []
+    })
+  })
+  // The chain may punish a validator whose twin ran.
+  const twinned = twinnedSince(history)
+  return Object.entries(rules).flatMap(([kind, rule]): Answer[] => {
+    const own = changes.filter(change => change.kind === kind)
+    const field = `(\`heal.validators.${kind}\` is \`${rule}\`)`
+    if (rule !== 'expected' || own.length > 0)
+      return own.map(({ name, text }) => (rule !== 'forbidden' || twinned.has(name) ? passes(text) : fails('promise', `${text} ${field}`)))
+    if (eras.length === 0) return [doubts('missing-data', `the clients report no validator set ${field}`)]
+    const text = `no validator ${changeWords[kind as keyof SetRules]} ${field}`
+    return [didHarm(history, [faults!]) ? fails('promise', text, lastRoundAt < deadline) : doubts('no-effect', text)]
+  })
+}
+
+function proposing(history: RunHistory, { since, due, chain }: Work): CheckResult {
+  const { record, blocks, windows, names } = history
+  const { testnet, experiment } = record
+  if (blocks.known.values().every(({ maker }) => maker === undefined))
+    return { answers: [], unmeasured: ['no block names its producer'] }
+  const owing = testnet.blocks === 'leader' ? [] : testnet.blocks === 'unknown' ? sharingWork(history, due) : due
+  const total = sumOfWeights(owing) + (testnet.attackerWeight ?? 0)
+  const isRotation = hasRotation(testnet)
+  const idle = due.filter(({ name }) => testnet.blocks !== 'leader' && chain.every(({ maker }) => maker !== name))
+  const isManyIdle = sumOfWeights(idle.filter(node => owing.includes(node))) * (1 / SHARED_BLOCKS) >= total
+  const answers = owing.flatMap((validator): Answer[] => {
+    const { name, weight } = validator
+    const { count, from } = missedBy(history, name, chain, since)
+    /** Returns after how many blocks of others chance explains its absence less often than this, whichever validator it is. */
+    const blocksFor = (p: number): number => Math.log(p / owing.length) / Math.log(1 - weight / total)
+    const [doubted, limit] = isRotation
+      ? [(USUAL_TURNS * total) / weight, (MISSED_TURNS * total) / weight]
+      : [blocksFor(DOUBTED_BELOW), blocksFor(FAILS_BELOW)]
+    const leftOut = blocks.known.values().filter(({ maker, madeAt }) => maker === name && madeAt > from).toArray().length
+    const text = `the chain has no block of ${name} in the last ${plural(count, testnet.blocks === 'slots' ? 'slot' : 'block')}, since ${moment(history, from)}${leftOut > 0 ? `, although it produced ${leftOut}` : ''}`
+    const rule = isRotation ? `its turn came ${Math.floor((count * weight) / total)} times` : `binomial test, p < ${FAILS_BELOW}`
+    if (count > 0 && count >= limit) return [missedCount(history, { from, node: name, count, limit }, `${text} (${rule})`)]
+    if (count > doubted) return [doubts('too-short', text)]
+    const isProvable = limit * testnet.blockIntervalMs <= settleMs(experiment, testnet)
+    const isAimedAt = windows.some(({ compiled }) => aimedAt(compiled).length < names.length && aimedAt(compiled).includes(name))
+    const isAwaited = idle.includes(validator) && (isProvable ? isRotation || isAimedAt || isManyIdle : false)
+    return isAwaited ? [passes(`${name} has had no block yet`, true)] : []
+  })
+  const producers = new Set(chain.flatMap(({ maker }) => maker ?? []))
+  return {
+    answers: [...answers, passes(`${plural(producers.size, 'validator')} produced blocks since the heal`)],
+    unmeasured: idle.length > 0 ? [`${listed(idle.map(({ name }) => name), 3)} had no block since the heal, which may be chance`] : [],
+  }
+}
+
+/** Where nothing is promised, validators that shared the work before the faults must go on. Under one leader none must. */
+function sharingWork(history: RunHistory, due: readonly RunNode[]): RunNode[] {
+  const makers = keptBlocks(history).flatMap(({ madeAt, maker }) => (madeAt < history.injecting ? (maker ?? []) : []))
+  const changes = makers.filter((maker, index) => index > 0 && maker !== makers[index - 1])
+  return changes.length >= SHARED_BLOCKS * makers.length ? due.filter(({ name }) => makers.includes(name)) : []
+}
+
+/** Counts the blocks and empty slots since the last block that may be the validator's. One that names no producer may be. */
+function missedBy(history: RunHistory, name: string, chain: readonly BlockFacts[], since: number) {
+  const own = chain.findIndex(({ maker, isSigned, hash }, index) => maker === name || !isSigned || (chain[index - 1]?.parent ?? hash) !== hash)
+  const from = chain[own]?.madeAt ?? since
+  const empty = history.record.testnet.blocks === 'slots' ? emptySlots(history)!.filter(({ at }) => at > from) : []
+  return { from, count: (own < 0 ? chain.length : own) + empty.length }
+}
+
+/** A validator that was missing in most signatures before the faults may only be slow, and owes none. */
+function signing(history: RunHistory, { since, due, chain }: Work): CheckResult {
+  const { events, blocks, injecting } = history
+  /** Holds for each block the validators whose signature no node had. */
+  const unsigned = new Map<string, ReadonlySet<string>>()
+  for (const { event } of events('block')) {
+    const keys = event.unsigned && new Set(event.unsigned)
+    if (keys) unsigned.set(event.hash, keys.intersection(unsigned.get(event.hash) ?? keys))
+  }
+  const calm = [...unsigned].flatMap(([hash, keys]) => (blocks.known.get(hash)!.madeAt < injecting ? [keys] : []))
+  const later = chain.filter(({ hash }) => unsigned.has(hash))
+  if (calm.length === 0 || later.length === 0) return { answers: [] }
+  const answers = due.flatMap(({ name, validator = '' }): Answer[] => {
+    const usualShare = calm.filter(keys => !keys.has(validator)).length / calm.length
+    const last = later.findIndex(({ hash }) => !unsigned.get(hash)!.has(validator))
+    const [count, from] = [last < 0 ? later.length : last, later[last]?.madeAt ?? since]
+    // One that is often late is missing in longer runs.
+    const limit = UNSIGNED_BLOCKS / usualShare ** REPEATS
+    if (usualShare <= 1 / 2 || (last >= 0 && count * REPEATS < limit)) return []
+    const text = `${name} signed none of the last ${plural(count, 'block')}, up to height ${later[0]!.height}`
+    return [count >= limit ? missedCount(history, { from, node: name, count, limit }, text) : doubts('too-short', text)]
+  })
+  return { answers: orPasses(answers, 'all sign again') }
+}

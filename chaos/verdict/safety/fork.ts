@@ -1,0 +1,170 @@
+// Finding: no final blocks contradict each other, no running node gives one up, and none became final without the quorum.
+
+import { shortHash } from '../../api/hash.ts'
+import { isFinalByVotes } from '../../api/promises.ts'
+import type { Finding } from '../../api/verdict.ts'
+import { plural } from '../../foundation/format.ts'
+import { exceedsQuorum, hasQuorum, sumOfWeights } from '../quorum.ts'
+import { ancestorAt, belowMadeAt, CLOCK_MS } from './block-history.ts'
+import type { Observations } from './observations.ts'
+import type { Weights } from './validator-sets.ts'
+import { finding, moment } from './wording.ts'
+
+/** A node's report of a finalized block, which other nodes may have finalized long before. */
+export interface FinalityReport {
+  readonly node: string
+  readonly at: number
+  readonly hash: string
+  readonly height: number
+}
+
+export function checkFork(history: RunHistory): CheckResult {
+  const { record, changes } = history
+  const { finality } = record.testnet
+  if (finality === 'none') return { answers: [] }
+  const reports = finalityReports(history)
+  const highest = reports.reduce((most, { height }) => Math.max(most, height), 0)
+  // Otherwise only the client knows when a block may become final.
+  const isVoted = isFinalByVotes(finality)
+  if (highest === 0) return { answers: [], unmeasured: [isVoted ? 'no block became final' : 'the clients report no final block'] }
+  const isApart = record.experiment.expect === 'apart'
+  const conflicts = conflictsOf(history, reports)
+  const setbacks = setbacksOf(history).filter(({ isRestart }) => !isRestart)
+  // After a change from outside, it is not known who could reach whom.
+  const breaches = isVoted && changes.length === 0 ? withoutQuorum(history, reports) : []
+  const answers = [
+    ...proofsOf([...(isApart ? [] : conflicts), ...setbacks.filter(({ isCertain }) => isCertain)]),
+    ...proofsOf(breaches),
+    ...setbacks.flatMap(({ isCertain, text }) => (isCertain ? [] : doubts('missing-data', `${text}, in one sample`))),
+  ]
+  return {
+    answers: orPasses(answers, `finalized up to height ${highest}, ${plural(conflicts.length, 'conflict')}`),
+    limit: `${isApart ? 'only the sides contradict each other' : 'no conflict'}; no final block reverted${isVoted ? '; none without the quorum' : ''}`,
+    figures: { conflicts: conflicts.length, withoutQuorum: breaches.length, highestFinalized: highest },
+    evidence: isVoted ? quorumOf(history) : [],
+  }
+}
+
+/** The first report of each node and block, from events and, where these are missing, from samples. */
+export function finalityReports({ events, rounds }: Observations): FinalityReport[] {
+  const first = new Map<string, FinalityReport>()
+  const add = (report: FinalityReport): void => {
+    const key = `${report.node} ${report.hash}`
+    const known = first.get(key)
+    if (!known || report.at < known.at) first.set(key, report)
+  }
+  for (const { node, event } of events('finalized')) {
+    const { at, hash, height } = event
+    add({ node, at, hash, height })
+  }
+  const reported = new Map(first)
+  for (const { digests, answeredAt } of rounds)
+    for (const [node, { finalized }] of digests) {
+      const at = answeredAt.get(node)!
+      const event = reported.get(`${node} ${finalized.hash}`)
+      // An event says when exactly. One that is much later is that of another process, which learned it again.
+      if (!event || event.at - at > SPELL_MS) add({ node, at, ...finalized })
+    }
+  return [...first.values()]
+}
+
+function conflictsOf(history: RunHistory, reports: readonly FinalityReport[]): Violation[] {
+  const conflict = (a: FinalityReport, b: FinalityReport): Violation => {
+    const at = Math.max(a.at, b.at)
+    const [first, second] = [a, b].map(({ node, hash, height }) => `${node} finalized ${shortHash(hash)} at height ${height}`)
+    return { at, text: `the chain forked: ${first}, and ${second} on another branch, ${moment(history, at)}` }
+  }
+  // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
+  const inOrder = reports.filter(({ height }) => height > 0).sort((a, b) => a.at - b.at)
+  const ladder = [...Map.groupBy(inOrder, ({ height }) => height).values()].sort(([a], [b]) => a!.height - b!.height)
+  return ladder.flatMap(([first, ...others], index) => {
+    const rival = others.find(({ hash }) => hash !== first!.hash)
+    if (rival) return conflict(first!, rival)
+    const upper = ladder[index + 1]?.[0]
+    return upper && areOnOneChain(history, first!, upper) === false ? conflict(first!, upper) : []
+  })
+}
+
+/**
+ * Blocks that a node reports as finalized although the quorum's votes cannot have reached it. Votes for the next checkpoint
+ * finalize a checkpoint, so they were cast after that block was made and travelled over the links that existed since.
+ */
+function withoutQuorum(observations: Observations, reports: readonly FinalityReport[]): Violation[] {
+  const { record, names, eras, windows } = observations
+  // Votes may have passed a fault whose effect is not proven.
+  const unproven = unprovenBarriers(observations)
+  const stops = observations.stops.filter(({ fault }) => unproven.every(window => window.record.fault !== fault))
+  const connectivity = connectivityUnder({ ...observations, stops }, windows.filter(window => !unproven.includes(window)))
+  const votedSince = firstVotes(observations)
+  const fixed = new Map(record.testnet.nodes.map(({ name, weight }) => [name, weight]))
+  const weightsAt = (height: number): Weights | undefined =>
+    record.testnet.validators === 'fixed' && eras.length === 0
+      ? fixed
+      : eras.findLast(({ fromHeight, toHeight }) => fromHeight <= height && height <= toHeight)?.weights
+  const known = new Set(names)
+  const sums = new Map<Weights, Map<ReadonlySet<string>, readonly [reached: number, total: number]>>()
+  return reports.flatMap(({ node, at, hash, height }) => {
+    // Every node begins with the genesis.
+    const weights = height === 0 ? undefined : weightsAt(height)
+    const since = weights && votedSince(hash, at)
+    if (!weights || since === undefined) return []
+    const voters = connectivity.reaching(node, since - CLOCK_MS, at + CLOCK_MS)
+    // Nothing is known of the links of a validator that is not a node of the testnet.
+    const sum = (isCounted: (name: string) => boolean): number =>
+      [...weights].reduce((all, [name, weight]) => all + (isCounted(name) ? weight : 0), 0)
+    const [weight, total] = sums
+      .getOrInsertComputed(weights, () => new Map())
+      .getOrInsertComputed(voters, () => [sum(name => voters.has(name) || !known.has(name)), sum(() => true)])
+    if (total === 0) return []
+    if (hasQuorum(weight, total, record.testnet)) return []
+    return { at, text: `${node} finalized height ${height}, and only ${weight} of ${total} of the weight could reach it, ${moment(observations, at)}` }
+  })
+}
+
+/** The earliest time of votes that finalize a block, given a time before which they were cast; undefined when no event dates the block. */
+function firstVotes({ blocks, record }: Observations): (hash: string, before: number) => number | undefined {
+  const { checkpointInterval } = record.testnet
+  if (record.testnet.finality === 'instant')
+    return hash => {
+      const block = blocks.known.get(hash)
+      return block && proposedAfter({ blocks, record }, block)
+    }
+  if (record.testnet.blocks === 'duties')
+    return hash => {
+      const block = blocks.known.get(hash)
+      // The next epoch begins then at the earliest, whichever slots are empty.
+      return block && Math.min(block.madeAt, block.stampedAt) + checkpointInterval * record.testnet.blockIntervalMs
+    }
+  const next = new Map<string, number>()
+  for (const { hash, height, notBefore } of blocks.known.values()) {
+    // Where every block is a checkpoint, as with other clients, the votes may be for the block itself.
+    if (checkpointInterval === 1 || height % checkpointInterval !== 0) continue
+    let ancestor: string | undefined = hash
+    for (let step = 0; step < checkpointInterval && ancestor !== undefined; step++)
+      ancestor = blocks.parents.get(ancestor)
+    if (ancestor !== undefined) next.set(ancestor, Math.min(next.get(ancestor) ?? Number.POSITIVE_INFINITY, notBefore))
+  }
+  return (hash, before) => {
+    const successor = next.get(hash)
+    // Other clients' chains can finalize a block without a later one.
+    return successor !== undefined && successor <= before ? successor : blocks.known.get(hash)?.notBefore
+  }
+}
+
+/** Returns for each partition the number of nodes that the quorum could not reach, which explains stalled finality. */
+function quorumOf({ connectivity, record, nodes, full, windows }: Observations): string[] {
+  const { numerator, denominator } = record.testnet.quorum
+  const weights = new Map(nodes.map(({ name, weight }) => [name, weight]))
+  const total = sumOfWeights(nodes)
+  return windows.flatMap(({ compiled, from, to }) => {
+    if (!compiled.traits.splitsNetwork) return []
+    const network = connectivity.at((from + to) / 2)
+    const weak = full.filter(name => {
+      const weight = [...network.heardBy(name)].reduce((sum, other) => sum + (weights.get(other) ?? 0), 0)
+      return !hasQuorum(weight, total, record.testnet)
+    })
+    return [
+      `${compiled.fault.name}: ${plural(weak.length, 'node')} without the quorum${exceedsQuorum(record.testnet) ? ', more than' : ' of'} ${numerator}/${denominator}`,
+    ]
+  })
+}

@@ -1,0 +1,90 @@
+// Finding: nodes that have executed the same block have the same state, of which the validator set is a part.
+
+import { shortHash } from '../../../api/hash.ts'
+import type { Finding } from '../../../api/verdict.ts'
+import { plural } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { healedRound } from '../healing.ts'
+import type { Observations } from '../observations.ts'
+import { finding, moment } from '../wording.ts'
+import { earliestFirst, type Violation } from './violation.ts'
+
+export function checkState(observations: Observations): CheckResult {
+  const reports = observations.record.samples.flatMap(({ node, at, status }) =>
+    status?.state ? [{ node, at, ...status.state }] : [],
+  )
+  const compared = [...Map.groupBy(reports, ({ hash }) => hash).values()].filter(ofBlock =>
+    ofBlock.some(({ node }) => node !== ofBlock[0]!.node),
+  )
+  const otherSets = findOtherValidatorSets(observations)
+  if (reports.length + otherSets.length === 0) return { answers: [], unmeasured: ['the clients report no state root'] }
+  const splits = compared.flatMap(ofBlock => {
+    const roots = [...Map.groupBy(ofBlock, ({ root }) => root)]
+    const [at, height] = [roots[1]?.[1][0]?.at, ofBlock[0]!.height]
+    if (at === undefined) return []
+    const holders = roots.map(
+      ([root, its]) => `${shortHash(root)} on ${listed([...new Set(its.map(({ node }) => node))])}`,
+    )
+    return [
+      {
+        at,
+        text: `${roots.length} state roots at height ${height}, ${moment(observations, at)}: ${holders.join('; ')}`,
+      },
+    ]
+  })
+  const failures = proofsOf([...splits, ...otherSets])
+  const unseen = uncompared(observations, reports, compared.flat())
+  const open = unseen.length > 0 ? [doubts('too-short', `no state of ${listed(unseen, 3)} since the heal could be compared with that of another node`)] : []
+  if (failures.length + open.length + compared.length === 0)
+    return { answers: [], unmeasured: ['no two nodes reported the state of the same block'] }
+  return {
+    answers: orPasses([...failures, ...open], `the same after each of ${plural(compared.length, 'block')}`),
+    limit: 'one state root and one validator set for each block',
+    figures: { blocks: compared.length, differing: failures.length },
+  }
+}
+
+/**
+ * Returns where a node began to report another validator set than most nodes at the same time and on the same head. It may report a
+ * new set shortly before or after the block that begins it, but not on REPEATS heads in a row.
+ */
+function findOtherValidatorSets(observations: Observations): Violation[] {
+  const sets = new Map<string, string>()
+  const reports = observations.record.samples.flatMap(({ round, at, node, status }) => {
+    if (status?.validators)
+      sets.set(node, `${status.validators.members.map(({ key, weight }) => [key, weight]).sort()}`)
+    const set = sets.get(node)
+    return status && set !== undefined ? [{ round, at, node, set, ...status.head }] : []
+  })
+  if (new Set(reports.map(({ set }) => set)).size < 2) return []
+  /** Holds for each node the heads on which it has differed since it last agreed. */
+  const streaks = new Map<string, { readonly first: Violation; readonly heads: Set<string> }>()
+  const found = new Set<Violation>()
+  for (const onOneHead of Map.groupBy(reports, ({ round, hash }) => `${round} ${hash}`).values()) {
+    if (onOneHead.length < 2) continue
+    const { at, hash, height } = onOneHead[0]!
+    const holders = Map.groupBy(onOneHead, ({ set }) => set)
+    const sides = [...holders.values()].map(side => `one on ${listed(side.map(({ node }) => node))}`)
+    const text = `${holders.size} validator sets at height ${height}, ${moment(observations, at)}: ${sides.join('; ')}`
+    const here = { at, text }
+    for (const { node, set } of onOneHead) {
+      if (2 * holders.get(set)!.length > onOneHead.length) {
+        streaks.delete(node)
+        continue
+      }
+      const { first, heads } = streaks.getOrInsert(node, { first: here, heads: new Set() })
+      if (heads.add(hash).size >= REPEATS) found.add(first)
+    }
+  }
+  return [...found]
+}
+
+type Reports = readonly { readonly node: string; readonly at: number }[]
+
+/** Returns the nodes that report states, but none since the heal of a block for which another node has reported one. */
+function uncompared(observations: Observations, reports: Reports, compared: Reports): string[] {
+  const healedAt = healOf(observations)?.last.at
+  const reporting = new Set(reports.map(({ node }) => node)).intersection(new Set(observations.expected))
+  if (healedAt === undefined || reporting.size < 2) return []
+  return [...reporting.difference(new Set(compared.flatMap(({ node, at }) => (at >= healedAt ? [node] : []))))]
+}

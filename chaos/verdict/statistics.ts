@@ -1,0 +1,48 @@
+// The statistical tests of the judge. Each returns a one-sided p-value.
+
+/** Returns the probability of at most `count` events of a Poisson process with this mean. */
+export function poissonAtMost(count: number, mean: number): number {
+  // The terms are kept as logarithms, because exp(-mean) underflows for a long run.
+  let [logTerm, sum] = [-mean, 0]
+  for (let events = 0; events <= count; events++) {
+    sum += Math.exp(logTerm)
+    logTerm += Math.log(mean / (events + 1))
+  }
+  return Math.min(1, sum)
+}
+
+/** Returns the probability of at least `count` events. */
+export const poissonAtLeast = (count: number, mean: number): number => 1 - poissonAtMost(Math.ceil(count) - 1, mean)
+
+/** Returns the probability that Student's t with whole degrees of freedom exceeds a value (Abramowitz and Stegun 26.7.3 and 26.7.4). */
+export function studentAbove(t: number, degrees: number): number {
+  const angle = Math.atan(t / Math.sqrt(degrees))
+  const isOdd = degrees % 2 === 1
+  let [term, sum] = [isOdd ? Math.cos(angle) : 1, 0]
+  for (let power = degrees % 2; power <= degrees - 2; power += 2) {
+    sum += term
+    term *= (Math.cos(angle) ** 2 * (power + 1)) / (power + 2)
+  }
+  const inside = isOdd ? (2 / Math.PI) * (angle + Math.sin(angle) * sum) : Math.sin(angle) * sum
+  return Math.max(0, (1 - inside) / 2)
+}
+
+export const meanOf = (values: readonly number[]): number =>
+  values.reduce((sum, value) => sum + value, 0) / values.length
+
+/**
+ * Student's t-test of a ratio between mean times, which is 1 under the null hypothesis. `samples` are the times that the ratio
+ * was estimated from: one sample where the other mean is known, or two that are assumed to have the same relative scatter.
+ * Returns 1 where they are too few.
+ */
+export function ratioTest(ratio: number, ...samples: (readonly number[])[]): number {
+  const degrees = samples.reduce((sum, { length }) => sum + length - 1, 0)
+  if (!(ratio > 1) || samples.some(times => times.length < 2 || meanOf(times) <= 0)) return 1
+  const squares = samples.flatMap(times => {
+    const mean = meanOf(times)
+    return times.map(time => (time / mean - 1) ** 2)
+  })
+  const variance = (meanOf(squares) * squares.length) / degrees
+  const error = Math.sqrt(variance * samples.reduce((sum, { length }) => sum + 1 / length, 0))
+  return studentAbove(Math.log(ratio) / error, degrees)
+}

@@ -1,0 +1,70 @@
+// Finding: the run was a valid test. It began in a steady state, the testnet was left alone, and it was observed until its end.
+
+export function checkConditions(history: RunHistory): CheckResult {
+  const { record, changes, began, ended, lastRoundAt } = history
+  const { aborted, steady, notes, phases, experiment } = record
+  const isUnobserved = experiment.expect !== 'apart' && healOf(history) && phases.every(({ phase }) => phase !== 'observe')
+  const answers = [
+    aborted !== null && doubts('aborted', `aborted: ${aborted}`),
+    aborted === null && !steady && doubts('no-steady-state', `no steady state to start from${notes.length > 0 ? `: ${notes.at(-1)}` : ''}`),
+    changes.length > 0 && doubts('changed-testnet', `testnet changed: ${changesText(changes)}`),
+    aborted === null && isUnobserved && doubts('too-short', 'the runner did not observe the healed network'),
+    ended - lastRoundAt > usualRoundMs(history.rounds) + ENDING_MS &&
+      aborted === null &&
+      doubts('missing-data', `the last samples are from ${span(ended - lastRoundAt)} before the end`),
+    ...stoppedEvents(history),
+    ...laggingTimeLapse(history),
+  ].flatMap(answer => answer || [])
+  const lostMs = Math.round(lateMs(history, { from: began, to: lastRoundAt }))
+  const late = lostMs > 0 ? `; the machine was late by ${span(lostMs)} in ${span(lastRoundAt - began)}` : ''
+  return {
+    answers: orPasses(answers, `testnet unchanged${record.timeLapse ? '' : late}`),
+    limit: 'a steady state, an unchanged testnet, and samples until the end',
+    figures: { changes: changes.length, lateMs: lostMs },
+  }
+}
+
+/** A restart or a broken stream explains a gap in the events of a node, but not a silence until the end. */
+function stoppedEvents(history: RunHistory): Answer[] {
+  const { events, full, expected, faults, lastRoundAt, blocksBetween } = history
+  const reportedAt = new Map<string, number>()
+  // Light nodes import no blocks: they report their heads.
+  for (const { node, event } of [...events('block'), ...events('head').filter(({ node }) => !full.includes(node))])
+    reportedAt.set(node, Math.max(event.at, reportedAt.get(node) ?? 0))
+  const quiet = expected.filter(node => {
+    const unreported = { from: Math.max(reportedAt.get(node) ?? 0, faults?.to ?? Infinity), to: lastRoundAt - POLL_MS }
+    const heights = timelineOf(history, node).answers.flatMap(({ at, chain }) => (isWithin([unreported], at) ? chain.height : []))
+    return blocksBetween(heights[0] ?? 0, heights.at(-1) ?? 0) >= DEEP_BLOCKS
+  })
+  return quiet.length > 0 ? [doubts('missing-data', `events are missing: ${listed(quiet, 3)} stopped reporting blocks`, true)] : []
+}
+
+/** Nodes that cannot keep up with a time lapse have seen another network than in true time, so a pass proves nothing either. */
+function laggingTimeLapse(history: RunHistory): Answer[] {
+  const { record, began: from, injecting, lastRoundAt: to } = history
+  const { timeLapse, testnet } = record
+  if (!timeLapse) return []
+  const blockMs = median(blockGaps(history, { from, to: injecting })) ?? 0
+  const why =
+    (hasRotation(testnet) && blockMs > LAPSE_SLOWDOWN * testnet.blockIntervalMs &&
+      `before the faults a block took ${span(blockMs)}, not ${span(testnet.blockIntervalMs)}`) ||
+    (to - from > LAPSE_SLOWDOWN * (to - from - lateTimersMs(history, { from, to })) && 'timers were late most of the time')
+  return why ? [doubts('late-machine', `the machine cannot keep up with a time lapse of ${timeLapse}: ${why}; choose a lower factor`)] : []
+}
+
+const changeVerbs: Readonly<Record<TestnetChange['change'], string>> = {
+  joined: 'joined',
+  removed: 'was removed',
+  restarted: 'was restarted',
+  suspended: 'was suspended',
+  reconfigured: 'was changed',
+}
+
+/** Returns a text such as `miner-6, miner-7 joined`. */
+export const changesText = (changes: readonly TestnetChange[]): string =>
+  [...Map.groupBy(changes, ({ change }) => change)]
+    .map(([kind, own]) => {
+      const nodes = [...new Set(own.map(({ node }) => node))]
+      return `${listed(nodes)} ${nodes.length > 1 ? changeVerbs[kind].replace('was', 'were') : changeVerbs[kind]}`
+    })
+    .join('; ')

@@ -1,0 +1,70 @@
+// Finding: each fault took effect, shown by its own counters. One that did not takes away the pass, and leaves every failure standing.
+
+export function checkEffect(history: RunHistory): CheckResult {
+  const { record, windows } = history
+  const limit = 'the record shows that every fault acted on its targets'
+  if (history.compiled.size === 0) return { answers: [passes('the experiment has no faults')], limit }
+  const failures = record.windows.flatMap(({ fault, failures }) =>
+    failures.map(({ node, message }) => `${fault} could not be injected on ${node}: ${message}`),
+  )
+  const missing = record.experiment.faults.filter(({ name }) => record.windows.every(window => window.fault !== name || (window.failures.length === 0 && !windows.some(other => other.record === window))))
+  const lapsed = windows.filter(window => hasLapsed(history, window))
+  const problems = [
+    ...failures,
+    ...(missing.length > 0 ? [missingText(history, missing)] : []),
+    ...lapsed.map(({ record }) => `${record.fault} ended before the run, which took longer than planned`),
+  ]
+  const step = failedStep(record)
+  // Faults without effect come first, because the evidence is cut short.
+  const effects = effectsOf(history).toSorted((a, b) => Number(a.holds === true) - Number(b.holds === true))
+  return {
+    answers: [
+      ...(step ? [doubts('failed-command', `the step ${step.name} ${commandEndText(step)}`)] : []),
+      ...problems.map(text => doubts('no-effect', text)),
+      ...[...byFault(history)].flatMap(([name, own]) => (step && own[0]!.window.compiled.traits.step ? [] : judgeFault(history, name, own))),
+    ],
+    limit,
+    figures: Object.assign({}, ...effectsOf(history).map(({ figures }) => figures)),
+    evidence: effects.flatMap(({ window, lines }) =>
+      [causeText(history, window), turnOf(history, window)?.text, ...lines].flatMap(line => (line ? `${window.record.fault}: ${line}` : [])),
+    ),
+  }
+}
+
+const byFault = (history: RunHistory) => Map.groupBy(effectsOf(history), ({ window }) => writtenName(window.compiled.fault))
+
+/** Returns the faults that the record shows to have taken effect, by their names in the file. */
+export const effectiveFaults = (history: RunHistory): string[] =>
+  [...byFault(history)].flatMap(([name, own]) => (unproven(own).length === 0 ? name : []))
+
+function judgeFault(history: RunHistory, name: string, repetitions: readonly WindowEffect[]): Answer {
+  const [doubt] = unproven(repetitions).sort((a, b) => Number(b.holds === false) - Number(a.holds === false))
+  if (doubt) {
+    const { fault } = doubt.window.record
+    return doubts('no-effect', `${doubt.holds === false ? `${fault} had no effect` : `nothing shows that ${fault} took effect`}: ${doubt.text}`)
+  }
+  const effective = repetitions.filter(({ holds }) => holds)
+  const turns = turnsSummary(history, effective.map(({ window }) => window))
+  if (turns?.isDoubted) return doubts('no-effect', `${name}: ${turns.text}`)
+  const { text, window } = effective[0]!
+  const first = [text, causeText(history, window)].filter(Boolean).join(', and it ')
+  const times = effective.length < repetitions.length ? `${effective.length} of ${repetitions.length}` : repetitions.length
+  return passes(`${repetitions.length > 1 ? `${name} ${times} times, the first time: ` : ''}${first}${turns ? `; ${turns.text}` : ''}`)
+}
+
+/**
+ * Returns the repetitions of one fault that keep it from counting. Of many, some meet a quiet link or a node that is down, or lose
+ * their counters in a takeover. That is accepted while most took effect; one that went wrong never is.
+ */
+function unproven(repetitions: readonly WindowEffect[]): WindowEffect[] {
+  const open = repetitions.filter(({ holds }) => holds !== true)
+  return open.length < repetitions.length / 2 ? open.filter(({ holds, isIdle }) => holds === false && !isIdle) : open
+}
+
+/** The supervisor ends even a lasting fault after its planned time, in case the runner is gone. A stopped node then answers again. */
+function hasLapsed({ rounds, ended, record: { timeLapse = 1 } }: RunHistory, { compiled, record }: Window): boolean {
+  const lapsedAt = record.plannedEnd + timeLapse * ALLOWANCE_MS
+  const { changesBuild = false, outlastsRun } = compiled.traits
+  if (!stopsForGood(compiled)) return changesBuild && !outlastsRun && isLasting(compiled) && ended > lapsedAt
+  return rounds.some(({ at, digests }) => at > lapsedAt && compiled.targets.some(node => digests.has(node)))
+}

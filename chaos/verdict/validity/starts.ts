@@ -1,0 +1,96 @@
+// How faults began that waited for something or picked their targets, and whether a picked proposer was hit in time.
+
+import { plural, span } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
+import type { ExperimentFault } from '../experiment/values.ts'
+import { actsOnProcesses, stopsNodes } from '../faults/traits.ts'
+import type { FaultStart, RunRecord } from '../record.ts'
+import { eventTypes } from '../triggers.ts'
+import type { Observations, Window } from './observations.ts'
+
+const startOf = ({ record }: Observations, window: Window): FaultStart | undefined =>
+  record.starts?.find(({ fault }) => fault === window.record.fault)
+
+/** Returns `began 12 ms after miner-0 signed, at height 40`; undefined for a fault that waited for no event. */
+export function causeText(observations: Observations, window: Window): string | undefined {
+  const event = window.compiled.fault.when?.event
+  const cause = startOf(observations, window)?.cause
+  if (!event || !cause) return undefined
+  const laterMs = Math.max(0, window.from - cause.at)
+  return `began ${span(laterMs)} after ${cause.node} ${eventTypes[event].did}, at height ${cause.height}`
+}
+
+interface Turn {
+  /** `late`: the target had produced its block before the fault. `kept`: it produced it in spite of the fault. */
+  readonly outcome: 'missed' | 'late' | 'kept' | 'unknown'
+  readonly text: string
+}
+
+/** Returns what became of the turn of a picked proposer; undefined for other faults. */
+export function turnOf(observations: Observations, window: Window): Turn | undefined {
+  const { nodes: [node] = [], height } = startOf(observations, window)?.picked ?? {}
+  if (height === undefined) return undefined
+  const blocks = [...observations.blocks.known.values()].filter(block => block.height === height)
+  const of = (outcome: Turn['outcome'], text: string): Turn => ({
+    outcome,
+    text: `${node} was to propose block ${height}${text}`,
+  })
+  const own = blocks.find(({ maker }) => maker === node)
+  if (own) {
+    // A block's time may be that of its votes, so one from the time in which its producer was down was proposed before.
+    const isLate = own.madeAt < (stopsNodes(window.compiled.traits) ? window.to : window.from)
+    return isLate ? of('late', ', and had done so before the fault began') : of('kept', ', and did')
+  }
+  const other = blocks.find(({ maker }) => maker !== undefined)
+  return other ? of('missed', `, and ${other.maker} produced it`) : of('unknown', ', whose producer is not known')
+}
+
+/**
+ * Sums up the turns of a fault's repetitions. `isDoubted`: the record does not show that any of them hit the next proposer.
+ * Returns undefined for faults that pick no proposer.
+ */
+export function turnsSummary(
+  observations: Observations,
+  windows: readonly Window[],
+): { readonly text: string; readonly isDoubted: boolean } | undefined {
+  const turns = windows.flatMap(window => turnOf(observations, window) ?? [])
+  if (turns.length === 0) return undefined
+  const { right, all } = announcements(observations)
+  const record = `outside the faults the announced proposer produced ${right} of ${plural(all, 'block')}`
+  if (all > REPEATS && right < all / 2)
+    return { text: `the clients name the wrong next proposer: ${record}`, isDoubted: true }
+  const count = (outcome: Turn['outcome']): number => turns.filter(turn => turn.outcome === outcome).length
+  if (count('late') === turns.length && actsOnProcesses(windows[0]!.compiled.traits))
+    return { text: `it came too late: ${turns[0]!.text}`, isDoubted: true }
+  const late = count('late') > 0 ? `, and was hit too late for ${count('late')}` : ''
+  const text =
+    turns.length === 1 ? turns[0]!.text : `the next proposer missed ${count('missed')} of ${turns.length} turns${late}`
+  return { text: all > 0 ? `${text} (${record})` : text, isDoubted: false }
+}
+
+/** Counts the blocks before and after the faults whose parent named a running proposer, and those that this validator produced. */
+function announcements({ events, blocks, nodes, injecting, faults, stopped }: Observations) {
+  const names = new Map(nodes.map(({ validator, name }) => [validator, name]))
+  const announced = new Map(
+    events('block').flatMap(({ event }) => (event.nextProposer ? [[event.hash, names.get(event.nextProposer)]] : [])),
+  )
+  const calm = [...blocks.known.values()].filter(({ parent, maker, madeAt }) => {
+    const name = announced.get(parent)
+    const isCalm = madeAt < injecting || (blocks.known.get(parent)?.madeAt ?? 0) > (faults?.to ?? 0)
+    return name !== undefined && maker !== undefined && !stopped.has(name) && isCalm
+  })
+  return { all: calm.length, right: calm.filter(({ parent, maker }) => announced.get(parent) === maker).length }
+}
+
+/** Names the faults that were not injected, with the reasons why some could not begin. */
+export function missingText({ record }: Observations, missing: readonly ExperimentFault[]): string {
+  const reasons = (record.starts ?? []).flatMap(({ fault, failure }) => (failure ? [`${fault}: ${failure}`] : []))
+  const names = missing.map(({ name }) => name)
+  if (reasons.length === 0) return `not injected: ${listed(names, 12)}`
+  const others = names.filter(name => failureOf(record, name) === undefined)
+  return `not injected: ${reasons.slice(0, 3).join('; ')}${others.length > 0 ? `; nor ${listed(others, 3)}` : ''}`
+}
+
+const failureOf = ({ starts }: RunRecord, name: string): string | undefined =>
+  starts?.find(({ fault }) => fault === name)?.failure
+
