@@ -276,6 +276,3 @@ export interface FaultStatus {
   /** Why the row has not done what it says for all of its time; its counters then prove nothing. */
   readonly failure?: string
 }
-
-/** The start of a `problem` that is a crash, although the process lives on. */
-export const CONSENSUS_FAILURE = 'consensus failure: '

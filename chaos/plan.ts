@@ -23,8 +23,8 @@ import { observeMs, runLength, SAMPLE_MS } from './run-length.ts'
 import { matchingNodes } from './select.ts'
 import { plannedConnectivity, plannedOutages, plannedSpan } from './timeline.ts'
 import { triggerText, watchedNodes, whyNeverBegins } from './triggers.ts'
-import { inFlightMs } from './verdict/phases.ts'
-import { IMPOSSIBLE } from './verdict/wording.ts'
+import { FAILS_BELOW } from './verdict/constants.ts'
+import { inFlightMs } from './verdict/limits/phases.ts'
 
 export interface PlannedSide {
   readonly nodes: readonly string[]
@@ -468,7 +468,7 @@ function chanceWarnings(experiment: Experiment, faults: readonly PlannedFault[],
     const limit = findLimit(experiment, 'blockRate', during)
     // Before the faults the rate is about 100%.
     const least = limit?.atLeast ?? limit?.atLeastTimes ?? 0
-    const neededMs = (-Math.log(IMPOSSIBLE) * testnet.blockIntervalMs) / least
+    const neededMs = (-Math.log(FAILS_BELOW) * testnet.blockIntervalMs) / least
     if (least === 0 || ms > neededMs) return []
     const text = `the limit on blockRate cannot fail in ${span(ms)}, because chance explains even no block at all: choose more than ${span(neededMs)}`
     return [{ fatal: false, fault, text }]

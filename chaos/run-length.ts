@@ -1,5 +1,6 @@
 // The maximum length of an experiment's run. Pure.
 
+import { hasRotation } from '../api/promises.ts'
 import { blocksToFinalize, checkpointBlocks } from './convergence.ts'
 import type { Experiment } from './experiment/values.ts'
 import { type CompiledFault, endOf, lengthOf } from './link-rules.ts'

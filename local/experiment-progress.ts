@@ -110,7 +110,7 @@ export class ProgressWriter {
   close(verdict: Verdict | undefined, aborted: boolean): void {
     const lines = verdict && findingLines(verdict)
     this.#note(Date.now(), verdict?.result ?? 'ended without a verdict')
-    const oneHead = verdict?.findings.find(({ id }) => id === 'one-head')
+    const oneHead = verdict?.findings.find(({ id }) => id === 'healed')
     const outcome = {
       verdict: aborted ? 'aborted' : (verdict?.result ?? 'inconclusive'),
       healMs: oneHead?.figures.tookMs ?? null,
@@ -179,7 +179,7 @@ function newsOf(before: RunProgress | undefined, now: RunProgress): string[] {
 function findingLines({ findings }: Verdict): string[] {
   const marks: Partial<Record<FindingOutcome, string>> = { passed: '✔', failed: '✗', warning: '▲' }
   const hasFigure = ({ id }: Finding): boolean =>
-    ['effect', 'one-head', 'apart', 'finality', 'during', 'canaries'].includes(id)
+    ['effect', 'healed', 'apart', 'finality', 'during', 'transactions'].includes(id)
   const held = findings.filter(finding => finding.passed === true && !hasFigure(finding))
   const shown = findings.filter(finding => !held.includes(finding))
   return [

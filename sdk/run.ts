@@ -1,4 +1,5 @@
 // One run of an experiment, in any world: the driver records it, the record is stored, and only then it is judged.
+
 import { randomUUID } from 'node:crypto'
 import { rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -97,5 +98,6 @@ export const verdictWithoutRecord = (
   fidelity,
   targets: [],
   phases: [],
+  remarks: [],
   findings: [],
 })

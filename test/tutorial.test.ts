@@ -1,7 +1,3 @@
-// Follows docs/tutorial.md with real nodes, and thereby runs the commands of the workflow that docs/ci.md offers.
-// @module-tag full
-// @module-tag judging
-
 import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'

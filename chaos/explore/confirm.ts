@@ -51,7 +51,7 @@ async function doubtFromControl(
   for (let count = 1; count <= MAX_CONTROL_RUNS && failures < CONTROL_FAILURES; count++) {
     const { verdict } = await executor.run(controlOf(checked))
     const same = failedFindings(verdict).find(({ id }) => id === finding)
-    const isHealthy = verdict.findings.some(({ id, passed }) => id === 'end' && passed)
+    const isHealthy = verdict.findings.some(({ id, passed }) => id === 'healed' && passed)
     if (same && !wasDisturbed(verdict)) {
       failures++
       why = `a run without faults fails too: ${same.title}: ${same.value}`

@@ -1,13 +1,14 @@
 // States in which bugs hide. A search lists those that no run has reached, so that "nothing found" has a meaning.
+
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { TestnetFacts } from '../record.ts'
 import { isSynced } from '../triggers.ts'
-import type { Observations } from '../verdict/observations.ts'
+import type { RunHistory } from '../verdict/history/history.ts'
 
 interface NotableState {
   /** Whether the chain can have it. Default: any can. */
   readonly canHave?: (testnet: TestnetFacts) => boolean
-  isIn(observations: Observations): boolean
+  isIn(history: RunHistory): boolean
 }
 
 const DEEP_BLOCKS = 5
@@ -77,8 +78,8 @@ const states: Readonly<Record<string, NotableState>> = {
   },
 }
 
-export const statesIn = (observations: Observations): string[] =>
-  Object.keys(states).filter(name => states[name]!.isIn(observations))
+export const statesIn = (history: RunHistory): string[] =>
+  Object.keys(states).filter(name => states[name]!.isIn(history))
 
 export const possibleStates = (testnet: TestnetFacts): string[] =>
   Object.keys(states).filter(name => states[name]!.canHave?.(testnet) ?? true)

@@ -1,8 +1,9 @@
 // The search: it draws experiments while nothing has failed, and confirms, shrinks and repeats each new failure before it goes on.
+
 import { writtenName } from '../experiment/values.ts'
-import { effectiveFaults } from '../verdict/effect.ts'
+import { historyOf } from '../verdict/history/history.ts'
 import { failedFindings } from '../verdict/judge.ts'
-import { observe } from '../verdict/observations.ts'
+import { effectiveFaults } from '../verdict/validity/effect.ts'
 import { type CheckedCandidate, kindsOf, searchKindOf } from './candidate.ts'
 import { confirm } from './confirm.ts'
 import { statesIn } from './reached.ts'
@@ -91,8 +92,8 @@ async function tryDrawn(
   if (!drawn) return
   const first = await executor.run(drawn.candidate, true)
   let run = first
-  const observations = run.record && observe(run.record)
-  const effective = observations ? effectiveFaults(observations) : []
+  const history = run.record && historyOf(run.record)
+  const effective = history ? effectiveFaults(history) : []
   if (hiddenFailure(run)) {
     const reduced = effective.length > 0 ? executor.check(withOnly(drawn, effective)) : ''
     run = await further.run(typeof reduced === 'string' ? drawn.candidate : reduced.candidate)
@@ -100,9 +101,9 @@ async function tryDrawn(
   countRun(state, run.verdict)
   if (drawn.isReduced) state.reducedRuns++
   // An inconclusive run has tested nothing.
-  if (observations && run.verdict.result !== 'inconclusive') {
+  if (history && run.verdict.result !== 'inconclusive') {
     const kinds = drawn.faults.flatMap(each => (effective.includes(writtenName(each.fault)) ? searchKindOf(each) : []))
-    state.reached = [...new Set([...state.reached, ...statesIn(observations), ...kinds])]
+    state.reached = [...new Set([...state.reached, ...statesIn(history), ...kinds])]
   }
   const found = failureIn(run, first)
   if (!found) return

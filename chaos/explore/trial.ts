@@ -42,9 +42,8 @@ function crashOf({ reason }: Verdict): string {
 }
 
 /** Whether the run says nothing about its faults, because it was lost or the machine was overloaded. */
-export const wasDisturbed = ({ result, reason, findings }: Verdict): boolean =>
-  result === 'inconclusive' &&
-  (reason.startsWith('aborted') || !findings.some(({ id, passed }) => id === 'conditions' && passed))
+export const wasDisturbed = ({ result, cause }: Verdict): boolean =>
+  result === 'inconclusive' && (!cause || cause.finding === 'conditions' || cause.kind === 'late-machine')
 
 export const failsAt = ({ verdict }: Pick<TrialRun, 'verdict'>, finding: string): boolean =>
   failuresOf(verdict).includes(finding)

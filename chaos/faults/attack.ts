@@ -8,7 +8,7 @@ import { duration, milliseconds, percent, percentage } from '../../api/units.ts'
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { faultOn } from '../explore/choices.ts'
-import type { Observations, Window } from '../verdict/observations.ts'
+import type { RunHistory, Window } from '../verdict/history/history.ts'
 import type { FaultEffect } from './effect.ts'
 import type { FaultType } from './fault-type.ts'
 
@@ -39,6 +39,9 @@ const schema = z.strictObject({
     .optional()
     .describe('Share of the deliveries of blocks between honest nodes that must stay timely. Default: `99%`.'),
 })
+
+/** The default of `timelyBlocks`. */
+export const USUAL_TIMELY_SHARE = 0.99
 
 export interface AttackAction {
   readonly kind: 'attack'
@@ -149,12 +152,12 @@ export const talliesOf = ({ record }: Window): AttackTally[] =>
 export const tallied = (tallies: readonly AttackTally[], field: 'acts' | 'sentBytes' | 'servedBytes'): number =>
   tallies.reduce((sum, tally) => sum + tally[field], 0)
 
-function attackEffect({ record }: Observations, window: Window): FaultEffect {
+function attackEffect({ record }: RunHistory, window: Window): FaultEffect {
   const tallies = talliesOf(window)
   const acts = tallied(tallies, 'acts')
-  const effect = (seen: boolean | null, why: string): FaultEffect => ({
-    seen,
-    why,
+  const effect = (holds: boolean | null, text: string): FaultEffect => ({
+    holds,
+    text,
     lines: [],
     figures: { attackActs: acts },
   })

@@ -6,7 +6,7 @@ import { MIN_COMPACT_BLOCK_BYTES } from '../../api/stacks.ts'
 import { bytesPerSecond, rate } from '../../api/units.ts'
 import { percentText } from '../../foundation/format.ts'
 import { anySize, faultOn } from '../explore/choices.ts'
-import type { Observations, Window } from '../verdict/observations.ts'
+import type { RunHistory, Window } from '../verdict/history/history.ts'
 import { rateText } from '../verdict/wording.ts'
 import type { FaultEffect } from './effect.ts'
 import { countBytes, holdLinks, notCounted } from './families/links.ts'
@@ -61,7 +61,7 @@ function shareInSmallBlocks(meanBlockBytes: number): number {
   return 1 - (1 + limit) * Math.exp(-limit)
 }
 
-function bandwidthEffect(_observations: Observations, window: Window<BandwidthAction>): FaultEffect {
+function bandwidthEffect(_history: RunHistory, window: Window<BandwidthAction>): FaultEffect {
   const { action } = window.compiled.fault
   const bytes = countBytes(window)
   if (!bytes) return notCounted
@@ -69,7 +69,7 @@ function bandwidthEffect(_observations: Observations, window: Window<BandwidthAc
   const use = needed / action.rate
   const figures = { delayedBytes: bytes.delayed, usePercent: use * 100 }
   const line = `the busiest link needed ${percentText(use)} of the ${rateText(action.rate, 6)} it had`
-  if (use >= BUSY_SHARE) return { seen: true, why: line, lines: [bytes.line, line], figures }
-  const why = `${line}, so it slowed nothing: choose at most ${rateText(needed)}`
-  return { seen: false, isIdle: true, why, lines: [bytes.line, line], figures }
+  if (use >= BUSY_SHARE) return { holds: true, text: line, lines: [bytes.line, line], figures }
+  const text = `${line}, so it slowed nothing: choose at most ${rateText(needed)}`
+  return { holds: false, isIdle: true, text, lines: [bytes.line, line], figures }
 }

@@ -8,7 +8,7 @@ import { listed } from '../../foundation/listed.ts'
 import type { WrittenFault } from '../explore/candidate.ts'
 import type { FaultChoices } from '../explore/choices.ts'
 import { anySize, faultOn, SHORTEST_MS } from '../explore/choices.ts'
-import type { Observations, Window } from '../verdict/observations.ts'
+import type { RunHistory, Window } from '../verdict/history/history.ts'
 import type { FaultEffect } from './effect.ts'
 import { byCounters, holdCounted } from './families/host.ts'
 import { holdDown, lostDataEffect, plainKill } from './families/processes.ts'
@@ -111,9 +111,9 @@ export const diskFault: FaultType<typeof schema, DiskAction> = {
   },
   tookEffectWhen:
     'it delayed or failed calls of each target. With only `errors` below 100%, one target is enough, and the finding names those that were not hit. With `damage`: it killed each target and changed at least one of its files',
-  effect: (observations, window) => {
+  effect: (history, window) => {
     const { action } = window.compiled.fault
-    return 'damage' in action ? damageEffect(observations, window, action.damage) : callsEffect(window, action)
+    return 'damage' in action ? damageEffect(history, window, action.damage) : callsEffect(window, action)
   },
   variants: [
     {
@@ -156,10 +156,10 @@ function callsEffect(window: Window, { full, errors, delayMs }: FailingDisk): Fa
   )
 }
 
-function damageEffect(observations: Observations, window: Window, { file, how }: Damage): FaultEffect {
+function damageEffect(history: RunHistory, window: Window, { file, how }: Damage): FaultEffect {
   const words = { name: `damage to ${file}`, how: how === 'flip' ? 'flipped' : 'cut off', figure: 'damagedBytes' }
-  const effect = lostDataEffect(observations, window, words)
+  const effect = lostDataEffect(history, window, words)
   const missed = (window.record.hits ?? []).flatMap(({ node, lost }) => (lost?.bytes === 0 ? [node] : []))
-  if (!effect.seen || missed.length === 0) return effect
-  return { ...effect, seen: false, why: `\`${file}\` matches no file with content at ${listed(missed)}` }
+  if (!effect.holds || missed.length === 0) return effect
+  return { ...effect, holds: false, text: `\`${file}\` matches no file with content at ${listed(missed)}` }
 }

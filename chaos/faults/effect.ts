@@ -1,10 +1,9 @@
+import type { Answer } from '../verdict/answer.ts'
+
 /** What the record shows of one fault's effect. */
-export interface FaultEffect {
-  /** null when the record does not show it. */
-  readonly seen: boolean | null
-  /** True when `seen` is false only because the fault found nothing to act on. */
+export interface FaultEffect extends Pick<Answer, 'holds' | 'text'> {
+  /** True when it does not hold only because the fault found nothing to act on. */
   readonly isIdle?: boolean
-  readonly why: string
   readonly lines: readonly string[]
   readonly figures: Readonly<Record<string, number>>
 }

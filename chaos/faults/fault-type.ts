@@ -16,7 +16,7 @@ import type { ActuatorContext, FaultActuator } from '../runner/actuator.ts'
 import type { Leased, LeaseTerms } from '../runner/leases.ts'
 import type { Session } from '../runner/session.ts'
 import type { SelectableNode } from '../select.ts'
-import type { Observations, Window } from '../verdict/observations.ts'
+import type { RunHistory, Window } from '../verdict/history/history.ts'
 import type { FaultEffect } from './effect.ts'
 import type { FaultAction } from './table.ts'
 import type { FaultTraits } from './traits.ts'
@@ -64,7 +64,7 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = FaultA
   /** Completes "it took effect when" in the reference. */
   readonly tookEffectWhen: string
   /** Returns what the record shows of its effect. No run passes without that proof. */
-  effect(observations: Observations, window: Window<Action>): FaultEffect
+  effect(history: RunHistory, window: Window<Action>): FaultEffect
 
   /** How a search draws it. It is never drawn without any. */
   readonly variants?: readonly Variant[]

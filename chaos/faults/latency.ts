@@ -7,7 +7,7 @@ import { span } from '../../foundation/format.ts'
 import { quantile } from '../../foundation/statistics.ts'
 import { anySize, faultOn } from '../explore/choices.ts'
 import { linkUnder } from '../link-rules.ts'
-import type { Observations, Window } from '../verdict/observations.ts'
+import type { RunHistory, Window } from '../verdict/history/history.ts'
 import type { FaultEffect } from './effect.ts'
 import { countBytes, holdLinks, notCounted } from './families/links.ts'
 import type { FaultType } from './fault-type.ts'
@@ -69,17 +69,17 @@ export const latencyFault: FaultType<typeof schema, LatencyAction> = {
   extras: ['jitter', 'correlation', 'reordering'],
 }
 
-function latencyEffect(observations: Observations, window: Window<LatencyAction>): FaultEffect {
+function latencyEffect(history: RunHistory, window: Window<LatencyAction>): FaultEffect {
   const bytes = countBytes(window)
   if (!bytes) return notCounted
   const figures = { delayedBytes: bytes.delayed }
   if (bytes.delayed === 0)
-    return { seen: false, isIdle: true, why: 'it delayed no traffic', lines: [bytes.line], figures }
+    return { holds: false, isIdle: true, text: 'it delayed no traffic', lines: [bytes.line], figures }
   // The fastest blocks show the delay best, because others have further delays.
-  const before = delays(observations, window, observations.began, observations.injecting)
-  const during = delays(observations, window, window.from, window.to)
+  const before = delays(history, window, history.began, history.injecting)
+  const during = delays(history, window, window.from, window.to)
   const [calm, slow] = [quantile(before, 0.1), quantile(during, 0.1)]
-  if (calm === undefined || slow === undefined) return { seen: true, why: bytes.line, lines: [bytes.line], figures }
+  if (calm === undefined || slow === undefined) return { holds: true, text: bytes.line, lines: [bytes.line], figures }
   const line = `the fastest blocks over these links took ${span(slow)}, ${span(calm)} before`
   const all = { ...figures, delayBeforeMs: calm, delayDuringMs: slow }
   const { action } = window.compiled.fault
@@ -88,13 +88,13 @@ function latencyEffect(observations: Observations, window: Window<LatencyAction>
   // Reordered packets skip the delay.
   const expected = during.length * (1 - (window.compiled.link.reordering ?? 0))
   if (surely >= VISIBLE_MS && slowed.length < expected / 2)
-    return { seen: false, why: `${line}: no delay of ${span(surely)}`, lines: [bytes.line, line], figures: all }
-  return { seen: true, why: line, lines: [bytes.line, line], figures: all }
+    return { holds: false, text: `${line}: no delay of ${span(surely)}`, lines: [bytes.line, line], figures: all }
+  return { holds: true, text: line, lines: [bytes.line, line], figures: all }
 }
 
 /** Delays of blocks over links of the fault, by the true clock, because a producer's clock may be wrong. */
 function delays(
-  { blocks, events, full, nodeOf }: Observations,
+  { blocks, events, full, nodeOf }: RunHistory,
   { compiled }: Window,
   from: number,
   to: number,
@@ -103,8 +103,10 @@ function delays(
     const sender = nodeOf(event.from)
     const affected =
       sender && event.at >= from && event.at < to && linkUnder(compiled, sender.name, node).delayMs !== undefined
-    const { madeAt, isDated } = blocks.known.get(event.hash)!
+    const { madeAt, notBefore } = blocks.known.get(event.hash)!
     // Light nodes fetch headers, and blocks made earlier were already in flight.
-    return affected && isDated && madeAt >= from && full.includes(node) ? [(event.receivedAt ?? event.at) - madeAt] : []
+    return affected && notBefore === madeAt && madeAt >= from && full.includes(node)
+      ? [(event.receivedAt ?? event.at) - madeAt]
+      : []
   })
 }

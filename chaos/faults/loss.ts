@@ -5,7 +5,7 @@ import { linkWith } from '../../api/link.ts'
 import { percent, percentage } from '../../api/units.ts'
 import { byteText, plural } from '../../foundation/format.ts'
 import { anySize, faultOn } from '../explore/choices.ts'
-import type { Observations, Window } from '../verdict/observations.ts'
+import type { RunHistory, Window } from '../verdict/history/history.ts'
 import type { FaultEffect } from './effect.ts'
 import { byExpectedHits, countBytes, holdLinks, notCounted } from './families/links.ts'
 import type { FaultType } from './fault-type.ts'
@@ -36,22 +36,29 @@ export const lossFault: FaultType<typeof schema, LossAction> = {
   ],
 }
 
-function lossEffect(_observations: Observations, window: Window<LossAction>): FaultEffect {
+function lossEffect(_history: RunHistory, window: Window<LossAction>): FaultEffect {
   const { action } = window.compiled.fault
   const bytes = countBytes(window)
   if (!bytes) return notCounted
   const met = bytes.delayed + bytes.held
   const figures = { delayedBytes: bytes.delayed, heldBytes: bytes.held }
-  if (met === 0) return { seen: false, isIdle: true, why: 'its links carried no traffic', lines: [bytes.line], figures }
+  if (met === 0)
+    return { holds: false, isIdle: true, text: 'its links carried no traffic', lines: [bytes.line], figures }
   if (action.loss >= 1) {
     const why = `${byteText(met)} lost, nothing got through`
-    return { seen: true, why, lines: [why], figures }
+    return { holds: true, text: why, lines: [why], figures }
   }
   const packets = window.record.counters.flatMap(({ links }) => links).flatMap(({ lostPackets }) => lostPackets ?? [])
   if (packets.length > 0) {
     const lost = packets.reduce((sum, count) => sum + count, 0)
     const line = `${byteText(met)} exposed to loss, ${plural(lost, 'packet')} lost`
-    return { seen: lost > 0, isIdle: lost === 0, why: line, lines: [line], figures: { ...figures, lostPackets: lost } }
+    return {
+      holds: lost > 0,
+      isIdle: lost === 0,
+      text: line,
+      lines: [line],
+      figures: { ...figures, lostPackets: lost },
+    }
   }
   return byExpectedHits(met, action.loss, ['loss', 'lost'], figures)
 }

@@ -1,8 +1,6 @@
-// `powerLoss` kills processes and drops their unsynced writes.
-
 import { z } from 'zod'
 import { faultOn } from '../explore/choices.ts'
-import { whyNothingDropped } from '../verdict/invariants/unseen-writes.ts'
+import { whyNothingDropped } from '../verdict/durability/unseen-writes.ts'
 import type { Stagger } from './families/processes.ts'
 import { holdDown, lostDataEffect, plainKill, stagger, staggered } from './families/processes.ts'
 import type { FaultType } from './fault-type.ts'
@@ -24,11 +22,11 @@ export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind:
   }),
   act: (compiled, run) => holdDown(compiled, run, { loss: { kind: 'powerLoss' } }),
   tookEffectWhen: 'it killed the process of each target. The finding says how many bytes were dropped, which may be 0',
-  effect: (observations, window) => {
-    const effect = lostDataEffect(observations, window, { name: 'power loss', how: 'dropped', figure: 'droppedBytes' })
+  effect: (history, window) => {
+    const effect = lostDataEffect(history, window, { name: 'power loss', how: 'dropped', figure: 'droppedBytes' })
     const blind = window.record.hits?.map(whyNothingDropped).find(Boolean)
-    return blind && effect.seen !== false
-      ? { ...effect, seen: null, why: `durability was not measured: ${blind}` }
+    return blind && effect.holds !== false
+      ? { ...effect, holds: null, text: `durability was not measured: ${blind}` }
       : effect
   },
   variants: [

@@ -7,8 +7,9 @@ import { span } from '../../foundation/format.ts'
 import { highestHead } from '../convergence.ts'
 import { staggerOf } from '../link-rules.ts'
 import type { Build } from '../runner/target.ts'
-import { haltsOf, highestSoFar, hitsAllValidators } from '../verdict/exits.ts'
-import type { Observations, Window } from '../verdict/observations.ts'
+import type { RunHistory, Window } from '../verdict/history/history.ts'
+import { highestSoFar } from '../verdict/history/rounds.ts'
+import { haltsOf, hitsAllValidators } from '../verdict/history/upgrade-halts.ts'
 import { processEffect } from './families/process-effect.ts'
 import type { Stagger } from './families/processes.ts'
 import { holdProcesses, stagger, staggered } from './families/processes.ts'
@@ -105,20 +106,20 @@ export const replaceFault: FaultType<typeof schema, Stagger & Build & { readonly
   },
   tookEffectWhen:
     'the other build of each target answered or ended while the fault was in force. Without a `duration`, also when it was started and the node is silent at the end',
-  effect: (observations, window) => {
-    const effect = processEffect('replace', observations, window)
-    return effect.seen ? { ...effect, why: effect.why + haltText(observations, window) } : effect
+  effect: (history, window) => {
+    const effect = processEffect('replace', history, window)
+    return effect.holds ? { ...effect, text: effect.text + haltText(history, window) } : effect
   },
   extras: ['stagger'],
 }
 
 /** Says where the chain stopped and went on, for an upgrade of all validators at one height; empty for any other. */
-function haltText(observations: Observations, window: Window): string {
-  const { rounds, nodes } = observations
+function haltText(history: RunHistory, window: Window): string {
+  const { rounds, nodes } = history
   const { compiled, from } = window
   const height = compiled.fault.when?.height
   if (height === undefined || !hitsAllValidators(compiled, nodes)) return ''
-  if (staggerOf(compiled) > 0 && haltsOf(observations, window).length === 0) return ''
+  if (staggerOf(compiled) > 0 && haltsOf(history, window).length === 0) return ''
   const after = rounds.filter(({ at, views }) => at > from && views.length > 0)
   // The old release may have ended before a sample showed its last block.
   const stoppedAt = Math.max(highestSoFar(rounds)(from), Math.min(height, highestHead(after[0])))

@@ -5,7 +5,7 @@ import type { UserCommand } from '../../api/commands.ts'
 import { commandFields, needsImage, resolveCommand } from '../../api/commands.ts'
 import { endOf } from '../link-rules.ts'
 import { COMMAND_START_MS } from '../run-length.ts'
-import { commandEndText, commandRunOf } from '../verdict/command-runs.ts'
+import { commandEndText, commandRunOf } from '../verdict/history/command-runs.ts'
 import type { FaultType } from './fault-type.ts'
 
 const schema = z.strictObject(commandFields)
@@ -50,8 +50,8 @@ export const runStepFault: FaultType<typeof schema, UserCommand & { readonly kin
   tookEffectWhen: 'its command ended with code 0 ([commands](commands.md))',
   effect: ({ record }, { record: { fault } }) => {
     const run = commandRunOf(record, 'step', fault)
-    const why = `the step ${fault} ${run ? commandEndText(run) : 'did not run'}`
-    return { seen: run?.exitCode === 0 || null, why, lines: [], figures: {} }
+    const text = `the step ${fault} ${run ? commandEndText(run) : 'did not run'}`
+    return { holds: run?.exitCode === 0 || null, text, lines: [], figures: {} }
   },
   shrinkableTargets: () => [],
 }

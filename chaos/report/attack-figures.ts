@@ -3,13 +3,13 @@ import type { AttackFigures } from '../../api/attack.ts'
 import type { FindingId, Verdict } from '../../api/verdict.ts'
 
 const findingOfFigure: Readonly<Record<keyof AttackFigures, FindingId>> = {
-  offChainMs: 'victims',
-  deliveries: 'honest-delivery',
-  timely: 'honest-delivery',
-  attacking: 'recognised',
-  dropped: 'recognised',
-  sentBytes: 'attack-cost',
-  servedBytes: 'attack-cost',
+  offChainMs: 'attack',
+  deliveries: 'attack',
+  timely: 'attack',
+  attacking: 'attack',
+  dropped: 'attack',
+  sentBytes: 'attack',
+  servedBytes: 'attack',
 }
 
 /** Undefined for a run without an attack. */

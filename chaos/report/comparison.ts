@@ -1,4 +1,5 @@
 // The runs of a matrix side by side: their figures as texts that every report shows.
+
 import {
   type ComparedRun,
   type Comparison,
@@ -61,8 +62,8 @@ function figuresOf({ verdict }: ComparedRun): string[] {
   const unless = (value: number | null | undefined, text: (value: number) => string): string =>
     value === null || value === undefined ? '-' : text(value)
   return [
-    unless(figureOf(verdict, 'one-head', 'tookMs'), span),
-    unless(figureOf(verdict, 'reorg-depth', 'deepestBlocks'), String),
+    unless(figureOf(verdict, 'healed', 'tookMs'), span),
+    unless(figureOf(verdict, 'healed', 'deepestBlocks'), String),
     unless(during?.blockRate, percentText),
     unless(during?.lag, String),
   ]

@@ -9,8 +9,8 @@ const MAX_BARS = 8
 const BAR_COLUMNS = 24
 
 const figures: readonly { title: string; finding: FindingId; name: string; text: (value: number) => string }[] = [
-  { title: 'Time to heal', finding: 'one-head', name: 'tookMs', text: span },
-  { title: 'Reorg depth', finding: 'reorg-depth', name: 'deepestBlocks', text: String },
+  { title: 'Time to heal', finding: 'healed', name: 'tookMs', text: span },
+  { title: 'Reorg depth', finding: 'healed', name: 'deepestBlocks', text: String },
 ]
 
 /** Returns a summary, a histogram and an empty line for each figure that several runs have. */

@@ -12,7 +12,7 @@ export const verdictJunit = (verdict: Verdict, seconds: number): string => runsJ
 
 /** A test suite for the search as a whole, and one for a failed run of each find. */
 export function searchJunit({ testnet, result, reason, seconds, finds }: SearchReport): string {
-  const whole = { experiment: 'search', testnet, result, reason, targets: [], phases: [], findings: [] }
+  const whole = { experiment: 'search', testnet, result, reason, targets: [], phases: [], findings: [], remarks: [] }
   return runsJunit([
     { verdict: whole, seconds },
     ...finds.map(({ verdict, folder, values, fails, of, command }) => ({

@@ -1,4 +1,5 @@
 // Lines for a terminal, for all text reports.
+
 import type { Result } from '../../api/verdict.ts'
 import { wrap } from '../../foundation/width.ts'
 import { resultWords } from '../verdict/wording.ts'

@@ -6,10 +6,9 @@ export const OVERLOADED = 'the machine was overloaded'
 
 export type FindingOutcome = 'passed' | 'failed' | 'warning' | 'not measured' | 'not judged' | 'no limit'
 
-export function findingOutcome({ passed, needed, limit, figures }: Finding): FindingOutcome {
+export function findingOutcome({ passed }: Finding): FindingOutcome {
   if (passed !== null) return passed ? 'passed' : 'failed'
-  if (figures.overloaded) return 'warning'
-  return needed ? 'not measured' : limit ? 'not judged' : 'no limit'
+  return 'not measured'
 }
 
 /** Returns the finding that says that the machine was overloaded, if it was. */

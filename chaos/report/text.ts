@@ -1,4 +1,5 @@
 // The verdict as lines for a terminal: the findings as a table, then the result.
+
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import { wrap } from '../../foundation/width.ts'
 import { fidelityDetails, fidelityLines } from '../verdict/wording.ts'
@@ -11,9 +12,8 @@ export interface TextOptions extends LineOptions {
 }
 
 const marks: Readonly<Record<ResultTone, string>> = { good: '✔', bad: '✘', open: '○' }
-/** Prefix of the value of a needed finding that did not pass. */
-const wordOf = ({ passed, needed }: Finding): string =>
-  passed === false ? 'FAILED: ' : passed === null && needed ? 'not measured: ' : ''
+/** Prefix of the value of a finding that did not pass. */
+const wordOf = ({ passed }: Finding): string => (passed === false ? 'FAILED: ' : passed === null ? 'unknown: ' : '')
 
 const toneOf = ({ passed }: Finding): ResultTone => (passed === null ? 'open' : passed ? 'good' : 'bad')
 

@@ -4,6 +4,7 @@ import type { JoinTime } from '../../api/join-time.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
+import { blockTimeLagMs } from '../block-interval.ts'
 import { whyOnlyKernel } from '../compile.ts'
 import { commandsOf, writtenName } from '../experiment/values.ts'
 import { allFaultTypes } from '../faults/table.ts'
@@ -11,8 +12,6 @@ import { actsOnProcesses } from '../faults/traits.ts'
 import { type CompiledFault, rowId } from '../link-rules.ts'
 import { isOverdue } from '../newcomers.ts'
 import { whyImpossible } from '../plan.ts'
-import { blockTimeLagMs } from '../verdict/conditions.ts'
-import { observe } from '../verdict/observations.ts'
 import { reasonOf } from './reason.ts'
 import type { Session } from './session.ts'
 import type { ChaosTarget } from './target.ts'
@@ -77,7 +76,7 @@ export async function whyNotFollowing({ clients, record, signal }: Session): Pro
       return why && `${client.name}: ${why}`
     }),
   )
-  const behindMs = blockTimeLagMs(observe(record)) ?? 0
+  const behindMs = blockTimeLagMs(record) ?? 0
   if (behindMs > asChainMs(LATE_REPORT_MS)) reasons.push(`the times of its blocks are ${span(behindMs)} or more behind`)
   const why = reasons.find(Boolean)
   return why && `${NOT_FOLLOWING}: ${why}; run it without one`

@@ -1,4 +1,5 @@
 // Collects the record of a run, within the record's bounds.
+
 import { exitSchema, isCrash } from '../../api/node-exit.ts'
 import type { NodeEvent, NodeStatus } from '../../api/observation.ts'
 import { truncated } from '../../foundation/truncated.ts'
@@ -20,7 +21,7 @@ import {
   type StatusDigest,
 } from '../record.ts'
 import { MAX_SAMPLES } from '../run-length.ts'
-import type { RunRound } from '../verdict/observations.ts'
+import type { RunRound } from '../verdict/history/rounds.ts'
 import type { ResumeState } from './resume-state.ts'
 
 const MAX_NOTES = 1_000

@@ -1,5 +1,16 @@
 // The phases after the faults: observes the network until the judge has the evidence that it needs.
 
+import type { FindingId } from '../../api/verdict.ts'
+import { observeMs, settleMs } from '../run-length.ts'
+import { healOf } from '../verdict/history/heal.ts'
+import { historyOf } from '../verdict/history/history.ts'
+import { openFindings } from '../verdict/judge.ts'
+import { type CanarySearch, findFates, noteDuringFault, sendLastCanaries } from './canaries.ts'
+import { readHistory, targetsFirst } from './history.ts'
+import { firstCanaryHeight } from './seen-blocks.ts'
+import type { Session } from './session.ts'
+import { elapse } from './time.ts'
+
 /** Shorter rounds while the network heals, to measure the time to one head. */
 const HEAL_SAMPLE_MS = 250
 /** The judge looks at a healed network after so many rounds, and at one that has not healed half as often. */
@@ -14,7 +25,11 @@ export async function recover(session: Session): Promise<void> {
   sampler.stopped = session.stoppedForGood()
   const { faults, deadline } = historyOf(record)
   const staysApart = experiment.expect === 'apart'
-  session.enter('heal', staysApart ? 'the time in which the sides must stay apart' : 'one head on all nodes', faults && deadline)
+  session.enter(
+    'heal',
+    staysApart ? 'the time in which the sides must stay apart' : 'one head on all nodes',
+    faults && deadline,
+  )
   await session.save()
   await noteDuringFault({ clients: session.fullClients, recorder: session.recorder }, signal)
   if (!faults) return

@@ -1,4 +1,5 @@
 // A resume state contains enough for the same verdict on faults that are over.
+
 import { expect, test } from 'vitest'
 import { healthyRun, times } from '../../test/fixtures/chaos/recorded-runs.ts'
 import type { RunRecord } from '../record.ts'

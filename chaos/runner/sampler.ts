@@ -1,6 +1,6 @@
 // Requests the status of every node in rounds, until it is stopped.
 
-import type { RunRound } from '../verdict/observations.ts'
+import type { RunRound } from '../verdict/history/rounds.ts'
 import { type NodeClient, NodeRefused } from './node-client.ts'
 import type { Recorder } from './recorder.ts'
 import { asTrueMs, elapse } from './time.ts'

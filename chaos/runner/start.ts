@@ -10,9 +10,9 @@ import type { FaultStart, RecordedEvent } from '../record.ts'
 import { longestWaitMs, usualWaitMs } from '../run-length.ts'
 import { heaviestNodes, matchingNodes } from '../select.ts'
 import { eventTypes, isSynced, watchedNodes, watchedText } from '../triggers.ts'
-import { commandRunOf } from '../verdict/command-runs.ts'
-import { hitsAllValidators, isPlannedEnd, isPlannedHalt, unseenBlocks } from '../verdict/exits.ts'
-import { heightAt } from '../verdict/healing.ts'
+import { commandRunOf } from '../verdict/history/command-runs.ts'
+import { heightAt } from '../verdict/history/rounds.ts'
+import { hitsAllValidators, isPlannedEnd, isPlannedHalt, unseenBlocks } from '../verdict/history/upgrade-halts.ts'
 import type { Session } from './session.ts'
 import { elapse } from './time.ts'
 
@@ -173,8 +173,8 @@ async function reachHeight(session: Session, compiled: CompiledFault, height: nu
     recorder.note(`${fault.name} begins immediately: it waits for height ${height}, and the chain is at ${highest()}`)
   // An old release may end at its halt height before a sample shows that block, or refuse to execute it and run on.
   const hasHalted = (node: string): boolean =>
-    isPlannedHalt(sampler.rounds.at(-1)?.digests.get(node)?.problem ?? '', height) ||
-    crashesOf(recorder.record).some(exit => exit.node === node && isPlannedEnd(exit, height))
+    isPlannedHalt(sampler.rounds.at(-1)?.digests.get(node)?.problem ?? '', height, testnet) ||
+    crashesOf(recorder.record).some(exit => exit.node === node && isPlannedEnd(exit, height, testnet))
   const haveHalted = (): boolean =>
     Boolean(compiled.traits.changesBuild) &&
     hitsAllValidators(compiled, testnet.nodes) &&

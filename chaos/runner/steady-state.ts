@@ -7,8 +7,9 @@ import { median } from '../../foundation/statistics.ts'
 import { contradictionOf, isFarFrom, LEAST_WAITS, type MeasuredInterval, measureInterval } from '../block-interval.ts'
 import { blocksAbove, checkpointBlocks, firstStable, headGroups, isOneHead, nodesBehind } from '../convergence.ts'
 import type { TestnetFacts } from '../record.ts'
-import { problemTexts } from '../verdict/exits.ts'
-import { observe, type RunRound } from '../verdict/observations.ts'
+import { baselineBlocks } from '../run-length.ts'
+import { historyOf } from '../verdict/history/history.ts'
+import { problemTexts, type RunRound } from '../verdict/history/rounds.ts'
 import { readHistoryBefore } from './history.ts'
 import { PreflightFailed } from './preflight.ts'
 import type { Session } from './session.ts'
@@ -38,7 +39,8 @@ export async function reachSteadyState(session: Session): Promise<boolean> {
   const producersMs =
     testnet.blocks === 'unknown' ? Math.min(withinMs / 2, PRODUCER_BLOCKS * testnet.blockIntervalMs) : 0
   const isCompared = experiment.limits?.some(({ atLeastTimes, atMostTimes }) => atLeastTimes ?? atMostTimes)
-  const paceMs = session.record.timeLapse || isCompared ? Math.min(withinMs / 2, PACE_BLOCKS * testnet.blockIntervalMs) : 0
+  const paceMs =
+    session.record.timeLapse || isCompared ? Math.min(withinMs / 2, PACE_BLOCKS * testnet.blockIntervalMs) : 0
   const isSteady = (rounds: readonly RunRound[]): true | undefined => {
     const last = rounds.at(-1)
     if (!last || now() - begun < baselineBlocks(testnet) * testnet.blockIntervalMs || !isOneHead(last)) return undefined
@@ -95,7 +97,7 @@ async function settleInterval(session: Session, begun: number): Promise<boolean>
 /** Returns the length of a slot by the times of the blocks, because empty slots are counted with it; undefined without slots. */
 function slotMsOf({ testnet, record }: Session, measured: MeasuredInterval): number | undefined {
   if (!hasSlots(testnet) || testnet.blockTimes === 'other') return undefined
-  const { known } = observe(record).blocks
+  const { known } = historyOf(record).blocks
   const gaps = [...known.values()].flatMap(({ parent, stampedAt }) =>
     known.has(parent) ? stampedAt - known.get(parent)!.stampedAt : [],
   )

@@ -1,5 +1,10 @@
 // What a check says: answers that are true, false or unknown. The worst of them becomes its finding.
 
+import type { Cause, Doubt, Ground } from '../../api/verdict.ts'
+import type { TimeSpan } from '../connectivity.ts'
+import type { RunHistory } from './history/history.ts'
+import { lateMs, latenessText } from './history/lateness.ts'
+
 export interface Answer {
   /** null when the record does not show it. */
   readonly holds: boolean | null
@@ -60,7 +65,11 @@ export interface Miss extends TimeSpan {
 }
 
 /** Returns the answer on a missed time limit: a broken promise, unless the machine was late enough in that time to account for it. */
-export function missedLimit(history: RunHistory, { missedMs, node, isOpen = false, ...time }: Miss, text: string): Answer {
+export function missedLimit(
+  history: RunHistory,
+  { missedMs, node, isOpen = false, ...time }: Miss,
+  text: string,
+): Answer {
   const lostMs = lateMs(history, time, node)
   if (lostMs === 0 || lostMs < missedMs) return fails('promise', text, isOpen)
   return doubts('late-machine', `${text}, but ${latenessText(history, lostMs)}`, time.to >= history.lastRoundAt)

@@ -1,5 +1,40 @@
 // The verdict: a pure function of the recorded run. docs/verdict.md defines what it means.
 
+import {
+  type Finding,
+  type FindingGroup,
+  type FindingId,
+  findingIds,
+  MAX_EVIDENCE,
+  MAX_REASONS,
+  type Remark,
+  type Verdict,
+} from '../../api/verdict.ts'
+import type { RunRecord } from '../record.ts'
+import { type Answer, type CheckResult, doubts } from './answer.ts'
+import { checkDurability } from './durability/durability.ts'
+import { checkOldBlocks } from './durability/old-blocks.ts'
+import { checkTransactions } from './durability/transactions.ts'
+import { historyOf, type RunHistory } from './history/history.ts'
+import { checkCommands } from './limits/commands.ts'
+import { checkOwnLimits } from './limits/limits.ts'
+import { phasesOf } from './limits/phases.ts'
+import { checkHealedOrApart, onEachSide, onOneChain } from './liveness/apart.ts'
+import { checkAttack } from './liveness/attack.ts'
+import { checkCrash } from './liveness/crash.ts'
+import { checkFinalizing } from './liveness/finalizing.ts'
+import { checkHalt } from './liveness/halt.ts'
+import { checkPace } from './liveness/pace.ts'
+import { checkResponsive } from './liveness/responsive.ts'
+import { checkValidators } from './liveness/validators.ts'
+import { processLines } from './process-lines.ts'
+import { checkFork } from './safety/fork.ts'
+import { checkSigning } from './safety/signing.ts'
+import { checkState } from './safety/state.ts'
+import { checkConditions } from './validity/conditions.ts'
+import { checkEffect } from './validity/effect.ts'
+import { firstLines } from './wording.ts'
+
 interface CheckEntry {
   readonly group: FindingGroup
   readonly title: string
@@ -22,7 +57,7 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
   validators: { group: 'liveness', title: 'Validators at work', check: onEachSide(checkValidators) },
   pace: { group: 'liveness', title: 'Block rate as before', check: onEachSide(checkPace) },
   attack: { group: 'liveness', title: 'Attack withstood', check: onOneChain(checkAttack) },
-  limits: { group: 'limits', title: 'Your limits', check: checkLimits },
+  limits: { group: 'limits', title: 'Your limits', check: checkOwnLimits },
   conditions: { group: 'validity', title: 'Valid test conditions', check: checkConditions },
   effect: { group: 'validity', title: 'The faults took effect', check: checkEffect },
 }
@@ -60,7 +95,10 @@ export function openFindings(history: RunHistory): FindingId[] {
 /** Returns the verdict on a run. `own`: findings of the user's checks, which count like the others. */
 export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict {
   const history = historyOf(record)
-  const results = [...findingIds.map(id => ({ id, ...checks[id], ...resultOf(history, id) })), ...checkCommands(history)]
+  const results = [
+    ...findingIds.map(id => ({ id, ...checks[id], ...resultOf(history, id) })),
+    ...checkCommands(history),
+  ]
   // What still had time when the run ended for another reason has not failed.
   const wasCutShort = record.aborted !== null || results.some(({ answers }) => answers.some(isFinalFailure))
   const settled = (answer: Answer): Answer =>

@@ -1,23 +1,25 @@
 // The starts and ends of processes during a run, as lines that a user can compare with the logs of the clients.
+
 import { isCrash } from '../../api/node-exit.ts'
 import type { ClientStart } from '../../api/observation.ts'
+import { MAX_PROCESS_LINES } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { NodeExit } from '../record.ts'
-import type { Observations } from './observations.ts'
+import type { RunHistory } from './history/history.ts'
+import { firstLines } from './wording.ts'
 
 const askers = { experiment: 'the experiment', user: 'the user', trellis: 'Trellis' }
 
 /** Returns the starts of clients during the run. */
-export const clientStarts = ({ events, began }: Observations) =>
-  events('start').filter(({ event }) => event.at >= began)
+export const clientStarts = ({ events, began }: RunHistory) => events('start').filter(({ event }) => event.at >= began)
 
 /** Returns lines such as `12:00:41.250 UTC miner-0 got SIGTERM, and 5.0 s later ended with exit code 0 (asked by the experiment)`. */
-export function processLines(observations: Observations): readonly string[] {
+export function processLines(history: RunHistory): readonly string[] {
   const entries = [
-    ...(observations.record.exits ?? []).map(exit => ({ ...exit, text: endLine(exit) })),
-    ...clientStarts(observations).map(({ node, event }) => ({ node, at: event.at, text: clientStartText(event) })),
-    ...watchLines(observations),
+    ...(history.record.exits ?? []).map(exit => ({ ...exit, text: endLine(exit) })),
+    ...clientStarts(history).map(({ node, event }) => ({ node, at: event.at, text: clientStartText(event) })),
+    ...watchLines(history),
   ]
   const lines = entries
     .sort((a, b) => a.at - b.at)
@@ -26,7 +28,7 @@ export function processLines(observations: Observations): readonly string[] {
 }
 
 /** Returns the beginning of each watch that led to a power loss. */
-function watchLines({ record }: Observations) {
+function watchLines({ record }: RunHistory) {
   const text = 'is traced for a power loss from now on, with a seccomp filter and no_new_privs'
   const lines = record.windows
     .flatMap(({ hits = [] }) => hits)

@@ -1,5 +1,6 @@
 // The texts that findings and reports share.
-import { type Finding, MAX_EVIDENCE, type Result, type Verdict } from '../../api/verdict.ts'
+
+import type { Result, Verdict } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import type { TimeSpan } from '../connectivity.ts'
 

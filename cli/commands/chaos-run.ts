@@ -1,4 +1,5 @@
 // trellis chaos run FILE or FOLDER, in all three worlds: plans the runs, gives them to the loop of sdk/run-all.ts, and reports the results.
+
 import { availableParallelism } from 'node:os'
 import { basename, resolve } from 'node:path'
 import { valuesOf } from '../../api/experiment-matrix.ts'
@@ -255,7 +256,7 @@ function warn(runs: readonly PlannedRun[], progress: Pick<StepListener, 'line'>,
 /** Says how to repeat the slowest run, and each that did not pass. */
 function replays(runs: readonly ComparedRun[], file: string, { on }: RunOptions, { program }: Terminal): string[] {
   const command = `${program} chaos run ${shellLine(file, ...(on ? ['--on', on] : []))} --simulated`
-  const tookMs = ({ verdict }: ComparedRun): number => figureOf(verdict, 'one-head', 'tookMs') ?? 0
+  const tookMs = ({ verdict }: ComparedRun): number => figureOf(verdict, 'healed', 'tookMs') ?? 0
   const [slowest] = runs.toSorted((a, b) => tookMs(b) - tookMs(a))
   return runs
     .filter(run => run === slowest || run.verdict.result !== 'passed')

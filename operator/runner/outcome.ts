@@ -95,8 +95,8 @@ export function statusAfter(
 ): RunnerStatus {
   const { findings, result } = verdict
   const startedAt = record.phases.find(({ phase }) => phase === 'inject')?.at
-  const took = figure(findings, 'one-head', 'tookMs')
-  const deepest = figure(findings, 'reorg-depth', 'deepestBlocks')
+  const took = figure(findings, 'healed', 'tookMs')
+  const deepest = figure(findings, 'healed', 'deepestBlocks')
   const attack = attackFiguresOf(verdict)
   const message = [record.aborted === null ? headlineOf(verdict) : verdict.reason, ...ended.notes].join('; ')
   return {

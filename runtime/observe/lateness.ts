@@ -1,5 +1,7 @@
 // Measures how late timers fire, which shows that the event loop or the machine was busy.
 
+import { lateness } from '../../api/observation.ts'
+
 export class Lateness {
   #ticks: readonly { readonly at: number; readonly lateMs: number }[] = []
   readonly #now: () => number

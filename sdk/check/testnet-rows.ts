@@ -6,14 +6,13 @@ import { isCrash, stopSignalOf } from '../../api/node-exit.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { Finding, FindingId, Verdict } from '../../api/verdict.ts'
+import { blockTimeLagMs } from '../../chaos/block-interval.ts'
 import { isOneHead } from '../../chaos/convergence.ts'
 import type { RunRecord, TestnetFacts } from '../../chaos/record.ts'
-import { INCLUDING_BLOCKS } from '../../chaos/verdict/canaries.ts'
-import { blockTimeLagMs } from '../../chaos/verdict/conditions.ts'
-import { problemTexts } from '../../chaos/verdict/exits.ts'
-import { lostStretches } from '../../chaos/verdict/invariants/durability.ts'
-import { type Observations, observe } from '../../chaos/verdict/observations.ts'
-import { highestFinalized } from '../../chaos/verdict/phases.ts'
+import { INCLUDING_BLOCKS } from '../../chaos/verdict/constants.ts'
+import { lostStretches } from '../../chaos/verdict/durability/lost-blocks.ts'
+import { historyOf, type RunHistory } from '../../chaos/verdict/history/history.ts'
+import { highestFinalized, problemTexts } from '../../chaos/verdict/history/rounds.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { type CheckRow, missing, ok, without } from './row.ts'
 
@@ -104,7 +103,7 @@ const unmeasured = (name: string, why: string, fix: string): CheckRow => without
 
 /** Returns a line for each point that the run has reached. */
 export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
-  const seen = observe(record)
+  const seen = historyOf(record)
   const start = ok('answers', `${plural(seen.names.length, 'node')} report their head as the contract says`)
   if (!record.steady) return [start, unsteadyRow(seen)]
   const shown = new Set<Finding['id']>()
@@ -128,8 +127,8 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
     timesRow(seen),
     ...(producersRow(seen) ??
       withDefault(restate('producers', 'validators', 'correct `producer` of the blocks, or `promises.blocks`'), seen)),
-    ...(finalityRow(seen) ?? restate('finality', 'finality', 'correct `promises.finality` or `chain.finality.quorum`')),
-    ...restate('transactions', 'canaries', record.canaryAccounts === 0 ? 'add `exec.submit`' : fixes.submit),
+    ...(finalityRow(seen) ?? restate('finality', 'fork', 'correct `promises.finality` or `chain.finality.quorum`')),
+    ...restate('transactions', 'transactions', record.canaryAccounts === 0 ? 'add `exec.submit`' : fixes.submit),
     ...restate('state', 'state', hasStates ? 'report as `stateRoot` the state after the head' : 'report `stateRoot`'),
     ...stop,
     ...loading,
@@ -145,10 +144,10 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
 }
 
 /** The judge has no finding on validators where it has nothing to say against them. */
-const withDefault = (rows: CheckRow[], { record }: Observations): CheckRow[] =>
+const withDefault = (rows: CheckRow[], { record }: RunHistory): CheckRow[] =>
   rows.length > 0 ? rows : [ok('producers', `they agree with \`promises.blocks: ${record.testnet.blocks}\``)]
 
-function unsteadyRow({ record, rounds, events }: Observations): CheckRow {
+function unsteadyRow({ record, rounds, events }: RunHistory): CheckRow {
   const [problem] = rounds.slice(-1).flatMap(problemTexts)
   if (problem) return nodeMistake(problem)
   const why = record.notes.at(-1) ?? 'the nodes reach no steady state'
@@ -165,7 +164,7 @@ function unsteadyRow({ record, rounds, events }: Observations): CheckRow {
   return missing('block interval', why, 'write the mean time between blocks into `chain.blockInterval`')
 }
 
-function agreementRow({ before, names }: Observations): CheckRow {
+function agreementRow({ before, names }: RunHistory): CheckRow {
   if (names.length < 2) return unmeasured('agreement', 'the testnet has only one node', 'add a second one')
   const found = 'all nodes follow one growing chain'
   return before
@@ -187,8 +186,8 @@ function intervalRow({ testnet }: RunRecord, { phases }: Verdict): CheckRow[] {
   ]
 }
 
-function timesRow(seen: Observations): CheckRow {
-  const lagMs = blockTimeLagMs(seen)
+function timesRow(seen: RunHistory): CheckRow {
+  const lagMs = blockTimeLagMs(seen.record)
   if (lagMs !== undefined)
     return missing('block times', `each block is ${span(lagMs)} or more old when it appears`, fixes.times)
   const isDated =
@@ -201,13 +200,13 @@ function timesRow(seen: Observations): CheckRow {
 }
 
 /** Returns undefined where the blocks name their producers, so that the judge has the answer. */
-function producersRow({ blocks }: Observations): CheckRow[] | undefined {
+function producersRow({ blocks }: RunHistory): CheckRow[] | undefined {
   if (blocks.known.values().some(({ maker }) => maker !== undefined)) return undefined
   return [unmeasured('producers', 'no block names a validator', 'report its name or public key as `producer`')]
 }
 
 /** Returns undefined where blocks are final and the chain may say so. */
-function finalityRow({ rounds, record: { testnet } }: Observations): CheckRow[] | undefined {
+function finalityRow({ rounds, record: { testnet } }: RunHistory): CheckRow[] | undefined {
   const height = highestFinalized(rounds)
   if (testnet.finality !== 'none')
     return height > 0 || isFinalByVotes(testnet.finality)
@@ -233,7 +232,7 @@ function stopRow({ exits = [] }: RunRecord): CheckRow[] {
 }
 
 /** All nodes were down together. So if the blocks are back, a node that began at height 0 had them all the time. */
-function loadingRow(seen: Observations): CheckRow[] {
+function loadingRow(seen: RunHistory): CheckRow[] {
   const { testnet, samples, windows } = seen.record
   if (testnet.survivesCrash === 'nothing' || lostStretches(seen).length > 0) return []
   const since = Math.min(...windows.map(({ plannedStart }) => plannedStart))

@@ -1,4 +1,5 @@
 // The calls of the library, carried out with a driver.
+
 import { randomBytes } from 'node:crypto'
 import { stringify } from 'yaml'
 import { API_VERSION } from '../../api/metadata.ts'

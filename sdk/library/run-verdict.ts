@@ -14,7 +14,17 @@ export async function withChecks(host: HostProcess, run: JudgedRun, options: Jud
   const own: Finding[] = []
   for (const [title, check] of Object.entries((record && options.checks) ?? {})) {
     const outcome = await runCheck(check, structuredClone(record!))
-    own.push({ id: `own-${own.length + 1}`, title, limit: '', needed: true, figures: {}, evidence: [], ...outcome })
+    const cause = outcome.passed ? {} : ({ cause: outcome.passed === false ? 'promise' : 'failed-command' } as const)
+    own.push({
+      id: `own-${own.length + 1}`,
+      group: 'limits',
+      title,
+      limit: '',
+      ...cause,
+      figures: {},
+      evidence: [],
+      ...outcome,
+    })
   }
   const request = { record: record!, own, earlier: run.verdict }
   const judged = own.length === 0 ? run : { ...run, ...(await host.call('judge', request, options.signal)) }

@@ -1,4 +1,5 @@
 // @module-tag untimed
+
 import { expect, test } from 'vitest'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { Chance } from '../../foundation/chance.ts'

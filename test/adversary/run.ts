@@ -4,8 +4,7 @@ import { compile } from '../../chaos/compile.ts'
 import type { CompiledFault } from '../../chaos/link-rules.ts'
 import { type PhaseName, RUN_VERSION, type RunRecord } from '../../chaos/record.ts'
 import { observeMs, settleMs } from '../../chaos/run-length.ts'
-import { observe } from '../../chaos/verdict/observations.ts'
-import { isSettled } from '../../chaos/verdict/settled.ts'
+import { historyOf } from '../../chaos/verdict/history/history.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import { Agenda } from './agenda.ts'
 import { healthOf } from './health.ts'
@@ -220,7 +219,7 @@ export class SimulatedRun implements Simulation {
   #isSettled(): boolean {
     if (this.agenda.now < this.#settleCheckAt) return false
     this.#settleCheckAt = this.agenda.now + Math.max(SETTLE_CHECK_MS, this.record.testnet.blockIntervalMs)
-    return isSettled(observe(this.record))
+    return isSettled(historyOf(this.record))
   }
 
   /** True when all nodes had one growing chain in the last rounds. */

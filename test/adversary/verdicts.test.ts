@@ -1,5 +1,6 @@
 // Verdicts on simulated runs of chosen kinds, which are rare among the adversary's own stories.
 // @module-tag untimed
+
 import { describe, expect, test } from 'vitest'
 import type { RunRecord } from '../../chaos/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'

@@ -1,7 +1,8 @@
 // Where the time goes from the end of a cut to one head everywhere, by the recorded run of an experiment.
+
 import type { RunRecord } from '../../chaos/record.ts'
-import { healedRound } from '../../chaos/verdict/healing.ts'
-import { type Observations, observe } from '../../chaos/verdict/observations.ts'
+import { healOf } from '../../chaos/verdict/history/heal.ts'
+import { historyOf, type RunHistory } from '../../chaos/verdict/history/history.ts'
 
 /** Milliseconds after the end of the fault. */
 export interface HealParts {
@@ -15,19 +16,17 @@ export interface HealParts {
 
 /** Of a run with one cut; undefined when it did not heal. */
 export function healParts(record: RunRecord): HealParts | undefined {
-  const observations = observe(record)
-  const end = observations.faults?.to
-  const round = healedRound(observations)
+  const history = historyOf(record)
+  const end = history.faults?.to
+  const round = healOf(history)?.last
   if (end === undefined || !round) return undefined
   const healed = Math.max(0, round.at - end)
-  const crossing = acrossOf(observations)
+  const crossing = acrossOf(history)
   const first = (times: readonly number[]): number => Math.min(healed, ...times.map(at => at - end))
   const fetched = first(
-    observations
-      .events('block')
-      .flatMap(({ node, event: { at, from } }) => (at >= end && crossing(node, from) ? [at] : [])),
+    history.events('block').flatMap(({ node, event: { at, from } }) => (at >= end && crossing(node, from) ? [at] : [])),
   )
-  const connections = observations
+  const connections = history
     .events('peer')
     .flatMap(({ node, event: { at, change, peer } }) =>
       at >= end && change === 'connected' && crossing(node, peer) ? [at] : [],
@@ -36,7 +35,7 @@ export function healParts(record: RunRecord): HealParts | undefined {
 }
 
 /** Whether a node and a peer were on different sides. */
-function acrossOf({ record, nodeOf }: Observations): (node: string, peer: string) => boolean {
+function acrossOf({ record, nodeOf }: RunHistory): (node: string, peer: string) => boolean {
   const sides = record.windows[0]?.sides ?? []
   const sideOf = (name: string | undefined): number =>
     sides.findIndex(side => name !== undefined && side.includes(name))

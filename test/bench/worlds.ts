@@ -1,5 +1,6 @@
 // The same files simulated, as processes and in a cluster. The cluster is that of the kubeconfig context in TRELLIS_BENCH_CONTEXT,
 // where the operator must be installed.
+
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'

@@ -1,17 +1,18 @@
 // The verdict on a beacon chain: a recorded run of examples/clients/lodestar-halves.yaml, changed as a faulty client would change it.
+
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import type { Participation } from '../../api/observation.ts'
 import type { FindingId } from '../../api/verdict.ts'
 import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
+import { historyOf } from '../../chaos/verdict/history/history.ts'
+import type { EventOf } from '../../chaos/verdict/history/rounds.ts'
+import { distance } from '../../chaos/verdict/history/slots.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
-import { observe } from '../../chaos/verdict/observations.ts'
-import type { EventOf } from '../../chaos/verdict/rounds.ts'
-import { distance } from '../../chaos/verdict/slots.ts'
 
 const json = gunzipSync(readFileSync(new URL('records/lodestar-halves.json.gz', import.meta.url))).toString()
-const recorded = observe(parseRunRecord(json))
+const recorded = historyOf(parseRunRecord(json))
 const healedAt = recorded.faults!.to
 const keyOf = (name: string): string => recorded.nodeOf(name)!.validator!
 

@@ -1,5 +1,6 @@
 // `trellis check FILE` on the chain of examples/clients/exec, with right and wrong descriptions of it.
 // @module-tag full
+
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, type TestContext, test } from 'vitest'

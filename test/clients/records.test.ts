@@ -1,4 +1,5 @@
 // Runs of examples/clients/*-halves.yaml, recorded with the real clients in network namespaces.
+
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'

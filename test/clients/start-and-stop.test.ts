@@ -1,5 +1,3 @@
-// What Trellis does to a client at its start and at its end, and what the record says of that.
-// @module-tag full
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'

@@ -1,4 +1,5 @@
 // Experiments of a case on one of its testnets: applied, followed until they are in force, and to their end.
+
 import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'
 import { type ExperimentStatus, endPhases } from '../../api/status.ts'

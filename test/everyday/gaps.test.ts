@@ -1,4 +1,5 @@
 // The numbers that a chain gives its blocks must not change a verdict, so recorded runs are judged again with gaps between their heights.
+
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'

@@ -1,4 +1,5 @@
 // Judges the recorded runs of test/mutants again: each planted bug fails by its finding, and the sound chains pass.
+
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'

@@ -1,14 +1,15 @@
 // Gives the blocks of a client's recorded run the timestamps of skewed clocks. The judge must still know when they were made.
+
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { parseRunRecord } from '../../chaos/record.ts'
-import { observe } from '../../chaos/verdict/observations.ts'
+import { historyOf } from '../../chaos/verdict/history/history.ts'
 
 const text = gunzipSync(
   readFileSync(new URL('../mutants/records/sound-slots.halves.json.gz', import.meta.url)),
 ).toString()
-const truth = observe(parseRunRecord(text))
+const truth = historyOf(parseRunRecord(text))
 const { from, to } = truth.faults!
 
 /** The timestamp of a block of this node that is made at this time. */
@@ -61,7 +62,7 @@ test('peers of a node that reports a block as its own get their delays from that
   for (const { node, event } of record.events)
     if (event.kind === 'block' && truth.blocks.known.get(event.hash)!.maker === node)
       Object.assign(event, { from: 'self' })
-  const { events, blocks } = observe(record)
+  const { events, blocks } = historyOf(record)
   const isSkewed = (hash: string) =>
     truth.blocks.known.get(hash)!.madeAt > from && truth.blocks.known.get(hash)!.madeAt < to
   const peers = events('block').filter(({ event }) => event.from !== 'self' && isSkewed(event.hash))

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { LogLine } from '../../api/log-line.ts'
+import { historyOf } from '../../chaos/verdict/history/history.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
-import { observe } from '../../chaos/verdict/observations.ts'
 import { WITNESSED, type WitnessedChain } from '../../sim/witness.ts'
 import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'
 import { chainLostIn, failureBehind, observationCutShort, splitAtEndOf, violationIn } from '../support/witness.ts'
@@ -72,5 +72,5 @@ test.each([
 ])('a run that should observe for %i ms is cut short: %s', (observeMs, violation) => {
   const record = healthyRun()
   const experiment = { ...record.experiment, heal: { ...record.experiment.heal, observeMs } }
-  expect(observationCutShort(observe({ ...record, experiment }))).toEqual(violation)
+  expect(observationCutShort(historyOf({ ...record, experiment }))).toEqual(violation)
 })

@@ -5,7 +5,7 @@
 import { afterAll, describe, expect, test } from 'vitest'
 import { readLogLine } from '../../api/log-line.ts'
 import { stacks } from '../../api/stacks.ts'
-import { observe } from '../../chaos/verdict/observations.ts'
+import { historyOf } from '../../chaos/verdict/history/history.ts'
 import { Simulator } from '../../sdk/simulated/simulator.ts'
 import { miners, searchOf } from '../fixtures/search.ts'
 import { experimentYaml } from '../local/command-line.ts'
@@ -25,11 +25,11 @@ function draw(stack: string, number: number) {
 test.each(stacks)('on %s', async stack => {
   const { record, verdict, log: text } = await simulate(...draw(stack, 0))
   const log = text.split('\n').flatMap(line => readLogLine(line) ?? [])
-  const observations = observe(record)
+  const history = historyOf(record)
   expect(verdict.result, verdict.reason).not.toBe('failed')
   expect(violationIn(log) ?? chainLostIn(log) ?? failureBehind(verdict)).toBeUndefined()
   if (verdict.result === 'passed')
-    expect(splitAtEndOf(log, observations.stopped) ?? observationCutShort(observations)).toBeUndefined()
+    expect(splitAtEndOf(log, history.stopped) ?? observationCutShort(history)).toBeUndefined()
 })
 
 describe('the same seed gives the same run, whatever its process has run before', () => {

@@ -1,6 +1,7 @@
 // The HTML report as a browser shows it: nothing clipped, nothing over anything else, nothing asked for, in light and dark,
 // wide and narrow, and on paper. Needs a Chromium; without one the tests are skipped and say so.
 // @module-tag full
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

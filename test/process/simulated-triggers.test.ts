@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest'
 import type { RunRecord } from '../../chaos/record.ts'
 import { momentsOf } from '../../chaos/report/html/timeline.ts'
 import { verdictText } from '../../chaos/report/text.ts'
-import { observe } from '../../chaos/verdict/observations.ts'
+import { historyOf } from '../../chaos/verdict/history/history.ts'
 import { experimentYaml } from '../local/command-line.ts'
 import { passingRun, simulate } from '../support/simulated-run.ts'
 
@@ -135,7 +135,7 @@ test('a hundred repetitions pass, and their report is as short as that of one', 
   const text = verdictText(verdict, { color: false })
   expect(text).toMatch(/\nnap, 100 times: miner-\d \(\d+\), /)
   expect(text.split('\n').length).toBeLessThan(70)
-  expect(momentsOf(observe(record), verdict).at(-1)!.what).toBe('the record ends')
+  expect(momentsOf(historyOf(record), verdict).at(-1)!.what).toBe('the record ends')
 })
 
 test('two repeated kills pass although they meet at a node once', async () => {

@@ -1,5 +1,6 @@
 // The runner's logic, in virtual time.
 // @module-tag untimed
+
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
 import type { FindingId, Verdict } from '../../api/verdict.ts'

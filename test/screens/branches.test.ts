@@ -1,12 +1,14 @@
 // The page, `watch`, the report, the progress lines and the metric of the partition map get the same recorded runs, each at its
 // own moments. All must show the winner that the record has, under one name. records/README.md says how the runs were made.
+
 import { describe, expect, test } from 'vitest'
 import { branchHistory } from '../../chaos/branch-history.ts'
 import { BranchNames } from '../../chaos/branches.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
-import { ancestry, headOfChain } from '../../chaos/verdict/block-history.ts'
+import { ancestry, headOfChain } from '../../chaos/verdict/history/blocks.ts'
+import type { RunHistory } from '../../chaos/verdict/history/history.ts'
+import type { RunRound } from '../../chaos/verdict/history/rounds.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
-import type { Observations, RunRound } from '../../chaos/verdict/observations.ts'
 import { progressLine } from '../../cli/views/chaos-progress.ts'
 import { plain } from '../../foundation/theme.ts'
 import { seenTestnet } from '../../local/outside-view.ts'
@@ -27,30 +29,25 @@ interface Shown {
   readonly merged: Names
 }
 
-const lastApart = ({ rounds, faults }: Observations): RunRound => rounds.findLast(({ at }) => at < faults!.to - 500)!
-const namesOf = ({ names }: Observations, read: (node: string) => string | undefined): Names =>
+const lastApart = ({ rounds, faults }: RunHistory): RunRound => rounds.findLast(({ at }) => at < faults!.to - 500)!
+const namesOf = ({ names }: RunHistory, read: (node: string) => string | undefined): Names =>
   Object.fromEntries(names.map(node => [node, read(node)]))
 
 /** Every so many rounds from a share of the partition on, and the two rounds that are compared. */
-function sampled(run: Observations, every: number, share?: number): RunRound[] {
+function sampled(run: RunHistory, every: number, share?: number): RunRound[] {
   const { rounds, faults } = run
   const from = share === undefined ? 0 : faults!.from + share * (faults!.to - faults!.from)
   const compared = [lastApart(run), rounds.at(-1)]
   return rounds.filter((round, index) => compared.includes(round) || (round.at >= from && index % every === 0))
 }
 
-function shownBy<T>(
-  run: Observations,
-  rounds: RunRound[],
-  all: T[],
-  read: (of: T, node: string) => string | undefined,
-) {
+function shownBy<T>(run: RunHistory, rounds: RunRound[], all: T[], read: (of: T, node: string) => string | undefined) {
   const at = (index: number): Names => namesOf(run, node => read(all.at(index)!, node))
   return { apart: at(rounds.indexOf(lastApart(run))), merged: at(-1) }
 }
 
 /** The record's own answer, from the parents of its blocks and the reorgs that nodes reported. */
-function truthOf(run: Observations): Shown & { readonly losers: string[] } {
+function truthOf(run: RunHistory): Shown & { readonly losers: string[] } {
   const chains = new Map(
     lastApart(run).views.map(view => [
       view.name,

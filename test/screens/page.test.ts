@@ -1,5 +1,6 @@
 // The page in Chromium, behind its real server, with a recorded partition in place of a testnet.
 // @module-tag full
+
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { servePage } from '../../cli/open/server.ts'

@@ -1,10 +1,12 @@
 // Replays a recorded run as the answers that nodes gave, for the screens that watch a testnet live.
+
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import type { NodeStatus } from '../../api/observation.ts'
 import { BranchNames } from '../../chaos/branches.ts'
 import { parseRunRecord } from '../../chaos/record.ts'
-import { type Observations, observe, type RunRound } from '../../chaos/verdict/observations.ts'
+import { historyOf, type RunHistory } from '../../chaos/verdict/history/history.ts'
+import type { RunRound } from '../../chaos/verdict/history/rounds.ts'
 import type { TestnetRecord } from '../../local/record.ts'
 import { summarize } from '../../sdk/model/testnet-summary.ts'
 import type { TestnetPicture } from '../../sdk/watch/picture.ts'
@@ -12,11 +14,11 @@ import { localConditions, type Observation } from '../../testnet/convergence.ts'
 import { node } from '../fixtures/watched-testnet.ts'
 
 /** `file`: relative to this folder. */
-export const readRecord = (file: string): Observations =>
-  observe(parseRunRecord(gunzipSync(readFileSync(new URL(file, import.meta.url))).toString()))
+export const readRecord = (file: string): RunHistory =>
+  historyOf(parseRunRecord(gunzipSync(readFileSync(new URL(file, import.meta.url))).toString()))
 
 /** Returns what a supervisor would store about the testnet, as far as the screens read it. */
-export function storedTestnet({ record: { testnet }, began }: Observations): TestnetRecord {
+export function storedTestnet({ record: { testnet }, began }: RunHistory): TestnetRecord {
   const { name, nodes, blockIntervalMs, checkpointInterval } = testnet
   return {
     name,
@@ -39,7 +41,7 @@ export function answersOf({ at, views, silent, digests }: RunRound, window = 64)
 }
 
 /** Returns the pictures that the feed of one dashboard or page makes of these rounds. */
-export function picturesOf(run: Observations, rounds: readonly RunRound[], window?: number): TestnetPicture[] {
+export function picturesOf(run: RunHistory, rounds: readonly RunRound[], window?: number): TestnetPicture[] {
   const [record, names] = [storedTestnet(run), new BranchNames()]
   return rounds.map(round => {
     const [answers, { at, digests }] = [answersOf(round, window), round]

@@ -1,4 +1,5 @@
 // Simulated runs for tests. The runs of a test file share one simulator, because a run in a new process costs three times as much.
+
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect } from 'vitest'

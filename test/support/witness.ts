@@ -1,9 +1,10 @@
 // What the logs of a simulated run show without the judge. Tests compare verdicts with it. Pure.
+
 import type { LogLine } from '../../api/log-line.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { observeMs } from '../../chaos/run-length.ts'
-import { healedRound } from '../../chaos/verdict/healing.ts'
-import type { Observations } from '../../chaos/verdict/observations.ts'
+import { healOf } from '../../chaos/verdict/history/heal.ts'
+import type { RunHistory } from '../../chaos/verdict/history/history.ts'
 import { WITNESSED, type WitnessedChain } from '../../sim/witness.ts'
 
 /**
@@ -57,9 +58,9 @@ export function splitAtEndOf(log: readonly LogLine[], stopped: ReadonlySet<strin
 }
 
 /** For a run that passed: says so if the runner stopped before it had observed the healed network for the time asked. */
-export function observationCutShort(observations: Observations): string | undefined {
-  const { record } = observations
-  const observedMs = observations.ended - healedRound(observations)!.at
+export function observationCutShort(history: RunHistory): string | undefined {
+  const { record } = history
+  const observedMs = history.ended - healOf(history)!.last.at
   const askedMs = observeMs(record.experiment, record.testnet)
   return observedMs < askedMs
     ? `the run passed after ${observedMs} ms of observation instead of ${askedMs} ms`

@@ -5,7 +5,8 @@ import type { TimestampCounts } from '../../../api/observation.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { median } from '../../../foundation/statistics.ts'
-import type { Observations, RunRound, Window } from '../../verdict/observations.ts'
+import type { RunHistory, Window } from '../../verdict/history/history.ts'
+import type { RunRound } from '../../verdict/history/rounds.ts'
 import type { FaultEffect } from '../effect.ts'
 import { both } from '../effect.ts'
 
@@ -13,9 +14,9 @@ import { both } from '../effect.ts'
 const TOLERANCE_MS = 50
 const TOLERANCE_SHARE = 0.1
 
-export function clockEffect(observations: Observations, window: Window): FaultEffect {
+export function clockEffect(history: RunHistory, window: Window): FaultEffect {
   const wanted = window.compiled.traits.clockOffsetMs!
-  const inside = observations.rounds.filter(({ at }) => at > window.from && at < window.to)
+  const inside = history.rounds.filter(({ at }) => at > window.from && at < window.to)
   const tolerance = Math.max(TOLERANCE_MS, Math.abs(wanted) * TOLERANCE_SHARE)
   const lines: string[] = []
   let right: boolean | null = true
@@ -27,11 +28,11 @@ export function clockEffect(observations: Observations, window: Window): FaultEf
       const client = byTimestamps(node, counts)
       clients.push(client)
       lines.push(client.text)
-      right = both(right, client.seen)
+      right = both(right, client.holds)
       continue
     }
-    const before = offset(observations, observations.before, node)
-    const during = offset(observations, inside, node, window)
+    const before = offset(history, history.before, node)
+    const during = offset(history, inside, node, window)
     if (before === undefined || during === undefined) {
       lines.push(`${node}: no sample shows its clock`)
       right = both(right, null)
@@ -49,8 +50,8 @@ export function clockEffect(observations: Observations, window: Window): FaultEf
       : right
         ? `clocks of ${names} were ${signed(wanted)}`
         : `not all clocks of ${names} were ${signed(wanted)}`
-  const doubt = clients.find(({ seen }) => seen !== true && seen === right)
-  return { seen: right, why: doubt?.text ?? why, lines, figures: { clockErrorMs: Math.round(worst) } }
+  const doubt = clients.find(({ holds }) => holds !== true && holds === right)
+  return { holds: right, text: doubt?.text ?? why, lines, figures: { clockErrorMs: Math.round(worst) } }
 }
 
 /** The highest counts of a client in these rounds, and the latest of equal ones; undefined for a node without a client. */
@@ -68,15 +69,15 @@ function byTimestamps(node: string, { skewed, unskewed, patched }: TimestampCoun
   if (skewed + unskewed === 0)
     return patched
       ? {
-          seen: true,
+          holds: true,
           text: `${node}: the tracer changed the clock of all its processes; it reported no time of its own`,
         }
       : {
-          seen: null,
+          holds: null,
           text: `${node} reported no time, and the tracer did not confirm its clock; print \`now\` in its status`,
         }
   const text = `${node}: ${plural(skewed, 'timestamp')} of its own showed the skewed time, and ${unskewed} the true time`
-  return { seen: skewed > unskewed, text }
+  return { holds: skewed > unskewed, text }
 }
 
 /** Around the start and the end of a skew, a sample may show either clock for this long. */
@@ -87,7 +88,7 @@ const EDGE_MS = 500
  * and a node that restarts has the right clock for a moment.
  */
 function offset(
-  { windows }: Observations,
+  { windows }: RunHistory,
   rounds: readonly RunRound[],
   node: string,
   except?: Window,

@@ -1,11 +1,12 @@
 // What the faults of a CPU and of a running node's disk share. Each node holds them under a lease, and counts what they do.
+
 import type { HostAction, HostCounters, HostFault, HostFaultStatus } from '../../../api/host-faults.ts'
 import { listed } from '../../../foundation/listed.ts'
 import type { CompiledFault } from '../../link-rules.ts'
 import type { FaultWindow } from '../../record.ts'
 import type { LeaseTerms } from '../../runner/leases.ts'
 import type { ChaosTarget } from '../../runner/target.ts'
-import type { Window } from '../../verdict/observations.ts'
+import type { Window } from '../../verdict/history/history.ts'
 import type { FaultEffect } from '../effect.ts'
 import { both } from '../effect.ts'
 import type { FaultRun } from '../fault-type.ts'
@@ -69,19 +70,19 @@ export function byCounters(
     Math.round(entries.reduce((sum, entry) => sum + entry[counter], 0))
   const results = targets.map(node => {
     const own = machines.filter(entry => entry.node === node)
-    if (own.length === 0) return { node, seen: null, line: `${node}: it reported no counters` }
-    return { node, seen: proofs.some(counter => sumOf(own)(counter) > 0), line: `${node}: ${text(sumOf(own))}` }
+    if (own.length === 0) return { node, holds: null, line: `${node}: it reported no counters` }
+    return { node, holds: proofs.some(counter => sumOf(own)(counter) > 0), line: `${node}: ${text(sumOf(own))}` }
   })
-  const hit = results.filter(({ seen }) => seen).map(({ node }) => node)
-  const needed = isRandom && hit.length > 0 ? results.filter(({ seen }) => seen !== false) : results
-  const seen = needed.reduce<boolean | null>((all, result) => both(all, result.seen), true)
+  const hit = results.filter(({ holds }) => holds).map(({ node }) => node)
+  const needed = isRandom && hit.length > 0 ? results.filter(({ holds }) => holds !== false) : results
+  const holds = needed.reduce<boolean | null>((all, result) => both(all, result.holds), true)
   const missed = targets.filter(node => !hit.includes(node))
   const others = missed.length > 0 ? `, and none of ${listed(missed)}` : ''
-  const lacking = results.filter(result => result.seen === seen).map(({ line }) => line)
+  const lacking = results.filter(result => result.holds === holds).map(({ line }) => line)
   return {
-    seen,
-    isIdle: seen === false,
-    why: seen ? `${part} of ${listed(hit)}: ${text(sumOf(machines))}${others}` : lacking.slice(0, 3).join('; '),
+    holds,
+    isIdle: holds === false,
+    text: holds ? `${part} of ${listed(hit)}: ${text(sumOf(machines))}${others}` : lacking.slice(0, 3).join('; '),
     lines: results.map(({ line }) => line),
     figures: Object.fromEntries(proofs.map(counter => [counter, sumOf(machines)(counter)])),
   }

@@ -8,7 +8,7 @@ import type { CompiledFault } from '../../link-rules.ts'
 import { rowsOf } from '../../link-rules.ts'
 import type { FaultWindow } from '../../record.ts'
 import type { FaultActuator } from '../../runner/actuator.ts'
-import type { Window } from '../../verdict/observations.ts'
+import type { Window } from '../../verdict/history/history.ts'
 import type { FaultEffect } from '../effect.ts'
 import type { FaultRun } from '../fault-type.ts'
 
@@ -70,7 +70,12 @@ export function countBytes({ record }: Window): ByteCounts | undefined {
   }
 }
 
-export const notCounted: FaultEffect = { seen: null, why: 'no node reported its link counters', lines: [], figures: {} }
+export const notCounted: FaultEffect = {
+  holds: null,
+  text: 'no node reported its link counters',
+  lines: [],
+  figures: {},
+}
 
 /** Judges packets that are hit at random and not counted. The fault took effect when it met so many bytes that some must have been hit. */
 export function byExpectedHits(
@@ -81,10 +86,10 @@ export function byExpectedHits(
 ): FaultEffect {
   const expected = (bytes / PACKET_BYTES) * share
   const line = `${byteText(bytes)} exposed to ${cause}, about ${Number(expected.toPrecision(2))} packets ${outcome}`
-  const seen = expected >= SURE_LOSSES ? true : null
+  const holds = expected >= SURE_LOSSES ? true : null
   return {
-    seen,
-    why: seen ? line : `${line}: possibly none`,
+    holds,
+    text: holds ? line : `${line}: possibly none`,
     lines: [line],
     figures: { ...figures, expectedLosses: expected },
   }

@@ -6,9 +6,9 @@ import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { isLasting, staggerOf } from '../../link-rules.ts'
 import type { NodeExit } from '../../record.ts'
-import { exitText, unexpectedExits, whySilent } from '../../verdict/exits.ts'
-import type { Observations, Window } from '../../verdict/observations.ts'
-import { startedAgain } from '../../verdict/rounds.ts'
+import type { RunHistory, Window } from '../../verdict/history/history.ts'
+import { startedAgain } from '../../verdict/history/stops.ts'
+import { crashesIn, crashText, whySilent } from '../../verdict/history/timeline.ts'
 import type { FaultEffect } from '../effect.ts'
 import { both } from '../effect.ts'
 import { keepsNodesDead, stopsNodes } from '../traits.ts'
@@ -18,47 +18,47 @@ type Hit = NonNullable<Window['record']['hits']>[number]
 /** What the runner did to the processes. */
 type ProcessChange = 'kill' | 'pause' | 'restart' | 'replace'
 
-export function processEffect(kind: ProcessChange, observations: Observations, window: Window): FaultEffect {
+export function processEffect(kind: ProcessChange, history: RunHistory, window: Window): FaultEffect {
   const { compiled, record, from, gone } = window
   const lines: string[] = []
   const without: string[] = []
-  const crashes = unexpectedExits(observations)
+  const crashes = crashesIn(history)
   const isFreshStart = compiled.traits.changesBuild || compiled.traits.wipesData
-  let seen: boolean | null = true
+  let holds: boolean | null = true
   let alreadyDown = 0
   for (const node of compiled.targets) {
     const hit = record.hits?.find(other => other.node === node) ?? { node, at: from, until: gone }
     // The supervisor reports whether there was a process to act on; without its report the other faults show it.
-    const other = hit.pid === undefined || hit.pid === null ? downBy(observations, window, hit) : undefined
+    const other = hit.pid === undefined || hit.pid === null ? downBy(history, window, hit) : undefined
     // Another build, or a node without its data, also starts where the process has ended by itself; restarts.ts judges that end.
-    const startsAnyway = isFreshStart && crashesOf(observations.record).some(exit => isBefore(exit, hit))
+    const startsAnyway = isFreshStart && crashesOf(history.record).some(exit => isBefore(exit, hit))
     const crash = crashes.find(exit => isBefore(exit, hit))
     const [acted, line] = other
       ? [false, `was already down, by fault ${other}`]
       : hit.pid === null && !startsAnyway
-        ? [false, `had no running process${crash ? `: ${exitText(observations, crash)}` : ''}`]
-        : bySamples(kind, observations, window, hit)
+        ? [false, `had no running process${crash ? `: ${crashText(history, crash)}` : ''}`]
+        : bySamples(kind, history, window, hit)
     lines.push(`${node}: ${line}`)
     if (acted === false) without.push(`${node} ${line}`)
     if (other) alreadyDown++
-    seen = both(seen, acted)
+    holds = both(holds, acted)
   }
   const stagger = staggerOf(compiled)
   const turns = stagger > 0 ? `, one after the other, ${span(stagger)} apart` : ''
-  const why =
-    seen === null
+  const text =
+    holds === null
       ? 'the samples do not show it'
-      : seen
+      : holds
         ? `${kind} of ${listed(compiled.targets)}${turns}`
         : without.slice(0, 3).join('; ')
   const isIdle = alreadyDown > 0 && alreadyDown === without.length
-  return { seen, isIdle, why, lines, figures: { [`${kind}s`]: compiled.targets.length } }
+  return { holds, isIdle, text, lines, figures: { [`${kind}s`]: compiled.targets.length } }
 }
 
 const isBefore = ({ node, at }: NodeExit, hit: Hit): boolean => node === hit.node && at <= hit.at
 
 /** Other faults that had killed or paused the node at the time. */
-const holding = ({ record, compiled }: Observations, window: Window, node: string, time: number) =>
+const holding = ({ record, compiled }: RunHistory, window: Window, node: string, time: number) =>
   record.windows.flatMap(({ fault, hits = [] }) => {
     const traits = compiled.get(fault)?.traits ?? {}
     if (fault === window.record.fault || !stopsNodes(traits)) return []
@@ -67,24 +67,18 @@ const holding = ({ record, compiled }: Observations, window: Window, node: strin
   })
 
 /** Name of the fault that had already stopped the node; undefined when none had. */
-const downBy = (observations: Observations, window: Window, { node, at }: Hit): string | undefined =>
+const downBy = (history: RunHistory, window: Window, { node, at }: Hit): string | undefined =>
   // A pause does not keep a kill from ending the process.
-  holding(observations, window, node, at).find(
-    ({ traits }) => traits.killsProcess || window.compiled.traits.freezesProcess,
-  )?.fault
+  holding(history, window, node, at).find(({ traits }) => traits.killsProcess || window.compiled.traits.freezesProcess)
+    ?.fault
 
 /** Time in which an answer sent before the hit may still arrive. */
 const IN_FLIGHT_MS = 1_000
 /** A process that has just started may need so long for its first answer. */
 const FIRST_ANSWER_MS = 2_000
 
-function bySamples(
-  kind: ProcessChange,
-  observations: Observations,
-  window: Window,
-  hit: Hit,
-): [boolean | null, string] {
-  const { rounds, record: run } = observations
+function bySamples(kind: ProcessChange, history: RunHistory, window: Window, hit: Hit): [boolean | null, string] {
+  const { rounds, record: run } = history
   const { from, to, gone, record } = window
   const { node } = hit
   // Another fault may end or restart the process before this one is over.
@@ -114,13 +108,13 @@ function bySamples(
     if (kind === 'replace' && inside.length === 0)
       return [null, `${line}, no sample is from the time of the other build`]
     // The supervisor's report counts for a node that other faults kept from answering, from its start on.
-    const isHeld = (at: number): boolean => holding(observations, window, node, at).length > 0
+    const isHeld = (at: number): boolean => holding(history, window, node, at).length > 0
     const hadNoChance = (): boolean =>
       isHeld(inside.at(-1)!.at) && inside.every(({ at }) => at < hit.at + FIRST_ANSWER_MS || isHeld(at))
     if (kind === 'replace' && replaced !== true && hadNoChance())
       return [true, `${line}, the other build was stopped by another fault`]
     if (kind === 'replace') {
-      const [acted, how] = replaced ? [true, 'the other build runs'] : withoutAnswer(observations, window, node, hit.at)
+      const [acted, how] = replaced ? [true, 'the other build runs'] : withoutAnswer(history, window, node, hit.at)
       return [acted, `${line}, ${how}`]
     }
     if (answered) return [false, `process ${hit.pid} kept answering`]
@@ -143,13 +137,13 @@ function bySamples(
 }
 
 /** Decides for a target whose other build never answered, and says why. */
-function withoutAnswer(observations: Observations, window: Window, node: string, at: number): [boolean, string] {
-  const { rounds, stopped, record } = observations
+function withoutAnswer(history: RunHistory, window: Window, node: string, at: number): [boolean, string] {
+  const { rounds, stopped, record } = history
   const until = window.record.hits?.find(hit => hit.node === node)?.until ?? window.to
   if (crashesOf(record).some(exit => exit.node === node && exit.at > at && exit.at <= until))
     return [true, 'the other build was started and ended']
   // It had all of `heal.within`, and the node is judged at the end. A fault with a duration may just have been too short.
   const isJudged = isLasting(window.compiled) && !stopped.has(node) && rounds.at(-1)!.silent.includes(node)
-  const why = whySilent(observations, node, at)
+  const why = whySilent(history, node, at)
   return [isJudged, `and the other build never answered${why ? `: ${why}` : ''}`]
 }

@@ -6,7 +6,7 @@ import { listed } from '../../../foundation/listed.ts'
 import type { CompiledFault } from '../../link-rules.ts'
 import type { FaultActuator } from '../../runner/actuator.ts'
 import type { KillOptions } from '../../runner/target.ts'
-import type { Observations, Window } from '../../verdict/observations.ts'
+import type { RunHistory, Window } from '../../verdict/history/history.ts'
 import type { FaultEffect } from '../effect.ts'
 import type { FaultRun, SimplerFault } from '../fault-type.ts'
 import { processEffect } from './process-effect.ts'
@@ -75,12 +75,12 @@ export const plainKill: SimplerFault = ['kill', { kill: {} }]
 
 /** Returns the effect of a kill that changes files. `name` and `how` describe the change, and `figure` names the count of its bytes. */
 export function lostDataEffect(
-  observations: Observations,
+  history: RunHistory,
   window: Window,
   { name, how, figure }: Record<'name' | 'how' | 'figure', string>,
 ): FaultEffect {
-  const kill = processEffect('kill', observations, window)
-  if (kill.seen !== true) return kill
+  const kill = processEffect('kill', history, window)
+  if (kill.holds !== true) return kill
   const { hits = [] } = window.record
   const bytes = hits.reduce((sum, { lost }) => sum + (lost?.bytes ?? 0), 0)
   const lines = hits.flatMap(({ node, lost }) =>
@@ -89,6 +89,6 @@ export function lostDataEffect(
   const shown = { lines: [...kill.lines, ...lines], figures: { ...kill.figures, [figure]: bytes } }
   const unknown = window.compiled.targets.filter(node => !hits.some(hit => hit.node === node && hit.lost))
   return unknown.length > 0
-    ? { ...shown, seen: null, why: `the record does not show what the files of ${listed(unknown)} lost` }
-    : { ...shown, seen: true, why: `${kill.why.replace(/^kill/, name)}: ${plural(bytes, 'byte')} ${how}` }
+    ? { ...shown, holds: null, text: `the record does not show what the files of ${listed(unknown)} lost` }
+    : { ...shown, holds: true, text: `${kill.text.replace(/^kill/, name)}: ${plural(bytes, 'byte')} ${how}` }
 }

@@ -2,26 +2,23 @@
 
 import { byteText, plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
-import { type BlockFacts, belowMadeAt } from '../../verdict/block-history.ts'
-import type { Observations, Window } from '../../verdict/observations.ts'
+import { CLOCK_MS } from '../../verdict/constants.ts'
+import { type BlockFacts, proposedAfter } from '../../verdict/history/blocks.ts'
+import type { RunHistory, Window } from '../../verdict/history/history.ts'
 import type { FaultEffect } from '../effect.ts'
 
-/** Events this close to the start or end are ignored: clocks differ, and nodes apply and remove their rows at slightly different times. */
-const EDGE_MS = 250
-/** Longest time between receipt and import, for blocks that are dated by their import alone. */
-const IN_VALIDATION_MS = 1_000
 /** Nodes named as the connection between two sides. */
 const MAX_NAMED = 3
 
-export function partitionEffect(observations: Observations, window: Window): FaultEffect {
+export function partitionEffect(history: RunHistory, window: Window): FaultEffect {
   const { record } = window
   const links = record.counters.flatMap(({ links }) => links)
   const held = links.reduce((sum, { heldBytes }) => sum + heldBytes, 0)
   const leaked = links.reduce((sum, { leakedBytes }) => sum + leakedBytes, 0)
-  const crossed = crossings(observations, window)
-  const met = meeting(observations, window)
+  const crossed = crossings(history, window)
+  const met = meeting(history, window)
   // The kernel drops what relays hold.
-  const isDropped = observations.record.injector === 'kernel'
+  const isDropped = history.record.injector === 'kernel'
   const stopped = `${byteText(held)} ${isDropped ? 'blocked' : 'held'}`
   const lines = [
     `in force for ${span(window.to - window.from)} at ${listed(record.targets)}`,
@@ -30,7 +27,7 @@ export function partitionEffect(observations: Observations, window: Window): Fau
     ...(met ? [met] : []),
   ]
   const figures = { heldBytes: held, leakedBytes: leaked, blocksAcross: crossed.length }
-  const result = (seen: boolean | null, why: string): FaultEffect => ({ seen, why, lines, figures })
+  const result = (holds: boolean | null, text: string): FaultEffect => ({ holds, text, lines, figures })
   if (met) return result(false, met)
   if (record.counters.length === 0) return result(null, 'no node reported its link counters')
   if (leaked > 0) return result(false, `${byteText(leaked)} leaked through`)
@@ -42,31 +39,26 @@ export function partitionEffect(observations: Observations, window: Window): Fau
 
 /** Blocks made while the partition was in force that reached a node without a path from their makers. */
 function crossings(
-  { blocks, connectivity, rounds, full, record }: Observations,
+  { blocks, connectivity, rounds, full, record }: RunHistory,
   { from, to }: Window,
 ): { node: string; block: BlockFacts }[] {
-  // With instant finality others may complete a block that its maker proposed before the cut.
-  const sentAfter = (block: BlockFacts): number =>
-    record.testnet.finality === 'instant' ? belowMadeAt(blocks, block) : block.madeAt
-  const last = rounds.findLast(({ at }) => at > from && at < to - EDGE_MS)
+  const last = rounds.findLast(({ at }) => at > from && at < to - CLOCK_MS)
   const made = [...blocks.known.values()].filter(
-    block =>
-      block.maker &&
-      sentAfter(block) >= from + (block.isDated ? EDGE_MS : IN_VALIDATION_MS) &&
-      block.madeAt < to - EDGE_MS,
+    block => block.maker && proposedAfter({ blocks, record }, block) >= from + CLOCK_MS && block.madeAt < to - CLOCK_MS,
   )
   return made.flatMap(block =>
     full.flatMap(node => {
       const listed = last?.views.find(({ name }) => name === node)?.recent.includes(block.hash)
-      const at = Math.min(block.arrivals.get(node)?.receivedAt ?? to, listed ? last!.answeredAt.get(node)! : to)
-      if (at >= to - EDGE_MS || connectivity.reaching(node, Math.min(block.madeAt, at), at).has(block.maker!)) return []
+      const at = Math.min(block.arrivals.get(node) ?? to, listed ? last!.answeredAt.get(node)! : to)
+      if (at >= to - CLOCK_MS || connectivity.reaching(node, Math.min(block.notBefore, at), at).has(block.maker!))
+        return []
       return [{ node, block }]
     }),
   )
 }
 
 /** The nodes over which the fault's sides could hear each other for most of its time, as a sentence; undefined when they could not. */
-function meeting({ connectivity }: Observations, { compiled, from, to }: Window): string | undefined {
+function meeting({ connectivity }: RunHistory, { compiled, from, to }: Window): string | undefined {
   const { sides } = compiled
   if (!sides) return undefined
   const meet = connectivity

@@ -2,46 +2,44 @@
 
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
-import { chainContains } from '../../verdict/main-chain.ts'
-import type { Observations, Window } from '../../verdict/observations.ts'
+import { chainContains } from '../../verdict/history/chains.ts'
+import type { RunHistory, Window } from '../../verdict/history/history.ts'
 import type { FaultEffect } from '../effect.ts'
 import { partitionEffect } from '../partition/effect.ts'
 import type { ReorgAction } from './reorg.ts'
 
 /** A node that stays on its branch had the fault: that it does not follow the better chain is for the heal to judge. */
-export function reorgEffect(observations: Observations, window: Window<ReorgAction>): FaultEffect {
+export function reorgEffect(history: RunHistory, window: Window<ReorgAction>): FaultEffect {
   const { depth } = window.compiled.fault.action
-  const cut = partitionEffect(observations, window)
+  const cut = partitionEffect(history, window)
   const { fork, lost, won } = window.record.reorg ?? {}
   if (!fork || !lost || !won)
-    return { ...cut, seen: false, why: 'the two branches were not complete when its `duration` was over' }
+    return { ...cut, holds: false, text: 'the two branches were not complete when its `duration` was over' }
   const built = `${plural(lost.height - fork.height, 'block')} against ${won.height - fork.height}, after height ${fork.height}`
-  const result = (seen: boolean | null, why: string): FaultEffect => ({
+  const result = (holds: boolean | null, text: string): FaultEffect => ({
     ...cut,
-    seen,
-    why,
+    holds,
+    text,
     lines: [...cut.lines, built],
   })
-  if (cut.seen !== true) return result(cut.seen, cut.why)
+  if (cut.holds !== true) return result(cut.holds, cut.text)
   if (lost.height - fork.height !== depth) return result(false, `the branches had ${built}`)
-  const reorgs = observations.events('reorg').filter(({ event }) => event.at >= window.from)
+  const reorgs = history.events('reorg').filter(({ event }) => event.at >= window.from)
   const stayed: string[] = []
   for (const node of window.compiled.selected) {
     // The first that took the tip of its branch from it.
     const own = reorgs.find(({ node: at, event }) => at === node && event.from.height >= lost.height)?.event
     if (own && own.depth !== depth) return result(false, `${node} gave up ${plural(own.depth, 'block')}, not ${depth}`)
     if (own) continue
-    const view = observations.rounds
-      .findLast(({ digests }) => digests.has(node))
-      ?.views.find(({ name }) => name === node)
+    const view = history.rounds.findLast(({ digests }) => digests.has(node))?.views.find(({ name }) => name === node)
     // Its producer lengthens that branch when it is no longer held.
-    if (!view || !chainContains(observations, view, lost))
+    if (!view || !chainContains(history, view, lost))
       return result(null, `${node} reported no reorg, and is no longer on its branch`)
     stayed.push(node)
   }
   if (stayed.length === 0) return result(true, `${listed([...window.compiled.selected])} gave up ${built}`)
-  const last = observations.rounds.at(-1)?.views ?? []
-  return last.some(view => chainContains(observations, view, lost) === false)
+  const last = history.rounds.at(-1)?.views ?? []
+  return last.some(view => chainContains(history, view, lost) === false)
     ? result(true, `${listed(stayed)} kept a branch of ${built}`)
     : result(false, `the other nodes took over the shorter branch: ${built}`)
 }

@@ -1,12 +1,13 @@
 // Twins took effect when their partition did, and both copies of each validator ran and signed.
 
 import { plural } from '../../../foundation/format.ts'
-import { belowMadeAt, CLOCK_MS } from '../../verdict/block-history.ts'
-import type { Observations, Window } from '../../verdict/observations.ts'
+import { CLOCK_MS } from '../../verdict/constants.ts'
+import { proposedAfter } from '../../verdict/history/blocks.ts'
+import type { RunHistory, Window } from '../../verdict/history/history.ts'
 import type { FaultEffect } from '../effect.ts'
 import { partitionEffect } from '../partition/effect.ts'
 /** The proofs that the validator signed twice at a height that the chain had not passed before that time, earliest first. */
-export function proofsAgainst({ events, nodeOf, rounds }: Observations, name: string, since: number) {
+export function proofsAgainst({ events, nodeOf, rounds }: RunHistory, name: string, since: number) {
   const last = rounds.findLast(({ at, digests }) => at <= since && digests.size > 0)
   const final = Math.min(...(last?.digests.values().map(({ finalized }) => finalized.height) ?? [0]))
   return events('equivocation')
@@ -15,13 +16,13 @@ export function proofsAgainst({ events, nodeOf, rounds }: Observations, name: st
 }
 
 /** Counts the blocks that a side made while it was cut off, and those of them that the validator's key proposed or signed. */
-function workOn(observations: Observations, { from, to }: Window, side: readonly string[], name: string) {
-  const { events, blocks, record, nodeOf } = observations
+function workOn(history: RunHistory, { from, to }: Window, side: readonly string[], name: string) {
+  const { events, blocks, nodeOf } = history
   const key = nodeOf(name)?.validator ?? ''
   const [made, signed] = [new Set<string>(), new Set<string>()]
   for (const { node, event } of events('block')) {
     const block = blocks.known.get(event.hash)!
-    const begunAt = record.testnet.finality === 'instant' ? belowMadeAt(blocks, block) : block.madeAt
+    const begunAt = proposedAfter(history, block)
     if (!side.includes(node) || begunAt < from + CLOCK_MS || event.at >= to) continue
     made.add(block.hash)
     if (block.maker === name || event.unsigned?.includes(key) === false) signed.add(block.hash)
@@ -29,15 +30,13 @@ function workOn(observations: Observations, { from, to }: Window, side: readonly
   return { made: made.size, signed: signed.size }
 }
 
-export function twinsEffect(observations: Observations, window: Window): FaultEffect {
-  const cut = partitionEffect(observations, window)
+export function twinsEffect(history: RunHistory, window: Window): FaultEffect {
+  const cut = partitionEffect(history, window)
   const { twinNodes, sides: [near = [], far = []] = [] } = window.compiled
-  if (cut.seen !== true) return cut
+  if (cut.holds !== true) return cut
   const pairs = [...twinNodes!].map(([twin, name]) => {
-    const [own, other] = [workOn(observations, window, near, name), workOn(observations, window, far, name)]
-    const hasRun = observations.rounds.some(
-      ({ at, digests }) => at > window.from && at < window.to && digests.has(name),
-    )
+    const [own, other] = [workOn(history, window, near, name), workOn(history, window, far, name)]
+    const hasRun = history.rounds.some(({ at, digests }) => at > window.from && at < window.to && digests.has(name))
     const text = (node: string, { made, signed }: typeof own): string =>
       made === 0
         ? `the side of ${node} made no block`
@@ -45,13 +44,13 @@ export function twinsEffect(observations: Observations, window: Window): FaultEf
     // A side without the quorum may make no block, and its signatures then appear nowhere. Only the twin is new, and needs one.
     const haveSigned = other.signed > 0 && (own.signed > 0 || (own.made === 0 && hasRun))
     return {
-      isProven: haveSigned || proofsAgainst(observations, name, window.record.plannedStart).length > 0,
+      isProven: haveSigned || proofsAgainst(history, name, window.record.plannedStart).length > 0,
       text: `${text(twin, other)}, and ${hasRun ? text(name, own) : `${name} did not answer`}`,
     }
   })
   const lines = [...cut.lines, ...pairs.map(({ text }) => text)]
   const open = pairs.find(({ isProven }) => !isProven)
-  if (!open) return { ...cut, lines, why: `${cut.why}; ${pairs.map(({ text }) => text).join('; ')}` }
-  const why = `nothing shows that both copies signed: ${open.text}; lengthen the fault, or change \`twins.with\``
-  return { ...cut, lines, seen: null, why }
+  if (!open) return { ...cut, lines, text: `${cut.text}; ${pairs.map(({ text }) => text).join('; ')}` }
+  const text = `nothing shows that both copies signed: ${open.text}; lengthen the fault, or change \`twins.with\``
+  return { ...cut, lines, holds: null, text }
 }

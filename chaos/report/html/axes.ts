@@ -1,5 +1,6 @@
 // Scales, ticks and the frame that all charts over time share: one width, one time axis, the faults as background bands.
-import type { Observations } from '../../verdict/observations.ts'
+
+import type { RunHistory } from '../../verdict/history/history.ts'
 import { roundStep } from '../round-step.ts'
 import { element, textElement } from './markup.ts'
 
@@ -27,7 +28,7 @@ export interface TimeAxis {
   readonly zero: number
 }
 
-export function timeAxis({ began, ended, injecting, rounds }: Observations): TimeAxis {
+export function timeAxis({ began, ended, injecting, rounds }: RunHistory): TimeAxis {
   const from = Math.min(began, rounds[0]?.at ?? began)
   const to = Math.max(ended, rounds.at(-1)?.at ?? ended, from + 1)
   const zero = Number.isFinite(injecting) ? injecting : from

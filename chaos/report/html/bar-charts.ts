@@ -1,7 +1,7 @@
 // How deep each node reorganised, and how long blocks took before, during and after the faults.
 
 import { plural, span } from '../../../foundation/format.ts'
-import type { Observations } from '../../verdict/observations.ts'
+import type { RunHistory } from '../../verdict/history/history.ts'
 import { chart, LEFT, RIGHT, rowLabel, scale, ticks, WIDTH } from './axes.ts'
 import type { DelaySpread } from './delays.ts'
 import { element, textElement } from './markup.ts'
@@ -18,7 +18,7 @@ export interface NodeReorgs {
   readonly count: number
 }
 
-export function reorgsByNode({ events, faults }: Observations): NodeReorgs[] {
+export function reorgsByNode({ events, faults }: RunHistory): NodeReorgs[] {
   const nodes = new Map<string, { deepest: number; count: number }>()
   for (const { node, event } of events('reorg')) {
     if (!faults || event.at < faults.from) continue

@@ -1,9 +1,10 @@
 // The branches of a recorded run, with the names that the live screens gave them.
+
 import { type BranchHistory, branchHistory } from '../../branch-history.ts'
 import { BranchNames, branchByNode } from '../../branches.ts'
-import type { Observations } from '../../verdict/observations.ts'
+import type { RunHistory } from '../../verdict/history/history.ts'
 
-export function branchesOf({ rounds, ended }: Observations): BranchHistory {
+export function branchesOf({ rounds, ended }: RunHistory): BranchHistory {
   const names = new BranchNames(Number.POSITIVE_INFINITY)
   for (const { views } of rounds) names.learn(views)
   const samples = rounds.map(({ at, views, silent }) => {

@@ -2,7 +2,7 @@
 
 import { shortHash } from '../../../api/hash.ts'
 import type { Canary } from '../../record.ts'
-import type { Observations } from '../../verdict/observations.ts'
+import type { RunHistory } from '../../verdict/history/history.ts'
 import { bands, chart, offset, rowLabel, type TimeAxis, timeTicks } from './axes.ts'
 import { element, rounded, textElement } from './markup.ts'
 
@@ -21,8 +21,8 @@ export const fates: Readonly<Record<Canary['fate'], { readonly glyph: string; re
   unknown: { glyph: '?', words: 'unknown' },
 }
 
-export function canariesChart(observations: Observations, axis: TimeAxis): string | undefined {
-  const { canaries } = observations.record
+export function canariesChart(history: RunHistory, axis: TimeAxis): string | undefined {
+  const { canaries } = history.record
   if (canaries.length === 0) return undefined
   const sides = [...new Set(canaries.map(({ side }) => side))].sort((a, b) => a - b)
   const bottom = 8 + sides.length * LANE
@@ -30,7 +30,7 @@ export function canariesChart(observations: Observations, axis: TimeAxis): strin
   return chart(
     'Canary transactions by side and time, marked by their fate',
     bottom + 24,
-    bands(observations, axis, 4, bottom),
+    bands(history, axis, 4, bottom),
     ...sides.map((side, index) => rowLabel(name(side), 8 + index * LANE + 19)),
     ...canaries.map(canary => {
       const y = 8 + sides.indexOf(canary.side) * LANE + LANE / 2
@@ -69,7 +69,7 @@ function mark(fate: Canary['fate'], x: number, y: number): string {
   }
 }
 
-export function canariesTable({ record }: Observations, zero: number): string {
+export function canariesTable({ record }: RunHistory, zero: number): string {
   const rows = record.canaries
     .slice(0, MAX_LISTED)
     .map(({ id, node, side, submittedAt, duringFault, fate, blocks, refused, failure = refused }) => {

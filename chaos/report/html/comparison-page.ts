@@ -1,4 +1,5 @@
 // The runs of a matrix as one HTML file: the table, then the findings of each run.
+
 import type { ComparedRun, Comparison } from '../../../api/verdict.ts'
 import { fidelityDetails, resultWords } from '../../verdict/wording.ts'
 import { comparisonTable, FIGURES, fidelityNote, tallyText, valuesText } from '../comparison.ts'

@@ -1,8 +1,9 @@
 // Delays of blocks from their producer to a node, before and during the faults and after the heal. Blocks that a cut held back
 // are left out: their delay only shows the length of the cut.
 
-import { healedRound } from '../../verdict/healing.ts'
-import type { Observations } from '../../verdict/observations.ts'
+import { blockDelays } from '../../verdict/history/blocks.ts'
+import { healOf } from '../../verdict/history/heal.ts'
+import type { RunHistory } from '../../verdict/history/history.ts'
 
 export interface DelaySpread {
   readonly name: 'before' | 'during' | 'after'
@@ -19,22 +20,20 @@ export interface DelaySpread {
 
 const MIN_DELIVERIES = 3
 
-export function delaySpreads(observations: Observations): DelaySpread[] {
-  const { faults, windows, began, injecting, ended } = observations
-  const healed = healedRound(observations)?.at
+export function delaySpreads(history: RunHistory): DelaySpread[] {
+  const { faults, windows, began, injecting, ended } = history
+  const healed = healOf(history)?.last?.at
   return [
-    spread(observations, 'before', began, Math.min(injecting, ended)),
+    spread(history, 'before', began, Math.min(injecting, ended)),
     ...(faults && windows.length > 0
-      ? [spread(observations, 'during', faults.from, Math.max(faults.to, ...windows.map(({ to }) => to)))]
+      ? [spread(history, 'during', faults.from, Math.max(faults.to, ...windows.map(({ to }) => to)))]
       : []),
-    ...(faults && healed !== undefined ? [spread(observations, 'after', healed, ended)] : []),
+    ...(faults && healed !== undefined ? [spread(history, 'after', healed, ended)] : []),
   ]
 }
 
-function spread({ deliveries }: Observations, name: DelaySpread['name'], from: number, to: number): DelaySpread {
-  const delays = deliveries(from, to)
-    .flatMap(({ event }) => (event.at - event.delayMs >= from ? [event.delayMs] : []))
-    .sort((a, b) => a - b)
+function spread(history: RunHistory, name: DelaySpread['name'], from: number, to: number): DelaySpread {
+  const delays = blockDelays(history, { from, to }).sort((a, b) => a - b)
   const at = (share: number): number => delays[Math.round(share * (delays.length - 1))]!
   return {
     name,

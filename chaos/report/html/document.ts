@@ -1,4 +1,5 @@
 // One self-contained HTML file: no scripts, no external resources, and a content security policy that forbids both.
+
 import { createHash } from 'node:crypto'
 import type { Verdict } from '../../../api/verdict.ts'
 import { resultWords } from '../../verdict/wording.ts'

@@ -4,7 +4,7 @@ import { plural } from '../../../foundation/format.ts'
 import type { BranchHistory } from '../../branch-history.ts'
 import { staggerOf } from '../../link-rules.ts'
 import type { FaultWindow } from '../../record.ts'
-import type { Observations } from '../../verdict/observations.ts'
+import type { RunHistory } from '../../verdict/history/history.ts'
 import { bands, chart, offset, rowLabel, type TimeAxis, timeTicks, WIDTH } from './axes.ts'
 import { ROW, runMark } from './head-run.ts'
 import { element, textElement } from './markup.ts'
@@ -17,11 +17,11 @@ const LANE = 22
 /** Largest width of a letter of a fault's name. */
 const FAULT_LETTER = 8
 
-export function headsChart(observations: Observations, branches: BranchHistory, axis: TimeAxis): string {
-  const { record, compiled } = observations
+export function headsChart(history: RunHistory, branches: BranchHistory, axis: TimeAxis): string {
+  const { record, compiled } = history
   const laneOf = ({ fault }: FaultWindow): string => compiled.get(fault)?.fault.repetition?.of ?? fault
   const lanes = [...Map.groupBy(record.windows, laneOf)].slice(0, MAX_LANES)
-  const names = rowNames(observations)
+  const names = rowNames(history)
   const top = 6 + lanes.length * LANE + (lanes.length > 0 ? 8 : 0)
   const bottom = top + names.length * ROW
   const rows = names.map((name, index) => {
@@ -31,8 +31,8 @@ export function headsChart(observations: Observations, branches: BranchHistory, 
   return chart(
     'Heads by node over time: one row for each node, with the name of the branch that it followed',
     bottom + 24,
-    bands(observations, axis, 4, bottom),
-    ...lanes.map(([name, windows], index) => faultLane(observations, name, windows, index, axis)),
+    bands(history, axis, 4, bottom),
+    ...lanes.map(([name, windows], index) => faultLane(history, name, windows, index, axis)),
     ...rows,
     element('line', { class: 'frame', x1: axis.x(axis.from), x2: axis.x(axis.to), y1: bottom, y2: bottom }),
     timeTicks(axis, bottom),
@@ -40,7 +40,7 @@ export function headsChart(observations: Observations, branches: BranchHistory, 
 }
 
 /** Nodes grouped by side, in the testnet's order otherwise. */
-export function rowNames({ names, record }: Observations): string[] {
+export function rowNames({ names, record }: RunHistory): string[] {
   const sides = record.windows.find(window => window.sides.length > 1)?.sides ?? []
   const rank = (name: string): number => {
     const side = sides.findIndex(list => list.includes(name))
@@ -58,7 +58,7 @@ export function rowNames({ names, record }: Observations): string[] {
 
 /** One fault as a bar from its injection to its end, or a bar for each repetition and each turn. */
 function faultLane(
-  observations: Observations,
+  history: RunHistory,
   name: string,
   windows: readonly FaultWindow[],
   index: number,
@@ -66,9 +66,9 @@ function faultLane(
 ): string {
   const { x } = axis
   const y = 6 + index * LANE
-  const action = observations.compiled.get(windows[0]!.fault)?.fault.action
+  const action = history.compiled.get(windows[0]!.fault)?.fault.action
   const kind = action?.kind
-  const bars = windows.flatMap(window => barsOf(observations, window, kind, axis))
+  const bars = windows.flatMap(window => barsOf(history, window, kind, axis))
   return (
     rowLabel(name, y + 13) +
     bars
@@ -84,7 +84,7 @@ function faultLane(
   )
 }
 
-function barsOf({ windows }: Observations, window: FaultWindow, kind: string | undefined, { to, zero }: TimeAxis) {
+function barsOf({ windows }: RunHistory, window: FaultWindow, kind: string | undefined, { to, zero }: TimeAxis) {
   const compiled = windows.find(other => other.record === window)?.compiled
   const from = window.injectedAt ?? window.plannedStart
   const until = window.liftedAt ?? window.endedAt ?? to

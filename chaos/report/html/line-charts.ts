@@ -1,6 +1,7 @@
 // Heights of the branches, and connections across the cuts, over time.
+
 import { type BranchHistory, type BranchSample, fateLabel, heightOn, longestBranches } from '../../branch-history.ts'
-import type { Observations } from '../../verdict/observations.ts'
+import type { RunHistory } from '../../verdict/history/history.ts'
 import { bands, chart, scale, type TimeAxis, ticks, timeTicks, valueTicks } from './axes.ts'
 import { element, rounded, textElement } from './markup.ts'
 import type { Point } from './peers.ts'
@@ -26,29 +27,29 @@ interface Line {
 const MAX_BRANCH_LINES = 6
 
 /** Returns one line for the blocks that all nodes end up with, and one for each of the longest other branches. */
-export function branchLines(history: BranchHistory) {
+export function branchLines(branches: BranchHistory) {
   const line = (name: string, colour: number, names: readonly string[]) => {
     const set = new Set(names)
     return { name, style: `l${colour}`, read: (sample: BranchSample) => heightOn(set, sample) }
   }
-  const kept = [...history.fates.values()].flatMap(({ name, colour }) => (colour === 0 ? name : []))
-  const others = longestBranches(history, MAX_BRANCH_LINES).filter(({ colour }) => colour > 0)
+  const kept = [...branches.fates.values()].flatMap(({ name, colour }) => (colour === 0 ? name : []))
+  const others = longestBranches(branches, MAX_BRANCH_LINES).filter(({ colour }) => colour > 0)
   return [
     ...(kept.length > 0 ? [line('common chain', 0, kept)] : []),
     ...others.map(branch => line(fateLabel(branch), branch.colour, [branch.name])),
   ]
 }
 
-export function heightsChart(observations: Observations, history: BranchHistory, axis: TimeAxis): string {
-  const finalized = observations.rounds.flatMap(({ at, digests }) =>
+export function heightsChart(history: RunHistory, branches: BranchHistory, axis: TimeAxis): string {
+  const finalized = history.rounds.flatMap(({ at, digests }) =>
     digests.size === 0
       ? []
       : [{ at, value: Math.min(...[...digests.values()].map(digest => digest.finalized.height)) }],
   )
-  const all: Line[] = branchLines(history).map(({ name, style, read }) => ({
+  const all: Line[] = branchLines(branches).map(({ name, style, read }) => ({
     name,
     style,
-    points: history.samples.flatMap(sample => {
+    points: branches.samples.flatMap(sample => {
       const value = read(sample)
       return value === null ? [] : { at: sample.at, value }
     }),
@@ -57,14 +58,14 @@ export function heightsChart(observations: Observations, history: BranchHistory,
   all.push({ name: 'finalized', style: 'finalized', points: finalized, steps: true })
   return lineChart(
     'Height of the highest head of each branch, and the height all nodes have finalized',
-    observations,
+    history,
     all,
     axis,
   )
 }
 
 export function peersChart(
-  observations: Observations,
+  history: RunHistory,
   across: readonly Point[] | null,
   perNode: readonly Point[],
   axis: TimeAxis,
@@ -78,16 +79,10 @@ export function peersChart(
     if (last) points.push({ at: axis.to, value: last.value })
     lines.push({ name: 'across the cut', style: 'l1', points, steps: true })
   }
-  return lineChart('Peers per node, and connections across the cut', observations, lines, axis, 0)
+  return lineChart('Peers per node, and connections across the cut', history, lines, axis, 0)
 }
 
-function lineChart(
-  label: string,
-  observations: Observations,
-  lines: readonly Line[],
-  axis: TimeAxis,
-  floor?: number,
-): string {
+function lineChart(label: string, history: RunHistory, lines: readonly Line[], axis: TimeAxis, floor?: number): string {
   const values = lines.flatMap(({ points }) => points.map(({ value }) => value))
   const low = floor ?? Math.min(...values, Number.POSITIVE_INFINITY)
   const bounds = Number.isFinite(low) ? ([low, Math.max(...values, low + 1)] as const) : ([0, 1] as const)
@@ -95,7 +90,7 @@ function lineChart(
   return chart(
     label,
     BOTTOM + 24,
-    bands(observations, axis, TOP, BOTTOM),
+    bands(history, axis, TOP, BOTTOM),
     valueTicks(y, ticks(bounds[0], bounds[1], 5).filter(Number.isInteger)),
     ...lines.map((line, index) => lineMarks(line, index, axis, y)),
     element('line', { class: 'frame', x1: axis.x(axis.from), x2: axis.x(axis.to), y1: BOTTOM, y2: BOTTOM }),

@@ -4,8 +4,8 @@ import { findingIds } from '../../../api/verdict.ts'
 import { reorgsUpTo } from '../../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { MAX_RUN_NODES, type RunRecord } from '../../record.ts'
+import { historyOf } from '../../verdict/history/history.ts'
 import { judge } from '../../verdict/judge.ts'
-import { observe } from '../../verdict/observations.ts'
 import { branchesOf } from './branches.ts'
 import { delaySpreads } from './delays.ts'
 import { MAX_CHART_ROWS, rowNames } from './heads-chart.ts'
@@ -100,7 +100,7 @@ test('the page has no external resources, inline styles or event handlers', () =
 })
 
 test('both branches have a name from their first block on, and the one that won goes on', () => {
-  const { runs, fates } = branchesOf(observe(healthyRun()))
+  const { runs, fates } = branchesOf(historyOf(healthyRun()))
   expect([...fates.values()].map(({ name, fate }) => `${name} ${fate}`)).toEqual([
     'trunk shared',
     'l21 won',
@@ -163,7 +163,7 @@ test('counts connections across by pair, whichever end reports them', () => {
       change(60, 'd', 'c', 'connected'),
     ]
   })
-  expect(connectionsAcross(observe(run))).toEqual([
+  expect(connectionsAcross(historyOf(run))).toEqual([
     { at: 10, value: 1 },
     { at: 50, value: 0 },
     { at: 60, value: 1 },
@@ -171,7 +171,7 @@ test('counts connections across by pair, whichever end reports them', () => {
 })
 
 test('delays include only blocks made and delivered in the same phase', () => {
-  const spreads = delaySpreads(observe(healthyRun()))
+  const spreads = delaySpreads(historyOf(healthyRun()))
   expect(spreads.map(({ name, quantiles }) => [name, quantiles?.p50, quantiles?.p95])).toEqual([
     ['before', 40, 40],
     ['during', 40, 40],
@@ -181,7 +181,7 @@ test('delays include only blocks made and delivered in the same phase', () => {
 })
 
 test('groups rows by side and bounds rows and timeline', () => {
-  expect(rowNames(observe(healthyRun()))).toEqual(['a', 'c', 'b', 'd'])
+  expect(rowNames(historyOf(healthyRun()))).toEqual(['a', 'c', 'b', 'd'])
   const crowd = changed(run => {
     const [node] = run.testnet.nodes
     run.testnet.nodes = Array.from({ length: MAX_RUN_NODES }, (_, index) => ({
@@ -191,9 +191,9 @@ test('groups rows by side and bounds rows and timeline', () => {
     }))
     run.gaps = Array.from({ length: 200 }, (_, index) => ({ node: 'n1', from: 1_000 + index, to: 2_000 + index }))
   })
-  const rows = rowNames(observe(crowd))
+  const rows = rowNames(historyOf(crowd))
   expect(new Set(rows).size).toBe(MAX_CHART_ROWS)
-  const timeline = momentsOf(observe(crowd), judge(crowd))
+  const timeline = momentsOf(historyOf(crowd), judge(crowd))
   expect(timeline).toHaveLength(MAX_TIMELINE)
   expect(timeline.at(-1)!.what).toMatch(/^and \d+ more$/)
   expect(timeline.map(({ at }) => at)).toEqual(timeline.map(({ at }) => at).sort((a, b) => a - b))

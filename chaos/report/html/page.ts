@@ -2,9 +2,9 @@
 
 import type { Finding, Verdict } from '../../../api/verdict.ts'
 import { byteText, plural, span } from '../../../foundation/format.ts'
+import { findLimit } from '../../experiment/limits.ts'
 import type { RunRecord } from '../../record.ts'
-import { type Observations, observe } from '../../verdict/observations.ts'
-import { reorgLimit } from '../../verdict/reorg-depth.ts'
+import { historyOf, type RunHistory } from '../../verdict/history/history.ts'
 import { fidelityDetails, resultWords } from '../../verdict/wording.ts'
 import { attackFiguresOf } from '../attack-figures.ts'
 import { headlineOf, overloadOf } from '../outcome.ts'
@@ -35,31 +35,31 @@ const fidelities: Readonly<Record<Verdict['fidelity'], string>> = {
 
 /** The whole report. `verdict` must be the verdict on this record. */
 export function verdictHtml(record: RunRecord, verdict: Verdict): string {
-  const observations = observe(record)
-  const axis = timeAxis(observations)
-  const branches = branchesOf(observations)
+  const history = historyOf(record)
+  const axis = timeAxis(history)
+  const branches = branchesOf(history)
   return htmlDocument(
     verdict,
     patterns(),
-    header(record, verdict, observations),
-    headsSection(observations, branches, axis),
+    header(record, verdict, history),
+    headsSection(history, branches, axis),
     findingsSection(verdict),
     phasesSection(verdict),
     ...processSections(verdict),
-    replayFigure(observations, branches, axis),
-    heightsSection(observations, branches, axis),
-    peersSection(observations, axis),
-    reorgSection(observations, reorgLimit(record.experiment)?.atMost),
-    canariesSection(observations, axis),
-    delaySection(observations),
-    timelineSection(observations, verdict, axis),
+    replayFigure(history, branches, axis),
+    heightsSection(history, branches, axis),
+    peersSection(history, axis),
+    reorgSection(history, findLimit(record.experiment, 'reorgDepth', 'recovery')?.atMost),
+    canariesSection(history, axis),
+    delaySection(history),
+    timelineSection(history, verdict, axis),
   )
 }
 
-function header(record: RunRecord, verdict: Verdict, { ended, faults, windows }: Observations): string {
+function header(record: RunRecord, verdict: Verdict, { ended, faults, windows }: RunHistory): string {
   const figures = (id: Finding['id']): Readonly<Record<string, number>> =>
     verdict.findings.find(entry => entry.id === id)?.figures ?? {}
-  const healed = figures('one-head').tookMs
+  const healed = figures('healed').tookMs
   const began = record.phases[0]?.at ?? ended
   const overload = overloadOf(verdict)
   const numbers: readonly (readonly [string, string])[] = [
@@ -67,12 +67,12 @@ function header(record: RunRecord, verdict: Verdict, { ended, faults, windows }:
       overload && healed !== undefined ? 'healed after (overloaded)' : 'healed after',
       healed === undefined ? 'not healed' : span(healed),
     ],
-    ['deepest reorg', plural(figures('reorg-depth').deepestBlocks ?? 0, 'block')],
+    ['deepest reorg', plural(figures('healed').deepestBlocks ?? 0, 'block')],
     [
       'transactions lost',
-      figures('canaries').sent === undefined
+      figures('transactions').sent === undefined
         ? 'not sent'
-        : `${figures('canaries').lost} of ${figures('canaries').sent}`,
+        : `${figures('transactions').lost} of ${figures('transactions').sent}`,
     ],
     [
       'faults lasted',

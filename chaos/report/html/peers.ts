@@ -2,8 +2,8 @@
 
 import { median } from '../../../foundation/statistics.ts'
 import { cutUnder } from '../../connectivity.ts'
-import { partitions } from '../../verdict/healing.ts'
-import type { Observations } from '../../verdict/observations.ts'
+import { partitionsOf } from '../../verdict/history/effects.ts'
+import type { RunHistory } from '../../verdict/history/history.ts'
 
 export interface Point {
   readonly at: number
@@ -14,9 +14,9 @@ export interface Point {
  * Number of connected pairs of nodes that a partition cut, at every change; null without events of such connections. A cut
  * holds the bytes of a connection, which stays open until its ends close it.
  */
-export function connectionsAcross(observations: Observations): Point[] | null {
-  const { events, nodeOf } = observations
-  const cuts = partitions(observations).map(({ compiled }) => compiled)
+export function connectionsAcross(history: RunHistory): Point[] | null {
+  const { events, nodeOf } = history
+  const cuts = partitionsOf(history).map(({ compiled }) => compiled)
   if (cuts.length === 0) return null
   /** Holds for each pair how many connections each end counts. */
   const pairs = new Map<string, Map<string, number>>()
@@ -40,7 +40,7 @@ export function connectionsAcross(observations: Observations): Point[] | null {
 }
 
 /** The median over the nodes that answered. */
-export const peersPerNode = ({ rounds }: Observations): Point[] =>
+export const peersPerNode = ({ rounds }: RunHistory): Point[] =>
   rounds.flatMap(({ at, digests }) => {
     const value = median([...digests.values()].flatMap(({ peers }) => peers ?? []))
     return value === undefined ? [] : [{ at, value }]

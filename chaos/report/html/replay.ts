@@ -4,7 +4,7 @@
 import { plural } from '../../../foundation/format.ts'
 import type { BranchFate, BranchHistory } from '../../branch-history.ts'
 import { branchLabel, TRUNK } from '../../branches.ts'
-import type { Observations } from '../../verdict/observations.ts'
+import type { RunHistory } from '../../verdict/history/history.ts'
 import { chart, offset, shortLabel, type TimeAxis, WIDTH } from './axes.ts'
 import { rowNames } from './heads-chart.ts'
 import { element, textElement, voidElement } from './markup.ts'
@@ -25,10 +25,10 @@ interface Moment {
 }
 
 /** Empty for a run without samples. */
-export function replayFigure(observations: Observations, branches: BranchHistory, axis: TimeAxis): string {
-  const { rounds, record } = observations
+export function replayFigure(history: RunHistory, branches: BranchHistory, axis: TimeAxis): string {
+  const { rounds, record } = history
   if (rounds.length === 0) return ''
-  const shown = new Set(rowNames(observations))
+  const shown = new Set(rowNames(history))
   const layout = networkLayout(
     record.testnet.nodes.filter(({ name }) => shown.has(name)),
     WIDTH,
@@ -36,7 +36,7 @@ export function replayFigure(observations: Observations, branches: BranchHistory
   )
   const [from, to] = [rounds[0]!.at, rounds.at(-1)!.at]
   const moments = Array.from({ length: MOMENTS }, (_, index) =>
-    momentAt(from + ((to - from) * index) / (MOMENTS - 1), observations, branches, axis),
+    momentAt(from + ((to - from) * index) / (MOMENTS - 1), history, branches, axis),
   )
   // What paper shows: the end of the faults, when their effect is greatest.
   const chosen = moments.findLast(({ hasFault }) => hasFault) ?? moments.at(-1)
@@ -64,7 +64,7 @@ export function replayFigure(observations: Observations, branches: BranchHistory
 
 function momentAt(
   at: number,
-  { windows }: Observations,
+  { windows }: RunHistory,
   { runs, samples, fates }: BranchHistory,
   { zero }: TimeAxis,
 ): Moment {

@@ -1,8 +1,9 @@
 // The charts of a report with their titles, keys and notes.
+
 import type { Verdict } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import type { BranchHistory } from '../../branch-history.ts'
-import type { Observations } from '../../verdict/observations.ts'
+import type { RunHistory } from '../../verdict/history/history.ts'
 import { offset, type TimeAxis } from './axes.ts'
 import { delayChart, reorgChart, reorgsByNode } from './bar-charts.ts'
 import { canariesChart, canariesTable, fates } from './canaries-chart.ts'
@@ -31,11 +32,11 @@ export const processSections = ({ processes }: Verdict): string[] =>
       ]
     : []
 
-export function headsSection(observations: Observations, branches: BranchHistory, axis: TimeAxis): string {
-  const all = observations.names.length
+export function headsSection(history: RunHistory, branches: BranchHistory, axis: TimeAxis): string {
+  const all = history.names.length
   return figure(
     'Heads by node',
-    headsChart(observations, branches, axis),
+    headsChart(history, branches, axis),
     branchKey(branches),
     note(
       `A branch is named by its first block after the fork. Blue is what all nodes ended up with. Times on the charts and in the timeline count from the start of the faults.${all > MAX_CHART_ROWS ? ` ${MAX_CHART_ROWS} of ${all} nodes are shown.` : ''}`,
@@ -43,18 +44,18 @@ export function headsSection(observations: Observations, branches: BranchHistory
   )
 }
 
-export const heightsSection = (observations: Observations, branches: BranchHistory, axis: TimeAxis): string =>
+export const heightsSection = (history: RunHistory, branches: BranchHistory, axis: TimeAxis): string =>
   figure(
     'Heights',
-    heightsChart(observations, branches, axis),
+    heightsChart(history, branches, axis),
     lineKey([...branchLines(branches), { name: 'finalized by all that answer', style: 'finalized' }]),
   )
 
-export function peersSection(observations: Observations, axis: TimeAxis): string {
-  const across = connectionsAcross(observations)
+export function peersSection(history: RunHistory, axis: TimeAxis): string {
+  const across = connectionsAcross(history)
   return figure(
     'Peers across the cut',
-    peersChart(observations, across, peersPerNode(observations), axis),
+    peersChart(history, across, peersPerNode(history), axis),
     lineKey([
       { name: 'peers per node (median)', style: 'l0' },
       ...(across ? [{ name: 'pairs of nodes connected across the cut', style: 'l1' }] : []),
@@ -67,8 +68,8 @@ export function peersSection(observations: Observations, axis: TimeAxis): string
   )
 }
 
-export function reorgSection(observations: Observations, limit: number | undefined): string {
-  const reorgs = reorgsByNode(observations)
+export function reorgSection(history: RunHistory, limit: number | undefined): string {
+  const reorgs = reorgsByNode(history)
   const picture = reorgChart(reorgs, limit)
   return figure(
     'Reorg depth',
@@ -77,30 +78,30 @@ export function reorgSection(observations: Observations, limit: number | undefin
   )
 }
 
-export function canariesSection(observations: Observations, axis: TimeAxis): string {
-  const picture = canariesChart(observations, axis)
+export function canariesSection(history: RunHistory, axis: TimeAxis): string {
+  const picture = canariesChart(history, axis)
   if (!picture) return section('Fate of transactions', textElement('p', {}, 'No canary transaction was sent.'))
   const counts = new Map<keyof typeof fates, number>()
-  for (const { fate } of observations.record.canaries) counts.set(fate, (counts.get(fate) ?? 0) + 1)
+  for (const { fate } of history.record.canaries) counts.set(fate, (counts.get(fate) ?? 0) + 1)
   const words = [...counts].map(([fate, count]) => `${fates[fate].glyph} ${count} ${fates[fate].words}`).join(', ')
   return section(
     'Fate of transactions',
     element('figure', {}, picture),
     textElement('p', {}, words),
-    canariesTable(observations, axis.zero),
+    canariesTable(history, axis.zero),
   )
 }
 
-export const delaySection = (observations: Observations): string =>
+export const delaySection = (history: RunHistory): string =>
   figure(
     'Block delay before, during and after',
-    delayChart(delaySpreads(observations)) ?? textElement('p', {}, 'No delivery of a block was recorded.'),
+    delayChart(delaySpreads(history)) ?? textElement('p', {}, 'No delivery of a block was recorded.'),
     note(
       'Time from the producer’s timestamp to the receipt by each other node. The box contains half of the deliveries, the whiskers nine tenths.',
     ),
   )
 
-export const timelineSection = (observations: Observations, verdict: Verdict, axis: TimeAxis): string =>
+export const timelineSection = (history: RunHistory, verdict: Verdict, axis: TimeAxis): string =>
   section(
     'Timeline',
     element(
@@ -114,7 +115,7 @@ export const timelineSection = (observations: Observations, verdict: Verdict, ax
       element(
         'tbody',
         {},
-        ...momentsOf(observations, verdict).map(({ at, what }) =>
+        ...momentsOf(history, verdict).map(({ at, what }) =>
           element(
             'tr',
             {},
@@ -124,7 +125,7 @@ export const timelineSection = (observations: Observations, verdict: Verdict, ax
         ),
       ),
     ),
-    ...(observations.record.notes.length > 0
-      ? [note(`Notes of the runner: ${observations.record.notes.slice(-8).join('; ')}`)]
+    ...(history.record.notes.length > 0
+      ? [note(`Notes of the runner: ${history.record.notes.slice(-8).join('; ')}`)]
       : []),
   )

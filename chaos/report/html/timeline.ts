@@ -3,8 +3,8 @@
 import type { Verdict } from '../../../api/verdict.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { staggerOf } from '../../link-rules.ts'
-import { commandEndText, commandRunOf } from '../../verdict/command-runs.ts'
-import type { Observations } from '../../verdict/observations.ts'
+import { commandEndText, commandRunOf } from '../../verdict/history/command-runs.ts'
+import type { RunHistory } from '../../verdict/history/history.ts'
 
 export const MAX_TIMELINE = 60
 
@@ -23,17 +23,17 @@ const phases: Readonly<Record<string, string>> = {
 }
 
 /** Returns at most MAX_TIMELINE moments, in order of time. */
-export function momentsOf(observations: Observations, verdict: Verdict): Moment[] {
-  const { record, faults, windows } = observations
+export function momentsOf(history: RunHistory, verdict: Verdict): Moment[] {
+  const { record, faults, windows } = history
   const moments: Moment[] = record.phases.map(({ phase, at }) => ({ at, what: phases[phase] ?? phase }))
   for (const { fault, injectedAt, liftedAt, endedAt, targets, failures } of record.windows) {
     // The first and the last repetition stand for the others, which would leave no room for the heal.
-    const { number = 1, times = 1 } = observations.compiled.get(fault)?.fault.repetition ?? {}
+    const { number = 1, times = 1 } = history.compiled.get(fault)?.fault.repetition ?? {}
     if (number > 1 && number < times && failures.length === 0) continue
     const step = commandRunOf(record, 'step', fault)
     if (step) {
       if (injectedAt !== null) moments.push({ at: injectedAt, what: `${fault}: the command started` })
-      moments.push({ at: step.endedAt ?? observations.ended, what: `${fault}: the command ${commandEndText(step)}` })
+      moments.push({ at: step.endedAt ?? history.ended, what: `${fault}: the command ${commandEndText(step)}` })
       continue
     }
     const nodes = plural(targets.length, 'node')
@@ -46,7 +46,7 @@ export function momentsOf(observations: Observations, verdict: Verdict): Moment[
     if (liftedAt !== null) moments.push({ at: liftedAt, what: `${fault}: lifting began` })
     if (endedAt !== null) moments.push({ at: endedAt, what: `${fault}: removed from the last node` })
     for (const { node, message } of failures.slice(0, 4))
-      moments.push({ at: endedAt ?? injectedAt ?? observations.ended, what: `${fault}: ${node}: ${message}` })
+      moments.push({ at: endedAt ?? injectedAt ?? history.ended, what: `${fault}: ${node}: ${message}` })
   }
   const figure = (id: string, name: string): number | undefined =>
     verdict.findings.find(finding => finding.id === id)?.figures[name]
@@ -58,7 +58,7 @@ export function momentsOf(observations: Observations, verdict: Verdict): Moment[
     after(figure('reconnected', 'peersBackMs'), 'every node has its peers back')
     after(figure('mesh', 'tookMs'), 'the gossip mesh spans the former cut')
     after(figure('one-head', 'tookMs'), 'one stable head on all nodes')
-    moments.push(...deepestReorg(observations, faults.from), ...finality(observations, faults.to))
+    moments.push(...deepestReorg(history, faults.from), ...finality(history, faults.to))
   }
   for (const { node, from, to } of record.gaps)
     moments.push({ at: from, what: `${node}: events may be missing for ${span(to - from)}` })
@@ -68,7 +68,7 @@ export function momentsOf(observations: Observations, verdict: Verdict): Moment[
   return [...kept, { at: moments.at(-1)!.at, what: `and ${moments.length - kept.length} more` }]
 }
 
-function deepestReorg({ events }: Observations, from: number): Moment[] {
+function deepestReorg({ events }: RunHistory, from: number): Moment[] {
   const reorgs = events('reorg').filter(({ event }) => event.at >= from)
   if (reorgs.length === 0) return []
   const { node, event } = reorgs.reduce((a, b) => (b.event.depth > a.event.depth ? b : a))
@@ -76,7 +76,7 @@ function deepestReorg({ events }: Observations, from: number): Moment[] {
 }
 
 /** The first checkpoint that was finalized after the faults. */
-function finality({ events }: Observations, to: number): Moment[] {
+function finality({ events }: RunHistory, to: number): Moment[] {
   const first = events('finalized')
     .filter(({ event }) => event.at >= to)
     .reduce<Moment | undefined>(

@@ -1,5 +1,19 @@
 // Finding: a node comes back from a restart with its final blocks, and the chain keeps the blocks that the nodes had agreed on.
 
+import { plural } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { commonHeight, heightBelow } from '../../convergence.ts'
+import { type CheckResult, fails, passes, proofsOf } from '../answer.ts'
+import { DEEP_BLOCKS, POLL_MS } from '../constants.ts'
+import type { RunHistory } from '../history/history.ts'
+import { highestFinalized } from '../history/rounds.ts'
+import { setbacksOf } from '../history/setbacks.ts'
+import { timelineOf } from '../history/timeline.ts'
+import { clientStarts } from '../process-lines.ts'
+import { moment } from '../wording.ts'
+import { hasEndedProcess, type LostStretch, losesDataAfter, lostStretches } from './lost-blocks.ts'
+import { unseenWrites } from './unseen-writes.ts'
+
 export function checkDurability(history: RunHistory): CheckResult {
   const { record, rounds } = history
   const { survivesCrash, finality } = record.testnet
@@ -22,13 +36,23 @@ export function checkDurability(history: RunHistory): CheckResult {
   })
   const lostBlocks = losses.reduce((sum, { count }) => sum + count, 0)
   const allowed = record.experiment.heal.lostBlocks
-  const { broken = [], kept = [] } = Object.groupBy(losses, ({ count }) => (count > 0 && lostBlocks > allowed ? 'broken' : 'kept'))
+  const { broken = [], kept = [] } = Object.groupBy(losses, ({ count }) =>
+    count > 0 && lostBlocks > allowed ? 'broken' : 'kept',
+  )
   const mayForget = survivesCrash === 'nothing'
   const failures = [...(mayForget ? [] : proofsOf(setbacks)), ...broken.map(({ text }) => fails('proof', text))]
-  const unseen = clientStarts(history).flatMap(({ node, event }) => (hasFinal && event.data === 'kept' && event.ranOut ? node : []))
+  const unseen = clientStarts(history).flatMap(({ node, event }) =>
+    hasFinal && event.data === 'kept' && event.ranOut ? node : [],
+  )
   const unmeasured = [
-    ...(mayForget && hasEndedProcess(history) ? ['this chain does not promise that blocks survive a crash'] : unseenWrites(history).slice(0, 1)),
-    ...(unseen.length > 0 ? [`${listed([...new Set(unseen)])} may have synced before the first answer after a start, which would hide a loss`] : []),
+    ...(mayForget && hasEndedProcess(history)
+      ? ['this chain does not promise that blocks survive a crash']
+      : unseenWrites(history).slice(0, 1)),
+    ...(unseen.length > 0
+      ? [
+          `${listed([...new Set(unseen)])} may have synced before the first answer after a start, which would hide a loss`,
+        ]
+      : []),
   ]
   return {
     answers: failures.length > 0 || unmeasured.length > 0 ? failures : [passes('no promised block was lost')],
@@ -37,7 +61,9 @@ export function checkDurability(history: RunHistory): CheckResult {
     unmeasured,
     remarks: [
       ...kept.map(({ text }) => `${text}; a limit on \`reorgDepth\` can forbid that`),
-      ...(mayForget ? setbacks.slice(0, 1).map(({ text }) => `${text}, which \`promises.survivesCrash: nothing\` allows`) : []),
+      ...(mayForget
+        ? setbacks.slice(0, 1).map(({ text }) => `${text}, which \`promises.survivesCrash: nothing\` allows`)
+        : []),
     ],
   }
 }
@@ -51,5 +77,7 @@ function mayBeUnsynced(history: RunHistory, { nodes, at }: LostStretch): boolean
 /** Returns the height up to which the nodes had stored their chain before the run, whose faults take only later writes. */
 function storedBefore({ rounds: [first], began }: RunHistory): number {
   // After a takeover the first round is a later one. The newest blocks may still wait in a buffer of the client.
-  return first?.views[0] && first.at <= began + POLL_MS ? heightBelow(first.views[0], commonHeight(first), DEEP_BLOCKS) : 0
+  return first?.views[0] && first.at <= began + POLL_MS
+    ? heightBelow(first.views[0], commonHeight(first), DEEP_BLOCKS)
+    : 0
 }

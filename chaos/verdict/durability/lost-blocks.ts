@@ -1,5 +1,13 @@
 // Blocks that the nodes had agreed on, and that a crash or a deep reorg has taken from all of them.
 
+import type { BlockRef } from '../../../api/observation.ts'
+import { commonHeight, hashAt, heightBelow } from '../../convergence.ts'
+import { DEEP_BLOCKS, POLL_MS } from '../constants.ts'
+import { ancestry, recordedHeights } from '../history/blocks.ts'
+import { chainContains, containing } from '../history/chains.ts'
+import type { RunHistory } from '../history/history.ts'
+import { timelineOf, timelinesOf } from '../history/timeline.ts'
+
 /** Consecutive blocks that the nodes had agreed on, and that none of them has any more. */
 export interface LostStretch {
   readonly fromHeight: number
@@ -13,15 +21,15 @@ export interface LostStretch {
 }
 
 /** Returns the stretches of agreed blocks that are gone, earliest first. */
-export function lostStretches(observations: Observations): LostStretch[] {
-  const inCrashes = lostInCrashes(observations)
+export function lostStretches(history: RunHistory): LostStretch[] {
+  const inCrashes = lostInCrashes(history)
   const isCounted = ({ toHeight }: LostStretch): boolean => inCrashes.some(({ fromHeight }) => fromHeight <= toHeight)
-  return [...abandoned(observations).filter(stretch => !isCounted(stretch)), ...inCrashes]
+  return [...abandoned(history).filter(stretch => !isCounted(stretch)), ...inCrashes]
 }
 
 /** Returns the blocks that all nodes had before the faults and have left since, if these are more than an ordinary fork replaces. */
-function abandoned(observations: Observations): LostStretch[] {
-  const { rounds, faults, finalChain, record, names: nodes } = observations
+function abandoned(history: RunHistory): LostStretch[] {
+  const { rounds, faults, finalChain, record, names: nodes } = history
   const agreed = rounds.findLast(
     ({ at, views, silent }) => faults && at <= faults.from && views.length > 0 && silent.length === 0,
   )
@@ -32,7 +40,7 @@ function abandoned(observations: Observations): LostStretch[] {
   const isLeft = (height: number): boolean => {
     const hash = hashAt(first, height)
     if (hash === undefined || height === 0 || !isRecorded(height)) return false
-    return last.views.every(view => chainContains(observations, view, { hash, height }) === false)
+    return last.views.every(view => chainContains(history, view, { hash, height }) === false)
   }
   const toHeight = commonHeight(agreed)
   const heights: number[] = []
@@ -52,12 +60,12 @@ export const losesDataAfter = (history: RunHistory, node: string, time: number):
   timelineOf(history, node).stops.some(({ data, from }) => data === 'lost' && from >= time - POLL_MS)
 
 /** Returns the agreed blocks that are not on the final chain although no running node replaced them. */
-function lostInCrashes(observations: Observations): LostStretch[] {
-  const { rounds, names } = observations
-  if (!hasEndedProcess(observations)) return []
-  const final = observations.finalChain
+function lostInCrashes(history: RunHistory): LostStretch[] {
+  const { rounds, names } = history
+  if (!hasEndedProcess(history)) return []
+  const final = history.finalChain
   const [[finalHeight, finalHash] = [0, '']] = final
-  const finalMadeAt = observations.blocks.known.get(finalHash)?.madeAt ?? 0
+  const finalMadeAt = history.blocks.known.get(finalHash)?.madeAt ?? 0
   const tips = new Map<string, BlockRef & { readonly at: number }>()
   for (const round of rounds) {
     const height = 2 * round.views.length >= names.length ? commonHeight(round) : -1
@@ -68,7 +76,7 @@ function lostInCrashes(observations: Observations): LostStretch[] {
   const forks = new Map<string, { readonly root: BlockRef; readonly heights: readonly number[] }>()
   const isRecorded = recordedHeights(final)
   for (const tip of tips.values()) {
-    const branch = ancestry(observations, tip, 1).filter(({ height }) => height > 0)
+    const branch = ancestry(history, tip, 1).filter(({ height }) => height > 0)
     // Only another block at the same height, or a younger one below it, proves that the chain has left a branch.
     const root = branch.findLast(({ hash, height }) =>
       isRecorded(height) ? final.get(height) !== hash : height > finalHeight && tip.at < finalMadeAt,
@@ -78,10 +86,8 @@ function lostInCrashes(observations: Observations): LostStretch[] {
     if (heights.length > (forks.get(root.hash)?.heights.length ?? 0)) forks.set(root.hash, { root, heights })
   }
   return [...forks.values()].flatMap(({ root, heights }) => {
-    const replacement = observations.blocks.known.get(
-      [...final].findLast(([height]) => height >= root.height)?.[1] ?? '',
-    )
-    const ends = names.flatMap(node => endWith(observations, node, root) ?? [])
+    const replacement = history.blocks.known.get([...final].findLast(([height]) => height >= root.height)?.[1] ?? '')
+    const ends = names.flatMap(node => endWith(history, node, root) ?? [])
     // A node may also have left the branch for a longer one as soon as it had started again.
     const isForgotten = ends.some(
       ({ node, how }) => how === 'shrank' || (how === 'restarted' && node === replacement?.maker),
@@ -96,16 +102,16 @@ function lostInCrashes(observations: Observations): LostStretch[] {
  * Returns when the node last had the block, and what came then: it `kept` its data, or a new process had another chain, which
  * `shrank` or not. undefined when it never had the block.
  */
-function endWith(observations: Observations, node: string, block: BlockRef) {
-  const answers = timelineOf(observations, node).processes.flatMap(process => process.answers)
-  const hasBlock = containing(observations, block)
+function endWith(history: RunHistory, node: string, block: BlockRef) {
+  const answers = timelineOf(history, node).processes.flatMap(process => process.answers)
+  const hasBlock = containing(history, block)
   const index = answers.findLastIndex(({ chain }) => hasBlock(chain))
   const [last, next] = [answers[index], answers[index + 1]]
   if (!last) return undefined
-  const hasReorged = observations
+  const hasReorged = history
     .events('reorg')
     .some(({ node: name, event }) => name === node && event.at > last.at && event.from.hash === last.status.head.hash)
-  const isWiped = losesDataAfter(observations, node, last.at)
+  const isWiped = losesDataAfter(history, node, last.at)
   const isKept = next ? next.status.startedAt === last.status.startedAt || hasReorged : !isWiped
   const hasShrunk = !next || next.chain.height < last.chain.height
   return { node, at: last.at, how: isKept ? 'kept' : hasShrunk ? 'shrank' : 'restarted' } as const

@@ -1,5 +1,16 @@
 // Finding: old blocks, read again after the faults, are all there, are those of the chain, and are the same on all nodes.
 
+import { shortHash } from '../../../api/hash.ts'
+import { plural } from '../../../foundation/format.ts'
+import { HISTORY_PAGE_BLOCKS, HISTORY_PAGES, type OldBlock, pageStarts, type RunRecord } from '../../record.ts'
+import { type Answer, type CheckResult, doubts, fails, missedCount, orPasses } from '../answer.ts'
+import { REPEATS } from '../constants.ts'
+import { recordedHeights } from '../history/blocks.ts'
+import { chainContains } from '../history/chains.ts'
+import { healOf } from '../history/heal.ts'
+import type { RunHistory } from '../history/history.ts'
+import { moment } from '../wording.ts'
+
 type Reading = RunRecord['history'][number]
 
 export function checkOldBlocks(history: RunHistory): CheckResult {
@@ -29,17 +40,31 @@ function missingBlocks(history: RunHistory, { node, at, blocks, upTo, problem, f
   const top = upTo ?? Math.max(...all.map(reading => reading.blocks.at(-1)?.height ?? 0))
   const starts = pageStarts(top)
   // Pages that touch are one range. Where heights have gaps, only a parent shows that a block is missing.
-  const isRead = (height: number): boolean => starts.some(start => height >= start && height < start + HISTORY_PAGE_BLOCKS)
+  const isRead = (height: number): boolean =>
+    starts.some(start => height >= start && height < start + HISTORY_PAGE_BLOCKS)
   const [hole] = blocks.slice(1).flatMap(({ height, parent }, index) => {
     const below = blocks[index]!
-    const isInRange = height - below.height <= HISTORY_PAGE_BLOCKS * HISTORY_PAGES && starts.every(start => start <= below.height || start > height || isRead(start - 1))
+    const isInRange =
+      height - below.height <= HISTORY_PAGE_BLOCKS * HISTORY_PAGES &&
+      starts.every(start => start <= below.height || start > height || isRead(start - 1))
     return height > below.height + 1 && parent !== below.hash && isInRange ? { from: below.height, to: height } : []
   })
-  if (hole) return [fails('proof', `${node} has lost history: it serves the blocks ${hole.from} and ${hole.to}, but none between them`)]
-  if (problem !== undefined) {
+  if (hole)
+    return [
+      fails(
+        'proof',
+        `${node} has lost history: it serves the blocks ${hole.from} and ${hole.to}, but none between them`,
+      ),
+    ]
+  // A node that prunes may answer a request for its oldest blocks with an error.
+  if (problem !== undefined && !(testnet.prunes && blocks.at(-1)?.height === top)) {
     const text = `${node} did not serve its old blocks ${moment(history, at)}: ${problem}`
     const isLasting = failures >= REPEATS && historyBefore !== undefined && historyBefore.problem === undefined
-    return [isLasting ? missedCount(history, { from: history.faults!.to, node, count: 2, limit: 1 }, text) : doubts('missing-data', text, true)]
+    return [
+      isLasting
+        ? missedCount(history, { from: history.faults!.to, node, count: 2, limit: 1 }, text)
+        : doubts('missing-data', text, true),
+    ]
   }
   const [oldest] = [historyBefore ?? [], all]
     .flat()
@@ -47,8 +72,8 @@ function missingBlocks(history: RunHistory, { node, at, blocks, upTo, problem, f
     .sort((a, b) => a.height - b.height)
   const own = blocks[0]?.height ?? Infinity
   if (testnet.prunes || !oldest || !isRead(oldest.height) || own <= oldest.height) return []
-  const serves = blocks[0] ? `its oldest is ${own}` : 'it serves none'
-  const text = `${node} has lost history: ${oldest.node} served block ${oldest.height}, but ${serves}`
+  const serves = blocks[0] ? `its oldest block is ${own}` : 'it serves no old block'
+  const text = `${node} has lost history: ${serves}, but ${oldest.node === node ? 'before the faults it' : oldest.node} served block ${oldest.height}`
   return [fails('promise', `${text}. A chain that prunes says \`promises.prunes: true\``)]
 }
 
@@ -61,7 +86,7 @@ const lasting = {
 const lastingFields = Object.keys(lasting) as (keyof typeof lasting)[]
 
 /** Returns a function that names the first block of a reading that differs from the record, or from the readings before it. */
-function changeFinder({ finalChain, blocks, events, record }: Observations): (reading: Reading) => string[] {
+function changeFinder({ finalChain, blocks, events, record }: RunHistory): (reading: Reading) => string[] {
   const known = new Map<string, { readonly value: string | number; readonly source: string }>()
   /** Remembers the first value of a fact, and returns that one when this value contradicts it. */
   function contradicted(fact: string, value: string | number | undefined, source: string) {
@@ -104,8 +129,8 @@ function changeFinder({ finalChain, blocks, events, record }: Observations): (re
 }
 
 /** Whether no reorg reached the heights of the reading from just before it until the end. */
-function wasSettled(observations: Observations, { node, at, blocks }: Reading): boolean {
-  const { rounds, finalChain } = observations
+function wasSettled(history: RunHistory, { node, at, blocks }: Reading): boolean {
+  const { rounds, finalChain } = history
   const top = blocks.at(-1)?.height ?? 0
   const before = rounds.findLastIndex(round => round.at <= at && round.digests.has(node))
   const own = rounds.slice(Math.max(0, before)).flatMap(({ views }) => views.filter(({ name }) => name === node))
@@ -115,6 +140,6 @@ function wasSettled(observations: Observations, { node, at, blocks }: Reading): 
     const reached = Math.min(view.height, top)
     if (!isRecorded(reached)) return true
     const [height, hash] = finalChain.entries().find(([height]) => height <= reached)!
-    return chainContains(observations, view, { hash, height }) !== false
+    return chainContains(history, view, { hash, height }) !== false
   })
 }

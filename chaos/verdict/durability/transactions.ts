@@ -1,5 +1,16 @@
 // Finding: the canary transactions that were sent to every side during the faults, and after the heal, are in the chain.
 
+import { shortHash } from '../../../api/hash.ts'
+import { plural, span } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import type { Canary } from '../../record.ts'
+import { type Answer, type CheckResult, doubts, fails, missedLimit, passes } from '../answer.ts'
+import { INCLUDING_BLOCKS, REPEATS, RESPONDS_WITHIN_MS } from '../constants.ts'
+import type { RunHistory } from '../history/history.ts'
+import { heightAt } from '../history/rounds.ts'
+import { wasEndedSince } from '../history/timeline.ts'
+import { moment } from '../wording.ts'
+
 export function checkTransactions(history: RunHistory): CheckResult {
   const { record, faults } = history
   if (!faults) return { answers: [] }
@@ -9,30 +20,53 @@ export function checkTransactions(history: RunHistory): CheckResult {
   const limit = `at most ${lostTransactions ?? 0} lost, ${repeatsTransactions ? '' : 'none twice, '}the others included${within}`
   // A limit of the user must be measured for a pass.
   const unmeasured = (why: string, isOpen = false): CheckResult =>
-    lostTransactions === undefined && !isOpen ? { answers: [], unmeasured: [why] } : { answers: [doubts('missing-data', why, isOpen)], limit }
+    lostTransactions === undefined && !isOpen
+      ? { answers: [], unmeasured: [why] }
+      : { answers: [doubts('missing-data', why, isOpen)], limit }
   const sent = record.canaries.filter(({ fate }) => fate !== 'refused')
   const refusals = refusalsSinceHeal(history, sent)
   const unsendable = record.canaries.find(({ isUnsendable }) => isUnsendable)?.refused
   if (record.canaryAccounts === 0 || (sent.length === 0 && unsendable))
     return unmeasured(`Trellis cannot create transactions for these clients${unsendable ? `: ${unsendable}` : ''}`)
-  if (sent.length === 0) return refusals.length > 0 ? { answers: refusals, limit } : unmeasured('no node took a canary transaction')
-  const found = sent.filter(({ blocks, duringFault, fate }) => blocks.length > 0 || duringFault === 'included' || fate === 'included')
+  if (sent.length === 0)
+    return refusals.length > 0 ? { answers: refusals, limit } : unmeasured('no node took a canary transaction')
+  const found = sent.filter(
+    ({ blocks, duringFault, fate }) => blocks.length > 0 || duringFault === 'included' || fate === 'included',
+  )
   if (guessesTransactions && found.length === 0)
-    return unmeasured('the application may have no use for the canary transactions, so write `exec.submit`', sent.some(canary => !hadTime(history, canary)))
+    return unmeasured(
+      'the application may have no use for the canary transactions, so write `exec.submit`',
+      sent.some(canary => !hadTime(history, canary)),
+    )
   const count = (fate: Canary['fate']): number => sent.filter(canary => canary.fate === fate).length
   const included = count('included') + (repeatsTransactions ? count('doubled') : 0)
   const lost = sent.filter(({ fate }) => fate === 'lost' || fate === 'missing')
   // Nodes keep waiting transactions in memory. Without a limit, those that ended with their node are no fault of the network.
-  const withNode = lost.filter(({ node, submittedAt }) => history.stopped.has(node) || wasEndedSince(history, node, submittedAt))
+  const withNode = lost.filter(
+    ({ node, submittedAt }) => history.stopped.has(node) || wasEndedSince(history, node, submittedAt),
+  )
   const owed = lostTransactions === undefined ? lost.filter(canary => !withNode.includes(canary)) : lost
   const unclear = sent.filter(({ fate }) => fate === 'unknown')
   const mayLose = owed.length + unclear.length <= (lostTransactions ?? 0)
   // Ids in another form than those of `submit` are never found.
-  const hint = found.length === 0 ? '; none was found, so check that `transactions` of a block lists the ids that `exec.submit` gives' : ''
+  const hint =
+    found.length === 0
+      ? '; none was found, so check that `transactions` of a block lists the ids that `exec.submit` gives'
+      : ''
   const answers = [
     ...sent.flatMap(canary => judgeInclusion(history, canary)),
-    ...(owed.length > (lostTransactions ?? 0) ? owed.map(canary => judgeLoss(history, canary, withNode.includes(canary), hint)) : []),
-    ...(mayLose ? [] : unclear.map(canary => doubts('missing-data', `the fate of ${nameOf(history, canary)} is unclear${canary.doubt ? `: ${canary.doubt}` : ''}`, true))),
+    ...(owed.length > (lostTransactions ?? 0)
+      ? owed.map(canary => judgeLoss(history, canary, withNode.includes(canary), hint))
+      : []),
+    ...(mayLose
+      ? []
+      : unclear.map(canary =>
+          doubts(
+            'missing-data',
+            `the fate of ${nameOf(history, canary)} is unclear${canary.doubt ? `: ${canary.doubt}` : ''}`,
+            true,
+          ),
+        )),
     ...refusals,
   ]
   if (answers.length === 0 && included === 0) return unmeasured('no canary transaction outlived its node')
@@ -47,7 +81,15 @@ export function checkTransactions(history: RunHistory): CheckResult {
   return {
     answers: [...answers, passes(summary.filter(Boolean).join(', '))],
     limit,
-    figures: { sent: sent.length, included, inPool: count('pool'), lost: lost.length, doubled: count('doubled'), unclear: unclear.length, refused },
+    figures: {
+      sent: sent.length,
+      included,
+      inPool: count('pool'),
+      lost: lost.length,
+      doubled: count('doubled'),
+      unclear: unclear.length,
+      refused,
+    },
   }
 }
 
@@ -60,20 +102,36 @@ function judgeInclusion(history: RunHistory, canary: Canary): Answer[] {
   const heights = listed(canary.blocks.map(({ height }) => `${height}`))
   if (canary.fate === 'failed') return [fails('proof', `${name} failed in block ${heights}: ${canary.failure}`)]
   if (canary.fate === 'doubled' && !record.testnet.repeatsTransactions)
-    return [fails('proof', `${name} is in the blocks ${heights}; a chain that allows that says \`promises.repeatsTransactions: true\``)]
-  if (canary.fate === 'pool') return [judgeWait(history, canary, `${name} still waits in a pool${returnedText(canary)}`)]
+    return [
+      fails(
+        'proof',
+        `${name} is in the blocks ${heights}; a chain that allows that says \`promises.repeatsTransactions: true\``,
+      ),
+    ]
+  if (canary.fate === 'pool')
+    return [judgeWait(history, canary, `${name} still waits in a pool${returnedText(canary)}`)]
   const from = Math.max(canary.submittedAt, faults!.to)
   const to = blocks.known.get(canary.blocks[0]?.hash ?? '')?.madeAt ?? from
   const missedMs = to - from - (record.experiment.heal.includedWithinMs ?? Infinity)
-  return missedMs > 0 ? [missedLimit(history, { from, to, missedMs }, `${name} waited ${span(to - from)} for block ${heights} (\`heal.includedWithin\`)`)] : []
+  return missedMs > 0
+    ? [
+        missedLimit(
+          history,
+          { from, to, missedMs },
+          `${name} waited ${span(to - from)} for block ${heights} (\`heal.includedWithin\`)`,
+        ),
+      ]
+    : []
 }
 
-const returnedText = ({ duringFault }: Canary): string => (duringFault === 'included' ? ', although it was in a block during the faults' : '')
+const returnedText = ({ duringFault }: Canary): string =>
+  duringFault === 'included' ? ', although it was in a block during the faults' : ''
 
 /** One that is in no block may wait in a pool that cannot be read. One that is in no pool either may still be on its way back. */
 function judgeLoss(history: RunHistory, canary: Canary, isWithNode: boolean, hint: string): Answer {
   const name = nameOf(history, canary)
-  if (canary.fate === 'missing' && !isWithNode) return judgeWait(history, canary, `${name} is in no block${returnedText(canary)}${hint}`)
+  if (canary.fate === 'missing' && !isWithNode)
+    return judgeWait(history, canary, `${name} is in no block${returnedText(canary)}${hint}`)
   const isOpen = history.lastRoundAt < Math.max(history.deadline, canary.submittedAt + RESPONDS_WITHIN_MS)
   return fails('promise', `${name} is lost${returnedText(canary)} (\`heal.lostTransactions\`)${hint}`, isOpen)
 }
@@ -83,9 +141,14 @@ function judgeWait(history: RunHistory, canary: Canary, text: string): Answer {
   if (!hadTime(history, canary)) return doubts('too-short', text)
   const { includedWithinMs } = record.experiment.heal
   // Without a limit it has the longest observation, which counts blocks and not time.
-  if (includedWithinMs === undefined) return fails('promise', `${text}, ${span(to - faults!.to)} after the faults`, true)
+  if (includedWithinMs === undefined)
+    return fails('promise', `${text}, ${span(to - faults!.to)} after the faults`, true)
   const from = Math.max(faults!.to, canary.submittedAt)
-  return missedLimit(history, { from, to, missedMs: to - from - includedWithinMs }, `${text} after ${span(to - from)} (\`heal.includedWithin\`)`)
+  return missedLimit(
+    history,
+    { from, to, missedMs: to - from - includedWithinMs },
+    `${text} after ${span(to - from)} (\`heal.includedWithin\`)`,
+  )
 }
 
 /**
@@ -93,24 +156,30 @@ function judgeWait(history: RunHistory, canary: Canary, text: string): Answer {
  * clients do not offer a transaction twice, so one that a validator holds may wait for that validator's own block.
  */
 function hadTime(history: RunHistory, { node, submittedAt }: Canary): boolean {
-  const { record, faults, lastRoundAt, deadline, rounds, blocks } = history
+  const { record, faults, ended, deadline, rounds, blocks } = history
   const { includedWithinMs } = record.experiment.heal
   const since = Math.max(faults!.to, submittedAt)
-  if (includedWithinMs !== undefined) return lastRoundAt - since >= includedWithinMs
+  if (includedWithinMs !== undefined) return ended - since >= includedWithinMs
   const makers = [...blocks.known.values()].flatMap(({ madeAt, maker }) => (madeAt > since ? (maker ?? []) : []))
   const { blocks: schedule } = record.testnet
   // Where nothing is promised, a validator may leave all blocks to a leader.
   const hasTurns =
-    schedule !== 'leader' && history.nodeOf(node)!.weight > 0 && (schedule !== 'unknown' || blocks.known.values().some(({ maker }) => maker === node))
+    schedule !== 'leader' &&
+    history.nodeOf(node)!.weight > 0 &&
+    (schedule !== 'unknown' || blocks.known.values().some(({ maker }) => maker === node))
   if (hasTurns && makers.length > 0 && makers.filter(maker => maker === node).length < REPEATS) return false
-  return lastRoundAt >= deadline && history.blocksBetween(heightAt(rounds, since), heightAt(rounds, lastRoundAt)) >= INCLUDING_BLOCKS
+  return (
+    ended >= deadline && history.blocksBetween(heightAt(rounds, since), heightAt(rounds, ended)) >= INCLUDING_BLOCKS
+  )
 }
 
 /** A node must take a canary again within `heal.within`. A group of nodes that never took one may not be meant to. */
 function refusalsSinceHeal(history: RunHistory, sent: readonly Canary[]): Answer[] {
   const { record, expected, deadline, nodeOf } = history
   const observedAt = record.phases.find(({ phase }) => phase === 'observe')?.at ?? Infinity
-  const late = record.canaries.filter(({ node, submittedAt, isUnsendable }) => submittedAt >= observedAt && expected.includes(node) && !isUnsendable)
+  const late = record.canaries.filter(
+    ({ node, submittedAt, isUnsendable }) => submittedAt >= observedAt && expected.includes(node) && !isUnsendable,
+  )
   const taking = new Set(sent.map(({ node }) => nodeOf(node)?.group))
   return [...Map.groupBy(late, ({ node }) => node)].flatMap(([node, own]) => {
     if (own.some(({ fate }) => fate !== 'refused')) return []

@@ -1,6 +1,7 @@
 // Says where a power loss kept writes that a kernel might have dropped, because the tracer had not seen them.
+
 import { span } from '../../../foundation/format.ts'
-import type { Observations, Window } from '../observations.ts'
+import type { RunHistory, Window } from '../history/history.ts'
 
 type PowerLossHit = NonNullable<Window['record']['hits']>[number]
 
@@ -11,8 +12,8 @@ export function whyNothingDropped({ node, lost }: PowerLossHit): string | undefi
 }
 
 /** Returns a reason for each power loss of a node that was not watched from the beginning of the faults' schedule on, or keeps its data elsewhere. */
-export function unseenWrites(observations: Observations): string[] {
-  const { record, windows } = observations
+export function unseenWrites(history: RunHistory): string[] {
+  const { record, windows } = history
   const scheduledAt = record.phases.find(({ phase }) => phase === 'inject')?.at ?? 0
   const whyTooFew = ({ node, at, lost }: PowerLossHit): string | undefined => {
     const since = lost?.watchedSince ?? 0
@@ -22,10 +23,10 @@ export function unseenWrites(observations: Observations): string[] {
   return windows
     .filter(({ compiled }) => compiled.traits.dropsUnsyncedWrites)
     .flatMap(({ record }) => record.hits ?? [])
-    .flatMap(hit => whyNothingDropped(hit) ?? whyElsewhere(observations, hit) ?? whyTooFew(hit) ?? [])
+    .flatMap(hit => whyNothingDropped(hit) ?? whyElsewhere(history, hit) ?? whyTooFew(hit) ?? [])
 }
 
-function whyElsewhere({ rounds, full }: Observations, { node, at, lost }: PowerLossHit): string | undefined {
+function whyElsewhere({ rounds, full }: RunHistory, { node, at, lost }: PowerLossHit): string | undefined {
   const fix = 'a power loss acts only on the files in `{home}`'
   if (lost?.syncedOutside) return `${node} synced ${lost.syncedOutside}, but ${fix}`
   if (!lost?.wroteNothing || !full.includes(node)) return undefined

@@ -1,5 +1,13 @@
 // The blocks of a run: by which node and between which times each was made, when each node received it, and its parent.
 
+import { type BlockRef, UNSEEN } from '../../../api/observation.ts'
+import type { TimeSpan } from '../../connectivity.ts'
+import { heightAtDepth, highestHead, type NodeChain } from '../../convergence.ts'
+import type { RunNode } from '../../record.ts'
+import type { RunHistory } from './history.ts'
+import type { EventOf, RunRound } from './rounds.ts'
+import { isWithin, lastIndexUpTo } from './spans.ts'
+
 export interface BlockFacts {
   readonly hash: string
   readonly parent: string
@@ -98,14 +106,15 @@ export function proposedAfter({ blocks, record }: Pick<RunHistory, 'blocks' | 'r
 export const keptBlocks = ({ blocks, finalChain }: Pick<RunHistory, 'blocks' | 'finalChain'>): BlockFacts[] =>
   [...finalChain.values()].flatMap(hash => blocks.known.get(hash) ?? []).reverse()
 
-/** Returns how long the blocks that nodes received in a time had been on their way. Blocks with which a node caught up are left out. */
+/** Returns how long the blocks that were made and received in a time were on their way. Blocks with which a node caught up are left out. */
 export function blockDelays({ events, blocks, newcomers, began, injecting }: RunHistory, time: TimeSpan): number[] {
   return events('block').flatMap(report => {
     const { node, event } = report
     const { madeAt } = blocks.known.get(event.hash)!
     const followsAt = newcomers.has(node) ? (newcomers.get(node)!.followsAt ?? Number.POSITIVE_INFINITY) : began
     const isCatchingUp = madeAt < followsAt || (event.from.startsWith('sync:') && event.at < injecting)
-    const isTimed = event.from !== 'self' && event.from !== UNSEEN && !isCatchingUp && isWithin([time], event.at)
+    const isTimed =
+      event.from !== 'self' && event.from !== UNSEEN && !isCatchingUp && madeAt >= time.from && event.at < time.to
     return isTimed ? Math.max(0, receivedAt(report) - madeAt) : []
   })
 }
@@ -133,8 +142,8 @@ export function ancestry(
 }
 
 /** Returns the ancestor of a block at a height, or in a gap the one below; undefined when the record does not reach back to it. */
-export function ancestorAt(observations: { readonly blocks: BlockHistory }, block: BlockRef, height: number) {
-  const oldest = ancestry(observations, block, height).at(-1)!
+export function ancestorAt(history: { readonly blocks: BlockHistory }, block: BlockRef, height: number) {
+  const oldest = ancestry(history, block, height).at(-1)!
   return oldest.height <= height ? oldest.hash : undefined
 }
 

@@ -1,5 +1,6 @@
 // Chains that reach further back than the 64 blocks of a sample, from all parents that the record contains.
-import type { BlockRef } from '../../api/observation.ts'
+
+import type { BlockRef } from '../../../api/observation.ts'
 import {
   blocksAbove,
   chainOf,
@@ -8,26 +9,21 @@ import {
   headGroups,
   type NodeChain,
   type SampleRound,
-} from '../convergence.ts'
-import type { StatusDigest } from '../record.ts'
-import { ancestorAt, ancestry, headOfChain } from './block-history.ts'
-import type { Observations } from './observations.ts'
+} from '../../convergence.ts'
+import { ancestorAt, ancestry, headOfChain } from './blocks.ts'
+import type { RunHistory } from './history.ts'
 
-type Parents = Pick<Observations, 'blocks'>
+type Parents = Pick<RunHistory, 'blocks'>
 
 /** Returns whether a node's chain contains the block; undefined when the record does not reach back to its height. */
-export function chainContains(
-  observations: Parents,
-  chain: NodeChain,
-  { hash, height }: BlockRef,
-): boolean | undefined {
+export function chainContains(history: Parents, chain: NodeChain, { hash, height }: BlockRef): boolean | undefined {
   if (height > chain.height) return false
-  const own = hashAt(chain, height) ?? ancestorAt(observations, headOfChain(chain), height)
+  const own = hashAt(chain, height) ?? ancestorAt(history, headOfChain(chain), height)
   return own === undefined ? undefined : own === hash
 }
 
 /** Groups nodes by their chain. A node that is far behind on the chain of the others is in their group. */
-export function chainGroups(observations: Parents, { views }: SampleRound): HeadGroup[] {
+export function chainGroups(history: Parents, { views }: SampleRound): HeadGroup[] {
   const lowest = Math.min(...views.map(({ height }) => height)) - 1
   const deepened = new Map<string, NodeChain>()
   // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
@@ -37,7 +33,7 @@ export function chainGroups(observations: Parents, { views }: SampleRound): Head
       .filter(view => !empty.includes(view))
       .map(view => {
         const head = headOfChain(view)
-        const chain = deepened.getOrInsertComputed(head.hash, () => chainOf('', ancestry(observations, head, lowest)))
+        const chain = deepened.getOrInsertComputed(head.hash, () => chainOf('', ancestry(history, head, lowest)))
         return chain.recent.length > view.recent.length ? { ...chain, name: view.name } : view
       }),
   )
@@ -47,12 +43,12 @@ export function chainGroups(observations: Parents, { views }: SampleRound): Head
 }
 
 /** Returns `chainContains` for many chains that grow from each other: it walks back only to a head that it has seen. */
-export function containing(observations: Parents, block: BlockRef): (chain: NodeChain) => boolean | undefined {
+export function containing(history: Parents, block: BlockRef): (chain: NodeChain) => boolean | undefined {
   const known = new Map<string, boolean | undefined>()
   return chain => {
     const above = blocksAbove(chain, block.height)
     const seen = above >= chain.recent.length ? chain.recent.find(hash => known.has(hash)) : undefined
-    const answer = seen === undefined ? chainContains(observations, chain, block) : known.get(seen)
+    const answer = seen === undefined ? chainContains(history, chain, block) : known.get(seen)
     for (const hash of chain.recent.slice(0, Math.max(0, above))) known.set(hash, answer)
     return answer
   }

@@ -1,8 +1,9 @@
 // Finds the runs of the user's steps and checks in a record.
 
-import type { CommandRun } from '../../api/commands.ts'
-import { span } from '../../foundation/format.ts'
-import type { RunRecord } from '../record.ts'
+import type { CommandRun } from '../../../api/commands.ts'
+import { span } from '../../../foundation/format.ts'
+import type { RunRecord } from '../../record.ts'
+
 export const commandRunOf = (
   { commands }: Pick<RunRecord, 'commands'>,
   kind: CommandRun['kind'],
@@ -10,8 +11,11 @@ export const commandRunOf = (
 ): CommandRun | undefined => commands?.find(run => run.kind === kind && run.name === name)
 
 /** Returns the first step that began and did not succeed. */
-export const failedStep = ({ commands }: Pick<RunRecord, 'commands'>): CommandRun | undefined =>
-  commands?.find(({ kind, exitCode }) => kind === 'step' && exitCode !== 0)
+export const failedStep = ({
+  commands,
+}: {
+  readonly commands?: readonly CommandRun[] | undefined
+}): CommandRun | undefined => commands?.find(({ kind, exitCode }) => kind === 'step' && exitCode !== 0)
 
 /** Returns `ended with exit code 1 after 2 s`, or the like. */
 export function commandEndText({ exitCode, problem = 'did not end', startedAt, endedAt }: CommandRun): string {

@@ -1,5 +1,11 @@
 // What the record shows of the effect of each fault. The module of a fault knows its counters.
 
+import type { TimeSpan } from '../../connectivity.ts'
+import type { FaultEffect } from '../../faults/effect.ts'
+import { faultTypeOf } from '../../faults/table.ts'
+import { stopsNodes } from '../../faults/traits.ts'
+import { oncePerHistory, type RunHistory, type Window } from './history.ts'
+
 export type WindowEffect = FaultEffect & { readonly window: Window }
 
 export const effectsOf = oncePerHistory((history): readonly WindowEffect[] =>

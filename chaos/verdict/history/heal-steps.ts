@@ -1,5 +1,10 @@
 // The steps between the end of the faults and one head. They explain a slow heal, and decide nothing.
 
+import { cutUnder } from '../../connectivity.ts'
+import { partitionsOf } from './effects.ts'
+import type { RunHistory } from './history.ts'
+import { heightAt } from './rounds.ts'
+
 export interface HealStep {
   /** The name of its figure. */
   readonly figure: 'noticedMs' | 'reconnectedMs' | 'meshMs' | 'caughtUpMs'
@@ -45,6 +50,8 @@ export function healSteps(history: RunHistory): HealStep[] {
     caughtUpMs: caughtUp && { at: caughtUp.at, what: 'every node had caught up' },
   }
   return Object.entries(steps)
-    .flatMap(([figure, step]) => (step ? { figure: figure as HealStep['figure'], ms: step.at - faults.to, what: step.what } : []))
+    .flatMap(([figure, step]) =>
+      step ? { figure: figure as HealStep['figure'], ms: step.at - faults.to, what: step.what } : [],
+    )
     .sort((a, b) => a.ms - b.ms)
 }

@@ -1,5 +1,17 @@
 // When the nodes were back on one chain after the last fault, and whether they stayed there.
 
+import { milliseconds } from '../../../api/units.ts'
+import { median } from '../../../foundation/statistics.ts'
+import { chainOf, firstStable, highestHead, isOneHead, MAX_LAG_BLOCKS } from '../../convergence.ts'
+import type { TestnetFacts } from '../../record.ts'
+import { DEEP_BLOCKS, RESPONDS_WITHIN_MS, SPELL_MS } from '../constants.ts'
+import { ancestry } from './blocks.ts'
+import { oncePerHistory, type RunHistory } from './history.ts'
+import { lateMs } from './lateness.ts'
+import { heightAt, type RunRound } from './rounds.ts'
+import { isWithin, overruns, type Spell } from './spans.ts'
+import { hasEventGap } from './timeline.ts'
+
 export interface Heal {
   /** The first round from which all nodes had one head while the chain grew. */
   readonly first: RunRound

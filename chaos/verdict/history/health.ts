@@ -1,5 +1,17 @@
 // When each node owes its work. A node is healthy from the steady state on, except while a fault touches it and until it has recovered.
 
+import type { TimeSpan } from '../../connectivity.ts'
+import { blocksAbove, highestHead, MAX_LAG_BLOCKS, type NodeChain, sameChain } from '../../convergence.ts'
+import { drops } from '../../grudge.ts'
+import { isLasting, staggerOf } from '../../link-rules.ts'
+import { votingPower } from '../../quorum.ts'
+import { LEASE_MS } from '../../run-length.ts'
+import { effectsOf, partitionsOf } from './effects.ts'
+import { oncePerHistory, type RunHistory } from './history.ts'
+import { lateMs } from './lateness.ts'
+import { isWithin, lastIndexUpTo, partsOutside, unionOf } from './spans.ts'
+import { type NodeAnswer, type NodeTimeline, timelinesOf } from './timeline.ts'
+
 interface Disturbance extends TimeSpan {
   /** The node missed blocks or lost its connections, so it has recovered only when it gets a new block. */
   readonly wasAway: boolean
@@ -59,7 +71,9 @@ function touches(history: RunHistory): (Disturbance & { readonly node: string })
 function cutOffSpans(history: RunHistory, run: TimeSpan): Map<string, TimeSpan[]> {
   const spans = new Map<string, TimeSpan[]>()
   for (const { from, to, network } of history.connectivity.between(run)) {
-    const cuts = partitionsOf(history).flatMap(window => (isWithin([window], from) ? (window.compiled.grudge ?? []) : []))
+    const cuts = partitionsOf(history).flatMap(window =>
+      isWithin([window], from) ? (window.compiled.grudge ?? []) : [],
+    )
     const sides = network.sides()
     for (const side of sides) {
       const members = new Set(side)

@@ -1,5 +1,21 @@
 // The record, turned once into the form that every check asks. It contains no judgement. timeline.ts adds the life of each node.
 
+import { hashKey } from '../../../api/hash.ts'
+import type { NodeEventKind } from '../../../api/observation.ts'
+import { compile } from '../../compile.ts'
+import { Connectivity, type TimeSpan } from '../../connectivity.ts'
+import { blocksAbove, chainOf, checkpointBlocks, withoutNodes } from '../../convergence.ts'
+import type { FaultAction } from '../../faults/table.ts'
+import { actsOnLinks, type CompiledFault, isLasting, staggerOf } from '../../link-rules.ts'
+import { type Newcomer, Newcomers } from '../../newcomers.ts'
+import type { FaultWindow, PhaseName, RunNode, RunRecord, TestnetChange, TestnetFacts } from '../../record.ts'
+import { LEASE_MS } from '../../run-length.ts'
+import { CLOCK_MS, POLL_MS } from '../constants.ts'
+import { type BlockHistory, blockHistory, lastChain } from './blocks.ts'
+import { type EventOf, type RunRound, roundsOf } from './rounds.ts'
+import { type ProcessStop, stopsOf } from './stops.ts'
+import { type ValidatorEra, validatorEras } from './validator-sets.ts'
+
 export interface Window<Action = FaultAction> {
   readonly compiled: CompiledFault<Action>
   readonly record: FaultWindow
@@ -149,7 +165,9 @@ export function connectivityUnder(
     .flatMap(({ compiled, record, from, to, gone }) => [
       { fault: compiled, from, to },
       // Twins sign and relay before and after their partition too.
-      ...(compiled.twinNodes ? [{ fault: { ...compiled, grudge: new Map() }, from: record.plannedStart, to: gone }] : []),
+      ...(compiled.twinNodes
+        ? [{ fault: { ...compiled, grudge: new Map() }, from: record.plannedStart, to: gone }]
+        : []),
     ])
   const outages = stops
     .map(({ node, how, from, to }) => ({ node, isPause: how === 'pause', from: from + CLOCK_MS, to: to - CLOCK_MS }))
@@ -196,7 +214,7 @@ function withDistinctCanaries(record: RunRecord): RunRecord {
 /** Where only the clients know their rules, the distance of finality before the faults stands for the step. */
 function usualCheckpointBlocks(
   testnet: TestnetFacts,
-  { rounds, injecting, blocksBetween }: Pick<Observations, 'rounds' | 'injecting' | 'blocksBetween'>,
+  { rounds, injecting, blocksBetween }: Pick<RunHistory, 'rounds' | 'injecting' | 'blocksBetween'>,
 ): number {
   if (testnet.finality !== 'reported' || testnet.finalityDistance !== undefined) return checkpointBlocks(testnet)
   const distancesIn = (some: readonly RunRound[]): number[] =>
@@ -228,4 +246,3 @@ function beforeJoining(
     return [{ node: name, from: Number.NEGATIVE_INFINITY, to }]
   })
 }
-

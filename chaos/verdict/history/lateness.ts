@@ -1,5 +1,16 @@
 // The time that the machine took from the nodes, and the time in which nobody was looking. Only that can excuse a missed time limit.
 
+import { lateness } from '../../../api/observation.ts'
+import { span } from '../../../foundation/format.ts'
+import { median } from '../../../foundation/statistics.ts'
+import type { TimeSpan } from '../../connectivity.ts'
+import type { RunRecord } from '../../record.ts'
+import { POLL_MS, RESPONDS_WITHIN_MS, SPELL_MS, USUAL_LATENESS } from '../constants.ts'
+import { oncePerHistory, type RunHistory } from './history.ts'
+import { usualRoundMs } from './rounds.ts'
+import { partsInside, totalMs, unionOf } from './spans.ts'
+import { type NodeTimeline, timelineOf, timelinesOf } from './timeline.ts'
+
 /** Returns how much of a time was lost to one node, or without `node` to the one that lost the most. Milliseconds. */
 export function lateMs(history: RunHistory, time: TimeSpan, node?: string): number {
   const { machine, byNode } = lostTimes(history)
@@ -43,19 +54,25 @@ function lateTimers(history: RunHistory): TimeSpan[] {
     if (to - from > unwatchedMs) return { from, to }
     const isSlowed = (node: string): boolean =>
       timelineOf(history, node).slowed.some(slowed => slowed.from <= to && to <= slowed.to + reportedMs)
-    const lagMs = median([...digests].flatMap(([node, { lagMs }]) => (lagMs === undefined || isSlowed(node) ? [] : lagMs))) ?? 0
+    const lagMs =
+      median([...digests].flatMap(([node, { lagMs }]) => (lagMs === undefined || isSlowed(node) ? [] : lagMs))) ?? 0
     return to > from ? lostPart({ from, to }, ((to - from) * lagMs) / (lagMs + lateness.tickMs)) : []
   })
 }
 
 /** The kernel counts how long the threads of a node waited for a CPU. A time lapse makes no work faster, so there work is lost time too. */
-function cpuWaits({ record }: RunHistory, { slowed, stops, answers }: NodeTimeline, usage: RunRecord['usage']): TimeSpan[] {
+function cpuWaits(
+  { record }: RunHistory,
+  { slowed, stops, answers }: NodeTimeline,
+  usage: RunRecord['usage'],
+): TimeSpan[] {
   const { timeLapse = 1 } = record
   const waits = usage.slice(1).flatMap((now, index) => {
     const before = usage[index]!
     const time = { from: before.at, to: now.at }
     // The counters of a new process begin at zero.
-    const since = now.cpuMs < before.cpuMs || (now.waitMs ?? 0) < (before.waitMs ?? 0) ? { cpuMs: 0, waitMs: 0 } : before
+    const since =
+      now.cpuMs < before.cpuMs || (now.waitMs ?? 0) < (before.waitMs ?? 0) ? { cpuMs: 0, waitMs: 0 } : before
     const waitMs = (now.waitMs ?? 0) - (since.waitMs ?? 0)
     if (partsInside(slowed, time).length > 0) return []
     return lostPart(time, timeLapse * waitMs + (timeLapse - 1) * (now.cpuMs - since.cpuMs))

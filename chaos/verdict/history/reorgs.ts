@@ -1,24 +1,31 @@
 // How many blocks each node reverted.
 
+import type { BlockRef } from '../../../api/observation.ts'
+import type { TimeSpan } from '../../connectivity.ts'
+import type { NodeChain } from '../../convergence.ts'
+import { headOfChain, parentOf } from './blocks.ts'
+import { chainContains } from './chains.ts'
+import type { RunHistory } from './history.ts'
+
 /** Returns by node the most blocks that it reverted at once in the time. Samples count too, because events may be missing. */
-export function deepestReorgs(observations: Observations, span: TimeSpan): Map<string, number> {
-  const deepest = reorgsBetweenSamples(observations, span)
-  for (const { node, event } of observations.events('reorg'))
+export function deepestReorgs(history: RunHistory, span: TimeSpan): Map<string, number> {
+  const deepest = reorgsBetweenSamples(history, span)
+  for (const { node, event } of history.events('reorg'))
     if (event.at >= span.from && event.at < span.to) deepest.set(node, Math.max(deepest.get(node) ?? 0, event.depth))
   return deepest
 }
 
-function reorgsBetweenSamples(observations: Observations, { from, to }: TimeSpan): Map<string, number> {
+function reorgsBetweenSamples(history: RunHistory, { from, to }: TimeSpan): Map<string, number> {
   const deepest = new Map<string, number>()
   const last = new Map<string, NodeChain & { readonly startedAt: number }>()
-  for (const { at, views, digests } of observations.rounds) {
+  for (const { at, views, digests } of history.rounds) {
     for (const view of views) {
       const before = last.get(view.name)
       const startedAt = digests.get(view.name)!.startedAt
       last.set(view.name, { ...view, startedAt })
       // A new process may have lost its data, which reverts nothing. It reports reorganisations as events.
       if (before?.startedAt !== startedAt || at < from || at >= to || before.recent === view.recent) continue
-      const depth = revertedBlocks(observations, before, view)
+      const depth = revertedBlocks(history, before, view)
       if (depth > (deepest.get(view.name) ?? 0)) deepest.set(view.name, depth)
     }
   }
@@ -26,12 +33,12 @@ function reorgsBetweenSamples(observations: Observations, { from, to }: TimeSpan
 }
 
 /** Counts the blocks of a chain that a later one is known not to contain. A client that prunes lists too few to show that by itself. */
-function revertedBlocks(observations: Observations, before: NodeChain, after: NodeChain): number {
+function revertedBlocks(history: RunHistory, before: NodeChain, after: NodeChain): number {
   let depth = 0
   // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
   for (let block: BlockRef | undefined = headOfChain(before); block && block.height > 0; depth++) {
-    if (chainContains(observations, after, block) !== false) break
-    block = parentOf(observations.blocks, block)
+    if (chainContains(history, after, block) !== false) break
+    block = parentOf(history.blocks, block)
   }
   return depth
 }

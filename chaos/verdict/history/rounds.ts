@@ -1,5 +1,11 @@
 // The samples of a record, as rounds.
 
+import type { NodeEvent, NodeEventKind } from '../../../api/observation.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { median } from '../../../foundation/statistics.ts'
+import { highestHead, type NodeChain, type SampleRound } from '../../convergence.ts'
+import type { RunRecord, StatusDigest } from '../../record.ts'
+
 export type EventOf<K extends NodeEventKind> = Extract<NodeEvent, { kind: K }>
 
 export interface RunRound extends SampleRound {

@@ -1,6 +1,14 @@
 // Where a node gave up a block that it had finalized, although no fault deleted or damaged its data. A power loss and a failing disk
 // excuse nothing: a node must have synced a block before it calls it final.
 
+import { shortHash } from '../../../api/hash.ts'
+import type { BlockRef } from '../../../api/observation.ts'
+import type { Violation } from '../answer.ts'
+import { moment } from '../wording.ts'
+import { containing } from './chains.ts'
+import { oncePerHistory, type RunHistory } from './history.ts'
+import { type NodeTimeline, timelinesOf } from './timeline.ts'
+
 export interface Setback extends Violation {
   /** A new process came back with less. Otherwise a running one went back. */
   readonly isRestart: boolean
@@ -13,7 +21,9 @@ export const setbacksOf = oncePerHistory((history): readonly Setback[] =>
   [...timelinesOf(history).values()].flatMap(timeline => {
     const all = [...setbacksIn(history, timeline)]
     const running = all.filter(({ isRestart }) => !isRestart)
-    return [all.find(({ isRestart }) => isRestart), running.find(({ isCertain }) => isCertain) ?? running[0]].flatMap(it => it ?? [])
+    return [all.find(({ isRestart }) => isRestart), running.find(({ isCertain }) => isCertain) ?? running[0]].flatMap(
+      it => it ?? [],
+    )
   }),
 )
 
@@ -24,7 +34,11 @@ function* setbacksIn(history: RunHistory, { name, processes, damagedAt }: NodeTi
     if (mayHaveLostData) best = undefined
     let isRestart = true
     let previous: Setback | undefined
-    for (const { at, chain, status: { finalized, head } } of answers) {
+    for (const {
+      at,
+      chain,
+      status: { finalized, head },
+    } of answers) {
       // A node may notice damage long after its start, and begin again then.
       if (best && at > damagedAt && finalized.height < best.block.height) best = undefined
       const isLower = best !== undefined && finalized.height < best.block.height
@@ -33,7 +47,12 @@ function* setbacksIn(history: RunHistory, { name, processes, damagedAt }: NodeTi
         const what = isLower
           ? `${isRestart ? 'came back from a restart with' : 'went back to'} the final height ${finalized.height}, after ${height}`
           : `reverted its final block ${shortHash(hash)} at height ${height}, for a head at ${head.height}`
-        const setback: Setback = { at, text: `${name} ${what}, ${moment(history, at)}`, isRestart, isCertain: isRestart }
+        const setback: Setback = {
+          at,
+          text: `${name} ${what}, ${moment(history, at)}`,
+          isRestart,
+          isCertain: isRestart,
+        }
         yield previous ? { ...previous, isCertain: true } : setback
         if (previous) return
         if (!isRestart) {

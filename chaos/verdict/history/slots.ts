@@ -1,10 +1,12 @@
 // Chains with slots: which ones stayed empty, and distances that count those too.
-import type { BlockRef } from '../../api/observation.ts'
-import { hasSlots } from '../../api/promises.ts'
-import { plural } from '../../foundation/format.ts'
-import type { TestnetFacts } from '../record.ts'
-import { REPORTED_MS } from './block-history.ts'
-import type { Observations } from './observations.ts'
+
+import type { BlockRef } from '../../../api/observation.ts'
+import { hasSlots } from '../../../api/promises.ts'
+import { plural } from '../../../foundation/format.ts'
+import type { TestnetFacts } from '../../record.ts'
+import { SPELL_MS } from '../constants.ts'
+import { keptBlocks } from './blocks.ts'
+import type { RunHistory } from './history.ts'
 
 export interface EmptySlot {
   /** When it began. */
@@ -14,7 +16,7 @@ export interface EmptySlot {
 }
 
 /** Returns how far a block is below another. Where epochs follow the clock, that is in slots, because heights fall behind. */
-export function distance({ record, blocks, blocksBetween }: Observations, upper: BlockRef, lower: BlockRef): number {
+export function distance({ record, blocks, blocksBetween }: RunHistory, upper: BlockRef, lower: BlockRef): number {
   const heights = blocksBetween(lower.height, upper.height)
   const [newer, older] = [blocks.known.get(upper.hash), blocks.known.get(lower.hash)]
   if (record.testnet.blocks !== 'duties' || !newer || !older) return heights
@@ -26,11 +28,11 @@ export const distanceText = ({ blocks }: Pick<TestnetFacts, 'blocks'>, count: nu
   plural(count, blocks === 'duties' ? 'slot' : 'block')
 
 /** Returns the slots without a block on the final chain, oldest first. The time in a header names its slot. Returns null for a chain without slots, or without recorded blocks. */
-export function emptySlots(observations: Observations): EmptySlot[] | null {
-  const { record, ended, events } = observations
+export function emptySlots(history: RunHistory): EmptySlot[] | null {
+  const { record, ended, events } = history
   if (!hasSlots(record.testnet)) return null
   const { blockIntervalMs } = record.testnet
-  const made = keptBlocks(observations)
+  const made = keptBlocks(history)
   if (made.length === 0) return null
   const names = new Map(record.testnet.nodes.map(({ validator, name }) => [validator, name]))
   const reports = Map.groupBy(
@@ -43,7 +45,7 @@ export function emptySlots(observations: Observations): EmptySlot[] | null {
     // The blocks of the last moments may not have been reported yet.
     const waitedMs = next ? next.stampedAt - stampedAt : ended - SPELL_MS - madeAt
     // A block between the two that no event shows has filled its slot.
-    const empty = Math.round(waitedMs / blockIntervalMs) - (next ? observations.blocksBetween(height, next.height) : 1)
+    const empty = Math.round(waitedMs / blockIntervalMs) - (next ? history.blocksBetween(height, next.height) : 1)
     return Array.from({ length: Math.max(0, empty) }, (_, slot) => {
       const laterMs = (slot + 1) * blockIntervalMs
       const report = missed.find(({ at }) => Math.abs(at - stampedAt - laterMs) < blockIntervalMs / 2)

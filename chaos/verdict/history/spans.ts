@@ -1,5 +1,8 @@
 // Arithmetic on times. A span includes its start and not its end.
 
+import type { TimeSpan } from '../../connectivity.ts'
+import { POLL_MS, SPELL_WINDOWS } from '../constants.ts'
+
 export const isWithin = (spans: readonly TimeSpan[], at: number): boolean =>
   spans.some(({ from, to }) => from <= at && at < to)
 
@@ -25,7 +28,10 @@ export const partsInside = <S extends TimeSpan>(spans: readonly S[], time: TimeS
 /** Returns the parts of a time that none of the spans covers. */
 export function partsOutside(spans: readonly TimeSpan[], time: TimeSpan): TimeSpan[] {
   const covered = unionOf(partsInside(spans, time))
-  const parts = [{ to: time.from }, ...covered].map(({ to }, index) => ({ from: to, to: covered[index]?.from ?? time.to }))
+  const parts = [{ to: time.from }, ...covered].map(({ to }, index) => ({
+    from: to,
+    to: covered[index]?.from ?? time.to,
+  }))
   return parts.filter(({ from, to }) => from < to)
 }
 
@@ -49,7 +55,9 @@ export interface Spell extends TimeSpan {
 /** Returns each group of spells that add up to more than the limit within SPELL_WINDOWS times that limit, in order. */
 export function overruns<S extends Spell>(spells: readonly S[], limitMs: number, part: 'ms' | 'certainMs'): S[][] {
   return spells
-    .map((last, index) => spells.slice(0, index + 1).filter(({ from }) => from === last.from || from > last.to - SPELL_WINDOWS * limitMs))
+    .map((last, index) =>
+      spells.slice(0, index + 1).filter(({ from }) => from === last.from || from > last.to - SPELL_WINDOWS * limitMs),
+    )
     .filter(group => group.reduce((sum, spell) => sum + spell[part], 0) > limitMs)
 }
 

@@ -1,5 +1,10 @@
 // What faults did to the processes of nodes, also where they reached only some of their targets.
 
+import type { TimeSpan } from '../../connectivity.ts'
+import { actsOnProcesses, keepsNodesDead, losesData } from '../../faults/traits.ts'
+import { type CompiledFault, isLasting } from '../../link-rules.ts'
+import type { FaultWindow, RunRecord } from '../../record.ts'
+
 /** From the end or the pause of a process until the node may run again. */
 export interface ProcessStop extends TimeSpan {
   readonly node: string
@@ -22,7 +27,8 @@ export function stopsOf(record: RunRecord, compiled: ReadonlyMap<string, Compile
       const stop = { node, fault: window.fault, pid, data, from: at } as const
       const to = until ?? (isLasting(of) ? Number.POSITIVE_INFINITY : ended)
       if (traits.freezesProcess) return [{ ...stop, how: 'pause', to }]
-      if (keepsNodesDead(traits)) return [{ ...stop, how: 'kill', to: Math.min(to, startedAgain(record, node, at) ?? to) }]
+      if (keepsNodesDead(traits))
+        return [{ ...stop, how: 'kill', to: Math.min(to, startedAgain(record, node, at) ?? to) }]
       // At the end of the fault, the node's own build starts again.
       const back = traits.changesBuild && until !== null ? [{ ...stop, pid: null, from: until }] : []
       return [stop, ...back].map(each => ({ ...each, how: 'restart', to: each.from }))

@@ -1,6 +1,19 @@
 // The life of each node: its processes, what faults did to them, what it reported, and when it was silent. This is the only place
 // that decides whether a node was down, and whether that was allowed.
 
+import { crashesOf, isCrash } from '../../../api/node-exit.ts'
+import { span } from '../../../foundation/format.ts'
+import type { TimeSpan } from '../../connectivity.ts'
+import { chainOf, type NodeChain } from '../../convergence.ts'
+import type { FaultTraits } from '../../faults/traits.ts'
+import type { FaultWindow, NodeExit, StatusDigest } from '../../record.ts'
+import { CLOCK_MS, ENDING_MS, POLL_MS, SPELL_MS } from '../constants.ts'
+import { clockText, moment } from '../wording.ts'
+import { oncePerHistory, type RunHistory } from './history.ts'
+import { isWithin, partsOutside } from './spans.ts'
+import type { ProcessStop } from './stops.ts'
+import { type Halt, haltsOf } from './upgrade-halts.ts'
+
 /** One answer of a node, with its chain. */
 export interface NodeAnswer {
   readonly at: number

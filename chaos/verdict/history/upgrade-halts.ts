@@ -1,5 +1,13 @@
 // Releases that end by themselves at the height of an upgrade, which is planned and no crash.
 
+import { crashesOf } from '../../../api/node-exit.ts'
+import { MAX_LAG_BLOCKS } from '../../convergence.ts'
+import type { CompiledFault } from '../../link-rules.ts'
+import type { NodeExit, RunNode, TestnetFacts } from '../../record.ts'
+import { ENDING_MS, POLL_MS, SPELL_MS } from '../constants.ts'
+import type { RunHistory, Window } from './history.ts'
+import { highestSoFar } from './rounds.ts'
+
 type HaltPromise = Pick<TestnetFacts, 'haltMessage'>
 
 /** Returns how many blocks a node may add between its last sample and its end, also when they come fast by chance. */
@@ -28,7 +36,7 @@ export const hitsAllValidators = ({ targets }: CompiledFault, nodes: readonly Ru
   nodes.every(({ name, weight }) => weight === 0 || targets.includes(name))
 
 /** Returns the targets of a `replace` that ended by themselves, as planned, at the height for which the fault waited. */
-export function haltsOf({ rounds, nodes, record: run }: Observations, { compiled, record, from }: Window): Halt[] {
+export function haltsOf({ rounds, nodes, record: run }: RunHistory, { compiled, record, from }: Window): Halt[] {
   const height = compiled.fault.when?.height
   if (!compiled.traits.changesBuild || height === undefined || !run.exits) return []
   const { blockIntervalMs } = run.testnet
@@ -57,4 +65,3 @@ export function haltsOf({ rounds, nodes, record: run }: Observations, { compiled
     return reached >= height || endedUnseen || hadBlock ? [{ node, from: exit.at, to: swappedAt }] : []
   })
 }
-

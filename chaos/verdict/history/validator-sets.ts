@@ -1,5 +1,6 @@
 // The validators of a chain over the run, as its nodes reported them.
-import type { RunRecord } from '../record.ts'
+
+import type { RunRecord } from '../../record.ts'
 
 /** Weights by the name of the node; a validator that is no node of the testnet has its key as its name. */
 export type Weights = ReadonlyMap<string, number>

@@ -1,5 +1,17 @@
 // Compares a measured figure with the bounds of a limit.
 
+import { listed } from '../../../foundation/listed.ts'
+import { type Figure, figures, type Limit } from '../../experiment/limits.ts'
+import { matchingNodes } from '../../select.ts'
+import { type Answer, doubts, fails, missedLimit, passes } from '../answer.ts'
+import { FAILS_BELOW } from '../constants.ts'
+import { didHarm } from '../history/effects.ts'
+import type { RunHistory } from '../history/history.ts'
+import { wasDown } from '../history/timeline.ts'
+import { poissonAtLeast, poissonAtMost } from '../statistics.ts'
+import { type JudgedPhase, type Measure, measures } from './measures.ts'
+import { phaseOf } from './phases.ts'
+
 type Bounds = Pick<Limit, 'atLeast' | 'atMost'>
 
 /** The figures that grow when work is late: in milliseconds, in blocks, or as a rate that falls. */
@@ -21,9 +33,12 @@ export function judgeBounds(limit: Limit, judged: JudgedPhase): Answer[] {
   const producers = isOfProducers && phase.producers?.length ? phase.producers.map(({ node }) => node) : undefined
   const selected = limit.select ? matchingNodes(history.nodes, limit.select).map(({ name }) => name) : producers
   if (!selected) return [compare(limit, judged).answer]
-  if (selected.length === 0) return [doubts('missing-data', `${figures[limit.figure].title}: the limit selects no node that is judged`)]
+  if (selected.length === 0)
+    return [doubts('missing-data', `${figures[limit.figure].title}: the limit selects no node that is judged`)]
   // A selection cannot leave out the nodes that the seed chose for a kill. A share of the blocks is owed by all.
-  const running = selected.filter(node => (limit.figure === 'blockShare' && !limit.select) || !wasDown(history, node, spans))
+  const running = selected.filter(
+    node => (limit.figure === 'blockShare' && !limit.select) || !wasDown(history, node, spans),
+  )
   const nodes = running.length > 0 ? running : selected
   const all = nodes.map(node => compare(limit, judged, node))
   const others = all.map(({ answer }) => answer).filter(({ holds }) => !holds)
@@ -40,7 +55,10 @@ function compare(limit: Limit, judged: JudgedPhase, selected?: string) {
   const subject = `${title}${node ? ` of ${node}` : ''}`
   const { bounds, expected } = boundsOf(limit, judged.history, selected, format)
   const of = (answer: Answer) => ({ answer, value, format, expected })
-  if (value === null || !bounds) return of(doubts('missing-data', `${subject}: not measured${value === null ? '' : ' before the faults'}`, value === null))
+  if (value === null || !bounds)
+    return of(
+      doubts('missing-data', `${subject}: not measured${value === null ? '' : ' before the faults'}`, value === null),
+    )
   const text = `${subject}: ${format(value)}, expected ${expected}${detail ? ` (${detail})` : ''}`
   return of(judgeValue({ ...measure, value }, bounds, limit, judged, selected, text))
 }
@@ -49,12 +67,20 @@ function compare(limit: Limit, judged: JudgedPhase, selected?: string) {
 function boundsOf(limit: Limit, history: RunHistory, node: string | undefined, format: (value: number) => string) {
   const { atLeastTimes, atMostTimes } = limit
   const spans = [{ from: history.began, to: history.injecting }]
-  const before = (atLeastTimes ?? atMostTimes) === undefined ? undefined : measures[limit.figure]({ history, spans, phase: phaseOf(history, 'before', spans) }, node)
-  const bound = (fixed: number | undefined, times: number | undefined) => (times === undefined ? fixed : times * (before!.value ?? 0))
+  const before =
+    (atLeastTimes ?? atMostTimes) === undefined
+      ? undefined
+      : measures[limit.figure]({ history, spans, phase: phaseOf(history, 'before', spans) }, node)
+  const bound = (fixed: number | undefined, times: number | undefined) =>
+    times === undefined ? fixed : times * (before!.value ?? 0)
   const bounds: Bounds = { atLeast: bound(limit.atLeast, atLeastTimes), atMost: bound(limit.atMost, atMostTimes) }
   const words = (what: string, value: number | undefined, times: number | undefined) =>
-    value === undefined ? [] : `${what} ${format(value)}${times === undefined ? '' : `, which is ${times} times as much as before the faults`}`
-  const expected = [words('at least', bounds.atLeast, atLeastTimes), words('at most', bounds.atMost, atMostTimes)].flat().join(' and ')
+    value === undefined
+      ? []
+      : `${what} ${format(value)}${times === undefined ? '' : `, which is ${times} times as much as before the faults`}`
+  const expected = [words('at least', bounds.atLeast, atLeastTimes), words('at most', bounds.atMost, atMostTimes)]
+    .flat()
+    .join(' and ')
   return { bounds: before?.value === null ? undefined : bounds, expected }
 }
 
@@ -67,19 +93,26 @@ function judgeValue(
   text: string,
 ): Answer {
   const [isLow, isHigh] = [value < atLeast, value > atMost]
-  const unseen = (isLow || (!isHigh && atMost < Infinity) ? mayBeHigher : undefined) ?? (isHigh || (!isLow && atLeast > 0) ? mayBeLower : undefined)
+  const unseen =
+    (isLow || (!isHigh && atMost < Infinity) ? mayBeHigher : undefined) ??
+    (isHigh || (!isLow && atLeast > 0) ? mayBeLower : undefined)
   if (unseen) return doubts('missing-data', `${text}, but ${unseen}`)
   if (!isLow && !isHigh) return passes(text)
   const count = Math.round(value * (total ?? 0))
-  const p = total === undefined ? 0 : isLow ? poissonAtMost(count, atLeast * total) : poissonAtLeast(count, atMost * total)
-  if (p >= FAILS_BELOW || (isLow && value + hidden >= atLeast)) return doubts('too-short', `${text}; in so short a time that may be chance`)
+  const p =
+    total === undefined ? 0 : isLow ? poissonAtMost(count, atLeast * total) : poissonAtLeast(count, atMost * total)
+  if (p >= FAILS_BELOW || (isLow && value + hidden >= atLeast))
+    return doubts('too-short', `${text}; in so short a time that may be chance`)
   const kind = timeFigures[figure]
   const isHarmDemanded = kind ? isLow !== (kind === 'rate') : isLow && figure === 'reorgDepth'
-  if (isHarmDemanded && !didHarm(history, spans)) return doubts('no-effect', `${text}, but a fault may have had no effect`)
+  if (isHarmDemanded && !didHarm(history, spans))
+    return doubts('no-effect', `${text}, but a fault may have had no effect`)
   // A lower bound may still be reached while the phase goes on.
   const isOpen = isLow && history.lastRoundAt < history.deadline
   if (!kind || isHarmDemanded) return fails('promise', text, isOpen)
   const missedMs =
-    kind === 'rate' ? phase.ms * (1 - value / atLeast) : (value - atMost) * (kind === 'blocks' ? history.record.testnet.blockIntervalMs : 1)
+    kind === 'rate'
+      ? phase.ms * (1 - value / atLeast)
+      : (value - atMost) * (kind === 'blocks' ? history.record.testnet.blockIntervalMs : 1)
   return missedLimit(history, { from: spans[0]!.from, to: spans.at(-1)!.to, node, missedMs, isOpen }, text)
 }

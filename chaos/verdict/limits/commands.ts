@@ -1,22 +1,54 @@
 // Findings: one for each step and each check of the user. Only the exit code of a check can fail a run.
 
+import { CANNOT_TELL, type CommandRun } from '../../../api/commands.ts'
+import { writtenName } from '../../experiment/values.ts'
+import type { RunRecord } from '../../record.ts'
+import { type Answer, doubts, fails, passes } from '../answer.ts'
+import { commandEndText, commandRunOf, failedStep } from '../history/command-runs.ts'
+import { historyOf, type RunHistory } from '../history/history.ts'
+import type { NamedResult } from '../judge.ts'
+import { checkHealed } from '../liveness/healed.ts'
+
 export function checkCommands(history: RunHistory): NamedResult[] {
   const { record, compiled } = history
   const { faults, heal } = record.experiment
-  const steps = Map.groupBy(faults.filter(({ name }) => compiled.get(name)!.traits.step), writtenName)
+  const steps = Map.groupBy(
+    faults.filter(({ name }) => compiled.get(name)!.traits.step),
+    writtenName,
+  )
   const limit = 'exit code 0'
-  const evidenceOf = (runs: readonly CommandRun[]): string[] => runs.map(run => `${run.name}, with the URLs of ${run.node}, ${commandEndText(run)}`)
+  const evidenceOf = (runs: readonly CommandRun[]): string[] =>
+    runs.map(run => `${run.name}, with the URLs of ${run.node}, ${commandEndText(run)}`)
   return [
     ...[...steps].map(([name, repetitions]): NamedResult => {
       const runs = repetitions.flatMap(each => commandRunOf(record, 'step', each.name) ?? [])
       const shown = failedStep({ commands: runs }) ?? runs.at(-1)
       const answers = [judgeStep(history, name, runs, repetitions.length)]
-      return { id: `step-${name}`, group: 'validity', title: `Step ${name}`, answers, limit, evidence: evidenceOf(runs), output: shown?.output }
+      return {
+        id: `step-${name}`,
+        group: 'validity',
+        title: `Step ${name}`,
+        answers,
+        limit,
+        evidence: evidenceOf(runs),
+        output: shown?.output,
+      }
     }),
     ...(heal.checks ?? []).map(({ name }): NamedResult => {
       const run = commandRunOf(record, 'check', name)
-      const fields = run && { evidence: evidenceOf([run]), output: run.output, figures: run.exitCode === undefined ? {} : { exitCode: run.exitCode } }
-      return { id: `check-${name}`, group: 'limits', title: `Check ${name}`, answers: [judgeCheck(record, name, run)], limit, ...fields }
+      const fields = run && {
+        evidence: evidenceOf([run]),
+        output: run.output,
+        ...(run.exitCode !== undefined && { figures: { exitCode: run.exitCode } }),
+      }
+      return {
+        id: `check-${name}`,
+        group: 'limits',
+        title: `Check ${name}`,
+        answers: [judgeCheck(record, name, run)],
+        limit,
+        ...fields,
+      }
     }),
   ]
 }
@@ -24,9 +56,16 @@ export function checkCommands(history: RunHistory): NamedResult[] {
 function judgeStep(history: RunHistory, name: string, runs: readonly CommandRun[], planned: number): Answer {
   const failed = failedStep({ commands: runs })
   if (failed) return doubts('failed-command', `the step ${failed.name} ${commandEndText(failed)}`)
-  if (runs.length < planned) return doubts('no-effect', `the step ${name} ${runs.length > 0 ? `ran ${runs.length} of ${planned} times` : 'did not run'}`)
+  if (runs.length < planned)
+    return doubts(
+      'no-effect',
+      `the step ${name} ${runs.length > 0 ? `ran ${runs.length} of ${planned} times` : 'did not run'}`,
+    )
   if (hidesSlowHeal(history, name))
-    return doubts('missing-data', `the step ${name} outlasted the faults, and the nodes had no common head within \`heal.within\` of their end`)
+    return doubts(
+      'missing-data',
+      `the step ${name} outlasted the faults, and the nodes had no common head within \`heal.within\` of their end`,
+    )
   return passes(runs.length > 1 ? `it ended with exit code 0, ${runs.length} times` : `it ${commandEndText(runs[0]!)}`)
 }
 
@@ -40,7 +79,11 @@ function hidesSlowHeal({ record, windows, faults }: RunHistory, name: string): b
 }
 
 function judgeCheck(record: RunRecord, name: string, run: CommandRun | undefined): Answer {
-  if (!run) return doubts('failed-command', `the check ${name} did not run${failedStep(record) ? ', because a step failed' : ''}`)
+  if (!run)
+    return doubts(
+      'failed-command',
+      `the check ${name} did not run${failedStep(record) ? ', because a step failed' : ''}`,
+    )
   const { exitCode = CANNOT_TELL } = run
   const text = `the check ${name} ${commandEndText(run)}`
   if (exitCode >= CANNOT_TELL) return doubts('failed-command', text)

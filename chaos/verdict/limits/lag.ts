@@ -1,29 +1,32 @@
 // How far nodes were behind the highest head. The answers of one round differ in age, because a sidecar asks some clients only
 // every second, and the chain grows between them.
-import type { TimeSpan } from '../connectivity.ts'
-import { highestHead } from '../convergence.ts'
-import type { Observations, RunRound } from './observations.ts'
-import { GONE_MS, type Silence } from './silences.ts'
 
-const roundsIn = ({ rounds }: Observations, spans: readonly TimeSpan[]): [number, RunRound][] =>
+import type { TimeSpan } from '../../connectivity.ts'
+import { highestHead } from '../../convergence.ts'
+import { MOMENT_MS } from '../constants.ts'
+import type { RunHistory } from '../history/history.ts'
+import type { RunRound } from '../history/rounds.ts'
+import { isWithin } from '../history/spans.ts'
+
+const roundsIn = ({ rounds }: RunHistory, spans: readonly TimeSpan[]): [number, RunRound][] =>
   [...rounds.entries()].filter(([, { at, views }]) => views.length > 0 && isWithin(spans, at))
 
 /** Returns the largest distance from the highest head that one of the nodes certainly had; null when none of them answered. */
-export function lagIn(observations: Observations, spans: readonly TimeSpan[], nodes: readonly string[]): number | null {
+export function lagIn(history: RunHistory, spans: readonly TimeSpan[], nodes: readonly string[]): number | null {
   let lag: number | null = null
-  for (const [index, round] of roundsIn(observations, spans)) {
+  for (const [index, round] of roundsIn(history, spans)) {
     const highest = highestHead(round)
     for (const { name, height, seenAt } of round.views)
       if (highest - height > (lag ?? -1) && nodes.includes(name))
-        lag = Math.max(lag ?? 0, observations.blocksBetween(height, highestUntil(observations.rounds, index, seenAt)))
+        lag = Math.max(lag ?? 0, history.blocksBetween(height, highestUntil(history.rounds, index, seenAt)))
   }
   return lag
 }
 
 /** Returns by how many blocks a lag may have been larger than `lagIn` says: the most that the chain grew between answers of a round. */
-export function hiddenLagIn(observations: Observations, spans: readonly TimeSpan[]): number {
-  const { rounds, blocksBetween } = observations
-  return roundsIn(observations, spans).reduce((most, [index, round]) => {
+export function hiddenLagIn(history: RunHistory, spans: readonly TimeSpan[]): number {
+  const { rounds, blocksBetween } = history
+  return roundsIn(history, spans).reduce((most, [index, round]) => {
     const [oldest, newest] = [Math.min(...round.answeredAt.values()), Math.max(...round.answeredAt.values())]
     if (newest - oldest <= MOMENT_MS) return most
     const isFresh = ({ views }: RunRound) => views.length > 0 && views.every(({ seenAt }) => seenAt >= newest)

@@ -1,23 +1,26 @@
 // Finding: the limits that the experiment sets for figures during and after its faults.
 
-import { isFinalByVotes } from '../../api/promises.ts'
-import type { Finding } from '../../api/verdict.ts'
-import { listed } from '../../foundation/listed.ts'
-import type { Reachability, TimeSpan } from '../connectivity.ts'
-import { blocksToFinalize, highestHead } from '../convergence.ts'
-import type { Limit } from '../experiment/limits.ts'
-import { type Experiment, writtenName } from '../experiment/values.ts'
-import type { CompiledFault } from '../link-rules.ts'
-import { votingPower } from '../quorum.ts'
-import { finalityReports } from './finality.ts'
-import { healedRounds } from './healing.ts'
-import { holdsThroughout, type JudgedPhase, judgeLimit, type LimitAnswer, wasDown } from './limits.ts'
-import type { Observations } from './observations.ts'
+import { isFinalByVotes } from '../../../api/promises.ts'
+import { plural } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import type { Reachability, TimeSpan } from '../../connectivity.ts'
+import { blocksToFinalize, highestHead } from '../../convergence.ts'
+import type { Limit } from '../../experiment/limits.ts'
+import { writtenName } from '../../experiment/values.ts'
+import { aimedAt } from '../../link-rules.ts'
+import { votingPower } from '../../quorum.ts'
+import { type Answer, type CheckResult, doubts, fails, missedLimit, passes } from '../answer.ts'
+import { CLOCK_MS, STALLED_CHECKPOINTS } from '../constants.ts'
+import { didHarm } from '../history/effects.ts'
+import { healOf } from '../history/heal.ts'
+import type { RunHistory } from '../history/history.ts'
+import { wasDown } from '../history/timeline.ts'
+import { finalityReports } from '../safety/fork.ts'
+import { judgeBounds } from './bounds.ts'
+import { type JudgedPhase, measures } from './measures.ts'
 import { heldByAll, inFlightMs, inForce, isOneEarlierCheckpoint, phaseOf } from './phases.ts'
-import { reorgLimit } from './reorg-depth.ts'
-import { finding } from './wording.ts'
 
-export function checkLimits(history: RunHistory): CheckResult {
+export function checkOwnLimits(history: RunHistory): CheckResult {
   const { limits = [] } = history.record.experiment
   if (!history.faults) return { answers: [] }
   const answers = limits.flatMap((limit): Answer[] => {
@@ -36,16 +39,16 @@ export function checkLimits(history: RunHistory): CheckResult {
 }
 
 /** Returns the phases in each of which the limit must hold; none if it names a fault that was not injected. */
-function phasesFor(limit: Limit, observations: Observations): JudgedPhase[] {
+function phasesFor(limit: Limit, history: RunHistory): JudgedPhase[] {
   const { figure, during, select, is } = limit
-  const { windows, ended } = observations
+  const { windows, ended } = history
   const measure = (name: string, spans: readonly TimeSpan[], nodes?: readonly string[]): JudgedPhase => ({
-    phase: phaseOf(observations, name, spans, nodes),
-    observations,
+    phase: phaseOf(history, name, spans, nodes),
+    history,
     spans,
   })
-  if (during === 'recovery') return [measure('after', [{ from: recoveryStart(limit, observations), to: ended }])]
-  if (observations.compiled.size === 0) return [measure('after', [{ from: observations.faults!.to, to: ended }])]
+  if (during === 'recovery') return [measure('after', [{ from: recoveryStart(limit, history), to: ended }])]
+  if (history.compiled.size === 0) return [measure('after', [{ from: history.faults!.to, to: ended }])]
   const own = windows.filter(({ compiled }) => writtenName(compiled.fault) === during)
   if (during !== 'faults' && own.length === 0) return []
   const [name, spans] = during === 'faults' ? ['during', inForce(windows)] : [during, own.map(heldByAll)]
@@ -56,14 +59,14 @@ function phasesFor(limit: Limit, observations: Observations): JudgedPhase[] {
     return own.map(window => {
       const time = [heldByAll(window)]
       // A last answer at the moment a node was stopped says nothing about its lag.
-      const running = aimedAt(window.compiled).filter(node => !wasDown(observations, node, time))
+      const running = aimedAt(window.compiled).filter(node => !wasDown(history, node, time))
       return measure(own.length > 1 ? window.record.fault : name, time, running)
     })
   const whole = measure(name, spans)
   if (is !== 'advances' || whole.phase.finalized === 0) return [whole]
   // A short stretch may finalize nothing by chance, but one in which finality stood still is not made up for by the others.
   const rests = restsOf(spans, windows.map(heldByAll))
-    .filter(span => isLong(observations, span) || lacksQuorum(observations, span))
+    .filter(span => isLong(history, span) || lacksQuorum(history, span))
     .map(span => {
       const inside = windows.filter(window => heldByAll(window).from < span.to && heldByAll(window).to > span.from)
       return measure(`during ${listed(inside.map(({ record }) => record.fault))}`, [span])
@@ -75,9 +78,9 @@ function phasesFor(limit: Limit, observations: Observations): JudgedPhase[] {
  * Returns the time from which a limit on the recovery counts. The lag counts from the first stable head, because nodes catch up until
  * then. Reorgs count from the first fault, because the first of them come while the last fault is being lifted.
  */
-function recoveryStart({ figure }: Limit, observations: Observations): number {
-  const { from, to } = observations.faults!
-  if (figure === 'lag') return healOf(observations)?.first.at ?? to
+function recoveryStart({ figure }: Limit, history: RunHistory): number {
+  const { from, to } = history.faults!
+  if (figure === 'lag') return healOf(history)?.first.at ?? to
   return figure === 'reorgDepth' ? from : to
 }
 
@@ -91,7 +94,10 @@ function judgeFinality({ is }: Limit, judged: JudgedPhase): Answer {
   const text = `${value ? `${plural(value, 'height')} finalized` : 'nothing finalized'}, expected "${is}"`
   if (!value && mayBeHigher) return doubts('missing-data', `${text}, but ${mayBeHigher}`)
   if (Boolean(value) === (is === 'advances')) return passes(text)
-  if (is === 'stalls') return didHarm(history, spans) ? fails('promise', text) : doubts('no-effect', `${text}, but a fault may have had no effect`)
+  if (is === 'stalls')
+    return didHarm(history, spans)
+      ? fails('promise', text)
+      : doubts('no-effect', `${text}, but a fault may have had no effect`)
   const time = { from: spans[0]!.from, to: spans.at(-1)!.to, isOpen: history.lastRoundAt < history.deadline }
   // No machine is fast enough for votes that are missing.
   const missedMs = spans.every(span => lacksQuorum(history, span)) ? Infinity : phase.ms - usualFinalityMs(history)
@@ -105,17 +111,16 @@ const EARLIER_VOTES = 'votes from before this phase may explain all that was fin
 
 /** Why `heights` finalized in the time decide nothing about the limit; undefined when they do. */
 function whyFinalityUnclear(
-  observations: Observations,
+  history: RunHistory,
   spans: readonly TimeSpan[],
   heights: number | null,
   limit: Limit['is'],
 ): string | undefined {
-  if (limit === 'stalls')
-    return heights && isOneEarlierCheckpoint(observations, spans, heights) ? EARLIER_VOTES : undefined
+  if (limit === 'stalls') return heights && isOneEarlierCheckpoint(history, spans, heights) ? EARLIER_VOTES : undefined
   if (limit !== 'advances' || heights !== 0) return undefined
-  if (isFinalizedOnlyEarly(observations, spans)) return EARLIER_VOTES
-  const usualMs = usualFinalityMs(observations)
-  const isChance = spans.every(span => span.to - span.from < usualMs && !lacksQuorum(observations, span))
+  if (isFinalizedOnlyEarly(history, spans)) return EARLIER_VOTES
+  const usualMs = usualFinalityMs(history)
+  const isChance = spans.every(span => span.to - span.from < usualMs && !lacksQuorum(history, span))
   return isChance ? 'nothing finalized, which may be chance in so short a time' : undefined
 }
 
@@ -123,9 +128,9 @@ function whyFinalityUnclear(
  * Whether the quorum was missing, and nothing was finalized in the second half of the time. The votes of validators that are gone
  * count when those of the others arrive, which may be some blocks later.
  */
-function comesToAStand(observations: Observations, { from, to }: TimeSpan): boolean {
-  const rest = phaseOf(observations, 'during', [{ from: (from + to) / 2, to }])
-  return lacksQuorum(observations, { from, to }) && rest.finalized === 0
+function comesToAStand(history: RunHistory, { from, to }: TimeSpan): boolean {
+  const rest = phaseOf(history, 'during', [{ from: (from + to) / 2, to }])
+  return lacksQuorum(history, { from, to }) && rest.finalized === 0
 }
 
 /** The rest of each time, from every moment in it at which a fault begins or ends. Finality may pause in a time, but not stop. */
@@ -138,18 +143,16 @@ function restsOf(spans: readonly TimeSpan[], faults: readonly TimeSpan[]): TimeS
  * Blocks finalized at the very start may be due to earlier votes: finality is then neither advancing nor stalled, unless many
  * blocks followed and none of them became final.
  */
-function isFinalizedOnlyEarly(observations: Observations, spans: readonly TimeSpan[]): boolean {
+function isFinalizedOnlyEarly(history: RunHistory, spans: readonly TimeSpan[]): boolean {
   const firstReports = new Map<string, number>()
-  for (const { hash, at } of finalityReports(observations))
+  for (const { hash, at } of finalityReports(history))
     firstReports.set(hash, Math.min(at, firstReports.get(hash) ?? Number.POSITIVE_INFINITY))
-  return spans.some(
-    span => !isLong(observations, span) && firstReports.values().some(at => at >= span.from && at < span.to),
-  )
+  return spans.some(span => !isLong(history, span) && firstReports.values().some(at => at >= span.from && at < span.to))
 }
 
 /** Whether the chain grew by so many blocks in the time that some of them should be final. */
 function isLong(
-  { rounds, checkpointBlocks, blocksBetween, record: { testnet } }: Observations,
+  { rounds, checkpointBlocks, blocksBetween, record: { testnet } }: RunHistory,
   { from, to }: TimeSpan,
 ): boolean {
   const later = rounds.filter(

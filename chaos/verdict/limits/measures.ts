@@ -1,5 +1,22 @@
 // Measures a figure in a phase, with what the record leaves open about it. A figure without an entry in `measures` does not compile.
 
+import { hasRotation } from '../../../api/promises.ts'
+import type { PhaseFigures } from '../../../api/verdict.ts'
+import { plural } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import type { TimeSpan } from '../../connectivity.ts'
+import type { Figure } from '../../experiment/limits.ts'
+import { sumOfWeights } from '../../quorum.ts'
+import { FAILS_BELOW, POLL_MS, REPEATS, SPELL_MS } from '../constants.ts'
+import { lostStretches } from '../durability/lost-blocks.ts'
+import type { RunHistory } from '../history/history.ts'
+import { deepestReorgs } from '../history/reorgs.ts'
+import { whoMissed } from '../history/slots.ts'
+import { partsInside } from '../history/spans.ts'
+import { hasEventGap, type Silence, timelineOf, wasDown } from '../history/timeline.ts'
+import { hiddenLagIn, lagIn } from './lag.ts'
+import { emptySlotsIn, finalityLagIn, type UsageFigure, usersOf } from './phase-figures.ts'
+
 export interface JudgedPhase {
   readonly phase: PhaseFigures
   readonly history: RunHistory
@@ -33,7 +50,11 @@ export const measures: Readonly<Record<Figure, (judged: JudgedPhase, node?: stri
   finalityLag: (judged, node) => {
     const { phase, history, spans } = judged
     const value = node && phase.finalityLag !== null ? finalityLagIn(history, spans, node) : phase.finalityLag
-    return { value, format: lag => plural(lag, phase.finalityLagUnit ?? 'block'), mayBeHigher: unanswered(judged, node) }
+    return {
+      value,
+      format: lag => plural(lag, phase.finalityLagUnit ?? 'block'),
+      mayBeHigher: unanswered(judged, node),
+    }
   },
   reorgDepth: (judged, node) => {
     const { history, spans } = judged
@@ -42,7 +63,9 @@ export const measures: Readonly<Record<Figure, (judged: JudgedPhase, node?: stri
     // Blocks that all nodes lost in a crash were reverted too, although no node reports that.
     const isWhole = !node && spans.some(({ to }) => to >= history.ended)
     const lost = Math.max(0, ...(isWhole ? lostStretches(history) : []).map(({ heights }) => heights.length))
-    const unseen = history.names.filter(name => name === (node ?? name) && spans.some(span => hasEventGap(history, name, span)))
+    const unseen = history.names.filter(
+      name => name === (node ?? name) && spans.some(span => hasEventGap(history, name, span)),
+    )
     const mayBeHigher = unseen.map(name => unanswered(judged, name)).find(Boolean)
     return { value: Math.max(depth, lost), ...(!node && depth > lost && { detail: `on ${deepest}` }), mayBeHigher }
   },
@@ -55,18 +78,27 @@ export const measures: Readonly<Record<Figure, (judged: JudgedPhase, node?: stri
     const isUnseen = history.expected.every(node => spans.some(span => hasEventGap(history, node, span)))
     return { value: phase.longestPauseMs, mayBeLower: isUnseen ? 'events are missing' : undefined }
   },
-  missedSlots: ({ phase, history, spans }) => ({ value: phase.missedSlots, detail: whoMissed(emptySlotsIn(history, spans) ?? []) }),
+  missedSlots: ({ phase, history, spans }) => ({
+    value: phase.missedSlots,
+    detail: whoMissed(emptySlotsIn(history, spans) ?? []),
+  }),
   producers: judged => {
     const unlucky = unluckyProducers(judged)
     const value = judged.phase.producers?.filter(({ blocks }) => blocks > 0).length ?? null
-    return { value, hidden: unlucky.length, detail: unlucky.length > 0 ? `${listed(unlucky)} may have had none by chance` : '' }
+    return {
+      value,
+      hidden: unlucky.length,
+      detail: unlucky.length > 0 ? `${listed(unlucky)} may have had none by chance` : '',
+    }
   },
   blockShare: (judged, node) => {
     const total = blocksIn(judged.phase)
     const blocks = judged.phase.producers?.find(producer => producer.node === node)?.blocks ?? 0
     return { value: total > 0 ? blocks / total : null, total, hidden: unluckyProducers(judged).includes(node!) ? 1 : 0 }
   },
-  transactionsPerBlock: ({ phase }, node) => ({ value: phase.producers?.find(producer => producer.node === node)?.transactions ?? null }),
+  transactionsPerBlock: ({ phase }, node) => ({
+    value: phase.producers?.find(producer => producer.node === node)?.transactions ?? null,
+  }),
   transactionRate: ({ phase }) => ({ value: phase.transactionsPerSecond }),
   medianInclusion: ({ phase }) => ({ value: phase.inclusion?.medianMs ?? null }),
   p99Inclusion: ({ phase }) => ({ value: phase.inclusion?.p99Ms ?? null }),
@@ -78,8 +110,12 @@ export const measures: Readonly<Record<Figure, (judged: JudgedPhase, node?: stri
 /** Names the running nodes that gave no samples. Heights only grow, so for them only a silence at the end of the phase counts. */
 function unanswered({ history, spans }: JudgedPhase, node?: string, when?: 'at the end'): string | undefined {
   const isLong = (silences: readonly Silence[], time: TimeSpan): boolean =>
-    partsInside(silences, time).some(({ from, to }) => to - from > SPELL_MS + POLL_MS && (!when || to >= time.to - POLL_MS))
-  const silent = (node ? [node] : history.names).filter(name => spans.some(time => isLong(timelineOf(history, name).silences, time)))
+    partsInside(silences, time).some(
+      ({ from, to }) => to - from > SPELL_MS + POLL_MS && (!when || to >= time.to - POLL_MS),
+    )
+  const silent = (node ? [node] : history.names).filter(name =>
+    spans.some(time => isLong(timelineOf(history, name).silences, time)),
+  )
   return silent.length > 0 ? `${listed(silent)} did not answer` : undefined
 }
 
@@ -93,9 +129,15 @@ const blocksIn = ({ producers }: PhaseFigures): number => (producers ?? []).redu
 
 /** Returns the running validators that have no block in the phase, where chance or a short time explains that. */
 function unluckyProducers({ phase, history, spans }: JudgedPhase): string[] {
-  const all = (phase.producers ?? []).map(producer => ({ ...producer, weight: history.nodeOf(producer.node)?.weight ?? 0 }))
-  const mayHaveNone = (turns: number): boolean => (hasRotation(history.record.testnet) ? turns < REPEATS : Math.exp(-turns) > FAILS_BELOW)
+  const all = (phase.producers ?? []).map(producer => ({
+    ...producer,
+    weight: history.nodeOf(producer.node)?.weight ?? 0,
+  }))
+  const mayHaveNone = (turns: number): boolean =>
+    hasRotation(history.record.testnet) ? turns < REPEATS : Math.exp(-turns) > FAILS_BELOW
   return all.flatMap(({ node, blocks, weight }) =>
-    blocks === 0 && mayHaveNone((blocksIn(phase) * weight) / sumOfWeights(all)) && !wasDown(history, node, spans) ? node : [],
+    blocks === 0 && mayHaveNone((blocksIn(phase) * weight) / sumOfWeights(all)) && !wasDown(history, node, spans)
+      ? node
+      : [],
   )
 }

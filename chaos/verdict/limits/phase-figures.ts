@@ -1,15 +1,18 @@
 // Further figures of a phase: pauses, the distance of finality, transactions, and what the nodes use of their machines.
-import type { NodeUsageFigures, PhaseFigures } from '../../api/verdict.ts'
-import { nearestRank } from '../../foundation/statistics.ts'
-import type { TimeSpan } from '../connectivity.ts'
-import type { Observations } from './observations.ts'
-import { distance, type EmptySlot, emptySlots } from './slots.ts'
+
+import type { NodeUsageFigures, PhaseFigures } from '../../../api/verdict.ts'
+import { nearestRank } from '../../../foundation/statistics.ts'
+import type { TimeSpan } from '../../connectivity.ts'
+import { keptBlocks } from '../history/blocks.ts'
+import type { RunHistory } from '../history/history.ts'
+import { distance, type EmptySlot, emptySlots } from '../history/slots.ts'
+import { isWithin, totalMs } from '../history/spans.ts'
 
 const largest = (values: readonly number[]): number | null =>
   values.length > 0 ? values.reduce((a, b) => Math.max(a, b)) : null
 
 /** Returns the longest time inside one of the spans in which no node produced a block. */
-export function longestPauseIn({ blocks }: Observations, spans: readonly TimeSpan[]): number | null {
+export function longestPauseIn({ blocks }: RunHistory, spans: readonly TimeSpan[]): number | null {
   if (blocks.known.size === 0) return null
   const made = [...blocks.known.values()].map(({ madeAt }) => madeAt).sort((a, b) => a - b)
   const pauses = spans.flatMap(span => {
@@ -23,34 +26,34 @@ export function longestPauseIn({ blocks }: Observations, spans: readonly TimeSpa
  * Returns the largest distance between the head of `node`, or of any node, and its newest final block. A node that syncs has old ones,
  * and is left out.
  */
-export function finalityLagIn(observations: Observations, spans: readonly TimeSpan[], node?: string): number | null {
-  const lags = observations.rounds
+export function finalityLagIn(history: RunHistory, spans: readonly TimeSpan[], node?: string): number | null {
+  const lags = history.rounds
     .filter(({ at, digests }) => isWithin(spans, at) && digests.size > 0)
     .flatMap(({ digests }) => {
       const highestFinal = Math.max(...digests.values().map(({ finalized }) => finalized.height))
       return [...digests]
         .filter(([name, { head }]) => name === (node ?? name) && head.height >= highestFinal)
-        .map(([, { head, finalized }]) => Math.max(0, distance(observations, head, finalized)))
+        .map(([, { head, finalized }]) => Math.max(0, distance(history, head, finalized)))
     })
   return largest(lags)
 }
 
 /** Returns the slots that have no block on the final chain; null for a chain without slots. */
-export const emptySlotsIn = (observations: Observations, spans: readonly TimeSpan[]): EmptySlot[] | null =>
-  emptySlots(observations)?.filter(({ at }) => isWithin(spans, at)) ?? null
+export const emptySlotsIn = (history: RunHistory, spans: readonly TimeSpan[]): EmptySlot[] | null =>
+  emptySlots(history)?.filter(({ at }) => isWithin(spans, at)) ?? null
 
 /** Returns the rate of transactions in blocks of the final chain; null when no block of the run had any. */
-export function transactionRateIn(observations: Observations, spans: readonly TimeSpan[]): number | null {
-  const { blocks } = observations
+export function transactionRateIn(history: RunHistory, spans: readonly TimeSpan[]): number | null {
+  const { blocks } = history
   const ms = totalMs(spans)
   if (ms <= 0 || blocks.known.values().every(({ transactions }) => transactions === 0)) return null
-  const kept = keptBlocks(observations)
+  const kept = keptBlocks(history)
   return (1_000 * kept.reduce((sum, block) => sum + (isWithin(spans, block.madeAt) ? block.transactions : 0), 0)) / ms
 }
 
 /** Returns the times until inclusion of the canaries that were sent in the spans. One that still waits counts until the end. */
 export function inclusionIn(
-  { record, blocks, ended }: Observations,
+  { record, blocks, ended }: RunHistory,
   spans: readonly TimeSpan[],
 ): PhaseFigures['inclusion'] {
   const times = record.canaries
@@ -63,7 +66,7 @@ export function inclusionIn(
 }
 
 /** Returns the most memory and disk space, and the mean CPU time, of each node that reported them in the spans. */
-export function usageIn({ record }: Observations, spans: readonly TimeSpan[]): NodeUsageFigures[] {
+export function usageIn({ record }: RunHistory, spans: readonly TimeSpan[]): NodeUsageFigures[] {
   return [...Map.groupBy(record.usage, ({ node }) => node)].flatMap(([node, all]) => {
     const inside = all.filter(({ at }) => isWithin(spans, at))
     if (inside.length === 0) return []

@@ -1,12 +1,16 @@
 // The figures of a phase: finalized heights, lag of the nodes, block rate and producers.
-import { isFinalByVotes } from '../../api/promises.ts'
-import type { PhaseFigures } from '../../api/verdict.ts'
-import type { TimeSpan } from '../connectivity.ts'
-import { highestHead } from '../convergence.ts'
-import { lastChain, madeAfter } from './block-history.ts'
-import { heightAt } from './healing.ts'
+
+import { isFinalByVotes } from '../../../api/promises.ts'
+import type { PhaseFigures } from '../../../api/verdict.ts'
+import type { TimeSpan } from '../../connectivity.ts'
+import { highestHead, MAX_LAG_BLOCKS } from '../../convergence.ts'
+import { CLOCK_MS, SPELL_MS } from '../constants.ts'
+import { type BlockFacts, lastChain } from '../history/blocks.ts'
+import type { RunHistory, Window } from '../history/history.ts'
+import { heightAt, highestFinalized } from '../history/rounds.ts'
+import { isWithin, totalMs, unionOf } from '../history/spans.ts'
+import { meanOf } from '../statistics.ts'
 import { lagIn } from './lag.ts'
-import type { Observations, RunRound, Window } from './observations.ts'
 import {
   emptySlotsIn,
   finalityLagIn,
@@ -20,15 +24,15 @@ import {
 export const inFlightMs = (blockIntervalMs: number): number => Math.max(SPELL_MS, MAX_LAG_BLOCKS * blockIntervalMs)
 
 /** The steady state, the time in which any fault was in force, and the time after the last one. */
-export function phasesOf(observations: Observations): PhaseFigures[] {
-  const { began, injecting, faults, ended, windows } = observations
+export function phasesOf(history: RunHistory): PhaseFigures[] {
+  const { began, injecting, faults, ended, windows } = history
   const of = (name: string, spans: readonly TimeSpan[], nodes?: readonly string[]): PhaseFigures =>
-    phaseOf(observations, name, spans, nodes)
+    phaseOf(history, name, spans, nodes)
   if (!faults) return [of('before', [{ from: began, to: Math.min(injecting, ended) }])]
   const steady = [{ from: began, to: injecting }]
   // A slot whose block a fault took later was not missed before the faults.
-  const finalChain = lastChain(observations.blocks, observations.before)
-  const missedSlots = emptySlotsIn({ ...observations, finalChain, ended: injecting }, steady)?.length ?? null
+  const finalChain = lastChain(history.blocks, history.before)
+  const missedSlots = emptySlotsIn({ ...history, finalChain, ended: injecting }, steady)?.length ?? null
   return [
     { ...of('before', steady), missedSlots },
     ...(windows.length > 0 ? [of('during', inForce(windows))] : []),
@@ -58,30 +62,30 @@ export function inForce(windows: readonly Window[]): TimeSpan[] {
 
 /** `nodes`: those whose lag is measured; all running ones by default. */
 export function phaseOf(
-  observations: Observations,
+  history: RunHistory,
   name: string,
   spans: readonly TimeSpan[],
-  nodes: readonly string[] = observations.names,
+  nodes: readonly string[] = history.names,
 ): PhaseFigures {
   return {
     name,
     ms: Math.round(totalMs(spans)),
-    finalized: hasFinality(observations) ? finalizedIn(observations, spans) : null,
-    lag: lagIn(observations, spans, nodes),
-    blockRate: blockRateIn(observations, spans),
-    producers: producersIn(observations, spans),
-    longestPauseMs: longestPauseIn(observations, spans),
-    finalityLag: hasFinality(observations) ? finalityLagIn(observations, spans) : null,
-    ...(observations.record.testnet.blocks === 'duties' && { finalityLagUnit: 'slot' }),
-    missedSlots: emptySlotsIn(observations, spans)?.length ?? null,
-    transactionsPerSecond: transactionRateIn(observations, spans),
-    inclusion: inclusionIn(observations, spans),
-    usage: usageIn(observations, spans),
+    finalized: hasFinality(history) ? finalizedIn(history, spans) : null,
+    lag: lagIn(history, spans, nodes),
+    blockRate: blockRateIn(history, spans),
+    producers: producersIn(history, spans),
+    longestPauseMs: longestPauseIn(history, spans),
+    finalityLag: hasFinality(history) ? finalityLagIn(history, spans) : null,
+    ...(history.record.testnet.blocks === 'duties' && { finalityLagUnit: 'slot' }),
+    missedSlots: emptySlotsIn(history, spans)?.length ?? null,
+    transactionsPerSecond: transactionRateIn(history, spans),
+    inclusion: inclusionIn(history, spans),
+    usage: usageIn(history, spans),
   }
 }
 
 /** Returns the growth of the highest chain over all rounds in the spans. In a round without any answer it has its last known height. */
-function blockRateIn({ rounds, record, blocksBetween }: Observations, spans: readonly TimeSpan[]): number | null {
+function blockRateIn({ rounds, record, blocksBetween }: RunHistory, spans: readonly TimeSpan[]): number | null {
   const firstAnswerAt = rounds.find(({ views }) => views.length > 0)?.at ?? Number.POSITIVE_INFINITY
   let [blocks, ms] = [0, 0]
   for (const { from, to } of spans) {
@@ -100,7 +104,7 @@ function blockRateIn({ rounds, record, blocksBetween }: Observations, spans: rea
 }
 
 /** Clients that report no final block may have none. */
-const hasFinality = ({ record, rounds }: Observations): boolean =>
+const hasFinality = ({ record, rounds }: RunHistory): boolean =>
   isFinalByVotes(record.testnet.finality) || (record.testnet.finality === 'reported' && highestFinalized(rounds) > 0)
 
 /**
@@ -108,21 +112,21 @@ const hasFinality = ({ record, rounds }: Observations): boolean =>
  * finalize blocks at the start, and returning nodes report old ones late: only a block made in the time was certainly finalized
  * in it.
  */
-function finalizedIn(observations: Observations, spans: readonly TimeSpan[]): number | null {
-  const { rounds, record } = observations
+function finalizedIn(history: RunHistory, spans: readonly TimeSpan[]): number | null {
+  const { rounds, record } = history
   const { blocks, blockIntervalMs, checkpointInterval } = record.testnet
   // Votes count at the end of their epoch, or of the next one.
   const countedMs = blocks === 'duties' ? 2 * checkpointInterval * blockIntervalMs : 0
   const grown = spans.flatMap(({ from, to }) => {
     const inside = rounds.filter(({ at, digests }) => at >= from && at < to && digests.size > 0)
-    const isFromInside = blocksFinalizedIn(observations, { from, to }).some(made => made === true)
-    const start = from === observations.began || isFromInside ? from : from + countedMs + inFlightMs(blockIntervalMs)
+    const isFromInside = blocksFinalizedIn(history, { from, to }).some(made => made === true)
+    const start = from === history.began || isFromInside ? from : from + countedMs + inFlightMs(blockIntervalMs)
     const counted = inside.filter(({ at }) => at >= start)
     if (counted.length < 2) return []
     const earlier = rounds.filter(({ at, digests }) => at < from && digests.size > 0)
     const already = isFromInside && earlier.length > 0 ? earlier : rounds.filter(({ at }) => at <= counted[0]!.at)
     // Nodes that were wiped report less than before.
-    return [Math.max(0, observations.blocksBetween(highestFinalized(already), highestFinalized(counted)))]
+    return [Math.max(0, history.blocksBetween(highestFinalized(already), highestFinalized(counted)))]
   })
   return grown.length > 0 ? grown.reduce((a, b) => a + b, 0) : null
 }
@@ -131,28 +135,23 @@ function finalizedIn(observations: Observations, spans: readonly TimeSpan[]): nu
  * True when at most one checkpoint was finalized in the time, and it was made before. Votes for it may come from a validator that
  * returned, or finality may go on, slowly.
  */
-export function isOneEarlierCheckpoint(
-  observations: Observations,
-  spans: readonly TimeSpan[],
-  heights: number,
-): boolean {
-  const { rounds, blocks, checkpointBlocks: checkpointInterval } = observations
+export function isOneEarlierCheckpoint(history: RunHistory, spans: readonly TimeSpan[], heights: number): boolean {
+  const { rounds, blocks, checkpointBlocks: checkpointInterval } = history
   // The votes that finalize a checkpoint are for the next one: when that was made in the time, so were they.
   const isVotedBefore = ({ from, to }: TimeSpan): boolean => {
     const final = highestFinalized(rounds.filter(({ at }) => at >= from && at < to))
     return [...blocks.known.values()].some(
-      block =>
-        observations.blocksBetween(final, block.height) === checkpointInterval && wasMadeAfter(block, from) !== true,
+      block => history.blocksBetween(final, block.height) === checkpointInterval && wasMadeAfter(block, from) !== true,
     )
   }
   return (
     heights <= checkpointInterval &&
-    spans.every(span => isVotedBefore(span) && blocksFinalizedIn(observations, span).every(made => made === false))
+    spans.every(span => isVotedBefore(span) && blocksFinalizedIn(history, span).every(made => made === false))
   )
 }
 
 /** Returns for each newest finalized block in the samples of a time whether it was made in that time; null when that is not known. */
-function blocksFinalizedIn({ rounds, blocks }: Observations, { from, to }: TimeSpan): (boolean | null)[] {
+function blocksFinalizedIn({ rounds, blocks }: RunHistory, { from, to }: TimeSpan): (boolean | null)[] {
   return rounds
     .filter(({ at }) => at >= from && at < to)
     .flatMap(({ digests }) =>
@@ -172,14 +171,19 @@ function producersIn(history: RunHistory, spans: readonly TimeSpan[]): PhaseFigu
   const { blocks, nodes, newcomers, finalChain } = history
   const all = [...blocks.known.values()]
   if (all.every(({ maker }) => maker === undefined)) return null
-  const made = Map.groupBy(all.filter(({ madeAt }) => isWithin(spans, madeAt)), ({ maker }) => maker)
+  const made = Map.groupBy(
+    all.filter(({ madeAt }) => isWithin(spans, madeAt)),
+    ({ maker }) => maker,
+  )
   const hasTransactions = all.some(({ transactions }) => transactions > 0)
   const ran = (node: string): boolean => !newcomers.has(node) || newcomers.get(node)?.answeredAt !== undefined
   return nodes
     .filter(({ name, weight }) => made.has(name) || (weight > 0 && ran(name)))
     .map(({ name: node }) => {
       const own = made.get(node) ?? []
-      const kept = own.flatMap(({ height, hash, transactions }) => (finalChain.get(height) === hash ? transactions : []))
+      const kept = own.flatMap(({ height, hash, transactions }) =>
+        finalChain.get(height) === hash ? transactions : [],
+      )
       return { node, blocks: own.length, transactions: hasTransactions && kept.length > 0 ? meanOf(kept) : null }
     })
 }

@@ -1,5 +1,18 @@
 // Experiments with `expect: apart`: the sides finalize different blocks and keep them. Each side must then be live by itself.
 
+import type { BlockRef } from '../../../api/observation.ts'
+import { span } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { headGroups } from '../../convergence.ts'
+import { type Answer, type CheckResult, doubts, fails, passes } from '../answer.ts'
+import { areOnOneChain } from '../history/chains.ts'
+import { didHarm, partitionsOf } from '../history/effects.ts'
+import { historyOf, oncePerHistory, type RunHistory } from '../history/history.ts'
+import { isWithin } from '../history/spans.ts'
+import { timelineOf } from '../history/timeline.ts'
+import { moment } from '../wording.ts'
+import { checkHealed } from './healed.ts'
+
 type Check = (history: RunHistory) => CheckResult
 type Side = BlockRef & { readonly members: string[] }
 
@@ -79,7 +92,10 @@ function brokenSides(history: RunHistory, settled: readonly Side[]): Answer[] {
         .sort((a, b) => b.height - a.height)
       const chains = settled.filter(({ members }) => members.some(name => side.includes(name)))
       if (!own || chains.every(chain => areOnOneChain(history, chain, own) !== false)) return []
-      return fails('proof', `${listed(side, 3)} were one side that finalized block ${own.height}, and some ended without it`)
+      return fails(
+        'proof',
+        `${listed(side, 3)} were one side that finalized block ${own.height}, and some ended without it`,
+      )
     }),
   )
 }

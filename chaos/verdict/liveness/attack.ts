@@ -1,5 +1,17 @@
 // Finding: the honest nodes kept the limits that the fault `attack` sets. A run has at most one attack.
 
+import type { AttackTally } from '../../../api/attack.ts'
+import { byteText, plural, span } from '../../../foundation/format.ts'
+import { MAX_LAG_BLOCKS } from '../../convergence.ts'
+import { type AttackAction, tallied, talliesOf } from '../../faults/attack.ts'
+import { type Answer, type CheckResult, doubts, fails, missedLimit, orPasses, passes } from '../answer.ts'
+import { POLL_MS } from '../constants.ts'
+import type { RunHistory, Window } from '../history/history.ts'
+import type { RunRound } from '../history/rounds.ts'
+import { partsInside } from '../history/spans.ts'
+import { hasEventGap, timelineOf } from '../history/timeline.ts'
+import { honestDelivery } from './honest-delivery.ts'
+
 export interface AttackWindow extends Window {
   readonly action: AttackAction
   readonly tallies: readonly AttackTally[]
@@ -9,7 +21,9 @@ export function checkAttack(history: RunHistory): CheckResult {
   const window = history.windows.find(({ compiled }) => compiled.traits.attack)
   if (!window) return { answers: [] }
   const attack = { ...window, action: window.compiled.traits.attack!, tallies: talliesOf(window) }
-  const parts = [victimsView, honestDelivery, droppedAttackers, joiningNodes, doubleSigningProofs, attackCost].map(part => part(history, attack))
+  const parts = [victimsView, honestDelivery, droppedAttackers, joiningNodes, doubleSigningProofs, attackCost].map(
+    part => part(history, attack),
+  )
   return {
     answers: parts.flatMap(({ answers }) => answers),
     limit: parts.flatMap(({ limit }) => limit ?? []).join('; '),
@@ -31,11 +45,14 @@ function victimsView(history: RunHistory, { from, to, compiled, action }: Attack
   const witnesses = new Set(bystanders.length > 0 ? bystanders : full)
   const victims = compiled.targets.map(node => ({ node, ...timeOffChain(during, node, witnesses) }))
   const worst = victims.reduce((a, b) => (b.longestMs > a.longestMs ? b : a))
-  const describe = ({ node, longestMs }: typeof worst): string => `${node} was off the honest chain for ${span(longestMs)}`
+  const describe = ({ node, longestMs }: typeof worst): string =>
+    `${node} was off the honest chain for ${span(longestMs)}`
   const answers = victims.flatMap((victim): Answer[] => {
     const { node, longestMs, seenMs, atMostMs, lastMs } = victim
-    if (longestMs > limitMs) return [missedLimit(history, { from, to, node, missedMs: longestMs - limitMs }, describe(victim))]
-    if (seenMs < (to - from) / 2) return [doubts('missing-data', `samples of ${node} cover less than half of the attack`)]
+    if (longestMs > limitMs)
+      return [missedLimit(history, { from, to, node, missedMs: longestMs - limitMs }, describe(victim))]
+    if (seenMs < (to - from) / 2)
+      return [doubts('missing-data', `samples of ${node} cover less than half of the attack`)]
     if (atMostMs > limitMs) return [doubts('missing-data', `no sample shows that ${node} recovered in time`)]
     // Blocks arrive in bursts, so a node that is off the chain for a moment may only be late.
     return lastMs > POLL_MS ? [tooShort(`${node} had not recovered`)] : []
@@ -104,22 +121,32 @@ function droppedAttackers(history: RunHistory, attack: AttackWindow): CheckResul
     return [missedLimit(history, { from: metAt, to: metAt + afterMs, node, missedMs: afterMs - dropWithinMs }, kept)]
   })
   const limit = `attackers dropped within ${span(dropWithinMs)}`
-  return { answers: pairs.length > 0 ? orPasses(answers, text) : [doubts('no-effect', 'no attacker acted')], limit, figures, evidence }
+  return {
+    answers: pairs.length > 0 ? orPasses(answers, text) : [doubts('no-effect', 'no attacker acted')],
+    limit,
+    figures,
+    evidence,
+  }
 }
 
 /** An attack on others can keep a node from joining. */
 function joiningNodes(history: RunHistory, { from, to, action }: AttackWindow): CheckResult {
   const joining = [...history.newcomers].flatMap(([node, { answeredAt = Infinity, followsAt = Infinity }]) => {
     const { stops, slowed } = timelineOf(history, node)
-    const [wait] = stops.length + slowed.length > 0 ? [] : partsInside([{ from: answeredAt, to: followsAt }], { from, to })
+    const [wait] =
+      stops.length + slowed.length > 0 ? [] : partsInside([{ from: answeredAt, to: followsAt }], { from, to })
     return wait ? { ...wait, node, waitedMs: wait.to - wait.from, follows: followsAt <= to } : []
   })
   const answers = joining.map(({ waitedMs, follows, ...wait }) => {
     const text = `${wait.node} ${follows ? 'caught up' : 'had not caught up'} after ${span(waitedMs)}`
-    if (waitedMs > action.recoverWithinMs) return missedLimit(history, { ...wait, missedMs: waitedMs - action.recoverWithinMs }, text)
+    if (waitedMs > action.recoverWithinMs)
+      return missedLimit(history, { ...wait, missedMs: waitedMs - action.recoverWithinMs }, text)
     return follows ? passes(text) : tooShort(text)
   })
-  return { answers, ...(joining.length > 0 && { figures: { waitedMs: Math.max(...joining.map(({ waitedMs }) => waitedMs)) } }) }
+  return {
+    answers,
+    ...(joining.length > 0 && { figures: { waitedMs: Math.max(...joining.map(({ waitedMs }) => waitedMs)) } }),
+  }
 }
 
 function doubleSigningProofs(history: RunHistory, attack: AttackWindow): CheckResult {

@@ -1,5 +1,13 @@
 // Finding: no process crashed. A shutdown that ends with an error or has to be killed is a crash too.
 
+import type { NodeExit } from '../../record.ts'
+import { type Answer, type CheckResult, fails, missedLimit, orPasses, proofsOf, type Violation } from '../answer.ts'
+import type { RunHistory } from '../history/history.ts'
+import { isWithin } from '../history/spans.ts'
+import { crashesIn, crashText, type NodeTimeline, timelinesOf } from '../history/timeline.ts'
+import { isHaltMessage } from '../history/upgrade-halts.ts'
+import { moment } from '../wording.ts'
+
 export function checkCrash(history: RunHistory): CheckResult {
   const timelines = [...timelinesOf(history).values()]
   const first = [...Map.groupBy(crashesIn(history), ({ node }) => node).values()]
@@ -16,12 +24,16 @@ export function checkCrash(history: RunHistory): CheckResult {
 
 /** `crashes`: those of one node. The first names the cause. */
 function crashAnswer(history: RunHistory, crashes: readonly NodeExit[]): Answer {
-  const wasKilled = ({ askedBy, sent }: NodeExit): boolean => askedBy !== undefined && sent?.includes('SIGKILL') === true
+  const wasKilled = ({ askedBy, sent }: NodeExit): boolean =>
+    askedBy !== undefined && sent?.includes('SIGKILL') === true
   const exit = crashes.find(other => !wasKilled(other)) ?? crashes[0]!
   const text = `${crashText(history, exit)}${crashes.length > 1 ? ` (${crashes.length} times in all)` : ''}`
   if (!exit.askedBy) return fails('proof', text)
   if (!wasKilled(exit))
-    return fails('proof', `${text}; if that is by design, set \`client.exec.stopSignal\` or \`client.exec.cleanExitCodes\``)
+    return fails(
+      'proof',
+      `${text}; if that is by design, set \`client.exec.stopSignal\` or \`client.exec.cleanExitCodes\``,
+    )
   // Nobody knows how much longer it needed. A process that lost most of its time had no fair chance.
   const tookMs = (exit.tookMs ?? 0) * (history.record.timeLapse ?? 1)
   return missedLimit(history, { from: exit.at - tookMs, to: exit.at, node: exit.node, missedMs: tookMs / 2 }, text)
@@ -32,12 +44,16 @@ function unexplainedRestarts(history: RunHistory, { name, processes, crashes }: 
   const index = crashes.length > 0 ? -1 : processes.findIndex(({ cause }) => cause === 'none')
   if (index < 0) return []
   const [{ pid }, { pid: next, startedAt: at }] = [processes[index - 1]!, processes[index]!]
-  return [{ at, text: `${name} crashed: process ${pid} was replaced by ${next} ${moment(history, at)}, without a fault` }]
+  return [
+    { at, text: `${name} crashed: process ${pid} was replaced by ${next} ${moment(history, at)}, without a fault` },
+  ]
 }
 
 /** A client may survive the crash of its consensus. It may do so when it may end, and an old release may halt before its upgrade. */
 function stoppedConsensus(history: RunHistory, { name, processes, mayEnd }: NodeTimeline): Violation[] {
-  const upgrades = [...history.compiled.values()].filter(({ traits, targets }) => traits.changesBuild && targets.includes(name))
+  const upgrades = [...history.compiled.values()].filter(
+    ({ traits, targets }) => traits.changesBuild && targets.includes(name),
+  )
   const swaps = upgrades.map(({ fault }) => {
     const hits = history.record.windows.find(window => window.fault === fault.name)?.hits
     return hits?.find(({ node }) => node === name)?.at ?? Infinity

@@ -1,6 +1,15 @@
 // With `blocks: duties`: whether each validator fills its slots and votes again. Proposers are drawn by chance, so only the clients
 // know whose slot it was.
 
+import type { Participation } from '../../../api/observation.ts'
+import { percentText, plural } from '../../../foundation/format.ts'
+import { type Answer, type CheckResult, doubts, missedCount, orPasses } from '../answer.ts'
+import { MISSED_TURNS, REPEATS } from '../constants.ts'
+import type { RunHistory } from '../history/history.ts'
+import { type EmptySlot, emptySlots, whoMissed } from '../history/slots.ts'
+import { moment } from '../wording.ts'
+import type { Work } from './validators.ts'
+
 /** Returns the votes that the final chain contains, oldest epoch first. */
 function participations({ events, finalChain }: RunHistory): Participation[] {
   const reports = events('block').flatMap(({ event: { height, hash, participation } }) =>
@@ -9,7 +18,8 @@ function participations({ events, finalChain }: RunHistory): Participation[] {
   return [...new Map(reports.map(report => [report.epoch, report])).values()].sort((a, b) => a.epoch - b.epoch)
 }
 
-const shareText = ({ share, epoch }: Participation): string => `${percentText(share)} of the stake voted in epoch ${epoch}`
+const shareText = ({ share, epoch }: Participation): string =>
+  `${percentText(share)} of the stake voted in epoch ${epoch}`
 
 /** Returns a clause to append to a text about finality; empty when no client reported votes. */
 export function lastParticipationText(history: RunHistory): string {
@@ -31,14 +41,22 @@ export function doingDuties(history: RunHistory, work: Work): CheckResult {
   }
 }
 
-function fillingSlots(history: RunHistory, { since, due, chain }: Work, empty: readonly EmptySlot[]): readonly Answer[] {
+function fillingSlots(
+  history: RunHistory,
+  { since, due, chain }: Work,
+  empty: readonly EmptySlot[],
+): readonly Answer[] {
   const idle = due.flatMap(({ name }): Answer[] => {
     const last = chain.find(({ maker }) => maker === name)
     const from = last?.madeAt ?? since
     const count = empty.filter(({ at, node }) => node === name && at > from).length
     if (count <= (last ? 1 : 0)) return []
     const text = `${name} missed its last ${plural(count, 'slot')}, since ${moment(history, from)}`
-    return [count < MISSED_TURNS ? doubts('too-short', text) : missedCount(history, { from, node: name, count, limit: MISSED_TURNS }, text)]
+    return [
+      count < MISSED_TURNS
+        ? doubts('too-short', text)
+        : missedCount(history, { from, node: name, count, limit: MISSED_TURNS }, text),
+    ]
   })
   const who = whoMissed(empty)
   return orPasses(idle, `${plural(empty.length, 'empty slot')} since the heal${who && ` (${who})`}`)
@@ -53,7 +71,11 @@ function voting(history: RunHistory, { since, due }: Work, votes: readonly Parti
     if (count === 0) return []
     const text = `the chain has no vote of ${name} from the last ${plural(count, 'epoch')}, up to epoch ${last.epoch}`
     const from = later.at(-count)!.beganAt
-    return [count < REPEATS ? doubts('too-short', text) : missedCount(history, { from, node: name, count, limit: REPEATS }, text)]
+    return [
+      count < REPEATS
+        ? doubts('too-short', text)
+        : missedCount(history, { from, node: name, count, limit: REPEATS }, text),
+    ]
   })
   return orPasses(silent, shareText(last))
 }

@@ -1,38 +1,72 @@
 // Finding: after the heal every node finalizes new blocks, and finality keeps up with the chain.
 
+import { listed } from '../../../foundation/listed.ts'
+import { blocksToFinalize, highestHead, MAX_LAG_BLOCKS } from '../../convergence.ts'
+import { findLimit } from '../../experiment/limits.ts'
+import { votingPower } from '../../quorum.ts'
+import { type CheckResult, doubts, fails, missedCount, orPasses } from '../answer.ts'
+import { CLOCK_MS, DEEP_BLOCKS } from '../constants.ts'
+import { headOfChain } from '../history/blocks.ts'
+import { chainContains } from '../history/chains.ts'
+import { healOf } from '../history/heal.ts'
+import type { RunHistory } from '../history/history.ts'
+import { heightAt, highestFinalized } from '../history/rounds.ts'
+import { distance, distanceText } from '../history/slots.ts'
+import { timelineOf } from '../history/timeline.ts'
+import { moment } from '../wording.ts'
+import { lastParticipationText } from './duties.ts'
+
 export function checkFinalizing(history: RunHistory): CheckResult {
   const { record, rounds, after, before, faults, blocks, blocksBetween } = history
   const { testnet, experiment } = record
   // Clients that have reported a final block have shown that their chain finalizes, whatever the steady state waited for.
   const isOwed = experiment.steadyState.finalizing || (testnet.finality === 'reported' && highestFinalized(rounds) > 0)
   const [heal, last] = [healOf(history), after.findLast(({ views }) => views.length > 0)]
-  if (!isOwed || !heal || !last || findLimit(experiment, 'finality', 'recovery')?.is === 'stalls') return { answers: [] }
+  if (!isOwed || !heal || !last || findLimit(experiment, 'finality', 'recovery')?.is === 'stalls')
+    return { answers: [] }
   const usual = blocksToFinalize(history.checkpointBlocks)
   const limit = 2 * usual + DEEP_BLOCKS
   // Without a promise, only a step that was seen before the faults shows how far finality may fall behind.
   const isKnown =
-    testnet.finality !== 'reported' || testnet.finalityDistance !== undefined || highestFinalized(before) > highestFinalized(before.slice(0, 1))
+    testnet.finality !== 'reported' ||
+    testnet.finalityDistance !== undefined ||
+    highestFinalized(before) > highestFinalized(before.slice(0, 1))
+  const running = votingPower(new Set(history.expected), { ...testnet, nodes: [...history.nodes] })
+  const isHopeless = testnet.finality !== 'reported' && history.stopped.size > 0 && !running.hasQuorum
   const lead = last.views.reduce((a, b) => (b.height > a.height ? b : a))
   const oldHeight = highestHead(after.find(({ views }) => views.length > 0))
   const problems = last.views.flatMap(view => {
     const { answers } = timelineOf(history, view.name)
     // Where only the clients know their rules, some kinds of nodes may never name a final block.
-    if (testnet.finality === 'reported' && highestFinalized(rounds) > 0 && answers.every(({ status }) => status.finalized.height === 0)) return []
+    if (
+      testnet.finality === 'reported' &&
+      highestFinalized(rounds) > 0 &&
+      answers.every(({ status }) => status.finalized.height === 0)
+    )
+      return []
     const { finalized } = last.digests.get(view.name)!
     const behind = distance(history, headOfChain(lead), finalized)
-    const isNew = finalized.height > oldHeight || (blocks.known.get(finalized.hash)?.madeAt ?? 0) > faults!.to + CLOCK_MS
-    const isOnChain = finalized.height > view.height ? finalized.height <= lead.height + MAX_LAG_BLOCKS : chainContains(history, view, finalized) !== false
+    const isNew =
+      finalized.height > oldHeight || (blocks.known.get(finalized.hash)?.madeAt ?? 0) > faults!.to + CLOCK_MS
+    const isOnChain =
+      finalized.height > view.height
+        ? finalized.height <= lead.height + MAX_LAG_BLOCKS
+        : chainContains(history, view, finalized) !== false
     if (isNew && isOnChain && behind < usual + DEEP_BLOCKS) return []
     const from = Math.max(heal.first.at, answers[0]!.at)
     const count = Math.min(behind, blocksBetween(heightAt(rounds, from), lead.height))
-    const what = isOnChain ? `finality stalled at height ${finalized.height}` : `the final block ${finalized.height} is not on the chain`
+    const what = isOnChain
+      ? `finality stalled at height ${finalized.height}`
+      : `the final block ${finalized.height} is not on the chain`
     return { node: view.name, from, count, text: `${what}, ${distanceText(testnet, behind)} below the head` }
   })
   const answers = [...Map.groupBy(problems, ({ text }) => text)].map(([what, same]) => {
     const text = `${what}, on ${listed(same.map(({ node }) => node))}${lastParticipationText(history)}`
     const { from, count } = same.reduce((a, b) => (b.count > a.count ? b : a))
+    if (isHopeless && count > 0) return fails('promise', `${text}, and the validators that still run lack the quorum`)
     if (count < limit) return doubts('too-short', text)
-    if (!isKnown) return doubts('too-short', `${text}; write \`promises.finalityDistance\` to say how far it may fall behind`)
+    if (!isKnown)
+      return doubts('too-short', `${text}; write \`promises.finalityDistance\` to say how far it may fall behind`)
     return missedCount(history, { from, count, limit }, `${text}, ${moment(history, last.at)}`)
   })
   return {

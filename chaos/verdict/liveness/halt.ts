@@ -1,5 +1,21 @@
 // Finding: the chain did not halt. Healthy nodes that hold the quorum owe blocks, during the faults and after them.
 
+import { milliseconds } from '../../../api/units.ts'
+import { span } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { longestMeasuredMs } from '../../block-interval.ts'
+import type { TimeSpan } from '../../connectivity.ts'
+import { highestHead, MAX_LAG_BLOCKS } from '../../convergence.ts'
+import { sumOfWeights } from '../../quorum.ts'
+import { type Answer, type CheckResult, doubts, missedLimit, passes } from '../answer.ts'
+import { BLOCK_WITHIN_INTERVALS, BLOCK_WITHIN_MS, CHANCE_INTERVALS, SPELL_MS } from '../constants.ts'
+import { healOf } from '../history/heal.ts'
+import { healthOf, holdsQuorum } from '../history/health.ts'
+import type { RunHistory } from '../history/history.ts'
+import { heightAt } from '../history/rounds.ts'
+import { isWithin, partsInside, unionOf } from '../history/spans.ts'
+import { moment } from '../wording.ts'
+
 /** A time in which healthy nodes answered, and none of them had a new head. `nextAt` is when one had; Infinity when none did. */
 interface Pause extends TimeSpan {
   readonly nextAt: number
@@ -12,7 +28,10 @@ export function checkHalt(history: RunHistory): CheckResult {
   const all = pausesOf(history)
   const pauses = unionOf(cores).flatMap(owed => partsInside(all, owed))
   const longestMs = Math.round(pauses.reduce((most, { from, to }) => Math.max(most, to - from), 0))
-  const answers = [...pauses.flatMap(pause => judgePause(history, pause, partsInside(cores, pause))), ...neverResumed(history)]
+  const answers = [
+    ...pauses.flatMap(pause => judgePause(history, pause, partsInside(cores, pause))),
+    ...neverResumed(history),
+  ]
   // The chain may just have stopped.
   const isWaiting = pauses.some(({ from, to, nextAt }) => nextAt === Infinity && to - from > waitingMs(history))
   return {
@@ -22,13 +41,16 @@ export function checkHalt(history: RunHistory): CheckResult {
   }
 }
 
-const waitingMs = ({ record }: RunHistory): number => Math.max(SPELL_MS, MAX_LAG_BLOCKS * record.testnet.blockIntervalMs)
+const waitingMs = ({ record }: RunHistory): number =>
+  Math.max(SPELL_MS, MAX_LAG_BLOCKS * record.testnet.blockIntervalMs)
 
 /** Returns `promises.blockWithin` for these nodes. Each missing validator may cost a timeout, and blocks by chance come less often. */
 function blockWithinMs({ record: { testnet }, nodes }: RunHistory, healthy: ReadonlySet<string>): number {
   const { blocks, finality, blockWithin, attackerWeight = 0 } = testnet
   const intervalMs = longestMeasuredMs(testnet)
-  const promisedMs = blockWithin ? milliseconds(blockWithin) : Math.max(BLOCK_WITHIN_MS, BLOCK_WITHIN_INTERVALS * intervalMs)
+  const promisedMs = blockWithin
+    ? milliseconds(blockWithin)
+    : Math.max(BLOCK_WITHIN_MS, BLOCK_WITHIN_INTERVALS * intervalMs)
   if (blocks === 'leader') return promisedMs
   const missing = nodes.filter(({ name, weight }) => weight > 0 && !healthy.has(name))
   const timeoutsMs = promisedMs * (blocks === 'turns' || finality === 'instant' ? Math.max(1, missing.length) : 1)
@@ -59,7 +81,9 @@ function coresOf(history: RunHistory): Core[] {
 function pausesOf(history: RunHistory): Pause[] {
   const health = healthOf(history)
   const seen = new Set<string | undefined>(history.before.at(-1)?.views.map(({ recent }) => recent[0]))
-  const pauses = [{ from: history.injecting, to: history.injecting, nextAt: Infinity, height: highestHead(history.before.at(-1)) }]
+  const pauses = [
+    { from: history.injecting, to: history.injecting, nextAt: Infinity, height: highestHead(history.before.at(-1)) },
+  ]
   for (const { name, recent, height, seenAt } of history.rounds.flatMap(({ views }) => views)) {
     if (!isWithin(health.get(name)!, seenAt - 1)) continue
     const last = pauses.at(-1)!

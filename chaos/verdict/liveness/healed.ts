@@ -1,5 +1,26 @@
 // Finding: all nodes were back on one growing chain within `heal.within`, and stayed on it.
 
+import { shortHash } from '../../../api/hash.ts'
+import { joinText } from '../../../api/join-time.ts'
+import { MAX_REASONS } from '../../../api/verdict.ts'
+import { plural, span } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { highestHead, isOneHead, nodesBehind } from '../../convergence.ts'
+import { JOIN_MS } from '../../newcomers.ts'
+import { observeMs } from '../../run-length.ts'
+import { type Answer, type CheckResult, doubts, missedLimit, passes, proofsOf } from '../answer.ts'
+import { POLL_MS, SPELL_MS } from '../constants.ts'
+import { chainGroups } from '../history/chains.ts'
+import { followsWithinMs, type Heal, healOf, roundsOfHeal, usualPeers } from '../history/heal.ts'
+import { healSteps } from '../history/heal-steps.ts'
+import type { RunHistory } from '../history/history.ts'
+import { deepestReorgs } from '../history/reorgs.ts'
+import { heightAt, problemTexts, type RunRound } from '../history/rounds.ts'
+import { mayAddUp, overruns } from '../history/spans.ts'
+import { timelineOf, whySilent } from '../history/timeline.ts'
+import { twinnedSince } from '../safety/signing.ts'
+import { moment } from '../wording.ts'
+
 export function checkHealed(history: RunHistory): CheckResult {
   const { faults, record, after } = history
   if (!faults) return { answers: [] }
@@ -24,7 +45,10 @@ export function checkHealed(history: RunHistory): CheckResult {
       deepestBlocks,
     },
     evidence: steps.map(({ ms, what }) => `${span(ms)}: ${what}`),
-    remarks: deepestBlocks > 0 ? [`the deepest reorg reverted ${plural(deepestBlocks, 'block')}, on ${listed(reverting)}`] : [],
+    remarks:
+      deepestBlocks > 0
+        ? [`the deepest reorg reverted ${plural(deepestBlocks, 'block')}, on ${listed(reverting)}`]
+        : [],
   }
 }
 
@@ -39,9 +63,16 @@ function inTime(history: RunHistory, { first, last, at, splits }: Heal): Answer 
     return doubts('missing-data', `${text} at the latest: there are no samples from the end of \`heal.within\``)
   const miss = { from: faults!.to, to: last.at, missedMs: Math.min(at, before.at + POLL_MS) - deadline }
   const state = `until then ${stateText(history, before)}`
-  if (last === first) return missedLimit(history, miss, `the nodes had one head only ${moment(history, at)} (${withinText(history)}); ${state}`)
+  if (last === first)
+    return missedLimit(
+      history,
+      miss,
+      `the nodes had one head only ${moment(history, at)} (${withinText(history)}); ${state}`,
+    )
   const relapse = `the nodes had one head after ${span(first.at - faults!.to)}, but split ${plural(splits.length, 'time')} more, until ${moment(history, at)} (${withinText(history)}); ${state}`
-  const isCertain = overruns(splits, followsWithinMs(record.testnet), 'certainMs').some(group => group.at(-1)!.to > deadline)
+  const isCertain = overruns(splits, followsWithinMs(record.testnet), 'certainMs').some(
+    group => group.at(-1)!.to > deadline,
+  )
   if (isCertain || first.at > deadline) return missedLimit(history, miss, relapse)
   return doubts('late-machine', `${relapse}, but the machine was late`, last === after.at(-1))
 }
@@ -56,7 +87,8 @@ function stayed(history: RunHistory, heal: Heal, last: RunRound): Answer[] {
   if (watchedMs < observeMs(record.experiment, record.testnet) - SPELL_MS)
     return [doubts('too-short', `the healed network was observed for only ${span(watchedMs)}`)]
   const isOpen =
-    watchedMs < observeMs(record.experiment, record.testnet) || mayAddUp(heal.splits, followsWithinMs(record.testnet), lastRoundAt)
+    watchedMs < observeMs(record.experiment, record.testnet) ||
+    mayAddUp(heal.splits, followsWithinMs(record.testnet), lastRoundAt)
   return isOpen ? [{ ...inTime(history, heal), isOpen }] : []
 }
 
@@ -92,7 +124,9 @@ function stateText(history: RunHistory, round: RunRound): string {
   const parts = [
     silent.length > 0 && `${listed(silent, 3)} gave no answer${whys[0] ? ` (${whys[0]})` : ''}`,
     groups.length > 1 && `the chain had ${groups.length} branches: ${listed(heads, 3)}`,
-    groups.length === 1 && behind.length > 0 && `the chain was at height ${highestHead({ views })}, but ${listed(behind, 3)}`,
+    groups.length === 1 &&
+      behind.length > 0 &&
+      `the chain was at height ${highestHead({ views })}, but ${listed(behind, 3)}`,
     lonely.length > 0 && listed(lonely, 2),
     ...problemTexts(round).slice(0, MAX_REASONS),
   ].filter(Boolean)
@@ -104,13 +138,18 @@ function joined(history: RunHistory): Answer[] {
   const { newcomers, stopped, lastRoundAt: to, rounds, record, faults } = history
   return [...newcomers].flatMap(([node, { joins, dueAt, answeredAt, grewAt, height, followsAt }]): Answer[] => {
     if (followsAt !== undefined)
-      return answeredAt! > rounds[0]!.at ? [passes(`${node} joined, and had caught up after ${span(followsAt - answeredAt!)}`)] : []
+      return answeredAt! > rounds[0]!.at
+        ? [passes(`${node} joined, and had caught up after ${span(followsAt - answeredAt!)}`)]
+        : []
     const from = grewAt ?? dueAt
     if (stopped.has(node) || from === undefined) return []
     const [limitMs, text] =
       answeredAt === undefined
         ? [JOIN_MS, `${node} ${joinText(joins)}, ${span(to - from)} before the end, and never answered`]
-        : [record.experiment.heal.withinMs, `${node} joined ${span(to - answeredAt)} before the end, and is at height ${height} only`]
+        : [
+            record.experiment.heal.withinMs,
+            `${node} joined ${span(to - answeredAt)} before the end, and is at height ${height} only`,
+          ]
     const missedMs = to - Math.max(from, faults!.to) - limitMs
     return [missedMs > 0 ? missedLimit(history, { from, to, node, missedMs }, text) : doubts('too-short', text)]
   })

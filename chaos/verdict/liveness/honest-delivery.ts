@@ -1,5 +1,19 @@
 // During an attack, the share `attack.timelyBlocks` of the honest blocks must reach the honest nodes within twice the usual time.
 
+import { percentText, span } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { median, quantile } from '../../../foundation/statistics.ts'
+import type { TimeSpan } from '../../connectivity.ts'
+import { USUAL_TIMELY_SHARE } from '../../faults/attack.ts'
+import { disturbsNodes } from '../../faults/traits.ts'
+import { type Answer, type CheckResult, doubts, fails, passes } from '../answer.ts'
+import { CLOCK_MS, FEWEST_DELIVERIES, STALL_MEDIANS } from '../constants.ts'
+import type { RunHistory } from '../history/history.ts'
+import { lateMs } from '../history/lateness.ts'
+import { isWithin } from '../history/spans.ts'
+import { hasEventGap } from '../history/timeline.ts'
+import type { AttackWindow } from './attack.ts'
+
 interface Delivery {
   readonly maker: string
   readonly node: string
@@ -13,18 +27,23 @@ export function honestDelivery(history: RunHistory, attack: AttackWindow): Check
   const { timelyShare = USUAL_TIMELY_SHARE } = attack.action
   const nodes = judgedNodes(history, attack)
   const usualMs = usualDelay(deliveriesOf(history, nodes, { from: history.began, to: history.injecting }), timelyShare)
-  if (usualMs === undefined) return { answers: [doubts('missing-data', 'no deliveries from before the attack to compare with')] }
+  if (usualMs === undefined)
+    return { answers: [doubts('missing-data', 'no deliveries from before the attack to compare with')] }
   const withinMs = Math.max(2 * usualMs, CLOCK_MS)
   const limit = `${percentText(timelyShare)} of the blocks within ${span(withinMs)}`
   const unheard = nodes.filter(node => hasEventGap(history, node, { from: attack.from, to: attack.to + withinMs }))
-  if (unheard.length > 0) return { answers: [doubts('missing-data', `events of ${listed(unheard)} may be missing`)], limit }
+  if (unheard.length > 0)
+    return { answers: [doubts('missing-data', `events of ${listed(unheard)} may be missing`)], limit }
   const all = deliveriesOf(history, nodes, attack)
   if (all.length < FEWEST_DELIVERIES)
     return { answers: [doubts('too-short', 'too few blocks came during the attack: make it longer', false)], limit }
   const judged = (deliveries: readonly Delivery[], which: string): Answer => {
     const late = deliveries.filter(({ ms }) => ms > withinMs)
-    const certain = late.filter(({ madeAt, ms }) => ms === Infinity || lateMs(history, { from: madeAt, to: madeAt + ms }) < ms - withinMs)
-    const isKept = ({ length }: readonly Delivery[]): boolean => deliveries.length - length >= timelyShare * deliveries.length
+    const certain = late.filter(
+      ({ madeAt, ms }) => ms === Infinity || lateMs(history, { from: madeAt, to: madeAt + ms }) < ms - withinMs,
+    )
+    const isKept = ({ length }: readonly Delivery[]): boolean =>
+      deliveries.length - length >= timelyShare * deliveries.length
     const text = `${deliveries.length - late.length} of ${deliveries.length} ${which} in time`
     if (isKept(late)) return passes(text)
     if (isKept(certain)) return doubts('late-machine', `only ${text}, but the machine was late`)
@@ -33,7 +52,10 @@ export function honestDelivery(history: RunHistory, attack: AttackWindow): Check
   const overall = judged(all, 'deliveries')
   // In a large testnet the bystanders would hide a victim that gets or sends nothing in time.
   const { targets } = attack.compiled
-  const exposed = judged(all.filter(({ maker, node }) => targets.includes(maker) || targets.includes(node)), 'deliveries from or to victims')
+  const exposed = judged(
+    all.filter(({ maker, node }) => targets.includes(maker) || targets.includes(node)),
+    'deliveries from or to victims',
+  )
   const timely = all.filter(({ ms }) => ms <= withinMs).length
   const arrived = all.map(({ ms }) => ms).filter(Number.isFinite)
   const duringMs = quantile(arrived, timelyShare)
@@ -70,7 +92,9 @@ const followsFrom = ({ newcomers }: RunHistory, node: string): number =>
 function usualDelay(deliveries: readonly Delivery[], share: number): number | undefined {
   const arrived = deliveries.filter(({ ms }) => Number.isFinite(ms))
   const delaysOf = (some: readonly Delivery[]): number[] => some.map(({ ms }) => ms)
-  const medians = new Map([...Map.groupBy(arrived, ({ node }) => node)].map(([node, own]) => [node, median(delaysOf(own))!]))
+  const medians = new Map(
+    [...Map.groupBy(arrived, ({ node }) => node)].map(([node, own]) => [node, median(delaysOf(own))!]),
+  )
   const isUsual = ({ maker, node, ms }: Delivery): boolean =>
     ms <= CLOCK_MS || [maker, node].some(end => ms <= STALL_MEDIANS * (medians.get(end) ?? 0))
   return quantile(delaysOf(arrived.filter(isUsual)), share)

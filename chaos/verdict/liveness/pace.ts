@@ -1,5 +1,18 @@
 // Finding: after the heal the chain makes blocks about as fast as before the faults.
 
+import { percentText, span } from '../../../foundation/format.ts'
+import { longestMeasuredMs } from '../../block-interval.ts'
+import { highestHead } from '../../convergence.ts'
+import { findLimit } from '../../experiment/limits.ts'
+import { intervalWith, sumOfWeights } from '../../quorum.ts'
+import { type Answer, type CheckResult, doubts, fails, passes } from '../answer.ts'
+import { DOUBTED_BELOW, FAILS_BELOW, POLL_MS, REPEATS, RULED_OUT_PACE, USUAL_PACE } from '../constants.ts'
+import { blockGaps } from '../history/blocks.ts'
+import { healOf } from '../history/heal.ts'
+import type { RunHistory } from '../history/history.ts'
+import { lateMs, latenessText } from '../history/lateness.ts'
+import { meanOf, poissonAtMost, ratioTest } from '../statistics.ts'
+
 export function checkPace(history: RunHistory): CheckResult {
   const { record, began, injecting, lastRoundAt, deadline, nodes, expected, newcomers, blocksBetween, after } = history
   const { testnet, experiment } = record
@@ -10,9 +23,12 @@ export function checkPace(history: RunHistory): CheckResult {
   const calm = blockGaps(history, { from: began, to: injecting })
   const later = blockGaps(history, { from: Math.max(history.faults!.to, heal.at - POLL_MS), to: Infinity }, 'whole')
   // Validators that are gone for good, or have only just joined, make no blocks.
-  const working = nodes.filter(({ name }) => expected.includes(name) && (newcomers.get(name)?.followsAt ?? 0) <= time.from)
+  const working = nodes.filter(
+    ({ name }) => expected.includes(name) && (newcomers.get(name)?.followsAt ?? 0) <= time.from,
+  )
   const share = sumOfWeights(working) / Math.max(1, sumOfWeights(nodes))
-  const usualMs = (intervalMs: number): number => intervalWith(share, Math.max(intervalMs, calm.length > 0 ? meanOf(calm) : 0), testnet)
+  const usualMs = (intervalMs: number): number =>
+    intervalWith(share, Math.max(intervalMs, calm.length > 0 ? meanOf(calm) : 0), testnet)
   const [comparedMs, promisedMs] = [usualMs(testnet.blockIntervalMs), usualMs(longestMeasuredMs(testnet))]
   const height = highestHead(after.findLast(({ views }) => views.length > 0))
   const made = Math.max(0, blocksBetween(highestHead(heal.last), height))
@@ -29,20 +45,32 @@ export function checkPace(history: RunHistory): CheckResult {
   const isShown = (gaps: readonly number[]): boolean =>
     hasPace(gaps) && ratioTest(promisedMs / RULED_OUT_PACE / meanOf(gaps), gaps) < DOUBTED_BELOW
   const afterMs = later.length > 0 ? meanOf(later) : watchedMs / Math.max(1, made)
-  const beforeText = calm.length > 0 ? `every ${span(meanOf(calm))} before the faults` : `\`chain.blockInterval\` is ${span(testnet.blockIntervalMs)}`
+  const beforeText =
+    calm.length > 0
+      ? `every ${span(meanOf(calm))} before the faults`
+      : `\`chain.blockInterval\` is ${span(testnet.blockIntervalMs)}`
   const text = `a block every ${span(afterMs)} from height ${highestHead(heal.last)} to ${height}, and ${beforeText}`
   const result = (answer: Answer): CheckResult => ({
     answers: [answer],
     limit: `at least ${percentText(USUAL_PACE)} of the rate before the faults, except by chance`,
-    figures: { blocks: made, watchedMs: Math.round(watchedMs), afterMs: Math.round(afterMs), usualMs: Math.round(comparedMs) },
+    figures: {
+      blocks: made,
+      watchedMs: Math.round(watchedMs),
+      afterMs: Math.round(afterMs),
+      usualMs: Math.round(comparedMs),
+    },
   })
   // A chain that was slow at first and has its pace again has recovered.
   if (Math.min(seen.comparison, seen.promise) >= DOUBTED_BELOW || (recent.length >= REPEATS && hasPace(recent)))
     return result(passes(text, !isShown(later) && !isShown(recent)))
   const slower = `the chain is slower since the heal: ${text}`
-  for (const [ground, test] of [['comparison', "Student's t-test"], ['promise', 'Poisson test against `chain.blockInterval`']] as const)
+  for (const [ground, test] of [
+    ['comparison', "Student's t-test"],
+    ['promise', 'Poisson test against `chain.blockInterval`'],
+  ] as const)
     if (certain[ground] < FAILS_BELOW)
       return result(fails(ground, `${slower} (${test}, p < ${FAILS_BELOW})`, lastRoundAt < deadline))
-  if (Math.min(certain.comparison, certain.promise) < DOUBTED_BELOW) return result(doubts('too-short', `${slower}, which may be chance`))
+  if (Math.min(certain.comparison, certain.promise) < DOUBTED_BELOW)
+    return result(doubts('too-short', `${slower}, which may be chance`))
   return result(doubts('late-machine', `${slower}, but ${latenessText(history, lostMs)}`, true))
 }

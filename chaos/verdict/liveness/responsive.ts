@@ -1,5 +1,20 @@
 // Finding: no healthy node hangs, even if it recovers. It must answer, and once the network has healed it must take new blocks.
 
+import { span } from '../../../foundation/format.ts'
+import { median } from '../../../foundation/statistics.ts'
+import type { TimeSpan } from '../../connectivity.ts'
+import { nodesBehind } from '../../convergence.ts'
+import { type Answer, type CheckResult, doubts, fails, orPasses, passes } from '../answer.ts'
+import { POLL_MS, SPELL_MS } from '../constants.ts'
+import { followsWithinMs, healOf, respondsWithinMs, usualPeers } from '../history/heal.ts'
+import { healthOf } from '../history/health.ts'
+import type { RunHistory } from '../history/history.ts'
+import { lateMs } from '../history/lateness.ts'
+import { usualRoundMs } from '../history/rounds.ts'
+import { isWithin, lastIndexUpTo, mayAddUp, overruns, partsInside, type Spell, totalMs } from '../history/spans.ts'
+import { type NodeTimeline, timelinesOf, whySilent } from '../history/timeline.ts'
+import { moment } from '../wording.ts'
+
 export function checkResponsive(history: RunHistory): CheckResult {
   const { record, faults } = history
   if (!faults) return { answers: [] }
@@ -15,7 +30,13 @@ export function checkResponsive(history: RunHistory): CheckResult {
   }
 }
 
-function judgeSpells(history: RunHistory, node: string, spells: readonly Spell[], limitMs: number, what: string): Answer[] {
+function judgeSpells(
+  history: RunHistory,
+  node: string,
+  spells: readonly Spell[],
+  limitMs: number,
+  what: string,
+): Answer[] {
   const { lastRoundAt } = history
   const describe = (group: readonly Spell[]): string => {
     const times = group.length > 1 ? ` in ${group.length} spells within ${span(group.at(-1)!.to - group[0]!.from)}` : ''
@@ -29,7 +50,8 @@ function judgeSpells(history: RunHistory, node: string, spells: readonly Spell[]
   const [possible] = overruns(spells, limitMs, 'ms')
   const last = spells.at(-1)
   const isSilent = last !== undefined && last.to >= lastRoundAt
-  if (possible) return [doubts('late-machine', `${describe(possible)}, but the machine or the runner was late`, isOpen || isSilent)]
+  if (possible)
+    return [doubts('late-machine', `${describe(possible)}, but the machine or the runner was late`, isOpen || isSilent)]
   if (isSilent) return [doubts('too-short', describe([last]))]
   return last && isOpen ? [passes(`no node hung for ${span(limitMs)}`, true)] : []
 }
@@ -62,7 +84,9 @@ function othersGapMs(history: RunHistory, node: string, { from, to }: TimeSpan):
   const gaps = [...timelinesOf(history).values()].flatMap(({ name, answers }) => {
     const index = lastIndexUpTo(answers, ({ at }) => at, (from + to) / 2)
     const [before, after] = [answers[index], answers[index + 1]]
-    return name !== node && before && after && isWithin(healthOf(history).get(name)!, before.at) ? after.at - before.at : []
+    return name !== node && before && after && isWithin(healthOf(history).get(name)!, before.at)
+      ? after.at - before.at
+      : []
   })
   return median(gaps) ?? 0
 }
@@ -98,6 +122,8 @@ function stallsOf(history: RunHistory): Map<string, Spell[]> {
       else own.push({ from: at, to: at, hash: head.hash, round })
     }
   const spellOf = (node: string, { from, to }: TimeSpan): Spell[] =>
-    to - from > SPELL_MS ? [{ from, to, ms: to - from, certainMs: to - from - lateMs(history, { from, to }, node) }] : []
+    to - from > SPELL_MS
+      ? [{ from, to, ms: to - from, certainMs: to - from - lateMs(history, { from, to }, node) }]
+      : []
   return new Map([...stalls].map(([node, own]) => [node, own.flatMap(time => spellOf(node, time))]))
 }

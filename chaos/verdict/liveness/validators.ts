@@ -1,5 +1,34 @@
 // Finding: after the heal every validator proposes and signs again, and the validator set changed only as the experiment allows.
 
+import { hasRotation } from '../../../api/promises.ts'
+import { plural } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { highestHead } from '../../convergence.ts'
+import type { Experiment } from '../../experiment/values.ts'
+import { aimedAt } from '../../link-rules.ts'
+import { sumOfWeights } from '../../quorum.ts'
+import type { RunNode } from '../../record.ts'
+import { settleMs } from '../../run-length.ts'
+import { type Answer, type CheckResult, doubts, fails, missedCount, orPasses, passes } from '../answer.ts'
+import {
+  DOUBTED_BELOW,
+  FAILS_BELOW,
+  MISSED_TURNS,
+  POLL_MS,
+  REPEATS,
+  SHARED_BLOCKS,
+  UNSIGNED_BLOCKS,
+  USUAL_TURNS,
+} from '../constants.ts'
+import { type BlockFacts, keptBlocks } from '../history/blocks.ts'
+import { didHarm } from '../history/effects.ts'
+import { healOf } from '../history/heal.ts'
+import type { RunHistory } from '../history/history.ts'
+import { emptySlots } from '../history/slots.ts'
+import { twinnedSince } from '../safety/signing.ts'
+import { moment } from '../wording.ts'
+import { doingDuties } from './duties.ts'
+
 type SetRules = NonNullable<Experiment['heal']['validators']>
 
 const usualRules: SetRules = { leave: 'forbidden', join: 'allowed', loseWeight: 'allowed' }
@@ -29,14 +58,25 @@ export function checkValidators(history: RunHistory): CheckResult {
   const members = eras.map(({ weights }) => `${[...weights.keys()].sort()}`)
   const changedAt = eras[members.findLastIndex((each, index) => index > 0 && each !== members[index - 1])]?.at ?? 0
   const since = Math.max(faults.to, heal.at - POLL_MS, changedAt)
-  const due = nodes.filter(({ name, weight }) => weight > 0 && expected.includes(name) && (newcomers.get(name)?.followsAt ?? 0) <= since)
-  const work = { since, due, chain: keptBlocks(history).filter(({ madeAt }) => madeAt >= since).reverse() }
+  const due = nodes.filter(
+    ({ name, weight }) => weight > 0 && expected.includes(name) && (newcomers.get(name)?.followsAt ?? 0) <= since,
+  )
+  const work = {
+    since,
+    due,
+    chain: keptBlocks(history)
+      .filter(({ madeAt }) => madeAt >= since)
+      .reverse(),
+  }
   const parts = [proposing(history, work), signing(history, work), doingDuties(history, work)]
   const isUnreported = eras.length === 0 && record.testnet.validators === 'changing'
   return {
     answers: [...changes, ...parts.flatMap(({ answers }) => answers)],
     limit,
-    unmeasured: [...parts.flatMap(({ unmeasured = [] }) => unmeasured), ...(isUnreported ? ['the clients report no validator set'] : [])],
+    unmeasured: [
+      ...parts.flatMap(({ unmeasured = [] }) => unmeasured),
+      ...(isUnreported ? ['the clients report no validator set'] : []),
+    ],
   }
 }
 
@@ -49,7 +89,9 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
     return [...new Set([...earlier.keys(), ...weights.keys()])].flatMap(name => {
       const [was, is] = [earlier.get(name) ?? 0, weights.get(name) ?? 0]
       const kind = is === 0 ? 'leave' : was === 0 ? 'join' : is < was ? 'loseWeight' : undefined
-      return kind ? { kind, name, text: `${name} ${changeWords[kind]} at height ${fromHeight}, ${moment(history, at)}` } : []
+      return kind
+        ? { kind, name, text: `${name} ${changeWords[kind]} at height ${fromHeight}, ${moment(history, at)}` }
+        : []
     })
   })
   // The chain may punish a validator whose twin ran.
@@ -58,7 +100,9 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
     const own = changes.filter(change => change.kind === kind)
     const field = `(\`heal.validators.${kind}\` is \`${rule}\`)`
     if (rule !== 'expected' || own.length > 0)
-      return own.map(({ name, text }) => (rule !== 'forbidden' || twinned.has(name) ? passes(text) : fails('promise', `${text} ${field}`)))
+      return own.map(({ name, text }) =>
+        rule !== 'forbidden' || twinned.has(name) ? passes(text) : fails('promise', `${text} ${field}`),
+      )
     if (eras.length === 0) return [doubts('missing-data', `the clients report no validator set ${field}`)]
     const text = `no validator ${changeWords[kind as keyof SetRules]} ${field}`
     return [didHarm(history, [faults!]) ? fails('promise', text, lastRoundAt < deadline) : doubts('no-effect', text)]
@@ -83,20 +127,36 @@ function proposing(history: RunHistory, { since, due, chain }: Work): CheckResul
     const [doubted, limit] = isRotation
       ? [(USUAL_TURNS * total) / weight, (MISSED_TURNS * total) / weight]
       : [blocksFor(DOUBTED_BELOW), blocksFor(FAILS_BELOW)]
-    const leftOut = blocks.known.values().filter(({ maker, madeAt }) => maker === name && madeAt > from).toArray().length
+    const leftOut = blocks.known
+      .values()
+      .filter(({ maker, madeAt }) => maker === name && madeAt > from)
+      .toArray().length
     const text = `the chain has no block of ${name} in the last ${plural(count, testnet.blocks === 'slots' ? 'slot' : 'block')}, since ${moment(history, from)}${leftOut > 0 ? `, although it produced ${leftOut}` : ''}`
-    const rule = isRotation ? `its turn came ${Math.floor((count * weight) / total)} times` : `binomial test, p < ${FAILS_BELOW}`
-    if (count > 0 && count >= limit) return [missedCount(history, { from, node: name, count, limit }, `${text} (${rule})`)]
+    const rule = isRotation
+      ? `its turn came ${Math.floor((count * weight) / total)} times`
+      : `binomial test, p < ${FAILS_BELOW}`
+    if (count > 0 && count >= limit)
+      return [missedCount(history, { from, node: name, count, limit }, `${text} (${rule})`)]
     if (count > doubted) return [doubts('too-short', text)]
     const isProvable = limit * testnet.blockIntervalMs <= settleMs(experiment, testnet)
-    const isAimedAt = windows.some(({ compiled }) => aimedAt(compiled).length < names.length && aimedAt(compiled).includes(name))
+    const isAimedAt = windows.some(
+      ({ compiled }) => aimedAt(compiled).length < names.length && aimedAt(compiled).includes(name),
+    )
     const isAwaited = idle.includes(validator) && (isProvable ? isRotation || isAimedAt || isManyIdle : false)
     return isAwaited ? [passes(`${name} has had no block yet`, true)] : []
   })
   const producers = new Set(chain.flatMap(({ maker }) => maker ?? []))
   return {
     answers: [...answers, passes(`${plural(producers.size, 'validator')} produced blocks since the heal`)],
-    unmeasured: idle.length > 0 ? [`${listed(idle.map(({ name }) => name), 3)} had no block since the heal, which may be chance`] : [],
+    unmeasured:
+      idle.length > 0
+        ? [
+            `${listed(
+              idle.map(({ name }) => name),
+              3,
+            )} had no block since the heal, which may be chance`,
+          ]
+        : [],
   }
 }
 
@@ -109,7 +169,9 @@ function sharingWork(history: RunHistory, due: readonly RunNode[]): RunNode[] {
 
 /** Counts the blocks and empty slots since the last block that may be the validator's. One that names no producer may be. */
 function missedBy(history: RunHistory, name: string, chain: readonly BlockFacts[], since: number) {
-  const own = chain.findIndex(({ maker, isSigned, hash }, index) => maker === name || !isSigned || (chain[index - 1]?.parent ?? hash) !== hash)
+  const own = chain.findIndex(
+    ({ maker, isSigned, hash }, index) => maker === name || !isSigned || (chain[index - 1]?.parent ?? hash) !== hash,
+  )
   const from = chain[own]?.madeAt ?? since
   const empty = history.record.testnet.blocks === 'slots' ? emptySlots(history)!.filter(({ at }) => at > from) : []
   return { from, count: (own < 0 ? chain.length : own) + empty.length }

@@ -1,14 +1,18 @@
 // Finding: no final blocks contradict each other, no running node gives one up, and none became final without the quorum.
 
-import { shortHash } from '../../api/hash.ts'
-import { isFinalByVotes } from '../../api/promises.ts'
-import type { Finding } from '../../api/verdict.ts'
-import { plural } from '../../foundation/format.ts'
-import { exceedsQuorum, hasQuorum, sumOfWeights } from '../quorum.ts'
-import { ancestorAt, belowMadeAt, CLOCK_MS } from './block-history.ts'
-import type { Observations } from './observations.ts'
-import type { Weights } from './validator-sets.ts'
-import { finding, moment } from './wording.ts'
+import { shortHash } from '../../../api/hash.ts'
+import { isFinalByVotes } from '../../../api/promises.ts'
+import { plural } from '../../../foundation/format.ts'
+import { exceedsQuorum, hasQuorum, sumOfWeights } from '../../quorum.ts'
+import { type CheckResult, doubts, orPasses, proofsOf, type Violation } from '../answer.ts'
+import { CLOCK_MS, SPELL_MS } from '../constants.ts'
+import { proposedAfter } from '../history/blocks.ts'
+import { areOnOneChain } from '../history/chains.ts'
+import { unprovenBarriers } from '../history/effects.ts'
+import { connectivityUnder, type RunHistory } from '../history/history.ts'
+import { setbacksOf } from '../history/setbacks.ts'
+import type { Weights } from '../history/validator-sets.ts'
+import { moment } from '../wording.ts'
 
 /** A node's report of a finalized block, which other nodes may have finalized long before. */
 export interface FinalityReport {
@@ -26,7 +30,8 @@ export function checkFork(history: RunHistory): CheckResult {
   const highest = reports.reduce((most, { height }) => Math.max(most, height), 0)
   // Otherwise only the client knows when a block may become final.
   const isVoted = isFinalByVotes(finality)
-  if (highest === 0) return { answers: [], unmeasured: [isVoted ? 'no block became final' : 'the clients report no final block'] }
+  if (highest === 0)
+    return { answers: [], unmeasured: [isVoted ? 'no block became final' : 'the clients report no final block'] }
   const isApart = record.experiment.expect === 'apart'
   const conflicts = conflictsOf(history, reports)
   const setbacks = setbacksOf(history).filter(({ isRestart }) => !isRestart)
@@ -46,7 +51,7 @@ export function checkFork(history: RunHistory): CheckResult {
 }
 
 /** The first report of each node and block, from events and, where these are missing, from samples. */
-export function finalityReports({ events, rounds }: Observations): FinalityReport[] {
+export function finalityReports({ events, rounds }: RunHistory): FinalityReport[] {
   const first = new Map<string, FinalityReport>()
   const add = (report: FinalityReport): void => {
     const key = `${report.node} ${report.hash}`
@@ -71,7 +76,9 @@ export function finalityReports({ events, rounds }: Observations): FinalityRepor
 function conflictsOf(history: RunHistory, reports: readonly FinalityReport[]): Violation[] {
   const conflict = (a: FinalityReport, b: FinalityReport): Violation => {
     const at = Math.max(a.at, b.at)
-    const [first, second] = [a, b].map(({ node, hash, height }) => `${node} finalized ${shortHash(hash)} at height ${height}`)
+    const [first, second] = [a, b].map(
+      ({ node, hash, height }) => `${node} finalized ${shortHash(hash)} at height ${height}`,
+    )
     return { at, text: `the chain forked: ${first}, and ${second} on another branch, ${moment(history, at)}` }
   }
   // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
@@ -89,13 +96,16 @@ function conflictsOf(history: RunHistory, reports: readonly FinalityReport[]): V
  * Blocks that a node reports as finalized although the quorum's votes cannot have reached it. Votes for the next checkpoint
  * finalize a checkpoint, so they were cast after that block was made and travelled over the links that existed since.
  */
-function withoutQuorum(observations: Observations, reports: readonly FinalityReport[]): Violation[] {
-  const { record, names, eras, windows } = observations
+function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]): Violation[] {
+  const { record, names, eras, windows } = history
   // Votes may have passed a fault whose effect is not proven.
-  const unproven = unprovenBarriers(observations)
-  const stops = observations.stops.filter(({ fault }) => unproven.every(window => window.record.fault !== fault))
-  const connectivity = connectivityUnder({ ...observations, stops }, windows.filter(window => !unproven.includes(window)))
-  const votedSince = firstVotes(observations)
+  const unproven = unprovenBarriers(history)
+  const stops = history.stops.filter(({ fault }) => unproven.every(window => window.record.fault !== fault))
+  const connectivity = connectivityUnder(
+    { ...history, stops },
+    windows.filter(window => !unproven.includes(window)),
+  )
+  const votedSince = firstVotes(history)
   const fixed = new Map(record.testnet.nodes.map(({ name, weight }) => [name, weight]))
   const weightsAt = (height: number): Weights | undefined =>
     record.testnet.validators === 'fixed' && eras.length === 0
@@ -117,12 +127,15 @@ function withoutQuorum(observations: Observations, reports: readonly FinalityRep
       .getOrInsertComputed(voters, () => [sum(name => voters.has(name) || !known.has(name)), sum(() => true)])
     if (total === 0) return []
     if (hasQuorum(weight, total, record.testnet)) return []
-    return { at, text: `${node} finalized height ${height}, and only ${weight} of ${total} of the weight could reach it, ${moment(observations, at)}` }
+    return {
+      at,
+      text: `${node} finalized height ${height}, and only ${weight} of ${total} of the weight could reach it, ${moment(history, at)}`,
+    }
   })
 }
 
 /** The earliest time of votes that finalize a block, given a time before which they were cast; undefined when no event dates the block. */
-function firstVotes({ blocks, record }: Observations): (hash: string, before: number) => number | undefined {
+function firstVotes({ blocks, record }: RunHistory): (hash: string, before: number) => number | undefined {
   const { checkpointInterval } = record.testnet
   if (record.testnet.finality === 'instant')
     return hash => {
@@ -152,7 +165,7 @@ function firstVotes({ blocks, record }: Observations): (hash: string, before: nu
 }
 
 /** Returns for each partition the number of nodes that the quorum could not reach, which explains stalled finality. */
-function quorumOf({ connectivity, record, nodes, full, windows }: Observations): string[] {
+function quorumOf({ connectivity, record, nodes, full, windows }: RunHistory): string[] {
   const { numerator, denominator } = record.testnet.quorum
   const weights = new Map(nodes.map(({ name, weight }) => [name, weight]))
   const total = sumOfWeights(nodes)

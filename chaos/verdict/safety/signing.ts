@@ -1,5 +1,16 @@
 // Finding: no node has proof that an honest validator signed twice.
 
+import { isFinalByVotes } from '../../../api/promises.ts'
+import { percentText } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { highestHead } from '../../convergence.ts'
+import { proofsAgainst } from '../../faults/twins/effect.ts'
+import { isSafeWith, votingPower } from '../../quorum.ts'
+import { type CheckResult, orPasses, proofsOf } from '../answer.ts'
+import type { RunHistory } from '../history/history.ts'
+import type { EventOf } from '../history/rounds.ts'
+import { moment } from '../wording.ts'
+
 export function checkSigning(history: RunHistory): CheckResult {
   const { nodes, events, began, record } = history
   const { finality, reportsDoubleSigning, blocks } = record.testnet
@@ -15,14 +26,24 @@ export function checkSigning(history: RunHistory): CheckResult {
   })
   const remarks = twinRemarks(history)
   if (proofs.length === 0 && !reportsDoubleSigning)
-    return { answers: [], remarks, unmeasured: isFinalByVotes(finality) ? ['this chain does not promise to report double signing'] : [] }
+    return {
+      answers: [],
+      remarks,
+      unmeasured: isFinalByVotes(finality) ? ['this chain does not promise to report double signing'] : [],
+    }
   const offences = [...Map.groupBy(proofs, ({ event }) => event.producer)].map(([producer, its]) => {
     const { at, height } = its.reduce((a, b) => (b.event.at < a.event.at ? b : a)).event
     const witnesses = listed([...new Set(its.map(({ node }) => node))])
-    return { at, text: `${honest.get(producer) ?? producer} signed twice at height ${height}; ${witnesses} had the proof ${moment(history, at)}` }
+    return {
+      at,
+      text: `${honest.get(producer) ?? producer} signed twice at height ${height}; ${witnesses} had the proof ${moment(history, at)}`,
+    }
   })
   return {
-    answers: orPasses(proofsOf(offences), `no node reported a proof${remarks.length > 0 ? ' against a validator without a twin' : ''}`),
+    answers: orPasses(
+      proofsOf(offences),
+      `no node reported a proof${remarks.length > 0 ? ' against a validator without a twin' : ''}`,
+    ),
     limit: 'no proof against an honest validator',
     figures: { validators: offences.length },
     remarks,
@@ -56,12 +77,17 @@ function twinRemarks(history: RunHistory): string[] {
     const proofs = proofsAgainst(history, name, since)
     const witnesses = listed([...new Set(proofs.map(({ node }) => node))])
     const [first] = proofs.map(({ event }) => event)
-    const [before = 0, after = 0] = [eras.findLast(({ at }) => at <= since), eras.at(-1)].map(era => era?.weights.get(name))
+    const [before = 0, after = 0] = [eras.findLast(({ at }) => at <= since), eras.at(-1)].map(era =>
+      era?.weights.get(name),
+    )
     const parts = [
-      first && `signed twice at height ${first.height}; ${witnesses} had a proof, the first ${moment(history, first.at)}`,
+      first &&
+        `signed twice at height ${first.height}; ${witnesses} had a proof, the first ${moment(history, first.at)}`,
       after < before && (after === 0 ? 'left the validator set' : `lost weight, from ${before} to ${after}`),
     ].filter(Boolean)
-    return parts.length > 0 ? `${name} ${parts.join('; it ')}` : `no node reported a proof against ${name}, whose twin ran`
+    return parts.length > 0
+      ? `${name} ${parts.join('; it ')}`
+      : `no node reported a proof against ${name}, whose twin ran`
   })
   const unsafe = windows.flatMap(({ compiled: { twinNodes, selected } }) =>
     twinNodes && !isSafeWith(selected, record.testnet)

@@ -1,22 +1,22 @@
 // Finding: nodes that have executed the same block have the same state, of which the validator set is a part.
 
 import { shortHash } from '../../../api/hash.ts'
-import type { Finding } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
-import { healedRound } from '../healing.ts'
-import type { Observations } from '../observations.ts'
-import { finding, moment } from '../wording.ts'
-import { earliestFirst, type Violation } from './violation.ts'
+import { type CheckResult, doubts, orPasses, proofsOf, type Violation } from '../answer.ts'
+import { REPEATS } from '../constants.ts'
+import { healOf } from '../history/heal.ts'
+import type { RunHistory } from '../history/history.ts'
+import { moment } from '../wording.ts'
 
-export function checkState(observations: Observations): CheckResult {
-  const reports = observations.record.samples.flatMap(({ node, at, status }) =>
+export function checkState(history: RunHistory): CheckResult {
+  const reports = history.record.samples.flatMap(({ node, at, status }) =>
     status?.state ? [{ node, at, ...status.state }] : [],
   )
   const compared = [...Map.groupBy(reports, ({ hash }) => hash).values()].filter(ofBlock =>
     ofBlock.some(({ node }) => node !== ofBlock[0]!.node),
   )
-  const otherSets = findOtherValidatorSets(observations)
+  const otherSets = findOtherValidatorSets(history)
   if (reports.length + otherSets.length === 0) return { answers: [], unmeasured: ['the clients report no state root'] }
   const splits = compared.flatMap(ofBlock => {
     const roots = [...Map.groupBy(ofBlock, ({ root }) => root)]
@@ -28,13 +28,21 @@ export function checkState(observations: Observations): CheckResult {
     return [
       {
         at,
-        text: `${roots.length} state roots at height ${height}, ${moment(observations, at)}: ${holders.join('; ')}`,
+        text: `${roots.length} state roots at height ${height}, ${moment(history, at)}: ${holders.join('; ')}`,
       },
     ]
   })
   const failures = proofsOf([...splits, ...otherSets])
-  const unseen = uncompared(observations, reports, compared.flat())
-  const open = unseen.length > 0 ? [doubts('too-short', `no state of ${listed(unseen, 3)} since the heal could be compared with that of another node`)] : []
+  const unseen = uncompared(history, reports, compared.flat())
+  const open =
+    unseen.length > 0
+      ? [
+          doubts(
+            'too-short',
+            `no state of ${listed(unseen, 3)} since the heal could be compared with that of another node`,
+          ),
+        ]
+      : []
   if (failures.length + open.length + compared.length === 0)
     return { answers: [], unmeasured: ['no two nodes reported the state of the same block'] }
   return {
@@ -48,9 +56,9 @@ export function checkState(observations: Observations): CheckResult {
  * Returns where a node began to report another validator set than most nodes at the same time and on the same head. It may report a
  * new set shortly before or after the block that begins it, but not on REPEATS heads in a row.
  */
-function findOtherValidatorSets(observations: Observations): Violation[] {
+function findOtherValidatorSets(history: RunHistory): Violation[] {
   const sets = new Map<string, string>()
-  const reports = observations.record.samples.flatMap(({ round, at, node, status }) => {
+  const reports = history.record.samples.flatMap(({ round, at, node, status }) => {
     if (status?.validators)
       sets.set(node, `${status.validators.members.map(({ key, weight }) => [key, weight]).sort()}`)
     const set = sets.get(node)
@@ -65,7 +73,7 @@ function findOtherValidatorSets(observations: Observations): Violation[] {
     const { at, hash, height } = onOneHead[0]!
     const holders = Map.groupBy(onOneHead, ({ set }) => set)
     const sides = [...holders.values()].map(side => `one on ${listed(side.map(({ node }) => node))}`)
-    const text = `${holders.size} validator sets at height ${height}, ${moment(observations, at)}: ${sides.join('; ')}`
+    const text = `${holders.size} validator sets at height ${height}, ${moment(history, at)}: ${sides.join('; ')}`
     const here = { at, text }
     for (const { node, set } of onOneHead) {
       if (2 * holders.get(set)!.length > onOneHead.length) {
@@ -82,9 +90,9 @@ function findOtherValidatorSets(observations: Observations): Violation[] {
 type Reports = readonly { readonly node: string; readonly at: number }[]
 
 /** Returns the nodes that report states, but none since the heal of a block for which another node has reported one. */
-function uncompared(observations: Observations, reports: Reports, compared: Reports): string[] {
-  const healedAt = healOf(observations)?.last.at
-  const reporting = new Set(reports.map(({ node }) => node)).intersection(new Set(observations.expected))
+function uncompared(history: RunHistory, reports: Reports, compared: Reports): string[] {
+  const healedAt = healOf(history)?.last.at
+  const reporting = new Set(reports.map(({ node }) => node)).intersection(new Set(history.expected))
   if (healedAt === undefined || reporting.size < 2) return []
   return [...reporting.difference(new Set(compared.flatMap(({ node, at }) => (at >= healedAt ? [node] : []))))]
 }

@@ -1,12 +1,30 @@
 // Finding: the run was a valid test. It began in a steady state, the testnet was left alone, and it was observed until its end.
 
+import { hasRotation } from '../../../api/promises.ts'
+import { span } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { median } from '../../../foundation/statistics.ts'
+import type { TestnetChange } from '../../record.ts'
+import { type Answer, type CheckResult, doubts, orPasses } from '../answer.ts'
+import { DEEP_BLOCKS, ENDING_MS, LAPSE_SLOWDOWN, POLL_MS } from '../constants.ts'
+import { blockGaps } from '../history/blocks.ts'
+import { healOf } from '../history/heal.ts'
+import type { RunHistory } from '../history/history.ts'
+import { lateMs, lateTimersMs } from '../history/lateness.ts'
+import { usualRoundMs } from '../history/rounds.ts'
+import { isWithin } from '../history/spans.ts'
+import { timelineOf } from '../history/timeline.ts'
+
 export function checkConditions(history: RunHistory): CheckResult {
   const { record, changes, began, ended, lastRoundAt } = history
   const { aborted, steady, notes, phases, experiment } = record
-  const isUnobserved = experiment.expect !== 'apart' && healOf(history) && phases.every(({ phase }) => phase !== 'observe')
+  const isUnobserved =
+    experiment.expect !== 'apart' && healOf(history) && phases.every(({ phase }) => phase !== 'observe')
   const answers = [
     aborted !== null && doubts('aborted', `aborted: ${aborted}`),
-    aborted === null && !steady && doubts('no-steady-state', `no steady state to start from${notes.length > 0 ? `: ${notes.at(-1)}` : ''}`),
+    aborted === null &&
+      !steady &&
+      doubts('no-steady-state', `no steady state to start from${notes.length > 0 ? `: ${notes.at(-1)}` : ''}`),
     changes.length > 0 && doubts('changed-testnet', `testnet changed: ${changesText(changes)}`),
     aborted === null && isUnobserved && doubts('too-short', 'the runner did not observe the healed network'),
     ended - lastRoundAt > usualRoundMs(history.rounds) + ENDING_MS &&
@@ -33,10 +51,14 @@ function stoppedEvents(history: RunHistory): Answer[] {
     reportedAt.set(node, Math.max(event.at, reportedAt.get(node) ?? 0))
   const quiet = expected.filter(node => {
     const unreported = { from: Math.max(reportedAt.get(node) ?? 0, faults?.to ?? Infinity), to: lastRoundAt - POLL_MS }
-    const heights = timelineOf(history, node).answers.flatMap(({ at, chain }) => (isWithin([unreported], at) ? chain.height : []))
+    const heights = timelineOf(history, node).answers.flatMap(({ at, chain }) =>
+      isWithin([unreported], at) ? chain.height : [],
+    )
     return blocksBetween(heights[0] ?? 0, heights.at(-1) ?? 0) >= DEEP_BLOCKS
   })
-  return quiet.length > 0 ? [doubts('missing-data', `events are missing: ${listed(quiet, 3)} stopped reporting blocks`, true)] : []
+  return quiet.length > 0
+    ? [doubts('missing-data', `events are missing: ${listed(quiet, 3)} stopped reporting blocks`, true)]
+    : []
 }
 
 /** Nodes that cannot keep up with a time lapse have seen another network than in true time, so a pass proves nothing either. */
@@ -46,10 +68,19 @@ function laggingTimeLapse(history: RunHistory): Answer[] {
   if (!timeLapse) return []
   const blockMs = median(blockGaps(history, { from, to: injecting })) ?? 0
   const why =
-    (hasRotation(testnet) && blockMs > LAPSE_SLOWDOWN * testnet.blockIntervalMs &&
+    (hasRotation(testnet) &&
+      blockMs > LAPSE_SLOWDOWN * testnet.blockIntervalMs &&
       `before the faults a block took ${span(blockMs)}, not ${span(testnet.blockIntervalMs)}`) ||
-    (to - from > LAPSE_SLOWDOWN * (to - from - lateTimersMs(history, { from, to })) && 'timers were late most of the time')
-  return why ? [doubts('late-machine', `the machine cannot keep up with a time lapse of ${timeLapse}: ${why}; choose a lower factor`)] : []
+    (to - from > LAPSE_SLOWDOWN * (to - from - lateTimersMs(history, { from, to })) &&
+      'timers were late most of the time')
+  return why
+    ? [
+        doubts(
+          'late-machine',
+          `the machine cannot keep up with a time lapse of ${timeLapse}: ${why}; choose a lower factor`,
+        ),
+      ]
+    : []
 }
 
 const changeVerbs: Readonly<Record<TestnetChange['change'], string>> = {

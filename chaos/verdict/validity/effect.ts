@@ -1,5 +1,14 @@
 // Finding: each fault took effect, shown by its own counters. One that did not takes away the pass, and leaves every failure standing.
 
+import { writtenName } from '../../experiment/values.ts'
+import { isLasting, stopsForGood } from '../../link-rules.ts'
+import { ALLOWANCE_MS } from '../../run-length.ts'
+import { type Answer, type CheckResult, doubts, passes } from '../answer.ts'
+import { commandEndText, failedStep } from '../history/command-runs.ts'
+import { effectsOf, type WindowEffect } from '../history/effects.ts'
+import type { RunHistory, Window } from '../history/history.ts'
+import { causeText, missingText, turnOf, turnsSummary } from './starts.ts'
+
 export function checkEffect(history: RunHistory): CheckResult {
   const { record, windows } = history
   const limit = 'the record shows that every fault acted on its targets'
@@ -7,7 +16,12 @@ export function checkEffect(history: RunHistory): CheckResult {
   const failures = record.windows.flatMap(({ fault, failures }) =>
     failures.map(({ node, message }) => `${fault} could not be injected on ${node}: ${message}`),
   )
-  const missing = record.experiment.faults.filter(({ name }) => record.windows.every(window => window.fault !== name || (window.failures.length === 0 && !windows.some(other => other.record === window))))
+  const missing = record.experiment.faults.filter(({ name }) =>
+    record.windows.every(
+      window =>
+        window.fault !== name || (window.failures.length === 0 && !windows.some(other => other.record === window)),
+    ),
+  )
   const lapsed = windows.filter(window => hasLapsed(history, window))
   const problems = [
     ...failures,
@@ -21,17 +35,22 @@ export function checkEffect(history: RunHistory): CheckResult {
     answers: [
       ...(step ? [doubts('failed-command', `the step ${step.name} ${commandEndText(step)}`)] : []),
       ...problems.map(text => doubts('no-effect', text)),
-      ...[...byFault(history)].flatMap(([name, own]) => (step && own[0]!.window.compiled.traits.step ? [] : judgeFault(history, name, own))),
+      ...[...byFault(history)].flatMap(([name, own]) =>
+        step && own[0]!.window.compiled.traits.step ? [] : judgeFault(history, name, own),
+      ),
     ],
     limit,
     figures: Object.assign({}, ...effectsOf(history).map(({ figures }) => figures)),
     evidence: effects.flatMap(({ window, lines }) =>
-      [causeText(history, window), turnOf(history, window)?.text, ...lines].flatMap(line => (line ? `${window.record.fault}: ${line}` : [])),
+      [causeText(history, window), turnOf(history, window)?.text, ...lines].flatMap(line =>
+        line ? `${window.record.fault}: ${line}` : [],
+      ),
     ),
   }
 }
 
-const byFault = (history: RunHistory) => Map.groupBy(effectsOf(history), ({ window }) => writtenName(window.compiled.fault))
+const byFault = (history: RunHistory) =>
+  Map.groupBy(effectsOf(history), ({ window }) => writtenName(window.compiled.fault))
 
 /** Returns the faults that the record shows to have taken effect, by their names in the file. */
 export const effectiveFaults = (history: RunHistory): string[] =>
@@ -41,15 +60,24 @@ function judgeFault(history: RunHistory, name: string, repetitions: readonly Win
   const [doubt] = unproven(repetitions).sort((a, b) => Number(b.holds === false) - Number(a.holds === false))
   if (doubt) {
     const { fault } = doubt.window.record
-    return doubts('no-effect', `${doubt.holds === false ? `${fault} had no effect` : `nothing shows that ${fault} took effect`}: ${doubt.text}`)
+    return doubts(
+      'no-effect',
+      `${doubt.holds === false ? `${fault} had no effect` : `nothing shows that ${fault} took effect`}: ${doubt.text}`,
+    )
   }
   const effective = repetitions.filter(({ holds }) => holds)
-  const turns = turnsSummary(history, effective.map(({ window }) => window))
+  const turns = turnsSummary(
+    history,
+    effective.map(({ window }) => window),
+  )
   if (turns?.isDoubted) return doubts('no-effect', `${name}: ${turns.text}`)
   const { text, window } = effective[0]!
   const first = [text, causeText(history, window)].filter(Boolean).join(', and it ')
-  const times = effective.length < repetitions.length ? `${effective.length} of ${repetitions.length}` : repetitions.length
-  return passes(`${repetitions.length > 1 ? `${name} ${times} times, the first time: ` : ''}${first}${turns ? `; ${turns.text}` : ''}`)
+  const times =
+    effective.length < repetitions.length ? `${effective.length} of ${repetitions.length}` : repetitions.length
+  return passes(
+    `${repetitions.length > 1 ? `${name} ${times} times, the first time: ` : ''}${first}${turns ? `; ${turns.text}` : ''}`,
+  )
 }
 
 /**

@@ -1,20 +1,21 @@
 // How faults began that waited for something or picked their targets, and whether a picked proposer was hit in time.
 
-import { plural, span } from '../../foundation/format.ts'
-import { listed } from '../../foundation/listed.ts'
-import type { ExperimentFault } from '../experiment/values.ts'
-import { actsOnProcesses, stopsNodes } from '../faults/traits.ts'
-import type { FaultStart, RunRecord } from '../record.ts'
-import { eventTypes } from '../triggers.ts'
-import type { Observations, Window } from './observations.ts'
+import { plural, span } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import type { ExperimentFault } from '../../experiment/values.ts'
+import { actsOnProcesses, stopsNodes } from '../../faults/traits.ts'
+import type { FaultStart, RunRecord } from '../../record.ts'
+import { eventTypes } from '../../triggers.ts'
+import { REPEATS } from '../constants.ts'
+import type { RunHistory, Window } from '../history/history.ts'
 
-const startOf = ({ record }: Observations, window: Window): FaultStart | undefined =>
+const startOf = ({ record }: RunHistory, window: Window): FaultStart | undefined =>
   record.starts?.find(({ fault }) => fault === window.record.fault)
 
 /** Returns `began 12 ms after miner-0 signed, at height 40`; undefined for a fault that waited for no event. */
-export function causeText(observations: Observations, window: Window): string | undefined {
+export function causeText(history: RunHistory, window: Window): string | undefined {
   const event = window.compiled.fault.when?.event
-  const cause = startOf(observations, window)?.cause
+  const cause = startOf(history, window)?.cause
   if (!event || !cause) return undefined
   const laterMs = Math.max(0, window.from - cause.at)
   return `began ${span(laterMs)} after ${cause.node} ${eventTypes[event].did}, at height ${cause.height}`
@@ -27,10 +28,10 @@ interface Turn {
 }
 
 /** Returns what became of the turn of a picked proposer; undefined for other faults. */
-export function turnOf(observations: Observations, window: Window): Turn | undefined {
-  const { nodes: [node] = [], height } = startOf(observations, window)?.picked ?? {}
+export function turnOf(history: RunHistory, window: Window): Turn | undefined {
+  const { nodes: [node] = [], height } = startOf(history, window)?.picked ?? {}
   if (height === undefined) return undefined
-  const blocks = [...observations.blocks.known.values()].filter(block => block.height === height)
+  const blocks = [...history.blocks.known.values()].filter(block => block.height === height)
   const of = (outcome: Turn['outcome'], text: string): Turn => ({
     outcome,
     text: `${node} was to propose block ${height}${text}`,
@@ -50,12 +51,12 @@ export function turnOf(observations: Observations, window: Window): Turn | undef
  * Returns undefined for faults that pick no proposer.
  */
 export function turnsSummary(
-  observations: Observations,
+  history: RunHistory,
   windows: readonly Window[],
 ): { readonly text: string; readonly isDoubted: boolean } | undefined {
-  const turns = windows.flatMap(window => turnOf(observations, window) ?? [])
+  const turns = windows.flatMap(window => turnOf(history, window) ?? [])
   if (turns.length === 0) return undefined
-  const { right, all } = announcements(observations)
+  const { right, all } = announcements(history)
   const record = `outside the faults the announced proposer produced ${right} of ${plural(all, 'block')}`
   if (all > REPEATS && right < all / 2)
     return { text: `the clients name the wrong next proposer: ${record}`, isDoubted: true }
@@ -69,7 +70,7 @@ export function turnsSummary(
 }
 
 /** Counts the blocks before and after the faults whose parent named a running proposer, and those that this validator produced. */
-function announcements({ events, blocks, nodes, injecting, faults, stopped }: Observations) {
+function announcements({ events, blocks, nodes, injecting, faults, stopped }: RunHistory) {
   const names = new Map(nodes.map(({ validator, name }) => [validator, name]))
   const announced = new Map(
     events('block').flatMap(({ event }) => (event.nextProposer ? [[event.hash, names.get(event.nextProposer)]] : [])),
@@ -83,7 +84,7 @@ function announcements({ events, blocks, nodes, injecting, faults, stopped }: Ob
 }
 
 /** Names the faults that were not injected, with the reasons why some could not begin. */
-export function missingText({ record }: Observations, missing: readonly ExperimentFault[]): string {
+export function missingText({ record }: RunHistory, missing: readonly ExperimentFault[]): string {
   const reasons = (record.starts ?? []).flatMap(({ fault, failure }) => (failure ? [`${fault}: ${failure}`] : []))
   const names = missing.map(({ name }) => name)
   if (reasons.length === 0) return `not injected: ${listed(names, 12)}`
@@ -93,4 +94,3 @@ export function missingText({ record }: Observations, missing: readonly Experime
 
 const failureOf = ({ starts }: RunRecord, name: string): string | undefined =>
   starts?.find(({ fault }) => fault === name)?.failure
-

@@ -3,6 +3,7 @@
 //                   and the table judges all records of the folder with the judge of this checkout.
 //   JOBS=N          runs so many testnets at a time.
 //   BURN=idle       says that other work loads the machine, so that the burners only use the time that it leaves.
+
 import { copyFileSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'

@@ -1,4 +1,5 @@
 // Judges the recorded runs of the planted bugs: as they are, and after each edit that must not hide a failure.
+
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { parseRunRecord, type RunRecord } from '../../../chaos/record.ts'

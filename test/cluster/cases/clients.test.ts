@@ -1,5 +1,6 @@
 // CometBFT and a Cosmos SDK chain in pods, from images that contain nothing but the client. platform.test.ts has geth.
 // @module-tag full
+
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { $ } from 'zx'
 import { judge } from '../../../chaos/verdict/judge.ts'

@@ -1,5 +1,6 @@
 // What the faults of processes and disks, commands, twins and attackers do in pods without privileges. No test here waits for a verdict.
 // @module-tag full
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { judge } from '../../../chaos/verdict/judge.ts'
 import { experiments } from '../../../operator/chaos/stored-experiment.ts'

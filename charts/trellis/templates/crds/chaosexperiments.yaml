@@ -1543,8 +1543,8 @@ spec:
                       maximum: 9007199254740991
                       description: Bytes that the victims sent in response. At least 0.
                 verdict:
-                  description: The findings that decided the result, one line each. At most 108 items.
-                  maxItems: 108
+                  description: The findings that decided the result, one line each. At most 97 items.
+                  maxItems: 97
                   type: array
                   items:
                     type: string
