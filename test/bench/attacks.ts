@@ -4,7 +4,7 @@
 import { readdirSync } from 'node:fs'
 import { parse } from 'yaml'
 import { stacks } from '../../api/stacks.ts'
-import type { FindingId, Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/verdict.ts'
 import { figureOf } from '../../chaos/report/comparison.ts'
 import { commandLine } from '../local/command-line.ts'
 import { attackExample, noDefences, simulateAttack } from '../support/simulated-attack.ts'
@@ -60,20 +60,21 @@ function runsOf({ only, long }: BenchOptions): Run[] {
 }
 
 function cellsOf(verdict: Verdict): Pick<Row, 'column' | 'value' | 'text'>[] {
-  const cell = (column: string, id: FindingId, figure: string, show: (value: number) => string) => {
-    const value = figureOf(verdict, id, figure)
+  /** `failure`: the words with which the finding says that this part of it has failed. */
+  const cell = (column: string, figure: string, show: (value: number) => string, failure?: RegExp) => {
+    const value = figureOf(verdict, 'attack', figure)
     if (value === undefined) return { column, value: Number.NaN, text: '–' }
-    const hasFailed = verdict.findings.some(finding => finding.id === id && finding.passed === false)
+    const hasFailed = verdict.findings.some(each => each.id === 'attack' && each.passed === false && failure?.test(each.value))
     return { column, value, text: hasFailed ? `**${show(value)}**` : show(value) }
   }
   const seconds = (ms: number) => `${(ms / 1_000).toFixed(1)} s`
-  const outOf = (id: FindingId, whole: string) => (part: number) => `${part} of ${figureOf(verdict, id, whole)}`
+  const outOf = (whole: string) => (part: number) => `${part} of ${figureOf(verdict, 'attack', whole)}`
   return [
     { column: 'verdict', value: Number(verdict.result === 'passed'), text: verdict.result },
-    cell('victim off the chain', 'victims', 'offChainMs', seconds),
-    cell('deliveries in time', 'honest-delivery', 'timely', outOf('honest-delivery', 'deliveries')),
-    cell('newcomer waited', 'attacked-join', 'waitedMs', seconds),
-    cell('attackers dropped', 'recognised', 'dropped', outOf('recognised', 'attacking')),
-    cell('served to attackers', 'attack-cost', 'servedBytes', bytes => `${Math.round(bytes / 1e6)} MB`),
+    cell('victim off the chain', 'offChainMs', seconds, /off the honest chain/),
+    cell('deliveries in time', 'timely', outOf('deliveries'), /in time/),
+    cell('newcomer waited', 'waitedMs', seconds, /caught up/),
+    cell('attackers dropped', 'dropped', outOf('attacking'), /kept the attacker/),
+    cell('served to attackers', 'servedBytes', bytes => `${Math.round(bytes / 1e6)} MB`),
   ]
 }

@@ -38,12 +38,12 @@ const figures: readonly Figure[] = [
     bound: 25,
     of: record => median(gossipDelays(record, record.windows[0]?.endedAt ?? 0)),
   },
-  { name: 'time to one head', unit: 'ms', bound: 1_000, of: record => figureOf(judge(record), 'one-head', 'tookMs') },
+  { name: 'time to one head', unit: 'ms', bound: 1_000, of: record => figureOf(judge(record), 'healed', 'tookMs') },
   {
     name: 'reorg depth',
     unit: 'blocks',
     bound: 5,
-    of: record => figureOf(judge(record), 'reorg-depth', 'deepestBlocks'),
+    of: record => figureOf(judge(record), 'healed', 'deepestBlocks'),
   },
 ]
 

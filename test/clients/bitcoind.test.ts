@@ -17,13 +17,12 @@ describe.skipIf(!(await hasClient('bitcoind')))('two miners of bitcoind', () => 
 
   test('heal after one has given up exactly three blocks', async () => {
     const faults = [{ name: 'fork', select: { groups: ['side'] }, reorg: { depth: 3 } }]
-    const { fidelity, finding } = await expectVerdict(cli, 'passed', { faults, heal: { within: '60s' } })
+    const { fidelity, finding, passed } = await expectVerdict(cli, 'passed', { faults, heal: { within: '60s' } })
     expect([fidelity, finding('effect').value]).toEqual([
       'userspace',
       expect.stringContaining('side-0 gave up 3 blocks'),
     ])
     // Blocks of Bitcoin are never final.
-    const measured = (['canaries', 'history', 'finality'] as const).map(id => finding(id).passed)
-    expect(measured).toEqual([true, true, null])
+    expect([passed.transactions, passed.history, passed.fork]).toEqual([true, true, undefined])
   })
 })

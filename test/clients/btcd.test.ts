@@ -20,10 +20,9 @@ describe.skipIf(!(await hasClient('btcd')))('two miners of btcd', () => {
       { name: 'cut', duration: '8s', partition: { shape: 'halves' } },
       { name: 'nap', when, duration: '2s', select: { pick: 'event-node' }, pause: {} },
     ]
-    const { finding, record } = await expectVerdict(cli, 'passed', { faults, heal: { within: '60s' } })
+    const { passed, record } = await expectVerdict(cli, 'passed', { faults, heal: { within: '60s' } })
     const { cause } = record.starts!.find(({ fault }) => fault === 'nap')!
     expect(record.windows.at(-1)).toMatchObject({ fault: 'nap', targets: [cause!.node] })
-    const measured = (['canaries', 'history', 'finality'] as const).map(id => finding(id).passed)
-    expect(measured).toEqual([true, true, null])
+    expect([passed.transactions, passed.history, passed.fork]).toEqual([true, true, undefined])
   })
 })

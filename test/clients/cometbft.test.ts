@@ -49,7 +49,7 @@ describe.skipIf(!canRun)('two validators of CometBFT', () => {
     const value = `v${Date.now()}`
     const send = `echo $TRELLIS_NODE; ${curl} "$TRELLIS_RPC_URL/broadcast_tx_sync?tx=%22name=${value}%22"`
     const find = `${curl} "$TRELLIS_A_0_RPC_URL/abci_query?data=%22name%22" | grep $(printf ${value} | base64)`
-    const { fidelity, finding, record } = await expectVerdict(cli, 'passed', {
+    const { fidelity, passed, record } = await expectVerdict(cli, 'passed', {
       faults: [
         { name: 'cut', duration: '5s', partition: { shape: 'halves' } },
         { name: 'send', at: '1s', select: { names: ['a-1'] }, run: { command: ['sh', '-c', send] } },
@@ -57,7 +57,7 @@ describe.skipIf(!canRun)('two validators of CometBFT', () => {
       heal: { within: '60s', checks: [{ name: 'arrived', command: ['sh', '-c', find] }] },
     })
     expect(fidelity).toBe('kernel')
-    for (const id of ['canaries', 'history', 'finality'] as const) expect(finding(id).passed, id).toBe(true)
+    expect(passed).toMatchObject({ transactions: true, history: true, fork: true })
     expect(record.commands).toMatchObject([
       { name: 'send', exitCode: 0, output: expect.stringMatching(/^a-1\n.*"code":0/s) },
       { name: 'arrived', exitCode: 0 },

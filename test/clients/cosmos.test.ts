@@ -38,8 +38,8 @@ exec ${program} "$@"`
 
   test('heals after halves, and the transfers of both sides succeed', async () => {
     const faults = [{ name: 'cut', duration: '5s', partition: { shape: 'halves' } }]
-    const { finding } = await expectVerdict(cli, 'passed', { faults, heal: { within: '90s', lostTransactions: 0 } })
-    for (const id of ['canaries', 'state', 'history'] as const) expect(finding(id).passed, id).toBe(true)
+    const { passed } = await expectVerdict(cli, 'passed', { faults, heal: { within: '90s', lostTransactions: 0 } })
+    expect(passed).toMatchObject({ transactions: true, state: true, history: true })
   })
 
   test('has funded the accounts that `env` prints', async () => {
@@ -86,8 +86,8 @@ describe.skipIf(!program)('a validator and another node', () => {
     expect(await countLoad(url)).toBe(0)
     const faults = [faultOn('load-0', 'wipe', { duration: '2s', kill: { wipe: true } })]
     const { finding } = await expectVerdict(cli, 'failed', { faults, heal: { within: '60s', includedWithin: '15s' } })
-    expect(finding('canaries')).toMatchObject({ passed: false, figures: { included: 0 } })
-    expect(finding('canaries').value).toMatch(/failed in a block: code \d+: .*transfers are currently disabled/)
+    expect(finding('transactions')).toMatchObject({ passed: false, cause: 'proof', figures: { included: 0 } })
+    expect(finding('transactions').value).toMatch(/failed in block \d+: code \d+: .*transfers are currently disabled/)
     const { blocks } = await getJson<{ blocks: BlockView[] }>(`${url}/v1/blocks?from=1&limit=10`)
     expect(blocks.map(({ transactionCount }) => transactionCount)).toEqual(Array(10).fill(0))
   })

@@ -4,6 +4,7 @@ import type { FindingId, Verdict } from '../../api/verdict.ts'
 import { parseRunRecord } from '../../chaos/record.ts'
 import type { CommandLine } from '../local/command-line.ts'
 import { expectResult } from '../support/overload.ts'
+import { findingIn, passedById } from '../support/findings.ts'
 
 /** Writes an experiment on the testnet `net`, unless the spec names another, and returns the name of the file. */
 export const experimentFile = (cli: CommandLine, spec: object): string =>
@@ -23,8 +24,8 @@ async function runExperiment(cli: CommandLine, experiment: object | string, opti
     .ended
   if (stdout === '') throw new Error(`trellis chaos run printed no verdict:\n${stderr}`)
   const verdict = JSON.parse(stdout) as Verdict
-  const finding = (id: FindingId) => verdict.findings.find(each => each.id === id)!
-  return { ...verdict, finding, record: parseRunRecord(cli.read('run.json')) }
+  const finding = (id: FindingId) => findingIn(verdict, id)
+  return { ...verdict, finding, passed: passedById(verdict), record: parseRunRecord(cli.read('run.json')) }
 }
 
 /** Runs the experiment of a spec or a file to its verdict, which must be the expected one. Returns it with its record. */

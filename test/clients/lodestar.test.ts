@@ -35,13 +35,13 @@ describe.skipIf(folders.includes(false))('two nodes with Lodestar and geth', { t
 
   test('heal after a partition, and finality returns in both layers', async () => {
     const { finding, phases } = await expectVerdict(cli, 'passed', example('lodestar-halves'))
-    expect(finding('end').evidence).toContain('blocks produced since the heal are finalized on all nodes')
+    expect(finding('finalizing').passed).toBe(true)
     expect(finding('validators')).toMatchObject({ passed: true, value: expect.stringContaining('of the stake voted') })
     expect(phases.find(({ name }) => name === 'during')!.producers).toHaveLength(2)
 
     // Each beacon block carries one block of geth, so their heights are the same.
     const finalizedByGeth = async () => Number((await callGeth('eth_getBlockByNumber', 'finalized', false))?.number)
-    await expect.poll(finalizedByGeth, patiently).toBeGreaterThanOrEqual(finding('finality').figures.highestFinalized!)
+    await expect.poll(finalizedByGeth, patiently).toBeGreaterThanOrEqual(finding('fork').figures.highestFinalized!)
     expect(Object.keys(endpoints).sort()).toEqual(['beacon', 'rpc', 'trellis'])
   })
 

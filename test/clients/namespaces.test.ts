@@ -19,6 +19,7 @@ import { until } from '../support/network.ts'
 import { injectFaults } from './experiment.ts'
 import { ordinaryUser, type UserCommandLine } from './ordinary-user.ts'
 import { clientYaml, hasNamespaces, processesOf, settingsOf } from './testnet.ts'
+import { linesOfFinding } from '../support/findings.ts'
 
 const canRun = await hasNamespaces()
 const WITHIN_MS = 60_000
@@ -202,7 +203,7 @@ describe.skipIf(!canRun)('a program that talks over UDP and reports no peers', (
     await until('the lease ends', WITHIN_MS, async () => !(await isCut())).finally(() => process.kill(pid, 'SIGCONT'))
     const { effect } = await running
     expect(effect.passed).not.toBe(true)
-    expect(effect.evidence.join()).toContain('the kernel was without its rules')
+    expect(linesOfFinding(effect)).toContain('the kernel was without its rules')
   })
 
   test('is restarted when it dies after a pause', full, async () => {

@@ -21,12 +21,12 @@ async function cutInHalves(name: PresetFile) {
 test.skipIf(!(await hasClient('etcd')) || !(await hasNamespaces()))(
   'two of three members of etcd go on in a partition, and no write is lost',
   async () => {
-    const { finding } = await cutInHalves('etcd')
-    expect((['finality', 'canaries', 'history'] as const).map(id => finding(id).passed)).toEqual([true, true, true])
+    const { passed } = await cutInHalves('etcd')
+    expect([passed.fork, passed.transactions, passed.history]).toEqual([true, true, true])
   },
 )
 
 test.skipIf(!(await hasClient('monero')))('two miners of Monero agree again after a partition', async () => {
-  const { finding } = await cutInHalves('monero')
-  expect((['finality', 'canaries', 'history'] as const).map(id => finding(id).passed)).toEqual([null, null, true])
+  const { passed } = await cutInHalves('monero')
+  expect([passed.fork, passed.transactions, passed.history]).toEqual([undefined, undefined, true])
 })

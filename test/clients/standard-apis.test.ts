@@ -7,6 +7,7 @@ import { type CommandLine, commandLine } from '../local/command-line.ts'
 import { envOf, getJson, patiently, sidecarUrl } from './application.ts'
 import { expectVerdict } from './experiment.ts'
 import { copyProgram, hasClient, settingsOf } from './testnet.ts'
+import { remarksOn } from '../support/findings.ts'
 
 const test = base.extend<{ cli: CommandLine }>({
   cli: async ({ task: _ }, use) => {
@@ -110,12 +111,10 @@ test.skipIf(!(await hasClient('bitcoind')))(
     const produce = { rpc: 'generatetodescriptor', params: [1, 'raw(6a28{mark})'] }
     await cli.up(testnet('500ms', { env, exec: { command, api, produce } }, 2))
     const faults = [{ name: 'fork', select: { names: ['node-1'] }, reorg: { depth: 2 } }]
-    const { finding, record } = await expectVerdict(cli, 'passed', { faults, heal: { within: '60s' } })
+    const { finding, passed, remarks, record } = await expectVerdict(cli, 'passed', { faults, heal: { within: '60s' } })
     expect(finding('effect').value).toContain('node-1 gave up 2 blocks')
-    expect(finding('canaries')).toMatchObject({
-      passed: null,
-      value: expect.stringContaining("fund the node's wallet"),
-    })
+    expect(passed.transactions).toBeUndefined()
+    expect(remarksOn({ remarks }, 'transactions')).toContain("fund the node's wallet")
     const makers = record.events.flatMap(({ node, event }) =>
       event.kind === 'block' && event.from === 'self' ? node : [],
     )

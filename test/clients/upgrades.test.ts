@@ -39,14 +39,16 @@ setInterval(() => chain.length > haltHeight() && setTimeout(() => process.exit(0
   cli.file('halt', `${height}`)
   const heal = { within: '60s' }
   const upgrade = { name: 'upgrade', when: { height }, replace: { args, keep: true } }
-  const { finding } = await expectVerdict(cli, 'passed', { steadyState: { samples: 2 }, faults: [upgrade], heal })
+  const { finding, passed } = await expectVerdict(cli, 'passed', { steadyState: { samples: 2 }, faults: [upgrade], heal })
   expect(finding('effect').value).toMatch(/the chain stopped at height \d+ and went on/)
   // The example reports no final blocks.
-  expect((['canaries', 'history', 'finality'] as const).map(id => finding(id).passed)).toEqual([true, true, null])
+  expect([passed.transactions, passed.history, passed.fork]).toEqual([true, true, undefined])
   expect(processesOf(join(cli.folder, 'new.mjs'))).toHaveLength(2)
 
   const broken = faultOn('miner-1', 'broken', { duration: '5s', replace: { args: ['./broken.mjs'] } })
-  const { reason } = await expectVerdict(cli, 'failed', { faults: [broken], heal })
-  expect(reason).toContain('miner-1 ended with exit code 1: Error: the database has schema 1')
-  expect(processesOf(join(cli.folder, 'new.mjs'))).toHaveLength(2)
+  const { cause, reason } = await expectVerdict(cli, 'failed', { faults: [broken], heal })
+  expect(cause).toEqual({ finding: 'crash', kind: 'proof' })
+  expect(reason).toMatch(/^miner-1 crashed .*ended with exit code 1: Error: the database has schema 1/)
+  // The crash ends the run before the node is back.
+  await expect.poll(() => processesOf(join(cli.folder, 'new.mjs'))).toHaveLength(2)
 })

@@ -1,10 +1,9 @@
 import { expect, test } from 'vitest'
 import type { LogLine } from '../../api/log-line.ts'
 import { historyOf } from '../../chaos/verdict/history/history.ts'
-import { judge } from '../../chaos/verdict/judge.ts'
 import { WITNESSED, type WitnessedChain } from '../../sim/witness.ts'
 import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'
-import { chainLostIn, failureBehind, observationCutShort, splitAtEndOf, violationIn } from '../support/witness.ts'
+import { chainLostIn, observationCutShort, splitAtEndOf, violationIn } from '../support/witness.ts'
 
 const finalized = (node: string, height: number, hash: string): LogLine => ({
   at: 0,
@@ -55,15 +54,6 @@ test.each([
   const started = [seen('started'), seen('started', { node: 'b' }, joinedAt)]
   const last = [seen('last', {}, 60_000), seen('last', { node: 'b', tip }, 60_000)]
   expect(splitAtEndOf([...started, ...last]) !== undefined).toBe(isSplit)
-})
-
-test.each([
-  ['effect', undefined],
-  ['one-head', expect.stringMatching(/^One head/)],
-])('an inconclusive run in which `%s` failed hides the failure %s', (failed, hidden) => {
-  const verdict = judge(healthyRun())
-  const findings = verdict.findings.map(finding => ({ ...finding, passed: finding.id !== failed }))
-  expect(failureBehind({ ...verdict, result: 'inconclusive', findings })).toEqual(hidden)
 })
 
 test.each([

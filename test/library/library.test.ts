@@ -3,10 +3,9 @@
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { gunzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { parse } from 'yaml'
 import { isAlive } from '../../local/process-identity.ts'
@@ -16,6 +15,7 @@ import { publicKey } from '../../testnet/identity.ts'
 import { expectResult } from '../support/overload.ts'
 import '../../sdk/library/vitest.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
+import { findingIn } from '../support/findings.ts'
 
 const cli = commandLine(realNodes)
 beforeAll(() => void vi.stubEnv('TRELLIS_HOME', cli.home))
@@ -84,7 +84,7 @@ describe('on one testnet', () => {
     expect(verdict).toPass()
     expect(verdict.findings.slice(-3, -1).map(({ id }) => id)).toEqual(['step-run', 'check-done'])
     expect(verdict.findings.at(-1)).toMatchObject({ id: 'own-1', title: 'Three faults', passed: true })
-    expect(verdict.findings.find(({ id }) => id === 'during')!.value).toMatch(/^kill: longest pause/)
+    expect(findingIn(verdict, 'limits').value).toMatch(/^kill: longest pause/)
     expect(Object.keys(verdict)).not.toContain('record')
     const [cut, kill] = verdict.record.experiment.faults
     const window = verdict.record.windows[0]!
@@ -114,9 +114,7 @@ describe('on one testnet', () => {
     expect(thrown).toMatchObject({ result: 'inconclusive', reason: expect.stringContaining('no data') })
     expect(() => expect(thrown).toPass()).toThrow(/to pass.*Broken/s)
     expect(() => expect(thrown).not.toPass()).toThrow('to fail')
-    // On an overloaded machine a failure is inconclusive, so this takes a run that was recorded on a quiet one.
-    const quiet = gunzipSync(readFileSync(join(import.meta.dirname, '../clients/records/cometbft-halves.json.gz')))
-    const refuted = await judge(join(cli.folder, cli.file('quiet.json', quiet)), { checks: { Never: () => false } })
+    const refuted = await judge(record!, { checks: { Never: () => false } })
     expect(refuted).not.toPass()
   })
 

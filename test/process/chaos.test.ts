@@ -13,6 +13,7 @@ import type { TargetGroup } from '../../local/targets-file.ts'
 import { type CommandLine, commandLine, realNodes, type Started } from '../local/command-line.ts'
 import { scrape } from '../support/metrics.ts'
 import { LocalNodes } from './local-nodes.ts'
+import { findingIn } from '../support/findings.ts'
 
 const testnet = `apiVersion: trellis.dev/v1alpha1
 kind: Testnet
@@ -162,10 +163,10 @@ await import(${JSON.stringify(own)})
     '--report',
     'live.html',
   )
-  const { result, reason, findings } = JSON.parse(stdout || '{}') as Verdict
-  expect(result, reason ?? stderr).toBe('passed')
+  const verdict = JSON.parse(stdout || '{}') as Verdict
+  expect(verdict.result, verdict.reason ?? stderr).toBe('passed')
   for (const effect of ['pause of miner-2', 'kill of miner-2', 'miner-3 were 1.5 s ahead'])
-    expect(findings[0]!.value).toContain(effect)
+    expect(findingIn(verdict, 'effect').value).toContain(effect)
   // The next experiment waits for the nodes, which are starting their own build.
   const next = cli.start(['chaos', 'run', cli.file('after.yaml', experiment('after', halves))])
   await expect.poll(() => next.output().stderr, { timeout: 60_000, interval: 50 }).toMatch(/steady state|✗/)

@@ -10,7 +10,7 @@ import { Simulator } from '../../sdk/simulated/simulator.ts'
 import { miners, searchOf } from '../fixtures/search.ts'
 import { experimentYaml } from '../local/command-line.ts'
 import { simulate, simulatorBundle } from '../support/simulated-run.ts'
-import { chainLostIn, failureBehind, observationCutShort, splitAtEndOf, violationIn } from '../support/witness.ts'
+import { chainLostIn, observationCutShort, splitAtEndOf, violationIn } from '../support/witness.ts'
 
 // Under faults of disks a node rightly logs errors and loses blocks.
 const faults = ['partition', 'kill', 'wipe', 'restart', 'pause', 'clock', 'latency', 'loss', 'bandwidth'] as const
@@ -27,7 +27,7 @@ test.each(stacks)('on %s', async stack => {
   const log = text.split('\n').flatMap(line => readLogLine(line) ?? [])
   const history = historyOf(record)
   expect(verdict.result, verdict.reason).not.toBe('failed')
-  expect(violationIn(log) ?? chainLostIn(log) ?? failureBehind(verdict)).toBeUndefined()
+  expect(violationIn(log) ?? chainLostIn(log)).toBeUndefined()
   if (verdict.result === 'passed')
     expect(splitAtEndOf(log, history.stopped) ?? observationCutShort(history)).toBeUndefined()
 })

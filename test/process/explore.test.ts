@@ -65,7 +65,7 @@ test('a search that is killed continues, and the command of its find repeats the
   )
   const options = explore('--faults', 'partition,pause', '--limits', limits, '--finds', '1', '--out', 'a b')
   const first = cli.start(options)
-  await vi.waitFor(() => expect(first.output().stderr).toContain('confirmed: a b/1-reorg-depth'), 600_000)
+  await vi.waitFor(() => expect(first.output().stderr).toContain('confirmed: a b/1-limits'), 600_000)
   expect(await cli.run(...options, '--resume')).toMatchObject({
     code: 3,
     stderr: expect.stringContaining('another search uses a b'),
@@ -79,7 +79,7 @@ test('a search that is killed continues, and the command of its find repeats the
   const { code, stdout } = await cli.run(...options, '--resume', '-o', 'json', '--junit', 'found.xml')
   expect(code, stdout).toBe(1)
   const [find] = (JSON.parse(stdout) as SearchReport).finds
-  expect(find).toMatchObject({ finding: 'reorg-depth', faults: [expect.any(String)], of: 10, isShrunk: true })
+  expect(find).toMatchObject({ finding: 'limits', faults: [expect.any(String)], of: 10, isShrunk: true })
   expect(readdirSync(join(cli.folder, find!.folder)).sort()).toEqual([
     'experiment.yaml',
     'original',
@@ -89,8 +89,8 @@ test('a search that is killed continues, and the command of its find repeats the
     'testnet.yaml',
     'verdict.txt',
   ])
-  expect(cli.read('a b/1-reorg-depth/summary.md')).toContain(`fails ${find!.fails} of 10 runs`)
-  expect(cli.read('found.xml')).toMatch(/<testsuite name="net\/1-reorg-depth".*<failure type="reorg-depth"/s)
+  expect(cli.read('a b/1-limits/summary.md')).toContain(`fails ${find!.fails} of 10 runs`)
+  expect(cli.read('found.xml')).toMatch(/<testsuite name="net\/1-limits".*<failure type="limits"/s)
   const again = await cli.shell(`${find!.command} -o json`).ended
   expect(again.code).toBe(1)
   expect(JSON.parse(again.stdout).simulation).toEqual(find!.verdict.simulation)
@@ -125,7 +125,7 @@ test("a person's experiment shrinks to the fault that matters", { tags: 'full' }
   )
   const { code, stdout } = await cli.run('shrink', file, '--on', testnet, '--simulated', '--seed', '5', '--jobs', '1')
   expect(code, stdout).toBe(1)
-  expect(parse(cli.read('shrunk/1-reorg-depth/experiment.yaml')).spec).toMatchObject({
+  expect(parse(cli.read('shrunk/1-limits/experiment.yaml')).spec).toMatchObject({
     faults: [{ name: 'split', duration: expect.stringMatching(/^\d+s$/), partition: { shape: 'isolate' } }],
     limits: [{ figure: 'reorgDepth', during: 'recovery', atMost: 1 }],
   })

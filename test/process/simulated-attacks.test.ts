@@ -9,29 +9,28 @@ import { figureOf } from '../../chaos/report/comparison.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { attackDocuments, noDefences } from '../support/simulated-attack.ts'
 import { simulate } from '../support/simulated-run.ts'
+import { findingIn } from '../support/findings.ts'
 
 async function attack(...example: Parameters<typeof attackDocuments>) {
   const { record, verdict } = await simulate(...attackDocuments(...example))
-  return {
-    passed: Object.fromEntries(verdict.findings.map(({ id, passed }) => [id, passed])),
-    report: verdictHtml(record, verdict),
-  }
+  expect(findingIn(verdict, 'effect').passed).toBe(true)
+  return { ...findingIn(verdict, 'attack'), report: verdictHtml(record, verdict) }
 }
 
 test.each([true, false])('free transactions leave blocks in time, with freeRelayLimit: %s', async isOn => {
-  const { passed, report } = await attack('free-transactions', { defences: { freeRelayLimit: isOn } })
-  expect(passed).toMatchObject({ effect: true, 'honest-delivery': isOn })
+  const { passed, value, report } = await attack('free-transactions', { defences: { freeRelayLimit: isOn } })
+  expect([passed, value]).toEqual([isOn, expect.stringMatching(/deliveries.* in time/)])
   expect(report).toMatch(/deliveries in time<\/dt>\s*<dd>\d+ of \d+/)
 })
 
 test.each([true, false])('half-open connections let a node join, with handshakeShares: %s', async isOn => {
-  const { passed } = await attack('half-open', { defences: { handshakeShares: isOn } })
-  expect(passed).toMatchObject({ effect: true, 'attacked-join': isOn })
+  const { passed, value } = await attack('half-open', { defences: { handshakeShares: isOn } })
+  expect([passed, value]).toEqual([isOn, expect.stringContaining('caught up after')])
 })
 
 test.each([true, false])('false answers to offers leave blocks in time, with eagerGossip: %s', async isOn => {
-  const { passed } = await attack('always-new', { defences: { eagerGossip: isOn } })
-  expect(passed).toMatchObject({ effect: true, 'honest-delivery': isOn })
+  const { passed, value } = await attack('always-new', { defences: { eagerGossip: isOn } })
+  expect([passed, value]).toEqual([isOn, expect.stringMatching(/deliveries.* in time/)])
 })
 
 test.each<[string, Defences, string, number, number]>([
@@ -41,7 +40,7 @@ test.each<[string, Defences, string, number, number]>([
 ])('an eclipse %s', async (_, defences, result, leastMs, mostMs) => {
   const { verdict } = await simulate(...attackDocuments('eclipse', { defences }), 'scarce-slots-1')
   expect(verdict.result, verdict.reason).toBe(result)
-  const offChainMs = figureOf(verdict, 'victims', 'offChainMs')
+  const offChainMs = figureOf(verdict, 'attack', 'offChainMs')
   expect(offChainMs).toBeGreaterThanOrEqual(leastMs)
   expect(offChainMs).toBeLessThanOrEqual(mostMs)
 })

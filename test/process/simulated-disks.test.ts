@@ -7,6 +7,7 @@ import { fastRng } from '../../foundation/random.ts'
 import { experimentYaml } from '../local/command-line.ts'
 import { isFull } from '../support/campaign.ts'
 import { passingRun, simulate } from '../support/simulated-run.ts'
+import { findingIn } from '../support/findings.ts'
 
 const header = { apiVersion: 'trellis.dev/v1alpha1', metadata: { name: 'small' } }
 const testnet = (stack = 'websocket', consensus = 'chain') => ({
@@ -42,9 +43,9 @@ async function expectSurvival(from: number, count: number): Promise<void> {
   let droppedBytes = 0
   for (let seed = from; seed < from + count; seed++) {
     const on = seed % 5 === 0 ? testnet('kademlia', 'dag') : testnet()
-    const { result, reason, findings } = (await simulate(powerLosses(seed), on, `${seed}`)).verdict
-    if (result !== 'passed') failures.push(`seed ${seed}: ${reason}`)
-    droppedBytes += findings[0]!.figures.droppedBytes ?? 0
+    const { verdict } = await simulate(powerLosses(seed), on, `${seed}`)
+    if (verdict.result !== 'passed') failures.push(`seed ${seed}: ${verdict.reason}`)
+    droppedBytes += findingIn(verdict, 'effect').figures.droppedBytes ?? 0
   }
   expect(failures).toEqual([])
   expect(droppedBytes).toBeGreaterThan(0)

@@ -8,6 +8,7 @@ import { RELAY_REST_MS } from '../../node/peers/relay-table.ts'
 import { costMs } from '../../sim/costs.ts'
 import { experimentYaml, testnetYaml } from '../local/command-line.ts'
 import { passingRun, simulate } from '../support/simulated-run.ts'
+import { findingIn } from '../support/findings.ts'
 
 describe('more nodes than the bootstrap nodes have slots for', () => {
   const JOINING = 10
@@ -46,7 +47,7 @@ spec:
       experimentYaml('growing', split),
       growing.replace('network: {', 'network: { stack: websocket,'),
     )
-    expect(verdict.findings.find(({ id }) => id === 'end')!.evidence.join('; ')).toMatch(
+    expect(findingIn(verdict, 'healed').value).toMatch(
       /late-0 joined, and had caught up after .* late-1 joined/,
     )
   })

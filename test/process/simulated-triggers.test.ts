@@ -9,6 +9,7 @@ import { verdictText } from '../../chaos/report/text.ts'
 import { historyOf } from '../../chaos/verdict/history/history.ts'
 import { experimentYaml } from '../local/command-line.ts'
 import { passingRun, simulate } from '../support/simulated-run.ts'
+import { findingIn } from '../support/findings.ts'
 
 const testnet = `apiVersion: trellis.dev/v1alpha1
 kind: Testnet
@@ -101,7 +102,7 @@ test('a node is isolated a moment after its reorg', async () => {
   expect(laterMs).toBeGreaterThanOrEqual(300)
   expect(laterMs).toBeLessThan(400)
   expect(verdict.targets[1]!.sides).toContainEqual([cause.node])
-  expect(verdict.findings[0]!.value).toMatch(new RegExp(`began 3\\d\\d ms after ${cause.node} had a reorg`))
+  expect(findingIn(verdict, 'effect').value).toMatch(new RegExp(`began 3\\d\\d ms after ${cause.node} had a reorg`))
 })
 
 test('the validator with the most weight stays down after another fault has ended, and is not picked again', async () => {
@@ -144,8 +145,8 @@ test('two repeated kills pass although they meet at a node once', async () => {
     kills('a', 'repeat: { every: 26s, times: 2 }, select: { names: [miner-0] }'),
     kills('b', 'at: 1s, repeat: { every: 7s, times: 4 }, select: { names: [miner-0] }'),
   )
-  expect(verdict.findings[0]).toMatchObject({ value: expect.stringMatching(/a 2 times.*b 3 of 4 times/) })
-  expect(verdict.findings[0]!.evidence[0]).toBe('b-1: miner-0: was already down, by fault a-1')
+  expect(findingIn(verdict, 'effect')).toMatchObject({ value: expect.stringMatching(/a 2 times.*b 3 of 4 times/) })
+  expect(findingIn(verdict, 'effect').evidence[0]).toBe('b-1: miner-0: was already down, by fault a-1')
 })
 
 test('the limits of a fault hold over all its repetitions, most of which get no canary', async () => {
@@ -154,7 +155,7 @@ test('the limits of a fault hold over all its repetitions, most of which get no 
   const limits =
     '[{ figure: finality, during: slow, is: advances }, { figure: p99Inclusion, during: slow, atMost: 10s }]'
   const { verdict } = await run(`${slow}\n  limits: ${limits}`)
-  expect(verdict.findings.find(({ id }) => id === 'during')!.evidence).toHaveLength(2)
+  expect(findingIn(verdict, 'limits').value.match(/slow: /g)).toHaveLength(2)
 })
 
 describe('faults that begin late, wait for a height or last until the end', () => {
@@ -184,7 +185,7 @@ spec:
   test('a node that stays paused does not add to the time that the others need to heal', async () => {
     const experiment = experimentYaml('small', '{ name: asleep, select: { names: [miner-1] }, pause: {} }')
     const { verdict } = await passingRun(experiment, testnet)
-    expect(verdict.findings.find(({ id }) => id === 'one-head')!.figures.tookMs).toBeLessThan(1_000)
+    expect(findingIn(verdict, 'healed').figures.tookMs).toBeLessThan(1_000)
   })
 
   test.each([

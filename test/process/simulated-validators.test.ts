@@ -3,9 +3,9 @@
 // @module-tag untimed
 
 import { describe, expect, test } from 'vitest'
-import type { Verdict } from '../../api/verdict.ts'
 import { experimentYaml } from '../local/command-line.ts'
 import { passingRun, simulate } from '../support/simulated-run.ts'
+import { findingIn, linesOfFinding, remarksOn } from '../support/findings.ts'
 
 describe('an honest validator never signs twice', () => {
   const testnet = (stack: string, consensus = 'chain', miners = 4) => `apiVersion: trellis.dev/v1alpha1
@@ -70,7 +70,6 @@ spec:
     - { name: twin, role: twin, twinOf: miner, count: 2 }
 `
   const twins = (more: string) => experimentYaml('small', `{ name: twins, duration: 20s, ${more} }`)
-  const findingOf = ({ findings }: Verdict, id: string) => findings.find(finding => finding.id === id)
 
   const verdictOf = async (experiment: string) => (await simulate(experiment, testnet('stack: websocket'))).verdict
 
@@ -78,7 +77,7 @@ spec:
     'with %s the chain stays safe beside one twin',
     async network => {
       const { verdict } = await passingRun(twins('select: { names: [miner-1] }, twins: {}'), testnet(network))
-      expect(findingOf(verdict, 'effect')?.value).toMatch(/twin-1 signed [1-9].* miner-1 signed [1-9]/)
+      expect(findingIn(verdict, 'effect').value).toMatch(/twin-1 signed [1-9].* miner-1 signed [1-9]/)
     },
   )
 
@@ -86,23 +85,20 @@ spec:
     const repeated = twins('select: { names: [miner-0] }, repeat: { every: 21s, times: 2 }, twins: {}')
     const { record, verdict } = await passingRun(repeated, testnet('stack: websocket'))
     expect(record.windows).toHaveLength(2)
-    expect(findingOf(verdict, 'twins')?.value).toMatch(/^miner-0 signed twice/)
+    expect(remarksOn(verdict, 'signing')).toMatch(/^miner-0 signed twice/)
   })
 
   test('twins of half of the weight finalize conflicting blocks', async () => {
     const verdict = await verdictOf(twins('twins: {}'))
-    expect([verdict.result, verdict.reason]).toEqual([
-      'failed',
-      expect.stringMatching(/^Finality safe: .*[1-9]\d* conflict/),
-    ])
-    expect(findingOf(verdict, 'finality')?.figures.withoutQuorum).toBe(0)
-    expect(findingOf(verdict, 'twins')?.value).toMatch(/^50 % of the weight had twins/)
+    expect(verdict).toMatchObject({ result: 'failed', cause: { finding: 'fork', kind: 'proof' } })
+    expect(findingIn(verdict, 'fork').figures).toMatchObject({ conflicts: expect.toSatisfy(count => count > 0), withoutQuorum: 0 })
+    expect(remarksOn(verdict, 'signing')).toMatch(/^50 % of the weight had twins/)
   })
 
   test('a twin that does not catch up in time leaves the run inconclusive', async () => {
     const verdict = await verdictOf(twins('select: { count: 1 }, twins: { catchUpWithin: 1s }'))
     expect(verdict.result).toBe('inconclusive')
-    expect(findingOf(verdict, 'effect')?.evidence.join()).toContain('raise `twins.catchUpWithin`')
+    expect(linesOfFinding(findingIn(verdict, 'effect'))).toContain('raise `twins.catchUpWithin`')
   })
 })
 

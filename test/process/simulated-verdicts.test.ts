@@ -8,6 +8,7 @@ import type { RunRecord } from '../../chaos/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { experimentYaml } from '../local/command-line.ts'
 import { passingRun, simulate } from '../support/simulated-run.ts'
+import { findingIn, linesOfFinding } from '../support/findings.ts'
 
 describe('runs that the judge once got wrong', () => {
   const document = (kind: string, spec: string): string =>
@@ -25,7 +26,8 @@ describe('runs that the judge once got wrong', () => {
       'steadyState: { finalizing: false }, faults: [{ name: wipe, at: 15s, duration: 3s, kill: { wipe: true } }]'
     expect(await verdictOf(wipe, testnet(four, 64))).toMatchObject({
       result: 'failed',
-      reason: expect.stringMatching(/^Chain survives: \d\d blocks gone from every node: heights 1 to/),
+      cause: { finding: 'durability', kind: 'proof' },
+      reason: expect.stringMatching(/^\d\d blocks gone from every node: heights 1 to/),
     })
   })
 
@@ -42,7 +44,8 @@ describe('runs that the judge once got wrong', () => {
     { name: gone, at: 5s, select: { groups: [spare] }, kill: {} }], heal: { within: 1s }`
     expect(await verdictOf(faults, testnet(groups, 4, 'links: [{ delay: 200ms }]'))).toMatchObject({
       result: 'failed',
-      reason: expect.stringMatching(/One head on all nodes: (not )?after [1-9]\.\d s/),
+      cause: { finding: 'healed', kind: 'promise' },
+      reason: expect.stringMatching(/head (only )?[1-9]\.\d s after the last fault/),
     })
   })
 
@@ -51,12 +54,14 @@ describe('runs that the judge once got wrong', () => {
     { figure: longestPause, during: faults, atMost: 1ms }, { figure: finalityLag, during: faults, atMost: 1 },
     { figure: transactionRate, during: faults, atLeast: 900 },
     { figure: medianInclusion, during: faults, atMost: 1ms }, { figure: p99Inclusion, during: faults, atMost: 1ms }]`
-    const { reason } = await verdictOf(
+    const verdict = await verdictOf(
       `faults: [{ name: slow, duration: 20s, latency: { delay: 50ms } }], ${limits}`,
       testnet(four),
     )
-    expect(reason).toMatch(
-      /longest pause: .*finality lag: .*transactions a second: .*median time to inclusion: .*p99 time/,
+    expect(verdict.cause).toEqual({ finding: 'limits', kind: 'promise' })
+    expect(findingIn(verdict, 'limits').value).toMatch(/; and 2 more$/)
+    expect(linesOfFinding(findingIn(verdict, 'limits'))).toMatch(
+      /longest pause: .*finality lag: .*transactions a second: .*median time to inclusion: .*p99 time/s,
     )
   })
 })
@@ -107,10 +112,10 @@ spec:
       `duration: 10s, ${select}, partition: { shape: isolate }`,
       `at: 8s, duration: 3s, ${select}, kill: {}`,
     ]
-    const { findings } = (await passingRun(experiment(faults), withFullNode)).verdict
-    expect(findings.find(({ id }) => id === 'canaries')?.value).toContain('with a node that a fault stopped')
-    // It would observe for 32 s.
-    expect(findings.find(({ id }) => id === 'end')?.figures?.watchedMs).toBeLessThan(25_000)
+    const { verdict } = await passingRun(experiment(faults), withFullNode)
+    expect(findingIn(verdict, 'transactions').value).toContain('with a node that a fault stopped')
+    // It would observe for 64 s.
+    expect(verdict.phases.at(-1)!.ms).toBeLessThan(25_000)
   })
 })
 
@@ -127,7 +132,7 @@ spec:
 
   test('a clock fault takes effect and is gone afterwards', async () => {
     const { verdict, record } = await passingRun(experimentYaml('small', fault), testnet)
-    expect(verdict.findings[0]).toMatchObject({ passed: true, value: 'clocks of miner-1 were 1.5 s ahead' })
+    expect(findingIn(verdict, 'effect')).toMatchObject({ passed: true, value: 'clocks of miner-1 were 1.5 s ahead' })
     const last = record.samples.filter(({ node, status }) => node === 'miner-1' && status).slice(-8)
     expect(last).toHaveLength(8)
     for (const { at, status } of last) expect(Math.abs(status!.clock! - at)).toBeLessThan(10)
@@ -191,7 +196,7 @@ spec:
       reason: expect.stringContaining('fork: the nodes did not agree on a block'),
       findings: expect.arrayContaining([
         expect.objectContaining({ id: 'effect', figures: { waitedInVain: 1 } }),
-        expect.objectContaining({ id: 'end', passed: true }),
+        expect.objectContaining({ id: 'healed', passed: true }),
       ]),
     })
   })

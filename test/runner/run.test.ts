@@ -3,7 +3,6 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
-import type { FindingId, Verdict } from '../../api/verdict.ts'
 import type { Experiment, ExperimentFault } from '../../chaos/experiment/values.ts'
 import { parseRunRecord } from '../../chaos/record.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
@@ -16,6 +15,7 @@ import type { CanarySource, ChaosTarget, Lifecycle } from '../../chaos/runner/ta
 import { judge } from '../../chaos/verdict/judge.ts'
 import { runAndJudge } from './judged-run.ts'
 import { startToyNetwork, type ToyNetwork } from './toy-network.ts'
+import { findingIn, passedById } from '../support/findings.ts'
 
 vi.mock('node:timers/promises', () => import('../../sim/stubs/timers.ts'))
 
@@ -51,8 +51,6 @@ const run = (toy: ToyNetwork, { nodes, lifecycle, gone, ...options }: Options = 
     ),
     ...options,
   })
-const passed = (verdict: Verdict): Partial<Record<FindingId, boolean | null>> =>
-  Object.fromEntries(verdict.findings.map(finding => [finding.id, finding.passed]))
 const rowsLeft = (toy: ToyNetwork): number => toy.nodes.reduce((sum, { rows }) => sum + rows.size, 0)
 
 test('an experiment without faults passes on a sound chain, and has a record and a report', async () => {
@@ -62,7 +60,7 @@ test('an experiment without faults passes on a sound chain, and has a record and
   const target = startToyNetwork().target({ canaries: { ...canaries, addresses } })
   const { record, verdict } = await runAndJudge({ experiment: experiment({ faults: [], limits }), target })
   expect(verdict.result, verdictText(verdict, { color: false, verbose: true })).toBe('passed')
-  expect(passed(verdict)).toMatchObject({ end: true, during: true, canaries: true })
+  expect(passedById(verdict)).toMatchObject({ healed: true, limits: true, transactions: true })
   expect(judge(parseRunRecord(runJson(record)))).toEqual(verdict)
   expect(verdictHtml(record, verdict)).not.toMatch(/NaN|Infinity/)
 })
@@ -74,7 +72,7 @@ test('an experiment without faults fails when a node dies by itself', async () =
     onProgress: ({ phase }) => void (phase === 'observe' && toy.nodes[0]!.kill()),
   })
   expect(verdict.result, verdictText(verdict, { color: false, verbose: true })).toBe('failed')
-  expect(passed(verdict).end).toBe(false)
+  expect(findingIn(verdict, 'responsive')).toMatchObject({ cause: 'promise', value: expect.stringMatching(/^a hung/) })
 })
 
 test('a partition into halves heals, and its record gives the same verdict', async () => {
@@ -82,24 +80,22 @@ test('a partition into halves heals, and its record gives the same verdict', asy
   const seen: RunProgress[] = []
   const { record, verdict } = await run(toy, { onProgress: progress => seen.push(progress) })
   expect(verdict.result, verdictText(verdict, { color: false, verbose: true })).toBe('passed')
-  expect(passed(verdict)).toEqual({
-    effect: true,
-    conditions: true,
-    reconnected: true,
-    mesh: true,
-    'one-head': true,
-    end: true,
-    'reorg-depth': true,
-    finality: true,
-    'finality-kept': true,
+  expect(passedById(verdict)).toEqual({
+    fork: true,
+    signing: true,
     durability: true,
     history: true,
-    state: null,
-    signing: true,
+    transactions: true,
+    crash: true,
+    halt: true,
     responsive: true,
-    canaries: true,
-    blocks: true,
-    baseline: true,
+    healed: true,
+    finalizing: true,
+    validators: true,
+    pace: true,
+    limits: true,
+    conditions: true,
+    effect: true,
   })
   expect(record.windows[0]).toMatchObject({
     fault: 'cut',
@@ -135,7 +131,8 @@ test('a partition into halves heals, and its record gives the same verdict', asy
 test('a wrong expectation fails the run', async () => {
   const limits = [{ figure: 'reorgDepth', during: 'recovery', atMost: 0 }] as const
   const { verdict } = await run(startToyNetwork(), { experiment: experiment({ limits }) })
-  expect(verdict).toMatchObject({ result: 'failed', reason: expect.stringContaining('Reorg depth') })
+  expect(verdict).toMatchObject({ result: 'failed', cause: { finding: 'limits', kind: 'promise' } })
+  expect(verdict.reason).toContain('reorg depth')
 })
 
 test('a node that refuses its row makes the run inconclusive and leaves no row behind', async () => {
@@ -237,7 +234,7 @@ test('a paused node is silent, resumes and catches up', async () => {
   const { record, verdict } = await run(toy, { experiment: experiment({ faults }) }, calls)
   expect(calls).toEqual(['pause c', 'resume c'])
   expect(verdict.result, verdictText(verdict, { color: false, verbose: true })).toBe('passed')
-  expect(verdict.findings[0]).toMatchObject({ id: 'effect', passed: true, value: 'pause of c' })
+  expect(findingIn(verdict, 'effect')).toMatchObject({ passed: true, value: 'pause of c' })
   const [hit] = record.windows[0]!.hits!
   expect(hit).toMatchObject({ node: 'c', at: expect.any(Number) })
   expect(hit!.until! - hit!.at).toBeGreaterThanOrEqual(1_999)
@@ -257,7 +254,7 @@ test('staggered kills go from node to node, each down for its time', async () =>
   ]
   const { record, verdict } = await run(toy, { experiment: experiment({ faults }) }, calls)
   expect(calls).toEqual(['b', 'c', 'd'].flatMap(node => [`kill ${node}`, `revive ${node}`]))
-  expect(verdict.findings[0]).toMatchObject({ passed: true, value: expect.stringContaining('kill of b, c, d') })
+  expect(findingIn(verdict, 'effect')).toMatchObject({ passed: true, value: expect.stringContaining('kill of b, c, d') })
   const { hits = [], plannedStart } = record.windows[0]!
   expect(hits).toHaveLength(3)
   for (const [turn, { at, until }] of hits.entries()) {
@@ -286,13 +283,13 @@ test('a staggered fault stops at a failure and resumes the nodes it paused', asy
   expect(verdict).toMatchObject({ result: 'inconclusive', reason: expect.stringContaining('could not be injected') })
 })
 
-test('a node that crashes during the fault fails the run, whatever else healed', async () => {
+test('a node that crashes during the fault fails the run, which ends without an observation', async () => {
   const toy = startToyNetwork()
   let crashed = false
   const faults: ExperimentFault[] = [
     { name: 'nap', atMs: 0, durationMs: 2_500, select: { names: ['c'] }, action: { kind: 'pause' } },
   ]
-  const { verdict } = await run(toy, {
+  const { record, verdict } = await run(toy, {
     experiment: experiment({ faults }),
     onProgress: ({ faults }) => {
       if (faults[0]?.state !== 'active' || crashed) return
@@ -300,8 +297,9 @@ test('a node that crashes during the fault fails the run, whatever else healed',
       toy.node('b').restart()
     },
   })
-  expect(verdict.reason, verdictText(verdict, { color: false })).toContain('1 node restarted unexpectedly')
-  expect(verdict.result).toBe('failed')
+  expect(verdict.reason, verdictText(verdict, { color: false })).toMatch(/^b crashed/)
+  expect(verdict).toMatchObject({ result: 'failed', cause: { finding: 'crash', kind: 'proof' } })
+  expect(record.phases.at(-1)!.at - record.windows[0]!.endedAt!).toBeLessThan(1_000)
 })
 
 test('after a relapse the observation begins again', async () => {

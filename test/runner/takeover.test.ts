@@ -2,12 +2,14 @@
 // @module-tag untimed
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import type { Result } from '../../api/verdict.ts'
 import type { Experiment, ExperimentFault } from '../../chaos/experiment/values.ts'
 import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../../chaos/run-length.ts'
 import { type ResumeState, resumeStateSchema } from '../../chaos/runner/resume-state.ts'
 import type { ChaosTarget } from '../../chaos/runner/target.ts'
 import { runAndJudge } from './judged-run.ts'
 import { startToyNetwork } from './toy-network.ts'
+import { findingIn } from '../support/findings.ts'
 
 vi.mock('node:timers/promises', () => import('../../sim/stubs/timers.ts'))
 
@@ -86,18 +88,20 @@ async function diesWhen(
   })
 }
 
-test.each<{ name: string; when: (resumeState: ResumeState) => boolean; kills: string[] }>([
+test.each<{ name: string; when: (resumeState: ResumeState) => boolean; kills: string[]; result: Result }>([
   {
     name: 'while both faults are in force: the kill is not repeated, and its node comes back',
     when: ({ windows }) => windows.some(({ fault, injectedAt }) => fault === 'kill' && injectedAt !== null),
     kills: ['kill b', 'revive b'],
+    result: 'passed',
   },
   {
     name: 'between the intent to kill and the kill: the kill is not made up for',
     when: ({ windows }) => windows.some(({ fault, hits }) => fault === 'kill' && hits !== undefined),
     kills: ['revive b'],
+    result: 'inconclusive',
   },
-])('$name', async ({ when, kills }) => {
+])('$name', async ({ when, kills, result }) => {
   const toy = startToyNetwork()
   const calls: string[] = []
   const resumeState = await diesWhen(toy.target({}, calls), [cut, kill], when)
@@ -126,10 +130,8 @@ test.each<{ name: string; when: (resumeState: ResumeState) => boolean; kills: st
     'observe',
     'done',
   ])
-  expect(
-    verdict.findings.find(({ id }) => id === 'one-head'),
-    verdict.reason,
-  ).toMatchObject({ passed: true })
+  expect(findingIn(verdict, 'healed').passed, verdict.reason).toBe(true)
+  expect(verdict.result, verdict.reason).toBe(result)
 })
 
 const restart = (name: string, atMs: number, names: string[], staggerMs = 0): ExperimentFault => ({

@@ -1,18 +1,13 @@
 // Repeats a live run once if an overloaded machine kept it from a verdict. Nothing else is repeated (test/README.md).
 import type { Verdict } from '../../api/verdict.ts'
-import { overloadOf } from '../../chaos/report/outcome.ts'
 import { OVERLOADED_RUN } from '../../tools/ci/repeats.ts'
 
 type Judged = Pick<Verdict, 'result' | 'reason' | 'findings'>
 
-/** Whether the run is inconclusive because the machine was overloaded, and for no other reason. */
-function isOnlyOverloaded(verdict: Judged): boolean {
-  const { result, findings } = verdict
-  const overload = overloadOf(verdict)
-  if (result !== 'inconclusive' || overload === undefined) return false
-  const ranAsPlanned = findings.every(({ id, passed }) => passed || !(id === 'effect' || id.startsWith('step-')))
-  // Otherwise the overload is only a warning, and something else was not measured.
-  return ranAsPlanned && (overload.needed || findings.some(({ passed }) => passed === false))
+/** Whether a late machine made the run inconclusive. What then had too little time is no further reason. */
+export function isOnlyOverloaded({ result, findings }: Judged): boolean {
+  const doubts = new Set(findings.flatMap(({ passed, cause }) => (passed || cause === 'too-short' ? [] : [cause])))
+  return result === 'inconclusive' && doubts.size === 1 && doubts.has('late-machine')
 }
 
 /** Throws the one error after which Vitest repeats a test, if only an overloaded machine made the run inconclusive. */
@@ -24,9 +19,9 @@ export function throwIfOverloaded(verdict: Judged): void {
 export function expectResult(verdict: Judged, expected: 'passed' | 'failed'): void {
   if (verdict.result === expected) return
   throwIfOverloaded(verdict)
-  const open = verdict.findings.filter(({ passed, needed }) => passed === false || (needed && passed === null))
-  const lines = open.flatMap(({ title, value, evidence }) => [
-    `${title}: ${value}`,
+  const open = verdict.findings.filter(({ passed }) => !passed)
+  const lines = open.flatMap(({ title, cause, value, evidence }) => [
+    `${title} (${cause}): ${value}`,
     ...evidence.map(line => `  ${line}`),
   ])
   throw new Error(

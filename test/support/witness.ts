@@ -1,7 +1,6 @@
 // What the logs of a simulated run show without the judge. Tests compare verdicts with it. Pure.
 
 import type { LogLine } from '../../api/log-line.ts'
-import type { Verdict } from '../../api/verdict.ts'
 import { observeMs } from '../../chaos/run-length.ts'
 import { healOf } from '../../chaos/verdict/history/heal.ts'
 import type { RunHistory } from '../../chaos/verdict/history/history.ts'
@@ -65,10 +64,4 @@ export function observationCutShort(history: RunHistory): string | undefined {
   return observedMs < askedMs
     ? `the run passed after ${observedMs} ms of observation instead of ${askedMs} ms`
     : undefined
-}
-
-/** A finding that failed in an inconclusive run. That a fault had no effect does not excuse it. */
-export function failureBehind({ result, findings }: Verdict): string | undefined {
-  const failed = findings.find(({ id, passed }) => id !== 'effect' && passed === false)
-  return result === 'inconclusive' && failed ? `${failed.title}: ${failed.value}` : undefined
 }

@@ -3,6 +3,7 @@ import {
   all,
   counters,
   judgeWith,
+  limited,
   type RecordChange,
   reorgsUpTo,
   samplesOf,
@@ -13,17 +14,18 @@ import { expectResult } from '../../test/support/overload.ts'
 import { retryOnOverload } from './repeats.ts'
 
 const overloaded = samplesOf(0, Infinity, names, status => Object.assign(status, { lagMs: 900 }))
-const breaksLimit = reorgsUpTo(0)
+const slowChain = limited({ figure: 'longestPause', during: 'recovery', atMost: 500 })
 const idleFault = counters({ heldBytes: 0 })
 const unsteady: RecordChange = run => Object.assign(run, { steady: false, windows: [] })
 
 test.each<[string, boolean, RecordChange]>([
-  ['breaks a limit on an overloaded machine', true, all(overloaded, breaksLimit)],
-  ['breaks a limit on a quiet machine', false, breaksLimit],
+  ['misses a time limit on an overloaded machine', true, all(overloaded, slowChain)],
+  ['misses a time limit on a quiet machine', false, slowChain],
+  ['also breaks a limit that is no time', false, all(overloaded, slowChain, reorgsUpTo(0))],
   ['has an idle fault on a quiet machine', false, idleFault],
-  ['has an idle fault on an overloaded machine', false, all(overloaded, breaksLimit, idleFault)],
+  ['has an idle fault on an overloaded machine', false, all(overloaded, slowChain, idleFault)],
   ['has no steady state on an overloaded machine', false, all(overloaded, unsteady)],
-  ['lacks events on an overloaded machine', false, all(overloaded, withoutBlocks('d'))],
+  ['lacks events on an overloaded machine', false, all(overloaded, slowChain, withoutBlocks('d'))],
 ])('a run that %s is repeated: %s', (_, isRepeated, change) => {
   const assertion = () => expectResult(judgeWith(change), 'passed')
   expect(assertion).toThrow(isRepeated ? retryOnOverload.condition : /^expected the verdict passed/)

@@ -5,10 +5,10 @@ import { dirname, join } from 'node:path'
 import { $ } from 'zx'
 import type { Verdict } from '../../../api/verdict.ts'
 import { figureOf } from '../../../chaos/report/comparison.ts'
-import { overloadOf } from '../../../chaos/report/outcome.ts'
 import { cometbft } from '../../../clients/presets/cometbft.ts'
 import { goProgram } from '../../../foundation/go-tool.ts'
 import { commandLine } from '../../local/command-line.ts'
+import { isOnlyOverloaded } from '../../support/overload.ts'
 import { largestSize, type SizeTrial } from '../ladder.ts'
 import type { Bench, Row } from '../row.ts'
 import { BENCH_TESTNET, cometbftNodes } from './running.ts'
@@ -36,7 +36,7 @@ export const crowdBench: Bench = async ({ only, say }): Promise<Row[]> => {
   const plain = await largestSize('validators under the script', sizes, size => underScript(size, programs), say)
   const note = `tried in turn: ${sizes.filter(size => size <= (sizes.find(each => each > Math.max(value, plain)) ?? size)).join(', ')}`
   const peer = { name: 'a plain script', value: plain }
-  const calm = [...verdicts].filter(([, verdict]) => verdict.result === 'passed' && !overloadOf(verdict))
+  const calm = [...verdicts].filter(([, verdict]) => verdict.result === 'passed' && figureOf(verdict, 'conditions', 'lateMs') === 0)
   return [
     { name: 'validators that converge and heal', note, value, unit: '', peer, ratio: value / plain, aim: '>= 0.9' },
     {
@@ -57,12 +57,12 @@ async function underTrellis(validators: number, verdicts: Map<number, Verdict>):
     if (stdout === '') return stderr.trim()
     const verdict = JSON.parse(stdout) as Verdict
     verdicts.set(validators, verdict)
-    const hasHealed = ['effect', 'one-head'].every(wanted =>
+    const hasHealed = ['effect', 'healed'].every(wanted =>
       verdict.findings.some(({ id, passed }) => id === wanted && passed),
     )
-    const isOnlyBusy = verdict.result === 'inconclusive' && overloadOf(verdict) !== undefined && hasHealed
+    const isOnlyBusy = isOnlyOverloaded(verdict) && hasHealed
     if (verdict.result !== 'passed' && !isOnlyBusy) return `${verdict.result}: ${verdict.reason}`
-    return figureOf(verdict, 'one-head', 'tookMs')! / 1_000
+    return figureOf(verdict, 'healed', 'tookMs')! / 1_000
   } finally {
     await cli.remove()
   }

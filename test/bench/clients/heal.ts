@@ -13,7 +13,7 @@ const partitions = [
   { seconds: 10, short: 3, long: 15, lastRepeatS: 100 },
   { seconds: 60, short: 2, long: 7, lastRepeatS: 180 },
 ]
-/** Columns, by the figures of the finding `one-head`. */
+/** Columns, by the figures of the finding `healed`. */
 const steps = { noticedMs: 'noticed', reconnectedMs: 'reconnected', caughtUpMs: 'caught up', tookMs: 'one head' }
 
 const stackYaml = (stack: StackName): string => `apiVersion: trellis.dev/v1alpha1
@@ -123,7 +123,7 @@ const inSeconds = (value: number) => ({ value, unit: Number.isNaN(value) ? '' : 
 function rowsOf(name: string, verdicts: readonly Verdict[]): Row[] {
   const secondsTo = (step: string): number[] =>
     verdicts
-      .flatMap(({ findings }) => findings.find(({ id }) => id === 'one-head')?.figures[step] ?? [])
+      .flatMap(({ findings }) => findings.find(({ id }) => id === 'healed')?.figures[step] ?? [])
       .map(ms => ms / 1_000)
   const healed = secondsTo('tookMs')
   return [

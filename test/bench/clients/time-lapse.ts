@@ -27,7 +27,7 @@ export const timeLapseBench: Bench = async ({ only, long, trials, say }) => {
       [client, slow],
       [`${client}, time lapse of ${FACTOR}`, fast],
     ] as const) {
-      const heals = some.flatMap(({ verdict }) => figureOf(verdict, 'one-head', 'tookMs') ?? []).map(ms => ms / 1_000)
+      const heals = some.flatMap(({ verdict }) => figureOf(verdict, 'healed', 'tookMs') ?? []).map(ms => ms / 1_000)
       const passed = some.filter(({ verdict }) => verdict.result === 'passed').length
       const range = heals.length > 1 ? ` (${figure(Math.min(...heals))} to ${figure(Math.max(...heals))})` : ''
       rows.push(

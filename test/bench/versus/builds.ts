@@ -96,5 +96,5 @@ export const healSeconds = (checkout: string, stack: StackName): Promise<number>
   withQuickstart(checkout, stack, async ({ trellis }) => {
     const verdict = JSON.parse(await trellis('chaos', 'run', 'examples/partition-halves.yaml', '-o', 'json')) as Verdict
     if (verdict.result !== 'passed') throw new Error(`${stack}: ${verdict.result}: ${verdict.reason}`)
-    return figureOf(verdict, 'one-head', 'tookMs')! / 1_000
+    return figureOf(verdict, 'healed', 'tookMs')! / 1_000
   })

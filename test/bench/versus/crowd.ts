@@ -42,7 +42,7 @@ export const crowdTrial: SizeTrial = async nodes => {
     if (stdout === '') return stderr.trim()
     const verdict = JSON.parse(stdout) as Verdict
     if (verdict.result !== 'passed') return `${verdict.result}: ${verdict.reason}`
-    const tookMs = figureOf(verdict, 'one-head', 'tookMs')!
+    const tookMs = figureOf(verdict, 'healed', 'tookMs')!
     return tookMs <= AGREE_WITHIN_MS ? tookMs / 1_000 : `one head after ${tookMs} ms`
   } finally {
     await cli.remove()
