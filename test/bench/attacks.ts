@@ -64,7 +64,9 @@ function cellsOf(verdict: Verdict): Pick<Row, 'column' | 'value' | 'text'>[] {
   const cell = (column: string, figure: string, show: (value: number) => string, failure?: RegExp) => {
     const value = figureOf(verdict, 'attack', figure)
     if (value === undefined) return { column, value: Number.NaN, text: '–' }
-    const hasFailed = verdict.findings.some(each => each.id === 'attack' && each.passed === false && failure?.test(each.value))
+    const hasFailed = verdict.findings.some(
+      each => each.id === 'attack' && each.passed === false && failure?.test(each.value),
+    )
     return { column, value, text: hasFailed ? `**${show(value)}**` : show(value) }
   }
   const seconds = (ms: number) => `${(ms / 1_000).toFixed(1)} s`

@@ -3,8 +3,8 @@ import { API_VERSION } from '../../api/metadata.ts'
 import type { FindingId, Verdict } from '../../api/verdict.ts'
 import { parseRunRecord } from '../../chaos/record.ts'
 import type { CommandLine } from '../local/command-line.ts'
-import { expectResult } from '../support/overload.ts'
 import { findingIn, passedById } from '../support/findings.ts'
+import { expectResult } from '../support/overload.ts'
 
 /** Writes an experiment on the testnet `net`, unless the spec names another, and returns the name of the file. */
 export const experimentFile = (cli: CommandLine, spec: object): string =>

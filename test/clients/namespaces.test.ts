@@ -15,11 +15,11 @@ import { findByArgument, identityOf } from '../../local/process-identity.ts'
 import { type NodeRecord, readRecord, type TestnetRecord } from '../../local/record.ts'
 import { repositoryRoot } from '../../tools/ci/test-files.ts'
 import { experimentYaml } from '../local/command-line.ts'
+import { linesOfFinding } from '../support/findings.ts'
 import { until } from '../support/network.ts'
 import { injectFaults } from './experiment.ts'
 import { ordinaryUser, type UserCommandLine } from './ordinary-user.ts'
 import { clientYaml, hasNamespaces, processesOf, settingsOf } from './testnet.ts'
-import { linesOfFinding } from '../support/findings.ts'
 
 const canRun = await hasNamespaces()
 const WITHIN_MS = 60_000

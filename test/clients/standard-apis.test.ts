@@ -4,10 +4,10 @@
 import { test as base, expect } from 'vitest'
 import { developerAccounts } from '../../clients/presets/ethereum.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
+import { remarksOn } from '../support/findings.ts'
 import { envOf, getJson, patiently, sidecarUrl } from './application.ts'
 import { expectVerdict } from './experiment.ts'
 import { copyProgram, hasClient, settingsOf } from './testnet.ts'
-import { remarksOn } from '../support/findings.ts'
 
 const test = base.extend<{ cli: CommandLine }>({
   cli: async ({ task: _ }, use) => {

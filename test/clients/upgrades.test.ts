@@ -39,7 +39,11 @@ setInterval(() => chain.length > haltHeight() && setTimeout(() => process.exit(0
   cli.file('halt', `${height}`)
   const heal = { within: '60s' }
   const upgrade = { name: 'upgrade', when: { height }, replace: { args, keep: true } }
-  const { finding, passed } = await expectVerdict(cli, 'passed', { steadyState: { samples: 2 }, faults: [upgrade], heal })
+  const { finding, passed } = await expectVerdict(cli, 'passed', {
+    steadyState: { samples: 2 },
+    faults: [upgrade],
+    heal,
+  })
   expect(finding('effect').value).toMatch(/the chain stopped at height \d+ and went on/)
   // The example reports no final blocks.
   expect([passed.transactions, passed.history, passed.fork]).toEqual([true, true, undefined])

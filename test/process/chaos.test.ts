@@ -11,9 +11,9 @@ import { ALLOWANCE_MS, LEASE_MS } from '../../chaos/run-length.ts'
 import type { TestnetRecord } from '../../local/record.ts'
 import type { TargetGroup } from '../../local/targets-file.ts'
 import { type CommandLine, commandLine, realNodes, type Started } from '../local/command-line.ts'
+import { findingIn } from '../support/findings.ts'
 import { scrape } from '../support/metrics.ts'
 import { LocalNodes } from './local-nodes.ts'
-import { findingIn } from '../support/findings.ts'
 
 const testnet = `apiVersion: trellis.dev/v1alpha1
 kind: Testnet

@@ -7,9 +7,9 @@ import { expect, test } from 'vitest'
 import type { Defences } from '../../api/attack.ts'
 import { figureOf } from '../../chaos/report/comparison.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
+import { findingIn } from '../support/findings.ts'
 import { attackDocuments, noDefences } from '../support/simulated-attack.ts'
 import { simulate } from '../support/simulated-run.ts'
-import { findingIn } from '../support/findings.ts'
 
 async function attack(...example: Parameters<typeof attackDocuments>) {
   const { record, verdict } = await simulate(...attackDocuments(...example))

@@ -6,8 +6,8 @@ import { stacks } from '../../api/stacks.ts'
 import { fastRng } from '../../foundation/random.ts'
 import { experimentYaml } from '../local/command-line.ts'
 import { isFull } from '../support/campaign.ts'
-import { passingRun, simulate } from '../support/simulated-run.ts'
 import { findingIn } from '../support/findings.ts'
+import { passingRun, simulate } from '../support/simulated-run.ts'
 
 const header = { apiVersion: 'trellis.dev/v1alpha1', metadata: { name: 'small' } }
 const testnet = (stack = 'websocket', consensus = 'chain') => ({

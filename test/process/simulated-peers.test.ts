@@ -7,8 +7,8 @@ import { stacks } from '../../api/stacks.ts'
 import { RELAY_REST_MS } from '../../node/peers/relay-table.ts'
 import { costMs } from '../../sim/costs.ts'
 import { experimentYaml, testnetYaml } from '../local/command-line.ts'
-import { passingRun, simulate } from '../support/simulated-run.ts'
 import { findingIn } from '../support/findings.ts'
+import { passingRun, simulate } from '../support/simulated-run.ts'
 
 describe('more nodes than the bootstrap nodes have slots for', () => {
   const JOINING = 10
@@ -47,9 +47,7 @@ spec:
       experimentYaml('growing', split),
       growing.replace('network: {', 'network: { stack: websocket,'),
     )
-    expect(findingIn(verdict, 'healed').value).toMatch(
-      /late-0 joined, and had caught up after .* late-1 joined/,
-    )
+    expect(findingIn(verdict, 'healed').value).toMatch(/late-0 joined, and had caught up after .* late-1 joined/)
   })
 })
 

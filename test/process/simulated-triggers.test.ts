@@ -8,8 +8,8 @@ import { momentsOf } from '../../chaos/report/html/timeline.ts'
 import { verdictText } from '../../chaos/report/text.ts'
 import { historyOf } from '../../chaos/verdict/history/history.ts'
 import { experimentYaml } from '../local/command-line.ts'
-import { passingRun, simulate } from '../support/simulated-run.ts'
 import { findingIn } from '../support/findings.ts'
+import { passingRun, simulate } from '../support/simulated-run.ts'
 
 const testnet = `apiVersion: trellis.dev/v1alpha1
 kind: Testnet

@@ -4,8 +4,8 @@
 
 import { describe, expect, test } from 'vitest'
 import { experimentYaml } from '../local/command-line.ts'
-import { passingRun, simulate } from '../support/simulated-run.ts'
 import { findingIn, linesOfFinding, remarksOn } from '../support/findings.ts'
+import { passingRun, simulate } from '../support/simulated-run.ts'
 
 describe('an honest validator never signs twice', () => {
   const testnet = (stack: string, consensus = 'chain', miners = 4) => `apiVersion: trellis.dev/v1alpha1
@@ -91,7 +91,10 @@ spec:
   test('twins of half of the weight finalize conflicting blocks', async () => {
     const verdict = await verdictOf(twins('twins: {}'))
     expect(verdict).toMatchObject({ result: 'failed', cause: { finding: 'fork', kind: 'proof' } })
-    expect(findingIn(verdict, 'fork').figures).toMatchObject({ conflicts: expect.toSatisfy(count => count > 0), withoutQuorum: 0 })
+    expect(findingIn(verdict, 'fork').figures).toMatchObject({
+      conflicts: expect.toSatisfy(count => count > 0),
+      withoutQuorum: 0,
+    })
     expect(remarksOn(verdict, 'signing')).toMatch(/^50 % of the weight had twins/)
   })
 

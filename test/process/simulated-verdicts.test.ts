@@ -7,8 +7,8 @@ import type { Verdict } from '../../api/verdict.ts'
 import type { RunRecord } from '../../chaos/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { experimentYaml } from '../local/command-line.ts'
-import { passingRun, simulate } from '../support/simulated-run.ts'
 import { findingIn, linesOfFinding } from '../support/findings.ts'
+import { passingRun, simulate } from '../support/simulated-run.ts'
 
 describe('runs that the judge once got wrong', () => {
   const document = (kind: string, spec: string): string =>

@@ -13,9 +13,9 @@ import type { RunProgress } from '../../chaos/runner/progress.ts'
 import type { ExperimentOptions } from '../../chaos/runner/run.ts'
 import type { CanarySource, ChaosTarget, Lifecycle } from '../../chaos/runner/target.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
+import { findingIn, passedById } from '../support/findings.ts'
 import { runAndJudge } from './judged-run.ts'
 import { startToyNetwork, type ToyNetwork } from './toy-network.ts'
-import { findingIn, passedById } from '../support/findings.ts'
 
 vi.mock('node:timers/promises', () => import('../../sim/stubs/timers.ts'))
 
@@ -52,6 +52,17 @@ const run = (toy: ToyNetwork, { nodes, lifecycle, gone, ...options }: Options = 
     ...options,
   })
 const rowsLeft = (toy: ToyNetwork): number => toy.nodes.reduce((sum, { rows }) => sum + rows.size, 0)
+
+/** Cuts one node off with a row that is not of the experiment. */
+function cutOffA(toy: ToyNetwork): void {
+  const peers = toy.nodes.map(({ name, peerId }) => ({ name, peerId, host: 'x' }))
+  const classes = (['in', 'out'] as const).map(direction => ({
+    direction,
+    link: { drop: true },
+    peers: peers.slice(1),
+  }))
+  toy.node('a').rows.set('foreign', { row: { id: 'foreign', endsAt: Date.now() + 60_000, classes }, held: 0 })
+}
 
 test('an experiment without faults passes on a sound chain, and has a record and a report', async () => {
   const limits = [{ figure: 'lag', during: 'faults', atMost: 3 }] as const
@@ -132,7 +143,7 @@ test('a wrong expectation fails the run', async () => {
   const limits = [{ figure: 'reorgDepth', during: 'recovery', atMost: 0 }] as const
   const { verdict } = await run(startToyNetwork(), { experiment: experiment({ limits }) })
   expect(verdict).toMatchObject({ result: 'failed', cause: { finding: 'limits', kind: 'promise' } })
-  expect(verdict.reason).toContain('reorg depth')
+  expect(verdict.reason).toContain('deepest reorg')
 })
 
 test('a node that refuses its row makes the run inconclusive and leaves no row behind', async () => {
@@ -207,13 +218,7 @@ test('a declared interval that the chain contradicts stops the run before its fa
 
 test('a network that is split already never gets the fault', async () => {
   const toy = startToyNetwork()
-  const peers = toy.nodes.map(({ name, peerId }) => ({ name, peerId, host: 'x' }))
-  const classes = (['in', 'out'] as const).map(direction => ({
-    direction,
-    link: { drop: true },
-    peers: peers.slice(1),
-  }))
-  toy.node('a').rows.set('foreign', { row: { id: 'foreign', endsAt: Date.now() + 60_000, classes }, held: 0 })
+  cutOffA(toy)
   const { record, verdict } = await run(toy, {
     experiment: experiment({ steadyState: { withinMs: 2_500, samples: 2, finalizing: false } }),
   })
@@ -254,7 +259,10 @@ test('staggered kills go from node to node, each down for its time', async () =>
   ]
   const { record, verdict } = await run(toy, { experiment: experiment({ faults }) }, calls)
   expect(calls).toEqual(['b', 'c', 'd'].flatMap(node => [`kill ${node}`, `revive ${node}`]))
-  expect(findingIn(verdict, 'effect')).toMatchObject({ passed: true, value: expect.stringContaining('kill of b, c, d') })
+  expect(findingIn(verdict, 'effect')).toMatchObject({
+    passed: true,
+    value: expect.stringContaining('kill of b, c, d'),
+  })
   const { hits = [], plannedStart } = record.windows[0]!
   expect(hits).toHaveLength(3)
   for (const [turn, { at, until }] of hits.entries()) {
@@ -306,17 +314,18 @@ test('after a relapse the observation begins again', async () => {
   const toy = startToyNetwork()
   const heal = { ...experiment().heal, withinMs: 30_000, observeMs: 9_000 }
   let relapse: Promise<number> | undefined
-  const standStill = async (): Promise<number> => {
-    toy.node('b').paused = true
+  const splitAgain = async (): Promise<number> => {
+    await delay(1_000)
+    cutOffA(toy)
     await delay(12_000)
-    toy.node('b').paused = false
+    toy.node('a').rows.clear()
     toy.flush()
     return Date.now()
   }
   const { record } = await run(toy, {
     experiment: experiment({ heal }),
     onProgress: ({ phase }) => {
-      if (phase === 'observe') relapse ??= standStill()
+      if (phase === 'observe') relapse ??= splitAgain()
     },
   })
   expect(record.phases.at(-1)!.at - (await relapse!)).toBeGreaterThan(8_000)

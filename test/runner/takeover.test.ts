@@ -7,9 +7,9 @@ import type { Experiment, ExperimentFault } from '../../chaos/experiment/values.
 import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../../chaos/run-length.ts'
 import { type ResumeState, resumeStateSchema } from '../../chaos/runner/resume-state.ts'
 import type { ChaosTarget } from '../../chaos/runner/target.ts'
+import { findingIn } from '../support/findings.ts'
 import { runAndJudge } from './judged-run.ts'
 import { startToyNetwork } from './toy-network.ts'
-import { findingIn } from '../support/findings.ts'
 
 vi.mock('node:timers/promises', () => import('../../sim/stubs/timers.ts'))
 

@@ -60,7 +60,7 @@ class ToyNode {
 
   restart(): void {
     this.kill()
-    this.startedAt++
+    this.startedAt = Math.max(this.startedAt + 1, Date.now())
     this.paused = false
   }
 

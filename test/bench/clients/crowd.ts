@@ -36,7 +36,9 @@ export const crowdBench: Bench = async ({ only, say }): Promise<Row[]> => {
   const plain = await largestSize('validators under the script', sizes, size => underScript(size, programs), say)
   const note = `tried in turn: ${sizes.filter(size => size <= (sizes.find(each => each > Math.max(value, plain)) ?? size)).join(', ')}`
   const peer = { name: 'a plain script', value: plain }
-  const calm = [...verdicts].filter(([, verdict]) => verdict.result === 'passed' && figureOf(verdict, 'conditions', 'lateMs') === 0)
+  const calm = [...verdicts].filter(
+    ([, verdict]) => verdict.result === 'passed' && figureOf(verdict, 'conditions', 'lateMs') === 0,
+  )
   return [
     { name: 'validators that converge and heal', note, value, unit: '', peer, ratio: value / plain, aim: '>= 0.9' },
     {
