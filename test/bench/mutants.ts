@@ -27,7 +27,10 @@ export const mutants: Bench = async options => {
   const work = async (): Promise<void> => {
     for (const trial of queue) finished.set(trial, { ...trial, ...(await attempt(trial, options)) })
   }
-  await Promise.all(Array.from({ length: JOBS }, work))
+  // A job that throws must not leave the testnet of the other one running.
+  const jobs = Array.from({ length: JOBS }, work)
+  await Promise.allSettled(jobs)
+  await Promise.all(jobs)
   const byName = Map.groupBy(
     trials.map(trial => finished.get(trial)!),
     ({ name }) => name,
@@ -53,7 +56,7 @@ function trialsOf({ only, long, trials = 3 }: BenchOptions): NamedTrial[] {
 async function attempt(trial: NamedTrial, { say, long }: BenchOptions): Promise<TrialOutcome> {
   for (let count = 1; ; count++) {
     const outcome = await runTrial(trial)
-    const { result, reason, findings } = outcome.verdict
+    const { result, reason, cause } = outcome.verdict
     const wasIdle = trial.bug !== undefined && !outcome.tookEffect
     say(`${trial.name}, ${trial.experiment}${wasIdle ? ', without effect' : ''}: ${result}: ${reason}`)
     if (process.env.RECORDS)
@@ -61,7 +64,7 @@ async function attempt(trial: NamedTrial, { say, long }: BenchOptions): Promise<
         join(process.env.RECORDS, `${trial.name}.${trial.experiment}.json.gz`),
         gzipSync(JSON.stringify(JSON.parse(outcome.record)), { level: 9 }),
       )
-    const wasOverloaded = result === 'inconclusive' && findings.some(({ figures }) => figures.overloaded)
+    const wasOverloaded = cause?.kind === 'late-machine'
     if (count === MAX_ATTEMPTS || !(wasOverloaded || (wasIdle && !long))) return outcome
   }
 }

@@ -4,18 +4,64 @@ import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
-import { parseRunRecord } from '../../chaos/record.ts'
-import { judge } from '../../chaos/verdict/judge.ts'
+import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
+import { failedFindings, judge } from '../../chaos/verdict/judge.ts'
 import { bugs } from '../mutants/bugs.ts'
+import { withIdleFault, withLateMachine } from '../mutants/edits.ts'
 import { styles } from '../mutants/planting.ts'
 
 const folder = join(import.meta.dirname, '../mutants/records')
 const recordOf = (file: string) => parseRunRecord(gunzipSync(readFileSync(join(folder, file))).toString('utf8'))
 
-test.each(Object.entries(bugs))('the planted bug %s fails its run', (name, { caught: [experiment, id] }) => {
-  const { result, reason, findings } = judge(recordOf(`${name}.${experiment}.json.gz`))
-  expect(result, reason).toBe('failed')
-  expect(findings.flatMap(finding => (finding.passed === false ? [finding.id] : []))).toContain(id)
+function expectFailure(record: RunRecord, id: string, how = 'as recorded'): string {
+  const verdict = judge(record)
+  const finding = failedFindings(verdict).find(finding => finding.id === id)
+  expect([verdict.result, finding?.id], `${how}: ${verdict.reason}`).toEqual(['failed', id])
+  return finding!.value
+}
+
+test.each(Object.entries(bugs))(
+  'the planted bug %s fails its run, also with a late machine or a fault without effect',
+  (name, { caught: [experiment, id] }) => {
+    const record = recordOf(`${name}.${experiment}.json.gz`)
+    expectFailure(record, id)
+    expectFailure(withLateMachine(record), id, 'with a late machine')
+    expectFailure(withIdleFault(record), id, 'with a fault without effect')
+  },
+)
+
+test.each([
+  ['crashes-in-reorg.isolate-miner', 'crash', /miner-2 crashed .* no undo data/],
+  ['transaction-twice.isolate-miner', 'transactions', /is in the blocks \d+, \d+/],
+  ['never-redials.halves', 'healed', /the chain had 2 branches/],
+])('the failure of %s names its cause despite both doubts', (name, id, cause) => {
+  expect(expectFailure(withIdleFault(withLateMachine(recordOf(`${name}.json.gz`))), id)).toMatch(cause)
+})
+
+test('a sound run fails when one node no longer serves one block', () => {
+  const record = recordOf('sound-turns.kill-all.json.gz')
+  const reading = record.history[0]!
+  reading.blocks = reading.blocks.filter(({ height }) => height !== 3)
+  expect(expectFailure(record, 'history')).toBe(
+    `${reading.node} has lost history: it serves the blocks 2 and 4, but none between them`,
+  )
+})
+
+test('a sound run fails when one node serves only its newest block, and its peers serve all', () => {
+  const record = recordOf('sound-turns.kill-all.json.gz')
+  const reading = record.history[0]!
+  reading.blocks = reading.blocks.slice(-1)
+  expect(expectFailure(record, 'history')).toContain(`${reading.node} has lost history: its oldest block is`)
+})
+
+test('a sound run fails when a node that no fault touches is silent for all of the fault', () => {
+  const record = recordOf('sound-slots.isolate-miner.json.gz')
+  const { injectedAt, liftedAt, sides } = record.windows[0]!
+  const bystander = sides.find(side => side.length > 1)!.at(-1)!
+  const isLost = (node: string, at: number): boolean => node === bystander && at > injectedAt! && at < liftedAt!
+  const samples = record.samples.map(sample => (isLost(sample.node, sample.at) ? { ...sample, status: null } : sample))
+  const events = record.events.filter(({ node, event }) => !isLost(node, event.at))
+  expect(expectFailure({ ...record, samples, events }, 'responsive')).toContain(`${bystander} hung: it gave no answer`)
 })
 
 test.each([

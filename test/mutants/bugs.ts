@@ -1,14 +1,19 @@
 // The planted bugs. Each stands for a kind of incident, and reproduces the code of no particular client.
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { type Block, hashOf, seal } from './chain/block.ts'
-import type { View } from './chain/replica.ts'
+import type { Replica, View } from './chain/replica.ts'
 import type { Bug } from './planting.ts'
+
+const hang = (ms: number): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
+
+/** Whether a restarted node is in the second half of six seconds of its life. */
+const isInSpell = ({ isRestart }: Replica): boolean => isRestart && process.uptime() % 6 >= 3
 
 export const bugs: Readonly<Record<string, Bug>> = {
   'transaction-twice': {
     style: 'lottery',
     what: 'transactions of an abandoned branch return to the pool a second time',
-    caught: ['isolate-miner', 'canaries'],
+    caught: ['isolate-miner', 'transactions'],
     plant: ({ node, fire, reverted, afterReorg }) =>
       afterReorg(2_000, () => {
         for (const id of reverted()!.flatMap(({ transactions }) => transactions)) node.pool.add(fire(id))
@@ -17,7 +22,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'drops-transactions': {
     style: 'lottery',
     what: 'the transactions of an abandoned branch are forgotten',
-    caught: ['isolate-miner', 'canaries'],
+    caught: ['isolate-miner', 'transactions'],
     plant: ({ node, patch, fire }) =>
       patch('revert', (revert, blocks) => {
         revert(blocks)
@@ -27,13 +32,13 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'never-redials': {
     style: 'lottery',
     what: 'a peer that timed out is never dialled again',
-    caught: ['halves', 'one-head'],
+    caught: ['halves', 'healed'],
     plant: ({ patch, fire }) => patch('redials', (_, hasAnswered) => !hasAnswered || fire(false)),
   },
   'refuses-deep-reorg': {
     style: 'lottery',
     what: 'a limit on the depth of reorgs splits the network for good',
-    caught: ['halves', 'one-head'],
+    caught: ['halves', 'healed'],
     plant: ({ node, patch, fire }) =>
       patch('prefers', (prefers, chain) => {
         const kept = node.chain.at(-4)
@@ -43,7 +48,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'stale-head': {
     style: 'lottery',
     what: 'after a reorg the API keeps showing an old head',
-    caught: ['isolate-miner', 'one-head'],
+    caught: ['isolate-miner', 'healed'],
     plant: ({ patch, fire, reverted }) => {
       let cached: View | undefined
       patch('view', view => {
@@ -55,7 +60,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'stale-index': {
     style: 'lottery',
     what: 'the index by height still has reverted blocks',
-    caught: ['isolate-miner', 'end'],
+    caught: ['isolate-miner', 'healed'],
     plant: ({ node, patch, fire, reverted }) =>
       patch('view', view => ({
         ...view(),
@@ -68,7 +73,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'crashes-in-reorg': {
     style: 'lottery',
     what: 'a deep reorg hits an assertion',
-    caught: ['isolate-miner', 'baseline'],
+    caught: ['isolate-miner', 'crash'],
     plant: ({ fire, afterReorg }) =>
       afterReorg(0, () => {
         throw fire(new Error('no undo data for a reverted block'))
@@ -118,7 +123,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'stops-mining': {
     style: 'lottery',
     what: 'the miner does not resume after a reorg',
-    caught: ['isolate-miner', 'baseline'],
+    caught: ['isolate-miner', 'validators'],
     plant: ({ patch, fire, reverted }) => patch('tick', (tick, now) => (reverted() ? fire() : tick(now))),
   },
   'mines-invalid-blocks': {
@@ -134,8 +139,14 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'difficulty-stuck': {
     style: 'lottery',
     what: 'the difficulty is far too high after a restart',
-    caught: ['restart-all', 'baseline'],
+    caught: ['restart-all', 'pace'],
     plant: ({ node, patch, fire }) => patch('meanWaitMs', wait => wait() * (node.isRestart ? fire(6) : 1)),
+  },
+  'third-of-the-rate': {
+    style: 'lottery',
+    what: 'after a restart the miners find a third of their blocks',
+    caught: ['restart-all', 'pace'],
+    plant: ({ node, patch, fire }) => patch('meanWaitMs', wait => wait() * (node.isRestart ? fire(3) : 1)),
   },
   'remakes-chain': {
     style: 'lottery',
@@ -153,7 +164,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'bans-for-its-clock': {
     style: 'lottery',
     what: 'a node trusts its own clock, and bans a peer for good whose block seems to come from the future',
-    caught: ['clock-behind', 'one-head'],
+    caught: ['clock-behind', 'healed'],
     plant: ({ patch, fire }) => {
       const banned = new Set<string>()
       patch('receive', (receive, message) => {
@@ -165,7 +176,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'tight-import-timeout': {
     style: 'lottery',
     what: 'checking a block must not take longer than on a fast machine, and after three timeouts in a row the import stops',
-    caught: ['slow-cpu', 'one-head'],
+    caught: ['slow-cpu', 'healed'],
     plant: ({ patch, fire }) => {
       const cpuMs = (): number => (process.cpuUsage().user + process.cpuUsage().system) / 1_000
       let timeouts = 0
@@ -182,14 +193,14 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'half-is-a-quorum': {
     style: 'slots',
     what: 'half of the weight finalizes',
-    caught: ['halves', 'finality'],
+    caught: ['halves', 'fork'],
     plant: ({ node, patch, fire }) =>
       patch('isQuorum', (isQuorum, names) => isQuorum(names) || (node.shareOf(names) >= 0.5 && fire(true))),
   },
   'finalizes-alone': {
     style: 'slots',
     what: 'without votes, a block counts as final by its depth',
-    caught: ['isolate-miner', 'finality'],
+    caught: ['isolate-miner', 'fork'],
     plant: ({ node, patch, fire }) =>
       patch('view', view => {
         const isAlone = node.chain.length > 5 && node.chain.slice(-4).every(({ producer }) => producer === node.name)
@@ -199,14 +210,14 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'finality-halts': {
     style: 'slots',
     what: 'validators stop voting once finality is far behind',
-    caught: ['halves', 'end'],
+    caught: ['halves', 'finalizing'],
     plant: ({ node, patch, fire }) =>
       patch('attest', attest => (node.head.height - node.finalHeight() > 12 ? fire() : attest())),
   },
   'finality-stuck-on-one': {
     style: 'slots',
     what: 'a node follows the chain after a reorg, but finalizes no more',
-    caught: ['isolate-miner', 'end'],
+    caught: ['isolate-miner', 'finalizing'],
     plant: ({ patch, fire, reverted }) => {
       let height = 0
       patch('finalHeight', finalHeight => {
@@ -218,7 +229,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'reverts-final': {
     style: 'slots',
     what: 'a node returns to its abandoned branch for two seconds',
-    caught: ['isolate-miner', 'finality-kept'],
+    caught: ['isolate-miner', 'fork'],
     plant: ({ node, patch, fire, afterReorg }) => {
       let until = 0
       patch('prefers', (prefers, chain) => Date.now() >= until && prefers(chain))
@@ -231,14 +242,14 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'finality-goes-back': {
     style: 'slots',
     what: 'after a restart the final checkpoint is an old one for a while',
-    caught: ['rolling-kills', 'finality-kept'],
+    caught: ['rolling-kills', 'durability'],
     plant: ({ node, patch, fire }) =>
       patch('finalHeight', height => (node.isRestart && process.uptime() < 5 ? fire(Math.min(3, height())) : height())),
   },
   'loses-final-blocks': {
     style: 'slots',
     what: 'recovery from a crash cuts final blocks off the chain',
-    caught: ['kill-all', 'finality-kept'],
+    caught: ['kill-all', 'durability'],
     plant: ({ node, patch, fire }) =>
       patch('start', start => {
         const stored = node.load<unknown[]>('chain')
@@ -249,7 +260,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'syncs-what-it-lost': {
     style: 'slots',
     what: 'a node starts without its final blocks, and gets them from its peers within a moment',
-    caught: ['rolling-kills', 'finality-kept'],
+    caught: ['rolling-kills', 'durability'],
     plant: ({ node, patch, fire }) =>
       patch('load', (load, file) => (file === 'chain' && node.isRestart ? fire() : load(file))),
   },
@@ -276,8 +287,72 @@ export const bugs: Readonly<Record<string, Bug>> = {
     style: 'slots',
     what: 'a node blocks for ten seconds after a reorg',
     caught: ['isolate-miner', 'responsive'],
-    plant: ({ fire, afterReorg }) =>
-      afterReorg(3_000, () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, fire(10_000))),
+    plant: ({ fire, afterReorg }) => afterReorg(3_000, () => hang(fire(10_000))),
+  },
+  'hangs-in-spells': {
+    style: 'slots',
+    what: 'after a restart a node blocks for three seconds of every six',
+    caught: ['back-without-data', 'responsive'],
+    plant: ({ node, patch, fire }) => patch('tick', (tick, now) => (isInSpell(node) ? hang(fire(3_000)) : tick(now))),
+  },
+  'bystander-hangs': {
+    style: 'slots',
+    what: 'a node that no fault touches blocks for eight seconds when a peer falls silent',
+    caught: ['isolate-miner', 'responsive'],
+    faultSeconds: 12,
+    plant: ({ node, patch, fire }) => {
+      const heardAt = new Map<string, number>()
+      let mayHang = node.name === 'miner-0'
+      patch('receive', (receive, message) => {
+        heardAt.set(message.from, Date.now())
+        if (mayHang && Date.now() - Math.min(...heardAt.values()) > 2_000) {
+          mayHang = false
+          hang(fire(8_000))
+        }
+        return receive(message)
+      })
+    },
+  },
+  'panics-at-shutdown': {
+    style: 'slots',
+    what: 'an orderly shutdown ends in a panic',
+    caught: ['restart-all', 'crash'],
+    plant: ({ patch, fire }) =>
+      patch('stop', () => {
+        throw fire(new Error('the database is already closed'))
+      }),
+  },
+  'never-shuts-down': {
+    style: 'slots',
+    what: 'an orderly shutdown never ends, so the process has to be killed',
+    caught: ['restart-all', 'crash'],
+    plant: ({ node, patch, fire }) => patch('stop', stop => (node.isRestart ? stop() : hang(fire(Infinity)))),
+  },
+  'loses-old-blocks': {
+    style: 'slots',
+    what: 'after a restart a node no longer serves the blocks below its stored head',
+    caught: ['kill-all', 'history'],
+    plant: ({ node, patch, fire }) => {
+      let oldest = 0
+      patch('start', start => {
+        start()
+        if (node.name === 'miner-1') oldest = node.head.height
+      })
+      patch('serves', (_, height) => height >= oldest || fire(false))
+    },
+  },
+  'hole-on-one': {
+    style: 'slots',
+    what: 'after a restart a node lacks one old block',
+    caught: ['kill-all', 'history'],
+    plant: ({ node, patch, fire }) =>
+      patch('serves', (_, height) => !node.isRestart || node.name !== 'miner-1' || height !== 3 || fire(false)),
+  },
+  'hole-on-all': {
+    style: 'slots',
+    what: 'after a restart all nodes lack the same old block',
+    caught: ['kill-all', 'history'],
+    plant: ({ node, patch, fire }) => patch('serves', (_, height) => !node.isRestart || height !== 3 || fire(false)),
   },
   'stalls-once': {
     style: 'slots',
@@ -294,7 +369,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'refuses-transactions': {
     style: 'slots',
     what: 'after a reorg a node refuses every transaction',
-    caught: ['isolate-miner', 'canaries'],
+    caught: ['isolate-miner', 'transactions'],
     plant: ({ patch, fire, reverted }) => patch('takesTransactions', () => !reverted() || fire(false)),
   },
   'forgets-producers': {
@@ -379,7 +454,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'commits-with-half': {
     style: 'turns',
     what: 'the quorum is rounded down, so both halves commit',
-    caught: ['halves', 'finality'],
+    caught: ['halves', 'fork'],
     plant: ({ node, patch, fire }) =>
       patch('isQuorum', (isQuorum, names) => isQuorum(names) || (node.shareOf(names) >= 0.5 && fire(true))),
   },
@@ -393,7 +468,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'votes-sent-once': {
     style: 'turns',
     what: 'lost votes are not sent again, so the round never ends',
-    caught: ['halves', 'end'],
+    caught: ['halves', 'halt'],
     plant: ({ node, patch, fire }) => {
       let sent: unknown
       patch('votes', votes => {
@@ -402,6 +477,25 @@ export const bugs: Readonly<Record<string, Bug>> = {
         return sent
       })
     },
+  },
+  'no-view-change': {
+    style: 'turns',
+    what: 'every round has the same proposer, so the chain stands still while one of four is isolated',
+    caught: ['isolate-miner', 'halt'],
+    faultSeconds: 20,
+    plant: ({ patch, fire }) =>
+      patch('proposerOf', (proposerOf, round, height) => proposerOf(round > 0 ? fire(0) : 0, height)),
+  },
+  'waits-for-all': {
+    style: 'turns',
+    what: 'a later round needs every validator, so the chain stands still while one of four is dead',
+    caught: ['back-without-data', 'halt'],
+    faultSeconds: 20,
+    plant: ({ node, patch, fire }) =>
+      patch('isQuorum', (isQuorum, names) => {
+        const needsAll = node.head.height > 0 && node.ballot.round > 0
+        return isQuorum(names) && (!needsAll || node.shareOf(names) === 1 || fire(false))
+      }),
   },
   'stops-signing': {
     style: 'turns',
@@ -424,7 +518,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'timeout-never-resets': {
     style: 'turns',
     what: 'timeouts that grew in a halt stay long',
-    caught: ['halves', 'baseline'],
+    caught: ['halves', 'pace'],
     plant: ({ node, patch, fire }) => {
       let factor = 1
       patch('pauseMs', pauseMs => {
@@ -436,7 +530,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'empty-blocks': {
     style: 'turns',
     what: 'after a failed round proposers ignore the pool',
-    caught: ['halves', 'canaries'],
+    caught: ['halves', 'transactions'],
     plant: ({ node, patch, fire }) => {
       let isLocked = false
       patch('tick', (tick, now) => {
@@ -449,7 +543,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'pool-dead-after-restart': {
     style: 'turns',
     what: 'after a restart a node accepts transactions, but they never reach its pool',
-    caught: ['restart-all', 'canaries'],
+    caught: ['restart-all', 'transactions'],
     plant: ({ node, patch, fire }) =>
       patch('admit', (admit, ids) => (node.isRestart && ids.length > 0 ? fire() : admit(ids))),
   },
@@ -506,7 +600,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'torn-write': {
     style: 'turns',
     what: 'a crash leaves a log that the node cannot read, so it never starts again',
-    caught: ['kill-all', 'end'],
+    caught: ['kill-all', 'crash'],
     plant: ({ node, patch, fire }) => {
       patch('start', start => {
         if (existsSync('log.json') && readFileSync('log.json', 'utf8') === '[') fire()
@@ -550,7 +644,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
   'prunes-too-much': {
     style: 'turns',
     what: 'no peer serves old blocks, so an empty node cannot sync',
-    caught: ['back-without-data', 'one-head'],
+    caught: ['back-without-data', 'healed'],
     plant: ({ node, patch, fire }) =>
       patch('receive', (receive, message) =>
         message.wanted !== undefined && message.blocks.length === 0 && node.head.height > 10

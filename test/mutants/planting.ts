@@ -44,6 +44,10 @@ interface BugOf<S extends Style> {
   readonly what: string
   /** The file in examples/chaos/ that catches it, and the finding that fails. */
   readonly caught: readonly [experiment: string, finding: Finding['id']]
+  /** How long the faults must last to show it, where the usual few seconds are too short. */
+  readonly faultSeconds?: number
+  /** The limits on transactions that a user must set to see it. Its testnet then has a load. */
+  readonly limits?: readonly unknown[]
   plant(site: Site<Replicas[S]>): void
 }
 export type Bug = { [S in Style]: BugOf<S> }[Style]

@@ -6,11 +6,14 @@ import type { ChainPromises } from '../../api/promises.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { cacheFolder } from '../../foundation/cache-folder.ts'
 import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'
+import { bugs } from './bugs.ts'
 import { EFFECT_MARK, type Style } from './planting.ts'
 
 /** The times of a library's experiment are divided so that its faults end after this many seconds. */
 const FAULT_SECONDS = 8
 const NODES = 4
+/** Transactions per second, where a bug needs a load. Each costs a process of curl. */
+const LOAD_RATE = 5
 /** Fewer than a fault lasts. */
 const KEPT_BLOCKS = 16
 /** The chain begins this long after the runner waits for a steady state, so that the first samples show no block. */
@@ -45,7 +48,7 @@ export async function runTrial(trial: Trial): Promise<TrialOutcome> {
   const cli = commandLine(realNodes)
   try {
     await cli.up(JSON.stringify(testnetOf(trial, join(cli.folder, 'start'))))
-    const file = cli.file('experiment.yaml', JSON.stringify(experimentOf(trial.experiment)))
+    const file = cli.file('experiment.yaml', JSON.stringify(experimentOf(trial)))
     const run = cli.start(['chaos', 'run', file, '--record', 'run.json', '--report-json', 'verdict.json'])
     let timer: NodeJS.Timeout | undefined
     run.child.stderr!.on('data', text => {
@@ -98,6 +101,7 @@ export function testnetOf(
         promises: { ...promises[style], prunes: prunes === true || bug === 'prunes-too-much' },
       },
       ...(!isDirect && { chaos: { kernel: false } }),
+      ...(bugs[bug]?.limits && { load: { rate: LOAD_RATE } }),
       groups: [
         { name: 'miner', role: 'miner', count: NODES, client },
         ...(experiment === 'twins' ? [{ name: 'twin', role: 'twin', twinOf: 'miner', client }] : []),
@@ -114,8 +118,9 @@ interface LibraryFault {
   readonly kill?: { readonly stagger?: string }
 }
 
-/** Keeps only the faults, without their limits. After a reorg a user of this chain would also check its balances. */
-function experimentOf(name: string): unknown {
+/** Keeps only the faults, with the limits of the bug. After a reorg a user of this chain would also check its balances. */
+function experimentOf({ experiment: name, bug = '' }: Trial): unknown {
+  const { faultSeconds, limits } = bugs[bug] ?? {}
   const { spec, ...header } = parse(readFileSync(new URL(`../../examples/chaos/${name}.yaml`, import.meta.url), 'utf8'))
   // A restart after a failing disk would hide what the node has made of the failure.
   if (name.startsWith('disk-')) spec.faults.length = 1
@@ -125,12 +130,16 @@ function experimentOf(name: string): unknown {
   )
   // A node needs seconds to start, so kills in turn keep more of their time.
   const isStaggered = (spec.faults as LibraryFault[]).some(({ kill }) => kill?.stagger)
-  const scale = Math.min(1, ((isStaggered ? 2 : 1) * FAULT_SECONDS) / Math.max(...ends))
+  const end = Math.max(...ends)
+  const scale = (faultSeconds ?? Math.min(end, (isStaggered ? 2 : 1) * FAULT_SECONDS)) / end
   const faults = JSON.parse(JSON.stringify(spec.faults), (key, value) => {
     if (key === 'during') return undefined
     // This chain needs far less CPU time than our node.
     if (key === 'limit') return '20m'
     return ['at', 'duration', 'stagger'].includes(key) ? `${Math.round(seconds(value) * scale * 1_000)}ms` : value
   })
-  return { ...header, spec: { testnet: 'mutant', faults, ...(name === 'isolate-miner' && { heal: { checks } }) } }
+  return {
+    ...header,
+    spec: { testnet: 'mutant', faults, limits, ...(name === 'isolate-miner' && { heal: { checks } }) },
+  }
 }

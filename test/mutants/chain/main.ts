@@ -28,12 +28,13 @@ function answer(from: number): unknown {
   const oldest = Math.max(from, height - Number(KEEP) + 1)
   // For a pruned height, some scripts print the later blocks and some print none.
   const listsNone = oldest > from && /[02468]$/.test(name)
+  const listed = chain.slice(oldest, oldest + LISTED_BLOCKS).filter(block => replica.serves(block.height))
   return {
     height,
     hash,
     stateRoot,
     now: Date.now(),
-    blocks: listsNone ? [] : chain.slice(oldest, oldest + LISTED_BLOCKS).map(withNextProposer),
+    blocks: listsNone ? [] : listed.map(withNextProposer),
     ...(STYLE !== 'lottery' && { finalized: { height: finalHeight, hash: chain[finalHeight]!.hash } }),
     ...(STYLE === 'turns' && { validators }),
   }

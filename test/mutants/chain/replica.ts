@@ -182,6 +182,11 @@ export abstract class Replica {
     return true
   }
 
+  /** Whether the API has the block of this height. */
+  serves(_height: number): boolean {
+    return true
+  }
+
   /** What the API shows. */
   view(): View {
     const stateRoot = this.genesis.validators.map(({ name }) => this.balances[name] ?? 0).join('-')
