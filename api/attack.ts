@@ -91,7 +91,7 @@ export const attackReportSchema = z.object({
 })
 export type AttackReport = z.infer<typeof attackReportSchema>
 
-/** The findings of an attack as numbers, for statuses and metrics. Those that were not measured are absent. */
+/** The finding of an attack as numbers, for statuses and metrics. Those that were not measured are absent. */
 export const attackFiguresSchema = z
   .strictObject({
     offChainMs: count.describe('Longest time for which a victim was off the honest chain, in milliseconds.'),

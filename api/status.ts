@@ -4,7 +4,7 @@ import { attackFiguresSchema } from './attack.ts'
 import { MAX_CHECKS } from './commands.ts'
 import { conditionsSchema, MAX_CONDITION_MESSAGE_CHARS } from './conditions.ts'
 import { MAX_GROUPS, MAX_NODES } from './testnet.ts'
-import { findingIds } from './verdict.ts'
+import { causeKinds, findingIds } from './verdict.ts'
 
 /** Head groups listed, the largest first; `headCount` counts all. */
 export const MAX_LISTED_HEADS = 16
@@ -110,9 +110,14 @@ const runCount = z.int().min(0)
 const faultName = z.string().max(63).describe('Name of the fault.')
 const targets = count.describe('Number of nodes that it targets.')
 
+export const MAX_VERDICT_LINE_CHARS = 512
+export const MAX_VERDICT_REMARKS = 16
+/** The five groups of findings and the remarks have a title each. */
+const VERDICT_HEADINGS = 6
+
 /**
  * The operator and the runner write different fields. The operator: conditions, plan, waitingSince, runs. The runner: faults,
- * healTime, deepestReorg, attack, verdict, fidelity, record, startedAt. Phase, reason, message and endedAt: the operator until the runner
+ * healTime, deepestReorg, attack, cause, verdict, fidelity, record, startedAt. Phase, reason, message and endedAt: the operator until the runner
  * has started, then the runner, and the operator again if the runner ended without a result.
  */
 export const experimentStatusSchema = z
@@ -203,11 +208,18 @@ export const experimentStatusSchema = z
     attack: attackFiguresSchema
       .optional()
       .describe('Figures of an `attack` fault. Those that were not measured are absent.'),
-    verdict: z
-      .array(z.string().max(512))
-      .max(findingIds.length + MAX_FAULTS + MAX_CHECKS)
+    cause: z
+      .strictObject({
+        finding: z.string().max(128).describe('Its id, such as `halt` (docs/reports.md).'),
+        kind: z.enum(causeKinds).describe('The ground on which it failed, or the doubt that left it unknown.'),
+      })
       .optional()
-      .describe('The findings that decided the result, one line each.'),
+      .describe('The finding that decided a run that has not passed, for programs.'),
+    verdict: z
+      .array(z.string().max(MAX_VERDICT_LINE_CHARS))
+      .max(findingIds.length + MAX_FAULTS + MAX_CHECKS + MAX_VERDICT_REMARKS + VERDICT_HEADINGS)
+      .optional()
+      .describe('The findings under the titles of their groups, and then the remarks, one line each, for people.'),
     fidelity: z
       .enum(['kernel', 'userspace'])
       .optional()

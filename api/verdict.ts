@@ -29,20 +29,14 @@ export type FindingGroup = 'safety' | 'durability' | 'liveness' | 'limits' | 'va
  * Why a finding fails. `proof`: the answers of the nodes contradict each other or their past, or a process crashed. `promise`: a limit
  * of the experiment or of the chain was not kept. `comparison`: a statistical test shows that the chain is worse than before the faults.
  */
-export type Ground = 'proof' | 'promise' | 'comparison'
+const grounds = ['proof', 'promise', 'comparison'] as const
+export type Ground = (typeof grounds)[number]
 
 /** Why a finding is unknown (docs/verdict.md). */
-export type Doubt =
-  | 'late-machine'
-  | 'too-short'
-  | 'missing-data'
-  | 'no-effect'
-  | 'no-steady-state'
-  | 'failed-command'
-  | 'changed-testnet'
-  | 'aborted'
-  | 'internal-error'
+const doubtKinds = ['late-machine', 'too-short', 'missing-data', 'no-effect', 'no-steady-state', 'failed-command', 'changed-testnet', 'aborted', 'internal-error'] as const
+export type Doubt = (typeof doubtKinds)[number]
 
+export const causeKinds = [...grounds, ...doubtKinds] as const
 export type Cause = Ground | Doubt
 
 export interface Finding {

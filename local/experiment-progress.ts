@@ -2,9 +2,10 @@
 // process that holds the claim (experiment-claim.ts) writes it.
 import { z } from 'zod'
 import { attackFiguresSchema } from '../api/attack.ts'
-import type { Finding, Verdict } from '../api/verdict.ts'
+import type { Verdict } from '../api/verdict.ts'
 import { attackFiguresOf } from '../chaos/report/attack-figures.ts'
-import { type FindingOutcome, findingOutcome, headlineOf } from '../chaos/report/outcome.ts'
+import { figureOf } from '../chaos/report/outcome.ts'
+import { statusLines } from '../chaos/report/status-lines.ts'
 import type { RunLength } from '../chaos/run-length.ts'
 import type { FaultProgress, RunProgress } from '../chaos/runner/progress.ts'
 import { progressFile, readJson, writeFileWhole } from './state-folder.ts'
@@ -40,7 +41,7 @@ const run = z.object({
   /** Latest end. */
   endsBy: z.number(),
   faults: z.array(fault).max(MAX_FAULTS),
-  /** One line for each finding; null while it runs. */
+  /** The findings and remarks as in the status of a ChaosExperiment; null while it runs. */
   verdict: z.array(z.string()).nullable(),
   /** The result; null while it runs. */
   outcome: z
@@ -108,17 +109,16 @@ export class ProgressWriter {
 
   /** `verdict`: undefined when the run ended without one. `aborted`: the run was ended by request. */
   close(verdict: Verdict | undefined, aborted: boolean): void {
-    const lines = verdict && findingLines(verdict)
+    const lines = verdict && statusLines(verdict)
     this.#note(Date.now(), verdict?.result ?? 'ended without a verdict')
-    const oneHead = verdict?.findings.find(({ id }) => id === 'healed')
     const outcome = {
       verdict: aborted ? 'aborted' : (verdict?.result ?? 'inconclusive'),
-      healMs: oneHead?.figures.tookMs ?? null,
+      healMs: (verdict && figureOf(verdict, 'healed', 'tookMs')) ?? null,
       attack: verdict && attackFiguresOf(verdict),
     } as const
     this.#write(
       verdict?.result ?? 'ended',
-      verdict ? headlineOf(verdict) : 'without a verdict',
+      verdict?.reason ?? 'without a verdict',
       null,
       lines ?? [],
       outcome,
@@ -157,7 +157,7 @@ const phaseNews: Readonly<Record<RunProgress['phase'], string>> = {
   'steady-state': 'waiting for a steady state',
   inject: 'the faults begin',
   heal: 'the faults are over; waiting for the heal',
-  observe: 'healed; observing peers, mesh and block delay',
+  observe: 'healed; observing until the evidence suffices',
   done: 'judging the record',
 }
 /** The states of a fault that get an entry in the timeline. */
@@ -172,20 +172,5 @@ function newsOf(before: RunProgress | undefined, now: RunProgress): string[] {
     ...now.faults.flatMap(({ name, state }) =>
       faultNews[state] && states.get(name) !== state ? [`${name} ${faultNews[state]}`] : [],
     ),
-  ]
-}
-
-/** Returns the findings for a small screen: failures first, and those that held without a figure to watch in one line. */
-function findingLines({ findings }: Verdict): string[] {
-  const marks: Partial<Record<FindingOutcome, string>> = { passed: '✔', failed: '✗', warning: '▲' }
-  const hasFigure = ({ id }: Finding): boolean =>
-    ['effect', 'healed', 'apart', 'finality', 'during', 'transactions'].includes(id)
-  const held = findings.filter(finding => finding.passed === true && !hasFigure(finding))
-  const shown = findings.filter(finding => !held.includes(finding))
-  return [
-    ...shown
-      .toSorted((a, b) => Number(b.passed === false) - Number(a.passed === false))
-      .map(finding => `${marks[findingOutcome(finding)] ?? '○'} ${finding.title}: ${finding.value}`),
-    ...(held.length > 0 ? [`${marks.passed} ${held.map(({ title }) => title).join(', ')}`] : []),
   ]
 }

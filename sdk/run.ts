@@ -83,21 +83,22 @@ export function worseOf(verdict: Verdict, reported: Verdict | undefined, progres
   const said = reported.result.replace(/^./, letter => letter.toUpperCase())
   progress.line(`the status says ${said}, but the record was judged ${verdict.result}; the worse result counts`)
   const result = worst(reported.result, verdict.result)
-  return result === verdict.result ? verdict : { ...verdict, result, reason: reported.reason }
+  return result === verdict.result ? verdict : { ...verdict, result, reason: reported.reason, cause: reported.cause }
 }
 
 /** Returns the verdict on a run that left no record. It has no findings. */
 export const verdictWithoutRecord = (
   { metadata, spec }: { metadata: Pick<ChaosExperiment['metadata'], 'name'>; spec: { testnet: string } },
-  { result, reason, fidelity = 'userspace' }: Pick<Verdict, 'result' | 'reason'> & Partial<Verdict>,
+  { result, reason, cause, fidelity = 'userspace' }: Pick<Verdict, 'result' | 'reason'> & Partial<Verdict>,
 ): Verdict => ({
   experiment: metadata.name,
   testnet: spec.testnet,
   result,
   reason,
+  ...(cause && { cause }),
   fidelity,
   targets: [],
   phases: [],
-  remarks: [],
   findings: [],
+  remarks: [],
 })

@@ -2,11 +2,12 @@
 
 import { isFinalByVotes } from '../../api/promises.ts'
 import { milliseconds } from '../../api/units.ts'
+import type { Verdict } from '../../api/verdict.ts'
 import { endOf } from '../link-rules.ts'
 import { usualObserveMs } from '../run-length.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import { type Candidate, type CheckedCandidate, tenthsText, withFaults } from './candidate.ts'
-import { failsAt, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
+import { failsAt, type SearchExecutor, type TrialRun } from './trial.ts'
 
 const MAX_REPETITIONS = 3
 const MAX_CONTROL_RUNS = 3
@@ -51,15 +52,19 @@ async function doubtFromControl(
   for (let count = 1; count <= MAX_CONTROL_RUNS && failures < CONTROL_FAILURES; count++) {
     const { verdict } = await executor.run(controlOf(checked))
     const same = failedFindings(verdict).find(({ id }) => id === finding)
-    const isHealthy = verdict.findings.some(({ id, passed }) => id === 'healed' && passed)
-    if (same && !wasDisturbed(verdict)) {
+    if (same) {
       failures++
-      why = `a run without faults fails too: ${same.title}: ${same.value}`
-    } else if (isHealthy && !same && failures === 0) return undefined
+      why = `a run without faults fails too: ${same.value}`
+    } else if (clears(verdict, finding) && failures === 0) return undefined
     else if (failures === 0) why = `no run without faults was healthy: ${verdict.reason}`
   }
   return { why, failsAnyway: failures >= CONTROL_FAILURES }
 }
+
+/** Whether a control run shows that the finding holds without faults: it was a valid test, and the nodes had one growing chain. */
+const clears = ({ findings }: Verdict, finding: string): boolean =>
+  findings.some(({ id, passed }) => id === 'healed' && passed) &&
+  findings.every(({ id, group, passed }) => passed || (id !== finding && group !== 'validity'))
 
 /** Returns the experiment without its faults. It observes the testnet for longer by their time. */
 function controlOf({ candidate, faults, testnet }: CheckedCandidate): Candidate {

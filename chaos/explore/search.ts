@@ -2,17 +2,15 @@
 
 import { writtenName } from '../experiment/values.ts'
 import { historyOf } from '../verdict/history/history.ts'
-import { failedFindings } from '../verdict/judge.ts'
 import { effectiveFaults } from '../verdict/validity/effect.ts'
 import { type CheckedCandidate, kindsOf, searchKindOf } from './candidate.ts'
 import { confirm } from './confirm.ts'
 import { statesIn } from './reached.ts'
 import { checkedOf, isUnfinished, REPETITIONS, repeatFind, shrink } from './shrink.ts'
-import { withOnly } from './simplify.ts'
 import { type Confirmed, countRun, type SearchState, type UnconfirmedFailure } from './state.ts'
-import { failsAt, failuresOf, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
+import { failsAt, failuresOf, type SearchExecutor, type TrialRun, wasDisturbed, wasLate } from './trial.ts'
 
-/** Runs of one candidate until one is neither lost nor overloaded. */
+/** Runs of one candidate until one is not disturbed. */
 const MAX_DISTURBED = 3
 /** Further ones are counted as runs, but get no folder. */
 const MAX_UNCONFIRMED = 20
@@ -91,17 +89,16 @@ async function tryDrawn(
   const drawn = plan.draw(number)
   if (!drawn) return
   const first = await executor.run(drawn.candidate, true)
-  let run = first
-  const history = run.record && historyOf(run.record)
-  const effective = history ? effectiveFaults(history) : []
-  if (hiddenFailure(run)) {
-    const reduced = effective.length > 0 ? executor.check(withOnly(drawn, effective)) : ''
-    run = await further.run(typeof reduced === 'string' ? drawn.candidate : reduced.candidate)
-  } else if (run.verdict.timeLapse && run.verdict.result === 'failed') run = await further.run(drawn.candidate)
+  // A late machine may hide a failure, and a time lapse may cause one.
+  const { result, timeLapse } = first.verdict
+  const isRepeated = result === 'failed' ? timeLapse : wasLate(first.verdict) && !executor.isSimulated
+  const run = isRepeated ? await further.run(drawn.candidate) : first
   countRun(state, run.verdict)
   if (drawn.isReduced) state.reducedRuns++
   // An inconclusive run has tested nothing.
-  if (history && run.verdict.result !== 'inconclusive') {
+  if (run.record && run.verdict.result !== 'inconclusive') {
+    const history = historyOf(run.record)
+    const effective = effectiveFaults(history)
     const kinds = drawn.faults.flatMap(each => (effective.includes(writtenName(each.fault)) ? searchKindOf(each) : []))
     state.reached = [...new Set([...state.reached, ...statesIn(history), ...kinds])]
   }
@@ -118,7 +115,7 @@ async function tryDrawn(
 
 /** Returns what failed in the last or the first run of a drawn experiment. A failure with a `doubt` is listed, and not followed. */
 function failureIn(last: TrialRun, first: TrialRun): { run: TrialRun; finding: string; doubt?: string } | undefined {
-  const [[plain], hidden, [inTimeLapse]] = [failuresOf(last.verdict), hiddenFailure(last), failuresOf(first.verdict)]
+  const [[plain], [inTimeLapse]] = [failuresOf(last.verdict), failuresOf(first.verdict)]
   if (plain) return { run: last, finding: plain }
   if (inTimeLapse)
     return {
@@ -126,12 +123,7 @@ function failureIn(last: TrialRun, first: TrialRun): { run: TrialRun; finding: s
       finding: inTimeLapse,
       doubt: `it failed in the time lapse, and its run in true time ${last.verdict.result === 'passed' ? 'passed' : 'was inconclusive'}`,
     }
-  if (hidden) return { run: last, finding: hidden, doubt: 'it was inconclusive twice' }
 }
-
-/** Returns a finding that failed in an inconclusive run. An idle fault or a busy machine may hide a real failure. */
-const hiddenFailure = ({ verdict }: TrialRun): string | undefined =>
-  verdict.result === 'inconclusive' ? failedFindings(verdict)[0]?.id : undefined
 
 /** Whether each fails the finding of the other, and the failure has all kinds of faults that the find needs. */
 function explains(find: Confirmed, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {

@@ -1,7 +1,6 @@
 // What a search needs from the world in which it runs.
 
 import type { Verdict } from '../../api/verdict.ts'
-import { seededRng } from '../../foundation/random.ts'
 import type { RunRecord } from '../record.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import type { Candidate, CandidateCheck } from './candidate.ts'
@@ -28,22 +27,18 @@ export interface SearchExecutor {
   hasTimeFor(runs: number): boolean
 }
 
-/** Returns the ids of the findings that failed a run, the most telling first. An inconclusive run has none. */
+/** Returns the ids of the findings that failed a run, the most telling first. A simulation that crashed has only its cause. */
 export function failuresOf(verdict: Verdict): string[] {
   if (verdict.result !== 'failed') return []
-  const ids = failedFindings(verdict).map(({ id }) => id)
-  return ids.length > 0 ? ids : [crashOf(verdict)]
+  return verdict.findings.length > 0 ? failedFindings(verdict).map(({ id }) => id) : [verdict.cause?.finding ?? 'crash']
 }
 
-/** A simulation that crashed has no findings. Its id follows from the error, without names of nodes, hashes and numbers. */
-function crashOf({ reason }: Verdict): string {
-  const error = reason.replace(/[\w-]*\d[\w.]*/g, '#')
-  return `crash-${Math.floor(seededRng(error)() * 16 ** 4).toString(16)}`
-}
+/** Whether a late machine has left a finding unknown. */
+export const wasLate = ({ findings }: Verdict): boolean => findings.some(({ cause }) => cause === 'late-machine')
 
-/** Whether the run says nothing about its faults, because it was lost or the machine was overloaded. */
-export const wasDisturbed = ({ result, cause }: Verdict): boolean =>
-  result === 'inconclusive' && (!cause || cause.finding === 'conditions' || cause.kind === 'late-machine')
+/** Whether the run says nothing about its faults, because it was lost, had no valid conditions, or the machine was late. */
+export const wasDisturbed = (verdict: Verdict): boolean =>
+  verdict.result === 'inconclusive' && (!verdict.cause || verdict.cause.finding === 'conditions' || wasLate(verdict))
 
 export const failsAt = ({ verdict }: Pick<TrialRun, 'verdict'>, finding: string): boolean =>
   failuresOf(verdict).includes(finding)

@@ -7,7 +7,6 @@ import { bytesPerSecond, rate } from '../../api/units.ts'
 import { percentText } from '../../foundation/format.ts'
 import { anySize, faultOn } from '../explore/choices.ts'
 import type { RunHistory, Window } from '../verdict/history/history.ts'
-import { rateText } from '../verdict/wording.ts'
 import type { FaultEffect } from './effect.ts'
 import { countBytes, holdLinks, notCounted } from './families/links.ts'
 import type { FaultType } from './fault-type.ts'
@@ -72,4 +71,18 @@ function bandwidthEffect(_history: RunHistory, window: Window<BandwidthAction>):
   if (use >= BUSY_SHARE) return { holds: true, text: line, lines: [bytes.line, line], figures }
   const text = `${line}, so it slowed nothing: choose at most ${rateText(needed)}`
   return { holds: false, isIdle: true, text, lines: [bytes.line, line], figures }
+}
+
+/** Returns bytes per second as the field `rate` takes them: `24kbit/s`. */
+function rateText(bytesPerSecond: number, digits = 2): string {
+  const bits = Math.max(8, Number((bytesPerSecond * 8).toPrecision(digits)))
+  const [size, unit] =
+    bits < 1e3
+      ? [bits, 'bit']
+      : bits < 1e6
+        ? [bits / 1e3, 'kbit']
+        : bits < 1e9
+          ? [bits / 1e6, 'Mbit']
+          : [bits / 1e9, 'Gbit']
+  return `${size}${unit}/s`
 }

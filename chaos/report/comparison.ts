@@ -3,14 +3,13 @@
 import {
   type ComparedRun,
   type Comparison,
-  type FindingId,
   type PhaseFigures,
   type Result,
-  type Verdict,
   worst,
 } from '../../api/verdict.ts'
 import { percentText, plural, span } from '../../foundation/format.ts'
-import { fidelityLines, resultWords, timeLapseText } from '../verdict/wording.ts'
+import { fidelityLines, timeLapseText } from './fidelity.ts'
+import { figureOf, resultWords } from './outcome.ts'
 
 /** `combinations`: how many there are, also of those that were not run. */
 export function compare(
@@ -52,10 +51,6 @@ export function comparisonTable({ runs }: Comparison): string[][] {
     ]),
   ]
 }
-
-/** Undefined when the run did not measure it. */
-export const figureOf = ({ findings }: Verdict, id: FindingId, name: string): number | undefined =>
-  findings.find(finding => finding.id === id)?.figures[name]
 
 function figuresOf({ verdict }: ComparedRun): string[] {
   const during: PhaseFigures | undefined = verdict.phases.find(({ name }) => name === 'during')

@@ -1,22 +1,23 @@
 // How heal times and reorg depths are distributed over runs that differ only in their seed.
-import type { ComparedRun, FindingId } from '../../api/verdict.ts'
+import type { ComparedRun } from '../../api/verdict.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { median } from '../../foundation/statistics.ts'
-import { figureOf } from './comparison.ts'
+import { figureOf } from './outcome.ts'
 import { roundStep } from './round-step.ts'
 
 const MAX_BARS = 8
 const BAR_COLUMNS = 24
 
-const figures: readonly { title: string; finding: FindingId; name: string; text: (value: number) => string }[] = [
-  { title: 'Time to heal', finding: 'healed', name: 'tookMs', text: span },
-  { title: 'Reorg depth', finding: 'healed', name: 'deepestBlocks', text: String },
+/** The figures of the finding `healed`. */
+const figures: readonly { title: string; name: string; text: (value: number) => string }[] = [
+  { title: 'Time to heal', name: 'tookMs', text: span },
+  { title: 'Reorg depth', name: 'deepestBlocks', text: String },
 ]
 
 /** Returns a summary, a histogram and an empty line for each figure that several runs have. */
 export function distributionLines(runs: readonly ComparedRun[]): string[] {
-  return figures.flatMap(({ title, finding, name, text }) => {
-    const values = runs.flatMap(({ verdict }) => figureOf(verdict, finding, name) ?? [])
+  return figures.flatMap(({ title, name, text }) => {
+    const values = runs.flatMap(({ verdict }) => figureOf(verdict, 'healed', name) ?? [])
     if (values.length < 2) return []
     const without = values.length < runs.length ? `; not measured in ${plural(runs.length - values.length, 'run')}` : ''
     return [

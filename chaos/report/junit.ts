@@ -2,6 +2,7 @@
 // follow a case over time by its name. docs/reports.md lists the names.
 import type { SearchReport } from '../../api/search.ts'
 import type { ComparedRun, Finding, Verdict } from '../../api/verdict.ts'
+import { causeSuffix, remarkTexts } from './outcome.ts'
 
 type ReportedVerdict = Omit<Verdict, 'fidelity'> & Partial<Verdict>
 type JudgedRun = Pick<ComparedRun, 'seconds'> &
@@ -73,10 +74,11 @@ function testSuite({ verdict, seconds, values }: JudgedRun, attributes: string):
       : isUnexplained(verdict)
         ? `<failure type="verdict" message=${quoted(verdict.reason)}/>`
         : ''
-  const { fidelity, result, simulation, timeLapse } = verdict
+  const { fidelity, result, cause, simulation, timeLapse } = verdict
   const properties = Object.entries({
     ...(fidelity && { fidelity }),
     result,
+    ...(cause && { finding: cause.finding, cause: cause.kind }),
     ...values,
     ...simulation,
     ...(timeLapse && { timeLapse }),
@@ -85,23 +87,27 @@ function testSuite({ verdict, seconds, values }: JudgedRun, attributes: string):
     `  <testsuite name=${quoted(suite)} ${attributes}>`,
     `    <properties>${properties.map(([name, value]) => `<property name=${quoted(name)} value=${quoted(String(value))}/>`).join('')}</properties>`,
     ...verdict.findings.map(finding => testCase(suite, finding)),
-    `    <testcase classname=${quoted(suite)} name="verdict" time="${seconds.toFixed(3)}">${outcome}</testcase>`,
+    `    <testcase classname=${quoted(suite)} name="verdict" time="${seconds.toFixed(3)}">${outcome}${systemOut(remarkTexts(verdict))}</testcase>`,
     '  </testsuite>',
   ]
 }
 
 /** The name is the finding's id, which does not change; the title is in the output. */
-function testCase(suite: string, { id, title, value, limit, passed, evidence, output }: Finding): string {
+function testCase(suite: string, finding: Finding): string {
+  const { id, title, value, limit, passed, evidence, output } = finding
+  const text = `${title}${causeSuffix(finding)}: ${value}`
   const outcome =
     passed === null
-      ? `<skipped message=${quoted(`${title}: ${value}`)}/>`
+      ? `<skipped message=${quoted(text)}/>`
       : passed
         ? ''
-        : `<failure type=${quoted(id)} message=${quoted(`${title}: ${value}; limit: ${limit}`)}>${escaped(evidence.join('\n'))}</failure>`
-  const lines = [...(passed ? [`${title}: ${value}`, `limit: ${limit}`, ...evidence] : []), ...(output ? [output] : [])]
-  const printed = lines.length > 0 ? `<system-out>${escaped(lines.join('\n'))}</system-out>` : ''
-  return `    <testcase classname=${quoted(suite)} name=${quoted(id)} time="0">${outcome}${printed}</testcase>`
+        : `<failure type=${quoted(id)} message=${quoted(limit ? `${text}; limit: ${limit}` : text)}>${escaped(evidence.join('\n'))}</failure>`
+  const lines = [...(passed ? [text, `limit: ${limit}`, ...evidence] : []), ...(output ? [output] : [])]
+  return `    <testcase classname=${quoted(suite)} name=${quoted(id)} time="0">${outcome}${systemOut(lines)}</testcase>`
 }
+
+const systemOut = (lines: readonly string[]): string =>
+  lines.length > 0 ? `<system-out>${escaped(lines.join('\n'))}</system-out>` : ''
 
 const entities: Readonly<Record<string, string>> = {
   '&': '&amp;',

@@ -2,7 +2,7 @@
 
 import type { Result } from '../../api/verdict.ts'
 import { wrap } from '../../foundation/width.ts'
-import { resultWords } from '../verdict/wording.ts'
+import { resultWords } from './outcome.ts'
 
 export interface LineOptions {
   /** Escape codes; false when the output is no terminal or NO_COLOR is set. */

@@ -1,20 +1,58 @@
-// How reports and statuses word the outcome of a finding and of a run.
-import type { Finding, Verdict } from '../../api/verdict.ts'
+// How reports and statuses word and order the outcome of a run, its findings and its remarks.
+import type { Cause, Finding, FindingGroup, FindingId, Result, Verdict } from '../../api/verdict.ts'
 
-/** The headline of a verdict contains these words if they are true. */
-export const OVERLOADED = 'the machine was overloaded'
-
-export type FindingOutcome = 'passed' | 'failed' | 'warning' | 'not measured' | 'not judged' | 'no limit'
-
-export function findingOutcome({ passed }: Finding): FindingOutcome {
-  if (passed !== null) return passed ? 'passed' : 'failed'
-  return 'not measured'
+export const resultWords: Readonly<Record<Result, string>> = {
+  passed: '✔ Passed',
+  failed: '✘ Failed',
+  inconclusive: '○ Inconclusive',
 }
 
-/** Returns the finding that says that the machine was overloaded, if it was. */
-export const overloadOf = ({ findings }: Pick<Verdict, 'findings'>): Finding | undefined =>
-  findings.find(({ id, figures }) => id === 'conditions' && figures.overloaded)
+/** In the order of the reports. */
+const groupTitles: Readonly<Record<FindingGroup, string>> = {
+  safety: 'Safety',
+  durability: 'Durability',
+  liveness: 'Liveness',
+  limits: 'Your limits and checks',
+  validity: 'Validity of the test',
+}
 
-/** Returns the reason of the verdict, which names an overloaded machine whatever decided the result. */
-export const headlineOf = (verdict: Pick<Verdict, 'reason' | 'findings'>): string =>
-  overloadOf(verdict) && !verdict.reason.includes(OVERLOADED) ? `${verdict.reason}; ${OVERLOADED}` : verdict.reason
+export const REMARKS_TITLE = 'Remarks'
+
+const causeWords: Readonly<Record<Cause, string>> = {
+  proof: 'proof',
+  promise: 'broken promise',
+  comparison: 'comparison',
+  'late-machine': 'the machine was late',
+  'too-short': 'too short to tell',
+  'missing-data': 'data is missing',
+  'no-effect': 'no proof of an effect',
+  'no-steady-state': 'no steady state',
+  'failed-command': 'a step or check gave no result',
+  'changed-testnet': 'the testnet was changed',
+  aborted: 'the run was aborted',
+  'internal-error': 'a bug in Trellis',
+}
+
+export type FindingOutcome = 'passed' | 'failed' | 'unknown'
+
+export const findingOutcome = ({ passed }: Finding): FindingOutcome =>
+  passed === null ? 'unknown' : passed ? 'passed' : 'failed'
+
+/** Returns the ground of a failure or the doubt, to append to a word: ` (broken promise)`. It is empty for a finding that passed. */
+export const causeSuffix = ({ cause }: Finding): string => (cause ? ` (${causeWords[cause]})` : '')
+
+/** Returns the groups that have findings. */
+export const groupedFindings = ({ findings }: Pick<Verdict, 'findings'>): { title: string; findings: Finding[] }[] =>
+  Object.entries(groupTitles)
+    .map(([name, title]) => ({ title, findings: findings.filter(({ group }) => group === name) }))
+    .filter(group => group.findings.length > 0)
+
+/** Returns a text for each remark. Those that say what was not measured come last. */
+export const remarkTexts = ({ remarks }: Pick<Verdict, 'remarks'>): string[] =>
+  remarks
+    .toSorted((a, b) => Number(a.isUnmeasured) - Number(b.isUnmeasured))
+    .map(({ id, text, isUnmeasured }) => (isUnmeasured ? `not measured (${id}): ${text}` : text))
+
+/** Returns a figure of a finding; undefined when the run did not measure it. */
+export const figureOf = ({ findings }: Pick<Verdict, 'findings'>, id: FindingId, name: string): number | undefined =>
+  findings.find(finding => finding.id === id)?.figures[name]

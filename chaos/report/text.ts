@@ -1,19 +1,21 @@
-// The verdict as lines for a terminal: the findings as a table, then the result.
+// The verdict as lines for a terminal: the findings by group, the remarks, the figures, then the result.
 
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import { wrap } from '../../foundation/width.ts'
-import { fidelityDetails, fidelityLines } from '../verdict/wording.ts'
+import { fidelityDetails, fidelityLines } from './fidelity.ts'
+import { causeSuffix, groupedFindings, REMARKS_TITLE, remarkTexts } from './outcome.ts'
 import { aligned, type LineOptions, page, type ResultTone, resultLines } from './lines.ts'
 import { phaseTable, targetTexts } from './phase-table.ts'
 
 export interface TextOptions extends LineOptions {
-  /** Evidence of findings that passed as well. */
+  /** Shows the limits and the evidence of findings that passed as well. */
   readonly verbose?: boolean
 }
 
 const marks: Readonly<Record<ResultTone, string>> = { good: '✔', bad: '✘', open: '○' }
 /** Prefix of the value of a finding that did not pass. */
-const wordOf = ({ passed }: Finding): string => (passed === false ? 'FAILED: ' : passed === null ? 'unknown: ' : '')
+const wordOf = (finding: Finding): string =>
+  finding.passed ? '' : `${finding.passed === false ? 'FAILED' : 'unknown'}${causeSuffix(finding)}: `
 
 const toneOf = ({ passed }: Finding): ResultTone => (passed === null ? 'open' : passed ? 'good' : 'bad')
 
@@ -23,15 +25,22 @@ export function verdictText(verdict: Verdict, { verbose = false, ...options }: T
   const titles = Math.max(...verdict.findings.map(({ title }) => title.length))
   const indent = titles + 4
   const room = columns - indent
-  const lines: string[] = []
-  for (const finding of verdict.findings) {
+  const findingLines = (finding: Finding): string[] => {
+    const { title, value, limit, passed, evidence } = finding
     const tone = toneOf(finding)
-    const [first = '', ...rest] = wrap(`${wordOf(finding)}${finding.value}`, room)
-    lines.push(`${paint(tone, marks[tone])} ${finding.title.padEnd(titles)}  ${first}`)
-    const more = [...rest, ...(finding.limit ? wrap(`limit: ${finding.limit}`, room) : [])]
-    if (verbose || tone !== 'good') more.push(...finding.evidence.flatMap(line => wrap(`- ${line}`, room)))
-    lines.push(...more.map(line => `${' '.repeat(indent)}${line}`), ...outputLines(finding, verbose))
+    const details = verbose || !passed ? [...(limit ? [`limit: ${limit}`] : []), ...evidence.map(line => `- ${line}`)] : []
+    const [first = '', ...rest] = [`${wordOf(finding)}${value}`, ...details].flatMap(text => wrap(text, room))
+    return [
+      `${paint(tone, marks[tone])} ${title.padEnd(titles)}  ${first}`,
+      ...rest.map(line => `${' '.repeat(indent)}${line}`),
+      ...outputLines(finding, verbose),
+    ]
   }
+  const lines = groupedFindings(verdict).flatMap(({ title, findings }) => [title, ...findings.flatMap(findingLines)])
+  const remarks = remarkTexts(verdict).flatMap(text =>
+    wrap(text, columns - 2).map((line, index) => `${index === 0 ? '-' : ' '} ${line}`),
+  )
+  if (remarks.length > 0) lines.push(REMARKS_TITLE, ...remarks)
   const events = [...targetTexts(verdict), ...processTexts(verdict, verbose)]
   lines.push('', ...events.flatMap(text => wrap(text, columns)), ...figures(verdict, columns, verbose))
   lines.push(

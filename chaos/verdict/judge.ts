@@ -173,7 +173,8 @@ function conclude(
   const deciding = [failed, invalid, unknown].find(some => some.length > 0)
   if (deciding) {
     const { id, cause } = deciding[0]!
-    const reason = deciding.map(({ value }) => value).join('; ')
+    // The value of a user's check is no sentence that stands by itself.
+    const reason = deciding.map(({ id, title, value }) => (id.startsWith('own-') ? `${title}: ${value}` : value)).join('; ')
     return { result: deciding === failed ? 'failed' : 'inconclusive', reason, cause: { finding: id, kind: cause! } }
   }
   const unmeasured = new Set(remarks.flatMap(({ id, isUnmeasured }) => (isUnmeasured ? id : [])))

@@ -7,7 +7,7 @@ import { seedOf, type Testnet } from '../../api/testnet.ts'
 import type { ComparedRun, Comparison } from '../../api/verdict.ts'
 import { isSeries } from '../../chaos/experiment/schema.ts'
 import { compare, figureOf, valuesText } from '../../chaos/report/comparison.ts'
-import { resultWords } from '../../chaos/verdict/wording.ts'
+import { resultWords } from '../../chaos/report/outcome.ts'
 import {
   type ExperimentFile,
   filesInFolder,

@@ -16,7 +16,7 @@ test('shows heal times as bars, marks a changed spec, and does not count a run w
   const stricter = { heal: { within: '10s' } }
   const runs = [
     run(1, healed('2.0s')),
-    run(2, { ...healed('4.0s'), message: 'Healed after 4 s; the machine was overloaded' }),
+    run(2, { ...healed('4.0s'), phase: 'Inconclusive', cause: { finding: 'halt', kind: 'late-machine' } }),
     run(3, { phase: 'Failed', reason: 'ExpectationsNotMet' }),
     run(4, healed('10.0s'), stricter),
     run(5, { phase: 'Inconclusive', reason: 'Busy' }, stricter),
@@ -25,7 +25,7 @@ test('shows heal times as bars, marks a changed spec, and does not count a run w
   expect(historyTable(rows, { wide: false, columns: 100 }).split('\n')).toEqual([
     'NAME       CREATED (UTC)     PHASE         REORG   HEAL              NOTE',
     'nightly-1  2026-05-02 12:00  Passed            3   2.0s  ██',
-    'nightly-2  2026-05-03 12:00  Passed            3   4.0s  ████        overloaded',
+    'nightly-2  2026-05-03 12:00  Inconclusive      3   4.0s  ████        halt: late-machine',
     'nightly-3  2026-05-04 12:00  Failed            -      -              ExpectationsNotMet',
     'nightly-4  2026-05-05 12:00  Passed            3  10.0s  ██████████  spec changed',
     'nightly-5  2026-05-06 12:00  Inconclusive      -      -              Busy',

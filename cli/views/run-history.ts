@@ -1,5 +1,4 @@
 // The table of `trellis chaos list NAME` for a series: one line per run, with its heal time as a bar.
-import { OVERLOADED } from '../../chaos/report/outcome.ts'
 import { plural, secondsText } from '../../foundation/format.ts'
 import { median } from '../../foundation/statistics.ts'
 import type { HistoryRow } from '../../sdk/model/run-history.ts'
@@ -24,10 +23,9 @@ export function historyTable(rows: readonly HistoryRow[], options: { wide: boole
   return formatTable(rows, columns, options)
 }
 
-const noteOf = ({ phase, reason, message, values, specChanged }: HistoryRow): string =>
+const noteOf = ({ phase, reason, cause, values, specChanged }: HistoryRow): string =>
   [
-    phase !== 'Passed' && reason,
-    message.includes(OVERLOADED) && 'overloaded',
+    phase !== 'Passed' && (cause ? `${cause.finding}: ${cause.kind}` : reason),
     values ?? (specChanged && 'spec changed'),
   ]
     .filter(Boolean)

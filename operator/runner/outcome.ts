@@ -3,11 +3,12 @@
 import { MAX_CONDITION_MESSAGE_CHARS } from '../../api/conditions.ts'
 import type { ExperimentPhase, ExperimentStatus } from '../../api/status.ts'
 import { MAX_LISTED_PICKS } from '../../api/status.ts'
-import type { Finding, Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/verdict.ts'
 import { writtenName } from '../../chaos/experiment/values.ts'
 import type { RunRecord } from '../../chaos/record.ts'
 import { attackFiguresOf } from '../../chaos/report/attack-figures.ts'
-import { findingOutcome, headlineOf } from '../../chaos/report/outcome.ts'
+import { figureOf } from '../../chaos/report/outcome.ts'
+import { statusLines } from '../../chaos/report/status-lines.ts'
 import type { RunProgress } from '../../chaos/runner/progress.ts'
 import { experimentPhaseOf } from '../../chaos/runner/run-phase.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
@@ -25,19 +26,18 @@ export type RunnerStatus = Pick<
   | 'healTime'
   | 'deepestReorg'
   | 'attack'
+  | 'cause'
   | 'verdict'
   | 'fidelity'
   | 'record'
 >
-
-const MAX_LINE_CHARS = 512
 
 const reasons: Readonly<Record<RunProgress['phase'], string>> = {
   preflight: 'Preflight',
   'steady-state': 'WaitingForSteadyState',
   inject: 'FaultsInForce',
   heal: 'WaitingForOneHead',
-  observe: 'WaitingForBaseline',
+  observe: 'WaitingForEvidence',
   done: 'Judging',
 }
 
@@ -93,12 +93,12 @@ export function statusAfter(
     readonly recordName: string | undefined
   },
 ): RunnerStatus {
-  const { findings, result } = verdict
+  const { result, reason, cause } = verdict
   const startedAt = record.phases.find(({ phase }) => phase === 'inject')?.at
-  const took = figure(findings, 'healed', 'tookMs')
-  const deepest = figure(findings, 'healed', 'deepestBlocks')
+  const took = figureOf(verdict, 'healed', 'tookMs')
+  const deepest = figureOf(verdict, 'healed', 'deepestBlocks')
   const attack = attackFiguresOf(verdict)
-  const message = [record.aborted === null ? headlineOf(verdict) : verdict.reason, ...ended.notes].join('; ')
+  const message = [reason, ...ended.notes].join('; ')
   return {
     ...endPhase(record, result, ended),
     message: message.slice(0, MAX_CONDITION_MESSAGE_CHARS),
@@ -108,7 +108,8 @@ export function statusAfter(
     ...(took !== undefined && { healTime: secondsText(took, 1) }),
     ...(deepest !== undefined && { deepestReorg: deepest }),
     ...(attack && { attack }),
-    verdict: findings.map(lineOf),
+    ...(cause && { cause }),
+    verdict: statusLines(verdict),
     ...(verdict.fidelity !== 'simulated' && { fidelity: verdict.fidelity }),
     ...(ended.recordName !== undefined && { record: ended.recordName }),
   }
@@ -128,14 +129,14 @@ function endPhase(
   { aborted: wanted, testnetGone }: { readonly aborted: boolean; readonly testnetGone: boolean },
 ): { phase: ExperimentPhase; reason: string } {
   if (aborted !== null && wanted) return { phase: 'Aborted', reason: 'Aborted' }
-  if (aborted !== null) return inconclusive(testnetGone ? 'TestnetGone' : 'RunEnded')
+  if (aborted !== null && testnetGone) return inconclusive('TestnetGone')
   switch (result) {
     case 'passed':
       return { phase: 'Passed', reason: 'Healed' }
     case 'failed':
       return { phase: 'Failed', reason: 'ExpectationsNotMet' }
     case 'inconclusive':
-      return inconclusive(steady ? 'NotProven' : 'NoSteadyState')
+      return inconclusive(aborted !== null ? 'RunEnded' : steady ? 'NotProven' : 'NoSteadyState')
   }
 }
 
@@ -162,15 +163,5 @@ function outcomes({ experiment, windows, starts }: RunRecord): NonNullable<Runne
     return { name, ...choice, targets: targets.length, injected, recovered: endedAt === null ? injected : whole }
   })
 }
-
-function lineOf(finding: Finding): string {
-  const { title, value, limit } = finding
-  const outcome = findingOutcome(finding)
-  const word = finding.passed === null && outcome !== 'warning' ? 'not measured' : outcome
-  return `${word}: ${title}: ${value}${limit ? ` (limit: ${limit})` : ''}`.slice(0, MAX_LINE_CHARS)
-}
-
-const figure = (findings: readonly Finding[], id: Finding['id'], name: string): number | undefined =>
-  findings.find(finding => finding.id === id)?.figures[name]
 
 const time = (ms: number): string => new Date(ms).toISOString()

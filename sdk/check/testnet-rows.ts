@@ -107,13 +107,14 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
   const start = ok('answers', `${plural(seen.names.length, 'node')} report their head as the contract says`)
   if (!record.steady) return [start, unsteadyRow(seen)]
   const shown = new Set<Finding['id']>()
-  /** Restates a finding. One that has failed in an inconclusive run proves nothing. */
+  /** Restates a finding, or the remark that says why it was not measured. */
   const restate = (name: string, id: FindingId, fix: string): CheckRow[] => {
     shown.add(id)
-    const { passed, value } = verdict.findings.find(finding => finding.id === id) ?? {}
-    if (value === undefined) return []
-    if (passed) return [ok(name, value)]
-    return [passed === false && verdict.result === 'failed' ? missing(name, value, fix) : unmeasured(name, value, fix)]
+    const finding = verdict.findings.find(each => each.id === id)
+    const why = verdict.remarks.find(remark => remark.id === id && remark.isUnmeasured)?.text
+    if (!finding) return why === undefined ? [] : [unmeasured(name, why, fix)]
+    const { passed, value } = finding
+    return [passed ? ok(name, value) : passed === false ? missing(name, value, fix) : unmeasured(name, value, fix)]
   }
   const stop = stopRow(record)
   const loading = loadingRow(seen)
@@ -126,7 +127,7 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
     ...intervalRow(record, verdict),
     timesRow(seen),
     ...(producersRow(seen) ??
-      withDefault(restate('producers', 'validators', 'correct `producer` of the blocks, or `promises.blocks`'), seen)),
+      restate('producers', 'validators', 'correct `producer` of the blocks, or `promises.blocks`')),
     ...(finalityRow(seen) ?? restate('finality', 'fork', 'correct `promises.finality` or `chain.finality.quorum`')),
     ...restate('transactions', 'transactions', record.canaryAccounts === 0 ? 'add `exec.submit`' : fixes.submit),
     ...restate('state', 'state', hasStates ? 'report as `stateRoot` the state after the head' : 'report `stateRoot`'),
@@ -139,13 +140,9 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
   const others = verdict.findings.filter(({ id, passed }) => passed === false && !shown.has(id))
   if (verdict.result === 'inconclusive') return [...rows, unmeasured('recovery', verdict.reason, 'run it again')]
   if (others.length === 0) return [...rows, ok('recovery', 'one growing chain again after a restart and a kill')]
-  const found = others.map(({ title, value }) => `${title}: ${value}`).join('; ')
+  const found = others.map(({ value }) => value).join('; ')
   return [...rows, missing('recovery', found, 'look into it with `trellis up` and examples/chaos/restart-all.yaml')]
 }
-
-/** The judge has no finding on validators where it has nothing to say against them. */
-const withDefault = (rows: CheckRow[], { record }: RunHistory): CheckRow[] =>
-  rows.length > 0 ? rows : [ok('producers', `they agree with \`promises.blocks: ${record.testnet.blocks}\``)]
 
 function unsteadyRow({ record, rounds, events }: RunHistory): CheckRow {
   const [problem] = rounds.slice(-1).flatMap(problemTexts)

@@ -79,7 +79,7 @@ function phaseOf({ phase, reason }: ExperimentStatus): RunProgress['phase'] | un
     case 'Injecting':
       return 'inject'
     case 'Healing':
-      return reason === 'WaitingForBaseline' ? 'observe' : reason === 'Judging' ? 'done' : 'heal'
+      return reason === 'WaitingForEvidence' ? 'observe' : reason === 'Judging' ? 'done' : 'heal'
     case undefined:
     case 'Pending':
     case 'Passed':

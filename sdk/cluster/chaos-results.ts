@@ -1,4 +1,5 @@
 // Finds the result of an experiment in a cluster by its name. It needs only what the role `view` allows in the namespace.
+import type { Verdict } from '../../api/verdict.ts'
 import { valuesOf } from '../../api/experiment-matrix.ts'
 import { type ComparedRun, type Comparison, worst } from '../../api/verdict.ts'
 import { runsOf } from '../../chaos/experiment/document.ts'
@@ -104,12 +105,12 @@ function withStatus(record: RunRecord, over: StoredExperiment, progress: StepLis
 }
 
 export function resultInStatus(over: StoredExperiment): RunResult {
-  const { phase = '', reason = phase, message = '', fidelity, startedAt, endedAt } = over.status ?? {}
+  const { phase = '', reason = phase, message = '', cause, fidelity, startedAt, endedAt } = over.status ?? {}
   const result = phase === 'Passed' ? 'passed' : phase === 'Failed' ? 'failed' : 'inconclusive'
   return {
     verdict: verdictWithoutRecord(
       { ...over, spec: specOf(over) },
-      { result, reason: `${reason}: ${message}`, fidelity },
+      { result, reason: `${reason}: ${message}`, cause: cause as Verdict['cause'], fidelity },
     ),
     seconds: startedAt && endedAt ? (Date.parse(endedAt) - Date.parse(startedAt)) / 1_000 : 0,
   }

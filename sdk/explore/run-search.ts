@@ -11,8 +11,7 @@ import { type SearchPlan, search } from '../../chaos/explore/search.ts'
 import { isUnfinished } from '../../chaos/explore/shrink.ts'
 import type { SearchState } from '../../chaos/explore/state.ts'
 import { reportOf, type SearchGoals } from '../../chaos/explore/summary.ts'
-import type { TrialRun } from '../../chaos/explore/trial.ts'
-import { overloadOf } from '../../chaos/report/outcome.ts'
+import { type TrialRun, wasLate } from '../../chaos/explore/trial.ts'
 import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
 import { age, plural, span } from '../../foundation/format.ts'
 import { truncated } from '../../foundation/truncated.ts'
@@ -115,7 +114,8 @@ async function searchInFolder(
       const start = readMachine()
       const end = concurrency.begin(start)
       const result = await trials.run(planned, signal, allowsTimeLapse)
-      end(readMachine(), overloadOf(result.verdict) !== undefined)
+      // An overloaded machine also keeps a testnet from its steady state.
+      end(readMachine(), wasLate(result.verdict) || result.verdict.cause?.kind === 'no-steady-state')
       limit.concurrency = jobs()
       noteRun(result, performance.now() - start.atMs)
       return result

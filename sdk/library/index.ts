@@ -21,7 +21,7 @@ import type {
 
 export type { ApplicationAccount as Account, ChainParameters } from '../../api/access.ts'
 export type { Find, SearchKind } from '../../api/search.ts'
-export type { Finding } from '../../api/verdict.ts'
+export type { Finding, Remark } from '../../api/verdict.ts'
 export { type ErrorCode, TrellisError } from './error.ts'
 export type { ExperimentDocument, TestnetDocument } from './spec.ts'
 export type * from './types.ts'

@@ -1,5 +1,6 @@
 // The runs of a schedule, of repeats or of a matrix, as `trellis chaos list NAME` shows them. Pure.
 import { isDeepStrictEqual } from 'node:util'
+import type { ExperimentStatus } from '../../api/status.ts'
 import { VALUES_ANNOTATION } from '../../operator/chaos/names.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { clusterRow, type ExperimentRow } from './experiment-rows.ts'
@@ -9,6 +10,8 @@ export interface HistoryRow extends ExperimentRow {
   readonly createdAt: string
   /** `healTime` in milliseconds; null when the network did not heal, or that was not measured. */
   readonly healMs: number | null
+  /** The finding that decided a run that has not passed, and why. */
+  readonly cause: ExperimentStatus['cause']
   /** Its values in a matrix; null without one. */
   readonly values: string | null
   /** True when its spec differs from that of the row before in more than the seed, so that their figures may not compare. */
@@ -26,6 +29,7 @@ export const historyRows = (runs: readonly StoredExperiment[], now: number): His
       ...clusterRow(run, now),
       createdAt: run.metadata.creationTimestamp ?? '',
       healMs: Number.isFinite(seconds) ? Math.round(seconds * 1_000) : null,
+      cause: run.status?.cause,
       values: run.metadata.annotations?.[VALUES_ANNOTATION] ?? null,
       specChanged: before !== undefined && !isDeepStrictEqual(withoutSeed(before), withoutSeed(run)),
     }

@@ -41,7 +41,8 @@ export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
         if (!(error instanceof SimulationEnded)) throw error
         const reason = truncated(error.message, MAX_REASON_CHARS)
         const result = error.isDefect ? 'failed' : 'inconclusive'
-        const reported = verdictWithoutRecord(experiment, { result, reason, fidelity: 'simulated' })
+        const cause = error.isDefect ? ({ finding: 'crash', kind: 'proof' } as const) : undefined
+        const reported = verdictWithoutRecord(experiment, { result, reason, cause, fidelity: 'simulated' })
         return { reported, whyNoRecord: 'the simulation did not reach its end', crashLog: error.log }
       } finally {
         idle.push(simulator)

@@ -4,6 +4,7 @@ import { timeLeftText } from '../../foundation/format.ts'
 import { glyphs } from '../../foundation/theme.ts'
 import { wrapped } from '../../foundation/width.ts'
 import type { TimelineEntry, WatchedExperiment } from '../../sdk/watch/picture.ts'
+import { type VerdictSection, verdictSections } from '../../sdk/watch/verdict-sections.ts'
 import { experimentListing, libraryListing } from '../model/lists.ts'
 import { cursorIndex } from '../model/rows.ts'
 import { type DashboardState, topOf } from '../model/state.ts'
@@ -35,17 +36,33 @@ export function experimentsBody(state: DashboardState, { columns, height, now }:
 
 function detailLines(experiment: WatchedExperiment, now: number, columns: number): ScreenLine[] {
   const { name, verdict, phase, message, until, over } = experiment
-  // With a verdict, its findings replace the message, which repeats them.
+  // The findings of a run that has not passed replace its message, which repeats them.
   if (verdict.length === 0) {
     const text = over ? message : [`${phase}${timeLeftText(until, now)}`, message].filter(Boolean).join('; ')
     const faults = faultLines([experiment], now, columns, 10).slice(1)
     return [rule(name, columns), ...wrapped(` ${text}`, columns, ' ').map(part => line(part)), ...faults]
   }
-  const findings = verdict.flatMap(text => wrapped(` ${text}`, columns, '   ').map(part => line([toneOf(text), part])))
-  return [rule(`findings of ${name}`, columns), ...findings]
+  const sections = verdictSections(verdict)
+  const summary = sections[0]?.outcome === 'passed' ? wrapped(` ${message}`, columns, ' ').map(part => line(part)) : []
+  return [rule(`findings of ${name}`, columns), ...summary, ...sections.flatMap(each => sectionLines(each, columns))]
 }
 
-const toneOf = (finding: string) => (finding.startsWith(glyphs.bad) || finding.startsWith('failed') ? 'bad' : undefined)
+const marks = { failed: glyphs.bad, unknown: glyphs.warn, passed: glyphs.good, remark: '-' }
+
+/** Returns a line for each finding that needs attention. The others of the group share one line with its title. */
+function sectionLines({ title: group, lines }: VerdictSection, columns: number): ScreenLine[] {
+  const held = lines.flatMap(({ outcome, title }) => (outcome === 'passed' ? title : []))
+  const shown = (text: string, tone?: 'bad'): ScreenLine[] =>
+    wrapped(text, columns, '     ').map(part => line([tone, part]))
+  return [
+    ...shown(held.length > 0 ? ` ${group}: ${marks.passed} ${held.join(', ')}` : ` ${group}`),
+    ...lines.flatMap(({ outcome, title, value }) =>
+      outcome === 'passed'
+        ? []
+        : shown(`   ${marks[outcome]} ${title}${value && `: ${value}`}`, outcome === 'failed' ? 'bad' : undefined),
+    ),
+  ]
+}
 
 function timeLine({ at, text }: TimelineEntry, now: number): ScreenLine {
   const due = Math.ceil((at - now) / 1_000)

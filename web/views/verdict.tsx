@@ -1,20 +1,17 @@
-// The verdict of an experiment: what needs attention first, what passed folded, and a link to the report.
+// The verdict of an experiment: its groups of findings, folded where all passed, the remarks, and a link to the report.
 import type { WatchedExperiment } from '../../sdk/watch/picture.ts'
-import { type FindingLine, orderedFindings } from '../model/findings.ts'
+import { type VerdictLine, verdictSections } from '../../sdk/watch/verdict-sections.ts'
 
-const looks: Readonly<Record<FindingLine['outcome'], readonly [tone: string, mark: string, spoken: string]>> = {
-  failed: ['bad', '✗', 'failed'],
-  warning: ['warn', '▲', 'warning'],
-  open: ['soft', '○', 'not judged'],
-  passed: ['good', '✔', 'passed'],
+const looks: Readonly<Record<VerdictLine['outcome'], readonly [tone: string, mark: string]>> = {
+  failed: ['bad', '✗'],
+  unknown: ['warn', '○'],
+  passed: ['good', '✔'],
+  remark: ['soft', '-'],
 }
 
 /** `reports`: the path below which the command serves reports. */
 export function VerdictCard({ experiment, reports }: { experiment: WatchedExperiment; reports: string }) {
   const { name, message, verdict } = experiment
-  const { passed = [], others = [] } = Object.groupBy(orderedFindings(verdict), ({ outcome }) =>
-    outcome === 'passed' ? 'passed' : 'others',
-  )
   return (
     <>
       <header>
@@ -26,32 +23,34 @@ export function VerdictCard({ experiment, reports }: { experiment: WatchedExperi
         )}
       </header>
       <p>{message}</p>
-      <Findings findings={others} />
-      {passed.length > 0 && (
-        <details>
-          <summary>Checks that passed</summary>
-          <Findings findings={passed} />
+      {verdictSections(verdict).map(({ title, outcome, lines }) => (
+        <details key={title} open={outcome === 'failed' || outcome === 'unknown'}>
+          <summary>
+            {title} {outcome !== 'remark' && <Mark outcome={outcome} />}
+          </summary>
+          <Findings findings={lines} />
         </details>
-      )}
+      ))}
     </>
   )
 }
 
-const Findings = ({ findings }: { findings: readonly FindingLine[] }) => (
+const Mark = ({ outcome }: Pick<VerdictLine, 'outcome'>) => (
+  <b class={looks[outcome][0]} role="img" aria-label={outcome}>
+    {looks[outcome][1]}
+  </b>
+)
+
+const Findings = ({ findings }: { findings: readonly VerdictLine[] }) => (
   <ul class="findings">
-    {findings.map(({ outcome, title, value }) => {
-      const [tone, mark, spoken] = looks[outcome]
-      return (
-        <li key={title}>
-          <b class={tone} role="img" aria-label={spoken}>
-            {mark}
-          </b>
-          <span>
-            {title}
-            <span class="soft">{value && `: ${value}`}</span>
-          </span>
-        </li>
-      )
-    })}
+    {findings.map(({ outcome, title, value }) => (
+      <li key={title}>
+        <Mark outcome={outcome} />
+        <span>
+          {title}
+          <span class="soft">{value && `: ${value}`}</span>
+        </span>
+      </li>
+    ))}
   </ul>
 )

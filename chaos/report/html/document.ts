@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto'
 import type { Verdict } from '../../../api/verdict.ts'
-import { resultWords } from '../../verdict/wording.ts'
+import { resultWords } from '../outcome.ts'
 import { textElement } from './markup.ts'
 import { STYLE } from './style.ts'
 

@@ -1,23 +1,32 @@
-// The list of findings.
+// The findings by group, and the remarks.
 import type { Finding, Verdict } from '../../../api/verdict.ts'
-import { type FindingOutcome, findingOutcome } from '../outcome.ts'
+import { causeSuffix, type FindingOutcome, findingOutcome, groupedFindings, REMARKS_TITLE, remarkTexts } from '../outcome.ts'
 import { element, textElement } from './markup.ts'
 import { section } from './sections.ts'
 
 /** `prefix`: for the ids of its elements, on pages with the findings of several runs. */
-export const findingsSection = ({ findings }: Pick<Verdict, 'findings'>, prefix = ''): string =>
-  section('Findings', ...findings.map(each => finding(each, prefix)))
+export function findingsSection(verdict: Pick<Verdict, 'findings' | 'remarks'>, prefix = ''): string {
+  const heading = (title: string): string => textElement('h3', {}, title)
+  const groups = groupedFindings(verdict).flatMap(({ title, findings }) => [
+    heading(title),
+    ...findings.map(each => finding(each, prefix)),
+  ])
+  const items = remarkTexts(verdict).map(text => textElement('li', {}, text))
+  const remarks = items.length > 0 ? [heading(REMARKS_TITLE), element('ul', { class: 'remarks' }, ...items)] : []
+  return section('Findings', ...groups, ...remarks)
+}
 
-const looks: Partial<Record<FindingOutcome, readonly [tone: string, mark: string]>> = {
+const looks: Readonly<Record<FindingOutcome, readonly [tone: string, mark: string]>> = {
   passed: ['good', '✔'],
   failed: ['bad', '✘'],
-  warning: ['bad', '▲'],
+  unknown: ['open', '○'],
 }
 
 function finding(found: Finding, prefix: string): string {
   const { id, title, value, limit, passed, evidence, output } = found
-  const word = findingOutcome(found)
-  const [tone, mark] = looks[word] ?? ['open', '○']
+  const outcome = findingOutcome(found)
+  const [tone, mark] = looks[outcome]
+  const word = outcome + causeSuffix(found)
   const items = evidence.map(line => textElement('li', {}, line))
   const list = element('ul', {}, ...items) + (output ? textElement('pre', {}, output) : '')
   const shown = passed ? element('details', {}, textElement('summary', {}, 'evidence'), list) : list
@@ -25,7 +34,7 @@ function finding(found: Finding, prefix: string): string {
     'div',
     { class: 'finding', id: `${prefix}finding-${id}` },
     textElement('div', { class: `mark ${tone}`, 'aria-hidden': 'true' }, mark),
-    element('div', {}, textElement('h3', {}, title), textElement('div', { class: `outcome ${tone}` }, word)),
+    element('div', {}, textElement('h4', {}, title), textElement('div', { class: `outcome ${tone}` }, word)),
     element(
       'div',
       { class: 'body' },

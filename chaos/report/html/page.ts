@@ -1,13 +1,13 @@
 // The report of a run as one HTML file.
 
-import type { Finding, Verdict } from '../../../api/verdict.ts'
+import type { Verdict } from '../../../api/verdict.ts'
 import { byteText, plural, span } from '../../../foundation/format.ts'
 import { findLimit } from '../../experiment/limits.ts'
 import type { RunRecord } from '../../record.ts'
 import { historyOf, type RunHistory } from '../../verdict/history/history.ts'
-import { fidelityDetails, resultWords } from '../../verdict/wording.ts'
+import { fidelityDetails } from '../fidelity.ts'
 import { attackFiguresOf } from '../attack-figures.ts'
-import { headlineOf, overloadOf } from '../outcome.ts'
+import { figureOf, resultWords } from '../outcome.ts'
 import { timeAxis } from './axes.ts'
 import { branchesOf } from './branches.ts'
 import { htmlDocument } from './document.ts'
@@ -56,24 +56,17 @@ export function verdictHtml(record: RunRecord, verdict: Verdict): string {
   )
 }
 
+const shown = (value: number | undefined, text: (value: number) => string): string =>
+  value === undefined ? 'not measured' : text(value)
+
 function header(record: RunRecord, verdict: Verdict, { ended, faults, windows }: RunHistory): string {
-  const figures = (id: Finding['id']): Readonly<Record<string, number>> =>
-    verdict.findings.find(entry => entry.id === id)?.figures ?? {}
-  const healed = figures('healed').tookMs
+  const [healed, deepest] = ['tookMs', 'deepestBlocks'].map(name => figureOf(verdict, 'healed', name))
+  const [lost, sent] = ['lost', 'sent'].map(name => figureOf(verdict, 'transactions', name))
   const began = record.phases[0]?.at ?? ended
-  const overload = overloadOf(verdict)
   const numbers: readonly (readonly [string, string])[] = [
-    [
-      overload && healed !== undefined ? 'healed after (overloaded)' : 'healed after',
-      healed === undefined ? 'not healed' : span(healed),
-    ],
-    ['deepest reorg', plural(figures('healed').deepestBlocks ?? 0, 'block')],
-    [
-      'transactions lost',
-      figures('transactions').sent === undefined
-        ? 'not sent'
-        : `${figures('transactions').lost} of ${figures('transactions').sent}`,
-    ],
+    ['healed after', healed === undefined ? 'not healed' : span(healed)],
+    ['deepest reorg', shown(deepest, count => plural(count, 'block'))],
+    ['transactions lost', shown(lost, count => `${count} of ${sent}`)],
     [
       'faults lasted',
       faults ? span(Math.max(faults.from, ...windows.map(({ gone }) => gone)) - faults.from) : 'not injected',
@@ -85,9 +78,8 @@ function header(record: RunRecord, verdict: Verdict, { ended, faults, windows }:
     'header',
     {},
     textElement('p', { class: `result ${verdict.result}` }, resultWords[verdict.result]),
-    overload ? textElement('p', { class: 'result warning' }, '▲ Overloaded machine') : '',
     textElement('h1', {}, `${verdict.experiment} on ${verdict.testnet}`),
-    textElement('p', { class: 'reason' }, headlineOf(verdict)),
+    textElement('p', { class: 'reason' }, verdict.reason),
     textElement(
       'p',
       { class: 'note' },
@@ -105,8 +97,6 @@ function attackNumbers(verdict: Verdict): (readonly [string, string])[] {
   const figures = attackFiguresOf(verdict)
   if (!figures) return []
   const { offChainMs, timely, deliveries, dropped, attacking, servedBytes } = figures
-  const shown = (value: number | undefined, text: (value: number) => string): string =>
-    value === undefined ? 'not measured' : text(value)
   return [
     ['victim off the chain', shown(offChainMs, span)],
     ['deliveries in time', shown(timely, count => `${count} of ${deliveries}`)],

@@ -11,11 +11,12 @@ html{background:var(--page)}
 body{margin:0 auto;padding:24px 28px 48px;max-width:1120px;font:15px/1.5 system-ui,-apple-system,"Segoe UI",Roboto,"DejaVu Sans",sans-serif;color:var(--ink);background:var(--page)}
 h1{font-size:24px;line-height:1.25;margin:0 0 4px;overflow-wrap:anywhere}
 h2{font-size:17px;margin:36px 0 8px;padding-top:12px;border-top:1px solid var(--rule)}
+h3{font-size:13px;margin:22px 0 0;color:var(--soft);text-transform:uppercase;letter-spacing:.05em}
 p{margin:6px 0}
 .soft,.note,caption{color:var(--soft)}
 .note{font-size:13px}
 .result{display:inline-block;padding:2px 12px;border-radius:4px;border:2px solid currentColor;font-weight:700;font-size:17px;margin:0 0 8px}
-.passed{color:var(--good)}.failed{color:var(--bad);border-style:double;border-width:4px}.warning{color:var(--bad);margin-left:10px}.inconclusive{color:var(--soft);border-style:dashed}
+.passed{color:var(--good)}.failed{color:var(--bad);border-style:double;border-width:4px}.inconclusive{color:var(--soft);border-style:dashed}
 .reason{font-size:17px;overflow-wrap:anywhere}
 .key-figures{display:grid;grid-template-columns:repeat(auto-fit,minmax(136px,1fr));gap:12px;margin:18px 0 0;padding:0}
 .key-figures div{background:var(--card);border:1px solid var(--rule);border-radius:6px;padding:10px 14px}
@@ -28,13 +29,14 @@ summary{margin:18px 0 8px;font-size:17px;font-weight:600;cursor:pointer;overflow
 td.when{white-space:nowrap;font-variant-numeric:tabular-nums}
 .finding{display:grid;grid-template-columns:26px 210px minmax(0,1fr);column-gap:10px;padding:10px 0;border-bottom:1px solid var(--rule)}
 .finding .mark{font-size:17px;line-height:1.3;font-weight:700}
-.finding h3{font-size:15px;margin:0;line-height:1.5}
+.finding h4{font-size:15px;margin:0;line-height:1.5}
 .finding .outcome{font-size:13px}
 .finding p{margin:0;overflow-wrap:anywhere}
 .finding ul{margin:4px 0 0;padding-left:18px;font-size:13px;color:var(--soft)}
 .finding summary{margin:0;font-size:13px;font-weight:400;color:var(--soft)}
 .finding pre{margin:6px 0 0;padding:8px 10px;background:var(--card);font-size:12px;white-space:pre-wrap;overflow-wrap:anywhere}
-.finding li{overflow-wrap:anywhere}
+.remarks{margin:8px 0;padding-left:18px}
+.finding li,.remarks li{overflow-wrap:anywhere}
 .good{color:var(--good)}.bad{color:var(--bad)}.open{color:var(--soft)}
 svg{display:block;width:100%;height:auto;overflow:hidden}
 svg.defs{position:absolute;width:0;height:0}
@@ -76,7 +78,7 @@ svg text.fault-name{fill:#16181d}
 --b0:#0072b2;--b1:#d55e00;--b2:#009e73;--b3:#cc79a7;--b4:#b38600;--b5:#56b4e9;--b6:#6a4c93;--b7:#808080;--good:#00558a;--bad:#a63f00;--silent:#e4e6ea}
 *{print-color-adjust:exact;-webkit-print-color-adjust:exact}
 body{max-width:none;padding:0;font-size:11pt}
-h2{break-after:avoid}svg,figure,.finding,tr,.key-figures{break-inside:avoid}figure h2{border-top:0}}
+h2,h3{break-after:avoid}svg,figure,.finding,tr,.key-figures{break-inside:avoid}figure h2{border-top:0}}
 figure{margin:0}
 @page{size:A4;margin:14mm}
 `.trim()

@@ -4,6 +4,8 @@ import type { Verdict } from '../../../api/verdict.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { staggerOf } from '../../link-rules.ts'
 import { commandEndText, commandRunOf } from '../../verdict/history/command-runs.ts'
+import { healSteps } from '../../verdict/history/heal-steps.ts'
+import { figureOf } from '../outcome.ts'
 import type { RunHistory } from '../../verdict/history/history.ts'
 
 export const MAX_TIMELINE = 60
@@ -18,7 +20,7 @@ const phases: Readonly<Record<string, string>> = {
   'steady-state': 'waited for one growing chain on all nodes',
   inject: 'steady state reached; the faults began',
   heal: 'all faults are over; waited for one head',
-  observe: 'one head; observed peers, mesh and block delay',
+  observe: 'one head; observed until the evidence sufficed',
   done: 'the record ends',
 }
 
@@ -48,16 +50,12 @@ export function momentsOf(history: RunHistory, verdict: Verdict): Moment[] {
     for (const { node, message } of failures.slice(0, 4))
       moments.push({ at: endedAt ?? injectedAt ?? history.ended, what: `${fault}: ${node}: ${message}` })
   }
-  const figure = (id: string, name: string): number | undefined =>
-    verdict.findings.find(finding => finding.id === id)?.figures[name]
   if (faults) {
     const after = (ms: number | undefined, what: string): void => {
       if (ms !== undefined) moments.push({ at: faults.to + ms, what: `${what}, ${span(ms)} after the last fault` })
     }
-    after(figure('reconnected', 'firstAcrossMs'), 'first connection or block across the cut')
-    after(figure('reconnected', 'peersBackMs'), 'every node has its peers back')
-    after(figure('mesh', 'tookMs'), 'the gossip mesh spans the former cut')
-    after(figure('one-head', 'tookMs'), 'one stable head on all nodes')
+    for (const { ms, what } of healSteps(history)) after(ms, what)
+    after(figureOf(verdict, 'healed', 'tookMs'), 'one stable head on all nodes')
     moments.push(...deepestReorg(history, faults.from), ...finality(history, faults.to))
   }
   for (const { node, from, to } of record.gaps)

@@ -1,0 +1,20 @@
+// A verdict as the lines of a status, which kubectl, the dashboard and the web page show. sdk/watch/verdict-sections.ts reads them.
+import { MAX_VERDICT_LINE_CHARS, MAX_VERDICT_REMARKS } from '../../api/status.ts'
+import type { Finding, Verdict } from '../../api/verdict.ts'
+import { firstLines } from '../verdict/wording.ts'
+import { causeSuffix, findingOutcome, groupedFindings, REMARKS_TITLE, remarkTexts } from './outcome.ts'
+
+/** Returns the title of each group, followed by a line for each of its findings, and then the remarks in the same way. */
+export function statusLines(verdict: Pick<Verdict, 'findings' | 'remarks'>): string[] {
+  const remarks = firstLines(remarkTexts(verdict), MAX_VERDICT_REMARKS)
+  return [
+    ...groupedFindings(verdict).flatMap(({ title, findings }) => [title, ...findings.map(lineOf)]),
+    ...(remarks.length > 0 ? [REMARKS_TITLE, ...remarks.map(text => `remark: ${text}`)] : []),
+  ].map(line => line.slice(0, MAX_VERDICT_LINE_CHARS))
+}
+
+function lineOf(finding: Finding): string {
+  const { title, value, limit, passed } = finding
+  const demand = limit && !passed ? ` (limit: ${limit})` : ''
+  return `${findingOutcome(finding)}: ${title}${causeSuffix(finding)}: ${value}${demand}`
+}
