@@ -33,7 +33,17 @@ const grounds = ['proof', 'promise', 'comparison'] as const
 export type Ground = (typeof grounds)[number]
 
 /** Why a finding is unknown (docs/verdict.md). */
-const doubtKinds = ['late-machine', 'too-short', 'missing-data', 'no-effect', 'no-steady-state', 'failed-command', 'changed-testnet', 'aborted', 'internal-error'] as const
+const doubtKinds = [
+  'late-machine',
+  'too-short',
+  'missing-data',
+  'no-effect',
+  'no-steady-state',
+  'failed-command',
+  'changed-testnet',
+  'aborted',
+  'internal-error',
+] as const
 export type Doubt = (typeof doubtKinds)[number]
 
 export const causeKinds = [...grounds, ...doubtKinds] as const

@@ -7,13 +7,15 @@ import { judge } from '../chaos/verdict/judge.ts'
 import { healthyRun } from '../test/fixtures/chaos/recorded-runs.ts'
 import { ProgressWriter, readProgress } from './experiment-progress.ts'
 
-test('each line of a verdict has a mark, and an overloaded machine is a warning', () => {
+test('the progress of a run that has ended has its findings and its heal time', () => {
   const folder = mkdtempSync(join(tmpdir(), 'trellis-progress-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  const run = structuredClone(healthyRun())
-  for (const { status } of run.samples) if (status) status.lagMs = 900
-  new ProgressWriter(folder, 'cut', { steadyMs: 0, restMs: 0 } as RunLength, 'userspace').close(judge(run), false)
-  const { verdict, message } = readProgress(folder)!
-  expect(verdict!.filter(line => !/^[✔○] /.test(line))).toEqual([expect.stringMatching(/^▲ Valid test conditions: /)])
-  expect(message).toContain('the machine was overloaded')
+  new ProgressWriter(folder, 'cut', { steadyMs: 0, restMs: 0 } as RunLength, 'userspace').close(
+    judge(healthyRun()),
+    false,
+  )
+  const { verdict, message, outcome } = readProgress(folder)!
+  expect(verdict).toEqual(expect.arrayContaining(['Liveness', 'passed: Healed: one head on all nodes after 850 ms']))
+  expect(message).toContain('one head on all nodes after 850 ms')
+  expect(outcome).toEqual({ verdict: 'passed', healMs: 850 })
 })

@@ -116,13 +116,7 @@ export class ProgressWriter {
       healMs: (verdict && figureOf(verdict, 'healed', 'tookMs')) ?? null,
       attack: verdict && attackFiguresOf(verdict),
     } as const
-    this.#write(
-      verdict?.result ?? 'ended',
-      verdict?.reason ?? 'without a verdict',
-      null,
-      lines ?? [],
-      outcome,
-    )
+    this.#write(verdict?.result ?? 'ended', verdict?.reason ?? 'without a verdict', null, lines ?? [], outcome)
   }
 
   #note(at: number, text: string): void {

@@ -46,8 +46,9 @@ test('a record that cannot be written to its file stays in a temporary one', () 
 
 test('a record that passes does not override a failure that the operator has reported', () => {
   const about = { metadata: { name: 'cut' }, spec: { testnet: 'net' } }
-  const reported = verdictWithoutRecord(about, { result: 'failed', reason: 'two heads' })
+  const cause = { finding: 'healed', kind: 'promise' } as const
+  const reported = verdictWithoutRecord(about, { result: 'failed', reason: 'two heads', cause })
   const { verdict } = storeAndJudge({ record: healthyRun(), reported }, undefined, progress)
-  expect(verdict).toMatchObject({ result: 'failed', reason: 'two heads' })
+  expect(verdict).toMatchObject({ result: 'failed', reason: 'two heads', cause })
   expect(lines).toEqual(['the status says Failed, but the record was judged passed; the worse result counts'])
 })

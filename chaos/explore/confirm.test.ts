@@ -15,10 +15,29 @@ test.each([
     const planned = planCandidate(candidate, { cluster: true }) as PlannedCandidate
     if (planned.faults.length === 0) controls.push(planned)
     const passed = planned.faults.length === 0 && isHealthy
-    const verdict = { result: passed ? 'passed' : 'failed', findings: [{ id: 'end', passed, figures: {} }] }
+    const verdict = { result: passed ? 'passed' : 'failed', findings: [{ id: 'healed', passed }] }
     return { candidate, record: {}, verdict } as unknown as TrialRun
   }
   const drawn = searchOf(miners(4), { faults: ['partition'] }).plan.draw(0)!
-  expect(await confirm({ run, isSimulated: false } as SearchExecutor, drawn, 'end')).toMatchObject(expected)
+  expect(await confirm({ run, isSimulated: false } as SearchExecutor, drawn, 'healed')).toMatchObject(expected)
   expect(resolveExperiment(controls[0]!.documents.experiment).heal.observeMs).toBeGreaterThan(endOf(drawn.faults))
+})
+
+test.each([
+  ['the finding', { id: 'halt', group: 'liveness' }, { failsAnyway: false }],
+  ['the validity of the test', { id: 'conditions', group: 'validity' }, { failsAnyway: false }],
+  ['another finding', { id: 'state', group: 'safety' }, { fails: 2 }],
+])('a control run that leaves %s unknown', async (_, unknown, expected) => {
+  const control = {
+    result: 'inconclusive',
+    findings: [
+      { id: 'healed', passed: true },
+      { ...unknown, passed: null },
+    ],
+  }
+  const failed = { result: 'failed', findings: [{ id: 'halt', passed: false }] }
+  const run: SearchExecutor['run'] = async candidate =>
+    ({ candidate, verdict: candidate.experiment.spec.faults.length > 0 ? failed : control }) as unknown as TrialRun
+  const drawn = searchOf(miners(4), { faults: ['partition'] }).plan.draw(0)!
+  expect(await confirm({ run, isSimulated: false } as SearchExecutor, drawn, 'halt')).toMatchObject(expected)
 })

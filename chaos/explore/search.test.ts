@@ -1,6 +1,6 @@
 // The decisions of the search, on bugs that are functions of the faults. test/process/explore.test.ts runs it on nodes.
 import { expect, test } from 'vitest'
-import type { Finding, Result } from '../../api/verdict.ts'
+import type { Doubt, Finding, Result } from '../../api/verdict.ts'
 import { planCandidate } from '../../sdk/explore/check.ts'
 import { miners, searchOf } from '../../test/fixtures/search.ts'
 import { type CheckedCandidate, kindsOf } from './candidate.ts'
@@ -10,12 +10,12 @@ import type { SearchState } from './state.ts'
 import { reportOf } from './summary.ts'
 import type { SearchExecutor } from './trial.ts'
 
-/** Returns the finding that fails, and the result if that is not `failed`. */
+/** Returns the finding that fails, or the one that is unknown with its doubt. */
 type Bug = (
   checked: CheckedCandidate,
   runs: number,
   isInTimeLapse: boolean,
-) => Finding['id'] | [Finding['id'], Result] | false
+) => Finding['id'] | [Finding['id'], Doubt] | false
 
 async function explore(
   bug: Bug,
@@ -41,17 +41,17 @@ async function explore(
     hasTimeFor: () => true,
     run: async (candidate, allowsTimeLapse = false) => {
       if (++count >= stopAt) throw new Error('interrupted')
-      const [id, result = id ? 'failed' : 'passed'] = [
+      const [id, doubt] = [
         bug(planCandidate(candidate, { cluster: true }) as CheckedCandidate, count, allowsTimeLapse),
-      ].flat() as [string, Result?]
-      const findings = [...new Set(['conditions', 'end', id || 'end'])].map(each => ({
-        id: each,
-        passed: each !== id,
-        figures: {},
-      }))
+      ].flat() as [string | false, Doubt?]
+      const findings = [...new Set(['conditions', 'healed', id || 'healed'])].map(each =>
+        each === id ? { id, passed: doubt ? null : false, cause: doubt ?? 'proof' } : { id: each, passed: true },
+      )
+      const result = doubt ? 'inconclusive' : id ? 'failed' : 'passed'
+      const cause = id && { finding: id, kind: doubt ?? 'proof' }
       return {
         candidate,
-        verdict: { result, reason: `${id}`, findings, timeLapse: allowsTimeLapse ? timeLapse : 0 } as never,
+        verdict: { result, reason: `${id}`, cause, findings, timeLapse: allowsTimeLapse ? timeLapse : 0 } as never,
       }
     },
   }
@@ -108,7 +108,7 @@ test('a failure shrinks to one fault on one node of a smaller testnet, with a ro
 
 test('a bug that needs two faults keeps both', async () => {
   const { finds } = await explore(
-    checked => ['pause', 'partition'].every(kind => kindsOf(checked).includes(kind)) && 'end',
+    checked => ['pause', 'partition'].every(kind => kindsOf(checked).includes(kind)) && 'halt',
   )
   expect(finds.map(({ faults }) => faults.length)).toEqual([2])
 })
@@ -129,7 +129,7 @@ test('a smaller form that fails once by chance does not replace a find', async (
       const isChance = isFound && !hasFailedAlone && checked.faults.length === 1
       isFound ||= hasBoth
       hasFailedAlone ||= isChance
-      return (hasBoth || isChance) && 'end'
+      return (hasBoth || isChance) && 'halt'
     },
     { jobs: 1 },
   )
@@ -139,10 +139,18 @@ test('a smaller form that fails once by chance does not replace a find', async (
 
 test('runs that are lost do not count against a find', async () => {
   const { finds } = await explore(
-    (checked, runs) => (runs % 3 === 0 ? ['conditions', 'inconclusive'] : longCut(checked, runs, false)),
+    (checked, runs) => (runs % 3 === 0 ? ['conditions', 'aborted'] : longCut(checked, runs, false)),
     { jobs: 1 },
   )
   expect(finds).toMatchObject([{ faults: { length: 1 }, fails: 10, of: 10 }])
+})
+
+test('a run is repeated in which a late machine may have hidden a failure', async () => {
+  const { finds } = await explore(
+    ({ faults }, runs) => (runs === 1 ? ['halt', 'late-machine'] : faults.length > 0 && 'halt'),
+    { runs: 1 },
+  )
+  expect(finds).toMatchObject([{ finding: 'halt' }])
 })
 
 test('shrinking does not slip to another finding', async () => {
@@ -154,12 +162,7 @@ test('shrinking does not slip to another finding', async () => {
 
 test.each<[string, Bug, Result, RegExp]>([
   ['nothing fails', () => false, 'passed', /nothing found in 24 runs/],
-  [
-    'all runs are inconclusive, although a finding fails',
-    () => ['end', 'inconclusive'],
-    'inconclusive',
-    /it was inconclusive twice/,
-  ],
+  ['the machine is always late', () => ['halt', 'late-machine'], 'inconclusive', /24 of 24 runs were inconclusive/],
   ['one run fails by chance', (_, runs) => runs === 3 && 'state', 'inconclusive', /it failed only 1 of 4 runs/],
   ['it also fails without faults', () => 'state', 'inconclusive', /a run without faults fails too/],
 ])('there is no find when %s', async (_, bug, expected, text) => {

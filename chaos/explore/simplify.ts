@@ -63,7 +63,7 @@ function smallerLists(items: readonly string[], most: number): string[][] {
 }
 
 /** Returns the experiment with only these faults. One that waited for another begins at the time that was planned for it. */
-export function withOnly({ candidate, faults }: CheckedCandidate, names: readonly string[]): Candidate {
+function withOnly({ candidate, faults }: CheckedCandidate, names: readonly string[]): Candidate {
   const planned = faults.filter(({ fault }) => isFirst(fault)).map(({ fault }) => fault.atMs)
   const kept = candidate.experiment.spec.faults.flatMap((fault, index): WrittenFault[] => {
     if (!names.includes(fault.name)) return []

@@ -1,12 +1,6 @@
 // The runs of a matrix side by side: their figures as texts that every report shows.
 
-import {
-  type ComparedRun,
-  type Comparison,
-  type PhaseFigures,
-  type Result,
-  worst,
-} from '../../api/verdict.ts'
+import { type ComparedRun, type Comparison, type PhaseFigures, type Result, worst } from '../../api/verdict.ts'
 import { percentText, plural, span } from '../../foundation/format.ts'
 import { fidelityLines, timeLapseText } from './fidelity.ts'
 import { figureOf, resultWords } from './outcome.ts'

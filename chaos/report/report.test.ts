@@ -4,6 +4,7 @@ import { reorgsUpTo } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { parseRunRecord, type RunRecord } from '../record.ts'
 import { judge } from '../verdict/judge.ts'
+import { unlike } from '../verdict/wording.ts'
 import { runJson, verdictJson } from './json.ts'
 import { verdictJunit } from './junit.ts'
 import { verdictText } from './text.ts'
@@ -14,24 +15,39 @@ const judged = (change: (run: RunRecord) => void = () => {}) => {
   return judge(run)
 }
 const failing = () => judged(reorgsUpTo(0))
+const unsent = () => judge({ ...healthyRun(), canaryAccounts: 0 })
 const open = () =>
   judged(run => {
     run.windows[0]!.counters = []
   })
 
-test('the text has the value, the limit and the outcome of each finding', () => {
+test('the text has the findings by group, the cause of those that did not pass, and the remarks', () => {
   const text = verdictText(failing(), { color: false })
-  expect(text).toMatch(/✔ One head on all nodes +after 850 ms\n +limit: within 10\.0 s/)
-  expect(text).toMatch(/✘ Reorg depth +FAILED: 5 blocks/)
-  expect(text).toContain('- b: 5 blocks deep, 1 reorg')
-  expect(text).toMatch(/\n✘ Failed: halves on quick: Reorg depth: 5 blocks/)
-  expect(text.replaceAll(/\s+/g, ' ')).toContain('(limit: at most 0 blocks)')
-  expect(text).toMatch(/\nfidelity: userspace \(.*\)\n✘ Failed: .*\n.*blocks\)\n$/)
-  expect(verdictText(open(), { color: false })).toMatch(/○ The faults took effect +not measured: /)
-  const unlimited = judged(reorgsUpTo(undefined))
-  expect(verdictText(unlimited, { color: false })).toMatch(/○ Reorg depth +5 blocks at the deepest/)
-  expect(verdictText(judged(), { color: false })).not.toContain('- a grafted')
-  expect(verdictText(judged(), { color: false, verbose: true })).toContain('a grafted b')
+  expect(text.match(/^[A-Z].*/gm)).toEqual([
+    'Safety',
+    'Durability',
+    'Liveness',
+    'Your limits and checks',
+    'Validity of the test',
+    'Remarks',
+  ])
+  expect(text).toMatch(/✔ Healed +one head on all nodes after 850 ms\n✔/)
+  expect(text).toMatch(/✘ Your limits +FAILED \(broken promise\): .*5 blocks.*\n +limit: /)
+  expect(verdictText(unsent(), { color: false })).toContain('\n- not measured (transactions): Trellis cannot create')
+  expect(text).toMatch(/\nfidelity: userspace \(.*\)\n✘ Failed: halves on quick: .*5 blocks/)
+  expect(verdictText(open(), { color: false })).toMatch(/○ The faults took effect +unknown \(no proof of an effect\): /)
+  expect(verdictText(judged(), { color: false, verbose: true })).toMatch(
+    /after 850 ms\n +limit: one head on all nodes within 10\.0 s.*\n +- /,
+  )
+})
+
+test('the reason names a check of the user, and one of the failures that are alike', () => {
+  const own = { id: 'own-1', group: 'limits', title: 'balances', value: 'does not hold', limit: '' } as const
+  const failed = { ...own, passed: false, cause: 'promise', figures: {}, evidence: [] } as const
+  expect(judge(healthyRun(), [failed]).reason).toBe('balances: does not hold')
+  const crashes = ['m-0 crashed 5 ms after the last fault', 'm-1 crashed 1.2 s after the first fault began']
+  const texts = [...crashes.map(text => `${text} (12:00:41 UTC)`), 'm-1 hung']
+  expect(unlike(texts)).toEqual([texts[0], texts[2]])
 })
 
 test('colour adds escape codes and nothing else, and lines keep to the width', () => {
@@ -52,12 +68,15 @@ test('JSON reads back', () => {
 
 test('JUnit: failures, skips, and an error for an inconclusive run', () => {
   const junit = verdictJunit(failing(), 61.5)
-  expect(junit).toContain('<testsuites tests="18" failures="1" errors="0" skipped="0" time="61.500">')
-  expect(junit).toContain('name="reorg-depth" time="0"><failure type="reorg-depth" message="Reorg depth: 5 blocks')
-  expect(verdictJunit(open(), 1)).toContain('errors="1" skipped="1"')
-  expect(verdictJunit(open(), 1)).toContain(
-    '<error message="no proof that the faults took effect: cut: no node reported its link counters"/>',
+  const tests = failing().findings.length + 1
+  expect(junit).toContain(`<testsuites tests="${tests}" failures="1" errors="0" skipped="0" time="61.500">`)
+  expect(junit).toContain('name="limits" time="0"><failure type="limits" message="Your limits (broken promise): ')
+  expect(junit).toContain('<property name="finding" value="limits"/><property name="cause" value="promise"/>')
+  expect(verdictJunit(unsent(), 1)).toMatch(
+    /name="verdict" time="1.000"><system-out>[^<]*not measured \(transactions\)/,
   )
+  expect(verdictJunit(open(), 1)).toContain('errors="1" skipped="1"')
+  expect(verdictJunit(open(), 1)).toMatch(/<error message="[^"]*no node reported its link counters"\/>/)
 })
 
 test('JUnit escapes all text from nodes', () => {
@@ -66,6 +85,6 @@ test('JUnit escapes all text from nodes', () => {
   })
   const junit = verdictJunit(verdict, 1)
   expect(junit).not.toContain('\u0000')
-  expect(junit.match(/<testcase /g)).toHaveLength(18)
+  expect(junit.match(/<testcase /g)).toHaveLength(verdict.findings.length + 1)
   expect(junit).not.toContain('<"&')
 })

@@ -3,8 +3,8 @@
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import { wrap } from '../../foundation/width.ts'
 import { fidelityDetails, fidelityLines } from './fidelity.ts'
-import { causeSuffix, groupedFindings, REMARKS_TITLE, remarkTexts } from './outcome.ts'
 import { aligned, type LineOptions, page, type ResultTone, resultLines } from './lines.ts'
+import { causeSuffix, groupedFindings, REMARKS_TITLE, remarkTexts } from './outcome.ts'
 import { phaseTable, targetTexts } from './phase-table.ts'
 
 export interface TextOptions extends LineOptions {
@@ -28,7 +28,8 @@ export function verdictText(verdict: Verdict, { verbose = false, ...options }: T
   const findingLines = (finding: Finding): string[] => {
     const { title, value, limit, passed, evidence } = finding
     const tone = toneOf(finding)
-    const details = verbose || !passed ? [...(limit ? [`limit: ${limit}`] : []), ...evidence.map(line => `- ${line}`)] : []
+    const details =
+      verbose || !passed ? [...(limit ? [`limit: ${limit}`] : []), ...evidence.map(line => `- ${line}`)] : []
     const [first = '', ...rest] = [`${wordOf(finding)}${value}`, ...details].flatMap(text => wrap(text, room))
     return [
       `${paint(tone, marks[tone])} ${title.padEnd(titles)}  ${first}`,

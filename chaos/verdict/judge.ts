@@ -33,7 +33,7 @@ import { checkSigning } from './safety/signing.ts'
 import { checkState } from './safety/state.ts'
 import { checkConditions } from './validity/conditions.ts'
 import { checkEffect } from './validity/effect.ts'
-import { firstLines } from './wording.ts'
+import { firstLines, unlike } from './wording.ts'
 
 interface CheckEntry {
   readonly group: FindingGroup
@@ -138,7 +138,7 @@ function findingOf({ id, group, title, answers, limit = '', figures = {}, eviden
   if (!worst) return undefined
   const textsOf = (some: readonly Answer[]): string[] => [...new Set(some.map(({ text }) => text))]
   const deciding = textsOf(answers.filter(({ holds }) => holds === worst.holds))
-  const shown = deciding.slice(0, worst.holds ? MAX_EVIDENCE : MAX_REASONS)
+  const shown = worst.holds ? deciding.slice(0, MAX_EVIDENCE) : unlike(deciding).slice(0, MAX_REASONS)
   const others = [...new Set([...deciding, ...textsOf(answers)])].filter(text => !shown.includes(text))
   const more = deciding.length > shown.length ? `; and ${deciding.length - shown.length} more` : ''
   return {
@@ -174,7 +174,9 @@ function conclude(
   if (deciding) {
     const { id, cause } = deciding[0]!
     // The value of a user's check is no sentence that stands by itself.
-    const reason = deciding.map(({ id, title, value }) => (id.startsWith('own-') ? `${title}: ${value}` : value)).join('; ')
+    const reason = deciding
+      .map(({ id, title, value }) => (id.startsWith('own-') ? `${title}: ${value}` : value))
+      .join('; ')
     return { result: deciding === failed ? 'failed' : 'inconclusive', reason, cause: { finding: id, kind: cause! } }
   }
   const unmeasured = new Set(remarks.flatMap(({ id, isUnmeasured }) => (isUnmeasured ? id : [])))

@@ -16,3 +16,9 @@ export function moment({ faults }: { readonly faults: TimeSpan | null }, at: num
 /** Returns at most so many lines, of which the last counts those that are left out. */
 export const firstLines = (lines: readonly string[], most: number): readonly string[] =>
   lines.length <= most ? lines : [...lines.slice(0, most - 1), `and ${lines.length - most + 1} more`]
+
+/** Returns the first of all sentences that differ only in their numbers, hashes, numbered nodes and times. */
+export function unlike(texts: readonly string[]): string[] {
+  const details = /(\S*\d\S* ?|m?s |before the faults |after the (first fault began|last fault) )+/g
+  return [...Map.groupBy(texts, text => text.replace(details, '#')).values()].map(([first]) => first!)
+}

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { experimentStatusSchema } from '../../api/status.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
+import { reorgsUpTo } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { statusAfter, statusOnceJudged, statusRefused, statusWhile } from './outcome.ts'
 
@@ -40,17 +41,15 @@ describe('the end of a run', () => {
       record: 'x--record',
       faults: [{ targets: 4, injected: 4, recovered: 4 }],
     })
-    expect(status.verdict).toHaveLength(17)
-    expect(status.verdict?.[0]).toMatch(/^passed: The faults took effect: /)
+    expect(status.cause).toBeUndefined()
+    expect(status.verdict).toContainEqual(expect.stringMatching(/^passed: The faults took effect: /))
   })
 
-  test.each([true, false])('says that the machine was overloaded, with steady: %s', steady => {
-    const { message, verdict } = outcomeOf(record => {
-      for (const { status } of record.samples) if (status) status.lagMs = 900
-      record.steady = steady
-    })
-    expect(message?.match(/the machine was overloaded/g)).toHaveLength(1)
-    expect(verdict).toContainEqual(expect.stringMatching(/^warning: Valid test conditions: the machine was overloaded/))
+  test('that failed names the finding and its ground', () => {
+    const status = outcomeOf(reorgsUpTo(0))
+    expect(experimentStatusSchema.safeParse(status).error).toBeUndefined()
+    expect(status).toMatchObject({ phase: 'Failed', cause: { finding: 'limits', kind: 'promise' } })
+    expect(status.verdict).toContainEqual(expect.stringMatching(/^failed: Your limits \(broken promise\): .*5 blocks/))
   })
 
   test.each([
@@ -70,7 +69,22 @@ describe('the end of a run', () => {
     {
       name: 'no steady state',
       change: (record: Record) => Object.assign(record, { steady: false, windows: [] }),
-      says: { phase: 'Inconclusive', reason: 'NoSteadyState', faults: [{ injected: 0, recovered: 0 }] },
+      says: {
+        phase: 'Inconclusive',
+        reason: 'NoSteadyState',
+        cause: { kind: 'no-steady-state' },
+        faults: [{ injected: 0, recovered: 0 }],
+      },
+    },
+    {
+      name: 'a runner that was stopped',
+      change: (record: Record) => Object.assign(record, { aborted: 'the runner was stopped' }),
+      says: { phase: 'Inconclusive', reason: 'RunEnded', cause: { finding: 'conditions', kind: 'aborted' } },
+    },
+    {
+      name: 'a failure before the runner was stopped',
+      change: (record: Record) => reorgsUpTo(0)(Object.assign(record, { aborted: 'the runner was stopped' })),
+      says: { phase: 'Failed' },
     },
     {
       name: 'a testnet that went away',

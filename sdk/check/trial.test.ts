@@ -94,3 +94,10 @@ test.each([
   run.testnet = { ...run.testnet, survivesCrash: 'finalized', finality: 'none' }
   expect(rowOf(run, 'loading')?.state).toBe(state)
 })
+
+test('what the judge could not measure has a line with its fix', () => {
+  expect(rowOf({ ...healthyRun(), canaryAccounts: 0 }, 'transactions')).toMatchObject({
+    found: 'not measured: Trellis cannot create transactions for these clients',
+    fix: 'add `exec.submit`',
+  })
+})

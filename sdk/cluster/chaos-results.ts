@@ -1,6 +1,7 @@
 // Finds the result of an experiment in a cluster by its name. It needs only what the role `view` allows in the namespace.
-import type { Verdict } from '../../api/verdict.ts'
+
 import { valuesOf } from '../../api/experiment-matrix.ts'
+import type { Verdict } from '../../api/verdict.ts'
 import { type ComparedRun, type Comparison, worst } from '../../api/verdict.ts'
 import { runsOf } from '../../chaos/experiment/document.ts'
 import { type ChaosExperiment, isSeries } from '../../chaos/experiment/schema.ts'

@@ -30,7 +30,7 @@ function experimentAt(at: number): WatchedExperiment {
     until: null,
     over,
     faults: [{ name: 'split', state, until: null, targets: 6, sides: [3, 3], members: sides }],
-    verdict: over ? ['✔ One head: after 83 ms', '○ Mesh: none', '✗ Reorg depth: 19 blocks'] : [],
+    verdict: over ? ['Safety', 'passed: No fork: none', 'Liveness', 'failed: Healed (broken promise): 2 branches'] : [],
     timeline: [],
   }
 }
@@ -71,7 +71,7 @@ describe.skipIf(path === undefined)('the page', () => {
 
     show(pictures.filter(({ at }) => at >= faults!.to))
     await shows('#chains', /finality stands still .* branch 709d \(won\) branch d20a \(abandoned\)/)
-    await shows('.run', /Open the report ✗ Reorg depth: 19 blocks ○ Mesh: none Checks that passed$/)
+    await shows('.run', /Open the report Liveness ✗ ✗ Healed \(broken promise\): 2 branches Safety ✔$/)
     expect(await textOf('.key-figures')).not.toContain('still')
     const report = await fetch(await page.evaluate<string>(`document.querySelector('.run a').href`))
     expect(await report.text()).toContain('branch 709d (won)')

@@ -133,11 +133,13 @@ describe('80x24 has room for', () => {
     expect(text(keys(state, ':', ...`run /${'long/'.repeat(30)}a.yaml`))).toMatch(/^ :…[long/]+a\.yaml▏$/m)
   })
   test('complete findings, and the last entries of the timeline', () => {
-    const finding = '✗ Back to the baseline: block delay 254 ms (median), 90 ms before; 26 blocks in 7.2 s, at least 1'
+    const finding =
+      'No halt (broken promise): the chain halted at height 9 for 17.2 s, although all nodes were healthy and connected'
+    const verdict = ['Safety', 'passed: No fork: none', 'Liveness', 'passed: No crash: none', `failed: ${finding}`]
     const timeline = Array.from({ length: 40 }, (_, at) => ({ at, text: `entry ${at}` }))
-    const over = { ...experiment, over: true, phase: 'failed', verdict: [finding], timeline }
+    const over = { ...experiment, over: true, phase: 'failed', verdict, timeline }
     const page = text(keys(watching(picture([names(3)], [over])), 'x'))
-    expect(page.replaceAll(/\s+/g, ' ')).toContain(finding)
+    expect(page.replaceAll(/\s+/g, ' ')).toContain(`Liveness: ✓ No crash ✗ ${finding} Safety: ✓ No fork`)
     expect(page).toContain('entry 39')
   })
   test('the nodes of each side', () => {

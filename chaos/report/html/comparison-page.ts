@@ -1,9 +1,9 @@
 // The runs of a matrix as one HTML file: the table, then the findings of each run.
 
 import type { ComparedRun, Comparison } from '../../../api/verdict.ts'
+import { comparisonTable, FIGURES, fidelityNote, tallyText, valuesText } from '../comparison.ts'
 import { fidelityDetails } from '../fidelity.ts'
 import { resultWords } from '../outcome.ts'
-import { comparisonTable, FIGURES, fidelityNote, tallyText, valuesText } from '../comparison.ts'
 import { htmlDocument } from './document.ts'
 import { findingsSection } from './findings.ts'
 import { element, textElement } from './markup.ts'

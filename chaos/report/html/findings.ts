@@ -1,6 +1,13 @@
 // The findings by group, and the remarks.
 import type { Finding, Verdict } from '../../../api/verdict.ts'
-import { causeSuffix, type FindingOutcome, findingOutcome, groupedFindings, REMARKS_TITLE, remarkTexts } from '../outcome.ts'
+import {
+  causeSuffix,
+  type FindingOutcome,
+  findingOutcome,
+  groupedFindings,
+  REMARKS_TITLE,
+  remarkTexts,
+} from '../outcome.ts'
 import { element, textElement } from './markup.ts'
 import { section } from './sections.ts'
 

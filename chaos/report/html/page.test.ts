@@ -122,22 +122,18 @@ test('opens with the chart of heads, and folds only the evidence of findings tha
     'Findings',
   ])
   expect(html).toMatch(/id="finding-effect".*<details>/)
-  expect(html).toMatch(/id="finding-reorg-depth".*<\/p><ul>/)
+  expect(html).toMatch(/id="finding-limits"(?!.*<details>)/)
   expect(words(html)).not.toMatch(/\d×|\d{4} bytes|Times below/)
 })
 
-test.each<[string, Change]>([
-  ['passed', () => {}],
-  ['never was steady', run => Object.assign(run, { steady: false })],
-])('the headline of a run that %s says that the machine was overloaded', (_, change) => {
-  const html = page(run => {
-    for (const { status } of run.samples) if (status) status.lagMs = 900
-    change(run)
-  })
-  expect(/<header>.*<\/header>/s.exec(html)![0]).toMatch(
-    /▲ Overloaded machine.*class="reason">[^<]*machine was overloaded/s,
+test('has the findings by group with their causes, then the remarks, and the steps of the heal', () => {
+  const html = page(reorgsUpTo(2))
+  expect([...html.matchAll(/<h3>(.*?)<\/h3>/g)].map(([, title]) => title).join()).toBe(
+    'Safety,Durability,Liveness,Your limits and checks,Validity of the test,Remarks',
   )
-  expect(words(/id="finding-conditions".*/.exec(html)![0])).toMatch(/▲ +Valid test conditions +warning /)
+  expect(words(html)).toMatch(/✘ +Your limits +failed \(broken promise\)/)
+  expect(html).toContain('<li>the deepest reorg reverted 5 blocks, on b')
+  expect(html).toContain('one stable head on all nodes, 850 ms after the last fault')
 })
 
 test('counts connections across by pair, whichever end reports them', () => {

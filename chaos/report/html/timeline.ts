@@ -5,8 +5,8 @@ import { plural, span } from '../../../foundation/format.ts'
 import { staggerOf } from '../../link-rules.ts'
 import { commandEndText, commandRunOf } from '../../verdict/history/command-runs.ts'
 import { healSteps } from '../../verdict/history/heal-steps.ts'
-import { figureOf } from '../outcome.ts'
 import type { RunHistory } from '../../verdict/history/history.ts'
+import { figureOf } from '../outcome.ts'
 
 export const MAX_TIMELINE = 60
 

@@ -48,15 +48,10 @@ export function checkTransactions(history: RunHistory): CheckResult {
   const owed = lostTransactions === undefined ? lost.filter(canary => !withNode.includes(canary)) : lost
   const unclear = sent.filter(({ fate }) => fate === 'unknown')
   const mayLose = owed.length + unclear.length <= (lostTransactions ?? 0)
-  // Ids in another form than those of `submit` are never found.
-  const hint =
-    found.length === 0
-      ? '; none was found, so check that `transactions` of a block lists the ids that `exec.submit` gives'
-      : ''
   const answers = [
     ...sent.flatMap(canary => judgeInclusion(history, canary)),
     ...(owed.length > (lostTransactions ?? 0)
-      ? owed.map(canary => judgeLoss(history, canary, withNode.includes(canary), hint))
+      ? owed.map(canary => judgeLoss(history, canary, withNode.includes(canary)))
       : []),
     ...(mayLose
       ? []
@@ -81,6 +76,9 @@ export function checkTransactions(history: RunHistory): CheckResult {
   return {
     answers: [...answers, passes(summary.filter(Boolean).join(', '))],
     limit,
+    // Ids in another form than those of `submit` are never found.
+    remarks:
+      found.length > 0 ? [] : ['no canary transaction was found: a block must list the ids that `exec.submit` gives'],
     figures: {
       sent: sent.length,
       included,
@@ -128,12 +126,12 @@ const returnedText = ({ duringFault }: Canary): string =>
   duringFault === 'included' ? ', although it was in a block during the faults' : ''
 
 /** One that is in no block may wait in a pool that cannot be read. One that is in no pool either may still be on its way back. */
-function judgeLoss(history: RunHistory, canary: Canary, isWithNode: boolean, hint: string): Answer {
+function judgeLoss(history: RunHistory, canary: Canary, isWithNode: boolean): Answer {
   const name = nameOf(history, canary)
   if (canary.fate === 'missing' && !isWithNode)
-    return judgeWait(history, canary, `${name} is in no block${returnedText(canary)}${hint}`)
+    return judgeWait(history, canary, `${name} is in no block${returnedText(canary)}`)
   const isOpen = history.lastRoundAt < Math.max(history.deadline, canary.submittedAt + RESPONDS_WITHIN_MS)
-  return fails('promise', `${name} is lost${returnedText(canary)} (\`heal.lostTransactions\`)${hint}`, isOpen)
+  return fails('promise', `${name} is lost${returnedText(canary)} (\`heal.lostTransactions\`)`, isOpen)
 }
 
 function judgeWait(history: RunHistory, canary: Canary, text: string): Answer {

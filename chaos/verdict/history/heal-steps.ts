@@ -44,10 +44,10 @@ export function healSteps(history: RunHistory): HealStep[] {
   const height = heightAt(rounds, faults.to)
   const caughtUp = after.find(({ views, silent }) => silent.length === 0 && views.every(view => view.height >= height))
   const steps = {
-    noticedMs: reconnected && { at: Math.max(faults.to, ...closed), what: 'the broken connections were closed' },
+    noticedMs: reconnected && { at: Math.max(faults.to, ...closed), what: 'no broken connection was left' },
     reconnectedMs: reconnected,
     meshMs: grafted,
-    caughtUpMs: caughtUp && { at: caughtUp.at, what: 'every node had caught up' },
+    caughtUpMs: caughtUp && { at: caughtUp.at, what: `every node had reached height ${height}` },
   }
   return Object.entries(steps)
     .flatMap(([figure, step]) =>

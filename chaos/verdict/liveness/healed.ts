@@ -112,7 +112,7 @@ function stateText(history: RunHistory, round: RunRound): string {
   const { views, silent, digests } = round
   const groups = chainGroups(history, round)
   const heads = groups.map(({ height, hash, members }) => `${listed(members, 3)} at ${height} (${shortHash(hash)})`)
-  const behind = nodesBehind(round).map(node => `${node} at ${digests.get(node)!.head.height}`)
+  const behind = nodesBehind(round).map(node => `${node} only at ${digests.get(node)!.head.height}`)
   const lonely = [...digests].flatMap(([name, { peers = Infinity }]) => {
     const usual = usualPeers(history, name)
     return peers < usual / 2 ? `${name} had ${peers} of ${plural(usual, 'peer')} left` : []
