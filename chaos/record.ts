@@ -259,8 +259,8 @@ const historySchema = z.object({
   upTo: height.optional(),
   /** The first error of a request. The other pages were still read, and a page that only lacks blocks is no error. */
   problem: message.optional(),
-  /** How many readings of this node in a row ended with a `problem`; absent without one. */
-  failures: z.int().min(1).optional(),
+  /** In how many readings in a row the node has answered with an error; absent when it only gave no answer in time. */
+  refusals: z.int().min(1).optional(),
 })
 
 /** Returns the first heights of pages that do not overlap: all of a short chain, else from its start to its top in even steps. */

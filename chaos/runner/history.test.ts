@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { pageStarts } from '../record.ts'
-import { countFailures, readOldBlocks } from './history.ts'
+import { countRefusals, readOldBlocks } from './history.ts'
 
 test.each([
   [1, [1]],
@@ -30,9 +30,15 @@ test.each<[string, (height: number) => boolean, boolean, number, string | undefi
   expect([reading.blocks.length, reading.problem]).toEqual([count, problem])
 })
 
-test('counts the readings of each node that have failed in a row', () => {
-  const reading = (node: string, problem?: string) => ({ node, at: 0, blocks: [], problem })
-  const first = countFailures([reading('a', 'busy'), reading('b', 'busy'), reading('c')], [])
-  const second = countFailures([reading('c', 'busy'), reading('b'), reading('a', 'busy')], first)
-  expect(second.map(({ failures }) => failures)).toEqual([1, undefined, 2])
+test('counts the readings of each node that were refused in a row', () => {
+  const reading = (node: string, problem?: string) => ({
+    node,
+    at: 0,
+    blocks: [],
+    problem,
+    ...(problem === 'busy' && { refusals: 1 }),
+  })
+  const first = countRefusals([reading('a', 'busy'), reading('b', 'busy'), reading('c')], [])
+  const second = countRefusals([reading('c', 'busy'), reading('b', 'timeout'), reading('a', 'busy')], first)
+  expect(second.map(({ refusals }) => refusals)).toEqual([1, undefined, 2])
 })

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { commonHeight, heightBelow } from '../convergence.ts'
 import { HISTORY_PAGE_BLOCKS, MAX_HISTORY_NODES, type OldBlock, pageStarts, type RunRecord } from '../record.ts'
-import type { NodeClient } from './node-client.ts'
+import { type NodeClient, NodeRefused } from './node-client.ts'
 import { reasonOf } from './reason.ts'
 import type { Session } from './session.ts'
 
@@ -10,33 +10,42 @@ import type { Session } from './session.ts'
 const TIP_BLOCKS = 4
 /** Blocks of one node whose transactions are read, each with a request of its own. */
 const MAX_BODIES = 16
+/** A sidecar makes several requests to its client for each block of a page. */
+const PAGE_TIMEOUT_MS = 20_000
+/** An error that comes later may be a sidecar's time limit for its query, which says nothing about the blocks. */
+const PROMPT_MS = 2_500
 
 /** Records what one node serves before the faults, which shows a change that all nodes make alike. */
 export async function readHistoryBefore(session: Session): Promise<void> {
-  const [reading] = countFailures(await readCommonChain(session, 1), [])
+  const [reading] = await readCommonChain(session, targetsFirst(session).slice(0, 1))
   if (reading) session.record.historyBefore = reading
 }
 
-/** Records what the nodes serve now. */
+/** Records what the nodes serve now. A reading is work for a client, so after errors only the nodes that had one are read again. */
 export async function readHistory(session: Session): Promise<void> {
   const { record } = session
-  record.history = countFailures(await readCommonChain(session, MAX_HISTORY_NODES), record.history)
-}
-
-/** Gives each reading with a problem the number of readings of its node that have failed in a row. */
-export function countFailures(readings: RunRecord['history'], previous: RunRecord['history']): RunRecord['history'] {
-  const before = (name: string): number => previous.find(({ node }) => node === name)?.failures ?? 0
-  return readings.map(reading =>
-    reading.problem === undefined ? reading : { ...reading, failures: before(reading.node) + 1 },
+  const { good = [], bad = [] } = Object.groupBy(record.history, ({ problem }) =>
+    problem === undefined ? 'good' : 'bad',
   )
+  const kept = bad.length > 0 ? good : []
+  const clients = targetsFirst(session).filter(({ name }) => kept.every(({ node }) => node !== name))
+  const readings = await readCommonChain(session, clients.slice(0, MAX_HISTORY_NODES - kept.length))
+  record.history = [...kept, ...countRefusals(readings, bad)]
 }
 
-/** Reads the first, the last and some middle blocks of the common chain from so many nodes. */
-async function readCommonChain(session: Session, nodes: number): Promise<RunRecord['history']> {
+/** Adds to each refused reading the refusals of its node's reading before. */
+export const countRefusals = (readings: RunRecord['history'], previous: RunRecord['history']): RunRecord['history'] =>
+  readings.map(reading => {
+    const before = previous.find(({ node }) => node === reading.node)?.refusals ?? 0
+    return reading.refusals ? { ...reading, refusals: before + reading.refusals } : reading
+  })
+
+/** Reads the first, the last and some middle blocks of the common chain from these nodes. */
+async function readCommonChain(session: Session, clients: readonly NodeClient[]): Promise<RunRecord['history']> {
   const { sampler, signal, now } = session
   const last = sampler.lastAnswered
   const top = last?.views[0] ? heightBelow(last.views[0], commonHeight(last), TIP_BLOCKS) : 0
-  const readings = (top < 1 ? [] : targetsFirst(session)).slice(0, nodes).map(async client => {
+  const readings = (top < 1 ? [] : clients).map(async client => {
     const reading = { node: client.name, ...(await readOldBlocks(client, top, signal)), upTo: top, at: now() }
     await addBodies(client, reading.blocks, signal)
     return reading
@@ -52,7 +61,7 @@ export function targetsFirst({ sampler, fullClients, compiled }: Session): NodeC
   return answering.toSorted((a, b) => Number(targets.has(b.name)) - Number(targets.has(a.name)))
 }
 
-type Reading = Pick<RunRecord['history'][number], 'blocks' | 'problem'>
+type Reading = Pick<RunRecord['history'][number], 'blocks' | 'problem' | 'refusals'>
 
 /** Reads all pages of blocks up to a height, whatever the earlier ones lack. The judge decides what is missing. */
 export async function readOldBlocks(
@@ -62,17 +71,25 @@ export async function readOldBlocks(
 ): Promise<Reading> {
   const blocks: Reading['blocks'] = []
   let problem: string | undefined
+  let isRefused = false
   const read = async (from: number): Promise<void> => {
+    const askedAt = performance.now()
     try {
-      blocks.push(...(await client.blocks(from, Math.min(HISTORY_PAGE_BLOCKS, top - from + 1), { signal })))
+      blocks.push(
+        ...(await client.blocks(from, Math.min(HISTORY_PAGE_BLOCKS, top - from + 1), {
+          signal,
+          timeoutMs: PAGE_TIMEOUT_MS,
+        })),
+      )
     } catch (error) {
       problem ??= reasonOf(error)
+      isRefused ||= error instanceof NodeRefused && performance.now() - askedAt < PROMPT_MS
     }
   }
   for (const from of pageStarts(top)) await read(from)
   // A node that keeps few blocks may refuse every page.
   if (blocks.length === 0) await read(top)
-  return { blocks, ...(problem !== undefined && { problem }) }
+  return { blocks, ...(problem !== undefined && { problem }), ...(isRefused && { refusals: 1 }) }
 }
 
 /** Reads the transactions of some blocks that have any, evenly spread and newest first. It stops at a block that is gone meanwhile. */

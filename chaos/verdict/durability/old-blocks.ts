@@ -3,7 +3,7 @@
 import { shortHash } from '../../../api/hash.ts'
 import { plural } from '../../../foundation/format.ts'
 import { HISTORY_PAGE_BLOCKS, HISTORY_PAGES, type OldBlock, pageStarts, type RunRecord } from '../../record.ts'
-import { type Answer, type CheckResult, doubts, fails, missedCount, orPasses } from '../answer.ts'
+import { type Answer, type CheckResult, doubts, fails, orPasses } from '../answer.ts'
 import { REPEATS } from '../constants.ts'
 import { recordedHeights } from '../history/blocks.ts'
 import { chainContains } from '../history/chains.ts'
@@ -35,7 +35,7 @@ export function checkOldBlocks(history: RunHistory): CheckResult {
 }
 
 /** A node may lack its oldest blocks if the chain says that it prunes, but never one above a block that it serves. */
-function missingBlocks(history: RunHistory, { node, at, blocks, upTo, problem, failures = 1 }: Reading): Answer[] {
+function missingBlocks(history: RunHistory, { node, at, blocks, upTo, problem, refusals = 0 }: Reading): Answer[] {
   const { testnet, historyBefore, history: all } = history.record
   const top = upTo ?? Math.max(...all.map(reading => reading.blocks.at(-1)?.height ?? 0))
   const starts = pageStarts(top)
@@ -59,11 +59,9 @@ function missingBlocks(history: RunHistory, { node, at, blocks, upTo, problem, f
   // A node that prunes may answer a request for its oldest blocks with an error.
   if (problem !== undefined && !(testnet.prunes && blocks.at(-1)?.height === top)) {
     const text = `${node} did not serve its old blocks ${moment(history, at)}: ${problem}`
-    const isLasting = failures >= REPEATS && historyBefore !== undefined && historyBefore.problem === undefined
+    const isLasting = refusals >= REPEATS && historyBefore !== undefined && historyBefore.problem === undefined
     return [
-      isLasting
-        ? missedCount(history, { from: history.faults!.to, node, count: 2, limit: 1 }, text)
-        : doubts('missing-data', text, true),
+      isLasting ? fails('promise', text, history.lastRoundAt < history.deadline) : doubts('missing-data', text, true),
     ]
   }
   const [oldest] = [historyBefore ?? [], all]
