@@ -229,9 +229,7 @@ export const experimentSpecSchema = z.strictObject({
         ),
       lostBlocks: limit
         .default(0)
-        .describe(
-          'Maximum number of blocks that may never reach a node, or that all nodes may lose in a crash or a deep reorg.',
-        ),
+        .describe('Maximum number of blocks that all nodes may lose in a crash or a deep reorg.'),
       includedWithin: duration({ min: '1s', max: '2h' })
         .optional()
         .describe(
@@ -248,7 +246,7 @@ export const experimentSpecSchema = z.strictObject({
       observe: duration({ min: '1s', max: '1h' })
         .optional()
         .describe(
-          'Minimum time for which the healed network is observed. The run goes on while a finding is still open. Default: ten block intervals, or the time to finalize a block if that is longer, and at least 5s.',
+          'Minimum time for which the healed network is observed. The run goes on while a finding is still open. Default: four block intervals where blocks come regularly and eight where they come by chance, or the time to finalize a block if that is longer, and at least 5s.',
         ),
       checks: z
         .array(z.strictObject({ name: name.describe('Name of the check, unique among the checks.'), ...commandFields }))

@@ -37,8 +37,8 @@ describe('an experiment that waits', () => {
       seed: 'a',
       faults: [{ name: 'cut', action: 'partition', targets: 4, at: '0s', until: '10s' }],
     })
-    // 60 s for the steady state, 10 s of fault, 30 s to heal, ten blocks of baseline, and the start of the runner.
-    expect(Date.parse(a.status!.plan!.endsBy) - T0).toBe((60 + 10 + 30 + 64 + 180 + 30 + 120) * SECOND)
+    // 60 s for the steady state, 10 s of fault, 30 s to heal, the longest observation, and the start of the runner.
+    expect(Date.parse(a.status!.plan!.endsBy) - T0).toBe((60 + 10 + 30 + 128 + 180 + 30 + 120) * SECOND)
     expect(a.create.map(({ object }) => `${object.kind} ${object.metadata.name}`)).toEqual([
       'NetworkPolicy a--runner',
       'ServiceAccount a--runner',

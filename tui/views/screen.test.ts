@@ -139,7 +139,7 @@ describe('80x24 has room for', () => {
     const timeline = Array.from({ length: 40 }, (_, at) => ({ at, text: `entry ${at}` }))
     const over = { ...experiment, over: true, phase: 'failed', verdict, timeline }
     const page = text(keys(watching(picture([names(3)], [over])), 'x'))
-    expect(page.replaceAll(/\s+/g, ' ')).toContain(`Liveness: ✓ No crash ✗ ${finding} Safety: ✓ No fork`)
+    expect(page.replaceAll(/\s+/g, ' ')).toContain(`Liveness: ● No crash ✗ ${finding} Safety: ● No fork`)
     expect(page).toContain('entry 39')
   })
   test('the nodes of each side', () => {
