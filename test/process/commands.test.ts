@@ -29,7 +29,7 @@ async function run(file: string, ...more: string[]) {
   const { code, stdout, stderr } = await cli.run('chaos', 'run', file, '--record', 'run.json', ...more)
   const record = parseRunRecord(cli.read('run.json'))
   throwIfOverloaded(judge(record))
-  return { code, text: stdout + stderr, record }
+  return { code, text: (stdout + stderr).replace(/\s+/g, ' '), record }
 }
 
 test('a step and a check get the variables of `trellis env`, and no report has the keys', {
@@ -48,7 +48,7 @@ test('a step and a check get the variables of `trellis env`, and no report has t
   )
   const { code, text, record } = await run(file, '--report', 'r.html', '--junit', 'r.xml', '--report-json', 'r.json')
   expect(code, text).toBe(1)
-  expect(text).toContain('the check mine ended with exit code 7')
+  expect(text).toMatch(/Check mine FAILED [^:]*: the check mine ended with exit code 7/)
   const exported = (await cli.run('env', '--node', 'miner-1')).stdout.trim().split('\n')
   expect(cli.read('env').split('\n')).toEqual(
     expect.arrayContaining(exported.map(line => line.slice('export '.length))),
@@ -104,7 +104,9 @@ describe('in full', { tags: 'full', timeout: 240_000 }, () => {
     const started = cli.start(['chaos', 'run', fileOf([{ name: 'long', run: sh('echo $$ > pid; exec sleep 600') }])])
     const pid = await vi.waitFor(() => /\d+(?=\n)/.exec(cli.read('pid'))![0], 90_000)
     started.child.kill('SIGINT')
-    expect((await started.ended).stdout).toContain('the step long was killed, because the run was aborted')
+    expect((await started.ended).stdout.replace(/\s+/g, ' ')).toContain(
+      'the step long was killed, because the run was aborted',
+    )
     expect(() => process.kill(Number(pid), 0)).toThrow('ESRCH')
   })
 

@@ -51,7 +51,7 @@ test('a simulation that crashes once is a failure, which its repetition does not
   })
   expect(JSON.parse((await ended).stdout)).toMatchObject({
     result: 'inconclusive',
-    unconfirmed: [{ finding: expect.stringMatching(/^crash-/), why: 'it failed only 1 of 4 runs' }],
+    unconfirmed: [{ finding: 'crash', why: 'it failed only 1 of 4 runs' }],
   })
 })
 

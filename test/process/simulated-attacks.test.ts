@@ -7,30 +7,32 @@ import { expect, test } from 'vitest'
 import type { Defences } from '../../api/attack.ts'
 import { figureOf } from '../../chaos/report/comparison.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
-import { findingIn } from '../support/findings.ts'
+import { findingIn, linesOfFinding } from '../support/findings.ts'
 import { attackDocuments, noDefences } from '../support/simulated-attack.ts'
 import { simulate } from '../support/simulated-run.ts'
 
 async function attack(...example: Parameters<typeof attackDocuments>) {
   const { record, verdict } = await simulate(...attackDocuments(...example))
   expect(findingIn(verdict, 'effect').passed).toBe(true)
-  return { ...findingIn(verdict, 'attack'), report: verdictHtml(record, verdict) }
+  const finding = findingIn(verdict, 'attack')
+  const hasLateBlocks = /only \d+ of \d+ deliveries/.test(linesOfFinding(finding))
+  return { ...finding, hasLateBlocks, report: verdictHtml(record, verdict) }
 }
 
 test.each([true, false])('free transactions leave blocks in time, with freeRelayLimit: %s', async isOn => {
-  const { passed, value, report } = await attack('free-transactions', { defences: { freeRelayLimit: isOn } })
-  expect([passed, value]).toEqual([isOn, expect.stringMatching(/deliveries.* in time/)])
+  const { passed, hasLateBlocks, report } = await attack('free-transactions', { defences: { freeRelayLimit: isOn } })
+  expect([passed, hasLateBlocks]).toEqual([isOn, !isOn])
   expect(report).toMatch(/deliveries in time<\/dt>\s*<dd>\d+ of \d+/)
 })
 
 test.each([true, false])('half-open connections let a node join, with handshakeShares: %s', async isOn => {
-  const { passed, value } = await attack('half-open', { defences: { handshakeShares: isOn } })
-  expect([passed, value]).toEqual([isOn, expect.stringContaining('caught up after')])
+  const { passed, figures } = await attack('half-open', { defences: { handshakeShares: isOn } })
+  expect([passed, figures.waitedMs! <= 5_000]).toEqual([isOn, isOn])
 })
 
 test.each([true, false])('false answers to offers leave blocks in time, with eagerGossip: %s', async isOn => {
-  const { passed, value } = await attack('always-new', { defences: { eagerGossip: isOn } })
-  expect([passed, value]).toEqual([isOn, expect.stringMatching(/deliveries.* in time/)])
+  const { passed, hasLateBlocks } = await attack('always-new', { defences: { eagerGossip: isOn } })
+  expect([passed, hasLateBlocks]).toEqual([isOn, !isOn])
 })
 
 test.each<[string, Defences, string, number, number]>([

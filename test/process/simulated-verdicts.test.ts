@@ -195,7 +195,7 @@ spec:
       result: 'inconclusive',
       reason: expect.stringContaining('fork: the nodes did not agree on a block'),
       findings: expect.arrayContaining([
-        expect.objectContaining({ id: 'effect', figures: { waitedInVain: 1 } }),
+        expect.objectContaining({ id: 'effect', cause: 'no-effect' }),
         expect.objectContaining({ id: 'healed', passed: true }),
       ]),
     })

@@ -126,7 +126,7 @@ spec:
     await screen.keys('y')
     await cut.until('its runner is asked to end', async () => (await cut.job())?.metadata.deletionTimestamp)
     expect((await cluster.get(experiments, namespace, 'cut'))?.spec).toMatchObject({ testnet: 'net', abort: true })
-    const verdict = ['aborted: by you']
+    const verdict = ['Validity of the test', 'unknown: Valid test conditions (the run was aborted): aborted: by you']
     await cut.say({
       phase: 'Aborted',
       reason: 'Aborted',
