@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
-import { figureOf } from '../../chaos/report/comparison.ts'
+import { figureOf } from '../../chaos/report/outcome.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'
 import { type Bench, median, type Row } from './row.ts'

@@ -5,8 +5,8 @@
 
 import { expect, test } from 'vitest'
 import type { Defences } from '../../api/attack.ts'
-import { figureOf } from '../../chaos/report/comparison.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
+import { figureOf } from '../../chaos/report/outcome.ts'
 import { findingIn, linesOfFinding } from '../support/findings.ts'
 import { attackDocuments, noDefences } from '../support/simulated-attack.ts'
 import { simulate } from '../support/simulated-run.ts'

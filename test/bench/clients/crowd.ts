@@ -4,7 +4,7 @@
 import { dirname, join } from 'node:path'
 import { $ } from 'zx'
 import type { Verdict } from '../../../api/verdict.ts'
-import { figureOf } from '../../../chaos/report/comparison.ts'
+import { figureOf } from '../../../chaos/report/outcome.ts'
 import { cometbft } from '../../../clients/presets/cometbft.ts'
 import { goProgram } from '../../../foundation/go-tool.ts'
 import { commandLine } from '../../local/command-line.ts'

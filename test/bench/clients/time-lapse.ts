@@ -1,6 +1,6 @@
 // One long partition of each client in true time and in a time lapse. `--only` selects among `cometbft`, `cosmos` and `btcd`.
 import type { Verdict } from '../../../api/verdict.ts'
-import { figureOf } from '../../../chaos/report/comparison.ts'
+import { figureOf } from '../../../chaos/report/outcome.ts'
 import { hasClient } from '../../clients/testnet.ts'
 import { commandLine, experimentYaml } from '../../local/command-line.ts'
 import { figure } from '../report.ts'

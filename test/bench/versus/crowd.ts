@@ -1,6 +1,6 @@
 // The most nodes that converge on two cores, are cut in halves for 20 s, and agree again within 10 s.
 import type { Verdict } from '../../../api/verdict.ts'
-import { figureOf } from '../../../chaos/report/comparison.ts'
+import { figureOf } from '../../../chaos/report/outcome.ts'
 import { commandLine, realNodes } from '../../local/command-line.ts'
 import type { SizeTrial } from '../ladder.ts'
 
