@@ -1,0 +1,124 @@
+import { describe, expect, test } from 'vitest'
+import { type RecordChange, finding, all, heal, reporting, restarted, silent, testnet, anotherFault, finalizedAt, headAt, stoppedBy, withEvent, reorgOf } from '../../../test/fixtures/chaos/record-changes.ts'
+import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
+import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
+
+const forgetful = testnet({ survivesCrash: 'nothing' })
+
+describe('a node keeps its final blocks', () => {
+  const back = restarted(['b'], 55_000)
+  const lower = (to = 57_000) => all(back, finalizedAt(55_000, to, ['b'], 'm12', 12))
+  const startedWith = (height: number) => {
+    const block = { hash: `m${height}`, height }
+    return reporting(55_000, 55_500, ['b'], { startedWith: { head: block, finalized: block } })
+  }
+  const killed = (node: string, wipe = false) => stoppedBy({ kind: 'kill', ...(wipe && { wipe }) }, [node], 54_800)
+  const ranOut = withEvent('b', { kind: 'start', at: 55_000, data: 'kept', heldMs: 2_000, ranOut: true })
+  const lost = 'b came back from a restart with the final height 12, after 36'
+  testFinding('durability', [
+    ['one sample after a restart', 'proof', lost, lower(55_500)],
+    ['after a kill', 'proof', lost, lower(), killed('b')],
+    ['only its start shows the loss', 'proof', lost, back, startedWith(12)],
+    ['a start with all that it had', 'passed', '', back, startedWith(36)],
+    ['a start whose peers could not be held back', 'unmeasured', 'b may have synced', back, startedWith(36), ranOut],
+    ['the start of the first process', 'passed', '', startedWith(12)],
+    ['after a wipe', 'passed', '', lower(), killed('b', true)],
+    ['after a wipe of another node', 'proof', lost, lower(), killed('a', true)],
+    ['where nothing survives a crash', 'unmeasured', '`promises.survivesCrash: nothing` allows', lower(), forgetful],
+  ])
+})
+
+describe('the chain keeps its blocks', () => {
+  const neverFinal = finalizedAt(0, Infinity, names, 'm0', 0)
+  /** From 50 s on, all nodes have other blocks above height 30. The chain had reached 40. */
+  const rebuilt = (nodes = names) =>
+    all(
+      finalizedAt(0, Infinity, names, 'm12', 12),
+      reporting(50_000, Infinity, names, ({ head, recent = [] }) => {
+        const other = recent.map((hash, depth) => (head.height - depth > 30 ? `new-${hash}` : hash))
+        return { head: { ...head, hash: other[0]! }, recent: other }
+      }),
+      reporting(50_000, 50_500, nodes, { head: { hash: 'l30', height: 30 }, recent: ['l30', 'l29'] }),
+      restarted(nodes, 50_000),
+    )
+  /** The chain is 1,000 blocks higher until 50 s, and from then on another one that has the usual heights. */
+  const anew = (nodes = names) =>
+    all(
+      reporting(0, 50_000, names, ({ head, recent = [] }) => ({
+        head: { hash: `old-${head.hash}`, height: head.height + 1_000 },
+        recent: recent.slice(0, head.height).map(hash => `old-${hash}`),
+      })),
+      neverFinal,
+      restarted(nodes, 50_000),
+    )
+  const olderThanTheRun = reporting(0, 50_000, names, ({ head }) => ({
+    recent: Array.from({ length: 64 }, (_, depth) => `old-m${head.height - 1_000 - depth}`),
+    head: { ...head, hash: `old-m${head.height - 1_000}` },
+  }))
+  /** All nodes come back with the other blocks, and none is seen with a shorter chain. */
+  const swapped = all(rebuilt([]), restarted(names, 50_000))
+  const replacedBy =
+    (producer: string): RecordChange =>
+    ({ events }) => {
+      const { event } = events.find(({ event }) => event.kind === 'block' && event.hash === 'm31')!
+      events.push({ node: 'b', event: Object.assign({ ...event }, { hash: 'new-m31', producer, from: 'id-a' }) })
+    }
+  const reorg = (at: number, hash: string) => reorgOf('b', { at, from: { hash, height: 39 } })
+  /** These nodes answer until 50 s and are then killed for good. The others answer from then on, with other blocks. */
+  const relieved = (nodes: string[], wipe: boolean) =>
+    all(
+      rebuilt([]),
+      silent(0, 50_000, names.filter(name => !nodes.includes(name))),
+      silent(50_000, Infinity, nodes),
+      anotherFault({ kind: 'kill', ...(wipe && { wipe }) }, nodes, 49_800),
+    )
+  /** Before the faults all nodes had other blocks from this height up to their head at 19. */
+  const replacedFrom = (height: number) =>
+    reporting(19_600, 20_200, names, ({ recent }) => ({
+      recent: recent!.map((hash, depth) => (19 - depth >= height ? `old-${hash}` : hash)),
+    }))
+  const shorter = all(neverFinal, restarted(names, 58_000), headAt(58_000, Infinity, names, 'm40', 40))
+  const powerLoss = (nodes = names) => anotherFault({ kind: 'powerLoss' }, nodes, 30_000, 32_000)
+  const onlyFinal = testnet({ survivesCrash: 'finalized' })
+  const [gone, none] = ['9 blocks gone from every node: heights 31 to 39', /^no promised block was lost$/]
+  testFinding('durability', [
+    ['a reorg of five blocks from before the faults', 'proof', 'heights 15 to 19', replacedFrom(15)],
+    ['it is no crash that a chain may excuse', 'proof', '15 to 19', replacedFrom(15), forgetful],
+    ['a reorg of four', 'passed', none, replacedFrom(16)],
+    ['a reorg of five by an attacker', 'passed', none, replacedFrom(15), testnet({ attackers: ['x'] })],
+    ['blocks that all nodes lost', 'proof', gone, rebuilt()],
+    ['a chain that is older than the record begins again', 'proof', 'heights 1001 to 1039', anew()],
+    ['the same while one node keeps its process', 'passed', none, anew(['a', 'b', 'c'])],
+    ['within the limit', 'passed', gone, rebuilt(), heal({ lostBlocks: 9 })],
+    ['beyond the limit', 'proof', gone, rebuilt(), heal({ lostBlocks: 8 })],
+    ['a reorg, as a node kept running', 'passed', none, rebuilt(['a', 'b', 'c'])],
+    ['a reorg that a node reports after its restart', 'passed', none, rebuilt(), reorg(49_900, 'm39')],
+    ['a reorg that it had undone before', 'proof', gone, rebuilt(), reorg(49_100, 'm39')],
+    ['a later reorg of other blocks', 'proof', gone, rebuilt(), reorg(50_600, 'new-m39')],
+    ['one node is seen with a shorter chain', 'proof', gone, rebuilt(['a']), restarted(names, 50_000)],
+    ['none is, but one has made the other blocks', 'proof', gone, swapped, replacedBy('a')],
+    ['the other blocks came from elsewhere', 'passed', none, swapped, replacedBy('stranger')],
+    ['their producer is not recorded', 'passed', none, swapped],
+    ['half of the nodes had them, and were wiped', 'proof', gone, relieved(['a', 'c'], true)],
+    ['they are down, but have their disks', 'passed', none, relieved(['a', 'c'], false)],
+    ['fewer than half had them', 'passed', none, relieved(['a'], true)],
+    ['a shorter chain that has not grown again', 'passed', none, shorter],
+    ['no node answers for a while', 'proof', gone, rebuilt(), silent(45_000, 46_000, names)],
+    ['a crash of all that loses nothing', 'passed', none, restarted(names, 50_000)],
+    ['the branch of the losing side', 'passed', none, restarted(['b', 'd'], 41_000)],
+    ['where only final blocks survive', 'passed', gone, rebuilt(), onlyFinal],
+    ['after a power loss, blocks that were not final', 'passed', gone, rebuilt(), powerLoss()],
+    ['the same at nodes that were only killed', 'proof', gone, rebuilt(), powerLoss(['a'])],
+    ['after a power loss, without finality', 'passed', gone, rebuilt(), powerLoss(), neverFinal],
+    ['there, blocks from before the run', 'proof', 'gone from every node', anew(), olderThanTheRun, powerLoss()],
+    ['where nothing survives', 'unmeasured', 'does not promise', rebuilt(), forgetful],
+  ])
+
+  test('where only final blocks survive, those count that any node had finalized before the crash', () => {
+    const finality = all(finalizedAt(49_500, 50_000, ['a'], 'm35', 35), finalizedAt(56_000, Infinity, names, 'new-m44', 44))
+    const found = finding('durability', rebuilt(), finality, silent(48_000, 50_000, ['b']), onlyFinal)
+    expect(found).toMatchObject({ passed: false, value: expect.stringContaining(gone), figures: { lostBlocks: 5 } })
+  })
+
+  testFinding('limits', [['lost blocks count as reverted', 'promise', '9 blocks', rebuilt(), forgetful]])
+})

@@ -1,0 +1,94 @@
+import { describe, expect, test } from 'vitest'
+import { type Cause, type FindingId, findingIds } from '../../api/verdict.ts'
+import { type RecordChange, judgeWith, historyWith, finding, reorgsUpTo, counters, all, reporting, restarted, lateTimers, testnet, endsAt, forked, finalizedAt, ends, withEvent, reorgOf, aborted, idleFault } from '../../test/fixtures/chaos/record-changes.ts'
+import { names, times, healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { testResult } from '../../test/fixtures/chaos/verdict-tables.ts'
+import { judge, openFindings } from './judge.ts'
+
+const conflict = withEvent('b', { at: 50_000, kind: 'finalized', hash: 'other', height: 12 })
+const crash = ends(['d'], 30_000, 2, 'panic')
+const changed: RecordChange = run => run.changes.push({ at: 55_000, node: 'b', change: 'restarted' })
+const canary =
+  (fields: object): RecordChange =>
+  run =>
+    void Object.assign(run.canaries[0]!, fields)
+
+test('a run that healed passes with all findings that apply', () => {
+  const verdict = judgeWith()
+  expect(verdict.findings.map(({ id, passed }) => [id, passed])).toEqual(findingIds.filter(id => id !== 'attack').map(id => [id, true]))
+  expect(verdict).toMatchObject({ result: 'passed', fidelity: 'userspace', experiment: 'halves', testnet: 'quick' })
+  expect([verdict.reason, verdict.cause]).toEqual(['one head on all nodes after 850 ms', undefined])
+  expect(verdict.targets).toEqual([{ fault: 'cut', nodes: names, sides: healthyRun().windows[0]!.sides }])
+})
+
+test('the verdict has the seed and hash of a simulated run, and the factor of a time lapse', () => {
+  const fields = { simulation: { seed: 's', hash: 'h' }, timeLapse: 10 }
+  expect(judge({ ...healthyRun(), ...fields })).toMatchObject(fields)
+})
+
+test('samples need not repeat the blocks of a head that is unchanged', () => {
+  const compact: RecordChange = ({ samples }) => {
+    for (const [index, { status }] of samples.entries())
+      if (status && status.head.hash === samples[index - names.length]?.status?.head.hash) delete status.recent
+  }
+  expect(judgeWith(compact)).toEqual(judgeWith())
+})
+
+describe.each<[FindingId, Cause, RecordChange]>([
+  ['fork', 'proof', conflict],
+  ['state', 'proof', reporting(45_500, 46_500, ['b'], ({ state }) => ({ state: { ...state!, root: 'other' } }))],
+  ['durability', 'proof', all(restarted(['b'], 55_000), finalizedAt(55_000, 56_000, ['b'], 'm12', 12))],
+  ['history', 'proof', run => void run.history[0]!.blocks.splice(2, 1)],
+  ['transactions', 'proof', canary({ fate: 'doubled' })],
+  ['crash', 'proof', crash],
+  ['limits', 'promise', reorgsUpTo(0)],
+])('a failure of %s', (finding, kind, change) => {
+  test.each<[string, RecordChange]>([
+    ['nothing else', all()],
+    ['late timers', lateTimers(0, Infinity)],
+    ['an idle fault', idleFault],
+    ['a cut that held nothing', counters({ heldBytes: 0 })],
+    ['an abort', aborted],
+  ])('stands beside %s', (_, doubt) => expect(judgeWith(change, doubt)).toMatchObject({ result: 'failed', cause: { finding, kind } }))
+})
+
+test.each<[string, FindingId, Cause, ...RecordChange[]]>([
+  ['an idle fault', 'effect', 'no-effect', idleFault],
+  ['an abort before the heal', 'conditions', 'aborted', aborted, endsAt(40_600)],
+  ['an abort while a lost canary may come back', 'conditions', 'aborted', aborted, canary({ fate: 'lost' }), endsAt(45_000)],
+  ['a change that may have deleted a process', 'conditions', 'changed-testnet', changed, restarted(['b'], 55_000), finalizedAt(55_000, 57_000, ['b'], 'm12', 12)],
+  ['an unclear canary', 'transactions', 'missing-data', canary({ fate: 'unknown' })],
+  ['a check that throws', 'transactions', 'internal-error', canary({ fate: 'pool', node: 'nobody' })],
+])('%s makes the run inconclusive', (_, finding, kind, ...changes) =>
+  expect(judgeWith(...changes)).toMatchObject({ result: 'inconclusive', cause: { finding, kind } }),
+)
+
+const drops = (peer: string, at: number, fields: object = { penalty: 'ban' }) =>
+  withEvent('a', { kind: 'peer', change: 'disconnected', direction: 'inbound', name: '', peer, reason: 'flood', at, ...fields })
+
+testResult([
+  ['a check that throws hides no failure', 'failed', /^d crashed/, canary({ fate: 'pool', node: 'nobody' }), crash],
+  ['a change of the testnet explains no fork', 'failed', 'the chain forked', conflict, changed],
+  ['proof comes first in the reason', 'failed', /^d crashed.*deepest reorg/, reorgsUpTo(0), canary({ fate: 'lost' }), crash],
+  ['late timers alone decide nothing', 'passed', 'one head', lateTimers(0, Infinity)],
+  ['a node bans an honest peer', 'failed', /^a banned the honest peer b .*: flood$/, drops('id-b', times.merged)],
+  ['it bans a peer that is no node of the testnet', 'passed', '', drops('attacker', times.merged)],
+  ['it banned an honest peer before the run', 'passed', '', drops('id-b', times.steady - 1)],
+  ['it drops an honest peer without a ban', 'passed', '', drops('id-b', times.merged, {})],
+])
+
+const apart = forked(times.gone, Infinity)
+
+test.each<[string, FindingId[], ...RecordChange[]]>([
+  ['the network is healthy', []],
+  ['it has time left to heal', ['healed'], apart, endsAt(45_000)],
+  ['a node crashes in that time', [], apart, endsAt(45_000), crash],
+  ['the chain forks in that time', [], apart, endsAt(45_000), conflict],
+  ['a limit is broken in that time', ['healed'], apart, endsAt(45_000), reorgsUpTo(0), reorgOf('a', { at: 42_000 })],
+  ['its time to heal is over', [], apart],
+  ['a canary waits', ['transactions'], canary({ fate: 'pool' })],
+  ['a canary waits, and a limit is broken', [], canary({ fate: 'pool' }), reorgsUpTo(0)],
+  ['a reading has failed', ['history'], run => void Object.assign(run.history[0]!, { problem: 'busy' })],
+  ['a node may have pruned between two requests', ['history'], testnet({ prunes: true }), run => void run.history[0]!.blocks.splice(2, 1)],
+  ['a fault had no effect', [], idleFault],
+])('when %s, the open findings are %j', (_, open, ...changes) => expect(openFindings(historyWith(...changes))).toEqual(open))

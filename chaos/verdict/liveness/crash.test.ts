@@ -1,0 +1,145 @@
+import { describe, expect, test } from 'vitest'
+import { describeExit } from '../../../api/node-exit.ts'
+import { type RecordChange, judgeWith, all, heal, reporting, restarted, lateTimers, lastWindow, silent, anotherFault, ends } from '../../../test/fixtures/chaos/record-changes.ts'
+import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
+import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
+import type { NodeExit } from '../../record.ts'
+
+const [HALT, HALTED_AT, SWAPPED_AT, BACK_AT] = [19, 19_600, 21_000, 22_000]
+
+/**
+ * Replaces the partition of the healthy run by an upgrade. The chain is that of node a, and is at height 19 from 19.5 s on.
+ * `pid`: the process that the swap ended.
+ */
+const upgrade = ({ targets = names, height = HALT, pid = null as number | null, until = null as number | null } = {}) =>
+  all(
+    run => {
+      const [when, durationMs] = [{ height, delayMs: 0 }, until && until - SWAPPED_AT]
+      const action = { kind: 'replace', command: 'new' } as const
+      const faults = [{ name: 'swap', atMs: 0, when, durationMs, select: { names: targets }, action }]
+      run.experiment = { ...run.experiment, faults }
+      for (const { round, status } of run.samples) {
+        const { head, recent, finalized } = run.samples[round * names.length]!.status!
+        Object.assign(status!, { head, recent, finalized })
+      }
+    },
+    heal({ withinMs: 30_000 }),
+    lastWindow({ fault: 'swap', targets, plannedEnd: until ?? 100_000, injectedAt: SWAPPED_AT }),
+    lastWindow({ liftedAt: until, endedAt: until, hits: targets.map(node => ({ node, at: SWAPPED_AT, until, pid })) }),
+    silent(HALTED_AT, BACK_AT, targets),
+    restarted(targets, SWAPPED_AT + 100),
+  )
+const halts = (nodes = names) => ends(nodes, HALTED_AT, 0)
+const givesUp = (nodes: string[], problem: string, from = 19_000, to = HALTED_AT) => reporting(from, to, nodes, { problem, hasCrashed: true })
+
+describe('upgrades', () => {
+  const needed = 'UPGRADE "v2" NEEDED at height: 19'
+  const answersAgain: RecordChange = ({ samples }) => {
+    const [last, again] = [19_500, 20_500].map(time => samples.find(({ at }) => at === time)!)
+    again!.status = { ...last!.status!, pid: 500, startedAt: 20_000 }
+  }
+  /** The old release of b ends unseen, and starts again with this block. */
+  const startsWith = (height: number) =>
+    all(
+      upgrade({ pid: 500 }),
+      ends(['b'], 17_500, 0),
+      halts(['a', 'c', 'd']),
+      reporting(19_500, HALTED_AT, ['b'], ({ head, finalized }) => ({ pid: 500, startedAt: 19_000, startedWith: { head: { ...head, height }, finalized } })),
+    )
+  const ofB = (until: number | null = null) => upgrade({ targets: ['b'], pid: 101, until })
+  const away = (to = Infinity) => silent(SWAPPED_AT, to, ['b'])
+  const oldSchema = ends(['b'], 21_200, 1, 'old schema')
+  const earlyEnd = all(ends(['b'], 15_000, 0), silent(15_000, BACK_AT, ['b']), halts(['a', 'c', 'd']))
+  testFinding('crash', [
+    ['an old release ends with code 0', 'passed', '', upgrade(), halts()],
+    ['it then refuses to start again', 'passed', '', upgrade(), halts(), ends(names, 20_300)],
+    ['it panics and names the upgrade', 'passed', '', upgrade(), ends(names, HALTED_AT, 2, needed)],
+    ['it ends before a sample shows its last block', 'passed', '', upgrade({ height: HALT + 1 }), halts()],
+    ['it answers once more from a new process', 'passed', '', upgrade({ pid: 500 }), halts(), answersAgain],
+    ['it ends unseen, and starts again with the last block', 'passed', '', startsWith(HALT)],
+    ['it starts again without that block', 'proof', 'b crashed', startsWith(HALT - 1)],
+    ['it halts, and its process runs on', 'passed', '', upgrade({ pid: 101 }), givesUp(names, needed)],
+    ['the new release says the same', 'proof', 'b crashed', upgrade({ pid: 101 }), givesUp(['b'], needed, 30_000, 31_000)],
+    ['a crash at the halt height', 'proof', /^a .*no block 19$/, upgrade(), ends(['a'], HALTED_AT, 2, 'no block 19'), halts(['b', 'c', 'd'])],
+    ['a consensus failure that the swap ends', 'proof', /^b .*"nil pointer"/, upgrade(), halts(), givesUp(['b'], 'nil pointer')],
+    ['a crash before the halt', 'proof', 'b crashed before the faults (00:00:10 UTC)', upgrade(), ends(['b'], 10_000), halts()],
+    ['a clean end long before the halt', 'proof', /^b crashed.*exit code 0/, upgrade(), earlyEnd],
+    ['a halt of all far below the height', 'proof', 'a crashed', upgrade({ height: 30 }), halts()],
+    ['a halt of all a little below the height', 'proof', 'a crashed', upgrade({ height: 24 }), halts()],
+    ['a halt above the height', 'proof', 'a crashed', upgrade({ height: 12 }), halts()],
+    ['a halt of one node below the height', 'proof', 'b crashed', upgrade({ targets: ['b'], height: 22 }), halts(['b'])],
+    ['a release that does not start', 'proof', /200 ms after swap started the other build.*old schema/, ofB(), away(), oldSchema],
+    ['the same, although the old one comes back', 'proof', 'old schema', ofB(30_000), away(31_000), oldSchema],
+    ['a new release ends with code 0', 'proof', /^c crashed/, upgrade(), halts(), ends(['c'], SWAPPED_AT + 200, 0)],
+  ])
+  testFinding('effect', [
+    ['a planned halt', 'passed', 'the chain stopped at height 19 and went on at 20', upgrade(), halts()],
+    ['one before a sample shows the last block', 'passed', '', upgrade({ height: HALT + 1 }), halts()],
+  ])
+  testResult([
+    ['a release never answers', 'failed', 'b gave no answer', ofB(), away()],
+    ['a process is missing without a recorded end', 'inconclusive', 'a had no running process', upgrade()],
+    ['a build has no time to answer', 'inconclusive', 'the other build never answered', ofB(23_500), away(24_000)],
+  ])
+})
+
+describe('shutdowns', () => {
+  const shutsDown =
+    (node: string, code: number | null, sent: NodeExit['sent'], output = ''): RecordChange =>
+    run => {
+      const end = describeExit({ at: 20_990, code, signal: code === null ? 'SIGKILL' : null, sent, tookMs: 900, output })
+      run.exits = [...(run.exits ?? []), { node, askedBy: 'experiment', ...end }]
+    }
+  const [panics, hangs] = [shutsDown('a', 2, ['SIGTERM'], 'panic: closed'), shutsDown('b', null, ['SIGTERM', 'SIGKILL'])]
+  testFinding('crash', [
+    ['a kill', 'passed', '', shutsDown('a', null, ['SIGKILL'])],
+    ['a panic', 'proof', /^a failed to shut down .*panic: closed.*cleanExitCodes/, panics],
+    ['a panic on a late machine', 'proof', 'a failed to shut down', panics, lateTimers(0, Infinity)],
+    ['a shutdown that has to be killed', 'promise', 'still ran 900 ms after SIGTERM', hangs],
+    ['the same while the machine is late', 'late-machine', 'still ran', hangs, lateTimers(19_000, 22_000)],
+    ['the same after it was late', 'promise', 'still ran', hangs, lateTimers(0, 15_000)],
+    ['a crash after it', 'proof', /b crashed.*2 times in all/, hangs, lateTimers(19_000, 22_000), ends(['b'], 30_000)],
+    ['both', 'proof', /a failed to shut down.*b failed to shut down/, panics, hangs],
+  ])
+  test('a clean one passes, and the verdict lists it', () => {
+    expect(judgeWith(upgrade({ pid: 101 }), shutsDown('a', 143, ['SIGTERM'], 'bye'))).toMatchObject({
+      result: 'passed',
+      processes: ['00:00:20.990 UTC a got SIGTERM, and 900 ms later ended with exit code 143 (asked by the experiment)'],
+    })
+  })
+})
+
+describe('a fault explains one new process of its target', () => {
+  const starts = (...times: number[]) =>
+    all(...times.map(startedAt => reporting(startedAt + 500, Infinity, ['c'], { pid: startedAt, startedAt })))
+  const restart = (at: number, node = 'c') => anotherFault({ kind: 'restart' }, [node], at, at + 1_000)
+  const swap = anotherFault({ kind: 'replace', command: 'other' }, ['c'], 25_000, 30_000)
+  const crash = /^c crashed: process \d+ was replaced/
+  testFinding('crash', [
+    ['but no second one', 'proof', crash, restart(25_000), starts(25_100, 35_000)],
+    ['but none of another node', 'proof', crash, restart(25_000, 'd'), starts(25_100)],
+    ['but none that started before it', 'proof', crash, restart(25_000), starts(24_400)],
+    ['also one that seems to start just before it', 'passed', '', restart(25_000), starts(24_500)],
+    ['unless it is a pause', 'proof', crash, anotherFault({ kind: 'pause' }, ['c'], 25_000, 26_000), starts(26_000)],
+    ['so two faults explain two', 'passed', '', restart(30_000), restart(25_000), starts(25_100, 30_100)],
+    ['but no later one in place of an unseen one', 'proof', crash, restart(25_000), restart(30_000), starts(30_100, 35_000)],
+    ['or two, if it swaps the build and swaps it back', 'passed', '', swap, starts(25_100, 30_100)],
+    ['a new start under the same id is a crash', 'proof', crash, reporting(35_000, Infinity, ['c'], { startedAt: 35_000 })],
+  ])
+})
+
+const mute = silent(45_000, Infinity, ['d'])
+const reports =
+  (at: number): RecordChange =>
+  run =>
+    void Object.assign(run, { statusErrors: [{ node: 'd', at, message: 'no parent' }] })
+const killsNothing = all(action('kill', ['b']), lastWindow({ hits: [{ node: 'b', at: times.injected, until: times.gone, pid: null }] }))
+
+testResult([
+  ['a crash that no sample shows', 'failed', 'd crashed 1.0 s after the last fault (00:00:41 UTC): it ended with exit code 2: panic', ends(['d'], 41_150, 2, 'panic')],
+  ['a crash before a kill that then finds no process', 'failed', 'b crashed', killsNothing, ends(['b'], 19_000)],
+  ['a client survives the crash of its consensus', 'failed', 'although its process ran on: "nil"', givesUp(['b'], 'nil', 30_000, 31_000)],
+  ['clients say at the end that they do not work', 'inconclusive', 'b, c: "syncing"', reporting(0, Infinity, ['b', 'c'], { problem: 'syncing' })],
+  ['the error of a silent node is quoted', 'failed', 'd reports "no parent"', mute, reports(45_000)],
+  ['one from before its last answer is not', 'failed', /^(?!.*no parent)/, mute, reports(2_000)],
+])

@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest'
+import { finding, counters, all, withoutEvents, reporting, restarted, lastWindow, testnet, finalizedAt, headAt, stoppedBy, withEvent, idleFault } from '../../../test/fixtures/chaos/record-changes.ts'
+import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
+import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
+
+const lower = (to: number) => finalizedAt(55_000, to, ['b'], 'm12', 12)
+const finalizes = (node: string, at: number, hash: string, height: number) => withEvent(node, { at, kind: 'finalized', hash, height })
+const wipe = (at: number) => all(stoppedBy({ kind: 'kill', wipe: true }, ['b'], at - 200), restarted(['b'], at))
+const oldBranch = reporting(55_000, 57_000, ['b'], { head: { hash: 'r25', height: 25 }, recent: ['r25', 'r24'] })
+const unrecorded = all(headAt(54_500, 55_000, ['b'], 'unseen', 44), headAt(55_000, 57_000, ['b'], 'r25', 25))
+const placeholder = all(headAt(0, 2_000, ['b'], 'placeholder', 0), finalizedAt(0, 5_000, ['b'], 'placeholder', 0))
+const neverFinal = (nodes: string[]) => all(finalizedAt(0, Infinity, nodes, 'm0', 0), withoutEvents('finalized'))
+/** Half of the weight finalizes a block that was made during the cut. */
+const byHalf = finalizedAt(38_000, 50_000, ['a', 'c'], 'l24', 24)
+
+testFinding('fork', [
+  ['two final blocks of one height', 'proof', /forked: a finalized m12 .* b finalized other/, finalizes('b', 50_000, 'other', 12)],
+  ['final blocks of two branches', 'proof', 'on another branch', finalizes('b', 50_000, 'r25', 25)],
+  ['a lower final block', 'proof', 'b went back to the final height 12, after 36, 14.8 s after', lower(56_000)],
+  ['in one sample only', 'missing-data', 'in one sample', lower(55_500)],
+  ['after an earlier wipe', 'proof', 'b went back', lower(57_000), wipe(45_000)],
+  ['where nothing survives a crash', 'proof', 'b went back', lower(57_000), testnet({ survivesCrash: 'nothing' })],
+  ['while another node never finalizes', 'proof', 'b went back', lower(56_000), neverFinal(['a'])],
+  ['a head below the final block', 'proof', 'b reverted its final block m36 at height 36', oldBranch],
+  ['the same after an unrecorded chain', 'proof', 'b reverted', unrecorded],
+  ['a final block that a node knows before it has it', 'passed', '', finalizedAt(40_500, 50_000, ['b'], 'l24', 24)],
+  ['a placeholder for the genesis', 'passed', '0 conflicts', placeholder],
+  ['a chain without finality', 'absent', '', lower(56_000), testnet({ finality: 'none' })],
+  ['no final block', 'unmeasured', 'no block became final', neverFinal(names)],
+  ['finality without the quorum', 'proof', 'a finalized height 24, and only 2 of 4 of the weight', byHalf],
+  ['the same behind a cut that leaked', 'passed', '', byHalf, counters({ leakedBytes: 1 })],
+  ['the same behind a cut without counters', 'passed', '', byHalf, lastWindow({ counters: [] })],
+  ['the same beside an idle fault', 'proof', 'only 2 of 4', byHalf, idleFault],
+  ['the same where only the clients know the rules', 'passed', '', byHalf, testnet({ finality: 'reported' })],
+])
+
+test('a certain setback is named, and a single sample is only evidence', () => {
+  expect(finding('fork', finalizedAt(52_000, 52_500, ['a', 'b'], 'm12', 12), lower(56_000))).toMatchObject({
+    value: expect.stringMatching(/^b went back[^;]*00:00:55 UTC\)$/),
+    evidence: expect.arrayContaining([expect.stringMatching(/^a went back.*in one sample/)]),
+  })
+})
