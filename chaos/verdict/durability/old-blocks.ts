@@ -22,7 +22,7 @@ export function checkOldBlocks(history: RunHistory): CheckResult {
     ...changes,
     ...all.flatMap(reading =>
       settled.includes(reading)
-        ? missingBlocks(history, reading)
+        ? missingBlocks(history, reading, settled)
         : doubts('missing-data', `a reorg reached the blocks that were read from ${reading.node}`, true),
     ),
   ]
@@ -35,43 +35,43 @@ export function checkOldBlocks(history: RunHistory): CheckResult {
 }
 
 /** A node may lack its oldest blocks if the chain says that it prunes, but never one above a block that it serves. */
-function missingBlocks(history: RunHistory, { node, at, blocks, upTo, problem, refusals = 0 }: Reading): Answer[] {
-  const { testnet, historyBefore, history: all } = history.record
+function missingBlocks(history: RunHistory, reading: Reading, all: readonly Reading[]): Answer[] {
+  const { node, at, blocks, upTo, problem, refusals = 0 } = reading
+  const { testnet, historyBefore } = history.record
   const top = upTo ?? Math.max(...all.map(reading => reading.blocks.at(-1)?.height ?? 0))
   const starts = pageStarts(top)
-  // Pages that touch are one range. Where heights have gaps, only a parent shows that a block is missing.
-  const isRead = (height: number): boolean =>
-    starts.some(start => height >= start && height < start + HISTORY_PAGE_BLOCKS)
-  const [hole] = blocks.slice(1).flatMap(({ height, parent }, index) => {
+  const wasAsked = (height: number): boolean =>
+    height <= top && starts.some(start => height >= start && height < start + HISTORY_PAGE_BLOCKS)
+  const served = new Set(blocks.map(({ height }) => height))
+  const [own, newest] = [Math.min(...served), Math.max(...served)]
+  const lacking = [historyBefore ?? [], all]
+    .flat()
+    .flatMap(reading => reading.blocks.map(({ height }) => ({ by: reading.node, height })))
+    .filter(({ height }) => wasAsked(height) && !served.has(height))
+    .sort((a, b) => a.height - b.height)
+  // Heights may have gaps, so only another reading or a parent shows that a block is missing. Pages that touch are one range.
+  const orphan = blocks.slice(1).find(({ height, parent }, index) => {
     const below = blocks[index]!
-    const isInRange =
-      height - below.height <= HISTORY_PAGE_BLOCKS * HISTORY_PAGES &&
-      starts.every(start => start <= below.height || start > height || isRead(start - 1))
-    return height > below.height + 1 && parent !== below.hash && isInRange ? { from: below.height, to: height } : []
+    const isOneRange = starts.every(start => start <= below.height || start > height || wasAsked(start - 1))
+    return height > below.height + 1 && parent !== below.hash && isOneRange
   })
-  if (hole)
-    return [
-      fails(
-        'proof',
-        `${node} has lost history: it serves the blocks ${hole.from} and ${hole.to}, but none between them`,
-      ),
-    ]
+  const hole = lacking.find(({ height }) => height > own)?.height
+  const missing = hole ? `block ${hole}` : orphan && `the parent of block ${orphan.height}`
   // A node that prunes may answer a request for its oldest blocks with an error.
-  if (problem !== undefined && !(testnet.prunes && blocks.at(-1)?.height === top)) {
+  if (problem !== undefined && !(testnet.prunes && newest === top && !missing)) {
     const text = `${node} did not serve its old blocks ${moment(history, at)}: ${problem}`
     const isLasting = refusals >= REPEATS && historyBefore !== undefined && historyBefore.problem === undefined
     return [
       isLasting ? fails('promise', text, history.lastRoundAt < history.deadline) : doubts('missing-data', text, true),
     ]
   }
-  const [oldest] = [historyBefore ?? [], all]
-    .flat()
-    .flatMap(reading => (reading.blocks[0] ? { node: reading.node, height: reading.blocks[0].height } : []))
-    .sort((a, b) => a.height - b.height)
-  const own = blocks[0]?.height ?? Infinity
-  if (testnet.prunes || !oldest || !isRead(oldest.height) || own <= oldest.height) return []
+  // The node may have pruned between two requests, or still be storing its newest blocks. The next reading shows that.
+  const isOpen = testnet.prunes === true || (hole ?? 0) > newest
+  if (missing) return [fails('proof', `${node} has lost history: it lacks ${missing}, but serves block ${own}`, isOpen)]
+  const [oldest] = lacking
+  if (testnet.prunes || !oldest) return []
   const serves = blocks[0] ? `its oldest block is ${own}` : 'it serves no old block'
-  const text = `${node} has lost history: ${serves}, but ${oldest.node === node ? 'before the faults it' : oldest.node} served block ${oldest.height}`
+  const text = `${node} has lost history: ${serves}, but ${oldest.by === node ? 'before the faults it' : oldest.by} served block ${oldest.height}`
   return [fails('promise', `${text}. A chain that prunes says \`promises.prunes: true\``)]
 }
 
