@@ -109,7 +109,7 @@ function judgeInclusion(history: RunHistory, canary: Canary): Answer[] {
   if (canary.fate === 'pool')
     return [judgeWait(history, canary, `${name} still waits in a pool${returnedText(canary)}`)]
   const from = Math.max(canary.submittedAt, faults!.to)
-  const to = blocks.known.get(canary.blocks[0]?.hash ?? '')?.madeAt ?? from
+  const to = blocks.known.get(canary.blocks[0]?.hash ?? '')?.notBefore ?? from
   const missedMs = to - from - (record.experiment.heal.includedWithinMs ?? Infinity)
   return missedMs > 0
     ? [

@@ -77,7 +77,8 @@ export function blockHistory(
       height <= oldHeight ? Number.NEGATIVE_INFINITY : lastSeenBelow(viewsOf.get(node) ?? [], height, seenAt)
     const notBefore = own ? seenAt : Math.min(lackedAt(witness), lackedAt(maker ?? witness))
     const stampedAt = receivedAt(first) - delayMs
-    const arrivals = new Map(all.toReversed().map(report => [report.node, receivedAt(report)]))
+    const latestFirst = all.toSorted((a, b) => receivedAt(b) - receivedAt(a))
+    const arrivals = new Map(latestFirst.map(report => [report.node, receivedAt(report)]))
     const transactions = Math.max(...all.map(({ event }) => event.transactions ?? 0))
     const madeAt = Math.min(seenAt, Math.max(notBefore, stampedAt))
     const times = { notBefore, seenAt, stampedAt, madeAt }
