@@ -79,11 +79,8 @@ function hidesSlowHeal({ record, windows, faults }: RunHistory, name: string): b
 }
 
 function judgeCheck(record: RunRecord, name: string, run: CommandRun | undefined): Answer {
-  if (!run)
-    return doubts(
-      'failed-command',
-      `the check ${name} did not run${failedStep(record) ? ', because a step failed' : ''}`,
-    )
+  if (failedStep(record)) return doubts('failed-command', `the check ${name} does not count, because a step failed`)
+  if (!run) return doubts('failed-command', `the check ${name} did not run`)
   const { exitCode = CANNOT_TELL } = run
   const text = `the check ${name} ${commandEndText(run)}`
   if (exitCode >= CANNOT_TELL) return doubts('failed-command', text)
