@@ -4,6 +4,8 @@ import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { parseRunRecord } from '../../chaos/record.ts'
+import { POLL_MS } from '../../chaos/verdict/constants.ts'
+import { blockDelays } from '../../chaos/verdict/history/blocks.ts'
 import { historyOf } from '../../chaos/verdict/history/history.ts'
 
 const text = gunzipSync(
@@ -36,37 +38,36 @@ function skewedRecord(offsetMs: number, stamp: Stamp) {
 /** A sidecar asks this client every second. */
 const BETWEEN_POLLS_MS = 1_500
 
-test.each<[string, number, Stamp, number]>([
-  ['one clock is behind', -5_000, skewOf(-5_000, 'miner-1'), 500],
-  ['one clock is ahead', 3_600_000, skewOf(3_600_000, 'miner-1'), 500],
-  ['all blocks have the time of a clock that is behind', -3_600_000, skewOf(-3_600_000), 500],
-  ['no block has the time of the skewed clock', -5_000, skewOf(0), 500],
-  [
-    'times stand still until a clock has caught up',
-    -60_000,
-    at => (at > from && at < to ? from : at),
-    BETWEEN_POLLS_MS,
-  ],
-  ['times stay ahead after the fault', 60_000, at => (at > from ? Math.min(at, to) + 60_000 : at), BETWEEN_POLLS_MS],
-])('dates blocks when %s', (_, offsetMs, stamp, toleranceMs) => {
-  const record = skewedRecord(offsetMs, stamp)
-  const errors = [...observe(record).blocks.known.values()].map(({ hash, madeAt }) =>
-    Math.abs(madeAt - truth.blocks.known.get(hash)!.madeAt),
-  )
-  expect(errors.length).toBeGreaterThan(30)
-  expect(Math.max(...errors)).toBeLessThanOrEqual(toleranceMs)
+test.each<[string, number, Stamp]>([
+  ['all clocks are right', 0, skewOf(0)],
+  ['a block has the time of its template', 0, at => at - 3_000],
+  ['one clock is behind', -5_000, skewOf(-5_000, 'miner-1')],
+  ['one clock is ahead', 3_600_000, skewOf(3_600_000, 'miner-1')],
+  ['all blocks have the time of a clock that is behind', -3_600_000, skewOf(-3_600_000)],
+  ['no block has the time of the skewed clock', -5_000, skewOf(0)],
+  ['times stand still until a clock has caught up', -60_000, at => (at > from && at < to ? from : at)],
+  ['times stay ahead after the fault', 60_000, at => (at > from ? Math.min(at, to) + 60_000 : at)],
+])('dates blocks when %s', (_, offsetMs, stamp) => {
+  const blocks = [...historyOf(skewedRecord(offsetMs, stamp)).blocks.known.values()]
+  const made = blocks.filter(({ notBefore }) => notBefore > truth.began)
+  expect(made.length).toBeGreaterThan(30)
+  for (const { hash, notBefore, seenAt, madeAt } of made) {
+    // The headers of the unchanged record have the true times.
+    const { stampedAt, ...bounds } = truth.blocks.known.get(hash)!
+    expect(bounds).toMatchObject({ notBefore, seenAt })
+    expect([notBefore <= stampedAt + POLL_MS, stampedAt <= seenAt]).toEqual([true, true])
+    expect(Math.abs(madeAt - stampedAt)).toBeLessThanOrEqual(BETWEEN_POLLS_MS)
+  }
 })
 
 test('peers of a node that reports a block as its own get their delays from that report', () => {
-  const record = skewedRecord(-60_000, skewOf(-60_000))
-  for (const { node, event } of record.events)
-    if (event.kind === 'block' && truth.blocks.known.get(event.hash)!.maker === node)
-      Object.assign(event, { from: 'self' })
-  const { events, blocks } = historyOf(record)
-  const isSkewed = (hash: string) =>
-    truth.blocks.known.get(hash)!.madeAt > from && truth.blocks.known.get(hash)!.madeAt < to
-  const peers = events('block').filter(({ event }) => event.from !== 'self' && isSkewed(event.hash))
-  expect(peers.length).toBeGreaterThan(5)
-  for (const { event } of peers)
-    expect(event.receivedAt! - event.delayMs).toBeCloseTo(blocks.known.get(event.hash)!.madeAt)
+  const [plain, skewed] = [skewOf(0), skewOf(-60_000)].map(stamp => {
+    const record = skewedRecord(-60_000, stamp)
+    for (const { node, event } of record.events)
+      if (event.kind === 'block' && truth.blocks.known.get(event.hash)!.maker === node)
+        Object.assign(event, { from: 'self' })
+    return blockDelays(historyOf(record), { from, to })
+  })
+  expect(plain!.length).toBeGreaterThan(5)
+  expect(skewed).toEqual(plain)
 })

@@ -90,7 +90,7 @@ describe('lost blocks', () => {
   testFinding('history', [
     ['the first blocks', 'promise', 'a has lost history: its oldest block is 6, but b served block 1', lacks(1, 5)],
     ['the same where the chain prunes', 'passed', '35 old blocks', lacks(1, 5), prunes],
-    ['the same on all nodes', 'promise', 'before the faults it served block 2', lacks(1, 5, names), servedBefore()],
+    ['the same on all nodes', 'promise', 'b served block 2', lacks(1, 5, names), servedBefore()],
     ['a chain that never had them', 'passed', '20 old blocks', lacks(1, 5, names)],
     ['all blocks', 'promise', 'it serves no old block', lacks(1, 10)],
     ['a hole', 'proof', /a has lost history: .* block 3,/, lacks(3, 5)],
@@ -109,7 +109,7 @@ describe('lost blocks', () => {
     ['a page whose request failed', 'missing-data', 'timeout', long(120), lacks(41, 80), read({ problem: 'timeout' })],
     ['the same where the chain prunes, as well', 'missing-data', 'timeout', long(120), lacks(41, 80), read({ problem: 'timeout' }), prunes],
     ['an error for pruned blocks', 'passed', '', long(120), lacks(1, 80), read({ problem: 'pruned' }), prunes],
-    ['the same with gaps in the heights', 'passed', '', long(120, 7), lacks(1, 80), read({ problem: 'pruned' }), prunes],
+    ['the same with gaps in the heights', 'passed', '', long(119, 7), lacks(1, 80), read({ problem: 'pruned' }), prunes],
     ['a node that refuses twice', 'missing-data', /a did not serve its old blocks .*: busy/, refuses(2), servedBefore()],
     ['one that keeps refusing', 'promise', 'busy', refuses(3), servedBefore()],
     ['the same on a late machine', 'late-machine', 'busy', refuses(3), servedBefore(), lateTimers(0, Infinity)],

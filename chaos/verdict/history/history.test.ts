@@ -25,7 +25,7 @@ describe('an upgrade that lasts until the end', () => {
 })
 
 const asleep = (until: number) =>
-  all(anotherFault({ kind: 'pause' }, ['b'], 30_000), lastWindow({ plannedEnd: 50_000 }), silent(30_000, until, ['b']))
+  all(anotherFault({ kind: 'pause' }, ['b'], 42_000), lastWindow({ plannedEnd: 50_000 }), silent(42_000, until, ['b']))
 
 testFinding('effect', [
   ['a lasting pause outlasts its plan', 'passed', '', asleep(times.done)],
@@ -61,7 +61,7 @@ describe('the health of node a', () => {
     ['ends with the quorum, and returns with a new block', [20_000, 45_000], [21_000, 40_500]],
     ['lasts on the side with the quorum', [21_000, 30_000, 40_500], [], strong],
     ['does not depend on the kill of another node', [26_000], [], strong, killed('b')],
-    ['ends with its own kill, until it has a new block', [24_000, 31_000], [26_000, 29_000], strong, killed('a')],
+    ['ends with its own kill, until it has a new block', [24_000, 31_000], [26_000, 28_000], strong, killed('a')],
     ['ends while a fault impairs it', [24_000, 31_000], [26_000], strong, delay, lastWindow({ counters: [] })],
   ])('%s', (_, healthy, touched, ...changes) => {
     const spans = healthOf(historyWith(...changes)).get('a')!

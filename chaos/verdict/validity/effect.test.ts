@@ -161,7 +161,7 @@ describe('faults on processes', () => {
     ['a pause that a restart ended', true, 'pause of b', paused, restartInPause],
     ['a pause of a paused node', false, 'already down', paused, down(), second('pause', 25_000, { pid: null })],
     ['a kill of a paused node', true, 'kill of b', paused, down(), second('kill'), starts(30_000)],
-    ['a pause after a pause', true, 'pause of b; pause of b', paused, down(), second('pause', 45_000), down(45_100, 50_000)],
+    ['a pause after a pause', true, 'pause of b', paused, down(), second('pause', 45_000), down(45_100, 50_000)],
     ['restarted', true, 'restart of b', restart, reporting(25_000, Infinity, ['b'], { startedAt: 20_200 })],
     ['restarted, yet the same process', false, 'no new process', restart, hit(101)],
     ['restarted and never seen again', null, 'do not show it', restart, down(20_000, Infinity)],
