@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { describeExit } from '../../../api/node-exit.ts'
-import { type RecordChange, judgeWith, all, heal, reporting, restarted, lateTimers, lastWindow, silent, anotherFault, ends } from '../../../test/fixtures/chaos/record-changes.ts'
+import { action, type RecordChange, judgeWith, all, heal, reporting, restarted, lateTimers, lastWindow, silent, anotherFault, ends } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import type { NodeExit } from '../../record.ts'
@@ -15,8 +15,8 @@ const upgrade = ({ targets = names, height = HALT, pid = null as number | null, 
   all(
     run => {
       const [when, durationMs] = [{ height, delayMs: 0 }, until && until - SWAPPED_AT]
-      const action = { kind: 'replace', command: 'new' } as const
-      const faults = [{ name: 'swap', atMs: 0, when, durationMs, select: { names: targets }, action }]
+      const replace = { kind: 'replace', command: 'new' } as const
+      const faults = [{ name: 'swap', atMs: 0, when, durationMs, select: { names: targets }, action: replace }]
       run.experiment = { ...run.experiment, faults }
       for (const { round, status } of run.samples) {
         const { head, recent, finalized } = run.samples[round * names.length]!.status!
