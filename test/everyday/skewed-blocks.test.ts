@@ -64,8 +64,8 @@ test('peers of a node that reports a block as its own get their delays from that
   const [plain, skewed] = [skewOf(0), skewOf(-60_000)].map(stamp => {
     const record = skewedRecord(-60_000, stamp)
     for (const { node, event } of record.events)
-      if (event.kind === 'block' && truth.blocks.known.get(event.hash)!.maker === node)
-        Object.assign(event, { from: 'self' })
+      if (event.kind === 'block')
+        Object.assign(event, { from: truth.blocks.known.get(event.hash)!.maker === node ? 'self' : 'peer' })
     return blockDelays(historyOf(record), { from, to })
   })
   expect(plain!.length).toBeGreaterThan(5)

@@ -42,7 +42,7 @@ describe('upgrades', () => {
   const startsWith = (height: number) =>
     all(
       upgrade({ pid: 500 }),
-      ends(['b'], 17_500, 0),
+      ends(['b'], 17_400, 0),
       halts(['a', 'c', 'd']),
       reporting(19_500, HALTED_AT, ['b'], ({ head, finalized }) => ({ pid: 500, startedAt: 19_000, startedWith: { head: { ...head, height }, finalized } })),
     )
