@@ -76,7 +76,7 @@ describe('changed blocks', () => {
 })
 
 describe('lost blocks', () => {
-  const refuses = (failures: number) => read({ blocks: [], problem: 'busy', failures })
+  const refuses = (refusals: number) => read({ blocks: [], problem: 'busy', refusals })
   /** The nodes were asked for a chain that is older than the record, and has a block at every so many heights. */
   const long = (upTo: number, step = 1): RecordChange =>
     all(reporting(0, Infinity, names, ({ head }) => ({ head: { ...head, height: head.height + 5_000 } })), withoutEvents('block'), ({ history }) => {
@@ -112,7 +112,7 @@ describe('lost blocks', () => {
     ['the same with gaps in the heights', 'passed', '', long(119, 7), lacks(1, 80), read({ problem: 'pruned' }), prunes],
     ['a node that refuses twice', 'missing-data', /a did not serve its old blocks .*: busy/, refuses(2), servedBefore()],
     ['one that keeps refusing', 'promise', 'busy', refuses(3), servedBefore()],
-    ['the same on a late machine', 'late-machine', 'busy', refuses(3), servedBefore(), lateTimers(0, Infinity)],
+    ['the same on a late machine', 'promise', 'busy', refuses(3), servedBefore(), lateTimers(0, Infinity)],
     ['readings that failed before the faults too', 'missing-data', 'busy', refuses(3), servedBefore({}, 'busy')],
     ['nothing read', 'unmeasured', 'no old blocks', run => void run.history.splice(0)],
   ])
