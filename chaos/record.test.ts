@@ -50,4 +50,3 @@ test('a message that is too long is cut, and the run can still be judged', () =>
 test('refuses a run file that is too large before reading it', () => {
   expect(() => parseRunRecord({ length: MAX_RUN_BYTES + 1 } as string)).toThrow('more than')
 })
-

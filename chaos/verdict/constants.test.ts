@@ -12,9 +12,18 @@ test('the judge has at most 30 constants, each with its reason', () => {
 })
 
 test('no other file of the judge declares a number', () => {
-  const files = globSync('**/*.ts', { cwd: import.meta.dirname }).filter(file => !/^constants\.ts$|\.test\.ts$/.test(file))
+  const files = globSync('**/*.ts', { cwd: import.meta.dirname }).filter(
+    file => !/^constants\.ts$|\.test\.ts$/.test(file),
+  )
   // A name in capitals with a digit in its value, or any name whose value consists of numbers.
   const declaration = /\bconst (?:[A-Z][A-Z_\d]+\b.* = .*\b\d.*|\w+(?:: number)? = [-(]*\d[-\d_.e */+()]*$)/gm
   expect(files).toContain('history/heal.ts')
-  expect(files.flatMap(file => textOf(file).match(declaration)?.map(line => `${file}: ${line}`) ?? [])).toEqual([])
+  expect(
+    files.flatMap(
+      file =>
+        textOf(file)
+          .match(declaration)
+          ?.map(line => `${file}: ${line}`) ?? [],
+    ),
+  ).toEqual([])
 })

@@ -1,7 +1,26 @@
 import { describe, expect, test } from 'vitest'
 import { type Cause, type FindingId, findingIds } from '../../api/verdict.ts'
-import { type RecordChange, judgeWith, historyWith, finding, reorgsUpTo, counters, all, reporting, restarted, lateTimers, testnet, endsAt, forked, finalizedAt, ends, withEvent, reorgOf, aborted, idleFault } from '../../test/fixtures/chaos/record-changes.ts'
-import { names, times, healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
+import {
+  aborted,
+  all,
+  counters,
+  ends,
+  endsAt,
+  finalizedAt,
+  forked,
+  historyWith,
+  idleFault,
+  judgeWith,
+  lateTimers,
+  type RecordChange,
+  reorgOf,
+  reorgsUpTo,
+  reporting,
+  restarted,
+  testnet,
+  withEvent,
+} from '../../test/fixtures/chaos/record-changes.ts'
+import { healthyRun, names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { testResult } from '../../test/fixtures/chaos/verdict-tables.ts'
 import { judge, openFindings } from './judge.ts'
 
@@ -15,7 +34,9 @@ const canary =
 
 test('a run that healed passes with all findings that apply', () => {
   const verdict = judgeWith()
-  expect(verdict.findings.map(({ id, passed }) => [id, passed])).toEqual(findingIds.filter(id => id !== 'attack').map(id => [id, true]))
+  expect(verdict.findings.map(({ id, passed }) => [id, passed])).toEqual(
+    findingIds.filter(id => id !== 'attack').map(id => [id, true]),
+  )
   expect(verdict).toMatchObject({ result: 'passed', fidelity: 'userspace', experiment: 'halves', testnet: 'quick' })
   expect([verdict.reason, verdict.cause]).toEqual(['one head on all nodes after 850 ms', undefined])
   expect(verdict.targets).toEqual([{ fault: 'cut', nodes: names, sides: healthyRun().windows[0]!.sides }])
@@ -49,14 +70,30 @@ describe.each<[FindingId, Cause, RecordChange]>([
     ['an idle fault', idleFault],
     ['a cut that held nothing', counters({ heldBytes: 0 })],
     ['an abort', aborted],
-  ])('stands beside %s', (_, doubt) => expect(judgeWith(change, doubt)).toMatchObject({ result: 'failed', cause: { finding, kind } }))
+  ])('stands beside %s', (_, doubt) =>
+    expect(judgeWith(change, doubt)).toMatchObject({ result: 'failed', cause: { finding, kind } }),
+  )
 })
 
 test.each<[string, FindingId, Cause, ...RecordChange[]]>([
   ['an idle fault', 'effect', 'no-effect', idleFault],
   ['an abort before the heal', 'conditions', 'aborted', aborted, endsAt(40_600)],
-  ['an abort while a lost canary may come back', 'conditions', 'aborted', aborted, canary({ fate: 'lost' }), endsAt(45_000)],
-  ['a change that may have deleted a process', 'conditions', 'changed-testnet', changed, restarted(['b'], 55_000), finalizedAt(55_000, 57_000, ['b'], 'm12', 12)],
+  [
+    'an abort while a lost canary may come back',
+    'conditions',
+    'aborted',
+    aborted,
+    canary({ fate: 'lost' }),
+    endsAt(45_000),
+  ],
+  [
+    'a change that may have deleted a process',
+    'conditions',
+    'changed-testnet',
+    changed,
+    restarted(['b'], 55_000),
+    finalizedAt(55_000, 57_000, ['b'], 'm12', 12),
+  ],
   ['an unclear canary', 'transactions', 'missing-data', canary({ fate: 'unknown' })],
   ['a check that throws', 'transactions', 'internal-error', canary({ fate: 'pool', node: 'nobody' })],
 ])('%s makes the run inconclusive', (_, finding, kind, ...changes) =>
@@ -64,12 +101,28 @@ test.each<[string, FindingId, Cause, ...RecordChange[]]>([
 )
 
 const drops = (peer: string, at: number, fields: object = { penalty: 'ban' }) =>
-  withEvent('a', { kind: 'peer', change: 'disconnected', direction: 'inbound', name: '', peer, reason: 'flood', at, ...fields })
+  withEvent('a', {
+    kind: 'peer',
+    change: 'disconnected',
+    direction: 'inbound',
+    name: '',
+    peer,
+    reason: 'flood',
+    at,
+    ...fields,
+  })
 
 testResult([
   ['a check that throws hides no failure', 'failed', /^d crashed/, canary({ fate: 'pool', node: 'nobody' }), crash],
   ['a change of the testnet explains no fork', 'failed', 'the chain forked', conflict, changed],
-  ['proof comes first in the reason', 'failed', /^d crashed.*deepest reorg/, reorgsUpTo(0), canary({ fate: 'lost' }), crash],
+  [
+    'proof comes first in the reason',
+    'failed',
+    /^d crashed.*deepest reorg/,
+    reorgsUpTo(0),
+    canary({ fate: 'lost' }),
+    crash,
+  ],
   ['late timers alone decide nothing', 'passed', 'one head', lateTimers(0, Infinity)],
   ['a node bans an honest peer', 'failed', /^a banned the honest peer b .*: flood$/, drops('id-b', times.merged)],
   ['it bans a peer that is no node of the testnet', 'passed', '', drops('attacker', times.merged)],
@@ -89,6 +142,13 @@ test.each<[string, FindingId[], ...RecordChange[]]>([
   ['a canary waits', ['transactions'], canary({ fate: 'pool' })],
   ['a canary waits, and a limit is broken', [], canary({ fate: 'pool' }), reorgsUpTo(0)],
   ['a reading has failed', ['history'], run => void Object.assign(run.history[0]!, { problem: 'busy' })],
-  ['a node may have pruned between two requests', ['history'], testnet({ prunes: true }), run => void run.history[0]!.blocks.splice(2, 1)],
+  [
+    'a node may have pruned between two requests',
+    ['history'],
+    testnet({ prunes: true }),
+    run => void run.history[0]!.blocks.splice(2, 1),
+  ],
   ['a fault had no effect', [], idleFault],
-])('when %s, the open findings are %j', (_, open, ...changes) => expect(openFindings(historyWith(...changes))).toEqual(open))
+])('when %s, the open findings are %j', (_, open, ...changes) =>
+  expect(openFindings(historyWith(...changes))).toEqual(open),
+)

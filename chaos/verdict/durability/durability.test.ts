@@ -1,5 +1,20 @@
 import { describe, expect, test } from 'vitest'
-import { type RecordChange, finding, all, heal, reporting, restarted, silent, testnet, anotherFault, finalizedAt, headAt, stoppedBy, withEvent, reorgOf } from '../../../test/fixtures/chaos/record-changes.ts'
+import {
+  all,
+  anotherFault,
+  finalizedAt,
+  finding,
+  headAt,
+  heal,
+  type RecordChange,
+  reorgOf,
+  reporting,
+  restarted,
+  silent,
+  stoppedBy,
+  testnet,
+  withEvent,
+} from '../../../test/fixtures/chaos/record-changes.ts'
 import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 
@@ -68,7 +83,11 @@ describe('the chain keeps its blocks', () => {
   const relieved = (nodes: string[], wipe: boolean) =>
     all(
       rebuilt([]),
-      silent(0, 50_000, names.filter(name => !nodes.includes(name))),
+      silent(
+        0,
+        50_000,
+        names.filter(name => !nodes.includes(name)),
+      ),
       silent(50_000, Infinity, nodes),
       anotherFault({ kind: 'kill', ...(wipe && { wipe }) }, nodes, 49_800),
     )
@@ -115,7 +134,10 @@ describe('the chain keeps its blocks', () => {
   ])
 
   test('where only final blocks survive, those count that any node had finalized before the crash', () => {
-    const finality = all(finalizedAt(49_500, 50_000, ['a'], 'm35', 35), finalizedAt(56_000, Infinity, names, 'new-m44', 44))
+    const finality = all(
+      finalizedAt(49_500, 50_000, ['a'], 'm35', 35),
+      finalizedAt(56_000, Infinity, names, 'new-m44', 44),
+    )
     const found = finding('durability', rebuilt(), finality, silent(48_000, 50_000, ['b']), onlyFinal)
     expect(found).toMatchObject({ passed: false, value: expect.stringContaining(gone), figures: { lostBlocks: 5 } })
   })

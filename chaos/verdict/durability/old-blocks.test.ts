@@ -1,5 +1,15 @@
 import { describe } from 'vitest'
-import { type RecordChange, all, withoutEvents, reporting, lateTimers, unsampled, silent, testnet, headAt } from '../../../test/fixtures/chaos/record-changes.ts'
+import {
+  all,
+  headAt,
+  lateTimers,
+  type RecordChange,
+  reporting,
+  silent,
+  testnet,
+  unsampled,
+  withoutEvents,
+} from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { HISTORY_PAGE_BLOCKS, type OldBlock, pageStarts, type RunRecord } from '../../record.ts'
@@ -64,14 +74,27 @@ describe('changed blocks', () => {
     ['the transactions that a block had', 'passed', '', hadThree, counts(names, 3, 'x')],
     ['a block without them', 'proof', 'c serves block 2 with 0 transactions, but it had 3', hadThree, counts(['c'], 0)],
     ['a block whose body all nodes got later', 'passed', '', counts(names, 1)],
-    ['other counts below the events', 'proof', '1 transaction, but a with 2', longAgo, counts(names, 2), counts(['c'], 1)],
+    [
+      'other counts below the events',
+      'proof',
+      '1 transaction, but a with 2',
+      longAgo,
+      counts(names, 2),
+      counts(['c'], 1),
+    ],
     ['as many, but others', 'proof', /^c .* than a$/, counts(names, 3, 'x'), counts(['b'], 3), counts(['c'], 3, 'y')],
     ['a reading just before a reorg', 'missing-data', reached, lostBranch('b', 40_700)],
     ['the same after a missed answer', 'missing-data', reached, lostBranch('b', 40_700), silent(40_500, 41_000, ['b'])],
     ['a reorg on another node', 'proof', 'a serves r21', lostBranch('a', 40_700)],
     ['a reorg before the reading', 'proof', 'b serves r21', lostBranch('b', 41_000)],
     ['a reorg after it', 'missing-data', reached, lostBranch('b', 50_000), headAt(50_500, 51_000, ['b'], 'r25', 25)],
-    ['a change beside a node that refuses', 'proof', 'b serves other', other(['b']), read({ blocks: [], problem: 'busy' })],
+    [
+      'a change beside a node that refuses',
+      'proof',
+      'b serves other',
+      other(['b']),
+      read({ blocks: [], problem: 'busy' }),
+    ],
   ])
 })
 
@@ -79,13 +102,17 @@ describe('lost blocks', () => {
   const refuses = (refusals: number) => read({ blocks: [], problem: 'busy', refusals })
   /** The nodes were asked for a chain that is older than the record, and has a block at every so many heights. */
   const long = (upTo: number, step = 1): RecordChange =>
-    all(reporting(0, Infinity, names, ({ head }) => ({ head: { ...head, height: head.height + 5_000 } })), withoutEvents('block'), ({ history }) => {
-      const blocks = pageStarts(upTo)
-        .flatMap(start => Array.from({ length: HISTORY_PAGE_BLOCKS }, (_, index) => start + index))
-        .filter(height => height <= upTo && height % step === 0)
-        .map(height => ({ height, hash: `old${height}`, parent: `old${height - step}` }))
-      for (const reading of history) Object.assign(reading, { upTo, blocks })
-    })
+    all(
+      reporting(0, Infinity, names, ({ head }) => ({ head: { ...head, height: head.height + 5_000 } })),
+      withoutEvents('block'),
+      ({ history }) => {
+        const blocks = pageStarts(upTo)
+          .flatMap(start => Array.from({ length: HISTORY_PAGE_BLOCKS }, (_, index) => start + index))
+          .filter(height => height <= upTo && height % step === 0)
+          .map(height => ({ height, hash: `old${height}`, parent: `old${height - step}` }))
+        for (const reading of history) Object.assign(reading, { upTo, blocks })
+      },
+    )
   const hole = 'a has lost history'
   testFinding('history', [
     ['the first blocks', 'promise', 'a has lost history: its oldest block is 6, but b served block 1', lacks(1, 5)],
@@ -107,10 +134,32 @@ describe('lost blocks', () => {
     ['heights with gaps', 'passed', '', long(1_000, 7)],
     ['a hole between them on all nodes', 'proof', hole, long(1_000, 7), lacks(14, 14, names)],
     ['a page whose request failed', 'missing-data', 'timeout', long(120), lacks(41, 80), read({ problem: 'timeout' })],
-    ['the same where the chain prunes, as well', 'missing-data', 'timeout', long(120), lacks(41, 80), read({ problem: 'timeout' }), prunes],
+    [
+      'the same where the chain prunes, as well',
+      'missing-data',
+      'timeout',
+      long(120),
+      lacks(41, 80),
+      read({ problem: 'timeout' }),
+      prunes,
+    ],
     ['an error for pruned blocks', 'passed', '', long(120), lacks(1, 80), read({ problem: 'pruned' }), prunes],
-    ['the same with gaps in the heights', 'passed', '', long(119, 7), lacks(1, 80), read({ problem: 'pruned' }), prunes],
-    ['a node that refuses twice', 'missing-data', /a did not serve its old blocks .*: busy/, refuses(2), servedBefore()],
+    [
+      'the same with gaps in the heights',
+      'passed',
+      '',
+      long(119, 7),
+      lacks(1, 80),
+      read({ problem: 'pruned' }),
+      prunes,
+    ],
+    [
+      'a node that refuses twice',
+      'missing-data',
+      /a did not serve its old blocks .*: busy/,
+      refuses(2),
+      servedBefore(),
+    ],
     ['one that keeps refusing', 'promise', 'busy', refuses(3), servedBefore()],
     ['the same on a late machine', 'promise', 'busy', refuses(3), servedBefore(), lateTimers(0, Infinity)],
     ['readings that failed before the faults too', 'missing-data', 'busy', refuses(3), servedBefore({}, 'busy')],

@@ -2,7 +2,7 @@
 
 import { shortHash } from '../../../api/hash.ts'
 import { plural } from '../../../foundation/format.ts'
-import { HISTORY_PAGE_BLOCKS, HISTORY_PAGES, type OldBlock, pageStarts, type RunRecord } from '../../record.ts'
+import { HISTORY_PAGE_BLOCKS, type OldBlock, pageStarts, type RunRecord } from '../../record.ts'
 import { type Answer, type CheckResult, doubts, fails, orPasses } from '../answer.ts'
 import { REPEATS } from '../constants.ts'
 import { recordedHeights } from '../history/blocks.ts'

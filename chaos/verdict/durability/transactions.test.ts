@@ -1,5 +1,16 @@
 import { expect, test } from 'vitest'
-import { type RecordChange, historyWith, finding, all, heal, restarted, unsampled, testnet, anotherFault, stoppedBy } from '../../../test/fixtures/chaos/record-changes.ts'
+import {
+  all,
+  anotherFault,
+  finding,
+  heal,
+  historyWith,
+  type RecordChange,
+  restarted,
+  stoppedBy,
+  testnet,
+  unsampled,
+} from '../../../test/fixtures/chaos/record-changes.ts'
 import { times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import type { Canary } from '../../record.ts'
@@ -13,13 +24,16 @@ const first =
 const every =
   (fate: Canary['fate']): RecordChange =>
   ({ canaries }) => {
-    for (const canary of canaries) Object.assign(canary, { fate, duringFault: 'pool', blocks: [], refused: 'pool full' })
+    for (const canary of canaries)
+      Object.assign(canary, { fate, duringFault: 'pool', blocks: [], refused: 'pool full' })
   }
 /** Node a gets these further canaries after the heal. */
 const later =
   (...fates: Canary['fate'][]): RecordChange =>
   ({ canaries }) =>
-    void canaries.push(...fates.map(fate => ({ ...canaries[0]!, id: 'late', submittedAt: 51_000, fate, refused: 'pool full' })))
+    void canaries.push(
+      ...fates.map(fate => ({ ...canaries[0]!, id: 'late', submittedAt: 51_000, fate, refused: 'pool full' })),
+    )
 const unsendable: RecordChange = ({ canaries }) => {
   for (const canary of canaries) canary.isUnsendable = canary.fate === 'refused'
 }
@@ -27,7 +41,8 @@ const unsendable: RecordChange = ({ canaries }) => {
 const madeBy =
   (producer: string, from = 0): RecordChange =>
   ({ events }) => {
-    for (const { event } of events) if (event.kind === 'block' && event.at >= from) Object.assign(event, { producer, from: 'id-x' })
+    for (const { event } of events)
+      if (event.kind === 'block' && event.at >= from) Object.assign(event, { producer, from: 'id-x' })
   }
 const nodeA =
   (fields: object): RecordChange =>
@@ -45,7 +60,10 @@ const pause = (to: number | null) => anotherFault({ kind: 'pause' }, ['a'], 30_0
 const guessed = testnet({ guessesTransactions: true })
 const doubled = first('doubled', { blocks: [40, 42].map(height => ({ hash: `m${height}`, height })) })
 const [waiting, lost] = [first('pool'), first('lost')]
-const [lostAt, waitingAt] = [(submittedAt: number) => first('lost', { submittedAt }), (submittedAt: number) => first('pool', { submittedAt })]
+const [lostAt, waitingAt] = [
+  (submittedAt: number) => first('lost', { submittedAt }),
+  (submittedAt: number) => first('pool', { submittedAt }),
+]
 const refuses = later('refused', 'refused', 'refused')
 /** Nobody reports block 40 until 5 s after its time, and its header is ahead too. */
 const seenLate = all(unsampled(49_900, 55_000), ({ events }) => {
@@ -59,7 +77,13 @@ testFinding('transactions', [
   ['one is refused', 'passed', '3 of 3 included, 1 more refused', first('refused')],
   ['one is doubled', 'proof', 'is in the blocks 40, 42', doubled],
   ['the chain allows that', 'passed', '4 of 4 included, 1 duplicated', doubled, testnet({ repeatsTransactions: true })],
-  ['one failed in its block, and its node was restarted', 'proof', 'code 5', first('failed', { failure: 'code 5' }), restart],
+  [
+    'one failed in its block, and its node was restarted',
+    'proof',
+    'code 5',
+    first('failed', { failure: 'code 5' }),
+    restart,
+  ],
   ['one is unclear', 'missing-data', 'is unclear', first('unknown'), unlimited],
   ['it may be lost', 'passed', '3 of 4 included', first('unknown'), mayLose(1)],
   ['two have one id', 'missing-data', 'a later canary has the same id', sameId],
@@ -67,7 +91,12 @@ testFinding('transactions', [
   ['one is lost', 'promise', /tx0, which a took .* is lost, although it was in a block/, lost],
   ['that is allowed', 'passed', '1 lost', lost, mayLose(1)],
   ['none is included, although all may be lost', 'missing-data', '', every('lost'), mayLose(4)],
-  ['none is in a block, and the pools cannot be read', 'promise', /in no block.*check that `transactions`/, every('missing')],
+  [
+    'none is in a block, and the pools cannot be read',
+    'promise',
+    /in no block.*check that `transactions`/,
+    every('missing'),
+  ],
   ['that is allowed, but does not pass', 'missing-data', '', every('missing'), mayLose(4)],
   ['one is in no block, and has time left', 'too-short', 'is in no block', first('missing'), short],
   ['its node was restarted', 'passed', withNode, first('missing'), short, restart],
@@ -88,7 +117,14 @@ testFinding('transactions', [
   ['it has made two blocks', 'too-short', waits, waiting, madeBy('', 47_000)],
   ['it has made three', 'promise', waits, waiting, madeBy('', 51_000)],
   ['a node without weight has no turn', 'promise', waits, waiting, madeBy('', 47_000), nodeA({ weight: 0 })],
-  ['nor has one without blocks, where nothing is promised', 'promise', waits, waiting, madeBy('b'), testnet({ blocks: 'unknown' })],
+  [
+    'nor has one without blocks, where nothing is promised',
+    'promise',
+    waits,
+    waiting,
+    madeBy('b'),
+    testnet({ blocks: 'unknown' }),
+  ],
   ['no producer is known', 'promise', waits, waiting, madeBy('')],
   ['inclusion after the limit', 'promise', 'waited 9.8 s for block 40', within(9_000)],
   ['inclusion within it', 'passed', '4 of 4 included', within(10_000)],

@@ -1,5 +1,21 @@
 import { describe, expect, test } from 'vitest'
-import { type RecordChange, historyWith, reorgsUpTo, all, withoutEvents, samplesOf, restarted, unsampled, lastWindow, silent, anotherFault, slightDelay, headAt, stoppedBy, reorgOf } from '../../../test/fixtures/chaos/record-changes.ts'
+import {
+  all,
+  anotherFault,
+  headAt,
+  historyWith,
+  lastWindow,
+  type RecordChange,
+  reorgOf,
+  reorgsUpTo,
+  restarted,
+  samplesOf,
+  silent,
+  slightDelay,
+  stoppedBy,
+  unsampled,
+  withoutEvents,
+} from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { healthOf } from './health.ts'
@@ -44,8 +60,18 @@ test.each<[string, number, ...RecordChange[]]>([
   ['an event shows more than the samples', 9, reorgOf('a', { at: 45_000, depth: 9 })],
   ['a deeper one was before the faults', 5, reorgOf('a', { at: 10_000, depth: 9 })],
   ['only the samples show it', 5, noEvents],
-  ['they list only the last block', 5, noEvents, samplesOf(0, Infinity, ['b', 'd'], status => status.recent!.splice(1))],
-  ['they are from before the faults', 0, noEvents, lastWindow({ injectedAt: 45_000, liftedAt: 50_000, endedAt: 50_000 })],
+  [
+    'they list only the last block',
+    5,
+    noEvents,
+    samplesOf(0, Infinity, ['b', 'd'], status => status.recent!.splice(1)),
+  ],
+  [
+    'they are from before the faults',
+    0,
+    noEvents,
+    lastWindow({ injectedAt: 45_000, liftedAt: 50_000, endedAt: 50_000 }),
+  ],
   ['a new process has another chain', 0, noEvents, restarted(['b', 'd'], times.merged)],
   ['the ancestors of a head are not recorded', 5, headAt(50_000, 50_500, ['b'], 'unknown', 39)],
 ])('when %s, the deepest reorg has %i blocks', (_, depth, ...changes) => {
@@ -55,7 +81,8 @@ test.each<[string, number, ...RecordChange[]]>([
 
 describe('the health of node a', () => {
   const strong: RecordChange = run => void Object.assign(run.testnet.nodes[0]!, { weight: 10 })
-  const killed = (node: string) => all(stoppedBy({ kind: 'kill' }, [node], 25_000, 2_000), silent(25_000, 28_000, [node]), restarted([node], 27_000))
+  const killed = (node: string) =>
+    all(stoppedBy({ kind: 'kill' }, [node], 25_000, 2_000), silent(25_000, 28_000, [node]), restarted([node], 27_000))
   const delay = anotherFault(slightDelay, ['a'], 25_000, 30_000)
   test.each<[string, number[], number[], ...RecordChange[]]>([
     ['ends with the quorum, and returns with a new block', [20_000, 45_000], [21_000, 40_500]],

@@ -1,5 +1,15 @@
 import { expect, test } from 'vitest'
-import { type RecordChange, historyWith, all, heal, lateTimers, unsampled, forked, anotherFault, lapsed } from '../../../test/fixtures/chaos/record-changes.ts'
+import {
+  all,
+  anotherFault,
+  forked,
+  heal,
+  historyWith,
+  lapsed,
+  lateTimers,
+  type RecordChange,
+  unsampled,
+} from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { lateMs } from './lateness.ts'
@@ -60,5 +70,12 @@ testFinding('healed', [
   ['they are not late enough', 'promise', '', slowHeal, lateTimers(40_000, 48_000, 260)],
   ['they are late at other times', 'promise', '', slowHeal, lateTimers(0, 40_000), lateTimers(49_000, Infinity)],
   ['one of the nodes waits for a CPU', 'late-machine', '', slowHeal, spends('b', 'waitMs', 0.8)],
-  ['one works in a time lapse', 'late-machine', 'repeat the run without it', slowHeal, spends('b', 'cpuMs', 0.1), lapsed(10)],
+  [
+    'one works in a time lapse',
+    'late-machine',
+    'repeat the run without it',
+    slowHeal,
+    spends('b', 'cpuMs', 0.1),
+    lapsed(10),
+  ],
 ])

@@ -3,8 +3,22 @@
 import { expect, test } from 'vitest'
 import type { HostCounters } from '../../../api/host-faults.ts'
 import { noCounters } from '../../../runtime/host/host.ts'
-import { type RecordChange, judgeWith, historyWith, action, counters, all, reporting, restarted, unsampled, lastWindow, silent, gaps, anotherFault, finalizedAt, stoppedBy, ends } from '../../../test/fixtures/chaos/record-changes.ts'
-import { times } from '../../../test/fixtures/chaos/recorded-runs.ts'
+import {
+  all,
+  anotherFault,
+  ends,
+  finalizedAt,
+  gaps,
+  historyWith,
+  judgeWith,
+  lastWindow,
+  type RecordChange,
+  reporting,
+  restarted,
+  silent,
+  stoppedBy,
+  unsampled,
+} from '../../../test/fixtures/chaos/record-changes.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import type { FaultAction } from '../../faults/table.ts'
 import { timelineOf } from './timeline.ts'
@@ -14,7 +28,9 @@ const disk = { kind: 'disk', full: false, delayMs: 0, errors: 0 } as const
 const leased = (action: FaultAction, counters?: Partial<HostCounters>, targets = ['b']) =>
   all(
     anotherFault(action, targets, 25_000, 40_000),
-    lastWindow({ machines: counters && targets.map(node => ({ node, since: 1, ...noCounters, ...(node === 'b' && counters) })) }),
+    lastWindow({
+      machines: counters && targets.map(node => ({ node, since: 1, ...noCounters, ...(node === 'b' && counters) })),
+    }),
   )
 const full = leased({ ...disk, full: true }, { failedCalls: 3 })
 const slow = leased({ ...disk, delayMs: 100 }, { delayedCalls: 3 })
@@ -23,14 +39,19 @@ const killed = (action: FaultAction, at: number, hit = {}) => stoppedBy(action, 
 const lost = (bytes: number, watch = {}) => ({ lost: { bytes, files: bytes > 0 ? ['1.log'] : [], ...watch } })
 const damage = (bytes = 1) => killed({ ...disk, damage: { file: '*.log', how: 'flip', at: 0.5 } }, 25_000, lost(bytes))
 const exits = (...times: number[]) => all(...times.map(at => ends(['b'], at, 1, 'cannot write')))
-const away = (from: number, to: number) => all(silent(from, to + 500, ['b']), gaps(from, to + 500, ['b']), restarted(['b'], to))
+const away = (from: number, to: number) =>
+  all(silent(from, to + 500, ['b']), gaps(from, to + 500, ['b']), restarted(['b'], to))
 const endsUntil = (from: number, to: number) => all(exits(from), away(from, to))
 const back = away(25_000, 27_000)
 const powerLoss = (hit: object) => all(killed({ kind: 'powerLoss' }, 25_000, hit), back)
 const watched = (watch: object = {}) => powerLoss(lost(0, { watchedSince: 0, ...watch }))
 const forgets = (from: number) => finalizedAt(from, from + 3_000, ['b'], 'm0', 0)
 const givesUp = (from: number) =>
-  all(reporting(from, 36_000, ['b'], { problem: 'cannot write', hasCrashed: true }), killed({ kind: 'kill' }, 36_000), away(36_000, 38_000))
+  all(
+    reporting(from, 36_000, ['b'], { problem: 'cannot write', hasCrashed: true }),
+    killed({ kind: 'kill' }, 36_000),
+    away(36_000, 38_000),
+  )
 const wipe = killed({ kind: 'kill', wipe: true }, 29_000, { pid: null })
 const [crashed, cameBack, unmeasured] = [/^b crashed/, 'b came back from a restart', /not measured: .*durability/]
 
@@ -101,5 +122,11 @@ test.each<[string, RecordChange, object[]]>([
   ['a skipped poll', silent(45_000, 46_500, ['b']), []],
   ['a time in which nobody asked', unsampled(45_000, 50_000), []],
   ['a kill', all(killed({ kind: 'kill' }, 25_000), away(25_000, 30_000)), []],
-  ['no answers before a kill', all(killed({ kind: 'kill' }, 25_000), away(21_000, 27_000)), [{ from: 20_500, to: 25_000 }]],
-])('the silences of %s', (_, change, silences) => expect(timelineOf(historyWith(change), 'b').silences).toMatchObject(silences))
+  [
+    'no answers before a kill',
+    all(killed({ kind: 'kill' }, 25_000), away(21_000, 27_000)),
+    [{ from: 20_500, to: 25_000 }],
+  ],
+])('the silences of %s', (_, change, silences) =>
+  expect(timelineOf(historyWith(change), 'b').silences).toMatchObject(silences),
+)

@@ -1,6 +1,17 @@
 import { expect, test } from 'vitest'
 import type { CommandRun } from '../../../api/commands.ts'
-import { type RecordChange, runWith, finding, limited, reorgsUpTo, all, heal, forked, anotherFault, headAt } from '../../../test/fixtures/chaos/record-changes.ts'
+import {
+  all,
+  anotherFault,
+  finding,
+  forked,
+  headAt,
+  heal,
+  limited,
+  type RecordChange,
+  reorgsUpTo,
+  runWith,
+} from '../../../test/fixtures/chaos/record-changes.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { verdictHtml } from '../../report/html/page.ts'
 import { verdictJunit } from '../../report/junit.ts'
@@ -15,7 +26,8 @@ const ran =
     if (end) run.commands = [...(run.commands ?? []), { ...usual, ...end }]
   }
 const check = (end?: Partial<CommandRun>) => all(heal({ checks: [{ name: 'fault-1', ...command }] }), ran('check', end))
-const step = (exitCode: number, to = 40_500) => all(anotherFault({ kind: 'run', ...command }, ['a'], 30_000, to), ran('step', { exitCode }))
+const step = (exitCode: number, to = 40_500) =>
+  all(anotherFault({ kind: 'run', ...command }, ['a'], 30_000, to), ran('step', { exitCode }))
 const slowHeal = all(forked(40_000, 46_000), heal({ withinMs: 4_000 }))
 
 testFinding('check-fault-1', [
@@ -35,11 +47,21 @@ testResult([
   ['a step fails', 'inconclusive', /^the step fault-1 ended with exit code 1/, step(1)],
   ['a check of what a failed step was to do', 'inconclusive', /^the step/, step(1), check({ exitCode: 1 })],
   ['a heal is slow', 'failed', 'one head only', slowHeal],
-  ['a step that outlasts the faults does not hide that', 'inconclusive', 'outlasted the faults', slowHeal, step(0, 45_000)],
+  [
+    'a step that outlasts the faults does not hide that',
+    'inconclusive',
+    'outlasted the faults',
+    slowHeal,
+    step(0, 45_000),
+  ],
 ])
 
 test('limits with `during: faults` do not apply while only a step runs', () => {
-  const lag = all(reorgsUpTo(undefined), limited({ figure: 'lag', atMost: 6 }), headAt(45_000, 47_000, ['b'], 'm12', 12))
+  const lag = all(
+    reorgsUpTo(undefined),
+    limited({ figure: 'lag', atMost: 6 }),
+    headAt(45_000, 47_000, ['b'], 'm12', 12),
+  )
   expect(finding('limits', lag, step(0, 50_000))).toMatchObject({ passed: true })
 })
 

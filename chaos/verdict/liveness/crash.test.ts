@@ -1,6 +1,19 @@
 import { describe, expect, test } from 'vitest'
 import { describeExit } from '../../../api/node-exit.ts'
-import { action, type RecordChange, judgeWith, all, heal, reporting, restarted, lateTimers, lastWindow, silent, anotherFault, ends } from '../../../test/fixtures/chaos/record-changes.ts'
+import {
+  action,
+  all,
+  anotherFault,
+  ends,
+  heal,
+  judgeWith,
+  lastWindow,
+  lateTimers,
+  type RecordChange,
+  reporting,
+  restarted,
+  silent,
+} from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import type { NodeExit } from '../../record.ts'
@@ -30,7 +43,8 @@ const upgrade = ({ targets = names, height = HALT, pid = null as number | null, 
     restarted(targets, SWAPPED_AT + 100),
   )
 const halts = (nodes = names) => ends(nodes, HALTED_AT, 0)
-const givesUp = (nodes: string[], problem: string, from = 19_000, to = HALTED_AT) => reporting(from, to, nodes, { problem, hasCrashed: true })
+const givesUp = (nodes: string[], problem: string, from = 19_000, to = HALTED_AT) =>
+  reporting(from, to, nodes, { problem, hasCrashed: true })
 
 describe('upgrades', () => {
   const needed = 'UPGRADE "v2" NEEDED at height: 19'
@@ -44,7 +58,11 @@ describe('upgrades', () => {
       upgrade({ pid: 500 }),
       ends(['b'], 17_400, 0),
       halts(['a', 'c', 'd']),
-      reporting(19_500, HALTED_AT, ['b'], ({ head, finalized }) => ({ pid: 500, startedAt: 19_000, startedWith: { head: { ...head, height }, finalized } })),
+      reporting(19_500, HALTED_AT, ['b'], ({ head, finalized }) => ({
+        pid: 500,
+        startedAt: 19_000,
+        startedWith: { head: { ...head, height }, finalized },
+      })),
     )
   const ofB = (until: number | null = null) => upgrade({ targets: ['b'], pid: 101, until })
   const away = (to = Infinity) => silent(SWAPPED_AT, to, ['b'])
@@ -59,16 +77,56 @@ describe('upgrades', () => {
     ['it ends unseen, and starts again with the last block', 'passed', '', startsWith(HALT)],
     ['it starts again without that block', 'proof', 'b crashed', startsWith(HALT - 1)],
     ['it halts, and its process runs on', 'passed', '', upgrade({ pid: 101 }), givesUp(names, needed)],
-    ['the new release says the same', 'proof', 'b crashed', upgrade({ pid: 101 }), givesUp(['b'], needed, 30_000, 31_000)],
-    ['a crash at the halt height', 'proof', /^a .*no block 19$/, upgrade(), ends(['a'], HALTED_AT, 2, 'no block 19'), halts(['b', 'c', 'd'])],
-    ['a consensus failure that the swap ends', 'proof', /^b .*"nil pointer"/, upgrade(), halts(), givesUp(['b'], 'nil pointer')],
-    ['a crash before the halt', 'proof', 'b crashed before the faults (00:00:10 UTC)', upgrade(), ends(['b'], 10_000), halts()],
+    [
+      'the new release says the same',
+      'proof',
+      'b crashed',
+      upgrade({ pid: 101 }),
+      givesUp(['b'], needed, 30_000, 31_000),
+    ],
+    [
+      'a crash at the halt height',
+      'proof',
+      /^a .*no block 19$/,
+      upgrade(),
+      ends(['a'], HALTED_AT, 2, 'no block 19'),
+      halts(['b', 'c', 'd']),
+    ],
+    [
+      'a consensus failure that the swap ends',
+      'proof',
+      /^b .*"nil pointer"/,
+      upgrade(),
+      halts(),
+      givesUp(['b'], 'nil pointer'),
+    ],
+    [
+      'a crash before the halt',
+      'proof',
+      'b crashed before the faults (00:00:10 UTC)',
+      upgrade(),
+      ends(['b'], 10_000),
+      halts(),
+    ],
     ['a clean end long before the halt', 'proof', /^b crashed.*exit code 0/, upgrade(), earlyEnd],
     ['a halt of all far below the height', 'proof', 'a crashed', upgrade({ height: 30 }), halts()],
     ['a halt of all a little below the height', 'proof', 'a crashed', upgrade({ height: 24 }), halts()],
     ['a halt above the height', 'proof', 'a crashed', upgrade({ height: 12 }), halts()],
-    ['a halt of one node below the height', 'proof', 'b crashed', upgrade({ targets: ['b'], height: 22 }), halts(['b'])],
-    ['a release that does not start', 'proof', /200 ms after swap started the other build.*old schema/, ofB(), away(), oldSchema],
+    [
+      'a halt of one node below the height',
+      'proof',
+      'b crashed',
+      upgrade({ targets: ['b'], height: 22 }),
+      halts(['b']),
+    ],
+    [
+      'a release that does not start',
+      'proof',
+      /200 ms after swap started the other build.*old schema/,
+      ofB(),
+      away(),
+      oldSchema,
+    ],
     ['the same, although the old one comes back', 'proof', 'old schema', ofB(30_000), away(31_000), oldSchema],
     ['a new release ends with code 0', 'proof', /^c crashed/, upgrade(), halts(), ends(['c'], SWAPPED_AT + 200, 0)],
   ])
@@ -87,10 +145,20 @@ describe('shutdowns', () => {
   const shutsDown =
     (node: string, code: number | null, sent: NodeExit['sent'], output = ''): RecordChange =>
     run => {
-      const end = describeExit({ at: 20_990, code, signal: code === null ? 'SIGKILL' : null, sent, tookMs: 900, output })
+      const end = describeExit({
+        at: 20_990,
+        code,
+        signal: code === null ? 'SIGKILL' : null,
+        sent,
+        tookMs: 900,
+        output,
+      })
       run.exits = [...(run.exits ?? []), { node, askedBy: 'experiment', ...end }]
     }
-  const [panics, hangs] = [shutsDown('a', 2, ['SIGTERM'], 'panic: closed'), shutsDown('b', null, ['SIGTERM', 'SIGKILL'])]
+  const [panics, hangs] = [
+    shutsDown('a', 2, ['SIGTERM'], 'panic: closed'),
+    shutsDown('b', null, ['SIGTERM', 'SIGKILL']),
+  ]
   testFinding('crash', [
     ['a kill', 'passed', '', shutsDown('a', null, ['SIGKILL'])],
     ['a panic', 'proof', /^a failed to shut down .*panic: closed.*cleanExitCodes/, panics],
@@ -104,7 +172,9 @@ describe('shutdowns', () => {
   test('a clean one passes, and the verdict lists it', () => {
     expect(judgeWith(upgrade({ pid: 101 }), shutsDown('a', 143, ['SIGTERM'], 'bye'))).toMatchObject({
       result: 'passed',
-      processes: ['00:00:20.990 UTC a got SIGTERM, and 900 ms later ended with exit code 143 (asked by the experiment)'],
+      processes: [
+        '00:00:20.990 UTC a got SIGTERM, and 900 ms later ended with exit code 143 (asked by the experiment)',
+      ],
     })
   })
 })
@@ -122,9 +192,21 @@ describe('a fault explains one new process of its target', () => {
     ['also one that seems to start just before it', 'passed', '', restart(25_000), starts(24_500)],
     ['unless it is a pause', 'proof', crash, anotherFault({ kind: 'pause' }, ['c'], 25_000, 26_000), starts(26_000)],
     ['so two faults explain two', 'passed', '', restart(30_000), restart(25_000), starts(25_100, 30_100)],
-    ['but no later one in place of an unseen one', 'proof', crash, restart(25_000), restart(30_000), starts(30_100, 35_000)],
+    [
+      'but no later one in place of an unseen one',
+      'proof',
+      crash,
+      restart(25_000),
+      restart(30_000),
+      starts(30_100, 35_000),
+    ],
     ['or two, if it swaps the build and swaps it back', 'passed', '', swap, starts(25_100, 30_100)],
-    ['a new start under the same id is a crash', 'proof', crash, reporting(35_000, Infinity, ['c'], { startedAt: 35_000 })],
+    [
+      'a new start under the same id is a crash',
+      'proof',
+      crash,
+      reporting(35_000, Infinity, ['c'], { startedAt: 35_000 }),
+    ],
   ])
 })
 
@@ -133,13 +215,31 @@ const reports =
   (at: number): RecordChange =>
   run =>
     void Object.assign(run, { statusErrors: [{ node: 'd', at, message: 'no parent' }] })
-const killsNothing = all(action('kill', ['b']), lastWindow({ hits: [{ node: 'b', at: times.injected, until: times.gone, pid: null }] }))
+const killsNothing = all(
+  action('kill', ['b']),
+  lastWindow({ hits: [{ node: 'b', at: times.injected, until: times.gone, pid: null }] }),
+)
 
 testResult([
-  ['a crash that no sample shows', 'failed', 'd crashed 1.0 s after the last fault (00:00:41 UTC): it ended with exit code 2: panic', ends(['d'], 41_150, 2, 'panic')],
+  [
+    'a crash that no sample shows',
+    'failed',
+    'd crashed 1.0 s after the last fault (00:00:41 UTC): it ended with exit code 2: panic',
+    ends(['d'], 41_150, 2, 'panic'),
+  ],
   ['a crash before a kill that then finds no process', 'failed', 'b crashed', killsNothing, ends(['b'], 19_000)],
-  ['a client survives the crash of its consensus', 'failed', 'although its process ran on: "nil"', givesUp(['b'], 'nil', 30_000, 31_000)],
-  ['clients say at the end that they do not work', 'inconclusive', 'b, c: "syncing"', reporting(0, Infinity, ['b', 'c'], { problem: 'syncing' })],
+  [
+    'a client survives the crash of its consensus',
+    'failed',
+    'although its process ran on: "nil"',
+    givesUp(['b'], 'nil', 30_000, 31_000),
+  ],
+  [
+    'clients say at the end that they do not work',
+    'inconclusive',
+    'b, c: "syncing"',
+    reporting(0, Infinity, ['b', 'c'], { problem: 'syncing' }),
+  ],
   ['the error of a silent node is quoted', 'failed', 'd reports "no parent"', mute, reports(45_000)],
   ['one from before its last answer is not', 'failed', /^(?!.*no parent)/, mute, reports(2_000)],
 ])

@@ -1,10 +1,25 @@
 import { expect, test } from 'vitest'
-import { finding, counters, all, withoutEvents, reporting, restarted, lastWindow, testnet, finalizedAt, headAt, stoppedBy, withEvent, idleFault } from '../../../test/fixtures/chaos/record-changes.ts'
+import {
+  all,
+  counters,
+  finalizedAt,
+  finding,
+  headAt,
+  idleFault,
+  lastWindow,
+  reporting,
+  restarted,
+  stoppedBy,
+  testnet,
+  withEvent,
+  withoutEvents,
+} from '../../../test/fixtures/chaos/record-changes.ts'
 import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 
 const lower = (to: number) => finalizedAt(55_000, to, ['b'], 'm12', 12)
-const finalizes = (node: string, at: number, hash: string, height: number) => withEvent(node, { at, kind: 'finalized', hash, height })
+const finalizes = (node: string, at: number, hash: string, height: number) =>
+  withEvent(node, { at, kind: 'finalized', hash, height })
 const wipe = (at: number) => all(stoppedBy({ kind: 'kill', wipe: true }, ['b'], at - 200), restarted(['b'], at))
 const oldBranch = reporting(55_000, 57_000, ['b'], { head: { hash: 'r25', height: 25 }, recent: ['r25', 'r24'] })
 const unrecorded = all(headAt(54_500, 55_000, ['b'], 'unseen', 44), headAt(55_000, 57_000, ['b'], 'r25', 25))
@@ -14,7 +29,12 @@ const neverFinal = (nodes: string[]) => all(finalizedAt(0, Infinity, nodes, 'm0'
 const byHalf = finalizedAt(38_000, 50_000, ['a', 'c'], 'l24', 24)
 
 testFinding('fork', [
-  ['two final blocks of one height', 'proof', /forked: a finalized m12 .* b finalized other/, finalizes('b', 50_000, 'other', 12)],
+  [
+    'two final blocks of one height',
+    'proof',
+    /forked: a finalized m12 .* b finalized other/,
+    finalizes('b', 50_000, 'other', 12),
+  ],
   ['final blocks of two branches', 'proof', 'on another branch', finalizes('b', 50_000, 'r25', 25)],
   ['a lower final block', 'proof', 'b went back to the final height 12, after 36, 14.8 s after', lower(56_000)],
   ['in one sample only', 'missing-data', 'in one sample', lower(55_500)],

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { describe } from 'vitest'
 import type { NodeEvent } from '../../../api/observation.ts'
-import { type RecordChange, all, withoutEvents, testnet } from '../../../test/fixtures/chaos/record-changes.ts'
+import { all, type RecordChange, testnet, withoutEvents } from '../../../test/fixtures/chaos/record-changes.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { parseRunRecord } from '../../record.ts'
 
@@ -20,10 +20,21 @@ testFinding('signing', [
   ['on a chain without votes', 'proof', 'a signed twice', proof('key-a'), testnet({ finality: 'reported' })],
   ['none, from clients that may not report one', 'unmeasured', 'does not promise', unpromised],
   ['one from them', 'proof', 'a signed twice', proof('key-a'), unpromised],
-  ['against a beacon validator of no known node', 'proof', 'validator 7', proof('validator 7'), testnet({ blocks: 'duties' })],
+  [
+    'against a beacon validator of no known node',
+    'proof',
+    'validator 7',
+    proof('validator 7'),
+    testnet({ blocks: 'duties' }),
+  ],
   ['against an attacker', 'passed', 'no node', proof('key-attacker')],
   ['from an earlier run, found again', 'passed', 'no node', proof('key-a', 500), proof('key-a')],
-  ['the earliest proof against each validator', 'proof', /^a signed .* 2.0 s after .*; c signed .* 5.0 s after/, several],
+  [
+    'the earliest proof against each validator',
+    'proof',
+    /^a signed .* 2.0 s after .*; c signed .* 5.0 s after/,
+    several,
+  ],
   ['a chain without votes or proofs', 'absent', '', unpromised, testnet({ finality: 'reported' })],
 ])
 
@@ -49,7 +60,12 @@ describe('the sound test chain beside a twin of miner-0, whose side alone made b
   testFinding('signing', [
     ['a proof against the twinned validator', 'passed', /without a twin\nminer-0 signed twice/, twins],
     ['no proof', 'passed', 'no node reported a proof against miner-0', unnoticed],
-    ['a proof against another validator', 'proof', 'miner-1 signed twice', changing('equivocation', { producer: honest })],
+    [
+      'a proof against another validator',
+      'proof',
+      'miner-1 signed twice',
+      changing('equivocation', { producer: honest }),
+    ],
     ['a proof from before the twin', 'proof', 'miner-0 signed twice', tooEarly],
     ['the twinned validator leaves the set', 'passed', 'miner-0 left the validator set', without(twinned)],
   ])

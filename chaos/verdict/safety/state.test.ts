@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { finding, all, reporting, silent, headAt } from '../../../test/fixtures/chaos/record-changes.ts'
+import { all, finding, headAt, reporting, silent } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
 
@@ -13,15 +13,26 @@ const moving = (isAhead: (height: number) => boolean) =>
     reporting(0, Infinity, names, ({ head: { height } }) => setOf(1 + height, height)),
     reporting(0, Infinity, ['b'], ({ head: { height } }) => setOf(1 + height + Number(isAhead(height)), height)),
   )
-const otherRoot = (from: number, to: number) => reporting(from, to, ['b'], ({ state }) => ({ state: { ...state!, root: 'other' } }))
+const otherRoot = (from: number, to: number) =>
+  reporting(from, to, ['b'], ({ state }) => ({ state: { ...state!, root: 'other' } }))
 const alone = reporting(40_000, Infinity, ['b'], ({ state }) => ({ state: { ...state!, hash: `own-${state!.hash}` } }))
 
 testFinding('state', [
   ['one root for each block', 'passed', 'the same after each of', silent(45_000, 46_000, ['b'])],
-  ['another root', 'proof', /2 state roots at height 35, 5.3 s after .*: state-m35 on a, c, d; other on b/, otherRoot(45_500, 46_500)],
+  [
+    'another root',
+    'proof',
+    /2 state roots at height 35, 5.3 s after .*: state-m35 on a, c, d; other on b/,
+    otherRoot(45_500, 46_500),
+  ],
   ['another validator set', 'proof', /2 validator sets at height 35, .*: one on a, c, d; one on b/, early],
   ['a new set that one node reports a block earlier', 'passed', '', early, weight(names, 47_000, 2)],
-  ['other weights, which change with every block', 'proof', '2 validator sets at height 35', moving(height => height >= 35)],
+  [
+    'other weights, which change with every block',
+    'proof',
+    '2 validator sets at height 35',
+    moving(height => height >= 35),
+  ],
   ['weights that are now and then read a block later', 'passed', '', moving(height => height % 3 > 0)],
   ['a network that never heals', 'passed', '', headAt(40_000, Infinity, ['b'], 'r25', 25)],
   ['a last root from the round of the heal', 'passed', '', stateless(['b'], 41_500)],

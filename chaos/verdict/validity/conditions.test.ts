@@ -1,4 +1,18 @@
-import { type RecordChange, action, withoutBlocks, reorgsUpTo, all, lateTimers, unsampled, lastWindow, silent, testnet, forked, lapsed, aborted } from '../../../test/fixtures/chaos/record-changes.ts'
+import {
+  aborted,
+  action,
+  all,
+  forked,
+  lapsed,
+  lastWindow,
+  lateTimers,
+  type RecordChange,
+  reorgsUpTo,
+  silent,
+  testnet,
+  unsampled,
+  withoutBlocks,
+} from '../../../test/fixtures/chaos/record-changes.ts'
 import { times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
 
@@ -30,7 +44,13 @@ testFinding('conditions', [
   ['last events that are late', 'passed', '', unreported(56_000)],
   ['timers of a time lapse are less than a second late', 'passed', '', lapse, lateTimers(0, Infinity, 990)],
   ['they are later', 'late-machine', 'cannot keep up', lapse, lateTimers(0, Infinity, 1_010)],
-  ['its blocks are slow before the faults', 'late-machine', /a block took .*, not 200 ms/, lapse, testnet({ blocks: 'turns', blockIntervalMs: 200 })],
+  [
+    'its blocks are slow before the faults',
+    'late-machine',
+    /a block took .*, not 200 ms/,
+    lapse,
+    testnet({ blocks: 'turns', blockIntervalMs: 200 }),
+  ],
 ])
 
 const neverBack = all(

@@ -1,7 +1,30 @@
 // What the record must show of a fault, and what other faults at the same time do not change about that.
 
 import { describe } from 'vitest'
-import { type RecordChange, action, staggered, clock, clockAt, onAllLinks, shaping, limiting, counters, all, withoutEvents, samplesOf, reporting, restarted, unsampled, lastWindow, silent, delayed, anotherFault, slightDelay, stoppedBy, ends, withEvent } from '../../../test/fixtures/chaos/record-changes.ts'
+import {
+  all,
+  anotherFault,
+  clock,
+  clockAt,
+  counters,
+  delayed,
+  ends,
+  lastWindow,
+  limiting,
+  onAllLinks,
+  type RecordChange,
+  reporting,
+  restarted,
+  samplesOf,
+  shaping,
+  silent,
+  slightDelay,
+  staggered,
+  stoppedBy,
+  unsampled,
+  withEvent,
+  withoutEvents,
+} from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import type { ExperimentFault } from '../../experiment/values.ts'
@@ -21,7 +44,17 @@ const uncounted = lastWindow({ counters: [] })
 
 describe('partitions', () => {
   const reachesB = (at: number, hash: string, parent: string, height: number) =>
-    withEvent('b', { at, kind: 'block', hash, parent, height, producer: 'a', delayMs: 9, transactions: 0, from: 'id-a' })
+    withEvent('b', {
+      at,
+      kind: 'block',
+      hash,
+      parent,
+      height,
+      producer: 'a',
+      delayMs: 9,
+      transactions: 0,
+      from: 'id-a',
+    })
   const followsA: RecordChange = ({ samples }) => {
     for (const sample of samples)
       if (sample.at > 20_000 && sample.at < 40_100) sample.status = samples[sample.round * names.length]!.status
@@ -34,11 +67,15 @@ describe('partitions', () => {
   /** The last block of the left side is made 100 ms before the cut is lifted. The clock of b is behind. */
   const datedEarly: RecordChange = ({ events }) => {
     for (const { node, event } of events)
-      if (node === 'b' && event.kind === 'block' && event.hash === 'l30') Object.assign(event, { at: 39_800, delayMs: 0 })
+      if (node === 'b' && event.kind === 'block' && event.hash === 'l30')
+        Object.assign(event, { at: 39_800, delayMs: 0 })
   }
-  const bridged = all(onAllLinks({ kind: 'partition', shape: 'groups', direction: 'both', groups: [['a'], ['b'], ['c']] }), run => {
-    for (const node of run.testnet.nodes) node.group = node.name
-  })
+  const bridged = all(
+    onAllLinks({ kind: 'partition', shape: 'groups', direction: 'both', groups: [['a'], ['b'], ['c']] }),
+    run => {
+      for (const node of run.testnet.nodes) node.group = node.name
+    },
+  )
   const refused = lastWindow({ failures: [{ node: 'a', message: 'refused' }] })
   testEffects([
     ['bytes leaked', false, '4 bytes leaked', counters({ leakedBytes: 1 })],
@@ -53,7 +90,13 @@ describe('partitions', () => {
     ['one side cannot make blocks', true, 'nothing crossed', weightless],
     ['a node of neither side joins them', false, 'a and b can still reach each other through d', bridged],
     ['a target was not reached', null, 'could not be injected', refused],
-    ['a fault was not injected', null, 'not injected: fault-1', anotherFault(slightDelay, ['a'], 1, 2), lastWindow({ injectedAt: null })],
+    [
+      'a fault was not injected',
+      null,
+      'not injected: fault-1',
+      anotherFault(slightDelay, ['a'], 1, 2),
+      lastWindow({ injectedAt: null }),
+    ],
     ['a fault was not lifted', null, 'not injected: cut', lastWindow({ liftedAt: null })],
   ])
 })
@@ -85,7 +128,13 @@ describe('other faults on links', () => {
     ['loss of little traffic', null, 'about 0.83', losing(0.01), passed(30_000)],
     ['loss of everything', true, '4.0 kB lost, nothing got through', losing(1)],
     ['loss without traffic', false, 'carried no traffic', losing(1), counters({ heldBytes: 0 })],
-    ['loss that was counted', true, '8.0 kB exposed to loss, 4 packets lost', losing(0.01), passed(1_000, { lostPackets: 1 })],
+    [
+      'loss that was counted',
+      true,
+      '8.0 kB exposed to loss, 4 packets lost',
+      losing(0.01),
+      passed(1_000, { lostPackets: 1 }),
+    ],
     ['loss that took nothing', false, '0 packets lost', losing(0.1), passed(30_000, { lostPackets: 0 })],
     ['corruption of much traffic', true, 'about 8 packets corrupted', corrupting(0.1), passed(30_000)],
     ['three expected corruptions', true, 'about 3', corrupting(0.5), passed(2_250)],
@@ -126,10 +175,14 @@ describe('faults on processes', () => {
   const onB =
     (action: ExperimentFault['action']): RecordChange =>
     run => {
-      run.experiment = { ...run.experiment, faults: [{ ...run.experiment.faults[0]!, select: { names: ['b'] }, action }] }
+      run.experiment = {
+        ...run.experiment,
+        faults: [{ ...run.experiment.faults[0]!, select: { names: ['b'] }, action }],
+      }
     }
   const [kill, pause, restart] = [onB({ kind: 'kill' }), onB({ kind: 'pause' }), onB({ kind: 'restart' })]
-  const hit = (pid: number | null, until = times.lifted) => lastWindow({ hits: [{ node: 'b', at: times.injected, until, pid }] })
+  const hit = (pid: number | null, until = times.lifted) =>
+    lastWindow({ hits: [{ node: 'b', at: times.injected, until, pid }] })
   const starts = (at: number) => restarted(['b'], at)
   const down = (from = 20_200, to = times.lifted) => silent(from, to, ['b'])
   const [killed, paused] = [all(kill, hit(101)), all(pause, hit(101))]
@@ -138,7 +191,11 @@ describe('faults on processes', () => {
   const pausedFrom = (at: number) => stoppedBy({ kind: 'pause' }, ['b'], at, 41_000 - at, { pid: 999 })
   const firstTurn = all(staggered(['b', 'd']), down(20_200, 24_900), starts(25_000))
   const secondTurn = all(silent(25_200, 29_900, ['d']), restarted(['d'], 30_000))
-  const restartInPause = all(down(20_200, 30_000), stoppedBy({ kind: 'restart' }, ['b'], 30_000, 10_000, { pid: 101 }), starts(30_100))
+  const restartInPause = all(
+    down(20_200, 30_000),
+    stoppedBy({ kind: 'restart' }, ['b'], 30_000, 10_000, { pid: 101 }),
+    starts(30_100),
+  )
   const unseen = unsampled(times.injected, times.gone)
   const never = 'the other build never answered'
   testEffects([

@@ -1,6 +1,15 @@
 // Faults that repeat, pick their targets, or wait for something that never comes.
 
-import { type RecordChange, runWith, action, counters, all, restarted, lastWindow, silent } from '../../../test/fixtures/chaos/record-changes.ts'
+import {
+  action,
+  all,
+  counters,
+  lastWindow,
+  type RecordChange,
+  restarted,
+  runWith,
+  silent,
+} from '../../../test/fixtures/chaos/record-changes.ts'
 import { times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import type { Trigger } from '../../experiment/values.ts'
