@@ -88,6 +88,11 @@ export const promiseFields = {
     .describe(
       'Longest time for which a node that no fault touches may give no answer, or stand behind the others. Shorter spells add up within four times this time. Default: `5s`, and for standing behind 5 block intervals if that is longer.',
     ),
+  healsWithin: duration({ min: '1s', max: '2h' })
+    .optional()
+    .describe(
+      'Time that the clients need by their own timers to find each other and catch up after a fault. It is the least default of `heal.within`, to which Trellis adds the time for which TCP may wait after dropped packets. Default: an estimate from the length of the faults.',
+    ),
   haltMessage: z
     .string()
     .min(1)

@@ -7,6 +7,10 @@ import { experimentOn } from './heal-time.ts'
 
 const own = testnetText()
 const cometbft = testnetText({ chain: { protocol: 'cometbft' }, groups: [{ name: 'v', role: 'miner', count: 4 }] })
+const slow = testnetText({
+  chain: { protocol: 'cometbft', promises: { healsWithin: '2m' } },
+  groups: [{ name: 'v', role: 'miner', count: 4 }],
+})
 
 const cut = (duration: string, at = '0s') => ({ name: `cut-${at}`, at, duration, partition: { shape: 'halves' } })
 const held = (...faults: object[]) => ({ injector: 'userspace', faults })
@@ -22,6 +26,7 @@ test.each([
   ['dropped packets wait for a retransmission', cometbft, { faults: [cut('30s')] }, 30 + 30],
   ['also after heavy loss', cometbft, { faults: [{ name: 'a', duration: '40s', loss: { percent: '90%' } }] }, 30 + 40],
   ['which comes after two minutes at the latest', cometbft, { faults: [cut('10m')] }, 787 + 120],
+  ['the chain says', slow, { faults: [cut('30s')] }, 120 + 30],
   ['the experiment says', cometbft, { faults: [cut('10m')], heal: { within: '40s' } }, 40],
 ])('time to heal: %s', (_, testnet, spec, seconds) => {
   const experiment = JSON.stringify({

@@ -2,6 +2,7 @@
 
 import { isFinalByVotes } from '../api/promises.ts'
 import { blockIntervalOf, type Testnet } from '../api/testnet.ts'
+import { milliseconds } from '../api/units.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import { type Experiment, type ExperimentFault, resolveExperiment } from '../chaos/experiment/values.ts'
 import { traitsOf } from '../chaos/faults/table.ts'
@@ -21,7 +22,7 @@ const UNDECIDED_EPOCHS = 4
  * is portable, or does not set `heal.within`, gives clients of other projects the time that they need by their own timers.
  */
 export function experimentOn(document: ChaosExperiment, testnet: Testnet): Experiment {
-  const { finality, blocks } = chainPromises(testnet)
+  const { finality, blocks, healsWithin = '0s' } = chainPromises(testnet)
   const written = resolveExperiment(document, isFinalByVotes(finality))
   const { portable, heal } = document.spec
   if (heal.within !== undefined && !portable) return written
@@ -39,7 +40,9 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
   const hasSeeds = testnet.spec.groups.some(({ role }) => role === 'bootstrap')
   const { checkpointInterval } = testnet.spec.chain.finality
   const votingMs = blocks === 'duties' ? UNDECIDED_EPOCHS * checkpointInterval * blockIntervalOf(testnet.spec) : 0
-  const needs = clients.map(client => client.healMs(silentMs, hasSeeds) + retransmitMs + votingMs)
+  const needs = clients.map(
+    client => Math.max(client.healMs(silentMs, hasSeeds), milliseconds(healsWithin)) + retransmitMs + votingMs,
+  )
   return { ...values, heal: { ...values.heal, withinMs: Math.max(values.heal.withinMs, ...needs) } }
 }
 

@@ -5,7 +5,14 @@ metadata: { name: monero }
 spec:
   chain:
     blockInterval: 2s
-    promises: { blocks: lottery, finality: none, survivesCrash: blocks }
+    promises:
+      blocks: lottery
+      finality: none
+      survivesCrash: blocks
+      # A node that has fallen behind may wait for its next exchange of heights, which comes once a minute.
+      healsWithin: 100s
+      # Soon after a start it has given no answer for more than 5 s.
+      respondsWithin: 15s
   client:
     exec:
       command: [monerod, --regtest, --fixed-difficulty=1, --data-dir=data, --log-file=/dev/null, --non-interactive,

@@ -9,4 +9,11 @@ interface OwnFailure {
   readonly what: string
 }
 
-export const ownFailures: readonly OwnFailure[] = []
+export const ownFailures: readonly OwnFailure[] = [
+  {
+    client: 'btcd',
+    experiment: 'kill-all',
+    reason: /^\d+ blocks gone from every node: [^;]*$/,
+    what: 'btcd starts without the blocks that it had not flushed before it was killed',
+  },
+]
