@@ -92,10 +92,13 @@ function othersGapMs(history: RunHistory, node: string, { from, to }: TimeSpan):
 }
 
 /** A runner that has lost its network hears from no node and no sidecar. It does not stay like that for all of `heal.within`. */
-function isWitnessed({ rounds, record }: RunHistory, time: TimeSpan): boolean {
+function isWitnessed(history: RunHistory, time: TimeSpan): boolean {
+  const { rounds, record } = history
   const inside = rounds.filter(({ at }) => at > time.from && at < time.to)
   return (
-    inside.every(({ views, silent }) => views.length >= silent.length) ||
+    inside.every(
+      ({ at, views, silent }) => views.length >= silent.filter(name => isWithin(healthOf(history).get(name)!, at)).length,
+    ) ||
     (record.statusErrors ?? []).some(({ at }) => isWithin([time], at)) ||
     time.to - time.from > record.experiment.heal.withinMs
   )
