@@ -135,7 +135,7 @@ function stateText(history: RunHistory, round: RunRound): string {
 
 /** A node that joins later must start when it is due, and must approach the chain until it follows it. */
 function joined(history: RunHistory): Answer[] {
-  const { newcomers, stopped, lastRoundAt: to, rounds, record, faults } = history
+  const { newcomers, stopped, lastRoundAt: to, rounds, record, deadline } = history
   return [...newcomers].flatMap(([node, { joins, dueAt, answeredAt, grewAt, height, followsAt }]): Answer[] => {
     if (followsAt !== undefined)
       return answeredAt! > rounds[0]!.at
@@ -150,7 +150,7 @@ function joined(history: RunHistory): Answer[] {
             record.experiment.heal.withinMs,
             `${node} joined ${span(to - answeredAt)} before the end, and is at height ${height} only`,
           ]
-    const missedMs = to - Math.max(from, faults!.to) - limitMs
+    const missedMs = to - Math.max(from + limitMs, deadline)
     return [missedMs > 0 ? missedLimit(history, { from, to, node, missedMs }, text) : doubts('too-short', text)]
   })
 }
