@@ -114,7 +114,8 @@ function proposing(history: RunHistory, { since, due, chain }: Work): CheckResul
   const { testnet, experiment } = record
   if (blocks.known.values().every(({ maker }) => maker === undefined))
     return { answers: [], unmeasured: ['no block names its producer'] }
-  const owing = testnet.blocks === 'leader' ? [] : testnet.blocks === 'unknown' ? sharingWork(history, due) : due
+  const turns = testnet.blocks === 'unknown' ? turnsBefore(history) : undefined
+  const owing = testnet.blocks === 'leader' ? [] : due.filter(({ name }) => turns?.has(name) ?? true)
   const total = sumOfWeights(owing) + (testnet.attackerWeight ?? 0)
   const isRotation = hasRotation(testnet)
   const idle = due.filter(({ name }) => testnet.blocks !== 'leader' && chain.every(({ maker }) => maker !== name))
@@ -122,8 +123,9 @@ function proposing(history: RunHistory, { since, due, chain }: Work): CheckResul
   const answers = owing.flatMap((validator): Answer[] => {
     const { name, weight } = validator
     const { count, from } = missedBy(history, name, chain, since)
+    const share = Math.min(weight / total, turns?.get(name) ?? 1)
     /** Returns after how many blocks of others chance explains its absence less often than this, whichever validator it is. */
-    const blocksFor = (p: number): number => Math.log(p / owing.length) / Math.log(1 - weight / total)
+    const blocksFor = (p: number): number => Math.log(p / owing.length) / Math.log(1 - share)
     const [doubted, limit] = isRotation
       ? [(USUAL_TURNS * total) / weight, (MISSED_TURNS * total) / weight]
       : [blocksFor(DOUBTED_BELOW), blocksFor(FAILS_BELOW)]
@@ -160,11 +162,15 @@ function proposing(history: RunHistory, { since, due, chain }: Work): CheckResul
   }
 }
 
-/** Where nothing is promised, validators that shared the work before the faults must go on. Under one leader none must. */
-function sharingWork(history: RunHistory, due: readonly RunNode[]): RunNode[] {
+/**
+ * Returns by validator the share of the blocks before the faults with which a turn of it began. Where nothing is promised, those
+ * that shared the work must go on at that rate. Under one leader none must.
+ */
+function turnsBefore(history: RunHistory): Map<string, number> {
   const makers = keptBlocks(history).flatMap(({ madeAt, maker }) => (madeAt < history.injecting ? (maker ?? []) : []))
-  const changes = makers.filter((maker, index) => index > 0 && maker !== makers[index - 1])
-  return changes.length >= SHARED_BLOCKS * makers.length ? due.filter(({ name }) => makers.includes(name)) : []
+  const turns = makers.filter((maker, index) => maker !== makers[index - 1])
+  if (turns.length - 1 < SHARED_BLOCKS * makers.length) return new Map()
+  return new Map([...Map.groupBy(turns, name => name)].map(([name, own]) => [name, own.length / makers.length]))
 }
 
 /** Counts the blocks and empty slots since the last block that may be the validator's. One that names no producer may be. */
