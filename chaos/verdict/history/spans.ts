@@ -39,7 +39,7 @@ export function partsOutside(spans: readonly TimeSpan[], time: TimeSpan): TimeSp
 export function lastIndexUpTo<T>(entries: readonly T[], timeOf: (entry: T) => number, time: number): number {
   let [low, high] = [-1, entries.length - 1]
   while (low < high) {
-    const middle = Math.ceil((low + high) / 2)
+    const middle = Math.floor((low + high + 1) / 2)
     if (timeOf(entries[middle]!) <= time) low = middle
     else high = middle - 1
   }

@@ -10,6 +10,7 @@ import type { RunHistory } from '../history/history.ts'
 import { wasDown } from '../history/timeline.ts'
 import { poissonAtLeast, poissonAtMost } from '../statistics.ts'
 import { type JudgedPhase, type Measure, measures } from './measures.ts'
+import { pausesIn } from './phase-figures.ts'
 import { phaseOf } from './phases.ts'
 
 type Bounds = Pick<Limit, 'atLeast' | 'atMost'>
@@ -87,7 +88,7 @@ function boundsOf(limit: Limit, history: RunHistory, node: string | undefined, f
 function judgeValue(
   { value, total, hidden = 0, mayBeHigher, mayBeLower }: Measure & { readonly value: number },
   { atLeast = 0, atMost = Infinity }: Bounds,
-  { figure }: Limit,
+  { figure, during }: Limit,
   { history, spans, phase }: JudgedPhase,
   node: string | undefined,
   text: string,
@@ -105,11 +106,16 @@ function judgeValue(
     return doubts('too-short', `${text}; in so short a time that may be chance`)
   const kind = timeFigures[figure]
   const isHarmDemanded = kind ? isLow !== (kind === 'rate') : isLow && figure === 'reorgDepth'
-  if (isHarmDemanded && !didHarm(history, spans))
+  if (isHarmDemanded && !didHarm(history, during === 'recovery' ? [history.faults!] : spans))
     return doubts('no-effect', `${text}, but a fault may have had no effect`)
   // A lower bound may still be reached while the phase goes on.
   const isOpen = isLow && history.lastRoundAt < history.deadline
   if (!kind || isHarmDemanded) return fails('promise', text, isOpen)
+  // Only the time that was lost in a pause accounts for it.
+  const pauses = (figure === 'longestPause' ? pausesIn(history, spans) : [])
+    .filter(({ from, to }) => to - from > atMost)
+    .map(time => missedLimit(history, { ...time, missedMs: time.to - time.from - atMost }, text))
+  if (pauses.length > 0) return pauses.find(({ holds }) => holds === false) ?? pauses[0]!
   const missedMs =
     kind === 'rate'
       ? phase.ms * (1 - value / atLeast)

@@ -11,16 +11,18 @@ import { isWithin, totalMs } from '../history/spans.ts'
 const largest = (values: readonly number[]): number | null =>
   values.length > 0 ? values.reduce((a, b) => Math.max(a, b)) : null
 
-/** Returns the longest time inside one of the spans in which no node produced a block. */
-export function longestPauseIn({ blocks }: RunHistory, spans: readonly TimeSpan[]): number | null {
-  if (blocks.known.size === 0) return null
+/** Returns the times inside the spans in which no node produced a block; none when no block is recorded. */
+export function pausesIn({ blocks }: RunHistory, spans: readonly TimeSpan[]): TimeSpan[] {
+  if (blocks.known.size === 0) return []
   const made = [...blocks.known.values()].map(({ madeAt }) => madeAt).sort((a, b) => a - b)
-  const pauses = spans.flatMap(span => {
+  return spans.flatMap(span => {
     const times = [span.from, ...made.filter(at => isWithin([span], at)), span.to]
-    return times.slice(1).map((at, before) => Math.round(at - times[before]!))
+    return times.slice(1).map((to, before) => ({ from: times[before]!, to }))
   })
-  return largest(pauses)
 }
+
+export const longestPauseIn = (history: RunHistory, spans: readonly TimeSpan[]): number | null =>
+  largest(pausesIn(history, spans).map(({ from, to }) => Math.round(to - from)))
 
 /**
  * Returns the largest distance between the head of `node`, or of any node, and its newest final block. A node that syncs has old ones,
