@@ -57,8 +57,8 @@ test('the run shows who missed the slots of the partition, and the votes after i
   const { finding, phases } = judgeWith(({ experiment }) => {
     Object.assign(experiment, { limits: [{ figure: 'missedSlots', during: 'faults', atMost: 0 }] })
   })
-  expect(finding('during')).toMatchObject({ passed: false, value: expect.stringContaining('(validator-1 missed 5)') })
-  expect(finding('validators').value).toBe('0 empty slots since the heal; 100 % of the stake voted in epoch 6')
+  expect(finding('limits')).toMatchObject({ passed: false, value: expect.stringContaining('(validator-1 missed 5)') })
+  expect(finding('validators').value).toContain('0 empty slots since the heal; 100 % of the stake voted in epoch 6')
   expect(phases.at(-1)).toMatchObject({ finalityLag: 47, finalityLagUnit: 'slot' })
 })
 
@@ -96,7 +96,8 @@ test.each([
 test.each([
   [1, true, '(validator-1 missed 1)'],
   [2, null, 'validator-1 missed its last 2 slots'],
-  [3, false, 'validator-1 missed its last 3 slots'],
+  [4, null, 'validator-1 missed its last 4 slots'],
+  [5, false, 'validator-1 missed its last 5 slots'],
 ])('a validator that missed its last %i slots gets %s', (count, passed, text) => {
   expect(judgeWith(missesSlots('validator-1', count)).finding('validators')).toMatchObject({
     passed,
@@ -104,11 +105,12 @@ test.each([
   })
 })
 
-test('empty slots whose proposers no client names are not taken for harmless', () => {
+test('empty slots whose proposers no client names are reported as not measured', () => {
   const unnamed = eachBlock(event => delete event.missed)
-  expect(judgeWith(missesSlots('validator-1', 3), unnamed).finding('validators')).toMatchObject({
-    passed: null,
-    value: expect.stringContaining('it is not known who missed 3 slots'),
+  expect(judgeWith(missesSlots('validator-1', 3), unnamed).remarks).toContainEqual({
+    id: 'validators',
+    text: 'it is not known who missed 3 slots',
+    isUnmeasured: true,
   })
 })
 
@@ -128,25 +130,7 @@ test('finality that does not return fails, with the share of the votes', () => {
       for (const { at, status } of run.samples) if (status && at > healedAt) status.finalized = finalized
     },
   )
-  expect([result, reason]).toEqual(['failed', expect.stringMatching(/^no node finalized .*60 % of the stake voted/)])
-})
-
-test('one head counts from the last reorg over five slots, although it reverts fewer blocks', () => {
-  const blockAt = (height: number) => ({ height, hash: recorded.finalChain.get(height)! })
-  const tookMs = (from: number): number =>
-    judgeWith(({ events }) => {
-      const fields = {
-        depth: 3,
-        ancestor: blockAt(from - 3),
-        from: blockAt(from),
-        to: blockAt(44),
-        returned: 0,
-        dropped: 0,
-      }
-      events.push({ node: 'validator-0', event: { kind: 'reorg', at: healedAt + 30_000, ...fields } })
-    }).finding('one-head').figures.tookMs!
-  expect(tookMs(43)).toBeLessThan(10_000)
-  expect(tookMs(36)).toBeGreaterThanOrEqual(30_000)
+  expect([result, reason]).toEqual(['failed', expect.stringMatching(/^finality stalled .*60 % of the stake voted/)])
 })
 
 test('a run does not pass while the head of a node is optimistic', () => {

@@ -4,7 +4,8 @@ import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { parseRunRecord } from '../../chaos/record.ts'
-import { judge } from '../../chaos/verdict/judge.ts'
+import { historyOf } from '../../chaos/verdict/history/history.ts'
+import { judge, openFindings } from '../../chaos/verdict/judge.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { damage } from '../adversary/corrupt.ts'
 
@@ -13,10 +14,7 @@ const recordOf = (name: string) =>
 
 test.each([
   ['cometbft-halves', 'one head on all nodes after 18.3 s; not measured: history, state'],
-  [
-    'lodestar-halves',
-    'one head on all nodes after 6.4 s; not measured: durability, state, double signing, transactions',
-  ],
+  ['lodestar-halves', 'one head on all nodes after 6.4 s; not measured: state, signing, transactions'],
   ['btcd-halves', 'one head on all nodes after 3.8 s; not measured: finality, history, state'],
 ])('the recorded run %s passes', (name, reason) => {
   expect(judge(recordOf(name))).toMatchObject({ result: 'passed', fidelity: 'kernel', reason })
@@ -28,9 +26,12 @@ test.each(['etcd-preset-halves', 'monero-halves', 'monero-crashes', 'bitcoind-cr
   name => expect(judge(recordOf(name))).toMatchObject({ result: 'passed', fidelity: 'kernel' }),
 )
 
-test('a recorded Ethereum devnet that has lost one of its two validators fails, although the record ends early', () => {
-  const { result, reason } = judge(recordOf('beacon-half-gone'))
-  expect([result, reason]).toEqual(['failed', expect.stringContaining('half of the weight or more is gone')])
+test('a devnet that has lost one of two validators is observed on, and fails at once only where a quorum is promised', () => {
+  const record = recordOf('beacon-half-gone')
+  expect(judge(record)).toMatchObject({ result: 'inconclusive', cause: { finding: 'finalizing', kind: 'too-short' } })
+  expect(openFindings(historyOf(record))).toEqual(['finalizing'])
+  record.testnet.finality = 'checkpoints'
+  expect(judge(record)).toMatchObject({ result: 'failed', reason: expect.stringContaining('lack the quorum') })
 })
 
 test('the standstill of CometBFT in a partition does not fail a run that ends soon after it', () => {

@@ -97,7 +97,8 @@ function isWitnessed(history: RunHistory, time: TimeSpan): boolean {
   const inside = rounds.filter(({ at }) => at > time.from && at < time.to)
   return (
     inside.every(
-      ({ at, views, silent }) => views.length >= silent.filter(name => isWithin(healthOf(history).get(name)!, at)).length,
+      ({ at, views, silent }) =>
+        views.length >= silent.filter(name => isWithin(healthOf(history).get(name)!, at)).length,
     ) ||
     (record.statusErrors ?? []).some(({ at }) => isWithin([time], at)) ||
     time.to - time.from > record.experiment.heal.withinMs

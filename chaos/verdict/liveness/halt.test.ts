@@ -1,0 +1,97 @@
+import { describe, expect, test } from 'vitest'
+import {
+  faultOn,
+  grows,
+  keepHead,
+  lateBy,
+  paused,
+  pausing,
+  staysOpen,
+} from '../../../test/fixtures/chaos/growing-runs.ts'
+import {
+  all,
+  anotherFault,
+  endsAt,
+  killedForGood,
+  type RecordChange,
+  testnet,
+  withoutEvents,
+} from '../../../test/fixtures/chaos/record-changes.ts'
+import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
+import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
+
+const bft = testnet({ blocks: 'turns', finality: 'instant', checkpointInterval: 1 })
+const raft = all(bft, testnet({ blocks: 'leader', quorum: { numerator: 1, denominator: 2, isMajority: true } }))
+const lottery = testnet({ finality: 'none' })
+const seven = [...names, 'e', 'f', 'g']
+/** No block comes between these seconds. */
+const stands = (from: number, to: number, nodes = names, end = 70_000): RecordChange =>
+  grows({ gapAfter: pausing(from * 1_000, to * 1_000), nodes, end })
+const allAlong = stands(20, 41)
+const cut = (shape: 'isolate' | 'halves' | 'bridge', targets: string[], direction: 'both' | 'in' = 'both') =>
+  faultOn({ kind: 'partition', shape, direction }, targets)
+const withoutD = all(cut('isolate', ['d']), keepHead(times.injected, times.gone, ['d']))
+const within = (blockWithin: string) => testnet({ blockWithin })
+const idleFault = all(anotherFault({ kind: 'loss', loss: 0.1 }, names, 21_000, 39_000), run => {
+  run.windows[1]!.counters = names.map(node => ({ node, links: [] }))
+})
+
+describe('during a fault', () =>
+  testFinding('halt', [
+    ['three of four go on', 'passed', 'at most 500 ms', grows(), bft, paused(['d'])],
+    ['they stand still', 'promise', 'halted at height 20 for 20', allAlong, bft, paused(['d'])],
+    ['they stand still beside an isolated node', 'promise', 'a, b, c were healthy', allAlong, bft, withoutD],
+    ['they stand still for 16 s and recover', 'promise', 'allows 15.0 s', stands(21, 37), bft, paused(['d'])],
+    ['they need 14 s and recover by themselves', 'passed', '13.5 s', stands(21, 35), bft, paused(['d'])],
+    ['only the end of the fault frees them', 'too-short', 'until cut ended', stands(30, 41), bft, paused(['d'])],
+    ['a short wait ends with the fault', 'passed', '', stands(35, 41), bft, paused(['d'])],
+    ['two of four lack the quorum', 'passed', '', allAlong, bft, paused(['c', 'd'])],
+    ['so do halves', 'passed', '', allAlong, bft, cut('halves', names)],
+    ['exactly two thirds lack it too', 'passed', '', stands(20, 41, ['a', 'b', 'c']), bft, paused(['c'])],
+    ['impaired nodes owe nothing', 'passed', '', allAlong, bft],
+    ['two missing validators may cost two timeouts', 'passed', '', stands(20, 38, seven), bft, paused(['f', 'g'])],
+    ['but not three', 'promise', 'allows 12.0 s', stands(20, 38, seven), bft, paused(['f', 'g']), within('6s')],
+    ['one leader is elected for both', 'promise', 'allows 15.0 s', stands(20, 38, seven), raft, paused(['f', 'g'])],
+    ['a majority elects one', 'passed', '', stands(20, 30, ['a', 'b', 'c']), raft, paused(['c'])],
+    ['it elects none', 'promise', 'a, b were', stands(20, 41, ['a', 'b', 'c']), raft, paused(['c'])],
+    ['a lottery may wait that long by chance', 'passed', '', stands(20, 39), lottery, paused(['d'])],
+    ['a fast one may not', 'promise', '', allAlong, lottery, paused(['d']), testnet({ blockIntervalMs: 500 })],
+    ['a one-way cut promises nothing', 'passed', '', allAlong, raft, cut('isolate', ['d'], 'in')],
+    ['nor does a cut with a bridge', 'passed', '', stands(20, 41, seven), raft, cut('bridge', seven)],
+    ['an idle fault on top excuses nothing', 'promise', '', allAlong, bft, paused(['d']), idleFault],
+    ['`blockWithin` allows more', 'passed', '', allAlong, bft, paused(['d']), within('60s')],
+    ['or less', 'promise', 'allows 3.0 s', stands(25, 30), bft, paused(['d']), within('3s')],
+    ['a chain may wait for transactions', 'passed', '', allAlong, bft, paused(['d']), testnet({ emptyBlocks: false })],
+    [
+      'an unknown chain may have one producer',
+      'passed',
+      '',
+      allAlong,
+      lottery,
+      testnet({ blocks: 'unknown' }),
+      paused(['d']),
+    ],
+    ['the machine lost enough of that time', 'late-machine', 'was late by', allAlong, bft, paused(['d']), lateBy(0.4)],
+    ['it lost too little', 'promise', '', allAlong, bft, paused(['d']), lateBy(0.15)],
+    ['it was late at another time', 'promise', '', allAlong, bft, paused(['d']), lateBy(0.9, 0, 15_000)],
+  ]))
+
+describe('after the faults', () => {
+  const stopsFor = (seconds: number) => stands(50, 999, names, 51_000 + seconds * 1_000)
+  const neverResumes = (end: number) => all(stands(20, 999, names, end), paused(['c', 'd']))
+  testFinding('halt', [
+    ['six intervals without a block are usual', 'passed', '', stopsFor(6)],
+    ['seventeen may be chance', 'too-short', 'halted at height 50', stopsFor(17)],
+    ['nineteen are a halt', 'promise', 'halted at height 50', stopsFor(19)],
+    ['fewer validators need longer', 'too-short', '', stopsFor(19), killedForGood(['d'])],
+    ['a halt that ends is one too', 'promise', '', stands(45, 62), bft],
+    ['missing events are no halt while the heights grow', 'passed', '', grows(), withoutEvents('block', 'head')],
+    ['a record that was closed late shows none', 'passed', '', grows(), endsAt(120_000)],
+    ['the first block is owed within `heal.within`', 'too-short', 'no node had a higher', neverResumes(50_000), bft],
+    ['it has not come by then', 'promise', '`heal.within` is 10.0 s', neverResumes(52_000), bft],
+    ['chance may delay that of a lottery', 'too-short', '', neverResumes(57_000)],
+    ['but not for ever', 'promise', '', neverResumes(60_000)],
+  ])
+  test('the runner waits for a chain that may just have stopped', () =>
+    expect([1, 4].map(seconds => staysOpen('halt', stopsFor(seconds)))).toEqual([false, true]))
+})

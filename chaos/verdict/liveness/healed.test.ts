@@ -1,0 +1,213 @@
+import { describe, expect, test } from 'vitest'
+import { keepHead, lateBy, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
+import {
+  all,
+  endsAt,
+  finding,
+  forked,
+  heal,
+  killedForGood,
+  type RecordChange,
+  samplesOf,
+  silent,
+  testnet,
+  withoutEvents,
+} from '../../../test/fixtures/chaos/record-changes.ts'
+import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
+import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
+import { Newcomers } from '../../newcomers.ts'
+import type { RunNode } from '../../record.ts'
+
+const fork = forked(times.gone, Infinity)
+const instant = all(testnet({ finality: 'instant' }), run => {
+  run.windows[0]!.endedAt = 40_500
+})
+const noNewBlock = all(keepHead(times.merged, Infinity, names), run => {
+  run.events = run.events.filter(({ event }) => event.at < times.merged)
+})
+const headOfD = (from: number, hash: string, height: number) =>
+  samplesOf(from, Infinity, ['d'], status => Object.assign(status, { head: { hash, height }, recent: [hash] }))
+const peersOfD = (from: number, peers: number) =>
+  samplesOf(from, Infinity, ['d'], status => Object.assign(status, { peers }))
+const tipFork = samplesOf(42_000, 43_000, ['b'], status => {
+  status.recent = [`y${status.recent![0]}`, ...status.recent!.slice(1)]
+  status.head.hash = status.recent[0]!
+})
+const splits = (lastsMs: number) =>
+  all(...[0, 1, 2, 3].map(turn => 43_000 + 4_000 * turn).map(at => forked(at, at + lastsMs)))
+const penalty =
+  (peer: string): RecordChange =>
+  ({ events }) => {
+    const fields = { change: 'disconnected', direction: 'inbound', reason: 'invalid block', penalty: 'ban' } as const
+    events.push({ node: 'a', event: { at: 45_000, kind: 'peer', peer, name: '', ...fields } })
+  }
+
+describe('one head in time', () =>
+  testFinding('healed', [
+    ['the nodes heal', 'passed', 'after 850 ms'],
+    ['exactly in time', 'passed', 'after 850 ms', heal({ withinMs: 850 })],
+    ['too slowly', 'promise', 'only 850 ms after', heal({ withinMs: 800 })],
+    ['too slowly on a machine that lost that time', 'late-machine', '', forked(times.gone, 52_000), lateBy(0.4)],
+    ['too slowly on one that lost less', 'promise', '', forked(times.gone, 56_000), lateBy(0.15)],
+    [
+      'too slowly while only one node is late',
+      'promise',
+      '',
+      forked(times.gone, 52_000),
+      lateBy(0.01),
+      samplesOf(0, Infinity, ['a'], status => Object.assign(status, { lagMs: 900 })),
+    ],
+    ['in time, but just before the end', 'too-short', '', forked(times.gone, 49_500), endsAt(51_000)],
+    ['too late, and just before the end', 'promise', '', forked(times.gone, 51_500), endsAt(52_500)],
+    ['never', 'promise', 'the chain had 2 branches', fork],
+    ['not yet', 'too-short', '2 branches', fork, heal({ withinMs: 60_000 })],
+    ['a node stays silent', 'promise', 'd gave no answer', silent(times.gone, Infinity, ['d'])],
+    ['it has time left', 'too-short', 'd gave no answer', silent(30_000, Infinity, ['d']), endsAt(50_000)],
+    ['a fault keeps it down', 'passed', 'after 850 ms', killedForGood(['d'])],
+    ['a node far behind on the same chain is no branch', 'promise', 'but d at 14', headOfD(15_000, 'm14', 14)],
+    ['nodes with one head wait for a block', 'too-short', 'stand at height 30', noNewBlock],
+    ['a short fork does not end that wait', 'too-short', '', noNewBlock, forked(50_000, 52_000)],
+    ['with instant finality every node needs a new block', 'passed', 'after 1.0 s', instant],
+    ['without one, a common head is no heal', 'too-short', '', instant, noNewBlock],
+    ['there are no samples after the faults', 'too-short', 'no samples', endsAt(times.gone)],
+    ['no event shows a connection or a mesh', 'passed', '', withoutEvents('peer', 'mesh', 'block')],
+  ]))
+
+describe('one head from then on', () =>
+  testFinding('healed', [
+    ['competing blocks are no split', 'passed', 'after 850 ms', tipFork],
+    ['a fork of less than five seconds is no relapse', 'passed', 'after 850 ms', forked(48_000, 52_500)],
+    [
+      'a slow chain may fork for five intervals',
+      'passed',
+      'after 850 ms',
+      testnet({ blockIntervalMs: 2_000 }),
+      forked(45_000, 54_000),
+    ],
+    [
+      'a relapse that ends in time counts from its end',
+      'passed',
+      'after 9.',
+      forked(43_500, 49_500),
+      heal({ observeMs: 5_000 }),
+    ],
+    ['one that ends too late fails', 'promise', 'split 1 time more', forked(45_000, 52_000)],
+    ['unless the machine was late', 'late-machine', '', forked(45_000, 52_000), lateBy(0.4)],
+    ['two shorter ones add up', 'promise', 'split 2 times more', forked(43_500, 48_500), forked(51_500, 56_500)],
+    ['the network keeps splitting', 'promise', 'split 4 times more', splits(3_500)],
+    ['very short splits are forks', 'passed', '', splits(1_000)],
+    ['a short fork at the end may be chance', 'too-short', '2 branches', forked(55_500, Infinity)],
+    ['a long one is a split', 'promise', '2 branches', forked(53_000, Infinity)],
+    ['a node stops following', 'promise', 'but d at 39', keepHead(50_000, Infinity, ['d'])],
+    ['it has no peers', 'promise', 'd had 0 of 3 peers left', keepHead(50_000, Infinity, ['d']), peersOfD(50_000, 0)],
+    ['it loses all its blocks', 'promise', 'but d at 0', headOfD(45_000, 'placeholder', 0)],
+    ['a node that follows may lose most of its peers', 'passed', '', peersOfD(50_000, 1)],
+    ['a silence is no split', 'passed', 'after 850 ms', silent(44_000, 54_000, ['d'])],
+    ['a node does not answer at the very end', 'too-short', 'd gave no answer', silent(58_500, Infinity, ['d'])],
+    ['none does', 'too-short', 'gave no answer', silent(59_500, Infinity, names)],
+    ['the observation was cut short', 'too-short', 'observed for only', endsAt(45_000)],
+    ['a node bans an honest peer', 'proof', 'a banned the honest peer b', penalty('id-b')],
+    ['it bans a stranger', 'passed', '', penalty('id-x')],
+  ]))
+
+/** A fifth node starts at `at`, is 12 blocks behind for `syncMs`, and has the view of a from then on. */
+const joining =
+  (joins: RunNode['joins'], at = Infinity, syncMs = 2_000): RecordChange =>
+  run => {
+    const node = { group: 'late', role: 'full', region: 'eu', weight: 0, peerId: 'id-e', host: '127.0.0.9' }
+    run.testnet.nodes.push({ name: 'e', ...node, joins })
+    for (const sample of run.samples.filter(({ node }) => node === 'a')) {
+      const behind = sample.at < at + syncMs ? 12 : 0
+      const recent = sample.status!.recent!.slice(behind)
+      const head = { hash: recent[0]!, height: sample.status!.head.height - behind }
+      const status = { ...sample.status!, pid: 900, startedAt: at, head, recent }
+      run.samples.push({ ...sample, node: 'e', status: sample.at < at ? null : status })
+    }
+    run.changes.push({ at: times.done, node: 'e', change: 'joined' })
+  }
+
+describe('a node that joins later', () => {
+  const stuck = (at: number) =>
+    all(
+      joining({ at }, at),
+      samplesOf(at, Infinity, ['e'], status =>
+        Object.assign(status, { head: { hash: 'm5', height: 5 }, recent: ['m5'] }),
+      ),
+    )
+  const inTheCut = joining({ height: 22 }, 30_000)
+  testFinding('healed', [
+    ['joins during the partition', 'passed', 'e joined, and had caught up after 2.0 s', inTheCut],
+    ['had joined before the run', 'passed', '', joining({ height: 1 }, 0, 0)],
+    ['joins after the heal, and takes its time', 'passed', 'after 850 ms', joining({ at: 43_000 }, 44_000, 9_000)],
+    ['is not due yet', 'passed', '', joining({ height: 1_000 })],
+    [
+      'was due just before the end',
+      'too-short',
+      'e joins at height 37, 12.0 s before the end',
+      joining({ height: 37 }),
+    ],
+    [
+      'never came',
+      'promise',
+      'e joins at height 22, 35.0 s before the end, and never answered',
+      joining({ height: 22 }),
+    ],
+    ['never came at its time', 'promise', 'e joins at 00:00:20 UTC', joining({ at: 20_000 })],
+    ['stays where it was', 'promise', 'and is at height 5 only', stuck(30_000)],
+    ['has done so for less than `heal.within`', 'too-short', '', stuck(52_000)],
+  ])
+  testFindingAfter('validators', testnet({ blocks: 'turns' }), [
+    [
+      'owes no turns yet',
+      'passed',
+      '',
+      joining({ height: 22 }, 50_000),
+      run => void Object.assign(run.testnet.nodes[4]!, { weight: 1 }),
+    ],
+  ])
+  test('is no change of the testnet, unless it is restarted from outside', () => {
+    const restarted: RecordChange = run => run.changes.push({ at: 50_000, node: 'e', change: 'restarted' })
+    expect([inTheCut, all(inTheCut, restarted)].map(change => finding('conditions', change).passed)).toEqual([
+      true,
+      null,
+    ])
+  })
+  test('makes progress from where a fault deleted its data', () => {
+    const newcomers = new Newcomers([{ name: 'e', joins: { at: 0 } }])
+    for (const [at, height, startedAt] of [
+      [10, 8_000, 1],
+      [20, 100, 15],
+      [30, 500, 15],
+      [40, 500, 15],
+    ] as const) {
+      const views = [
+        { name: 'a', height: 10_000, recent: ['a10000'], seenAt: at },
+        { name: 'e', height, recent: [`a${height}`], seenAt: at },
+      ]
+      newcomers.next({
+        round: at,
+        at,
+        views,
+        silent: [],
+        blockIntervalMs: 1_000,
+        digests: new Map([['e', { startedAt }]]),
+      })
+    }
+    expect(newcomers.byName.get('e')).toMatchObject({ height: 500, grewAt: 30, startedAt: 1 })
+  })
+})
+
+test('the time to heal is split into its steps', () => {
+  const { figures } = finding('healed', run => {
+    const closed = { kind: 'peer', change: 'disconnected', peer: 'id-b', name: 'b', direction: 'outbound' } as const
+    run.events.push({ node: 'a', event: { ...closed, at: times.gone + 200, reason: 'dead link' } })
+  })
+  expect(figures).toEqual({
+    noticedMs: 200,
+    reconnectedMs: 600,
+    meshMs: 700,
+    caughtUpMs: 850,
+    tookMs: 850,
+    deepestBlocks: 5,
+  })
+})

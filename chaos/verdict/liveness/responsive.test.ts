@@ -1,0 +1,133 @@
+import { describe, expect, test } from 'vitest'
+import {
+  faultOn,
+  grows,
+  hung,
+  keepHead,
+  lateBy,
+  paused,
+  staysOpen,
+  testFindingAfter,
+} from '../../../test/fixtures/chaos/growing-runs.ts'
+import {
+  all,
+  gaps,
+  killedForGood,
+  type RecordChange,
+  samplesOf,
+  silent,
+  testnet,
+} from '../../../test/fixtures/chaos/record-changes.ts'
+import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
+
+/** b hangs between these seconds. */
+const hangs = (from: number, to: number): RecordChange => hung(from * 1_000, to * 1_000, ['b'])
+const spells = (seconds: number, ...starts: number[]) => all(...starts.map(from => hangs(from, from + seconds)))
+const allHang = hung(45_000, 53_000, names)
+const sidecarsReport: RecordChange = run => {
+  run.statusErrors = names.map(node => ({ node, at: 48_000, message: 'no answer in 3 s' }))
+}
+/** A sidecar repeats the last answer of its client, with its time. */
+const repeats =
+  (from: number, to = Infinity): RecordChange =>
+  run => {
+    keepHead(from, to, ['b'])(run)
+    for (const sample of run.samples) if (sample.node === 'b' && sample.at > from && sample.at < to) sample.at = from
+    run.events = run.events.filter(({ node }) => node !== 'b')
+  }
+const oldAnswers: RecordChange = run => {
+  for (const sample of run.samples) if (sample.node === 'b') sample.at -= 1_500
+}
+const noRounds =
+  (from: number, to: number): RecordChange =>
+  run => {
+    run.samples = run.samples.filter(({ at }) => at <= from || at >= to)
+  }
+
+describe('a node that gives no answer', () =>
+  testFindingAfter('responsive', grows(), [
+    [
+      'for seven seconds',
+      'promise',
+      'b hung: it gave no answer for 7.0 s, beginning 4.8 s after the last',
+      hangs(45, 52),
+    ],
+    ['for the limit and the time between two polls', 'passed', '', hangs(45, 51)],
+    ['for less than `respondsWithin`', 'passed', '', hangs(45, 55), testnet({ respondsWithin: '10s' })],
+    ['for more', 'promise', 'allows 2.0 s', hangs(45, 49), testnet({ respondsWithin: '2s' })],
+    ['in short spells that add up', 'promise', 'in 2 spells', spells(4, 44, 52)],
+    ['in short spells far apart', 'passed', '', spells(4, 42, 63)],
+    ['for single polls', 'passed', '', spells(2, 42, 45, 48, 51, 54, 57, 60, 63)],
+    ['while a fault touches it', 'passed', '', hangs(25, 35)],
+    ['while a fault touches another node', 'promise', 'b hung', paused(['d']), hangs(25, 35)],
+    [
+      'while a fault stops half of the nodes',
+      'promise',
+      'b hung',
+      testnet({ finality: 'none' }),
+      paused(['c', 'd']),
+      hangs(25, 35),
+    ],
+    [
+      'while its side has no quorum to elect a leader',
+      'passed',
+      '',
+      testnet({ blocks: 'leader' }),
+      paused(['c', 'd']),
+      hangs(25, 35),
+    ],
+    ['until it has recovered from a fault, for which it has `heal.within`', 'passed', '', paused(['b']), hangs(20, 48)],
+    ['but whose events go on', 'passed', '', silent(45_000, 55_000, ['b'])],
+    [
+      'and whose events were recorded in another order',
+      'promise',
+      '',
+      hangs(45, 53),
+      silent(42_000, 56_000, ['b']),
+      run => void run.events.reverse(),
+    ],
+    ['and whose stream broke', 'promise', '', hangs(45, 52), gaps(45_000, 52_000, ['b'])],
+    ['but whose sidecar repeats the last one', 'promise', 'for 7.0 s', repeats(45_000, 52_000)],
+    ['and whose answers are always old', 'promise', '', hangs(45, 54), oldAnswers],
+    ['because a fault restarts it', 'passed', '', hangs(25, 35), faultOn({ kind: 'restart' }, ['b'])],
+    ['at the very end', 'too-short', 'b hung', hangs(66, 99)],
+    ['but an old one at the very end', 'too-short', 'b hung', repeats(66_000)],
+    ['ever again', 'promise', 'b hung', hangs(50, 99)],
+    ['with a second one', 'promise', 'b hung', hung(45_000, 53_000, ['b', 'd'])],
+    ['with all others, as their sidecars report', 'promise', 'no answer in 3 s', allHang, sidecarsReport],
+    ['with all others, or the runner lost its network', 'late-machine', 'or the runner', allHang],
+    ['with all others for longer than `heal.within`', 'promise', 'a hung', hung(50_000, Infinity, names)],
+    ['while nobody asks', 'passed', '', hangs(45, 53), noRounds(45_000, 53_000)],
+    ['while only one round asks', 'late-machine', '', hangs(45, 53), noRounds(45_500, 53_000)],
+    ['on a machine that lost enough of that time', 'late-machine', '', hangs(45, 53), lateBy(0.4)],
+    ['on one that lost too little', 'promise', '', hangs(45, 58), lateBy(0.2)],
+    ['on one that was late earlier', 'promise', '', hangs(45, 53), lateBy(0.9, 0, 15_000)],
+    [
+      'first on a late machine and then on a quiet one',
+      'promise',
+      '',
+      hangs(42, 50),
+      lateBy(0.9, 42_000, 50_000),
+      hangs(55, 63),
+    ],
+    ['in a run without faults', 'absent', '', hangs(45, 55), run => void run.windows.splice(0)],
+  ]))
+
+describe('a node that answers but takes no block', () => {
+  const stalls = keepHead(45_500, 55_000, ['b'])
+  const has = (fields: object) => samplesOf(45_500, 55_000, ['b'], status => Object.assign(status, fields))
+  testFindingAfter('responsive', grows(), [
+    ['for six seconds behind the others', 'promise', 'b hung: it was behind and took no block for 6.0 s', stalls],
+    ['for a short time', 'passed', '', keepHead(45_500, 53_000, ['b'])],
+    ['with a round that it missed', 'promise', '', keepHead(45_500, 58_000, ['b']), silent(51_000, 52_000, ['b'])],
+    ['while a fault keeps a peer down', 'passed', '', stalls, killedForGood(['d'])],
+    ['without all its peers', 'passed', '', stalls, has({ peers: 2 })],
+    ['on another branch', 'passed', '', stalls, has({ head: { hash: 'r45', height: 45 }, recent: ['r45'] })],
+  ])
+})
+
+test('the runner observes a node that has hung briefly until another spell could no longer add up', () =>
+  expect([hangs(42, 46), hangs(60, 64)].map(change => staysOpen('responsive', all(grows(), change)))).toEqual([
+    false,
+    true,
+  ]))

@@ -1,0 +1,195 @@
+import { describe, expect, test } from 'vitest'
+import type { ChainPromises } from '../../../api/promises.ts'
+import { grows, hung, lateBy, pausing, staysOpen, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
+import {
+  all,
+  heal,
+  idle,
+  killedForGood,
+  type RecordChange,
+  samplesOf,
+  testnet,
+} from '../../../test/fixtures/chaos/record-changes.ts'
+import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
+import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
+
+const producing = (blocks: ChainPromises['blocks']) => testnet({ blocks })
+const [turns, slots, unknown] = [producing('turns'), producing('slots'), producing('unknown')]
+/** From this second on, a makes the blocks of d. */
+const stops = (second: number) => idle(second * 1_000, ['d'])
+const longRun = grows({ end: 110_000 })
+/** No event names the producer of the blocks from this time on. */
+const anonymous =
+  (from: number): RecordChange =>
+  run => {
+    for (const { event } of run.events)
+      if (event.kind === 'block' && event.at >= from) Object.assign(event, { producer: '', from: 'id-x' })
+  }
+/** The blocks from one height on, and those up to another, lack the signature of d. */
+const unsigned =
+  (from: number, upTo = 0): RecordChange =>
+  run => {
+    for (const { event } of run.events)
+      if (event.kind === 'block')
+        Object.assign(event, { unsigned: event.height >= from || event.height <= upTo ? ['key-d'] : [] })
+  }
+const unrecorded =
+  (from: number, to: number): RecordChange =>
+  ({ events }) => {
+    for (const { event } of events) if (event.at >= from && event.at < to) Object.assign(event, { unsigned: undefined })
+  }
+/** These weights hold from a height on. */
+const set =
+  (fromHeight: number, weights: readonly number[]): RecordChange =>
+  run => {
+    run.testnet.validators = 'changing'
+    const members = weights.flatMap((weight, index) => (weight ? { key: `key-${names[index]}`, weight } : []))
+    for (const { status } of run.samples)
+      if (status && status.head.height >= fromHeight) status.validators = { fromHeight, members }
+  }
+const equal = set(0, [2, 2, 2, 2])
+const jailed = all(equal, set(44, [2, 2, 2]))
+const joins = (height: number) => all(set(0, [2, 2, 2]), set(height, [2, 2, 2, 2]))
+const rule = (changed: object) =>
+  heal({ validators: { leave: 'forbidden', join: 'allowed', loseWeight: 'allowed', ...changed } })
+const mayLeave = rule({ leave: 'allowed' })
+/** In one answer, b reports a set without d. */
+const reports = (at: number, fromHeight: number) =>
+  samplesOf(at, at + 500, ['b'], status => {
+    status.validators = { fromHeight, members: status.validators!.members.slice(0, 3) }
+  })
+
+describe('in a rotation', () =>
+  testFindingAfter('validators', all(grows(), turns), [
+    ['all take their turns', 'passed', '4 validators produced blocks'],
+    ['one misses five', 'promise', 'no block of d in the last 22 blocks', stops(48)],
+    ['one misses four', 'too-short', 'no block of d in the last 18 blocks', stops(52)],
+    ['one misses one', 'passed', '', stops(64)],
+    ['one misses five on a late machine', 'late-machine', '', stops(48), lateBy(0.3)],
+    ['one has too little weight to be judged', 'passed', '3 validators', set(0, [30, 30, 30, 1]), stops(0)],
+    ['more weight, more turns', 'promise', 'its turn came 5 times', set(0, [3, 2, 2, 3]), stops(52)],
+    ['empty slots are turns', 'promise', 'slots', slots, stops(56), testnet({ blockIntervalMs: 500 })],
+    ['slow blocks are not', 'too-short', '', stops(56), testnet({ blockIntervalMs: 500 })],
+    [
+      'three empty slots at the end leave no doubt',
+      'passed',
+      '',
+      grows({ gapAfter: pausing(66_000, Infinity) }),
+      slots,
+    ],
+    ['ten do', 'too-short', '', grows({ gapAfter: pausing(59_000, Infinity) }), slots],
+    [
+      'without slots, that pause is no missed turn',
+      'passed',
+      '',
+      grows({ gapAfter: pausing(59_000, Infinity) }),
+      turns,
+    ],
+    ['a block without a known producer may be its own', 'passed', '', stops(48), anonymous(69_000)],
+    ['no block has a known producer', 'unmeasured', 'no block names', anonymous(0)],
+    ['no fault was injected', 'absent', '', stops(0), run => void run.windows.splice(0)],
+    ['one is kept down by a fault', 'passed', '', stops(30), killedForGood(['d'])],
+    ['one proposes but does not sign', 'promise', 'd signed none of the last 12', unsigned(58)],
+    ['it had missed one before the faults', 'promise', 'd signed none', unsigned(50, 1)],
+    ['chance may explain twelve if it often missed some', 'too-short', '', unsigned(58, 5)],
+    ['four are then no doubt', 'passed', 'all sign again', unsigned(66, 5)],
+    ['four signatures are missing', 'too-short', 'd signed none of the last 4', unsigned(66)],
+    ['three are', 'passed', 'all sign again', unsigned(67)],
+    ['one was always too late to sign', 'passed', 'all sign again', unsigned(0)],
+    ['no signatures are recorded before the faults', 'passed', '', unsigned(50), unrecorded(0, times.gone)],
+    ['none are after them', 'passed', '', unsigned(50), unrecorded(times.inject, Infinity)],
+  ]))
+
+describe('the validator set', () =>
+  testFindingAfter('validators', all(grows(), turns), [
+    ['loses one', 'promise', 'd left the validator set at height 44', jailed],
+    ['does so although it is promised to be fixed', 'promise', 'd left', jailed, testnet({ validators: 'fixed' })],
+    ['does so in a network that never heals', 'promise', 'd left', jailed, hung(times.gone, Infinity, ['b'])],
+    ['does so as expected', 'passed', 'd left', jailed, stops(44), rule({ leave: 'expected' })],
+    ['loses none, against the expectation', 'promise', 'no validator left', equal, rule({ leave: 'expected' })],
+    ['is not reported, against the expectation', 'missing-data', '', rule({ leave: 'expected' })],
+    ['is not reported', 'passed', '', testnet({ validators: 'changing' })],
+    ['slashes one', 'passed', 'd lost weight at height 44', equal, set(44, [3, 3, 3, 1])],
+    [
+      'slashes all, which is forbidden',
+      'promise',
+      '; and 1 more',
+      equal,
+      set(44, [1, 1, 1, 1]),
+      rule({ loseWeight: 'forbidden' }),
+    ],
+    ['gains one, which is forbidden', 'promise', 'd joined', joins(44), rule({ join: 'forbidden' })],
+    ['lost one before the faults', 'passed', '3 validators', equal, set(5, [2, 2, 2]), stops(0)],
+    ['announced that before the faults', 'passed', '', equal, reports(19_500, 21)],
+    ['is an old one on a node that catches up', 'passed', '', equal, set(10, [2, 2, 2, 2]), reports(45_000, 5)],
+    ['gains one that has not signed yet', 'too-short', 'd signed none of the last 1', joins(68), unsigned(68)],
+    ['gains one, whose turns count from then', 'too-short', 'last 9 blocks', joins(60), stops(0)],
+    ['replaces one', 'too-short', 'last 9 blocks', set(0, [2, 2, 2]), set(60, [2, 2, 0, 2]), stops(0), mayLeave],
+    [
+      'loses one, and the turns begin again',
+      'too-short',
+      'last 9 blocks',
+      equal,
+      set(60, [0, 2, 2, 2]),
+      stops(0),
+      mayLeave,
+    ],
+    ['changes its weights, which excuses no turn', 'promise', 'last 29 blocks', equal, set(60, [3, 2, 2, 2]), stops(0)],
+  ]))
+
+/** d makes so many blocks beside those of the chain. */
+const leftOut =
+  (count: number): RecordChange =>
+  ({ events }) => {
+    for (let height = 42; height < 42 + count; height++) {
+      const block = { hash: `d${height}`, parent: `m${height - 1}`, height, producer: 'd', from: 'self' }
+      events.push({ node: 'd', event: { kind: 'block', at: height * 1_000, delayMs: 0, transactions: 0, ...block } })
+    }
+  }
+
+describe('in a lottery', () =>
+  testFindingAfter('validators', grows(), [
+    ['one of four may be unlucky', 'passed', '', stops(52)],
+    ['a longer absence leaves a doubt', 'too-short', 'no block of d in the last 29', stops(40)],
+    ['chance cannot explain this one', 'promise', 'binomial test', longRun, stops(40)],
+    ['it can if an attacker has most of the weight', 'passed', '', longRun, stops(40), testnet({ attackerWeight: 12 })],
+    ['one with nearly all of the weight has no luck', 'promise', '', set(0, [1, 1, 1, 100]), stops(60)],
+    ['the chain leaves out all blocks of one', 'promise', 'although it produced 14', longRun, stops(40), leftOut(14)],
+    ['it leaves out some', 'passed', '', leftOut(14)],
+    [
+      'its blocks may be among missing events',
+      'passed',
+      '',
+      longRun,
+      stops(40),
+      run => {
+        run.events = run.events.filter(({ event }) => event.at < 50_000 || event.at >= 105_000)
+      },
+    ],
+    ['signatures count too', 'promise', 'd signed none', unsigned(58)],
+  ]))
+
+describe('where nothing is promised', () => {
+  const made = (makerOf: (height: number) => string) => all(grows({ makerOf, end: 110_000 }), unknown)
+  testFinding('validators', [
+    ['those that shared the work must go on', 'promise', 'no block of d', longRun, unknown, stops(40)],
+    ['one leader makes all blocks', 'passed', '', made(() => 'a')],
+    ['a new leader is no stopped validator', 'passed', '', made(height => (height < 30 ? 'a' : 'c'))],
+    [
+      'producers that are drawn for four blocks are absent for longer',
+      'passed',
+      '',
+      made(height => names[Math.floor(height / 4) % (height < 50 ? 4 : 3)]!),
+    ],
+    ['so is one that seldom had a block', 'passed', '', made(height => (height === 9 ? 'd' : names[height % 3]!))],
+  ])
+})
+
+test.each<[string, boolean, RecordChange]>([
+  ['all have had a block', false, turns],
+  ['one has not had its turn', true, all(grows({ end: 43_000 }), turns, heal({ observeMs: 1_000 }))],
+  ['a quarter of the weight has had no luck', true, all(grows({ end: 55_000 }), stops(40))],
+  ['one has too little weight to wait for', false, all(turns, set(0, [90, 90, 90, 1]), stops(0))],
+])('when %s, the runner goes on: %s', (_, isOpen, change) =>
+  expect(staysOpen('validators', all(grows(), change))).toBe(isOpen),
+)
