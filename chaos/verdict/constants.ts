@@ -47,6 +47,8 @@ export const REPEATS = 3
 export const FAILS_BELOW = 1e-6
 /** Below this p-value a run does not pass, and the runner observes longer. */
 export const DOUBTED_BELOW = 0.01
+/** The runner ends a run for its pace only after this many blocks. With fewer, bursts of slow blocks fail 1 in 500 sound chains. */
+export const SETTLED_BLOCKS = 32
 /** The wait for a block of a lottery is longer than this many mean intervals with the probability e^-18, which is 1 in 65 million. */
 export const CHANCE_INTERVALS = 18
 /** The rate of a healthy chain varies with its load. It has kept its pace while it has this share of it. */

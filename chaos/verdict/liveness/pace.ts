@@ -6,7 +6,15 @@ import { highestHead } from '../../convergence.ts'
 import { findLimit } from '../../experiment/limits.ts'
 import { intervalWith, sumOfWeights } from '../../quorum.ts'
 import { type Answer, type CheckResult, doubts, fails, passes } from '../answer.ts'
-import { DOUBTED_BELOW, FAILS_BELOW, POLL_MS, REPEATS, RULED_OUT_PACE, USUAL_PACE } from '../constants.ts'
+import {
+  DOUBTED_BELOW,
+  FAILS_BELOW,
+  POLL_MS,
+  REPEATS,
+  RULED_OUT_PACE,
+  SETTLED_BLOCKS,
+  USUAL_PACE,
+} from '../constants.ts'
 import { blockGaps } from '../history/blocks.ts'
 import { healOf } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
@@ -63,13 +71,14 @@ export function checkPace(history: RunHistory): CheckResult {
   // A chain that was slow at first and has its pace again has recovered.
   if (Math.min(seen.comparison, seen.promise) >= DOUBTED_BELOW || (recent.length >= REPEATS && hasPace(recent)))
     return result(passes(text, !isShown(later) && !isShown(recent)))
+  // A few blocks in a row may all be slow, as when a proposer still catches up, and their scatter is then too small.
+  const isOpen = lastRoundAt < deadline || later.length < SETTLED_BLOCKS
   const slower = `the chain is slower since the heal: ${text}`
   for (const [ground, test] of [
     ['comparison', "Student's t-test"],
     ['promise', 'Poisson test against `chain.blockInterval`'],
   ] as const)
-    if (certain[ground] < FAILS_BELOW)
-      return result(fails(ground, `${slower} (${test}, p < ${FAILS_BELOW})`, lastRoundAt < deadline))
+    if (certain[ground] < FAILS_BELOW) return result(fails(ground, `${slower} (${test}, p < ${FAILS_BELOW})`, isOpen))
   if (Math.min(certain.comparison, certain.promise) < DOUBTED_BELOW)
     return result(doubts('too-short', `${slower}, which may be chance`))
   return result(doubts('late-machine', `${slower}, but ${latenessText(history, lostMs)}`, true))
