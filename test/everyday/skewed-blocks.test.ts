@@ -66,6 +66,10 @@ test('peers of a node that reports a block as its own get their delays from that
     for (const { node, event } of record.events)
       if (event.kind === 'block')
         Object.assign(event, { from: truth.blocks.known.get(event.hash)!.maker === node ? 'self' : 'peer' })
+    const own = new Set(
+      record.events.flatMap(({ event }) => (event.kind === 'block' && event.from === 'self' ? event.hash : [])),
+    )
+    record.events = record.events.filter(({ event }) => event.kind !== 'block' || own.has(event.hash))
     return blockDelays(historyOf(record), { from, to })
   })
   expect(plain!.length).toBeGreaterThan(5)
