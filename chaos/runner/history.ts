@@ -89,7 +89,7 @@ export async function readOldBlocks(
   for (const from of pageStarts(top)) await read(from)
   // A node that keeps few blocks may refuse every page.
   if (blocks.length === 0) await read(top)
-  return { blocks, ...(problem !== undefined && { problem }), ...(isRefused && { refusals: 1 }) }
+  return { blocks, ...(problem !== undefined && { problem }), ...(isRefused ? { refusals: 1 } : {}) }
 }
 
 /** Reads the transactions of some blocks that have any, evenly spread and newest first. It stops at a block that is gone meanwhile. */
