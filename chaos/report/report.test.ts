@@ -15,7 +15,10 @@ const judged = (change: (run: RunRecord) => void = () => {}) => {
   return judge(run)
 }
 const failing = () => judged(reorgsUpTo(0))
-const unsent = () => judge({ ...healthyRun(), canaryAccounts: 0 })
+const stateless = () =>
+  judged(run => {
+    for (const { status } of run.samples) delete status?.state
+  })
 const open = () =>
   judged(run => {
     run.windows[0]!.counters = []
@@ -33,7 +36,7 @@ test('the text has the findings by group, the cause of those that did not pass, 
   ])
   expect(text).toMatch(/✔ Healed +one head on all nodes after 850 ms\n✔/)
   expect(text).toMatch(/✘ Your limits +FAILED \(broken promise\): .*5 blocks.*\n +limit: /)
-  expect(verdictText(unsent(), { color: false })).toContain('\n- not measured (transactions): Trellis cannot create')
+  expect(verdictText(stateless(), { color: false })).toContain('\n- not measured (state): the clients report no')
   expect(text).toMatch(/\nfidelity: userspace \(.*\)\n✘ Failed: halves on quick: .*5 blocks/)
   expect(verdictText(open(), { color: false })).toMatch(/○ The faults took effect +unknown \(no proof of an effect\): /)
   expect(verdictText(judged(), { color: false, verbose: true })).toMatch(
@@ -72,9 +75,7 @@ test('JUnit: failures, skips, and an error for an inconclusive run', () => {
   expect(junit).toContain(`<testsuites tests="${tests}" failures="1" errors="0" skipped="0" time="61.500">`)
   expect(junit).toContain('name="limits" time="0"><failure type="limits" message="Your limits (broken promise): ')
   expect(junit).toContain('<property name="finding" value="limits"/><property name="cause" value="promise"/>')
-  expect(verdictJunit(unsent(), 1)).toMatch(
-    /name="verdict" time="1.000"><system-out>[^<]*not measured \(transactions\)/,
-  )
+  expect(verdictJunit(stateless(), 1)).toMatch(/name="verdict" time="1.000"><system-out>[^<]*not measured \(state\)/)
   expect(verdictJunit(open(), 1)).toContain('errors="1" skipped="1"')
   expect(verdictJunit(open(), 1)).toMatch(/<error message="[^"]*no node reported its link counters"\/>/)
 })

@@ -96,8 +96,10 @@ test.each([
 })
 
 test('what the judge could not measure has a line with its fix', () => {
-  expect(rowOf({ ...healthyRun(), canaryAccounts: 0 }, 'transactions')).toMatchObject({
-    found: 'not measured: Trellis cannot create transactions for these clients',
-    fix: 'add `exec.submit`',
+  const run = structuredClone(healthyRun())
+  for (const { status } of run.samples) delete status?.state
+  expect(rowOf(run, 'state')).toMatchObject({
+    found: 'not measured: the clients report no state root',
+    fix: 'report `stateRoot`',
   })
 })
