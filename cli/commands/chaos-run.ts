@@ -6,8 +6,8 @@ import { valuesOf } from '../../api/experiment-matrix.ts'
 import { seedOf, type Testnet } from '../../api/testnet.ts'
 import type { ComparedRun, Comparison } from '../../api/verdict.ts'
 import { isSeries } from '../../chaos/experiment/schema.ts'
-import { compare, figureOf, valuesText } from '../../chaos/report/comparison.ts'
-import { resultWords } from '../../chaos/report/outcome.ts'
+import { compare, valuesText } from '../../chaos/report/comparison.ts'
+import { figureOf, resultWords } from '../../chaos/report/outcome.ts'
 import {
   type ExperimentFile,
   filesInFolder,
