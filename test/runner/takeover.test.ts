@@ -122,7 +122,7 @@ test.each<{ name: string; when: (resumeState: ResumeState) => boolean; kills: st
   })
   expect(after!.liftedAt! - before.plannedEnd).toBeLessThan(1_000)
   expect(toy.nodes.map(({ rows }) => rows.size)).toEqual([0, 0, 0, 0])
-  expect(record.phases.map(({ phase }) => phase)).toEqual([
+  expect(record.phases.map(({ phase }) => phase), verdict.reason).toEqual([
     'preflight',
     'steady-state',
     'inject',

@@ -47,7 +47,11 @@ class ToyNode {
   readonly #events: { id: number; kind: string; data: string }[] = []
   readonly #streams = new Set<ReadableStreamDefaultController<Uint8Array>>()
 
-  constructor(name: string) {
+  /** A node that has restarted has lost its own rows, but those of the others still keep their votes from it. */
+  readonly #hasQuorum: () => boolean
+
+  constructor(name: string, hasQuorum: () => boolean) {
+    this.#hasQuorum = hasQuorum
     this.name = name
     this.peerId = `id-${name}`
   }
@@ -128,7 +132,7 @@ class ToyNode {
       })
     }
     const checkpoint = after.find(({ height }) => height % CHECKPOINT === 0 && height <= block.height - CHECKPOINT)
-    if (checkpoint && checkpoint.height > this.finalized.height && this.rows.size === 0) {
+    if (checkpoint && checkpoint.height > this.finalized.height && this.#hasQuorum()) {
       this.finalized = checkpoint
       this.emit('finalized', { hash: checkpoint.hash, height: checkpoint.height })
     }
@@ -279,7 +283,7 @@ export class ToyNetwork {
   #turn = 0
 
   constructor(names: readonly string[]) {
-    this.nodes = names.map(name => new ToyNode(name))
+    this.nodes = names.map(name => new ToyNode(name, () => this.nodes.every(({ rows }) => rows.size === 0)))
     this.endpoints = names.map(name => ({
       name,
       statusUrl: `http://${name}.toy`,
