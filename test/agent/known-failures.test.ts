@@ -91,7 +91,12 @@ test.each<[failure: string, where: string, file: string, seenBy: string]>([
     'test/agent/partition.kernel.test.ts',
     'an established connection is cut, and continues after the lease',
   ],
-  ['a fault that did nothing passes', 'all of them', 'chaos/verdict/effect.test.ts', 'a link too wide to slow'],
+  [
+    'a fault that did nothing passes',
+    'all of them',
+    'chaos/verdict/validity/effect.test.ts',
+    'a link too wide to slow',
+  ],
 ])('%s (%s)', (_failure, _where, file, seenBy) => {
   expect(readFileSync(join(root, file), 'utf8')).toContain(seenBy)
 })

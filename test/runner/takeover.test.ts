@@ -122,14 +122,10 @@ test.each<{ name: string; when: (resumeState: ResumeState) => boolean; kills: st
   })
   expect(after!.liftedAt! - before.plannedEnd).toBeLessThan(1_000)
   expect(toy.nodes.map(({ rows }) => rows.size)).toEqual([0, 0, 0, 0])
-  expect(record.phases.map(({ phase }) => phase), verdict.reason).toEqual([
-    'preflight',
-    'steady-state',
-    'inject',
-    'heal',
-    'observe',
-    'done',
-  ])
+  expect(
+    record.phases.map(({ phase }) => phase),
+    verdict.reason,
+  ).toEqual(['preflight', 'steady-state', 'inject', 'heal', 'observe', 'done'])
   expect(findingIn(verdict, 'healed').passed, verdict.reason).toBe(true)
   expect(verdict.result, verdict.reason).toBe(result)
 })
