@@ -182,6 +182,10 @@ export interface TestnetDocument {
          */
         respondsWithin?: string
         /**
+         * Time that the clients need by their own timers to find each other and catch up after a fault. It is the least default of `heal.within`, to which Trellis adds the time for which TCP may wait after dropped packets. Default: an estimate from the length of the faults. A duration, from `1s` to `2h`.
+         */
+        healsWithin?: string
+        /**
          * A regular expression for the last words with which a release halts at the height of an upgrade. Case is ignored, and the words must also name the height. Default: `\b(halt|upgrade)`. At most 200 characters.
          */
         haltMessage?: string
@@ -2006,7 +2010,7 @@ export interface ExperimentDocument {
        */
       lostTransactions?: number
       /**
-       * Maximum number of blocks that may never reach a node, or that all nodes may lose in a crash or a deep reorg. Default: `0`. From 0 to 1000000.
+       * Maximum number of blocks that all nodes may lose in a crash or a deep reorg. Default: `0`. From 0 to 1000000.
        */
       lostBlocks?: number
       /**
@@ -2031,7 +2035,7 @@ export interface ExperimentDocument {
         loseWeight?: 'forbidden' | 'allowed' | 'expected'
       }
       /**
-       * Minimum time for which the healed network is observed. The run goes on while a finding is still open. Default: ten block intervals, or the time to finalize a block if that is longer, and at least 5s. A duration, from `1s` to `1h`.
+       * Minimum time for which the healed network is observed. The run goes on while a finding is still open. Default: four block intervals where blocks come regularly and eight where they come by chance, or the time to finalize a block if that is longer, and at least 5s. A duration, from `1s` to `1h`.
        */
       observe?: string
       /**

@@ -1073,7 +1073,7 @@ spec:
                       maximum: 1000000
                     lostBlocks:
                       default: 0
-                      description: "Maximum number of blocks that may never reach a node, or that all nodes may lose in a crash or a deep reorg. Default: `0`. From 0 to 1000000."
+                      description: "Maximum number of blocks that all nodes may lose in a crash or a deep reorg. Default: `0`. From 0 to 1000000."
                       type: integer
                       minimum: 0
                       maximum: 1000000
@@ -1116,7 +1116,7 @@ spec:
                             - allowed
                             - expected
                     observe:
-                      description: "Minimum time for which the healed network is observed. The run goes on while a finding is still open. Default: ten block intervals, or the time to finalize a block if that is longer, and at least 5s. A duration, from `1s` to `1h`."
+                      description: "Minimum time for which the healed network is observed. The run goes on while a finding is still open. Default: four block intervals where blocks come regularly and eight where they come by chance, or the time to finalize a block if that is longer, and at least 5s. A duration, from `1s` to `1h`."
                       type: string
                       maxLength: 32
                       pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -1542,9 +1542,36 @@ spec:
                       minimum: 0
                       maximum: 9007199254740991
                       description: Bytes that the victims sent in response. At least 0.
+                cause:
+                  description: The finding that decided a run that has not passed, for programs.
+                  type: object
+                  properties:
+                    finding:
+                      type: string
+                      maxLength: 128
+                      description: Its id, such as `halt` (docs/reports.md). At most 128 characters.
+                    kind:
+                      type: string
+                      enum:
+                        - proof
+                        - promise
+                        - comparison
+                        - late-machine
+                        - too-short
+                        - missing-data
+                        - no-effect
+                        - no-steady-state
+                        - failed-command
+                        - changed-testnet
+                        - aborted
+                        - internal-error
+                      description: The ground on which it failed, or the doubt that left it unknown.
+                  required:
+                    - finding
+                    - kind
                 verdict:
-                  description: The findings that decided the result, one line each. At most 97 items.
-                  maxItems: 97
+                  description: The findings under the titles of their groups, and then the remarks, one line each, for people. At most 119 items.
+                  maxItems: 119
                   type: array
                   items:
                     type: string

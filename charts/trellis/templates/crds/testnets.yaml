@@ -315,6 +315,16 @@ spec:
                               message: must be at least 100ms
                             - rule: duration(self) <= duration('168h')
                               message: must be at most 168h
+                        healsWithin:
+                          description: "Time that the clients need by their own timers to find each other and catch up after a fault. It is the least default of `heal.within`, to which Trellis adds the time for which TCP may wait after dropped packets. Default: an estimate from the length of the faults. A duration, from `1s` to `2h`."
+                          type: string
+                          maxLength: 32
+                          pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                          x-kubernetes-validations:
+                            - rule: duration(self) >= duration('1s')
+                              message: must be at least 1s
+                            - rule: duration(self) <= duration('2h')
+                              message: must be at most 2h
                         haltMessage:
                           description: "A regular expression for the last words with which a release halts at the height of an upgrade. Case is ignored, and the words must also name the height. Default: `\\b(halt|upgrade)`. At most 200 characters."
                           type: string
