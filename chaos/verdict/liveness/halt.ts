@@ -114,16 +114,18 @@ function judgePause(history: RunHistory, { from, to, nextAt, height }: Pause, co
   return lifted ? [doubts('too-short', `${text}, until ${lifted.record.fault} ended: ${fix}`, false)] : []
 }
 
-/** Nodes that were away are not healthy before their next block. So the first one after the faults is owed within `heal.within`. */
+/** Nodes that were away are not healthy before their next block. So a chain that has not healed owes it within `heal.within`. */
 function neverResumed(history: RunHistory): Answer[] {
   const { after, faults, deadline, lastRoundAt: to, record, expected, rounds } = history
   const answered = after.filter(({ views }) => views.length > 0)
-  const height = Math.max(heightAt(rounds, faults!.to), highestHead(answered[0]))
-  if (answered.length === 0 || healOf(history) || answered.some(round => highestHead(round) > height)) return []
-  const isByChance = record.testnet.finality !== 'instant'
-  const dueAt = Math.max(deadline, isByChance ? faults!.to + blockWithinMs(history, new Set(expected)) : 0)
+  if (answered.length === 0 || healOf(history)) return []
+  let [height, from] = [Math.max(heightAt(rounds, faults!.to), highestHead(answered[0])), faults!.to]
+  for (const round of answered) if (highestHead(round) > height) [height, from] = [highestHead(round), round.at]
+  const hasGrown = from > faults!.to
+  const waitMs = hasGrown || record.testnet.finality !== 'instant' ? blockWithinMs(history, new Set(expected)) : 0
+  const dueAt = Math.max(deadline, from + waitMs)
   const text = `the chain halted at height ${height}: no node had a higher block ${moment(history, to)}`
-  if (to <= dueAt) return [doubts('too-short', text)]
-  const miss = { from: faults!.to, to, missedMs: to - dueAt }
+  if (to <= dueAt) return hasGrown ? [] : [doubts('too-short', text)]
+  const miss = { from, to, missedMs: to - dueAt }
   return [missedLimit(history, miss, `${text} (\`heal.within\` is ${span(record.experiment.heal.withinMs)})`)]
 }
