@@ -56,8 +56,11 @@ export function blockHistory(
   // Most rounds show the same chain as the one before, as the same list.
   for (const [view] of Map.groupBy(views, ({ recent }) => recent).values())
     for (const [depth, hash] of view!.recent.entries()) {
-      heights.set(hash, Math.max(heightAtDepth(view!, depth), heights.get(hash) ?? 0))
-      if (depth + 1 < view!.recent.length) parents.set(hash, view!.recent[depth + 1]!)
+      const [height, parent] = [heightAtDepth(view!, depth), view!.recent[depth + 1]]
+      // An earlier list has shown the rest of this one.
+      if (listings.has(hash) && heights.get(hash) === height && listings.has(view!.recent.at(-1)!)) break
+      heights.set(hash, Math.max(height, heights.get(hash) ?? 0))
+      if (parent !== undefined) parents.set(hash, parent)
       listings.getOrInsert(hash, view!)
     }
   const viewsOf = Map.groupBy(views, ({ name }) => name)
@@ -167,7 +170,9 @@ export function recordedHeights(chain: ReadonlyMap<number, string>): (height: nu
 /** Returns the time from each block of the final chain in a span back to its parent. With `whole`, the parent must be in the span too. */
 export function blockGaps(history: RunHistory, time: TimeSpan, whole?: 'whole'): number[] {
   return keptBlocks(history).flatMap(({ parent, madeAt }) => {
-    const below = history.blocks.known.get(parent)?.madeAt
-    return below !== undefined && isWithin([time], whole ? below : madeAt) ? Math.max(0, madeAt - below) : []
+    const below = history.blocks.known.get(parent)
+    // Only its header dates a block from before the first samples.
+    if (!below || !Number.isFinite(below.notBefore)) return []
+    return isWithin([time], whole ? below.madeAt : madeAt) ? Math.max(0, madeAt - below.madeAt) : []
   })
 }

@@ -35,19 +35,21 @@ export function checkPace(history: RunHistory): CheckResult {
     ({ name }) => expected.includes(name) && (newcomers.get(name)?.followsAt ?? 0) <= time.from,
   )
   const share = sumOfWeights(working) / Math.max(1, sumOfWeights(nodes))
-  const usualMs = (intervalMs: number): number =>
-    intervalWith(share, Math.max(intervalMs, calm.length > 0 ? meanOf(calm) : 0), testnet)
-  const [comparedMs, promisedMs] = [usualMs(testnet.blockIntervalMs), usualMs(longestMeasuredMs(testnet))]
+  const partOf = ({ from, to }: typeof time): number => 1 - lateMs(history, { from, to }) / Math.max(1, to - from)
+  // A chain that a late machine slowed before the faults must not pass with that rate. Only the measured one can fail it.
+  const speedUp = Math.min(1, partOf({ from: began, to: injecting }) / Math.max(Number.EPSILON, partOf(time)))
+  const usualMs = (intervalMs: number, scale: number): number =>
+    intervalWith(share, Math.max(intervalMs, calm.length > 0 ? scale * meanOf(calm) : 0), testnet)
+  const promisedMs = usualMs(longestMeasuredMs(testnet), speedUp)
   const height = highestHead(after.findLast(({ views }) => views.length > 0))
   const made = Math.max(0, blocksBetween(highestHead(heal.last), height))
   const watchedMs = time.to - time.from
   /** `part`: the share of the time that the nodes had for their work. */
-  const tests = (part: number) => ({
-    comparison: ratioTest((meanOf(later) * part * USUAL_PACE) / comparedMs, calm, later),
-    promise: poissonAtMost(made, (watchedMs * part * USUAL_PACE) / promisedMs),
+  const tests = (part: number, scale: number) => ({
+    comparison: ratioTest((meanOf(later) * part * USUAL_PACE) / usualMs(testnet.blockIntervalMs, scale), calm, later),
+    promise: poissonAtMost(made, (watchedMs * part * USUAL_PACE) / usualMs(longestMeasuredMs(testnet), scale)),
   })
-  const lostMs = lateMs(history, time)
-  const [seen, certain] = [tests(1), tests(1 - lostMs / Math.max(1, watchedMs))]
+  const [seen, certain] = [tests(1, speedUp), tests(partOf(time), 1)]
   const recent = later.slice(Math.floor(later.length / 2))
   const hasPace = (gaps: readonly number[]): boolean => meanOf(gaps) * USUAL_PACE <= promisedMs
   const isShown = (gaps: readonly number[]): boolean =>
@@ -65,7 +67,7 @@ export function checkPace(history: RunHistory): CheckResult {
       blocks: made,
       watchedMs: Math.round(watchedMs),
       afterMs: Math.round(afterMs),
-      usualMs: Math.round(comparedMs),
+      usualMs: Math.round(usualMs(testnet.blockIntervalMs, 1)),
     },
   })
   // A chain that was slow at first and has its pace again has recovered.
@@ -81,5 +83,5 @@ export function checkPace(history: RunHistory): CheckResult {
     if (certain[ground] < FAILS_BELOW) return result(fails(ground, `${slower} (${test}, p < ${FAILS_BELOW})`, isOpen))
   if (Math.min(certain.comparison, certain.promise) < DOUBTED_BELOW)
     return result(doubts('too-short', `${slower}, which may be chance`))
-  return result(doubts('late-machine', `${slower}, but ${latenessText(history, lostMs)}`, true))
+  return result(doubts('late-machine', `${slower}, but ${latenessText(history, lateMs(history, { ...time, from: began }))}`, true))
 }
