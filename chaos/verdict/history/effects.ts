@@ -26,7 +26,9 @@ export const unprovenBarriers = (history: RunHistory): Window[] =>
 
 /** Whether the faults of these times are known to have done their harm, so that a limit may demand that harm. */
 export function didHarm(history: RunHistory, spans: readonly TimeSpan[]): boolean {
-  const isInside = (window: Window): boolean => spans.some(({ from, to }) => window.from <= to && from <= window.gone)
+  // The recovery is the work of all faults.
+  const isInside = (window: Window): boolean =>
+    spans.some(({ from, to }) => window.from <= to && (from <= window.gone || from >= history.faults!.to))
   const hasEffect = effectsOf(history).some(({ window, holds }) => holds && isInside(window))
   return history.compiled.size === 0 || (hasEffect && !unprovenBarriers(history).some(isInside))
 }
