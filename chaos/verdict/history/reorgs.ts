@@ -17,15 +17,15 @@ export function deepestReorgs(history: RunHistory, span: TimeSpan): Map<string, 
 
 function reorgsBetweenSamples(history: RunHistory, { from, to }: TimeSpan): Map<string, number> {
   const deepest = new Map<string, number>()
-  const last = new Map<string, NodeChain & { readonly startedAt: number }>()
+  const last = new Map<string, { readonly view: NodeChain; readonly startedAt: number }>()
   for (const { at, views, digests } of history.rounds) {
     for (const view of views) {
       const before = last.get(view.name)
       const startedAt = digests.get(view.name)!.startedAt
-      last.set(view.name, { ...view, startedAt })
+      last.set(view.name, { view, startedAt })
       // A new process may have lost its data, which reverts nothing. It reports reorganisations as events.
-      if (before?.startedAt !== startedAt || at < from || at >= to || before.recent === view.recent) continue
-      const depth = revertedBlocks(history, before, view)
+      if (before?.startedAt !== startedAt || at < from || at >= to || before.view.recent === view.recent) continue
+      const depth = revertedBlocks(history, before.view, view)
       if (depth > (deepest.get(view.name) ?? 0)) deepest.set(view.name, depth)
     }
   }

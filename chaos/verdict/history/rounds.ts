@@ -40,12 +40,12 @@ export function roundsOf({ samples, testnet }: RunRecord, names: readonly string
     if (!status) continue
     // The sample that listed the blocks of this head may be missing.
     const listed = lists.get(node)
-    const earlier = listed?.recent[0] === status.head.hash ? listed : { recent: [status.head.hash] }
-    const list = status.recent ? { recent: status.recent, ...(status.heights && { heights: status.heights }) } : earlier
-    lists.set(node, list)
+    const { recent = [status.head.hash], heights } = !status.recent && listed?.recent[0] === status.head.hash ? listed : status
+    const view = { name: node, height: status.head.height, recent, heights, seenAt: at }
+    lists.set(node, view)
     entry.digests.set(node, status)
     entry.answeredAt.set(node, at)
-    entry.views.push({ name: node, height: status.head.height, ...list, seenAt: at })
+    entry.views.push(view)
   }
   // A node without a sample in a round counts as silent.
   for (const entry of rounds.values()) entry.silent.push(...names.filter(name => !entry.digests.has(name)))
@@ -63,8 +63,11 @@ export function highestSoFar(rounds: readonly RunRound[]): (time: number) => num
 }
 
 /** Returns the height of the highest block that a node reported as final in these rounds. */
-export const highestFinalized = (rounds: readonly RunRound[]): number =>
-  rounds.reduce((most, { digests }) => Math.max(most, ...digests.values().map(({ finalized }) => finalized.height)), 0)
+export function highestFinalized(rounds: readonly RunRound[]): number {
+  let most = 0
+  for (const { digests } of rounds) for (const { finalized } of digests.values()) most = Math.max(most, finalized.height)
+  return most
+}
 
 /** Returns the usual time from one round to the next. */
 export const usualRoundMs = (rounds: readonly RunRound[]): number =>

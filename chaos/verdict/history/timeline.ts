@@ -132,7 +132,9 @@ function processesOf(
     ...stops.filter(({ how }) => how !== 'pause'),
     ...allowed.map(({ at }) => ({ from: at, to: at, pid: null })),
   ].sort((a, b) => a.from - b.from)
-  const groups = [...Map.groupBy(answers, ({ status }) => `${status.pid} ${status.startedAt}`).values()]
+  const groups = [...Map.groupBy(answers, ({ status }) => status.startedAt).values()].flatMap(same => [
+    ...Map.groupBy(same, ({ status }) => status.pid).values(),
+  ])
   return groups.map((own, index) => {
     const [first, previous] = [own[0]!, groups[index - 1]?.at(-1)]
     const { pid, startedAt, startedWith } = first.status

@@ -1,6 +1,7 @@
 // Finding: no final blocks contradict each other, no running node gives one up, and none became final without the quorum.
 
 import { shortHash } from '../../../api/hash.ts'
+import type { BlockRef } from '../../../api/observation.ts'
 import { isFinalByVotes } from '../../../api/promises.ts'
 import { plural } from '../../../foundation/format.ts'
 import { exceedsQuorum, hasQuorum, sumOfWeights } from '../../quorum.ts'
@@ -52,25 +53,16 @@ export function checkFork(history: RunHistory): CheckResult {
 
 /** The first report of each node and block, from events and, where these are missing, from samples. */
 export function finalityReports({ events, rounds }: RunHistory): FinalityReport[] {
-  const first = new Map<string, FinalityReport>()
-  const add = (report: FinalityReport): void => {
-    const key = `${report.node} ${report.hash}`
-    const known = first.get(key)
-    if (!known || report.at < known.at) first.set(key, report)
+  const byNode = new Map<string, Map<string, FinalityReport>>()
+  const add = (node: string, at: number, { hash, height }: BlockRef, earlierMs: number): void => {
+    const own = byNode.getOrInsertComputed(node, () => new Map())
+    if (at < (own.get(hash)?.at ?? Infinity) - earlierMs) own.set(hash, { node, at, hash, height })
   }
-  for (const { node, event } of events('finalized')) {
-    const { at, hash, height } = event
-    add({ node, at, hash, height })
-  }
-  const reported = new Map(first)
+  for (const { node, event } of events('finalized')) add(node, event.at, event, 0)
+  // An event says when exactly. One that is much later is that of another process, which learned it again.
   for (const { digests, answeredAt } of rounds)
-    for (const [node, { finalized }] of digests) {
-      const at = answeredAt.get(node)!
-      const event = reported.get(`${node} ${finalized.hash}`)
-      // An event says when exactly. One that is much later is that of another process, which learned it again.
-      if (!event || event.at - at > SPELL_MS) add({ node, at, ...finalized })
-    }
-  return [...first.values()]
+    for (const [node, { finalized }] of digests) add(node, answeredAt.get(node)!, finalized, SPELL_MS)
+  return [...byNode.values()].flatMap(own => [...own.values()])
 }
 
 function conflictsOf(history: RunHistory, reports: readonly FinalityReport[]): Violation[] {
