@@ -94,7 +94,7 @@ const damages = {
     if (!scene.record.experiment.steadyState.finalizing) return undefined
     answer(scene, scene.healedAt, (now, { finalized }) => ({ ...now, finalized }))
     dropEvents(scene, event => isAbout(scene, event, scene.healedAt) && event.event.kind === 'finalized')
-    return grownBy(scene) >= enoughForFinality(scene.record.testnet.checkpointInterval) ? [F] : [F, I]
+    return grownBy(scene) >= 1.5 * enoughForFinality(scene.record.testnet.checkpointInterval) ? [F] : [F, I]
   },
   'finalizes another block': scene => {
     const { record, healedAt, names } = scene

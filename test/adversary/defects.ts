@@ -2,11 +2,12 @@
 import { hasRotation } from '../../api/promises.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import { simulateCanaries } from './canaries.ts'
+import { hasWeakFault, isNearIdleFault } from './effect.ts'
 import { violation } from './invariants.ts'
 import { ancestorAt } from './ledger.ts'
 import { setHeal } from './limits.ts'
 import { hasLightRole, type SimulatedNode } from './node.ts'
-import { anytime, bystander, during, hasFinality, story, trouble } from './plot.ts'
+import { aimedStory, anytime, bystander, during, hasFinality, story, trouble } from './plot.ts'
 import type { Simulation, Story } from './simulation.ts'
 import { quorumWeight } from './testnet.ts'
 
@@ -14,6 +15,7 @@ const survivals = ['blocks', 'finalized', 'nothing'] as const
 const setRules = ['forbidden', 'allowed', 'expected'] as const
 /** Blocks after the heal in which every transaction has plainly had its chance. */
 const INCLUDING_BLOCKS = 25
+const HANG_PERIOD_MS = 6_000
 /** Samples show what happened this long before the last round. */
 const SEEN_MS = 2_000
 
@@ -58,7 +60,8 @@ function changeValidators(chance: Chance): Story {
     const at = change && network.blocks.find(block => block.validators !== block.parent!.validators)?.madeAt
     const why = `${wanted} is ${rule}, and ${at ? 'happened' : 'did not happen'}`
     if (at && at > rounds.at(-1)!.at - SEEN_MS) findings.push({ says: 'broken', certainty: 'maybe', why })
-    else if (rule === (at ? 'forbidden' : 'expected')) findings.push({ says: 'broken', certainty: 'plain', why })
+    else if (rule === (at ? 'forbidden' : 'expected'))
+      findings.push({ says: 'broken', certainty: !at && hasWeakFault(simulation) ? 'true' : 'plain', why })
   }
   const preflight = (simulation: Simulation): void => setHeal(simulation, { validators })
   return story(
@@ -66,6 +69,64 @@ function changeValidators(chance: Chance): Story {
     { acts: { ...acts, preflight }, after, fits: ({ validators }) => validators === 'changing' },
     { fewest: 4 },
   )
+}
+
+/** A node serves its old blocks wrongly after the heal. A reading shows that when it reaches this height. */
+function servingOldBlocks(
+  chance: Chance,
+  history: NonNullable<SimulatedNode['history']>,
+  height: number,
+  isBroken: boolean,
+): Story {
+  return story(chance, {
+    acts: {
+      heal: ({ network }) => {
+        chance.pick(network.nodes.filter(node => !hasLightRole(node))).history = history
+      },
+    },
+    after: ({ network, record, findings }) => {
+      const node = network.nodes.find(({ history }) => history !== undefined)
+      if (!node || !isBroken) return
+      const reading = record.history.find(read => read.node === node.name)
+      const why = `${node.name} serves its old blocks as ${JSON.stringify(history)}`
+      if (!reading) findings.push(violation('true', why))
+      else
+        findings.push(
+          violation(reading.upTo! >= ancestorAt(node.ledger.head, height).ref.height ? 'plain' : 'maybe', why),
+        )
+    },
+  })
+}
+
+/** Freezes the last node for so long, so many times, every HANG_PERIOD_MS. */
+function hang(simulation: Simulation, ms: number, times: number): void {
+  const { network, agenda, findings, machine } = simulation
+  const node = network.nodes.at(-1)!
+  const isBroken = ms > 3_000
+  const from = agenda.now
+  const begin = (done: number): void => {
+    if (node.process !== 'running' || simulation.isOver || done === times) return
+    network.stop(node, 'frozen')
+    node.thawsAt = agenda.now + ms
+    if (isBroken && done === 0) findings.push({ says: 'broken', certainty: 'maybe', why: 'a node began to hang' })
+    agenda.after(ms, () => {
+      network.thaw(node)
+      delete node.thawsAt
+      agenda.after(HANG_PERIOD_MS - ms, () => begin(done + 1))
+      // Three spells are over the limit together, even if a poll of a second explains a part of each.
+      if (!isBroken || simulation.isOver || (times > 1 && done < 2)) return
+      const time = { from: times > 1 ? agenda.now - ms - 2 * HANG_PERIOD_MS : from, to: agenda.now }
+      const certainty = machine.doubtfulMs(time) > 0 || isNearIdleFault(simulation, time) ? 'maybe' : 'plain'
+      findings.push({ says: 'broken', certainty, why: `${node.name} hung ${done + 1} times` })
+    })
+  }
+  begin(0)
+  // The runner must not end while spells that it has seen go on.
+  if (isBroken && times > 1 && machine.spells.length + machine.absences.length === 0 && !simulation.isOver)
+    agenda.after(ms, () => {
+      if (machine.doubtfulMs({ from, to: agenda.now }) === 0 && !simulation.isOver)
+        findings.push({ says: 'broken', certainty: 'true', why: 'a node hangs again and again' })
+    })
 }
 
 export const defects = {
@@ -81,24 +142,14 @@ export const defects = {
         simulation.network.rewind(node, ancestorAt(finalized, Math.max(0, finalized.height - 4)), 'defect')
       }),
     }),
-  // In the twin, the node cannot serve old blocks.
   'changes-history': chance => {
-    const height = chance.whole(1, 8)
-    const isForged = chance.is(0.7)
-    const part = height % 2 === 0 ? 'hash' : 'transactions'
-    return story(chance, {
-      acts: {
-        heal: simulation => {
-          bystander(simulation).history = isForged ? { forgedHeight: height, part } : 'pruned'
-        },
-      },
-      after: ({ network, record, findings }) => {
-        const node = network.nodes.find(({ history }) => history !== undefined)
-        const reading = record.history.find(read => read.node === node?.name)
-        if (isForged && reading?.blocks.some(block => block.height === height))
-          findings.push(violation('plain', `${reading.node} serves another block ${height}`))
-      },
-    })
+    const history = { forgedHeight: chance.whole(1, 6), part: chance.pick(['hash', 'transactions'] as const) }
+    return servingOldBlocks(chance, history, history.forgedHeight, true)
+  },
+  // In the twin, the chain says that it prunes.
+  'loses-history': chance => {
+    const [history, prunes] = [chance.pick(['oldest', 'oldest', 'hole'] as const), chance.is(0.5)]
+    return { ...servingOldBlocks(chance, history, 4, history === 'hole' || !prunes), promises: { prunes } }
   },
   // Its twin is every other story, in which nodes report the state of their head or of its parent.
   'differs-in-state': chance =>
@@ -129,21 +180,45 @@ export const defects = {
   },
   // In the twin, the node pauses as for a garbage collection.
   hangs: chance => {
-    const isLong = chance.is(0.6)
-    const ms = isLong ? chance.between(7_000, 12_000) : chance.between(200, 1_500)
-    return story(chance, {
-      acts: during(chance, ['observe'], simulation => {
-        const { network, agenda, findings } = simulation
-        const node = bystander(simulation)
-        if (node.process !== 'running') return
-        network.stop(node, 'frozen')
-        if (isLong) simulation.disturbedAt = agenda.now
-        agenda.after(ms, () => {
-          network.thaw(node)
-          if (isLong && !simulation.isOver) findings.push({ says: 'broken', certainty: 'plain', why: 'a node hung' })
-        })
-      }),
+    const ms = chance.is(0.6) ? chance.between(7_500, 12_000) : chance.between(200, 1_500)
+    const acts = during(chance, ['inject', 'observe'], simulation => hang(simulation, ms, 1))
+    // In the faults it is one that no fault touches.
+    return acts?.inject ? aimedStory(chance, 25_000, { acts }) : story(chance, { acts })
+  },
+  // In the twin, they are too short to count.
+  'hangs-in-spells': chance => {
+    const ms = chance.is(0.6) ? chance.between(3_300, 4_000) : chance.between(200, 1_000)
+    const phase = chance.pick(['inject', 'observe'] as const)
+    return aimedStory(chance, phase === 'inject' ? 26_000 : 5_000, {
+      acts: { [phase]: (it: Simulation) => hang(it, ms, 12) },
     })
+  },
+  // In the twin, another validator steps in after its timeout.
+  'waits-for-proposer': chance => {
+    const isBroken = chance.is(0.6)
+    const inject = ({ network: { schedule, nodes }, record }: Simulation): void => {
+      schedule.waitsForProposer = isBroken
+      if (record.testnet.blocks === 'leader') schedule.last = nodes[0]
+    }
+    return aimedStory(chance, chance.whole(18_000, 32_000), {
+      acts: { inject },
+      fits: ({ blocks }) => blocks === 'turns' || blocks === 'leader',
+    })
+  },
+  // In the twin, it ends as it should.
+  'fails-to-shut-down': chance => {
+    const shutdown = chance.pick(['panics', 'hangs', undefined] as const)
+    const inject = ({ network }: Simulation): void => {
+      if (shutdown) network.nodes[0]!.shutdown = shutdown
+    }
+    const after = ({ machine, record, findings }: Simulation): void => {
+      const at = record.exits?.[0]?.at
+      if (at === undefined || !shutdown) return
+      const miss = { from: at - 1, to: at, missedMs: 0 }
+      const isLate = shutdown === 'hangs' && machine.doubtfulMs(miss) > 0
+      findings.push(violation(isLate ? 'true' : 'plain', `a node ${shutdown} in its shutdown`))
+    }
+    return aimedStory(chance, 3_000, { acts: { inject }, after, keepsAllFields: true }, { kind: 'restart' })
   },
   // In the twin, they only wait for some seconds.
   'includes-nothing': chance => {
@@ -156,9 +231,15 @@ export const defects = {
         acts: { inject: simulation => simulateCanaries(simulation, waitMs, chance.pick(['pool', 'missing'])) },
         after: ({ record, rounds, healedAt, findings, enteredAt }) => {
           if (record.canaries.every(({ fate }) => fate === 'included')) return
+          if (!isStuck) return void findings.push({ says: 'obstacle', certainty: 'true', why: 'transactions wait' })
           const grownBy = rounds.at(-1)!.height - (rounds.findLast(({ at }) => at < healedAt)?.height ?? 0)
           const isPlain = grownBy >= INCLUDING_BLOCKS && enteredAt('observe') < Infinity
-          findings.push({ says: 'broken', certainty: isPlain ? 'plain' : 'true', why: 'transactions still wait' })
+          findings.push({
+            says: 'broken',
+            certainty: isPlain ? 'plain' : 'true',
+            why: 'transactions still wait',
+            lastsSince: healedAt,
+          })
         },
       },
       { faults: [chance.pick(['partition', 'latency'])] },

@@ -1,13 +1,17 @@
 // Whether a fault took effect in the sense of docs/verdict.md, according to the simulated injector.
 
+import type { TimeSpan } from '../../chaos/connectivity.ts'
 import { type CompiledFault, linkUnder } from '../../chaos/link-rules.ts'
 import type { FaultWindow } from '../../chaos/record.ts'
+import { IDLE_FAULT } from './injector.ts'
 import type { SimulatedNetwork } from './network.ts'
 import { hasLightRole, type SimulatedNode } from './node.ts'
 import type { Simulation, TrueFinding } from './simulation.ts'
 
 /** Largest packet, bytes. */
 const PACKET = 1_400
+/** A sample shows a block after this time. */
+const SEEN_MS = 2_000
 
 /** Why the fault had no effect, or possibly none; undefined when it certainly took effect. */
 export function weakness(simulation: Simulation, window: FaultWindow): TrueFinding | undefined {
@@ -19,6 +23,7 @@ export function weakness(simulation: Simulation, window: FaultWindow): TrueFindi
     why: `${name}: ${why}`,
   })
   if (window.injectedAt === null) return finding('plain', 'was not injected')
+  if (name === IDLE_FAULT) return finding('plain', 'did nothing')
   const links = window.counters.flatMap(counters => counters.links)
   const sum = (of: (link: (typeof links)[number]) => number): number => links.reduce((all, link) => all + of(link), 0)
   const seconds = ((window.liftedAt ?? window.injectedAt) - window.injectedAt) / 1_000
@@ -55,6 +60,18 @@ export function weakness(simulation: Simulation, window: FaultWindow): TrueFindi
     default:
       throw new Error(`${action.kind} is not drawn`)
   }
+}
+
+/** Whether any fault may have had no effect. */
+export const hasWeakFault = (simulation: Simulation): boolean =>
+  simulation.record.windows.some(window => weakness(simulation, window))
+
+/** Whether the idle fault came in this time, or the nodes have had no block since. The record cannot show that it left them alone. */
+export function isNearIdleFault({ record, network }: Simulation, { from, to }: TimeSpan): boolean {
+  const idle = record.windows.find(({ fault }) => fault === IDLE_FAULT)
+  if (!idle || idle.plannedStart > to) return false
+  const nextAt = network.blocks.find(({ madeAt }) => madeAt > idle.plannedEnd + SEEN_MS)?.madeAt ?? Infinity
+  return from < nextAt + SEEN_MS
 }
 
 /** Rounds in which a node must have answered to show its clock. */

@@ -97,7 +97,7 @@ export function drawExperiment(
       withinMs: chance.whole(12, 25) * 1_000,
       samples: 4,
       lostBlocks: 0,
-      ...(chance.is(0.85) && { observeMs: (enoughForFinality(checkpointInterval) + 6) * blockIntervalMs }),
+      ...(chance.is(0.25) && { observeMs: (enoughForFinality(checkpointInterval) + 6) * blockIntervalMs }),
     },
     injector: 'auto',
   }

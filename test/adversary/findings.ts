@@ -1,15 +1,14 @@
 // The problems of a simulated network at the end of its run, as docs/verdict.md defines them, and how well the record shows them.
-import { isFinalByVotes } from '../../api/promises.ts'
-import { weakness } from './effect.ts'
+import { hasRotation, isFinalByVotes } from '../../api/promises.ts'
+import { isNearIdleFault, weakness } from './effect.ts'
 import { conflictOf, healthOf } from './health.ts'
-import { idleValidators, violationsOf } from './invariants.ts'
+import { idleValidators, violation, violationsOf } from './invariants.ts'
 import type { SimulatedBlock } from './ledger.ts'
 import type { SimulatedNode } from './node.ts'
+import { totalWeight } from './schedule.ts'
 import type { RoundHealth, Simulation, TrueFinding } from './simulation.ts'
 import { enoughForFinality, quorumWeight } from './testnet.ts'
 
-/** The only problem that an overloaded machine cannot cause. */
-export const CONFLICT = 'finalized blocks contradict each other'
 /** The order of events closer than this is uncertain, because rounds, clocks and faults are not more exact. */
 const CLOSE_MS = 1_500
 /** Block intervals after which a working network is healthy again. */
@@ -22,19 +21,17 @@ const SPELL_BLOCKS = 5
 const RELAPSE_MS = 5_000
 /** Block intervals after which a problem cannot be chance. */
 const PLAIN_BLOCKS = 12
-/** Block intervals after which it is visible that half of the weight produces no blocks. */
-const SEEN_BLOCKS = 30
 /** Minimum for short block intervals: a busy machine can delay a node for seconds. */
 const PLAIN_MS = 7_000
 /** When the network becomes healthy this close to the deadline, the record may show it after the deadline. */
 const NEAR_DEADLINE_MS = 8_000
-/** Below this share of the expected blocks before the faults, the verdict may call the machine busy. */
-const SLOW = 0.6
 /** Share of the blocks allowed for finality in which a healthy network almost certainly reaches it. */
 const NEARLY_ENOUGH = 0.75
-/** Probabilities of so few blocks: below the first, the verdict may call it a defect; below the second, it must be one. */
-const UNLUCKY = 0.002
-const IMPOSSIBLE = 1e-6
+/** Below this probability of so few blocks, the verdict may doubt the chain. */
+const UNLUCKY = 0.02
+/** The defaults of `promises.blockWithin` and `promises.respondsWithin`. */
+const BLOCK_WITHIN_MS = 15_000
+const RESPONDS_WITHIN_MS = 5_000
 
 export function* findingsOf(simulation: Simulation): Generator<TrueFinding> {
   for (const window of simulation.record.windows) {
@@ -42,27 +39,27 @@ export function* findingsOf(simulation: Simulation): Generator<TrueFinding> {
     if (finding) yield finding
   }
   if (simulation.story.misfire === 'ignored') yield { says: 'obstacle', certainty: 'plain', why: 'a fault did nothing' }
-  if (conflictOf(simulation.network)) yield { says: 'broken', certainty: 'plain', why: CONFLICT }
+  if (conflictOf(simulation.network)) yield violation('plain', 'finalized blocks contradict each other')
   yield* withoutQuorum(simulation)
   yield* violationsOf(simulation)
+  yield* crashes(simulation)
   if (!Number.isFinite(simulation.healedAt)) {
     yield { says: 'obstacle', certainty: 'plain', why: 'the run ended before the heal' }
     return
   }
   yield* gaps(simulation)
-  yield* processes(simulation)
+  yield* silences(simulation)
+  yield* halts(simulation)
   yield* idleValidators(simulation)
   yield* chain(simulation)
 }
 
 /** Conditions under which the record does not show the whole truth. */
-function* gaps({ record, network, watcher, rounds, disturbedAt, enteredAt }: Simulation): Generator<TrueFinding> {
+function* gaps({ record, machine, watcher, rounds, disturbedAt, enteredAt }: Simulation): Generator<TrueFinding> {
   const { blockIntervalMs } = record.testnet
-  const [steadyAt, injectAt] = [enteredAt('steady-state'), enteredAt('inject')]
-  const before = network.blocks.filter(({ madeAt }) => madeAt > steadyAt && madeAt < injectAt).length
-  if (before < (SLOW * (injectAt - steadyAt)) / blockIntervalMs)
-    yield { says: 'overload', certainty: 'maybe', why: 'few blocks before the faults' }
-  if (record.aborted !== null) yield { says: 'obstacle', certainty: 'maybe', why: 'the run was aborted' }
+  if (machine.doubtfulMs({ from: enteredAt('inject'), to: Infinity }) > 0)
+    yield { says: 'obstacle', certainty: 'maybe', why: 'time was lost after the steady state' }
+  if (record.aborted !== null) yield { says: 'obstacle', certainty: 'plain', why: 'the run was aborted' }
   if (disturbedAt > rounds.at(-1)!.at - HIDDEN_BLOCKS * blockIntervalMs)
     yield { says: 'broken', certainty: 'maybe', why: 'something began at the end' }
   if (watcher.isIncomplete) yield { says: 'obstacle', certainty: 'maybe', why: 'events were lost' }
@@ -79,21 +76,48 @@ function lasting(
   return { ms: first < rounds.length ? rounds.at(-1)!.at - rounds[first]!.at : 0, count: rounds.length - first }
 }
 
-function* processes(simulation: Simulation): Generator<TrueFinding> {
+function* crashes(simulation: Simulation): Generator<TrueFinding> {
   const last = simulation.rounds.at(-1)!
   for (const node of simulation.processes.failed) {
     const why = `${node.name} ended by itself`
     const isSeen = node.startedAt < last.at && !isTarget(simulation, node)
-    if (simulation.record.exits?.some(exit => exit.node === node.name))
-      yield { says: 'broken', certainty: 'plain', why }
-    else if (node.process === 'running') yield { says: 'broken', certainty: isSeen ? 'plain' : 'maybe', why }
-    else if (!last.silent.includes(node))
-      yield { says: 'broken', certainty: 'maybe', why: `${why} after the last round` }
+    if (simulation.record.exits?.some(exit => exit.node === node.name && !exit.askedBy)) yield violation('plain', why)
+    else if (node.process === 'running') yield violation(isSeen ? 'plain' : 'maybe', why)
+    else if (!last.silent.includes(node)) yield violation('maybe', `${why} after the last round`)
   }
+}
+
+/** Nodes that are silent at the end. Those that a fault has only just released may still start. */
+function* silences(simulation: Simulation): Generator<TrueFinding> {
+  const { rounds, processes, healedAt } = simulation
+  const last = rounds.at(-1)!
   for (const node of last.silent) {
     const { ms, count } = lasting(simulation, ({ silent }) => silent.includes(node))
-    const certainty = count >= 4 && ms >= 3_000 ? 'plain' : 'true'
-    yield { says: 'broken', certainty, why: `${node.name} is silent for the last ${count} rounds` }
+    const why = `${node.name} is silent for the last ${count} rounds`
+    if (node.answers && !processes.failed.has(node)) yield { says: 'obstacle', certainty: 'maybe', why }
+    else {
+      const lastsSince = Math.max(healedAt, last.at - ms)
+      // A sidecar repeats the last answer of its client for a moment.
+      const certainty = ms < CLOSE_MS ? 'maybe' : last.at - lastsSince > 2 * RESPONDS_WITHIN_MS ? 'plain' : 'true'
+      yield { says: 'broken', certainty, why, lastsSince }
+    }
+  }
+}
+
+/** Long waits for a block in the faults that no fault explains, but a proposer that is never replaced, or a cut that the story made. */
+function* halts(simulation: Simulation): Generator<TrueFinding> {
+  const { network, record, story, healedAt, enteredAt } = simulation
+  const { waitsForProposer } = network.schedule
+  if (!waitsForProposer && !(story.cutsSecretly && record.testnet.finality === 'instant')) return
+  const [from, to] = [enteredAt('inject'), waitsForProposer ? healedAt : enteredAt('done')]
+  const times = [from, ...network.blocks.flatMap(({ madeAt }) => (madeAt > from && madeAt < to ? madeAt : [])), to]
+  for (const [index, end] of times.slice(1).entries()) {
+    const miss = { from: times[index]!, to: end, missedMs: end - times[index]! - BLOCK_WITHIN_MS }
+    const why = `no block for ${Math.round(end - miss.from)} ms`
+    const isPlain = waitsForProposer && miss.missedMs > 2 * CLOSE_MS && !isNearIdleFault(simulation, miss)
+    if (miss.missedMs > -CLOSE_MS) yield { says: 'broken', certainty: isPlain ? 'plain' : 'maybe', why, miss }
+    // It may have ended only with the fault.
+    else if (miss.missedMs > -BLOCK_WITHIN_MS / 2 - CLOSE_MS) yield { says: 'obstacle', certainty: 'maybe', why }
   }
 }
 
@@ -115,14 +139,14 @@ function* withoutQuorum({ network, record }: Simulation): Generator<TrueFinding>
     const why = `${node.name} finalized block ${block.height} without the quorum`
     // A client reports an instantly final block only with its votes, which may be as old as its parent.
     const votedFrom = (finality === 'instant' ? block.parent! : block).madeAt
-    if (lacksQuorum(votedFrom - CLOSE_MS, at + CLOSE_MS)) yield { says: 'broken', certainty: 'plain', why }
+    if (lacksQuorum(votedFrom - CLOSE_MS, at + CLOSE_MS)) yield violation('plain', why)
     // Votes for the block came later than the block, when the connections may have been different.
-    else if (lacksQuorum(at, at)) yield { says: 'broken', certainty: 'maybe', why }
+    else if (lacksQuorum(at, at)) yield violation('maybe', why)
   }
 }
 
 function* chain(simulation: Simulation): Generator<TrueFinding> {
-  const { network, record, rounds, healedAt, disturbedAt } = simulation
+  const { network, record, rounds, healedAt } = simulation
   const { blockIntervalMs } = record.testnet
   const last = rounds.at(-1)!
   const late = lateness(simulation)
@@ -134,12 +158,7 @@ function* chain(simulation: Simulation): Generator<TrueFinding> {
   const waited = (last.at - newestOf(simulation, last.at).madeAt) / blockIntervalMs
   const sinceHeal = made.filter(({ madeAt }) => madeAt > healedAt).length
   const luck = chanceOfAtMost(sinceHeal, (last.at - healedAt) / blockIntervalMs)
-  const idle = idleShare(simulation)
-  if (idle > 0) {
-    const since = Math.max(healedAt, disturbedAt)
-    const isSeen = idle >= 1 / 2 && last.at - since >= SEEN_BLOCKS * blockIntervalMs
-    yield { says: 'broken', certainty: isSeen ? 'true' : 'maybe', why: 'validators make no more blocks' }
-  }
+  yield* pace(simulation)
   const { finality: kind } = record.testnet
   const owesFinality =
     record.experiment.steadyState.finalizing ||
@@ -156,11 +175,13 @@ function* chain(simulation: Simulation): Generator<TrueFinding> {
   const stays = whatStays(simulation)
   if (last.apart.length > 0) {
     const plainBlocks = Math.max(PLAIN_BLOCKS, PLAIN_MS / blockIntervalMs)
-    if (stays.apart) yield trouble(apartFor, [3, plainBlocks], `${last.apart.map(({ name }) => name)} apart`)
+    if (stays.apart)
+      yield trouble(simulation, apartFor, [3, plainBlocks], `${last.apart.map(({ name }) => name)} apart`)
     else if (!late) yield { says: 'obstacle', certainty: 'maybe', why: 'heads differ for a moment' }
   }
-  if (stays.halted) yield trouble(waited, [HIDDEN_BLOCKS, 20], 'no new block')
-  else yield* growth(simulation, waited, luck)
+  if (stays.halted) yield trouble(simulation, waited, [HIDDEN_BLOCKS, 2 * PATIENCE], 'no new block')
+  else if (waited >= HIDDEN_BLOCKS / 2 || luck < UNLUCKY)
+    yield { says: 'obstacle', certainty: 'maybe', why: 'few blocks by chance' }
   if (lacksFinality) yield* finality(simulation, stays.unfinalized, late?.certainty === 'plain')
 }
 
@@ -179,42 +200,58 @@ function newestOf({ network }: Simulation, at: number): SimulatedBlock {
   )
 }
 
-/** Of the weight, the share of validators that run and make no blocks. */
-function idleShare({ network }: Simulation): number {
-  const weightOf = (nodes: readonly SimulatedNode[]): number => nodes.reduce((sum, { weight }) => sum + weight, 0)
-  return weightOf(network.nodes.filter(({ produces }) => !produces)) / weightOf(network.nodes)
-}
-
-/** Whether a growing chain may look as if it had stopped. */
-function* growth({ network, findings }: Simulation, waited: number, luck: number): Generator<TrueFinding> {
-  if (findings.some(({ says, certainty }) => says === 'overload' && certainty !== 'maybe'))
-    yield { says: 'obstacle', certainty: 'maybe', why: 'a chain as slow as its machine' }
-  else if (network.pace > 1)
-    yield { says: 'broken', certainty: luck < IMPOSSIBLE ? 'true' : 'maybe', why: 'slow chain' }
-  else if (waited >= HIDDEN_BLOCKS || luck < UNLUCKY)
-    yield { says: 'broken', certainty: 'maybe', why: 'few blocks by chance' }
-  else if (waited >= HIDDEN_BLOCKS / 2) yield { says: 'obstacle', certainty: 'maybe', why: 'a long wait for a block' }
+/** Chains that make fewer blocks for good, because they are slower or because validators make none. */
+function* pace({
+  network,
+  record,
+  story,
+  machine,
+  healedAt,
+  disturbedAt,
+  enteredAt,
+}: Simulation): Generator<TrueFinding> {
+  const kind = story.testnet.schedule ?? record.testnet.blocks
+  const idle = totalWeight(network.nodes.filter(({ produces }) => !produces)) / totalWeight(network.nodes)
+  const lastsSince = Math.max(healedAt, disturbedAt)
+  // Another leader takes over, which costs one election.
+  if (idle > 0 && kind === 'leader') yield { says: 'obstacle', certainty: 'maybe', why: 'an election' }
+  else if (idle > 0) {
+    const isSeen = idle >= 1 / 2 && disturbedAt <= healedAt && hasRotation(record.testnet)
+    yield { says: 'broken', certainty: isSeen ? 'true' : 'maybe', why: 'validators make no more blocks' }
+  }
+  if (network.pace < 1 / 0.8) return
+  // The blocks of one observation cannot tell a lottery at 55 % of its rate from a lucky or unlucky one.
+  const certainty = kind !== 'lottery' ? 'plain' : network.pace > 2 ? 'true' : 'maybe'
+  const why = `a chain that is ${network.pace.toFixed(1)} times as slow`
+  // A comparison needs the rate before the faults, which lateness or a gap in that time hides.
+  // Nor does a short steady state show it, if only polls date the blocks.
+  const { isPolled = false, stamps } = story.testnet.client ?? {}
+  const isCompared =
+    (!isPolled || stamps === 'production') &&
+    machine.doubtfulMs({ from: enteredAt('steady-state'), to: enteredAt('inject') }) === 0
+  if (isCompared) yield { says: 'broken', certainty, why, lastsSince }
+  else
+    yield { says: 'broken', certainty: certainty === 'plain' ? 'true' : certainty, why: `${why}, without a baseline` }
 }
 
 /** For a network in which some nodes have not finalized a block produced since the heal. */
 function* finality(
-  { rounds, healedAt, disturbedAt, network, findings }: Simulation,
+  { rounds, healedAt, disturbedAt, network }: Simulation,
   stays: boolean,
   isLate: boolean,
 ): Generator<TrueFinding> {
   const last = rounds.at(-1)!
   const grownBy = Math.min(last.height - rounds.findLast(({ at }) => at < healedAt)!.height, last.finalityLag)
   const enough = enoughForFinality(network.nodes[0]!.ledger.rules.interval)
-  const isLong = grownBy >= enough
+  const isLong = grownBy >= 2 * enough
   const why = `nothing finalized in ${grownBy} blocks`
-  if (stays) yield { says: 'broken', certainty: isLong ? 'plain' : 'true', why }
+  if (stays)
+    yield { says: 'broken', certainty: isLong ? 'plain' : 'true', why, lastsSince: Math.max(healedAt, disturbedAt) }
   else if (grownBy >= NEARLY_ENOUGH * enough) yield { says: 'broken', certainty: 'maybe', why }
-  // Nodes that answer late report blocks finalized in the meantime.
-  const isBusy = findings.some(({ says }) => says === 'overload')
   // A sidecar answers with what its client said a moment ago.
   const isUnseen = disturbedAt > last.at - CLOSE_MS
   if (!stays && !isLate)
-    yield { says: 'obstacle', certainty: isBusy || isUnseen ? 'maybe' : 'true', why: 'too early for finality' }
+    yield { says: 'obstacle', certainty: isUnseen ? 'maybe' : 'true', why: 'too early for finality' }
 }
 
 /** Whether the nodes reached one chain only after the deadline, or never. */
@@ -222,6 +259,7 @@ function lateness({ rounds, healedAt, record, network }: Simulation): TrueFindin
   const { blockIntervalMs } = record.testnet
   const deadline = healedAt + record.experiment.heal.withinMs
   const end = rounds.at(-1)!.at
+  const missUntil = (to: number) => ({ from: healedAt, to, missedMs: to - deadline })
   // The last time in which nodes were apart for longer than a normal fork.
   let spell: { readonly from: number; readonly to: number } | undefined
   let from: number | undefined
@@ -236,7 +274,12 @@ function lateness({ rounds, healedAt, record, network }: Simulation): TrueFindin
     const resumedAt = network.blocks.find(({ madeAt }) => madeAt > healedAt)?.madeAt ?? 0
     if (record.testnet.finality !== 'instant' || resumedAt < deadline - CLOSE_MS) return undefined
     const isSeen = Math.min(resumedAt, end) > deadline + CLOSE_MS
-    return { says: 'broken', certainty: isSeen ? 'true' : 'maybe', why: 'no new block in time' }
+    return {
+      says: 'broken',
+      certainty: isSeen ? 'true' : 'maybe',
+      why: 'no new block in time',
+      miss: missUntil(Math.min(resumedAt, end)),
+    }
   }
   const lastedMs = spell.to - spell.from
   if (spell.from > deadline)
@@ -246,15 +289,23 @@ function lateness({ rounds, healedAt, record, network }: Simulation): TrueFindin
   const isSeen = spell.to > deadline + CLOSE_MS || (spell.to === end && end > deadline)
   const isLong = lastedMs > PLAIN_BLOCKS * blockIntervalMs
   const certainty = !isSeen || lastedMs < PLAIN_MS ? 'maybe' : isLong ? 'plain' : 'true'
-  return { says: 'broken', certainty, why: 'not one chain in time' }
+  return { says: 'broken', certainty, why: 'not one chain in time', miss: missUntil(spell.to) }
 }
 
 /** A problem that lasts for this many block intervals: short ones are hidden, long ones are plain. */
-const trouble = (blocks: number, [hidden, plain]: readonly [number, number], what: string): TrueFinding => ({
-  says: 'broken',
-  certainty: blocks < hidden ? 'maybe' : blocks < plain ? 'true' : 'plain',
-  why: `${what} for ${Math.round(blocks)} block intervals`,
-})
+function trouble(
+  { rounds, record, healedAt }: Simulation,
+  blocks: number,
+  [hidden, plain]: readonly [number, number],
+  what: string,
+): TrueFinding {
+  return {
+    says: 'broken',
+    certainty: blocks < hidden ? 'maybe' : blocks < plain ? 'true' : 'plain',
+    why: `${what} for ${Math.round(blocks)} block intervals`,
+    lastsSince: Math.max(healedAt, rounds.at(-1)!.at - blocks * record.testnet.blockIntervalMs),
+  }
+}
 
 /** Continues the simulation after the run: problems that remain would not disappear by themselves. */
 function whatStays({

@@ -20,6 +20,9 @@ export type Misfire =
   /** The nodes accept the fault without applying it. */
   | 'ignored'
 
+/** The name of a fault that is always `ignored`. */
+export const IDLE_FAULT = 'idle'
+
 export interface InjectorParts {
   readonly agenda: Agenda
   readonly chance: Chance
@@ -154,6 +157,7 @@ export class Injector {
   }
 
   #misfireOf({ fault }: CompiledFault): Misfire | undefined {
+    if (fault.name === IDLE_FAULT) return 'ignored'
     return fault.name === this.#parts.record.experiment.faults[0]!.name ? this.#parts.misfire : undefined
   }
 

@@ -5,7 +5,7 @@ import { totalWeight } from './schedule.ts'
 import type { Simulation, TrueFinding } from './simulation.ts'
 
 /** Turns without a block that are true and plain: the first ones may have come before the nodes had one head. */
-const MISSED_TURNS = [3, 6] as const
+const MISSED_TURNS = [3, 8] as const
 /** The same for blocks without the signature of a validator. */
 const UNSIGNED_BLOCKS = [8, 20] as const
 /** A validator with this share of the weight has several turns in the longest observation. */
@@ -15,7 +15,7 @@ export const violation = (certainty: TrueFinding['certainty'], why: string): Tru
   says: 'broken',
   certainty,
   why,
-  isInvariant: true,
+  isProof: true,
 })
 
 export function* violationsOf(simulation: Simulation): Generator<TrueFinding> {
@@ -82,9 +82,14 @@ export function* idleValidators(simulation: Simulation): Generator<TrueFinding> 
     const finding = (count: number, [least, plain]: readonly [number, number], what: string): TrueFinding => {
       const isLasting = disturbedAt <= healedAt && node.weight >= VISIBLE_SHARE * totalWeight(network.nodes)
       const certainty = count >= plain ? 'plain' : count >= least || isLasting ? 'true' : 'maybe'
-      return { says: 'broken', certainty, why: `${node.name} missed ${count} ${what}` }
+      return {
+        says: 'broken',
+        certainty,
+        why: `${node.name} missed ${count} ${what}`,
+        lastsSince: Math.max(healedAt, disturbedAt),
+      }
     }
-    if (!node.produces && hasRotation(record.testnet)) {
+    if (!node.produces && hasRotation(record.testnet) && (simulation.story.testnet.client?.names ?? 'all') === 'all') {
       const missed = network.schedule.turns.filter(turn => turn.node === node && isWatched(turn.at))
       // Where the next validator steps in, the record shows only the turns that ended in a block.
       const shown =

@@ -8,7 +8,7 @@ import type { FinalityKind } from '../../api/promises.ts'
 export interface SimulatedBlock {
   readonly hash: string
   readonly height: number
-  /** Both together, as in statuses and events. */
+  /** As in statuses and events. Where the chain skips heights, that of `ref` is more than the number of blocks below it. */
   readonly ref: BlockRef
   readonly parent: SimulatedBlock | null
   /** Index of the node that made it. */

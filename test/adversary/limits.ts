@@ -4,8 +4,9 @@ import type { Limit } from '../../chaos/experiment/limits.ts'
 import { type Experiment, writtenName } from '../../chaos/experiment/values.ts'
 import { shuffled } from '../../foundation/random.ts'
 import { includedAt } from './canaries.ts'
+import { hasWeakFault } from './effect.ts'
 import { phaseLimitDraws, type SimulatedPhase } from './phase-limits.ts'
-import type { Intervention, Simulation } from './simulation.ts'
+import type { Intervention, Simulation, TrueFinding } from './simulation.ts'
 
 type Heal = Experiment['heal']
 /** `experiment.ts` draws the times and samples, because the runner reads them. The others need stories of their own, in `defects.ts`. */
@@ -22,6 +23,19 @@ const healDraws: Record<Exclude<keyof Heal, DrawnElsewhere> | 'reorgDepth' | 'ph
   },
 }
 
+/** Lateness can make a chain miss a limit on these. */
+const timeFigures: readonly Limit['figure'][] = [
+  'finality',
+  'lag',
+  'finalityLag',
+  'blockRate',
+  'longestPause',
+  'missedSlots',
+  'transactionRate',
+  'medianInclusion',
+  'p99Inclusion',
+]
+
 export function drawLimits(simulation: Simulation): void {
   const { chance } = simulation
   const afterFaults = chance.is(0.5) ? healDraws.phase : chance.pick(Object.values(healDraws))
@@ -32,8 +46,8 @@ export function setHeal({ record }: Simulation, limits: Partial<Heal>): void {
   record.experiment = { ...record.experiment, heal: { ...record.experiment.heal, ...limits } }
 }
 
-function breaks(simulation: Simulation, isBroken: boolean, why: string): void {
-  if (isBroken) simulation.findings.push({ says: 'broken', certainty: 'plain', why })
+function breaks(simulation: Simulation, isBroken: boolean, why: string, miss?: TrueFinding['miss']): void {
+  if (isBroken) simulation.findings.push({ says: 'broken', certainty: 'plain', why, miss })
 }
 
 function addLimit({ record }: Simulation, limit: Limit): void {
@@ -45,7 +59,18 @@ function drawPhaseLimit(simulation: Simulation, during: string, phase: Simulated
     const drawn = draw(simulation, phase)
     if (!drawn) continue
     const limit = { figure, during, ...drawn.limit } as Limit
-    if (drawn.broken) simulation.findings.push({ says: 'broken', certainty: drawn.broken, why: JSON.stringify(limit) })
+    // These limits are only just broken, so any lateness in their phase may account for that.
+    const isLate = timeFigures.includes(limit.figure) && simulation.machine.doubtfulMs(phase) > 0
+    // A limit that demands harm is not broken by the chain when the fault did none.
+    const isRate = limit.figure === 'blockRate' || limit.figure === 'transactionRate'
+    const demandsHarm = limit.is === 'stalls' || (isRate ? limit.atMost : limit.atLeast) !== undefined
+    const isExcused = isLate || (demandsHarm && hasWeakFault(simulation))
+    if (drawn.broken)
+      simulation.findings.push({
+        says: 'broken',
+        certainty: isExcused ? 'true' : drawn.broken,
+        why: JSON.stringify(limit),
+      })
     addLimit(simulation, limit)
     return
   }
@@ -86,5 +111,9 @@ function includedWithin(simulation: Simulation): void {
   if (!Number.isFinite(tookMs)) return
   const isBroken = tookMs > 1_200 && chance.is(0.7)
   setHeal(simulation, { includedWithinMs: Math.max(1_000, Math.round(tookMs) + (isBroken ? -200 : 200)) })
-  breaks(simulation, isBroken, `the last transaction was included after ${Math.round(tookMs)} ms`)
+  breaks(simulation, isBroken, `the last transaction was included after ${Math.round(tookMs)} ms`, {
+    from: healedAt,
+    to: healedAt + tookMs,
+    missedMs: 200,
+  })
 }

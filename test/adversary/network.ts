@@ -4,14 +4,17 @@ import type { NodeEvent, ValidatorSet } from '../../api/observation.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { Agenda } from './agenda.ts'
 import { commonAncestor, type SimulatedBlock, SimulatedLedger, type SimulatedVote } from './ledger.ts'
+import type { Machine } from './machine.ts'
 import { hasLightRole, type SimulatedNode } from './node.ts'
 import { Reach } from './reach.ts'
 import { Schedule, type ScheduleKind, totalWeight } from './schedule.ts'
-import { validatorSetOf } from './testnet.ts'
+import { type SimulatedTestnet, validatorSetOf } from './testnet.ts'
 
 export interface NetworkParts {
   readonly agenda: Agenda
   readonly chance: Chance
+  readonly machine: Machine
+  readonly testnet: SimulatedTestnet
   readonly nodes: readonly SimulatedNode[]
   /** Pairs of nodes that can be connected. */
   readonly pairs: readonly (readonly [SimulatedNode, SimulatedNode])[]
@@ -56,6 +59,9 @@ const REDIAL_MS = [30, 1_500] as const
 export const IMPORT_MS = [1, 30] as const
 /** Share of the signatures that come too late for their block. */
 const LATE_SIGNATURES = 0.03
+const TURN_TIMEOUT_MS = [500, 3_000] as const
+/** A skewed clock is wrong by this much for each place of its node after the second. */
+const SKEW_MS = 9_000
 const RETRANSMISSION_MS = [200, 900] as const
 
 export class SimulatedNetwork {
@@ -99,6 +105,7 @@ export class SimulatedNetwork {
       ...parts,
       kind: parts.schedule,
       intervalMs: () => parts.blockIntervalMs * this.pace,
+      timeoutMs: parts.testnet.timeoutMs ?? TURN_TIMEOUT_MS,
       produce: node => this.#produce(node),
     })
   }
@@ -179,7 +186,7 @@ export class SimulatedNetwork {
     for (const link of links) {
       const version = ++link.version
       const later = ([low, high]: readonly [number, number], act: () => void): void =>
-        agenda.after(chance.between(low, high), () => {
+        agenda.after(this.#parts.machine.stretch(chance.between(low, high)), () => {
           if (link.version === version) act()
         })
       const [a, b] = link.ends
@@ -236,7 +243,8 @@ export class SimulatedNetwork {
     if (isKnown(block) || !accepts(node, block)) return
     const from = other(link, node)
     const receivedAt = agenda.now
-    const importMs = chance.between(...this.importMs)
+    const { machine } = this.#parts
+    const importMs = chance.between(...this.importMs) + chance.between(0, machine.stretch(100) - 100)
     if (isKnown(block.parent!)) {
       this.#import(node, block, from.peerId, receivedAt, importMs)
       return
@@ -268,15 +276,15 @@ export class SimulatedNetwork {
   }
 
   #insert(node: SimulatedNode, block: SimulatedBlock, from: string, receivedAt: number): void {
-    const { hash, height, parent, producer, timestamp, transactions, unsigned } = block
+    const { ref, parent, producer, timestamp, transactions, unsigned } = block
     if (!hasLightRole(node))
       this.#parts.report(node, {
         at: this.#clockOf(node),
         kind: 'block',
         receivedAt: Math.round(receivedAt + node.clockMs),
-        hash,
+        hash: ref.hash,
         parent: parent!.hash,
-        height,
+        height: ref.height,
         producer: this.nodes[producer]!.validator!,
         delayMs: Math.round(receivedAt + node.clockMs - timestamp),
         transactions,
@@ -321,7 +329,8 @@ export class SimulatedNetwork {
     const { head, finalized } = ledger
     change()
     if (ledger.head !== head) {
-      const { hash, height, producer } = ledger.head
+      const { producer, ref } = ledger.head
+      const { hash, height } = ref
       report(node, {
         at,
         kind: 'head',
@@ -381,13 +390,15 @@ export class SimulatedNetwork {
       Math.floor(chance.rng() * 2 ** 32)
         .toString(16)
         .padStart(8, '0')
-    const hash = (digits() + digits()).repeat(4)
-    const timestamp = agenda.now + node.clockMs + node.skewMs
+    const hash = digits() + digits()
+    const { client, hasGaps } = this.#parts.testnet
+    const skewMs = node.clockMs + node.skewMs + (client?.stamps === 'skewed' ? SKEW_MS * (node.index - 1) : 0)
+    const timestamp = (client?.stamps === 'template' ? parent.madeAt : agenda.now) + skewMs
     const height = parent.height + 1
     const block = {
       hash,
       height,
-      ref: { hash, height },
+      ref: { hash, height: hasGaps ? 3 * height - ((height * height) % 3) : height },
       parent,
       producer: node.index,
       madeAt: agenda.now,
@@ -415,8 +426,7 @@ export class SimulatedNetwork {
 
   #reportMesh(node: SimulatedNode): void {
     const peers = this.#links[node.index]!.filter(({ connected }) => connected).map(link => other(link, node).name)
-    for (const topic of ['block', 'transaction', 'vote'])
-      this.#reportLater(node, at => ({ at, kind: 'mesh', topic, peers }))
+    this.#reportLater(node, at => ({ at, kind: 'mesh', topic: 'block', peers }))
   }
 
   /** Runs the action at once, or when a frozen node continues. */

@@ -16,6 +16,8 @@ export interface SimulatedNode extends RunNode {
   readonly pending: Map<SimulatedBlock, number>
   /** Actions that wait until the frozen node continues. */
   readonly held: (() => void)[]
+  /** When a hang will end. A request waits for that. */
+  thawsAt?: number
   /** Difference of its clock from the runner's, and the skew that a fault adds for its chain, milliseconds. */
   readonly clockMs: number
   skewMs: number
@@ -30,8 +32,10 @@ export interface SimulatedNode extends RunNode {
   pin: SimulatedBlock | undefined
   /** If set, its state differs from that of the others from this height on. */
   divergesFrom?: number
-  /** If set, it serves another block at a height, or no old blocks. */
-  history?: { readonly forgedHeight: number; readonly part: 'hash' | 'transactions' } | 'pruned'
+  /** If set, it serves another block at a height, or lacks its `oldest` blocks, or has a `hole` above the first. */
+  history?: { readonly forgedHeight: number; readonly part: 'hash' | 'transactions' } | 'oldest' | 'hole'
+  /** If set, it `panics` when it is asked to shut down, or `hangs` until it is killed. */
+  shutdown?: 'panics' | 'hangs'
 }
 
 export const hasLightRole = ({ role }: Pick<RunNode, 'role'>): boolean => role === 'light'

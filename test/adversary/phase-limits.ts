@@ -100,10 +100,7 @@ const usage =
   }
 
 /** `producers` also draws `blockShare`, and limits.ts draws `reorgDepth`. `nodes` draws a limit with a selection. */
-export const phaseLimitDraws: Record<
-  Exclude<Figure, 'blockShare' | 'reorgDepth' | 'transactionsPerBlock'> | 'nodes',
-  Draw
-> = {
+export const phaseLimitDraws: Record<Exclude<Figure, 'blockShare' | 'reorgDepth'> | 'nodes', Draw> = {
   finality: ({ network, chance, record }, { from, to, lagging }) => {
     const during = network.finalizations.filter(({ at }) => at > from && at < to)
     // For a block made before the cut it is unclear whether it was finalized during the cut or only reported then.
@@ -177,11 +174,33 @@ export const phaseLimitDraws: Record<
       madeIn(simulation, time).reduce((sum, block) => sum + (stayed(simulation, block) ? block.transactions : 0), 0)
     return range(simulation, rateAround(phase, count, phase.lagging ? CLOSE_MS : 2 * EDGE_MS), 0.1)
   },
+  transactionsPerBlock: (simulation, phase) => {
+    const meansIn = (time: SimulatedPhase): string =>
+      [
+        ...Map.groupBy(
+          madeIn(simulation, time).filter(block => stayed(simulation, block)),
+          ({ producer }) => producer,
+        ).values(),
+      ]
+        .map(own => own.reduce((sum, { transactions }) => sum + transactions, 0) / own.length)
+        .join()
+    const means = meansIn(widened(phase, -CLOSE_MS))
+    const values = means.split(',').map(Number)
+    const isOfAll = means !== '' && values.length === simulation.network.nodes.filter(({ weight }) => weight > 0).length
+    if (!isOfAll || !phase.lagging || means !== meansIn(widened(phase, CLOSE_MS))) return undefined
+    return atMost(simulation, [Math.max(...values), Math.max(...values)], 0.1)
+  },
   medianInclusion: inclusion(0.5),
   p99Inclusion: inclusion(0.99),
   memory: usage(MEMORY_BYTES),
   disk: usage(DISK_BYTES),
   cpu: simulation => {
+    // Each node uses as much as before the faults, where two samples show that.
+    const isCompared = simulation.enteredAt('inject') - simulation.enteredAt('steady-state') > USAGE_EVERY_MS + EDGE_MS
+    if (isCompared && simulation.chance.is(0.5))
+      return simulation.chance.is(0.5)
+        ? { limit: { atMostTimes: 1.1 } }
+        : { limit: { atMostTimes: 0.9 }, broken: 'plain' }
     const busiest = CPU_SHARE * simulation.network.nodes.length
     return atMost(simulation, [0.99 * busiest, 1.01 * busiest], 0.01)
   },

@@ -1,6 +1,7 @@
 // The parts from which stories are made: a testnet with an experiment, a moment, a node.
 
 import type { ChainPromises } from '../../api/promises.ts'
+import type { FaultAction } from '../../chaos/faults/table.ts'
 import { actsOnProcesses } from '../../chaos/faults/traits.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import { type DrawnKind, drawExperiment } from './experiment.ts'
@@ -10,14 +11,31 @@ import { drawTestnet } from './testnet.ts'
 
 interface Wishes {
   readonly fewest?: number
+  readonly isSturdy?: boolean
   readonly faults?: readonly DrawnKind[]
 }
 
 export function story(chance: Chance, rest: Omit<Story, 'testnet' | 'experiment'> = {}, wishes: Wishes = {}): Story {
-  const { fewest = 2, faults } = wishes
-  let testnet = drawTestnet(chance)
+  const { fewest = 2, faults, isSturdy } = wishes
+  let testnet = drawTestnet(chance, isSturdy)
   while (testnet.facts.nodes.length < fewest) testnet = drawTestnet(chance)
   return { testnet, experiment: drawExperiment(chance, testnet.facts, faults), ...rest }
+}
+
+/** Returns a story in which one fault of this length is aimed at the first of some equal validators, which the others can do without. */
+export function aimedStory(
+  chance: Chance,
+  durationMs: number,
+  rest: Omit<Story, 'testnet' | 'experiment'>,
+  action: FaultAction = chance.pick([
+    { kind: 'kill' },
+    { kind: 'pause' },
+    { kind: 'partition', shape: 'isolate', direction: 'both' },
+  ] as const),
+): Story {
+  const drawn = story(chance, rest, { isSturdy: true })
+  const fault = { name: 'aimed', atMs: 0, durationMs, select: { names: ['miner-0'] }, action }
+  return { ...drawn, experiment: { ...drawn.experiment, faults: [fault] } }
 }
 
 /** At a random moment from the start of a phase on, if the run is not over by then. */
@@ -35,7 +53,7 @@ export const trouble = (chance: Chance, phases: readonly (keyof typeof mostMs)[]
     simulation.disturbedAt = simulation.agenda.now
     act(simulation)
   })
-const mostMs = { inject: 12_000, heal: 3_000, observe: 15_000 }
+const mostMs = { inject: 12_000, heal: 3_000, observe: 6_000 }
 export const anytime = ['inject', 'heal', 'observe'] as const
 
 /** A node that no fault ends or stops, if there is one, so that no fault explains its problems. */

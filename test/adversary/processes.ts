@@ -51,6 +51,7 @@ export class SimulatedProcesses {
       if (node.process === 'running') this.#network.stop(node, 'frozen')
     } else if (pid !== null) {
       this.#end(node)
+      if (kind === 'restart') this.#watcher.shutDown(node)
       if (kind !== 'kill') this.#startSoon(node)
     }
     if (action.kind === 'kill' && action.wipe) this.#network.rewind(node, ancestorAt(node.ledger.head, 0), 'wipe')
@@ -96,7 +97,7 @@ export class SimulatedProcesses {
   }
 
   #startSoon(node: SimulatedNode): void {
-    this.#agenda.after(this.#chance.between(...START_MS), () => {
+    this.#agenda.after(this.#watcher.machine.stretch(this.#chance.between(...START_MS)), () => {
       const { kill, pause } = this.#holds.get(node)!
       if (node.process !== 'down' || kill > 0) return
       this.#network.start(node, this.#nextPid())

@@ -3,31 +3,41 @@
 import { compile } from '../../chaos/compile.ts'
 import type { CompiledFault } from '../../chaos/link-rules.ts'
 import { type PhaseName, RUN_VERSION, type RunRecord } from '../../chaos/record.ts'
-import { observeMs, settleMs } from '../../chaos/run-length.ts'
+import { baselineBlocks, observeMs, settleMs } from '../../chaos/run-length.ts'
+import { healOf } from '../../chaos/verdict/history/heal.ts'
 import { historyOf } from '../../chaos/verdict/history/history.ts'
+import { openFindings } from '../../chaos/verdict/judge.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import { Agenda } from './agenda.ts'
 import { healthOf } from './health.ts'
 import { Injector } from './injector.ts'
+import { Machine } from './machine.ts'
 import { SimulatedNetwork } from './network.ts'
-import { noise, removeOptionalFields, SPARSE_RECORD } from './noise.ts'
+import { noise, removeOptionalFields } from './noise.ts'
 import { SimulatedProcesses } from './processes.ts'
 import type { RoundHealth, Simulation, Story, TrueFinding } from './simulation.ts'
 import { nodesOf } from './testnet.ts'
 import { Watcher } from './watcher.ts'
 
 const SAMPLE_MS = 500
+/** The real runner samples a small testnet so often after the faults. Rounds cost time, so only a share of the runs does that. */
 const HEAL_SAMPLE_MS = 250
-/** Between two looks at whether the network has settled, at least. */
-const SETTLE_CHECK_MS = 1_000
+const DENSE_RUNS = 0.1
+/** The real runner asks the judge so often. That takes most of the time of a seed, so only a share of the runs does the same. */
+const LOOK_MS = 500
+const EAGER_RUNS = 0.005
+/** The others wait between two looks for this many times the time since the faults. */
+const LOOK_BACKOFF = 1
 const PATIENT_MS = 2_000
 const IMPATIENT_MS = 800
-const BASELINE_BLOCKS = 8
+/** Where nothing is promised, the steady state waits for so many intervals for a block of each validator. */
+const PRODUCER_BLOCKS = 32
 /** Longest run; the record ends then. */
 const LONGEST_MS = 400_000
 
 export class SimulatedRun implements Simulation {
   readonly agenda = new Agenda()
+  readonly machine = new Machine(this.agenda)
   readonly chance: Chance
   readonly story: Story
   readonly record: RunRecord
@@ -39,15 +49,20 @@ export class SimulatedRun implements Simulation {
   readonly findings: TrueFinding[] = []
   disturbedAt = Number.NEGATIVE_INFINITY
   healedAt = Number.POSITIVE_INFINITY
+  hadTimeLeft = false
+  readonly #isEager: boolean
+  readonly #isDense: boolean
   readonly #injector: Injector
   #phase: PhaseName = 'preflight'
   #phaseAt = 0
-  #settleCheckAt = 0
+  #lookAt = Number.POSITIVE_INFINITY
 
   constructor(story: Story, chance: Chance) {
     this.story = story
     this.chance = chance
-    const { agenda } = this
+    this.#isEager = chance.is(EAGER_RUNS)
+    this.#isDense = this.#isEager || chance.is(DENSE_RUNS)
+    const { agenda, machine } = this
     const { testnet, experiment } = story
     const { facts } = testnet
     this.record = {
@@ -69,15 +84,18 @@ export class SimulatedRun implements Simulation {
       canaries: [],
       notes: [],
     }
-    this.watcher = new Watcher(this.record, agenda, chance)
+    this.watcher = new Watcher({ record: this.record, agenda, chance, machine, testnet })
     const nodes = nodesOf(testnet, chance, agenda.now)
     const byName = new Map(nodes.map(node => [node.name, node]))
     this.network = new SimulatedNetwork({
       agenda,
       chance,
+      machine,
+      testnet,
       nodes,
       pairs: testnet.pairs.map(([a, b]) => [byName.get(a)!, byName.get(b)!]),
-      schedule: testnet.schedule ?? (facts.blocks === 'turns' || facts.blocks === 'slots' ? facts.blocks : 'lottery'),
+      schedule:
+        testnet.schedule ?? (facts.blocks === 'unknown' || facts.blocks === 'duties' ? 'lottery' : facts.blocks),
       blockIntervalMs: facts.blockIntervalMs,
       latencyMs: chance.is(0.8) ? 40 : 150,
       keepsOneWay: chance.is(0.5),
@@ -98,7 +116,9 @@ export class SimulatedRun implements Simulation {
   play(): this {
     const { agenda, story, chance, record } = this
     const { blockIntervalMs } = record.testnet
-    agenda.run(agenda.now + chance.between(4, 20) * blockIntervalMs)
+    agenda.run(agenda.now + chance.between(4, 12) * blockIntervalMs)
+    const isSparse = chance.is(0.05) && !story.keepsAllFields
+    this.watcher.seesExits = !isSparse
     noise(this)
     this.#enter('preflight')
     agenda.after(chance.between(50, 400), () => {
@@ -108,9 +128,9 @@ export class SimulatedRun implements Simulation {
     agenda.run(agenda.now + LONGEST_MS, () => this.isOver)
     if (!this.isOver) this.#end()
     story.after?.(this)
-    if (chance.is(0.05) && !story.keepsAllFields) {
+    if (isSparse && this.machine.spells.length === 0) {
       removeOptionalFields(record)
-      this.findings.push({ says: 'obstacle', certainty: 'maybe', why: SPARSE_RECORD })
+      this.findings.push({ says: 'obstacle', certainty: 'maybe', why: 'a record without its optional fields' })
     }
     return this
   }
@@ -144,6 +164,11 @@ export class SimulatedRun implements Simulation {
   #round(): void {
     const { agenda, network, watcher } = this
     const begun = agenda.now
+    const backAt = this.machine.absences.at(-1)?.to ?? 0
+    if (begun < backAt) {
+      agenda.after(backAt - begun + 1, () => this.#round())
+      return
+    }
     const health = healthOf(network, this.healedAt)
     const height = Math.max(...network.nodes.map(({ ledger }) => ledger.head.height))
     const storedBlocks = Math.max(...network.nodes.map(({ ledger }) => ledger.blocks.size))
@@ -152,74 +177,95 @@ export class SimulatedRun implements Simulation {
       this.rounds.push({ at: begun, height, storedBlocks, complete, ...health })
       this.#step()
       if (this.isOver) return
-      const intervalMs = isHealing ? HEAL_SAMPLE_MS : SAMPLE_MS
+      const intervalMs = isHealing && this.#isDense ? HEAL_SAMPLE_MS : SAMPLE_MS
       agenda.after(intervalMs - (agenda.now - begun), () => this.#round())
     })
   }
 
   /** What the runner decides after a round. */
   #step(): void {
-    const { agenda, record, network } = this
-    const { steadyState, heal } = record.experiment
-    const { blockIntervalMs } = record.testnet
-    const since = agenda.now - this.#phaseAt
-    switch (this.#phase) {
-      case 'steady-state': {
-        const isFinalizing = network.nodes.every(
-          ({ ledger: { head, finalized, rules } }) =>
-            finalized.height > 0 && head.height - finalized.height <= 4 * rules.interval,
-        )
-        if (
-          since >= BASELINE_BLOCKS * blockIntervalMs &&
-          (isFinalizing || !steadyState.finalizing) &&
-          this.#isStable(steadyState.samples)
-        ) {
-          record.steady = true
-          this.#inject()
-        } else if (since >= steadyState.withinMs) this.#end()
-        return
-      }
-      case 'heal': {
-        if (record.experiment.expect === 'apart') {
-          const deadline = this.healedAt + heal.withinMs
-          if (agenda.now < deadline) return
-          if (agenda.now >= deadline + settleMs(record.experiment, record.testnet) || this.#isSettled()) this.#end()
-          return
-        }
-        const wasRefused = record.windows.some(({ failures }) => failures.length > 0)
-        if (this.#isStable(heal.samples, this.healedAt)) wasRefused ? this.#end() : this.#enter('observe')
-        else if (agenda.now >= this.healedAt + heal.withinMs + (heal.samples + 2) * HEAL_SAMPLE_MS) this.#end()
-        return
-      }
-      case 'observe': {
-        const latest = this.#phaseAt + settleMs(record.experiment, record.testnet)
-        if (since < observeMs(record.experiment, record.testnet)) return
-        const isIncluded = record.canaries.every(({ fate }) => fate === 'included')
-        if (agenda.now >= Math.max(this.healedAt + heal.withinMs, latest) || (isIncluded && this.#isSettled())) {
-          this.watcher.readHistory(network)
-          this.#end()
-        }
-      }
+    const { agenda, record } = this
+    const { experiment, testnet } = record
+    if (this.#phase === 'steady-state') {
+      if (this.#isSteady()) this.#inject()
+      else if (agenda.now - this.#phaseAt >= experiment.steadyState.withinMs) this.#end()
+      return
     }
+    if (this.#phase === 'inject') return
+    if (
+      this.#phase === 'heal' &&
+      experiment.expect !== 'apart' &&
+      this.#isStable(experiment.heal.samples, this.healedAt)
+    ) {
+      this.#enter('observe')
+      // No run that is well can end sooner.
+      if (!this.#isEager) this.#lookAt = agenda.now + observeMs(experiment, testnet)
+    }
+    if (agenda.now >= this.#lookAt) this.#look()
+  }
+
+  /** Follows chaos/runner/steady-state.ts. */
+  #isSteady(): boolean {
+    const { agenda, record, network } = this
+    const { experiment, testnet } = record
+    const { finalizing, samples, withinMs } = experiment.steadyState
+    const since = agenda.now - this.#phaseAt
+    const isFinalizing = network.nodes.every(
+      ({ ledger: { head, finalized, rules } }) =>
+        finalized.height > 0 && head.height - finalized.height <= 4 * rules.interval,
+    )
+    const awaitsProducers =
+      testnet.blocks === 'unknown' &&
+      since < Math.min(withinMs / 2, PRODUCER_BLOCKS * testnet.blockIntervalMs) &&
+      this.story.testnet.client?.names !== 'none' &&
+      network.nodes.some(
+        ({ weight, index }) => weight > 0 && network.blocks.every(({ producer }) => producer !== index),
+      )
+    return (
+      since >= baselineBlocks(testnet) * testnet.blockIntervalMs &&
+      (isFinalizing || !finalizing) &&
+      !awaitsProducers &&
+      this.#isStable(samples)
+    )
+  }
+
+  /** Follows one pass of the loop in chaos/runner/recovery.ts. */
+  #look(): void {
+    const { record, watcher, network } = this
+    const { now } = this.agenda
+    const { experiment, testnet } = record
+    const history = historyOf(record)
+    const heal = experiment.expect === 'apart' ? undefined : healOf(history)
+    if (heal && this.#phase === 'heal') this.#enter('observe')
+    const since = Math.max(Math.min(history.deadline, heal?.last.at ?? Infinity), this.healedAt)
+    const latest = Math.max(history.deadline, since + settleMs(experiment, testnet))
+    this.hadTimeLeft = history.faults !== null && now < latest
+    if (this.hadTimeLeft && openFindings(history).some(id => id !== 'history')) {
+      const waitMs = this.#isEager ? LOOK_MS : LOOK_BACKOFF * (now - this.healedAt)
+      this.#lookAt = Math.min(latest, now + waitMs)
+      return
+    }
+    if (heal) record.history = watcher.readHistory(network)
+    this.#end()
   }
 
   #inject(): void {
+    const { record, network, watcher } = this
+    record.steady = true
+    const [before] = watcher.readHistory(network)
+    if (before) record.historyBefore = before
     this.#enter('inject')
     let left = this.compiled.length
     for (const compiled of this.compiled)
       this.agenda.after(compiled.fault.atMs, () =>
         this.#injector.begin(compiled, () => {
-          if (--left > 0) return
+          if (--left > 0 || this.isOver) return
           this.healedAt = this.agenda.now
+          const looksSoon = this.#isEager || record.exits !== undefined
+          this.#lookAt = this.healedAt + (looksSoon ? 0 : record.experiment.heal.withinMs + LOOK_MS)
           this.#enter('heal')
         }),
       )
-  }
-
-  #isSettled(): boolean {
-    if (this.agenda.now < this.#settleCheckAt) return false
-    this.#settleCheckAt = this.agenda.now + Math.max(SETTLE_CHECK_MS, this.record.testnet.blockIntervalMs)
-    return isSettled(historyOf(this.record))
   }
 
   /** True when all nodes had one growing chain in the last rounds. */

@@ -57,7 +57,7 @@ export function play(options: Play): SimulatedRun {
   const pairs = names.flatMap((name, index) => names.slice(index + 1).map(other => [name, other] as const))
   const testnet = { facts, pairs, inPods: false }
   return new SimulatedRun(
-    { testnet, experiment, keepsAllFields: true, ...(acts && { acts }) },
+    { testnet, experiment, keepsAllFields: true, isCalm: true, ...(acts && { acts }) },
     new Chance(`play/${seed}`),
   ).play()
 }

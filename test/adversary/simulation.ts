@@ -1,6 +1,7 @@
 // The parts of a simulated run that stories and the truth about them use.
 
 import type { ChainPromises } from '../../api/promises.ts'
+import type { TimeSpan } from '../../chaos/connectivity.ts'
 import type { Experiment } from '../../chaos/experiment/values.ts'
 import type { CompiledFault } from '../../chaos/link-rules.ts'
 import type { PhaseName, RunRecord } from '../../chaos/record.ts'
@@ -8,6 +9,7 @@ import type { Chance } from '../../foundation/chance.ts'
 import type { Agenda } from './agenda.ts'
 import type { Health } from './health.ts'
 import type { Misfire } from './injector.ts'
+import type { Machine } from './machine.ts'
 import type { SimulatedNetwork } from './network.ts'
 import type { SimulatedProcesses } from './processes.ts'
 import type { SimulatedTestnet } from './testnet.ts'
@@ -30,16 +32,26 @@ export interface Story {
   readonly after?: Intervention
   /** Its record keeps the optional fields. */
   readonly keepsAllFields?: boolean
+  /** It cuts links without a fault. */
+  readonly cutsSecretly?: boolean
+  /** Its machine is never late, its runner is never gone, and it gets no further fault. */
+  readonly isCalm?: boolean
+  /** Its truth is in figures that need the exact time and the producer of every block. */
+  readonly needsAllEvents?: boolean
 }
 
 export interface TrueFinding {
-  /** `broken`: the run fails. `obstacle`: the run cannot show that a network is healthy. `overload`: the run cannot fail. */
-  readonly says: 'broken' | 'obstacle' | 'overload'
+  /** `broken`: the run fails. `obstacle`: the run cannot show that a network is healthy. */
+  readonly says: 'broken' | 'obstacle'
   /** `plain`: true, and the record shows it. `true`: true, but the record may not show it. `maybe`: too close to say. */
   readonly certainty: 'plain' | 'true' | 'maybe'
   readonly why: string
-  /** No obstacle and no overload can excuse it. */
-  readonly isInvariant?: true
+  /** A contradiction or a crash, which nothing excuses. */
+  readonly isProof?: true
+  /** A time limit that was missed by so much. Only lateness in this time can excuse it. */
+  readonly miss?: (TimeSpan & { readonly missedMs: number }) | undefined
+  /** When a problem began that would stay for ever. */
+  readonly lastsSince?: number
 }
 
 /** The state of the network at the start of a round of samples. */
@@ -59,6 +71,7 @@ export interface Simulation {
   readonly story: Story
   readonly record: RunRecord
   readonly network: SimulatedNetwork
+  readonly machine: Machine
   readonly watcher: Watcher
   readonly processes: SimulatedProcesses
   readonly compiled: readonly CompiledFault[]
@@ -66,6 +79,8 @@ export interface Simulation {
   /** When the last fault had ended; infinite until then. */
   readonly healedAt: number
   readonly isOver: boolean
+  /** Whether the runner ended before its longest observation was over. */
+  readonly hadTimeLeft: boolean
   /** Findings of the story, which the network does not show. */
   readonly findings: TrueFinding[]
   /** Start of the last problem that no fault explains. */

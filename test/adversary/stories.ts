@@ -101,9 +101,10 @@ export const stories = {
         simulation.processes.fail(bystander(simulation), 'down', simulation.chance.between(0, 3_000)),
       ),
     }),
-  'never-merges': chance => story(chance, { acts: { inject: part } }),
+  'never-merges': chance => story(chance, { acts: { inject: part }, cutsSecretly: true }),
   'merges-late': chance =>
     story(chance, {
+      cutsSecretly: true,
       acts: {
         inject: simulation => {
           const join = part(simulation)
@@ -153,14 +154,17 @@ export const stories = {
         },
       },
     }),
-  slows: chance =>
-    story(chance, {
+  // In the twin, the chain keeps nine tenths of its rate.
+  slows: chance => {
+    const pace = chance.pick([12, 1 / 0.55, 1 / 0.55, 1 / 0.9])
+    return story(chance, {
       acts: {
-        heal: simulation => {
-          simulation.network.pace = 12
+        heal: ({ network }) => {
+          network.pace = pace
         },
       },
-    }),
+    })
+  },
   'finality-stops': chance =>
     story(chance, { acts: trouble(chance, ['inject', 'heal'], finalityStops), fits: hasFinality }),
   'finalizes-both-sides': chance =>
@@ -204,11 +208,7 @@ export const stories = {
     const isBroken = chance.is(0.5)
     return story(chance, {
       acts: {
-        preflight: simulation => {
-          simulation.watcher.answers = { ms: [300, 1_900], missed: 0.01, lagMs: [800, 5_000] }
-          simulation.network.pace = 2.5
-          simulation.findings.push({ says: 'overload', certainty: 'plain', why: 'the machine is too busy' })
-        },
+        preflight: ({ machine }) => machine.beLate(Infinity, chance.between(0.3, 0.8)),
         heal: simulation => {
           if (isBroken) simulation.processes.fail(bystander(simulation), 'down')
         },
@@ -234,14 +234,11 @@ export const stories = {
       chance,
       {
         acts: {
-          preflight: ({ watcher, network }) => {
-            // The true figures of a round need answers of one moment.
-            watcher.repeatMs = 0
-            watcher.sampleUsage(network)
-          },
+          preflight: ({ watcher, network }) => watcher.sampleUsage(network),
           inject: simulation => simulateCanaries(simulation, () => chance.between(0, 8_000)),
         },
         after: drawLimits,
+        needsAllEvents: true,
       },
       { fewest: 3, faults: chance.is(0.7) ? ['partition'] : ['partition', 'clock'] },
     ),

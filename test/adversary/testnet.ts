@@ -4,6 +4,7 @@ import type { ValidatorSet } from '../../api/observation.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
 import type { RunNode, TestnetFacts } from '../../chaos/record.ts'
 import type { Chance } from '../../foundation/chance.ts'
+import type { SimulatedClient } from './client.ts'
 import { type SimulatedBlock, SimulatedLedger } from './ledger.ts'
 import { hasLightRole, type SimulatedNode } from './node.ts'
 import type { ScheduleKind } from './schedule.ts'
@@ -17,11 +18,15 @@ export interface SimulatedTestnet {
   /** How blocks really come, and the real distance of checkpoints, where the facts do not say it. */
   readonly schedule?: ScheduleKind
   readonly epochBlocks?: number
-  /** Whether sidecars answer for the clients, which they poll only now and then. */
-  readonly hasSidecars?: boolean
+  /** Present when sidecars answer for the clients, which they poll only now and then. */
+  readonly client?: SimulatedClient | undefined
+  /** Whether the chain skips heights. */
+  readonly hasGaps?: boolean
+  /** How long the validators wait for a missing proposer or leader. */
+  readonly timeoutMs?: readonly [number, number]
 }
 
-const blockIntervals = [400, 500, 800, 1_000]
+const blockIntervals = [500, 800, 1_000, 1_000]
 
 export const validatorKeyOf = (index: number): string => `${index + 1}`.padStart(2, '0').repeat(32)
 
@@ -30,11 +35,12 @@ export const validatorSetOf = (nodes: readonly RunNode[], fromHeight: number): V
   members: nodes.flatMap(({ validator, weight }) => (weight > 0 ? [{ key: validator!, weight }] : [])),
 })
 
-export function drawTestnet(chance: Chance): SimulatedTestnet {
-  const count = chance.is(0.8) ? chance.whole(3, 7) : chance.whole(2, 12)
-  const lights = count > 4 && chance.is(0.15) ? 1 : 0
-  const idle = count > 3 && chance.is(0.6) ? chance.whole(1, count > 6 ? 2 : 1) : 0
-  const isEven = chance.is(0.6)
+/** `isSturdy`: it has four or five equal validators that are all connected, so that any one of them may be missing. */
+export function drawTestnet(chance: Chance, isSturdy = false): SimulatedTestnet {
+  const count = isSturdy ? chance.whole(4, 5) : chance.is(0.9) ? chance.whole(3, 5) : chance.whole(2, 12)
+  const lights = !isSturdy && count > 4 && chance.is(0.15) ? 1 : 0
+  const idle = !isSturdy && count > 3 && chance.is(0.6) ? chance.whole(1, count > 6 ? 2 : 1) : 0
+  const isEven = isSturdy || chance.is(0.6)
   const nodes: RunNode[] = []
   const add = (group: string, role: string, weight: number): void => {
     const name = `${group}-${nodes.filter(node => node.group === group).length}`
@@ -52,7 +58,7 @@ export function drawTestnet(chance: Chance): SimulatedTestnet {
   for (let index = 0; index < idle; index++) add(index === 0 ? 'boot' : 'full', index === 0 ? 'bootstrap' : 'full', 0)
   while (nodes.length < count - lights) add('miner', 'miner', isEven ? 100 : chance.whole(20, 200))
   if (lights > 0) add('light', 'light', 0)
-  const { pairs, isFixed } = drawPairs(nodes, chance)
+  const { pairs, isFixed } = drawPairs(nodes, chance, isSturdy)
   const peersOf = (name: string): string[] => pairs.flatMap(([a, b]) => (a === name ? [b] : b === name ? [a] : []))
   return {
     pairs,
@@ -62,7 +68,7 @@ export function drawTestnet(chance: Chance): SimulatedTestnet {
       seed: 'simulated',
       blockIntervalMs: chance.pick(blockIntervals),
       checkpointInterval: chance.whole(2, 4),
-      quorum: chance.is(0.8) ? { numerator: 2, denominator: 3 } : { numerator: 3, denominator: 4 },
+      quorum: isSturdy || chance.is(0.8) ? { numerator: 2, denominator: 3 } : { numerator: 3, denominator: 4 },
       ...promisesOfProtocol.trellis,
       nodes: nodes.map(node => (isFixed ? { ...node, peers: peersOf(node.name) } : node)),
     },
@@ -72,6 +78,7 @@ export function drawTestnet(chance: Chance): SimulatedTestnet {
 function drawPairs(
   nodes: readonly RunNode[],
   chance: Chance,
+  isFull: boolean,
 ): { readonly pairs: [string, string][]; readonly isFixed: boolean } {
   const full = nodes.filter(node => !hasLightRole(node)).map(({ name }) => name)
   const all = full.flatMap((a, index) => full.slice(index + 1).map((b): [string, string] => [a, b]))
@@ -79,7 +86,7 @@ function drawPairs(
     const apart = Math.abs(full.indexOf(a) - full.indexOf(b))
     return apart === 1 || apart === full.length - 1
   }
-  const shape = chance.is(0.55) ? 'discovered' : chance.pick(['full', 'ring', 'star', 'random'])
+  const shape = isFull || chance.is(0.55) ? 'discovered' : chance.pick(['full', 'ring', 'star', 'random'])
   const pairs = all.filter(
     pair =>
       shape === 'discovered' ||

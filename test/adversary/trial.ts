@@ -7,6 +7,7 @@ import { Chance } from '../../foundation/chance.ts'
 import { shuffled } from '../../foundation/random.ts'
 import { type ChainKind, chainKinds, chains, onChain } from './chains.ts'
 import { damage, damageKinds } from './corrupt.ts'
+import { withIdleFault } from './noise.ts'
 import { SimulatedRun } from './run.ts'
 import { stories, storyKinds } from './stories.ts'
 import { type Truth, truthOf } from './truth.ts'
@@ -43,7 +44,7 @@ export function caseOf(
   )
   const drawn = ofChain.pick(fitting)
   const chain = fitting.find(name => name === wanted) ?? drawn
-  const run = new SimulatedRun(onChain(story, chain, ofChain), chance).play()
+  const run = new SimulatedRun(withIdleFault(onChain(story, chain, ofChain), ofChain), chance).play()
   const { record } = run
   const truth = truthOf(run)
   if (kind !== 'damaged' || truth.allowed.join() !== 'passed') return { record, truth, chain }

@@ -1,7 +1,6 @@
 // Determines, from the simulated network rather than from its record, which results docs/verdict.md allows.
 import type { Result } from '../../api/verdict.ts'
-import { CONFLICT, findingsOf } from './findings.ts'
-import { SPARSE_RECORD } from './noise.ts'
+import { findingsOf } from './findings.ts'
 import type { Simulation, TrueFinding } from './simulation.ts'
 
 export interface Truth {
@@ -18,26 +17,41 @@ const allowed = [
   ['P', 'PI', 'I', 'I'],
   ['PFI', 'PFI', 'FI', 'FI'],
   ['FI', 'FI', 'FI', 'FI'],
-  ['F', 'FI', 'FI', 'FI'],
+  ['F', 'F', 'F', 'F'],
 ]
 
+/** A record shows the start and the end of a time only so exactly. */
+const EDGES_MS = 3_000
+
 export function truthOf(simulation: Simulation): Truth {
-  const findings = [...simulation.findings, ...(simulation.record.steady ? findingsOf(simulation) : [])]
-  if (!simulation.record.steady) findings.push({ says: 'obstacle', certainty: 'plain', why: 'no steady state' })
+  const { record } = simulation
+  const findings = [...simulation.findings, ...(record.steady ? findingsOf(simulation) : [])].map(finding =>
+    finding.says === 'broken' && !finding.isProof ? excused(simulation, finding) : finding,
+  )
+  if (!record.steady) findings.push({ says: 'obstacle', certainty: 'plain', why: 'no steady state' })
   const rankOf = (says: TrueFinding['says']): number =>
     Math.max(0, ...findings.filter(finding => finding.says === says).map(({ certainty }) => ranks[certainty]))
   const why = findings.map(finding => `${finding.why} (${finding.says}, ${finding.certainty})`).join('; ') || 'healthy'
-  const violations = findings.filter(({ isInvariant }) => isInvariant)
-  const isViolated = violations.some(({ certainty }) => certainty === 'plain')
-  // A testnet that was changed from outside may have lost data with its pods.
-  if (isViolated && simulation.record.changes.length === 0) return { allowed: [results.F], why }
-  const initials = [...allowed[rankOf('broken')]![rankOf('obstacle')]!] as (keyof typeof results)[]
-  const has = (what: string): boolean => findings.some(({ why }) => why === what)
-  const shown = has(SPARSE_RECORD) ? ranks.maybe : ranks.plain
-  const overload = has(CONFLICT) ? 0 : Math.min(violations.length > 0 ? ranks.maybe : shown, rankOf('overload'))
-  if (overload >= ranks.true) return { allowed: initials.includes('P') ? [results.P, results.I] : [results.I], why }
-  if (overload > 0 && !initials.includes('I')) initials.push('I')
-  // Without the delays of event loops, a slow machine looks like a slow chain.
-  if (has(SPARSE_RECORD) && rankOf('overload') === ranks.plain && !initials.includes('F')) initials.push('F')
+  // A testnet that was changed from outside may have lost processes and data with its pods.
+  const broken = Math.min(rankOf('broken'), record.changes.length > 0 ? ranks.true : ranks.plain)
+  const initials = [...allowed[broken]![rankOf('obstacle')]!] as (keyof typeof results)[]
   return { allowed: initials.map(initial => results[initial]), why }
+}
+
+/** Returns what is left of a finding without proof after the lateness in its own time, and after an abort. */
+function excused({ machine, record, rounds, hadTimeLeft }: Simulation, finding: TrueFinding): TrueFinding {
+  const { certainty, miss, lastsSince, why } = finding
+  const unsure = { ...finding, certainty: certainty === 'plain' ? 'true' : certainty } as const
+  if (record.aborted !== null) return unsure
+  if (lastsSince !== undefined) {
+    // The runner must not give up on a problem that stays, unless its time is over and much of that was lost.
+    if (hadTimeLeft) return certainty === 'true' ? { ...finding, certainty: 'plain' } : finding
+    const time = { from: lastsSince, to: rounds.at(-1)!.at }
+    return machine.doubtfulMs(time) > (time.to - time.from) / 3 ? unsure : finding
+  }
+  if (!miss) return finding
+  if (machine.lostMs({ from: miss.from + EDGES_MS, to: miss.to - EDGES_MS }) > miss.missedMs + EDGES_MS)
+    return { says: 'obstacle', certainty: certainty === 'plain' ? 'true' : 'maybe', why: `${why}, on a late machine` }
+  const doubtfulMs = machine.doubtfulMs(miss)
+  return doubtfulMs > 0 && doubtfulMs + EDGES_MS > miss.missedMs ? unsure : finding
 }

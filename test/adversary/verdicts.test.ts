@@ -31,7 +31,7 @@ describe.each(seeds)('seed %i', seed => {
       },
       record => delete record.exits,
     )
-    expect(verdict).toMatchObject({ result: 'failed', reason: expect.stringContaining('restarted unexpectedly') })
+    expect(verdict, verdict.reason).toMatchObject({ result: 'failed', cause: { finding: 'crash' } })
   })
 
   test('a network that splits again after the heal, for longer than the limit, fails', () => {
@@ -52,7 +52,7 @@ describe.each(seeds)('seed %i', seed => {
         },
       },
     })
-    expect(verdict).toMatchObject({ result: 'failed', reason: expect.stringContaining('One head on all nodes') })
+    expect(verdict, verdict.reason).toMatchObject({ result: 'failed', cause: { finding: 'healed' } })
   })
 
   test('a killed node that starts long before the end of the kill is no proof that the fault took effect', () => {
@@ -180,7 +180,7 @@ describe.each(seeds)('seed %i', seed => {
               sample.status = { ...sample.status, lagMs: until! - at }
       },
     )
-    expect(verdict, verdict.reason).toMatchObject({ result: 'failed', reason: expect.stringContaining('n-0 silent') })
+    expect(verdict, verdict.reason).toMatchObject({ result: 'failed', reason: expect.stringContaining('n-0 crashed') })
   })
 
   test('a network in which most validators produce no more blocks does not pass', () => {
@@ -222,8 +222,7 @@ describe.each(seeds)('seed %i', seed => {
       faults: [{ durationMs: 90_000, action: halves }],
       acts: {
         heal: run => {
-          run.watcher.answers = { ms: [300, 1_900], missed: 0.3, lagMs: [800, 5_000] }
-          run.network.importMs = [1_500, 6_000]
+          run.machine.beLate(Infinity, 0.8)
         },
       },
     })
@@ -256,7 +255,7 @@ describe.each(seeds)('seed %i', seed => {
         },
       )
     expect(verdictWith().result).toBe('passed')
-    expect(verdictWith(0)).toMatchObject({ result: 'failed', reason: expect.stringContaining('1 lost') })
+    expect(verdictWith(0)).toMatchObject({ result: 'failed', reason: expect.stringContaining('is lost') })
   })
 
   test('sides that stay apart, but finalize nothing any more, fail', () => {
@@ -271,7 +270,7 @@ describe.each(seeds)('seed %i', seed => {
         },
       },
     })
-    expect(verdict).toMatchObject({ result: 'failed', reason: expect.stringContaining('finalized') })
+    expect(verdict).toMatchObject({ result: 'failed', reason: expect.stringContaining('finality stalled') })
   })
 
   test('a healthy validator without a block, by chance, does not fail the run', () => {
@@ -309,7 +308,7 @@ describe.each(seeds)('seed %i', seed => {
         { atMs: 6_300, durationMs: 500, select: { names: ['n-3'] }, action: { kind: 'restart' } },
       ],
     })
-    expect(verdict.reason).not.toContain('restarted unexpectedly')
+    expect(verdict.reason).not.toContain('crashed')
   })
 
   test.each([4_000, 5_500, 7_000])(
@@ -369,7 +368,7 @@ test('heads that were seen at different times do not delay the heal of a fast ch
     })
     const verdict = judge(record)
     expect(verdict, verdict.reason).toMatchObject({ result: 'passed' })
-    return verdict.findings.find(({ id }) => id === 'one-head')!.figures.tookMs!
+    return verdict.findings.find(({ id }) => id === 'healed')!.figures.tookMs!
   })
   expect(Math.max(...healMs)).toBeLessThan(8_000)
 })

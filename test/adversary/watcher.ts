@@ -1,12 +1,22 @@
 // Records the simulated nodes as the runner records real ones: a status of each node in every round, and their event streams,
 // which break when a process ends.
 import type { NodeEvent } from '../../api/observation.ts'
-import { HISTORY_PAGE_BLOCKS, pageStarts, type RunRecord, type Sample, type StatusDigest } from '../../chaos/record.ts'
+import {
+  HISTORY_PAGE_BLOCKS,
+  type NodeExit,
+  pageStarts,
+  type RunRecord,
+  type Sample,
+  type StatusDigest,
+} from '../../chaos/record.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { Agenda } from './agenda.ts'
-import { commonAncestor, recentOf, type SimulatedBlock } from './ledger.ts'
+import { asClientEvent } from './client.ts'
+import { ancestorAt, commonAncestor, recentOf, type SimulatedBlock } from './ledger.ts'
+import type { Machine } from './machine.ts'
 import type { SimulatedNetwork } from './network.ts'
 import { hasLightRole, type SimulatedNode } from './node.ts'
+import type { SimulatedTestnet } from './testnet.ts'
 
 /** Longest time of an answer without problems, milliseconds. */
 export const PROMPT_MS = 40
@@ -36,8 +46,6 @@ export interface AnswerTiming {
   readonly ms: readonly [number, number]
   /** Share of requests without an answer, although the node is healthy. */
   readonly missed: number
-  /** Range of the nodes' event loop delay, milliseconds. */
-  readonly lagMs: readonly [number, number]
 }
 
 interface Stream {
@@ -47,15 +55,27 @@ interface Stream {
   readonly backlog: NodeEvent[]
 }
 
+export interface WatcherParts {
+  readonly record: RunRecord
+  readonly agenda: Agenda
+  readonly chance: Chance
+  readonly machine: Machine
+  readonly testnet: SimulatedTestnet
+}
+
 export class Watcher {
+  readonly machine: Machine
   /** True when events were lost although the process did not end. */
   isIncomplete = false
-  answers: AnswerTiming = { ms: [1, PROMPT_MS], missed: 0, lagMs: [0, 30] }
+  /** Whether the supervisor reports the ends of processes. */
+  seesExits = true
+  answers: AnswerTiming = { ms: [1, PROMPT_MS], missed: 0 }
   /** Longest time for which a node repeats an answer, as the sidecar of a client that is asked only now and then. */
   repeatMs = 0
   /** The block whose state nodes report, if any. */
   stateOf: 'head' | 'parent' | undefined
   readonly sightings: Sighting[] = []
+  readonly #testnet: SimulatedTestnet
   readonly #record: RunRecord
   readonly #agenda: Agenda
   readonly #chance: Chance
@@ -63,9 +83,12 @@ export class Watcher {
   readonly #heads = new Map<string, SimulatedBlock>()
   readonly #repeated = new Map<string, { readonly at: number; readonly until: number; readonly status: StatusDigest }>()
   #round = 0
+  #samplesUsage = false
   #isOver = false
 
-  constructor(record: RunRecord, agenda: Agenda, chance: Chance) {
+  constructor({ record, agenda, chance, machine, testnet }: WatcherParts) {
+    this.machine = machine
+    this.#testnet = testnet
     this.#record = record
     this.#agenda = agenda
     this.#chance = chance
@@ -78,6 +101,19 @@ export class Watcher {
   }
 
   reported(node: SimulatedNode, event: NodeEvent): void {
+    const { client } = this.#testnet
+    const shown = client ? asClientEvent(client, node.index, event) : event
+    if (!shown) return
+    const { startedAt } = node
+    const poll = (): void => {
+      if (node.process === 'frozen') node.held.push(() => this.reported(node, { ...event, at: this.now }))
+      else if (node.process === 'running' && node.startedAt === startedAt) this.#receive(node, shown)
+    }
+    if (shown.at === event.at) this.#receive(node, shown)
+    else this.#agenda.after(shown.at - event.at, poll)
+  }
+
+  #receive(node: SimulatedNode, event: NodeEvent): void {
     if (this.#isOver) return
     const stream = this.#streams.get(node.name)!
     if (!stream.isOpen) {
@@ -98,44 +134,77 @@ export class Watcher {
   /** The process ended by itself. */
   exited({ name }: SimulatedNode): void {
     const exit = { node: name, at: this.now, code: 2, reason: 'ended with exit code 2: panic: simulated' }
-    if (!this.#isOver && this.#round > 0) this.#record.exits = [...(this.#record.exits ?? []), exit]
+    if (this.seesExits && !this.#isOver && this.#round > 0) this.#record.exits = [...(this.#record.exits ?? []), exit]
+  }
+
+  /** The process ended because a fault asked it to. */
+  shutDown({ name: node, shutdown }: SimulatedNode): void {
+    const ends = {
+      clean: { sent: ['SIGTERM'], code: 0, reason: 'ended with exit code 0' },
+      panics: { sent: ['SIGTERM'], code: 2, reason: 'ended with exit code 2: panic: simulated' },
+      hangs: { sent: ['SIGTERM', 'SIGKILL'], code: null, signal: 'SIGKILL', reason: 'had to be killed' },
+    } satisfies Record<string, Partial<NodeExit>>
+    const exit = { node, at: this.now, askedBy: 'experiment', tookMs: 1, ...ends[shutdown ?? 'clean'] } as const
+    if (this.seesExits && !this.#isOver) this.#record.exits = [...(this.#record.exits ?? []), exit]
   }
 
   /** Records what the nodes use of their machines, from now on. */
   sampleUsage(network: SimulatedNetwork): void {
-    if (this.#isOver) return
-    for (const { name, index, ledger, startedAt } of network.nodes.filter(answers))
-      this.#record.usage.push({
-        node: name,
-        at: this.now,
-        memoryBytes: ledger.blocks.size * MEMORY_BYTES,
-        diskBytes: ledger.blocks.size * DISK_BYTES,
-        cpuMs: Math.round((this.now - startedAt) * CPU_SHARE * (index + 1)),
-      })
-    this.#agenda.after(USAGE_EVERY_MS, () => this.sampleUsage(network))
+    const { machine } = this
+    const sample = (): void => {
+      if (this.#isOver) return
+      for (const { name, index, ledger, startedAt } of network.nodes.filter(answers))
+        this.#record.usage.push({
+          node: name,
+          at: this.now,
+          memoryBytes: ledger.blocks.size * MEMORY_BYTES,
+          diskBytes: ledger.blocks.size * DISK_BYTES,
+          cpuMs: Math.round((this.now - startedAt) * CPU_SHARE * (index + 1)),
+          ...(machine.shows !== 'timers' && { waitMs: Math.round(machine.lostMs({ from: startedAt, to: this.now })) }),
+        })
+      this.#agenda.after(USAGE_EVERY_MS, sample)
+    }
+    if (!this.#samplesUsage) sample()
+    this.#samplesUsage = true
   }
 
-  /** Reads the old blocks of the common chain from each node. */
-  readHistory(network: SimulatedNetwork): void {
+  /** Returns the old blocks of the common chain, as each node serves them. */
+  readHistory(network: SimulatedNetwork): RunRecord['history'] {
     const nodes = network.nodes.filter(node => answers(node) && !hasLightRole(node))
-    if (nodes.length === 0) return
+    if (nodes.length === 0) return []
     const common = nodes.map(({ ledger }) => ledger.head).reduce(commonAncestor)
-    const top = common.height - TIP_BLOCKS
-    if (top < 1) return
-    const starts = pageStarts(top)
+    if (common.height <= TIP_BLOCKS) return []
+    const top = ancestorAt(common, common.height - TIP_BLOCKS)
+    const upTo = top.ref.height
+    const starts = pageStarts(upTo)
     const read: SimulatedBlock[] = []
-    for (let at = common; at.parent; at = at.parent) {
-      const { height } = at
-      if (height <= top && starts.some(from => height >= from && height < from + HISTORY_PAGE_BLOCKS)) read.unshift(at)
+    for (let at = top; at.parent; at = at.parent) {
+      const { height } = at.ref
+      if (starts.some(from => height >= from && height < from + HISTORY_PAGE_BLOCKS)) read.unshift(at)
     }
-    this.#record.history = nodes.map(({ name: node, history }) => {
-      const blocks = (history === 'pruned' ? read.slice(-1) : read).map(({ hash, height, parent, transactions }) => {
-        const forged = history !== 'pruned' && height === history?.forgedHeight ? history.part : undefined
+    return nodes.map(({ name: node, history }) => {
+      const kept = read.filter(({ height }) => (history === 'oldest' ? height > 3 : history !== 'hole' || height !== 2))
+      const blocks = kept.map(({ ref, height, parent, transactions }) => {
+        const forged = typeof history === 'object' && height === history.forgedHeight ? history.part : undefined
         const transactionCount = forged === 'transactions' ? Number(transactions === 0) : transactions
-        return { hash: forged === 'hash' ? 'f'.repeat(64) : hash, height, parent: parent!.hash, transactionCount }
+        return {
+          hash: forged === 'hash' ? 'f'.repeat(16) : ref.hash,
+          height: ref.height,
+          parent: parent!.hash,
+          transactionCount,
+        }
       })
-      return { node, at: this.now, blocks }
+      return { node, at: this.now, blocks, upTo }
     })
+  }
+
+  /** The runner sees nothing for so long, as before a takeover. Nodes keep their events for the next one, or do not. */
+  leave(network: SimulatedNetwork, ms: number): void {
+    if (this.#isOver) return
+    const { now } = this.#agenda
+    this.machine.absences.push({ from: now, to: now + ms })
+    const isLost = this.#chance.is(0.5)
+    for (const node of network.nodes) this.interrupt(node, ms, isLost)
   }
 
   /** A new process of the node is running. */
@@ -170,8 +239,10 @@ export class Watcher {
     const round = ++this.#round
     const samples = network.nodes.map((node): Sample => {
       const { ms, missed } = this.answers
-      const tookMs = node.process === 'down' ? 2 : this.#chance.between(...ms)
-      const isSilent = node.process !== 'running' || !node.answers || this.#chance.is(missed) || tookMs > patienceMs
+      const hungMs = node.process === 'frozen' ? (node.thawsAt ?? Infinity) - this.now + PROMPT_MS : 0
+      const lateMs = this.machine.share > 0 ? this.#chance.between(0, this.machine.lagMs()) : 0
+      const tookMs = node.process === 'down' ? 2 : this.#chance.between(...ms) + lateMs + hungMs
+      const isSilent = node.process === 'down' || !node.answers || this.#chance.is(missed) || tookMs > patienceMs
       const at = this.now + Math.ceil(node.process !== 'down' && isSilent ? patienceMs : tookMs)
       const sample: Sample = { round, at, node: node.name, status: null }
       const repeated = this.#repeated.get(node.name)
@@ -238,7 +309,7 @@ export class Watcher {
       pool: 0,
       reorgs: node.reorgs,
       clock: this.now + Math.round(node.clockMs + node.skewMs),
-      lagMs: Math.round(this.#chance.between(...this.answers.lagMs)),
+      lagMs: Math.round(this.#chance.between(0, 30) + (this.machine.shows === 'waits' ? 0 : this.machine.lagMs())),
     }
     const executed = this.stateOf && (this.stateOf === 'head' ? head : (head.parent ?? head))
     this.sightings.push({ node, round, at: this.#agenda.now, head, finalized, executed })
@@ -246,6 +317,11 @@ export class Watcher {
     this.#heads.set(node.name, head)
     if (previous === head) return digest
     digest.recent = recentOf(head)
+    if (this.#testnet.hasGaps) {
+      digest.heights = []
+      for (let at = head; digest.heights.length < digest.recent.length; at = at.parent!)
+        digest.heights.push(at.ref.height)
+    }
     if (executed) {
       const isOwn = executed.height >= (node.divergesFrom ?? Number.POSITIVE_INFINITY)
       digest.state = { ...executed.ref, root: isOwn ? 'e'.repeat(64) : executed.hash }

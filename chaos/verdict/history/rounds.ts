@@ -40,7 +40,8 @@ export function roundsOf({ samples, testnet }: RunRecord, names: readonly string
     if (!status) continue
     // The sample that listed the blocks of this head may be missing.
     const listed = lists.get(node)
-    const { recent = [status.head.hash], heights } = !status.recent && listed?.recent[0] === status.head.hash ? listed : status
+    const { recent = [status.head.hash], heights } =
+      !status.recent && listed?.recent[0] === status.head.hash ? listed : status
     const view = { name: node, height: status.head.height, recent, heights, seenAt: at }
     lists.set(node, view)
     entry.digests.set(node, status)
@@ -65,7 +66,8 @@ export function highestSoFar(rounds: readonly RunRound[]): (time: number) => num
 /** Returns the height of the highest block that a node reported as final in these rounds. */
 export function highestFinalized(rounds: readonly RunRound[]): number {
   let most = 0
-  for (const { digests } of rounds) for (const { finalized } of digests.values()) most = Math.max(most, finalized.height)
+  for (const { digests } of rounds)
+    for (const { finalized } of digests.values()) most = Math.max(most, finalized.height)
   return most
 }
 

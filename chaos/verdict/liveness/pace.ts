@@ -83,5 +83,7 @@ export function checkPace(history: RunHistory): CheckResult {
     if (certain[ground] < FAILS_BELOW) return result(fails(ground, `${slower} (${test}, p < ${FAILS_BELOW})`, isOpen))
   if (Math.min(certain.comparison, certain.promise) < DOUBTED_BELOW)
     return result(doubts('too-short', `${slower}, which may be chance`))
-  return result(doubts('late-machine', `${slower}, but ${latenessText(history, lateMs(history, { ...time, from: began }))}`, true))
+  return result(
+    doubts('late-machine', `${slower}, but ${latenessText(history, lateMs(history, { ...time, from: began }))}`, true),
+  )
 }
