@@ -117,8 +117,9 @@ describe('a node that answers but takes no block', () => {
   const stalls = keepHead(45_500, 55_000, ['b'])
   const has = (fields: object) => samplesOf(45_500, 55_000, ['b'], status => Object.assign(status, fields))
   testFindingAfter('responsive', grows(), [
-    ['for six seconds behind the others', 'promise', 'b hung: it was behind and took no block for 6.0 s', stalls],
-    ['for a short time', 'passed', '', keepHead(45_500, 53_000, ['b'])],
+    ['for long', 'promise', 'b hung: it was behind and took no block for 8.5 s', stalls],
+    ['for a short time', 'passed', '', keepHead(45_500, 51_000, ['b'])],
+    ['twice for that time', 'promise', 'in 2 spells', keepHead(45_500, 51_000, ['b']), keepHead(54_500, 60_000, ['b'])],
     ['with a round that it missed', 'promise', '', keepHead(45_500, 58_000, ['b']), silent(51_000, 52_000, ['b'])],
     ['while a fault keeps a peer down', 'passed', '', stalls, killedForGood(['d'])],
     ['without all its peers', 'passed', '', stalls, has({ peers: 2 })],

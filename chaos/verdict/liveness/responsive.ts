@@ -6,6 +6,7 @@ import type { TimeSpan } from '../../connectivity.ts'
 import { nodesBehind } from '../../convergence.ts'
 import { type Answer, type CheckResult, doubts, fails, orPasses, passes } from '../answer.ts'
 import { POLL_MS, SPELL_MS } from '../constants.ts'
+import { keptBlocks } from '../history/blocks.ts'
 import { followsWithinMs, healOf, respondsWithinMs, usualPeers } from '../history/heal.ts'
 import { healthOf } from '../history/health.ts'
 import type { RunHistory } from '../history/history.ts'
@@ -19,10 +20,9 @@ export function checkResponsive(history: RunHistory): CheckResult {
   const { record, faults } = history
   if (!faults) return { answers: [] }
   const [answerMs, followMs] = [respondsWithinMs(record.testnet), followsWithinMs(record.testnet)]
-  const stalls = stallsOf(history)
   const answers = [...timelinesOf(history).values()].flatMap(own => [
     ...judgeSpells(history, own.name, hangsOf(history, own), answerMs, 'hung: it gave no answer'),
-    ...judgeSpells(history, own.name, stalls.get(own.name) ?? [], followMs, 'hung: it was behind and took no block'),
+    ...judgeSpells(history, own.name, stallsOf(history, own), followMs, 'hung: it was behind and took no block'),
   ])
   return {
     answers: orPasses(answers, 'no node hung'),
@@ -106,28 +106,28 @@ function isWitnessed(history: RunHistory, time: TimeSpan): boolean {
 }
 
 /**
- * Returns by node the times since the heal in which it answered and had its peers, but its head stood behind on the chain of the others.
- * While another node is gone, a request to that one can cause this.
+ * Returns the times since the heal in which a node answered and had its peers, but lacked a block that another one had shown, and took
+ * none until it was behind. A node may take longer to leave a branch of its own, or while a request to a node that is gone times out.
  */
-function stallsOf(history: RunHistory): Map<string, Spell[]> {
-  const { after, finalChain, stopped } = history
+function stallsOf(history: RunHistory, { name, answers }: NodeTimeline): Spell[] {
+  const { record, rounds, finalChain, stopped } = history
   const heal = healOf(history)
-  const stalls = new Map<string, { from: number; to: number; hash: string; round: number }[]>()
-  const peersOf = new Map<string, number>()
-  const rounds = heal && stopped.size === 0 ? after.slice(after.indexOf(heal.first)) : []
-  for (const [round, now] of rounds.entries())
-    for (const node of nodesBehind(now)) {
-      const [{ head, peers = 0 }, at] = [now.digests.get(node)!, now.answeredAt.get(node)!]
-      const usual = peersOf.getOrInsertComputed(node, () => Math.max(1, usualPeers(history, node)))
-      if (peers < usual || finalChain.get(head.height) !== head.hash) continue
-      const own = stalls.getOrInsert(node, [])
-      const last = own.at(-1)
-      if (last?.hash === head.hash && last.round === round - 1) Object.assign(last, { to: at, round })
-      else own.push({ from: at, to: at, hash: head.hash, round })
+  if (!heal || stopped.size > 0) return []
+  const [blocks, usual] = [keptBlocks(history), Math.max(1, usualPeers(history, name))]
+  const stalls: { from: number; to: number; round: number; isBehind: boolean }[] = []
+  for (const [index, { at, round, status }] of answers.entries()) {
+    const { head, peers = 0 } = status
+    const owedAt = blocks[lastIndexUpTo(blocks, ({ height }) => height, head.height) + 1]?.seenAt ?? Infinity
+    if (at < heal.first.at || at <= owedAt || peers < usual || finalChain.get(head.height) !== head.hash) continue
+    const tookBlock = head.hash !== answers[index - 1]?.status.head.hash
+    if (tookBlock || stalls.at(-1)?.round !== round - 1) {
+      const from = tookBlock ? at : Math.max(owedAt, answers[index - 1]?.at ?? at)
+      stalls.push({ from, to: at, round, isBehind: false })
     }
-  const spellOf = (node: string, { from, to }: TimeSpan): Spell[] =>
-    to - from > SPELL_MS
-      ? [{ from, to, ms: to - from, certainMs: to - from - lateMs(history, { from, to }, node) }]
-      : []
-  return new Map([...stalls].map(([node, own]) => [node, own.flatMap(time => spellOf(node, time))]))
+    const last = stalls.at(-1)!
+    Object.assign(last, { to: at, round, isBehind: last.isBehind || nodesBehind(rounds[round]!).includes(name) })
+  }
+  return stalls
+    .filter(({ from, to, isBehind }) => isBehind && to - from > POLL_MS + (record.testnet.latencyMs ?? 0))
+    .map(({ from, to }) => ({ from, to, ms: to - from, certainMs: to - from - lateMs(history, { from, to }, name) }))
 }
