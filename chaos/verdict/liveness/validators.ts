@@ -122,7 +122,7 @@ function proposing(history: RunHistory, { since, due, chain }: Work): CheckResul
   const isManyIdle = sumOfWeights(idle.filter(node => owing.includes(node))) * (1 / SHARED_BLOCKS) >= total
   const answers = owing.flatMap((validator): Answer[] => {
     const { name, weight } = validator
-    const { count, from } = missedBy(history, name, chain, since)
+    const { count, made, from } = missedBy(history, name, chain, since)
     const share = Math.min(weight / total, turns?.get(name) ?? 1)
     /** Returns after how many blocks of others chance explains its absence less often than this, whichever validator it is. */
     const blocksFor = (p: number): number => Math.log(p / owing.length) / Math.log(1 - share)
@@ -137,8 +137,9 @@ function proposing(history: RunHistory, { since, due, chain }: Work): CheckResul
     const rule = isRotation
       ? `its turn came ${Math.floor((count * weight) / total)} times`
       : `binomial test, p < ${FAILS_BELOW}`
-    if (count > 0 && count >= limit)
-      return [missedCount(history, { from, node: name, count, limit }, `${text} (${rule})`)]
+    // A late machine empties the slots of all validators, so only the blocks of the others show which turns it left them.
+    const miss = { from, node: name, count: Math.min(count, (made * total) / Math.max(1, total - weight)), limit }
+    if (count > 0 && count >= limit) return [missedCount(history, miss, `${text} (${rule})`)]
     if (count > doubted) return [doubts('too-short', text)]
     const isProvable = limit * testnet.blockIntervalMs <= settleMs(experiment, testnet)
     const isAimedAt = windows.some(
@@ -180,7 +181,8 @@ function missedBy(history: RunHistory, name: string, chain: readonly BlockFacts[
   )
   const from = chain[own]?.madeAt ?? since
   const empty = history.record.testnet.blocks === 'slots' ? emptySlots(history)!.filter(({ at }) => at > from) : []
-  return { from, count: (own < 0 ? chain.length : own) + empty.length }
+  const made = own < 0 ? chain.length : own
+  return { from, made, count: made + empty.length }
 }
 
 /** A validator that was missing in most signatures before the faults may only be slow, and owes none. */
