@@ -43,7 +43,7 @@ test('a sound run fails when one node no longer serves one block', () => {
   const reading = record.history[0]!
   reading.blocks = reading.blocks.filter(({ height }) => height !== 3)
   expect(expectFailure(record, 'history')).toBe(
-    `${reading.node} has lost history: it serves the blocks 2 and 4, but none between them`,
+    `${reading.node} has lost history: it lacks block 3, but serves block 1`,
   )
 })
 
@@ -62,6 +62,11 @@ test('a sound run fails when a node that no fault touches is silent for all of t
   const samples = record.samples.map(sample => (isLost(sample.node, sample.at) ? { ...sample, status: null } : sample))
   const events = record.events.filter(({ node, event }) => !isLost(node, event.at))
   expect(expectFailure({ ...record, samples, events }, 'responsive')).toContain(`${bystander} hung: it gave no answer`)
+})
+
+test('a validator has not failed when a starved machine left most slots of all validators empty', () => {
+  const { findings } = judge(recordOf('starved-slots.isolate-miner.json.gz'))
+  expect(findings.find(({ id }) => id === 'validators')).toMatchObject({ passed: null, cause: 'late-machine' })
 })
 
 test.each([

@@ -497,6 +497,13 @@ export const bugs: Readonly<Record<string, Bug>> = {
         return isQuorum(names) && (!needsAll || node.shareOf(names) === 1 || fire(false))
       }),
   },
+  'drops-off-in-spells': {
+    style: 'turns',
+    what: 'after a restart a validator ignores its peers for three seconds of every six, while its API answers',
+    caught: ['back-without-data', 'responsive'],
+    plant: ({ node, patch, fire }) =>
+      patch('receive', (receive, message) => (isInSpell(node) ? fire() : receive(message))),
+  },
   'stops-signing': {
     style: 'turns',
     what: 'a validator that caught up proposes, but votes no more',
