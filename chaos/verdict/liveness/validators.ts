@@ -114,6 +114,9 @@ function proposing(history: RunHistory, { since, due, chain }: Work): CheckResul
   const { testnet, experiment } = record
   if (blocks.known.values().every(({ maker }) => maker === undefined))
     return { answers: [], unmeasured: ['no block names its producer'] }
+  // A validator with duties that does not propose leaves empty slots. Where the clients name their owners, chance plays no part.
+  if (testnet.blocks === 'duties' && emptySlots(history)?.every(({ at, node }) => at < since || node !== undefined))
+    return { answers: [] }
   const turns = testnet.blocks === 'unknown' ? turnsBefore(history) : undefined
   const owing = testnet.blocks === 'leader' ? [] : due.filter(({ name }) => turns?.has(name) ?? true)
   const total = sumOfWeights(owing) + (testnet.attackerWeight ?? 0)
