@@ -21,6 +21,8 @@ type BlockEvent = { -readonly [Field in keyof EventOf<'block'>]: EventOf<'block'
 
 function judgeWith(...changes: Change[]) {
   const run = parseRunRecord(json)
+  // The changes rewrite events, which the old blocks would contradict.
+  run.history = []
   for (const change of changes) change(run)
   const verdict = judge(run)
   return { ...verdict, finding: (id: FindingId) => verdict.findings.find(finding => finding.id === id)! }
@@ -126,6 +128,8 @@ test('finality that does not return fails, with the share of the votes', () => {
   const { result, reason } = judgeWith(
     votes(each => ({ ...each, share: 0.6 })),
     run => {
+      // The record is too short to show a stall of real epochs.
+      Object.assign(run.testnet, { checkpointInterval: 2, finalityDistance: 4 })
       run.events = run.events.filter(({ event }) => event.kind !== 'finalized' || event.at < healedAt)
       for (const { at, status } of run.samples) if (status && at > healedAt) status.finalized = finalized
     },

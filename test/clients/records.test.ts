@@ -13,9 +13,9 @@ const recordOf = (name: string) =>
   parseRunRecord(gunzipSync(readFileSync(new URL(`records/${name}.json.gz`, import.meta.url))).toString('utf8'))
 
 test.each([
-  ['cometbft-halves', 'one head on all nodes after 18.3 s; not measured: history, state'],
+  ['cometbft-halves', 'one head on all nodes after 18.3 s; not measured: state, history'],
   ['lodestar-halves', 'one head on all nodes after 6.4 s; not measured: state, signing, transactions'],
-  ['btcd-halves', 'one head on all nodes after 3.8 s; not measured: finality, history, state'],
+  ['btcd-halves', 'one head on all nodes after 3.8 s; not measured: state, history'],
 ])('the recorded run %s passes', (name, reason) => {
   expect(judge(recordOf(name))).toMatchObject({ result: 'passed', fidelity: 'kernel', reason })
 })
@@ -31,6 +31,7 @@ test('a devnet that has lost one of two validators is observed on, and fails at 
   expect(judge(record)).toMatchObject({ result: 'inconclusive', cause: { finding: 'finalizing', kind: 'too-short' } })
   expect(openFindings(historyOf(record))).toEqual(['finalizing'])
   record.testnet.finality = 'checkpoints'
+  Object.assign(record.experiment.steadyState, { finalizing: true })
   expect(judge(record)).toMatchObject({ result: 'failed', reason: expect.stringContaining('lack the quorum') })
 })
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import {
+  action,
   all,
   counters,
   during,

@@ -113,7 +113,7 @@ const replaced = samplesOf(50_000, Infinity, ['c'], status => Object.assign(stat
 testFindingAfter('healed', apart(), [
   ['both sides keep their chains for `heal.within`', 'passed', '2 chains', heal({ withinMs: 19_350 })],
   ['they have not done so for that long', 'too-short', 'observed for only', heal({ withinMs: 19_351 })],
-  ['a node no longer follows its side', 'promise', 'but c at 30', apart({ stuckFrom: times.gone })],
+  ['a node no longer follows its side', 'promise', 'but c only at 30', apart({ stuckFrom: times.gone })],
   ['no sample is from after the faults', 'too-short', '', endsAt(times.gone)],
   ['the sides finalized nothing of their own', 'too-short', 'finalized nothing', finalizeNothing],
   ['only one node answers', 'too-short', '', finalizeNothing, silent(times.gone, Infinity, ['b', 'c', 'd'])],

@@ -271,6 +271,6 @@ test('the finding has the figures of the attack, and those without a limit are r
   })
   expect(remarks).toEqual([
     'victims dropped 1 of 2 attacking peers, the last after 1.9 s',
-    '2 identities sent 11 B, victims served 22 B',
+    '2 identities sent 11 bytes, victims served 22 bytes',
   ])
 })

@@ -64,7 +64,7 @@ describe('one head in time', () =>
     ['a node stays silent', 'promise', 'd gave no answer', silent(times.gone, Infinity, ['d'])],
     ['it has time left', 'too-short', 'd gave no answer', silent(30_000, Infinity, ['d']), endsAt(50_000)],
     ['a fault keeps it down', 'passed', 'after 850 ms', killedForGood(['d'])],
-    ['a node far behind on the same chain is no branch', 'promise', 'but d at 14', headOfD(15_000, 'm14', 14)],
+    ['a node far behind on the same chain is no branch', 'promise', 'but d only at 14', headOfD(15_000, 'm14', 14)],
     ['nodes with one head wait for a block', 'too-short', 'stand at height 30', noNewBlock],
     ['a short fork does not end that wait', 'too-short', '', noNewBlock, forked(50_000, 52_000)],
     ['with instant finality every node needs a new block', 'passed', 'after 1.0 s', instant],
@@ -98,9 +98,9 @@ describe('one head from then on', () =>
     ['very short splits are forks', 'passed', '', splits(1_000)],
     ['a short fork at the end may be chance', 'too-short', '2 branches', forked(55_500, Infinity)],
     ['a long one is a split', 'promise', '2 branches', forked(53_000, Infinity)],
-    ['a node stops following', 'promise', 'but d at 39', keepHead(50_000, Infinity, ['d'])],
+    ['a node stops following', 'promise', 'but d only at 39', keepHead(50_000, Infinity, ['d'])],
     ['it has no peers', 'promise', 'd had 0 of 3 peers left', keepHead(50_000, Infinity, ['d']), peersOfD(50_000, 0)],
-    ['it loses all its blocks', 'promise', 'but d at 0', headOfD(45_000, 'placeholder', 0)],
+    ['it loses all its blocks', 'promise', 'but d only at 0', headOfD(45_000, 'placeholder', 0)],
     ['a node that follows may lose most of its peers', 'passed', '', peersOfD(50_000, 1)],
     ['a silence is no split', 'passed', 'after 850 ms', silent(44_000, 54_000, ['d'])],
     ['a node does not answer at the very end', 'too-short', 'd gave no answer', silent(58_500, Infinity, ['d'])],
@@ -123,6 +123,8 @@ const joining =
       const status = { ...sample.status!, pid: 900, startedAt: at, head, recent }
       run.samples.push({ ...sample, node: 'e', status: sample.at < at ? null : status })
     }
+    const imports = run.events.filter(({ node, event }) => node === 'a' && event.kind === 'block' && event.at >= at)
+    run.events.push(...imports.map(({ event }) => ({ node: 'e', event: { ...event, from: 'id-a' } })))
     run.changes.push({ at: times.done, node: 'e', change: 'joined' })
   }
 

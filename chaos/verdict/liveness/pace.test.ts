@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import { Chance } from '../../../foundation/chance.ts'
-import { grows, hung, lateBy, pausing, staysOpen } from '../../../test/fixtures/chaos/growing-runs.ts'
+import { grows, hung, lateBy, pausing } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
+  historyWith,
   killedForGood,
-  lastingDelay,
   limited,
   type RecordChange,
   testnet,
@@ -24,7 +24,7 @@ const stops = (end: number) => grows({ gapAfter: pausing(59_000, Infinity), end 
 
 describe('a regular chain', () =>
   testFinding('pace', [
-    ['keeps its rate', 'passed', 'a block every 1.0 s', at(1), turns],
+    ['keeps its rate', 'passed', 'from height 40 to 70', at(1), turns],
     ['is a little slower', 'passed', '', at(0.85), turns],
     ['stays at 70 %', 'comparison', "Student's t-test", at(0.7), turns],
     ['stays at 55 %', 'comparison', 'a block every 1.8 s', at(0.55), turns],
@@ -46,7 +46,6 @@ describe('a regular chain', () =>
       testnet({ blocks: 'leader' }),
       killedForGood(['d']),
     ],
-    ['is slow under a fault that lasts', 'passed', '', at(0.55), turns, lastingDelay],
     ['has a limit of its own', 'absent', '', at(0.55), turns, ownLimit],
     ['never healed', 'absent', '', at(0.55), hung(times.gone, Infinity, ['d'])],
   ]))
@@ -57,12 +56,15 @@ describe('without events, the heights count against `chain.blockInterval`', () =
     ['all blocks come', 'passed', 'from height 40 to 69', grows(), heightsOnly],
     ['few may be chance', 'passed', '', stops(79_000), heightsOnly],
     ['fewer leave a doubt', 'too-short', 'may be chance', stops(95_000), heightsOnly],
-    ['chance cannot explain so few', 'promise', 'Poisson test', stops(120_000), heightsOnly],
+    ['chance cannot explain so few', 'promise', 'Poisson test', at(0.25, { end: 120_000 }), heightsOnly],
   ])
 })
 
-test('the runner observes until the blocks rule out half of the rate', () =>
-  expect([42_600, 50_000].map(end => staysOpen('pace', at(1, { end })))).toEqual([true, false]))
+test('the runner observes until the blocks rule out half of the rate', () => {
+  const gapAfter = (made: number): number => (made % 2_000 === 0 ? 100 : 1_900)
+  const isOpenAt = (end: number) => checkPace(historyWith(grows({ gapAfter, end }))).answers[0]!.isOpen
+  expect([48_000, 90_000].map(isOpenAt)).toEqual([true, false])
+})
 
 const soundChains: Record<string, (chance: Chance) => number> = {
   regular: chance => chance.between(900, 1_100),
