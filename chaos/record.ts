@@ -319,6 +319,11 @@ export const runRecordSchema = z.object({
   history: z.array(historySchema).max(MAX_HISTORY_NODES),
   /** The same from one node, before the faults. */
   historyBefore: historySchema.optional(),
+  /** The share of its time for which the runner waited for a CPU when it had work, since the entry before. Absent where the kernel does not count that. */
+  contention: z
+    .array(z.object({ at: millis, share: z.number().min(0).max(1) }))
+    .max(MAX_USAGE_SAMPLES)
+    .optional(),
   usage: z.array(usageSchema.extend({ at: millis, node })).max(MAX_USAGE_SAMPLES),
   notes: z.array(message).max(MAX_NOTES),
 })

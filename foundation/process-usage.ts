@@ -92,6 +92,12 @@ export function readProcessUsage(roots: readonly number[]): ProcessUsage | undef
   return total
 }
 
+/** Returns for how long the main thread of this process has run, and has waited for a CPU; zeros where the kernel does not count that. */
+export function readOwnSchedule(): { readonly ranNs: number; readonly waitedNs: number } {
+  const [ranNs = 0, waitedNs = 0] = readProcFile(process.pid, 'schedstat').split(' ').map(Number)
+  return { ranNs, waitedNs }
+}
+
 /**
  * Adds up the time for which threads could run but waited for a CPU (Linux's Documentation/scheduler/sched-stats.rst). The kernel
  * forgets that time when a thread ends, so this keeps what it last saw of each.

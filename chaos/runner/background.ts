@@ -2,6 +2,7 @@
 
 import { CANARY_ACCOUNTS } from '../../api/testnet.ts'
 import { pause } from '../../foundation/pause.ts'
+import { readOwnSchedule } from '../../foundation/process-usage.ts'
 import { MAX_USAGE_SAMPLES } from '../record.ts'
 import { runLength } from '../run-length.ts'
 import type { NodeClient } from './node-client.ts'
@@ -14,7 +15,7 @@ const USAGE_TIMEOUT_MS = 10_000
 /** Nodes that get a transaction in each block interval. The next interval goes on with the next ones. */
 const FED_NODES = 8
 
-/** Records the usage of each node that reports it, also while it has no status. A silent node does not delay the others. */
+/** Records the usage of each node that reports it, also while it has no status, and how busy the machine is. A silent node does not delay the others. */
 export async function sampleUsage(session: Session, signal: AbortSignal): Promise<void> {
   const { clients, record, now } = session
   if (!session.target.reportsUsage) return
@@ -26,9 +27,17 @@ export async function sampleUsage(session: Session, signal: AbortSignal): Promis
     if (usage && record.usage.length < MAX_USAGE_SAMPLES) record.usage.push({ at: now(), node: client.name, ...usage })
     pending.delete(client.name)
   }
+  const contention: NonNullable<typeof record.contention> = []
+  record.contention = contention
+  let before = readOwnSchedule()
   while (!signal.aborted) {
     for (const client of clients.values()) if (!pending.has(client.name)) pending.set(client.name, sample(client))
     await pause(everyMs, signal)
+    const own = readOwnSchedule()
+    const [ranNs, waitedNs] = [own.ranNs - before.ranNs, own.waitedNs - before.waitedNs]
+    if (waitedNs > 0 && contention.length < MAX_USAGE_SAMPLES)
+      contention.push({ at: now(), share: Number((waitedNs / (ranNs + waitedNs)).toFixed(2)) })
+    before = own
   }
   await Promise.all(pending.values())
 }

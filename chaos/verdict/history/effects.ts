@@ -21,7 +21,8 @@ export const unprovenBarriers = (history: RunHistory): Window[] =>
   effectsOf(history).flatMap(({ window, holds, isIdle }) => {
     const { traits } = window.compiled
     const isBarrier = traits.splitsNetwork || stopsNodes(traits) || (traits.link?.loss ?? 0) >= 1
-    return isBarrier && !holds && !isIdle ? window : []
+    const hasLapsed = window.record.failures.length > 0
+    return isBarrier && (hasLapsed || (!holds && !isIdle)) ? window : []
   })
 
 /** Whether the faults of these times are known to have done their harm, so that a limit may demand that harm. */

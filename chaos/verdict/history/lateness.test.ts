@@ -28,6 +28,15 @@ const spends =
 const cpuLimit = (nodes: string[], to = 50_000) => anotherFault({ kind: 'cpu', milliCores: 50 }, nodes, 25_000, to)
 const slowDisks = anotherFault({ kind: 'disk', full: false, delayMs: 900, errors: 0 }, names, 25_000, 50_000)
 const before = (kind: 'pause' | 'restart', nodes = names) => anotherFault({ kind }, nodes, 30_000, 40_000)
+/** Node a starts from 40 s to 48 s, while the runner waits for a CPU for this share of its time. */
+const startsBeside =
+  (share: number): RecordChange =>
+  run => {
+    anotherFault({ kind: 'kill' }, ['a'], 30_000, 40_000)(run)
+    for (const sample of run.samples)
+      if (sample.node === 'a' && sample.at > 30_000 && sample.at < 48_000) sample.status = null
+    run.contention = [42_000, 44_000, 46_000].map(at => ({ at, share }))
+  }
 const countersBegin: RecordChange = ({ usage }) => {
   for (const entry of usage) if (entry.at < 42_000) entry.waitMs = 1e6
 }
@@ -59,6 +68,11 @@ test.each<[string, number, ...RecordChange[]]>([
 ])('when %s, node a loses %i ms of ten seconds', (_, ms, ...changes) => {
   const history = historyWith(lateTimers(0, Infinity, 5), ...changes)
   expect(lateMs(history, { from: 40_000, to: 50_000 }, 'a')).toBeCloseTo(ms)
+})
+
+test('a node that starts loses the same share of its time as the runner', () => {
+  const lostMs = (share: number) => lateMs(historyWith(startsBeside(share)), { from: 40_000, to: 50_000 }, 'a')
+  expect([0, 0.75].map(share => Math.round(lostMs(share) / 1_000))).toEqual([0, 6])
 })
 
 /** The heal takes 8 s, which is 4 s too long. */

@@ -62,7 +62,7 @@ function lateTimers(history: RunHistory): TimeSpan[] {
 
 /** The kernel counts how long the threads of a node waited for a CPU. A time lapse makes no work faster, so there work is lost time too. */
 function cpuWaits(
-  { record }: RunHistory,
+  { record, lastRoundAt }: RunHistory,
   { slowed, stops, answers }: NodeTimeline,
   usage: RunRecord['usage'],
 ): TimeSpan[] {
@@ -77,9 +77,14 @@ function cpuWaits(
     if (partsInside(slowed, time).length > 0) return []
     return lostPart(time, timeLapse * waitMs + (timeLapse - 1) * (now.cpuMs - since.cpuMs))
   })
-  const starts = stops.flatMap(({ how, to: from }) => {
-    const to = answers.find(({ status }) => status.startedAt > from - POLL_MS)?.at ?? record.samples.at(-1)?.at ?? from
-    return how === 'pause' || to <= from ? [] : lostPart({ from, to }, (to - from) * (1 - 1 / timeLapse))
+  // A node reports nothing while it starts. That is all work, so it loses the same share of its time as the runner.
+  const { contention = [] } = record
+  const starts = stops.flatMap(({ how, from: endedAt, to: from }) => {
+    const first = answers.find(({ at, status }) => at > from && status.startedAt > endedAt - POLL_MS)
+    if (how === 'pause' || !Number.isFinite(from)) return []
+    const to = first?.at ?? lastRoundAt
+    const share = median(contention.flatMap(({ at, share }) => (at > from && at < to + SPELL_MS ? share : []))) ?? 0
+    return to > from ? lostPart({ from, to }, (to - from) * (1 - (1 - share) / timeLapse)) : []
   })
   return [...waits, ...starts]
 }

@@ -16,4 +16,10 @@ export const ownFailures: readonly OwnFailure[] = [
     reason: /^\d+ blocks gone from every node: [^;]*$/,
     what: 'btcd starts without the blocks that it had not flushed before it was killed',
   },
+  {
+    client: 'btcd',
+    experiment: 'power-loss',
+    reason: /^\d+ blocks gone from every node: [^;]*$/,
+    what: 'the same after a power loss',
+  },
 ]
