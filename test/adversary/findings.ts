@@ -225,10 +225,9 @@ function* pace({
   const why = `a chain that is ${network.pace.toFixed(1)} times as slow`
   // A comparison needs the rate before the faults, which lateness or a gap in that time hides.
   // Nor does a short steady state show it, if only polls date the blocks.
-  const { isPolled = false, stamps } = story.testnet.client ?? {}
+  const { stamps = 'production' } = story.testnet.client ?? {}
   const isCompared =
-    (!isPolled || stamps === 'production') &&
-    machine.doubtfulMs({ from: enteredAt('steady-state'), to: enteredAt('inject') }) === 0
+    stamps === 'production' && machine.doubtfulMs({ from: enteredAt('steady-state'), to: enteredAt('inject') }) === 0
   if (isCompared) yield { says: 'broken', certainty, why, lastsSince }
   else
     yield { says: 'broken', certainty: certainty === 'plain' ? 'true' : certainty, why: `${why}, without a baseline` }
@@ -236,7 +235,7 @@ function* pace({
 
 /** For a network in which some nodes have not finalized a block produced since the heal. */
 function* finality(
-  { rounds, healedAt, disturbedAt, network }: Simulation,
+  { rounds, healedAt, disturbedAt, network, record, enteredAt }: Simulation,
   stays: boolean,
   isLate: boolean,
 ): Generator<TrueFinding> {
@@ -245,7 +244,14 @@ function* finality(
   const enough = enoughForFinality(network.nodes[0]!.ledger.rules.interval)
   const isLong = grownBy >= 2 * enough
   const why = `nothing finalized in ${grownBy} blocks`
-  if (stays)
+  // Without a promise, only a step that was seen before the faults says how far finality may fall behind.
+  const steady = { from: enteredAt('steady-state') + CLOSE_MS, to: enteredAt('inject') - CLOSE_MS }
+  const isOwed =
+    record.testnet.finality !== 'reported' ||
+    record.testnet.finalityDistance !== undefined ||
+    network.finalizations.some(({ at }) => at > steady.from && at < steady.to)
+  if (stays && !isOwed) yield { says: 'broken', certainty: 'true', why: `${why}, without a promise` }
+  else if (stays)
     yield { says: 'broken', certainty: isLong ? 'plain' : 'true', why, lastsSince: Math.max(healedAt, disturbedAt) }
   else if (grownBy >= NEARLY_ENOUGH * enough) yield { says: 'broken', certainty: 'maybe', why }
   // A sidecar answers with what its client said a moment ago.

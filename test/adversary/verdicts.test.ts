@@ -18,24 +18,25 @@ describe.each(seeds)('seed %i', seed => {
   }
 
   test('a crash fails the run, although a fault restarted the node twice before', () => {
-    const verdict = verdictOf(
-      {
-        faults: [
-          { durationMs: 500, select: { names: ['n-3'] }, action: { kind: 'restart' } },
-          { atMs: 1_600, durationMs: 5_000, select: { names: ['n-3'] }, action: { kind: 'kill' } },
-        ],
-        acts: {
-          observe: run =>
-            run.agenda.after(3_000, () => void (run.isOver || run.processes.fail(run.network.nodes[3]!, 'down', 200))),
+    const verdict = verdictOf({
+      faults: [
+        { durationMs: 500, select: { names: ['n-3'] }, action: { kind: 'restart' } },
+        { atMs: 1_600, durationMs: 5_000, select: { names: ['n-3'] }, action: { kind: 'kill' } },
+      ],
+      acts: {
+        preflight: run => {
+          run.watcher.seesExits = false
         },
+        observe: run =>
+          run.agenda.after(3_000, () => void (run.isOver || run.processes.fail(run.network.nodes[3]!, 'down', 200))),
       },
-      record => delete record.exits,
-    )
+    })
     expect(verdict, verdict.reason).toMatchObject({ result: 'failed', cause: { finding: 'crash' } })
   })
 
   test('a network that splits again after the heal, for longer than the limit, fails', () => {
     const verdict = verdictOf({
+      blockIntervalMs: 500,
       heal: { withinMs: 8_000 },
       faults: [{ action: halves }],
       acts: {
@@ -88,7 +89,7 @@ describe.each(seeds)('seed %i', seed => {
 
   test('a healed network that keeps splitting for four seconds does not pass', () => {
     const verdict = verdictOf({
-      blockIntervalMs: 500,
+      blockIntervalMs: 250,
       heal: { observeMs: 30_000 },
       faults: [{ action: halves }],
       acts: {
@@ -316,7 +317,9 @@ describe.each(seeds)('seed %i', seed => {
     partMs => {
       const verdict = verdictOf({
         faults: [{ action: halves }],
-        heal: { observeMs: 60_000 },
+        // Heads show a split only once its sides differ by some blocks.
+        blockIntervalMs: 250,
+        heal: { observeMs: 36_000 },
         acts: {
           heal: run => {
             const cut = (by: 1 | -1): void => {
@@ -362,7 +365,7 @@ test('heads that were seen at different times do not delay the heal of a fast ch
       faults: [{ action: halves }],
       acts: {
         preflight: run => {
-          run.watcher.repeatMs = 4_000
+          run.watcher.repeatMs = 1_500
         },
       },
     })
