@@ -14,7 +14,7 @@ const page = read('docs/tutorial.md')
 const [beforeFix = '', buggyLine = '', fixedLine = '', afterFix = ''] = page.split(/```diff\n-(.*)\n\+(.*)\n```/)
 const commandsIn = (markdown: string): string[] => commandsOf(markdown, /^(trellis|cp) /).map(({ command }) => command)
 const blocksIn = (markdown: string, language: string): string[] =>
-  [...markdown.matchAll(new RegExp(`\`\`\`${language}\n([^\`]*)\`\`\``, 'g'))].map(([, text]) => text!)
+  [...markdown.matchAll(new RegExp(`\`\`\`${language}\n(.*?)\`\`\``, 'gs'))].map(([, text]) => text!)
 
 interface WorkflowStep {
   readonly run?: string

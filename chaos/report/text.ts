@@ -2,6 +2,7 @@
 
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import { wrap } from '../../foundation/width.ts'
+import { firstLines } from '../verdict/wording.ts'
 import { fidelityDetails, fidelityLines } from './fidelity.ts'
 import { aligned, type LineOptions, page, type ResultTone, resultLines } from './lines.ts'
 import { causeSuffix, groupedFindings, REMARKS_TITLE, remarkTexts } from './outcome.ts'
@@ -11,6 +12,9 @@ export interface TextOptions extends LineOptions {
   /** Shows the limits and the evidence of findings that passed as well. */
   readonly verbose?: boolean
 }
+
+/** Lines of a finding's evidence that are shown without `verbose`. */
+const FIRST_EVIDENCE = 5
 
 const marks: Readonly<Record<ResultTone, string>> = { good: '✔', bad: '✘', open: '○' }
 /** Prefix of the value of a finding that did not pass. */
@@ -28,8 +32,8 @@ export function verdictText(verdict: Verdict, { verbose = false, ...options }: T
   const findingLines = (finding: Finding): string[] => {
     const { title, value, limit, passed, evidence } = finding
     const tone = toneOf(finding)
-    const details =
-      verbose || !passed ? [...(limit ? [`limit: ${limit}`] : []), ...evidence.map(line => `- ${line}`)] : []
+    const shown = verbose ? evidence : firstLines(evidence, FIRST_EVIDENCE)
+    const details = verbose || !passed ? [...(limit ? [`limit: ${limit}`] : []), ...shown.map(line => `- ${line}`)] : []
     const [first = '', ...rest] = [`${wordOf(finding)}${value}`, ...details].flatMap(text => wrap(text, room))
     return [
       `${paint(tone, marks[tone])} ${title.padEnd(titles)}  ${first}`,
