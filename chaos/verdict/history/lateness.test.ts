@@ -33,8 +33,8 @@ const startsBeside =
   (share: number): RecordChange =>
   run => {
     anotherFault({ kind: 'kill' }, ['a'], 30_000, 40_000)(run)
-    for (const sample of run.samples)
-      if (sample.node === 'a' && sample.at > 30_000 && sample.at < 48_000) sample.status = null
+    for (const sample of run.samples.filter(({ node, at }) => node === 'a' && at > 30_000))
+      sample.status = sample.at < 48_000 ? null : { ...sample.status!, startedAt: 40_000 }
     run.contention = [42_000, 44_000, 46_000].map(at => ({ at, share }))
   }
 const countersBegin: RecordChange = ({ usage }) => {
