@@ -48,12 +48,17 @@ spec:
     expectOneSignature(wipe('groups: [miner]'), testnet('websocket')))
 
   test('when all nodes are wiped, they start a new chain and finalize it', async () => {
-    // The verdict is not asserted: the new checkpoints conflict with those that were finalized before.
-    const { record } = await simulate(experimentYaml('small', wipe('groups: [boot, miner]')), testnet('websocket'))
+    // Without the long observation, the lost blocks would end the run before a checkpoint.
+    const experiment = `${experimentYaml('small', wipe('groups: [boot, miner]'))}  heal: { within: 60s, observe: 40s }\n`
+    const { record, verdict } = await simulate(experiment, testnet('websocket'))
     const miner = record.samples.filter(({ node, status }) => node === 'miner-0' && status)
     const finalized = miner.map(({ status }) => status!.finalized.height)
     expect(finalized.lastIndexOf(0)).toBeGreaterThan(finalized.findIndex(height => height > 0))
-    expect(finalized.at(-1)).toBeGreaterThan(0)
+    // The first new checkpoint conflicts with one from before, which ends the run.
+    expect(verdict.cause, verdict.reason).toEqual({ finding: 'fork', kind: 'proof' })
+    expect(record.events.findLast(({ event }) => event.kind === 'finalized')!.event.at).toBeGreaterThan(
+      record.windows[0]!.endedAt!,
+    )
   })
 })
 
