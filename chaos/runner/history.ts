@@ -17,7 +17,9 @@ const PROMPT_MS = 2_500
 
 /** Records what one node serves before the faults, which shows a change that all nodes make alike. */
 export async function readHistoryBefore(session: Session): Promise<void> {
-  const [reading] = await readCommonChain(session, targetsFirst(session).slice(0, 1))
+  // A young chain has few blocks, and no fork replaces final ones.
+  const tipBlocks = session.testnet.finality === 'instant' ? 1 : TIP_BLOCKS
+  const [reading] = await readCommonChain(session, targetsFirst(session).slice(0, 1), tipBlocks)
   if (reading) session.record.historyBefore = reading
 }
 
@@ -41,10 +43,10 @@ export const countRefusals = (readings: RunRecord['history'], previous: RunRecor
   })
 
 /** Reads the first, the last and some middle blocks of the common chain from these nodes. */
-async function readCommonChain(session: Session, clients: readonly NodeClient[]): Promise<RunRecord['history']> {
+async function readCommonChain(session: Session, clients: readonly NodeClient[], tipBlocks = TIP_BLOCKS): Promise<RunRecord['history']> {
   const { sampler, signal, now } = session
   const last = sampler.lastAnswered
-  const top = last?.views[0] ? heightBelow(last.views[0], commonHeight(last), TIP_BLOCKS) : 0
+  const top = last?.views[0] ? heightBelow(last.views[0], commonHeight(last), tipBlocks) : 0
   const readings = (top < 1 ? [] : clients).map(async client => {
     const reading = { node: client.name, ...(await readOldBlocks(client, top, signal)), upTo: top, at: now() }
     await addBodies(client, reading.blocks, signal)

@@ -5,7 +5,7 @@ import { plural } from '../../../foundation/format.ts'
 import { HISTORY_PAGE_BLOCKS, type OldBlock, pageStarts, type RunRecord } from '../../record.ts'
 import { type Answer, type CheckResult, doubts, fails, orPasses } from '../answer.ts'
 import { REPEATS } from '../constants.ts'
-import { recordedHeights } from '../history/blocks.ts'
+import { keptBlocks, recordedHeights } from '../history/blocks.ts'
 import { chainContains } from '../history/chains.ts'
 import { healOf } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
@@ -47,6 +47,7 @@ function missingBlocks(history: RunHistory, reading: Reading, all: readonly Read
   const lacking = [historyBefore ?? [], all]
     .flat()
     .flatMap(reading => reading.blocks.map(({ height }) => ({ by: reading.node, height })))
+    .concat(keptBlocks(history).flatMap(({ height, arrivals }) => (arrivals.has(node) ? { by: node, height } : [])))
     .filter(({ height }) => wasAsked(height) && !served.has(height))
     .sort((a, b) => a.height - b.height)
   // Heights may have gaps, so only another reading or a parent shows that a block is missing. Pages that touch are one range.
@@ -57,10 +58,12 @@ function missingBlocks(history: RunHistory, reading: Reading, all: readonly Read
   })
   const hole = lacking.find(({ height }) => height > own)?.height
   const missing = hole ? `block ${hole}` : orphan && `the parent of block ${orphan.height}`
-  // A node that prunes may answer a request for its oldest blocks with an error.
-  if (problem !== undefined && !(testnet.prunes && newest === top && !missing)) {
+  // A request that fails takes its whole page with it. A node that prunes may answer one for its oldest blocks with an error.
+  const pageOf = (height: number) => starts.findLast(start => start <= height)
+  const isInPage = hole !== undefined && blocks.some(({ height }) => pageOf(height) === pageOf(hole))
+  if (problem !== undefined && !isInPage && !(testnet.prunes && newest === top && !missing)) {
     const text = `${node} did not serve its old blocks ${moment(history, at)}: ${problem}`
-    const isLasting = refusals >= REPEATS && historyBefore !== undefined && historyBefore.problem === undefined
+    const isLasting = refusals >= REPEATS && (historyBefore ? [historyBefore] : all).some(it => !it.problem)
     return [
       isLasting ? fails('promise', text, history.lastRoundAt < history.deadline) : doubts('missing-data', text, true),
     ]
@@ -71,7 +74,7 @@ function missingBlocks(history: RunHistory, reading: Reading, all: readonly Read
   const [oldest] = lacking
   if (testnet.prunes || !oldest) return []
   const serves = blocks[0] ? `its oldest block is ${own}` : 'it serves no old block'
-  const text = `${node} has lost history: ${serves}, but ${oldest.by === node ? 'before the faults it' : oldest.by} served block ${oldest.height}`
+  const text = `${node} has lost history: ${serves}, but ${oldest.by === node ? 'earlier it' : oldest.by} served block ${oldest.height}`
   return [fails('promise', `${text}. A chain that prunes says \`promises.prunes: true\``)]
 }
 
