@@ -49,6 +49,7 @@ describe('during a fault', () =>
     ['so do halves', 'passed', '', allAlong, bft, cut('halves', names)],
     ['exactly two thirds lack it too', 'passed', '', stands(20, 41, ['a', 'b', 'c']), bft, paused(['c'])],
     ['impaired nodes owe nothing', 'passed', '', allAlong, bft],
+    ['two are missing, and most of the fault has no block', 'too-short', 'longer than 30', stands(27, 41, seven), bft, paused(['f', 'g'])],
     ['two missing validators may cost two timeouts', 'passed', '', stands(20, 38, seven), bft, paused(['f', 'g'])],
     ['but not three', 'promise', 'allows 12.0 s', stands(20, 38, seven), bft, paused(['f', 'g']), within('6s')],
     ['one leader is elected for both', 'promise', 'allows 15.0 s', stands(20, 38, seven), raft, paused(['f', 'g'])],

@@ -100,7 +100,13 @@ function pausesOf(history: RunHistory): Pause[] {
 function judgePause(history: RunHistory, { from, to, nextAt, height }: Pause, cores: readonly Core[]): Answer[] {
   const healthy = cores.map(core => core.healthy).reduce((a, b) => (b.size < a.size ? b : a))
   const limitMs = blockWithinMs(history, healthy)
-  if (to - from <= limitMs / 2) return []
+  // The end of a fault may have been what ended the pause. Many missing validators allow more time than a short fault has.
+  const leastMs = blockWithinMs(history, new Set(history.names)) / 2
+  const lifted = history.windows.find(window => {
+    const suspectMs = Math.min(limitMs / 2, Math.max(leastMs, (window.to - window.from) / 2))
+    return to - from > suspectMs && window.to - from > suspectMs && window.to < nextAt
+  })
+  if (to - from <= limitMs / 2 && !lifted) return []
   const validators = history.nodes.filter(({ name, weight }) => weight > 0 && healthy.has(name)).map(({ name }) => name)
   const text = `the chain halted at height ${height} for ${span(to - from)}, beginning ${moment(history, from)}, although ${listed(validators)} were healthy and connected`
   if (to - from > limitMs) {
@@ -108,8 +114,6 @@ function judgePause(history: RunHistory, { from, to, nextAt, height }: Pause, co
     return [missedLimit(history, miss, `${text} (\`promises.blockWithin\` allows ${span(limitMs)})`)]
   }
   if (nextAt === Infinity) return [doubts('too-short', text)]
-  // The end of the fault may have been what ended the pause.
-  const lifted = history.windows.find(window => window.to - from > limitMs / 2 && window.to < nextAt)
   const fix = `make it longer than ${span(limitMs)}, or write a shorter \`promises.blockWithin\``
   return lifted ? [doubts('too-short', `${text}, until ${lifted.record.fault} ended: ${fix}`, false)] : []
 }
