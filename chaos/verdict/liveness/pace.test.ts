@@ -66,6 +66,11 @@ test('the runner observes until the blocks rule out half of the rate', () => {
   expect([48_000, 90_000].map(isOpenAt)).toEqual([true, false])
 })
 
+test('three fast blocks after a slow one do not end the run', () => {
+  const everyFourth = grows({ end: 48_800, gapAfter: made => (made === 41_000 ? 4_300 : 1_000) })
+  expect(staysOpen('pace', everyFourth)).toBe(true)
+})
+
 const soundChains: Record<string, (chance: Chance) => number> = {
   regular: chance => chance.between(900, 1_100),
   bursty: chance => (chance.is(0.2) ? 4_600 : 100),

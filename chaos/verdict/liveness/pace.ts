@@ -51,6 +51,8 @@ export function checkPace(history: RunHistory): CheckResult {
   })
   const [seen, certain] = [tests(1, speedUp), tests(partOf(time), 1)]
   const recent = later.slice(Math.floor(later.length / 2))
+  // A few fast blocks between two slow ones are no recovery, so the runner waits for the later half of the time.
+  const lastHalf = blockGaps(history, { from: (time.from + time.to) / 2, to: Infinity })
   const hasPace = (gaps: readonly number[]): boolean => meanOf(gaps) * USUAL_PACE <= promisedMs
   const isShown = (gaps: readonly number[]): boolean =>
     hasPace(gaps) && ratioTest(promisedMs / RULED_OUT_PACE / meanOf(gaps), gaps) < DOUBTED_BELOW
@@ -72,7 +74,7 @@ export function checkPace(history: RunHistory): CheckResult {
   })
   // A chain that was slow at first and has its pace again has recovered.
   if (Math.min(seen.comparison, seen.promise) >= DOUBTED_BELOW || (recent.length >= REPEATS && hasPace(recent)))
-    return result(passes(text, !isShown(later) && !isShown(recent)))
+    return result(passes(text, !isShown(later) && !isShown(lastHalf)))
   // A few blocks in a row may all be slow, as when a proposer still catches up, and their scatter is then too small.
   const isOpen = lastRoundAt < deadline || later.length < SETTLED_BLOCKS
   const slower = `the chain is slower since the heal: ${text}`
