@@ -115,6 +115,7 @@ describe('a node that gives no answer', () =>
 
 describe('a node that answers but takes no block', () => {
   const stalls = keepHead(45_500, 55_000, ['b'])
+  const [turns, inFault] = [testnet({ blocks: 'turns' }), keepHead(22_000, 38_000, ['b'])]
   const has = (fields: object) => samplesOf(45_500, 55_000, ['b'], status => Object.assign(status, fields))
   testFindingAfter('responsive', grows(), [
     ['for long', 'promise', 'b hung: it was behind and took no block for 8.5 s', stalls],
@@ -122,6 +123,10 @@ describe('a node that answers but takes no block', () => {
     ['twice for that time', 'promise', 'in 2 spells', keepHead(45_500, 51_000, ['b']), keepHead(54_500, 60_000, ['b'])],
     ['with a round that it missed', 'promise', '', keepHead(45_500, 58_000, ['b']), silent(51_000, 52_000, ['b'])],
     ['while a fault keeps a peer down', 'passed', '', stalls, killedForGood(['d'])],
+    ['during a fault of another node', 'promise', 'b hung: it was behind', turns, paused(['d']), inFault],
+    ['then, where it has to ask for blocks', 'passed', '', paused(['d']), inFault],
+    ['then, when that node is its only peer', 'passed', '', turns, paused(['d']), inFault, run => void (run.testnet.nodes[1]!.peers = ['d'])],
+    ['during a fault of its own', 'passed', '', turns, inFault],
     ['without all its peers', 'passed', '', stalls, has({ peers: 2 })],
     ['on another branch', 'passed', '', stalls, has({ head: { hash: 'r45', height: 45 }, recent: ['r45'] })],
   ])

@@ -1,5 +1,6 @@
-// Finding: no healthy node hangs, even if it recovers. It must answer, and once the network has healed it must take new blocks.
+// Finding: no healthy node hangs, even if it recovers. It must answer, and take the blocks that its peers have.
 
+import { hasRotation } from '../../../api/promises.ts'
 import { span } from '../../../foundation/format.ts'
 import { median } from '../../../foundation/statistics.ts'
 import type { TimeSpan } from '../../connectivity.ts'
@@ -11,7 +12,7 @@ import { followsWithinMs, healOf, respondsWithinMs, usualPeers } from '../histor
 import { healthOf } from '../history/health.ts'
 import type { RunHistory } from '../history/history.ts'
 import { lateMs } from '../history/lateness.ts'
-import { usualRoundMs } from '../history/rounds.ts'
+import { type RunRound, usualRoundMs } from '../history/rounds.ts'
 import { isWithin, lastIndexUpTo, mayAddUp, overruns, partsInside, type Spell, totalMs } from '../history/spans.ts'
 import { type NodeTimeline, timelinesOf, whySilent } from '../history/timeline.ts'
 import { moment } from '../wording.ts'
@@ -106,19 +107,30 @@ function isWitnessed(history: RunHistory, time: TimeSpan): boolean {
 }
 
 /**
- * Returns the times since the heal in which a node answered and had its peers, but lacked a block that another one had shown, and took
+ * Returns the times in which a node answered and had its peers, but lacked a block that another one had shown, and took
  * none until it was behind. A node may take longer to leave a branch of its own, or while a request to a node that is gone times out.
  */
 function stallsOf(history: RunHistory, { name, answers }: NodeTimeline): Spell[] {
   const { record, rounds, finalChain, stopped } = history
   const heal = healOf(history)
-  if (!heal || stopped.size > 0) return []
+  const wholeAt = heal && stopped.size === 0 ? heal.first.at : Infinity
   const [blocks, usual] = [keptBlocks(history), Math.max(1, usualPeers(history, name))]
+  const { blocks: kind, finality } = record.testnet
+  const { peers: neighbors = history.full, role } = history.nodeOf(name)!
+  // Where validators or a leader send each block to their peers, healthy nodes owe that during the faults too.
+  const isSent = role !== 'light' && (hasRotation(record.testnet) || kind === 'leader' || finality === 'instant')
+  const isLeftBehind = (now: RunRound, peers: number): boolean => {
+    const healthy = now.views.filter(view => isWithin(healthOf(history).get(view.name)!, view.seenAt - 1))
+    const views = healthy.filter(view => view.name === name || neighbors.includes(view.name))
+    const leastPeers = Math.max(1, usual - (history.names.length - healthy.length))
+    return isSent && peers >= leastPeers && nodesBehind({ ...now, views }).includes(name)
+  }
   const stalls: { from: number; to: number; round: number; isBehind: boolean }[] = []
   for (const [index, { at, round, status }] of answers.entries()) {
     const { head, peers = 0 } = status
     const owedAt = blocks[lastIndexUpTo(blocks, ({ height }) => height, head.height) + 1]?.seenAt ?? Infinity
-    if (at < heal.first.at || at <= owedAt || peers < usual || finalChain.get(head.height) !== head.hash) continue
+    if (at <= owedAt || finalChain.get(head.height) !== head.hash) continue
+    if (at < wholeAt ? !isLeftBehind(rounds[round]!, peers) : peers < usual) continue
     const tookBlock = head.hash !== answers[index - 1]?.status.head.hash
     if (tookBlock || stalls.at(-1)?.round !== round - 1) {
       const from = tookBlock ? at : Math.max(owedAt, answers[index - 1]?.at ?? at)
