@@ -15,6 +15,8 @@ import { type NodeAnswer, type NodeTimeline, timelinesOf } from './timeline.ts'
 interface Disturbance extends TimeSpan {
   /** The node missed blocks or lost its connections, so it has recovered only when it gets a new block. */
   readonly wasAway: boolean
+  /** Nothing shows that the fault did anything from which the node would have to recover. */
+  readonly isUnproven?: boolean
 }
 
 /** Returns for each node the times in which it was healthy. */
@@ -34,8 +36,8 @@ export const healthOf = oncePerHistory((history): ReadonlyMap<string, readonly T
         ...unionOf(cutOff.get(name) ?? []),
         ...(history.newcomers.has(name) ? [{ from: run.from, to: timeline.answers[0]?.at ?? Infinity }] : []),
       ]
-      const disturbances = [...(touched.get(name) ?? []), ...away.map(({ from, to }) => ({ from, to, wasAway: true }))]
-      const spans = disturbances.map(it => ({ from: it.from, to: recoveredAt(history, timeline, it, leadOf) }))
+      const disturbances: Disturbance[] = [...(touched.get(name) ?? []), ...away.map(({ from, to }) => ({ from, to, wasAway: true }))]
+      const spans = disturbances.map(it => ({ from: it.from, to: it.isUnproven ? it.to : recoveredAt(history, timeline, it, leadOf) }))
       return [name, partsOutside(spans, run)]
     }),
   )
@@ -56,10 +58,11 @@ function touches(history: RunHistory): (Disturbance & { readonly node: string })
     const haltedAt = haltHeight === Infinity ? Infinity : rounds.find(round => highestHead(round) >= haltHeight)?.at
     const start = Math.min(window.plannedStart, haltedAt ?? Infinity)
     const staggerMs = traits.changesBuild ? 0 : staggerOf(compiled)
+    const isUnproven = effect?.holds === null && window.counters.length === 0 && traits.link !== undefined
     return window.targets.map((node, turn) => {
       const hit = staggerMs > 0 ? window.hits?.find(hit => hit.node === node) : undefined
       const from = Math.min(start + turn * staggerMs, hit?.at ?? Infinity)
-      return { node, from, to: hit?.until ?? end, wasAway: traits.splitsNetwork === true }
+      return { node, from, to: hit?.until ?? end, wasAway: traits.splitsNetwork === true, isUnproven }
     })
   })
 }

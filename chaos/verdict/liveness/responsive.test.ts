@@ -11,6 +11,7 @@ import {
 } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,
+  anotherFault,
   gaps,
   killedForGood,
   type RecordChange,
@@ -59,6 +60,7 @@ describe('a node that gives no answer', () =>
     ['in short spells far apart', 'passed', '', spells(4, 42, 63)],
     ['for single polls', 'passed', '', spells(2, 42, 45, 48, 51, 54, 57, 60, 63)],
     ['while a fault touches it', 'passed', '', hangs(25, 35)],
+    ['since a short fault without effect', 'promise', 'b hung', paused(['d']), hangs(20, 30), anotherFault({ kind: 'loss', loss: 0.1 }, ['b'], 20_000, 21_000), run => void (run.windows[1]!.counters = [])],
     ['while a fault touches another node', 'promise', 'b hung', paused(['d']), hangs(25, 35)],
     [
       'while a fault stops half of the nodes',
