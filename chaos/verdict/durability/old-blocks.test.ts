@@ -117,7 +117,7 @@ describe('lost blocks', () => {
   testFinding('history', [
     ['the first blocks', 'promise', 'a has lost history: its oldest block is 6, but b served block 1', lacks(1, 5)],
     ['the same where the chain prunes', 'passed', '35 old blocks', lacks(1, 5), prunes],
-    ['the same on all nodes', 'promise', 'b served block 2', lacks(1, 5, names), servedBefore()],
+    ['the same on all nodes', 'promise', 'b served block 2', longAgo, lacks(1, 5, names), servedBefore()],
     ['the same without a reading before the faults', 'promise', 'earlier it served block 1', lacks(1, 5, names)],
     ['all blocks on all nodes', 'promise', 'it serves no old block', lacks(1, 10, names), read({ upTo: 10 })],
     ['a chain that never had them', 'passed', '20 old blocks', longAgo, lacks(1, 5, names)],
