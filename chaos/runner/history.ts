@@ -43,7 +43,11 @@ export const countRefusals = (readings: RunRecord['history'], previous: RunRecor
   })
 
 /** Reads the first, the last and some middle blocks of the common chain from these nodes. */
-async function readCommonChain(session: Session, clients: readonly NodeClient[], tipBlocks = TIP_BLOCKS): Promise<RunRecord['history']> {
+async function readCommonChain(
+  session: Session,
+  clients: readonly NodeClient[],
+  tipBlocks = TIP_BLOCKS,
+): Promise<RunRecord['history']> {
   const { sampler, signal, now } = session
   const last = sampler.lastAnswered
   const top = last?.views[0] ? heightBelow(last.views[0], commonHeight(last), tipBlocks) : 0

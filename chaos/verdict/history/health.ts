@@ -36,8 +36,14 @@ export const healthOf = oncePerHistory((history): ReadonlyMap<string, readonly T
         ...unionOf(cutOff.get(name) ?? []),
         ...(history.newcomers.has(name) ? [{ from: run.from, to: timeline.answers[0]?.at ?? Infinity }] : []),
       ]
-      const disturbances: Disturbance[] = [...(touched.get(name) ?? []), ...away.map(({ from, to }) => ({ from, to, wasAway: true }))]
-      const spans = disturbances.map(it => ({ from: it.from, to: it.isUnproven ? it.to : recoveredAt(history, timeline, it, leadOf) }))
+      const disturbances: Disturbance[] = [
+        ...(touched.get(name) ?? []),
+        ...away.map(({ from, to }) => ({ from, to, wasAway: true })),
+      ]
+      const spans = disturbances.map(it => ({
+        from: it.from,
+        to: it.isUnproven ? it.to : recoveredAt(history, timeline, it, leadOf),
+      }))
       return [name, partsOutside(spans, run)]
     }),
   )

@@ -68,7 +68,7 @@ test('the runner observes until the blocks rule out half of the rate', () => {
 
 test('three fast blocks after a slow one do not end the run', () => {
   const everyFourth = grows({ end: 48_800, gapAfter: made => (made === 41_000 ? 4_300 : 1_000) })
-  expect(staysOpen('pace', everyFourth)).toBe(true)
+  expect(checkPace(historyWith(everyFourth)).answers[0]!.isOpen).toBe(true)
 })
 
 const soundChains: Record<string, (chance: Chance) => number> = {
