@@ -1,9 +1,9 @@
 // Measures the mean time between blocks, and compares it with the one that the testnet's file declares. Pure.
 
 import { span } from '../foundation/format.ts'
+import { poissonAtLeast, poissonAtMost } from '../foundation/significance.ts'
 import { blocksAbove, isOneHead, type SampleRound } from './convergence.ts'
 import type { RunRecord, TestnetFacts } from './record.ts'
-import { poissonAtLeast, poissonAtMost } from './verdict/statistics.ts'
 
 /** The scatter of fewer waits for a new head says nothing. */
 export const LEAST_WAITS = 8

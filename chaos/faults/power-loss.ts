@@ -1,9 +1,9 @@
 import { z } from 'zod'
 import { faultOn } from '../explore/choices.ts'
-import { whyNothingDropped } from '../verdict/durability/unseen-writes.ts'
 import type { Stagger } from './families/processes.ts'
 import { holdDown, lostDataEffect, plainKill, stagger, staggered } from './families/processes.ts'
 import type { FaultType } from './fault-type.ts'
+import { whyNothingDropped } from './unseen-writes.ts'
 
 const schema = z.strictObject({ stagger })
 

@@ -9,11 +9,11 @@ import { staggerOf } from '../link-rules.ts'
 import type { Build } from '../runner/target.ts'
 import type { RunHistory, Window } from '../verdict/history/history.ts'
 import { highestSoFar } from '../verdict/history/rounds.ts'
-import { haltsOf, hitsAllValidators } from '../verdict/history/upgrade-halts.ts'
 import { processEffect } from './families/process-effect.ts'
 import type { Stagger } from './families/processes.ts'
 import { holdProcesses, stagger, staggered } from './families/processes.ts'
 import type { FaultType } from './fault-type.ts'
+import { haltsOf, hitsAllValidators } from './upgrade-halts.ts'
 
 const schema = z.strictObject({
   stagger,

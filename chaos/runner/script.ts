@@ -3,12 +3,12 @@
 
 import { span } from '../../foundation/format.ts'
 import { pause } from '../../foundation/pause.ts'
+import { commandEndText, commandRunOf } from '../command-runs.ts'
 import { type Limit, resolveLimit } from '../experiment/limits.ts'
 import { durationOf, type FaultSpec } from '../experiment/schema.ts'
 import type { ScriptState } from '../experiment/script.ts'
 import type { Experiment } from '../experiment/values.ts'
 import { endOf, staggerOf } from '../link-rules.ts'
-import { commandEndText, commandRunOf } from '../verdict/history/command-runs.ts'
 import { injectFault, whileInjecting } from './injection.ts'
 import { faultProblems, machineProblems } from './preflight.ts'
 import type { Session } from './session.ts'

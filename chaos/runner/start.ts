@@ -3,16 +3,16 @@
 
 import { crashesOf } from '../../api/node-exit.ts'
 import { span } from '../../foundation/format.ts'
+import { commandRunOf } from '../command-runs.ts'
 import type { ExperimentFault, Trigger } from '../experiment/values.ts'
 import { actsOnProcesses } from '../faults/traits.ts'
+import { hitsAllValidators, isPlannedEnd, isPlannedHalt, unseenBlocks } from '../faults/upgrade-halts.ts'
 import type { CompiledFault } from '../link-rules.ts'
 import type { FaultStart, RecordedEvent } from '../record.ts'
 import { longestWaitMs, usualWaitMs } from '../run-length.ts'
 import { heaviestNodes, matchingNodes } from '../select.ts'
 import { eventTypes, isSynced, watchedNodes, watchedText } from '../triggers.ts'
-import { commandRunOf } from '../verdict/history/command-runs.ts'
 import { heightAt } from '../verdict/history/rounds.ts'
-import { hitsAllValidators, isPlannedEnd, isPlannedHalt, unseenBlocks } from '../verdict/history/upgrade-halts.ts'
 import type { Session } from './session.ts'
 import { elapse } from './time.ts'
 

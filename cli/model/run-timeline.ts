@@ -4,7 +4,7 @@ import { shortHash } from '../../api/hash.ts'
 import type { LogLine } from '../../api/log-line.ts'
 import { type NodeEvent, UNSEEN } from '../../api/observation.ts'
 import type { RunRecord } from '../../chaos/record.ts'
-import { clientStartText } from '../../chaos/verdict/process-lines.ts'
+import { clientStartText } from '../../chaos/report/process-lines.ts'
 import { changesText } from '../../chaos/verdict/validity/conditions.ts'
 import { plural, span } from '../../foundation/format.ts'
 

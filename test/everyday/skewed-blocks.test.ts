@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { parseRunRecord } from '../../chaos/record.ts'
+import { blockDelays } from '../../chaos/report/html/delays.ts'
 import { POLL_MS } from '../../chaos/verdict/constants.ts'
-import { blockDelays } from '../../chaos/verdict/history/blocks.ts'
 import { historyOf } from '../../chaos/verdict/history/history.ts'
 
 const text = gunzipSync(

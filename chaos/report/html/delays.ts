@@ -1,7 +1,8 @@
 // Delays of blocks from their producer to a node, before and during the faults and after the heal. Blocks that a cut held back
 // are left out: their delay only shows the length of the cut.
 
-import { blockDelays } from '../../verdict/history/blocks.ts'
+import { UNSEEN } from '../../../api/observation.ts'
+import type { TimeSpan } from '../../connectivity.ts'
 import { healOf } from '../../verdict/history/heal.ts'
 import type { RunHistory } from '../../verdict/history/history.ts'
 
@@ -43,4 +44,16 @@ function spread(history: RunHistory, name: DelaySpread['name'], from: number, to
         ? null
         : { p5: at(0.05), p25: at(0.25), p50: at(0.5), p75: at(0.75), p95: at(0.95) },
   }
+}
+
+/** Returns how long the blocks that were made and received in a time were on their way. Blocks with which a node caught up are left out. */
+export function blockDelays({ events, blocks, newcomers, began, injecting }: RunHistory, time: TimeSpan): number[] {
+  return events('block').flatMap(({ node, event }) => {
+    const { madeAt } = blocks.known.get(event.hash)!
+    const followsAt = newcomers.has(node) ? (newcomers.get(node)!.followsAt ?? Number.POSITIVE_INFINITY) : began
+    const isCatchingUp = madeAt < followsAt || (event.from.startsWith('sync:') && event.at < injecting)
+    const isTimed =
+      event.from !== 'self' && event.from !== UNSEEN && !isCatchingUp && madeAt >= time.from && event.at < time.to
+    return isTimed ? Math.max(0, (event.receivedAt ?? event.at) - madeAt) : []
+  })
 }

@@ -2,10 +2,10 @@
 
 import type { Verdict } from '../../../api/verdict.ts'
 import { plural, span } from '../../../foundation/format.ts'
+import { commandEndText, commandRunOf } from '../../command-runs.ts'
 import { staggerOf } from '../../link-rules.ts'
-import { commandEndText, commandRunOf } from '../../verdict/history/command-runs.ts'
-import { healSteps } from '../../verdict/history/heal-steps.ts'
 import type { RunHistory } from '../../verdict/history/history.ts'
+import { healSteps } from '../heal-steps.ts'
 import { figureOf } from '../outcome.ts'
 
 export const MAX_TIMELINE = 60

@@ -3,16 +3,15 @@
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { commonHeight, heightBelow } from '../../convergence.ts'
+import { unseenWrites } from '../../faults/unseen-writes.ts'
 import { type CheckResult, fails, passes, proofsOf } from '../answer.ts'
 import { DEEP_BLOCKS, POLL_MS } from '../constants.ts'
 import type { RunHistory } from '../history/history.ts'
 import { highestFinalized } from '../history/rounds.ts'
 import { setbacksOf } from '../history/setbacks.ts'
-import { timelineOf } from '../history/timeline.ts'
-import { clientStarts } from '../process-lines.ts'
+import { clientStarts, timelineOf } from '../history/timeline.ts'
 import { moment } from '../wording.ts'
 import { hasEndedProcess, type LostStretch, losesDataAfter, lostStretches } from './lost-blocks.ts'
-import { unseenWrites } from './unseen-writes.ts'
 
 export function checkDurability(history: RunHistory): CheckResult {
   const { record, rounds } = history

@@ -1,6 +1,6 @@
 // The blocks of a run: by which node and between which times each was made, when each node received it, and its parent.
 
-import { type BlockRef, UNSEEN } from '../../../api/observation.ts'
+import type { BlockRef } from '../../../api/observation.ts'
 import type { TimeSpan } from '../../connectivity.ts'
 import { heightAtDepth, highestHead, type NodeChain } from '../../convergence.ts'
 import type { RunNode } from '../../record.ts'
@@ -109,19 +109,6 @@ export function proposedAfter({ blocks, record }: Pick<RunHistory, 'blocks' | 'r
 /** Returns the blocks of the final chain of which an event was recorded, oldest first. */
 export const keptBlocks = ({ blocks, finalChain }: Pick<RunHistory, 'blocks' | 'finalChain'>): BlockFacts[] =>
   [...finalChain.values()].flatMap(hash => blocks.known.get(hash) ?? []).reverse()
-
-/** Returns how long the blocks that were made and received in a time were on their way. Blocks with which a node caught up are left out. */
-export function blockDelays({ events, blocks, newcomers, began, injecting }: RunHistory, time: TimeSpan): number[] {
-  return events('block').flatMap(report => {
-    const { node, event } = report
-    const { madeAt } = blocks.known.get(event.hash)!
-    const followsAt = newcomers.has(node) ? (newcomers.get(node)!.followsAt ?? Number.POSITIVE_INFINITY) : began
-    const isCatchingUp = madeAt < followsAt || (event.from.startsWith('sync:') && event.at < injecting)
-    const isTimed =
-      event.from !== 'self' && event.from !== UNSEEN && !isCatchingUp && madeAt >= time.from && event.at < time.to
-    return isTimed ? Math.max(0, receivedAt(report) - madeAt) : []
-  })
-}
 
 /** Returns the recorded parent of a block. One whose height is not recorded is taken to be right below. */
 export function parentOf({ parents, heights }: BlockHistory, { hash, height }: BlockRef): BlockRef | undefined {

@@ -6,13 +6,13 @@ import { span } from '../../../foundation/format.ts'
 import type { TimeSpan } from '../../connectivity.ts'
 import { chainOf, type NodeChain } from '../../convergence.ts'
 import type { FaultTraits } from '../../faults/traits.ts'
+import { type Halt, haltsOf } from '../../faults/upgrade-halts.ts'
 import type { FaultWindow, NodeExit, StatusDigest } from '../../record.ts'
 import { CLOCK_MS, ENDING_MS, POLL_MS, SPELL_MS } from '../constants.ts'
 import { clockText, moment } from '../wording.ts'
 import { oncePerHistory, type RunHistory } from './history.ts'
 import { isWithin, partsOutside } from './spans.ts'
 import type { ProcessStop } from './stops.ts'
-import { type Halt, haltsOf } from './upgrade-halts.ts'
 
 /** One answer of a node, with its chain. */
 export interface NodeAnswer {
@@ -219,3 +219,6 @@ export function whySilent(history: RunHistory, node: string, since: number): str
   const error = record.statusErrors?.findLast(other => other.node === node && other.at >= since)
   return error && `${node} reports "${error.message}"`
 }
+
+/** Returns the starts of clients during the run. */
+export const clientStarts = ({ events, began }: RunHistory) => events('start').filter(({ event }) => event.at >= began)

@@ -1,6 +1,7 @@
 // Compares a measured figure with the bounds of a limit.
 
 import { listed } from '../../../foundation/listed.ts'
+import { poissonAtLeast, poissonAtMost } from '../../../foundation/significance.ts'
 import { type Figure, figures, type Limit } from '../../experiment/limits.ts'
 import { matchingNodes } from '../../select.ts'
 import { type Answer, doubts, fails, missedLimit, passes } from '../answer.ts'
@@ -8,7 +9,6 @@ import { FAILS_BELOW } from '../constants.ts'
 import { didHarm } from '../history/effects.ts'
 import type { RunHistory } from '../history/history.ts'
 import { wasDown } from '../history/timeline.ts'
-import { poissonAtLeast, poissonAtMost } from '../statistics.ts'
 import { type JudgedPhase, type Measure, measures } from './measures.ts'
 import { pausesIn } from './phase-figures.ts'
 import { phaseOf } from './phases.ts'

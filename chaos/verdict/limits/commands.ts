@@ -1,10 +1,10 @@
 // Findings: one for each step and each check of the user. Only the exit code of a check can fail a run.
 
 import { CANNOT_TELL, type CommandRun } from '../../../api/commands.ts'
+import { commandEndText, commandRunOf, failedStep } from '../../command-runs.ts'
 import { writtenName } from '../../experiment/values.ts'
 import type { RunRecord } from '../../record.ts'
 import { type Answer, doubts, fails, passes } from '../answer.ts'
-import { commandEndText, commandRunOf, failedStep } from '../history/command-runs.ts'
 import { historyOf, type RunHistory } from '../history/history.ts'
 import type { NamedResult } from '../judge.ts'
 import { checkHealed } from '../liveness/healed.ts'

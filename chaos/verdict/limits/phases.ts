@@ -2,6 +2,7 @@
 
 import { isFinalByVotes } from '../../../api/promises.ts'
 import type { PhaseFigures } from '../../../api/verdict.ts'
+import { meanOf } from '../../../foundation/significance.ts'
 import type { TimeSpan } from '../../connectivity.ts'
 import { highestHead, MAX_LAG_BLOCKS } from '../../convergence.ts'
 import { CLOCK_MS, SPELL_MS } from '../constants.ts'
@@ -9,7 +10,6 @@ import { type BlockFacts, lastChain } from '../history/blocks.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import { heightAt, highestFinalized } from '../history/rounds.ts'
 import { isWithin, totalMs, unionOf } from '../history/spans.ts'
-import { meanOf } from '../statistics.ts'
 import { lagIn } from './lag.ts'
 import {
   emptySlotsIn,

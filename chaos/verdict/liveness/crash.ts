@@ -1,11 +1,11 @@
 // Finding: no process crashed. A shutdown that ends with an error or has to be killed is a crash too.
 
+import { isHaltMessage } from '../../faults/upgrade-halts.ts'
 import type { NodeExit } from '../../record.ts'
 import { type Answer, type CheckResult, fails, missedLimit, orPasses, proofsOf, type Violation } from '../answer.ts'
 import type { RunHistory } from '../history/history.ts'
 import { isWithin } from '../history/spans.ts'
 import { crashesIn, crashText, type NodeTimeline, timelinesOf } from '../history/timeline.ts'
-import { isHaltMessage } from '../history/upgrade-halts.ts'
 import { moment } from '../wording.ts'
 
 export function checkCrash(history: RunHistory): CheckResult {

@@ -1,6 +1,7 @@
 // Finding: after the heal the chain makes blocks about as fast as before the faults.
 
 import { percentText, span } from '../../../foundation/format.ts'
+import { meanOf, poissonAtMost, ratioTest } from '../../../foundation/significance.ts'
 import { longestMeasuredMs } from '../../block-interval.ts'
 import { highestHead } from '../../convergence.ts'
 import { findLimit } from '../../experiment/limits.ts'
@@ -19,7 +20,6 @@ import { blockGaps } from '../history/blocks.ts'
 import { healOf } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
 import { lateMs, latenessText } from '../history/lateness.ts'
-import { meanOf, poissonAtMost, ratioTest } from '../statistics.ts'
 
 export function checkPace(history: RunHistory): CheckResult {
   const { record, began, injecting, lastRoundAt, deadline, nodes, expected, newcomers, blocksBetween, after } = history

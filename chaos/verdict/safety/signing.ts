@@ -1,11 +1,9 @@
 // Finding: no node has proof that an honest validator signed twice.
 
 import { isFinalByVotes } from '../../../api/promises.ts'
-import { percentText } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { highestHead } from '../../convergence.ts'
-import { proofsAgainst } from '../../faults/twins/effect.ts'
-import { isSafeWith, votingPower } from '../../quorum.ts'
+import { twinnedSince, twinRemarks } from '../../faults/twins/reactions.ts'
 import { type CheckResult, orPasses, proofsOf } from '../answer.ts'
 import type { RunHistory } from '../history/history.ts'
 import type { EventOf } from '../history/rounds.ts'
@@ -50,14 +48,6 @@ export function checkSigning(history: RunHistory): CheckResult {
   }
 }
 
-/** Returns, by validator, when its twin was first asked to start. That includes faults which then failed. */
-export function twinnedSince({ record, compiled }: RunHistory): Map<string, number> {
-  const since = new Map<string, number>()
-  for (const { fault, plannedStart } of record.windows)
-    for (const name of compiled.get(fault)?.twinNodes?.values() ?? []) since.getOrInsert(name, plannedStart)
-  return since
-}
-
 /** Returns a function that says whether a twin explains a proof of double signing: one of this run, or of an earlier one. */
 function twinFinder(history: RunHistory): (proof: EventOf<'equivocation'>) => boolean {
   const twinned = twinnedSince(history)
@@ -68,31 +58,4 @@ function twinFinder(history: RunHistory): (proof: EventOf<'equivocation'>) => bo
       ({ name, twin }) => twin && (height <= firstHeight || at >= (twinned.get(name) ?? Infinity)),
     )
   }
-}
-
-/** Says whether the protocol noticed the twins. None promises that, because no node may see both signatures. */
-function twinRemarks(history: RunHistory): string[] {
-  const { record, eras, windows } = history
-  const reactions = [...twinnedSince(history)].map(([name, since]) => {
-    const proofs = proofsAgainst(history, name, since)
-    const witnesses = listed([...new Set(proofs.map(({ node }) => node))])
-    const [first] = proofs.map(({ event }) => event)
-    const [before = 0, after = 0] = [eras.findLast(({ at }) => at <= since), eras.at(-1)].map(era =>
-      era?.weights.get(name),
-    )
-    const parts = [
-      first &&
-        `signed twice at height ${first.height}; ${witnesses} had a proof, the first ${moment(history, first.at)}`,
-      after < before && (after === 0 ? 'left the validator set' : `lost weight, from ${before} to ${after}`),
-    ].filter(Boolean)
-    return parts.length > 0
-      ? `${name} ${parts.join('; it ')}`
-      : `no node reported a proof against ${name}, whose twin ran`
-  })
-  const unsafe = windows.flatMap(({ compiled: { twinNodes, selected } }) =>
-    twinNodes && !isSafeWith(selected, record.testnet)
-      ? `${percentText(votingPower(selected, record.testnet).weight)} of the weight had twins, and with so much no chain is safe`
-      : [],
-  )
-  return [...new Set(unsafe), ...reactions]
 }

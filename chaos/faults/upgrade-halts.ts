@@ -1,12 +1,12 @@
 // Releases that end by themselves at the height of an upgrade, which is planned and no crash.
 
-import { crashesOf } from '../../../api/node-exit.ts'
-import { MAX_LAG_BLOCKS } from '../../convergence.ts'
-import type { CompiledFault } from '../../link-rules.ts'
-import type { NodeExit, RunNode, TestnetFacts } from '../../record.ts'
-import { ENDING_MS, POLL_MS, SPELL_MS } from '../constants.ts'
-import type { RunHistory, Window } from './history.ts'
-import { highestSoFar } from './rounds.ts'
+import { crashesOf } from '../../api/node-exit.ts'
+import { MAX_LAG_BLOCKS } from '../convergence.ts'
+import type { CompiledFault } from '../link-rules.ts'
+import type { NodeExit, RunNode, TestnetFacts } from '../record.ts'
+import { ENDING_MS, POLL_MS, SPELL_MS } from '../verdict/constants.ts'
+import type { RunHistory, Window } from '../verdict/history/history.ts'
+import { highestSoFar } from '../verdict/history/rounds.ts'
 
 type HaltPromise = Pick<TestnetFacts, 'haltMessage'>
 

@@ -9,10 +9,10 @@ import {
   restarted,
   runWith,
   silent,
-} from '../../../test/fixtures/chaos/record-changes.ts'
-import { times } from '../../../test/fixtures/chaos/recorded-runs.ts'
-import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
-import type { Trigger } from '../../experiment/values.ts'
+} from '../../test/fixtures/chaos/record-changes.ts'
+import { times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { testFinding, testResult } from '../../test/fixtures/chaos/verdict-tables.ts'
+import type { Trigger } from '../experiment/values.ts'
 
 /** Makes repetitions of the cut, each with the counters that its change gives it. */
 const repeated =

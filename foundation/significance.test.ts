@@ -1,7 +1,7 @@
 // The expected values are those of scipy.stats.
 
 import { expect, test } from 'vitest'
-import { poissonAtLeast, poissonAtMost, ratioTest, studentAbove } from './statistics.ts'
+import { poissonAtLeast, poissonAtMost, ratioTest, studentAbove } from './significance.ts'
 
 const expectNear = (value: number, expected: number): void => expect(value / expected).toBeCloseTo(1, 4)
 

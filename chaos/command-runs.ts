@@ -1,8 +1,8 @@
 // Finds the runs of the user's steps and checks in a record.
 
-import type { CommandRun } from '../../../api/commands.ts'
-import { span } from '../../../foundation/format.ts'
-import type { RunRecord } from '../../record.ts'
+import type { CommandRun } from '../api/commands.ts'
+import { span } from '../foundation/format.ts'
+import type { RunRecord } from './record.ts'
 
 export const commandRunOf = (
   { commands }: Pick<RunRecord, 'commands'>,

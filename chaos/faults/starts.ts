@@ -1,13 +1,13 @@
 // How faults began that waited for something or picked their targets, and whether a picked proposer was hit in time.
 
-import { plural, span } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
-import type { ExperimentFault } from '../../experiment/values.ts'
-import { actsOnProcesses, stopsNodes } from '../../faults/traits.ts'
-import type { FaultStart, RunRecord } from '../../record.ts'
-import { eventTypes } from '../../triggers.ts'
-import { REPEATS } from '../constants.ts'
-import type { RunHistory, Window } from '../history/history.ts'
+import { plural, span } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
+import type { ExperimentFault } from '../experiment/values.ts'
+import type { FaultStart, RunRecord } from '../record.ts'
+import { eventTypes } from '../triggers.ts'
+import { REPEATS } from '../verdict/constants.ts'
+import type { RunHistory, Window } from '../verdict/history/history.ts'
+import { actsOnProcesses, stopsNodes } from './traits.ts'
 
 const startOf = ({ record }: RunHistory, window: Window): FaultStart | undefined =>
   record.starts?.find(({ fault }) => fault === window.record.fault)

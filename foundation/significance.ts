@@ -1,4 +1,4 @@
-// The statistical tests of the judge. Each returns a one-sided p-value.
+// Tests of statistical significance. Each returns a one-sided p-value.
 
 /** Returns the probability of at most `count` events of a Poisson process with this mean. */
 export function poissonAtMost(count: number, mean: number): number {

@@ -6,13 +6,11 @@ import { MAX_PROCESS_LINES } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { NodeExit } from '../record.ts'
-import type { RunHistory } from './history/history.ts'
-import { firstLines } from './wording.ts'
+import type { RunHistory } from '../verdict/history/history.ts'
+import { clientStarts } from '../verdict/history/timeline.ts'
+import { firstLines } from '../verdict/wording.ts'
 
 const askers = { experiment: 'the experiment', user: 'the user', trellis: 'Trellis' }
-
-/** Returns the starts of clients during the run. */
-export const clientStarts = ({ events, began }: RunHistory) => events('start').filter(({ event }) => event.at >= began)
 
 /** Returns lines such as `12:00:41.250 UTC miner-0 got SIGTERM, and 5.0 s later ended with exit code 0 (asked by the experiment)`. */
 export function processLines(history: RunHistory): readonly string[] {

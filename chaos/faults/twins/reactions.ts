@@ -1,0 +1,43 @@
+// When twins ran, and how the chain reacted to them.
+
+import { percentText } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { isSafeWith, votingPower } from '../../quorum.ts'
+import type { RunHistory } from '../../verdict/history/history.ts'
+import { moment } from '../../verdict/wording.ts'
+import { proofsAgainst } from './effect.ts'
+
+/** Returns, by validator, when its twin was first asked to start. That includes faults which then failed. */
+export function twinnedSince({ record, compiled }: RunHistory): Map<string, number> {
+  const since = new Map<string, number>()
+  for (const { fault, plannedStart } of record.windows)
+    for (const name of compiled.get(fault)?.twinNodes?.values() ?? []) since.getOrInsert(name, plannedStart)
+  return since
+}
+
+/** Says whether the protocol noticed the twins. None promises that, because no node may see both signatures. */
+export function twinRemarks(history: RunHistory): string[] {
+  const { record, eras, windows } = history
+  const reactions = [...twinnedSince(history)].map(([name, since]) => {
+    const proofs = proofsAgainst(history, name, since)
+    const witnesses = listed([...new Set(proofs.map(({ node }) => node))])
+    const [first] = proofs.map(({ event }) => event)
+    const [before = 0, after = 0] = [eras.findLast(({ at }) => at <= since), eras.at(-1)].map(era =>
+      era?.weights.get(name),
+    )
+    const parts = [
+      first &&
+        `signed twice at height ${first.height}; ${witnesses} had a proof, the first ${moment(history, first.at)}`,
+      after < before && (after === 0 ? 'left the validator set' : `lost weight, from ${before} to ${after}`),
+    ].filter(Boolean)
+    return parts.length > 0
+      ? `${name} ${parts.join('; it ')}`
+      : `no node reported a proof against ${name}, whose twin ran`
+  })
+  const unsafe = windows.flatMap(({ compiled: { twinNodes, selected } }) =>
+    twinNodes && !isSafeWith(selected, record.testnet)
+      ? `${percentText(votingPower(selected, record.testnet).weight)} of the weight had twins, and with so much no chain is safe`
+      : [],
+  )
+  return [...new Set(unsafe), ...reactions]
+}
