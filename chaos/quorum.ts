@@ -18,7 +18,7 @@ export const sumOfWeights = (nodes: readonly { readonly weight: number }[]): num
   nodes.reduce((sum, { weight }) => sum + weight, 0)
 
 /** Whether finality needs more than the quorum, and not only as much. */
-export const exceedsQuorum = ({ quorum, finality }: Pick<TestnetFacts, 'quorum' | 'finality'>): boolean =>
+const exceedsQuorum = ({ quorum, finality }: Pick<TestnetFacts, 'quorum' | 'finality'>): boolean =>
   finality === 'instant' || quorum.isMajority === true
 
 /** Whether validators of this weight can finalize blocks. */

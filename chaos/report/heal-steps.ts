@@ -7,7 +7,7 @@ import { heightAt } from '../verdict/history/rounds.ts'
 
 export interface HealStep {
   /** The name of its figure. */
-  readonly figure: 'noticedMs' | 'reconnectedMs' | 'meshMs' | 'caughtUpMs'
+  readonly figure: 'noticedMs' | 'reconnectedMs' | 'caughtUpMs'
   /** The time since the last fault. */
   readonly ms: number
   readonly what: string
@@ -36,17 +36,11 @@ export function healSteps(history: RunHistory): HealStep[] {
     ),
   ])
   const closed = changes('disconnected').flatMap(({ at }) => (reconnected && at <= reconnected.at ? at : []))
-  const grafted = firstOf(
-    events('mesh')
-      .filter(({ event }) => /(^|\W)blocks?(\W|$)/.test(event.topic))
-      .flatMap(({ node, event }) => event.peers.flatMap(peer => contact(event.at, node, peer, 'had a mesh link to'))),
-  )
   const height = heightAt(rounds, faults.to)
   const caughtUp = after.find(({ views, silent }) => silent.length === 0 && views.every(view => view.height >= height))
   const steps = {
     noticedMs: reconnected && { at: Math.max(faults.to, ...closed), what: 'no broken connection was left' },
     reconnectedMs: reconnected,
-    meshMs: grafted,
     caughtUpMs: caughtUp && { at: caughtUp.at, what: `every node had reached height ${height}` },
   }
   return Object.entries(steps)

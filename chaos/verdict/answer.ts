@@ -75,13 +75,18 @@ export function missedLimit(
   return doubts('late-machine', `${text}, but ${latenessText(history, lostMs)}`, time.to >= history.lastRoundAt)
 }
 
-/** Returns the answer on a count that has reached its limit since a time after the faults. It may be made up for until `heal.within`. */
-export function missedCount(
-  history: RunHistory,
-  { from, node, count, limit }: Pick<Miss, 'from' | 'node'> & { readonly count: number; readonly limit: number },
-  text: string,
-): Answer {
+interface MissCount extends Pick<Miss, 'from' | 'node'> {
+  readonly count: number
+  readonly limit: number
+  /** The part of the count that a late machine cannot have caused; all of it by default. */
+  readonly certain?: number
+}
+
+/** Returns the answer on misses since a time after the faults. Too few may be chance, and more may be made up for until `heal.within`. */
+export function missedCount(history: RunHistory, misses: MissCount, text: string): Answer {
+  const { from, node, count, limit, certain = count } = misses
+  if (count < limit) return doubts('too-short', text)
   const to = history.lastRoundAt
-  const missedMs = (to - from) * (1 - limit / count)
+  const missedMs = (to - from) * (1 - limit / certain)
   return missedLimit(history, { from, to, node, missedMs, isOpen: to < history.deadline }, text)
 }

@@ -43,16 +43,13 @@ export function checkDurability(history: RunHistory): CheckResult {
   const unseen = clientStarts(history).flatMap(({ node, event }) =>
     hasFinal && event.data === 'kept' && event.ranOut ? node : [],
   )
+  const noPromise = 'this chain does not promise that blocks survive a crash'
+  const hidden = 'may have synced before the first answer after a start, which would hide a loss'
   const unmeasured = [
-    ...(mayForget && hasEndedProcess(history)
-      ? ['this chain does not promise that blocks survive a crash']
-      : unseenWrites(history).slice(0, 1)),
-    ...(unseen.length > 0
-      ? [
-          `${listed([...new Set(unseen)])} may have synced before the first answer after a start, which would hide a loss`,
-        ]
-      : []),
+    ...(mayForget && hasEndedProcess(history) ? [noPromise] : unseenWrites(history).slice(0, 1)),
+    ...(unseen.length > 0 ? [`${listed([...new Set(unseen)])} ${hidden}`] : []),
   ]
+  const forgotten = mayForget ? setbacks.slice(0, 1) : []
   return {
     answers: failures.length > 0 || unmeasured.length > 0 ? failures : [passes('no promised block was lost')],
     limit: `no node loses a final block, and at most ${plural(allowed, 'block')} gone from every node`,
@@ -60,9 +57,7 @@ export function checkDurability(history: RunHistory): CheckResult {
     unmeasured,
     remarks: [
       ...kept.map(({ text }) => `${text}; a limit on \`reorgDepth\` can forbid that`),
-      ...(mayForget
-        ? setbacks.slice(0, 1).map(({ text }) => `${text}, which \`promises.survivesCrash: nothing\` allows`)
-        : []),
+      ...forgotten.map(({ text }) => `${text}, which \`promises.survivesCrash: nothing\` allows`),
     ],
   }
 }

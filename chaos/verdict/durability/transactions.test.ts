@@ -155,7 +155,7 @@ test('counts each fate', () => {
   }
   expect(finding('transactions', doubled, mixed, within(15_000))).toMatchObject({
     limit: 'at most 0 lost, none twice, the others included within 15.0 s',
-    figures: { sent: 4, included: 1, inPool: 1, lost: 1, doubled: 1, unclear: 0, refused: 0 },
+    figures: { sent: 4, included: 1, lost: 1, doubled: 1, refused: 0 },
   })
 })
 

@@ -47,21 +47,11 @@ export function checkTransactions(history: RunHistory): CheckResult {
   )
   const owed = lostTransactions === undefined ? lost.filter(canary => !withNode.includes(canary)) : lost
   const unclear = sent.filter(({ fate }) => fate === 'unknown')
-  const mayLose = owed.length + unclear.length <= (lostTransactions ?? 0)
+  const allowed = lostTransactions ?? 0
   const answers = [
     ...sent.flatMap(canary => judgeInclusion(history, canary)),
-    ...(owed.length > (lostTransactions ?? 0)
-      ? owed.map(canary => judgeLoss(history, canary, withNode.includes(canary)))
-      : []),
-    ...(mayLose
-      ? []
-      : unclear.map(canary =>
-          doubts(
-            'missing-data',
-            `the fate of ${nameOf(history, canary)} is unclear${canary.doubt ? `: ${canary.doubt}` : ''}`,
-            true,
-          ),
-        )),
+    ...(owed.length > allowed ? owed.map(canary => judgeLoss(history, canary, withNode.includes(canary))) : []),
+    ...(owed.length + unclear.length > allowed ? unclear.map(canary => unclearFate(history, canary)) : []),
     ...refusals,
   ]
   if (answers.length === 0 && included === 0) return unmeasured('no canary transaction outlived its node')
@@ -79,15 +69,7 @@ export function checkTransactions(history: RunHistory): CheckResult {
     // Ids in another form than those of `submit` are never found.
     remarks:
       found.length > 0 ? [] : ['no canary transaction was found: a block must list the ids that `exec.submit` gives'],
-    figures: {
-      sent: sent.length,
-      included,
-      inPool: count('pool'),
-      lost: lost.length,
-      doubled: count('doubled'),
-      unclear: unclear.length,
-      refused,
-    },
+    figures: { sent: sent.length, included, lost: lost.length, doubled: count('doubled'), refused },
   }
 }
 
@@ -99,27 +81,21 @@ function judgeInclusion(history: RunHistory, canary: Canary): Answer[] {
   const name = nameOf(history, canary)
   const heights = listed(canary.blocks.map(({ height }) => `${height}`))
   if (canary.fate === 'failed') return [fails('proof', `${name} failed in block ${heights}: ${canary.failure}`)]
+  const fix = 'a chain that allows that says `promises.repeatsTransactions: true`'
   if (canary.fate === 'doubled' && !record.testnet.repeatsTransactions)
-    return [
-      fails(
-        'proof',
-        `${name} is in the blocks ${heights}; a chain that allows that says \`promises.repeatsTransactions: true\``,
-      ),
-    ]
+    return [fails('proof', `${name} is in the blocks ${heights}; ${fix}`)]
   if (canary.fate === 'pool')
     return [judgeWait(history, canary, `${name} still waits in a pool${returnedText(canary)}`)]
   const from = Math.max(canary.submittedAt, faults!.to)
   const to = blocks.known.get(canary.blocks[0]?.hash ?? '')?.notBefore ?? from
   const missedMs = to - from - (record.experiment.heal.includedWithinMs ?? Infinity)
-  return missedMs > 0
-    ? [
-        missedLimit(
-          history,
-          { from, to, missedMs },
-          `${name} waited ${span(to - from)} for block ${heights} (\`heal.includedWithin\`)`,
-        ),
-      ]
-    : []
+  const text = `${name} waited ${span(to - from)} for block ${heights} (\`heal.includedWithin\`)`
+  return missedMs > 0 ? [missedLimit(history, { from, to, missedMs }, text)] : []
+}
+
+function unclearFate(history: RunHistory, canary: Canary): Answer {
+  const why = canary.doubt ? `: ${canary.doubt}` : ''
+  return doubts('missing-data', `the fate of ${nameOf(history, canary)} is unclear${why}`, true)
 }
 
 const returnedText = ({ duringFault }: Canary): string =>
@@ -142,11 +118,8 @@ function judgeWait(history: RunHistory, canary: Canary, text: string): Answer {
   if (includedWithinMs === undefined)
     return fails('promise', `${text}, ${span(to - faults!.to)} after the faults`, true)
   const from = Math.max(faults!.to, canary.submittedAt)
-  return missedLimit(
-    history,
-    { from, to, missedMs: to - from - includedWithinMs },
-    `${text} after ${span(to - from)} (\`heal.includedWithin\`)`,
-  )
+  const miss = { from, to, missedMs: to - from - includedWithinMs }
+  return missedLimit(history, miss, `${text} after ${span(to - from)} (\`heal.includedWithin\`)`)
 }
 
 /**
@@ -166,9 +139,8 @@ function hadTime(history: RunHistory, { node, submittedAt }: Canary): boolean {
     history.nodeOf(node)!.weight > 0 &&
     (schedule !== 'unknown' || blocks.known.values().some(({ maker }) => maker === node))
   if (hasTurns && makers.length > 0 && makers.filter(maker => maker === node).length < REPEATS) return false
-  return (
-    ended >= deadline && history.blocksBetween(heightAt(rounds, since), heightAt(rounds, ended)) >= INCLUDING_BLOCKS
-  )
+  const grown = history.blocksBetween(heightAt(rounds, since), heightAt(rounds, ended))
+  return ended >= deadline && grown >= INCLUDING_BLOCKS
 }
 
 /** A node must take a canary again within `heal.within`. A group of nodes that never took one may not be meant to. */

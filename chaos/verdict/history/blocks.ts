@@ -113,17 +113,12 @@ export const keptBlocks = ({ blocks, finalChain }: Pick<RunHistory, 'blocks' | '
 /** Returns the recorded parent of a block. One whose height is not recorded is taken to be right below. */
 export function parentOf({ parents, heights }: BlockHistory, { hash, height }: BlockRef): BlockRef | undefined {
   const parent = parents.get(hash)
-  return parent === undefined
-    ? undefined
-    : { hash: parent, height: Math.min(heights.get(parent) ?? height, height - 1) }
+  if (parent === undefined) return undefined
+  return { hash: parent, height: Math.min(heights.get(parent) ?? height, height - 1) }
 }
 
 /** Returns a block and its recorded ancestors, newest first, down to the first one at or below the height `lowest`. */
-export function ancestry(
-  { blocks }: { readonly blocks: BlockHistory },
-  { hash, height }: BlockRef,
-  lowest = 0,
-): BlockRef[] {
+export function ancestry({ blocks }: Pick<RunHistory, 'blocks'>, { hash, height }: BlockRef, lowest = 0): BlockRef[] {
   const chain: BlockRef[] = []
   for (let next: BlockRef | undefined = { hash, height }; next; next = parentOf(blocks, next)) {
     chain.push(next)

@@ -28,15 +28,12 @@ export function chainGroups(history: Parents, { views }: SampleRound): HeadGroup
   const deepened = new Map<string, NodeChain>()
   // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
   const empty = views.some(({ height }) => height > 0) ? views.filter(({ height }) => height === 0) : []
-  const groups = headGroups(
-    views
-      .filter(view => !empty.includes(view))
-      .map(view => {
-        const head = headOfChain(view)
-        const chain = deepened.getOrInsertComputed(head.hash, () => chainOf('', ancestry(history, head, lowest)))
-        return chain.recent.length > view.recent.length ? { ...chain, name: view.name } : view
-      }),
-  )
+  const deepen = (view: NodeChain): NodeChain => {
+    const head = headOfChain(view)
+    const chain = deepened.getOrInsertComputed(head.hash, () => chainOf('', ancestry(history, head, lowest)))
+    return chain.recent.length > view.recent.length ? { ...chain, name: view.name } : view
+  }
+  const groups = headGroups(views.filter(view => !empty.includes(view)).map(deepen))
   return groups.map((group, index) =>
     index === 0 ? { ...group, members: [...group.members, ...empty.map(({ name }) => name)] } : group,
   )

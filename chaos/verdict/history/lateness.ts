@@ -61,11 +61,8 @@ function lateTimers(history: RunHistory): TimeSpan[] {
 }
 
 /** The kernel counts how long the threads of a node waited for a CPU. A time lapse makes no work faster, so there work is lost time too. */
-function cpuWaits(
-  { record, lastRoundAt }: RunHistory,
-  { slowed, stops, answers }: NodeTimeline,
-  usage: RunRecord['usage'],
-): TimeSpan[] {
+function cpuWaits({ record, lastRoundAt }: RunHistory, timeline: NodeTimeline, usage: RunRecord['usage']): TimeSpan[] {
+  const { slowed, stops, answers } = timeline
   const { timeLapse = 1 } = record
   const waits = usage.slice(1).flatMap((now, index) => {
     const before = usage[index]!

@@ -16,41 +16,27 @@ export interface RunRound extends SampleRound {
 
 /** Returns the rounds in order. Each chain has the blocks of the last sample that listed them. */
 export function roundsOf({ samples, testnet }: RunRecord, names: readonly string[]): RunRound[] {
-  const rounds = new Map<
-    number,
-    {
-      round: number
-      at: number
-      views: RunRound['views'][number][]
-      silent: string[]
-      digests: Map<string, StatusDigest>
-      answeredAt: Map<string, number>
-      blockIntervalMs: number
-    }
-  >()
+  const { blockIntervalMs } = testnet
   const lists = new Map<string, Pick<NodeChain, 'recent' | 'heights'>>()
-  for (const { round, at, node, status } of samples) {
-    let entry = rounds.get(round)
-    if (!entry) {
-      const { blockIntervalMs } = testnet
-      entry = { round, at, views: [], silent: [], digests: new Map(), answeredAt: new Map(), blockIntervalMs }
-      rounds.set(round, entry)
-    }
-    entry.at = Math.max(entry.at, at)
-    if (!status) continue
-    // The sample that listed the blocks of this head may be missing.
-    const listed = lists.get(node)
-    const { recent = [status.head.hash], heights } =
-      !status.recent && listed?.recent[0] === status.head.hash ? listed : status
-    const view = { name: node, height: status.head.height, recent, heights, seenAt: at }
-    lists.set(node, view)
-    entry.digests.set(node, status)
-    entry.answeredAt.set(node, at)
-    entry.views.push(view)
-  }
-  // A node without a sample in a round counts as silent.
-  for (const entry of rounds.values()) entry.silent.push(...names.filter(name => !entry.digests.has(name)))
-  return [...rounds.values()].sort((a, b) => a.round - b.round)
+  const byRound = [...Map.groupBy(samples, ({ round }) => round)].sort(([a], [b]) => a - b)
+  return byRound.map(([round, own]) => {
+    const [digests, answeredAt] = [new Map<string, StatusDigest>(), new Map<string, number>()]
+    const views = own.flatMap(({ node, at, status }) => {
+      if (!status) return []
+      // The sample that listed the blocks of this head may be missing.
+      const listed = lists.get(node)
+      const { recent = [status.head.hash], heights } =
+        !status.recent && listed?.recent[0] === status.head.hash ? listed : status
+      const view = { name: node, height: status.head.height, recent, heights, seenAt: at }
+      lists.set(node, view)
+      digests.set(node, status)
+      answeredAt.set(node, at)
+      return view
+    })
+    // A node without a sample in a round counts as silent.
+    const silent = names.filter(name => !digests.has(name))
+    return { round, at: Math.max(...own.map(({ at }) => at)), views, silent, digests, answeredAt, blockIntervalMs }
+  })
 }
 
 /** Returns the height of the highest head at a time. */

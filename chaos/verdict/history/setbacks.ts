@@ -21,9 +21,8 @@ export const setbacksOf = oncePerHistory((history): readonly Setback[] =>
   [...timelinesOf(history).values()].flatMap(timeline => {
     const all = [...setbacksIn(history, timeline)]
     const running = all.filter(({ isRestart }) => !isRestart)
-    return [all.find(({ isRestart }) => isRestart), running.find(({ isCertain }) => isCertain) ?? running[0]].flatMap(
-      it => it ?? [],
-    )
+    const inProcess = running.find(({ isCertain }) => isCertain) ?? running[0]
+    return [all.find(({ isRestart }) => isRestart), inProcess].flatMap(setback => setback ?? [])
   }),
 )
 
@@ -34,11 +33,8 @@ function* setbacksIn(history: RunHistory, { name, processes, damagedAt }: NodeTi
     if (mayHaveLostData) best = undefined
     let isRestart = true
     let previous: Setback | undefined
-    for (const {
-      at,
-      chain,
-      status: { finalized, head },
-    } of answers) {
+    for (const { at, chain, status } of answers) {
+      const { finalized, head } = status
       // A node may notice damage long after its start, and begin again then.
       if (best && at > damagedAt && finalized.height < best.block.height) best = undefined
       const isLower = best !== undefined && finalized.height < best.block.height
@@ -47,12 +43,7 @@ function* setbacksIn(history: RunHistory, { name, processes, damagedAt }: NodeTi
         const what = isLower
           ? `${isRestart ? 'came back from a restart with' : 'went back to'} the final height ${finalized.height}, after ${height}`
           : `reverted its final block ${shortHash(hash)} at height ${height}, for a head at ${head.height}`
-        const setback: Setback = {
-          at,
-          text: `${name} ${what}, ${moment(history, at)}`,
-          isRestart,
-          isCertain: isRestart,
-        }
+        const setback = { at, text: `${name} ${what}, ${moment(history, at)}`, isRestart, isCertain: isRestart }
         yield previous ? { ...previous, isCertain: true } : setback
         if (previous) return
         if (!isRestart) {

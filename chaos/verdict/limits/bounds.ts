@@ -6,12 +6,11 @@ import { type Figure, figures, type Limit } from '../../experiment/limits.ts'
 import { matchingNodes } from '../../select.ts'
 import { type Answer, doubts, fails, missedLimit, passes } from '../answer.ts'
 import { FAILS_BELOW } from '../constants.ts'
-import { didHarm } from '../history/effects.ts'
+import { missedHarm } from '../history/effects.ts'
 import type { RunHistory } from '../history/history.ts'
 import { wasDown } from '../history/timeline.ts'
-import { type JudgedPhase, type Measure, measures } from './measures.ts'
+import { type JudgedPhase, judgedPhase, type Measure, measures } from './measures.ts'
 import { pausesIn } from './phase-figures.ts'
-import { phaseOf } from './phases.ts'
 
 type Bounds = Pick<Limit, 'atLeast' | 'atMost'>
 
@@ -56,10 +55,8 @@ function compare(limit: Limit, judged: JudgedPhase, selected?: string) {
   const subject = `${title}${node ? ` of ${node}` : ''}`
   const { bounds, expected } = boundsOf(limit, judged.history, selected, format)
   const of = (answer: Answer) => ({ answer, value, format, expected })
-  if (value === null || !bounds)
-    return of(
-      doubts('missing-data', `${subject}: not measured${value === null ? '' : ' before the faults'}`, value === null),
-    )
+  if (value === null) return of(doubts('missing-data', `${subject}: not measured`, true))
+  if (!bounds) return of(doubts('missing-data', `${subject}: not measured before the faults`))
   const text = `${subject}: ${format(value)}, expected ${expected}${detail ? ` (${detail})` : ''}`
   return of(judgeValue({ ...measure, value }, bounds, limit, judged, selected, text))
 }
@@ -68,10 +65,8 @@ function compare(limit: Limit, judged: JudgedPhase, selected?: string) {
 function boundsOf(limit: Limit, history: RunHistory, node: string | undefined, format: (value: number) => string) {
   const { atLeastTimes, atMostTimes } = limit
   const spans = [{ from: history.began, to: history.injecting }]
-  const before =
-    (atLeastTimes ?? atMostTimes) === undefined
-      ? undefined
-      : measures[limit.figure]({ history, spans, phase: phaseOf(history, 'before', spans) }, node)
+  const isRelative = (atLeastTimes ?? atMostTimes) !== undefined
+  const before = isRelative ? measures[limit.figure](judgedPhase(history, 'before', spans), node) : undefined
   const bound = (fixed: number | undefined, times: number | undefined) =>
     times === undefined ? fixed : times * (before!.value ?? 0)
   const bounds: Bounds = { atLeast: bound(limit.atLeast, atLeastTimes), atMost: bound(limit.atMost, atMostTimes) }
@@ -80,9 +75,7 @@ function boundsOf(limit: Limit, history: RunHistory, node: string | undefined, f
       ? []
       : `${what} ${format(value)}${times === undefined ? '' : `, which is ${times} times as much as before the faults`}`
   const expected = [words('at least', bounds.atLeast, atLeastTimes), words('at most', bounds.atMost, atMostTimes)]
-    .flat()
-    .join(' and ')
-  return { bounds: before?.value === null ? undefined : bounds, expected }
+  return { bounds: before?.value === null ? undefined : bounds, expected: expected.flat().join(' and ') }
 }
 
 function judgeValue(
@@ -106,11 +99,10 @@ function judgeValue(
     return doubts('too-short', `${text}; in so short a time that may be chance`)
   const kind = timeFigures[figure]
   const isHarmDemanded = kind ? isLow !== (kind === 'rate') : isLow && figure === 'reorgDepth'
-  if (isHarmDemanded && !didHarm(history, during === 'recovery' ? [history.faults!] : spans))
-    return doubts('no-effect', `${text}, but a fault may have had no effect`)
   // A lower bound may still be reached while the phase goes on.
   const isOpen = isLow && history.lastRoundAt < history.deadline
-  if (!kind || isHarmDemanded) return fails('promise', text, isOpen)
+  if (isHarmDemanded) return missedHarm(history, during === 'recovery' ? [history.faults!] : spans, text, isOpen)
+  if (!kind) return fails('promise', text, isOpen)
   // Only the time that was lost in a pause accounts for it.
   const pauses = (figure === 'longestPause' ? pausesIn(history, spans) : [])
     .filter(({ from, to }) => to - from > atMost)

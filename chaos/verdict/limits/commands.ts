@@ -16,56 +16,34 @@ export function checkCommands(history: RunHistory): NamedResult[] {
     faults.filter(({ name }) => compiled.get(name)!.traits.step),
     writtenName,
   )
-  const limit = 'exit code 0'
-  const evidenceOf = (runs: readonly CommandRun[]): string[] =>
-    runs.map(run => `${run.name}, with the URLs of ${run.node}, ${commandEndText(run)}`)
-  return [
-    ...[...steps].map(([name, repetitions]): NamedResult => {
-      const runs = repetitions.flatMap(each => commandRunOf(record, 'step', each.name) ?? [])
-      const shown = failedStep({ commands: runs }) ?? runs.at(-1)
-      const answers = [judgeStep(history, name, runs, repetitions.length)]
-      return {
-        id: `step-${name}`,
-        group: 'validity',
-        title: `Step ${name}`,
-        answers,
-        limit,
-        evidence: evidenceOf(runs),
-        output: shown?.output,
-      }
-    }),
-    ...(heal.checks ?? []).map(({ name }): NamedResult => {
-      const run = commandRunOf(record, 'check', name)
-      const fields = run && {
-        evidence: evidenceOf([run]),
-        output: run.output,
-        ...(run.exitCode !== undefined && { figures: { exitCode: run.exitCode } }),
-      }
-      return {
-        id: `check-${name}`,
-        group: 'limits',
-        title: `Check ${name}`,
-        answers: [judgeCheck(record, name, run)],
-        limit,
-        ...fields,
-      }
-    }),
-  ]
+  const stepResults = [...steps].map(([name, repetitions]): NamedResult => {
+    const runs = repetitions.flatMap(each => commandRunOf(record, 'step', each.name) ?? [])
+    const answers = [judgeStep(history, name, runs, repetitions.length)]
+    return { id: `step-${name}`, group: 'validity', title: `Step ${name}`, answers, ...detailsOf(runs) }
+  })
+  const checkResults = (heal.checks ?? []).map(({ name }): NamedResult => {
+    const run = commandRunOf(record, 'check', name)
+    const answers = [judgeCheck(record, name, run)]
+    const figures: Record<string, number> = run?.exitCode === undefined ? {} : { exitCode: run.exitCode }
+    const details = detailsOf(run ? [run] : [])
+    return { id: `check-${name}`, group: 'limits', title: `Check ${name}`, answers, figures, ...details }
+  })
+  return [...stepResults, ...checkResults]
 }
+
+const detailsOf = (runs: readonly CommandRun[]) => ({
+  limit: 'exit code 0',
+  evidence: runs.map(run => `${run.name}, with the URLs of ${run.node}, ${commandEndText(run)}`),
+  output: (failedStep({ commands: runs }) ?? runs.at(-1))?.output,
+})
 
 function judgeStep(history: RunHistory, name: string, runs: readonly CommandRun[], planned: number): Answer {
   const failed = failedStep({ commands: runs })
   if (failed) return doubts('failed-command', `the step ${failed.name} ${commandEndText(failed)}`)
-  if (runs.length < planned)
-    return doubts(
-      'no-effect',
-      `the step ${name} ${runs.length > 0 ? `ran ${runs.length} of ${planned} times` : 'did not run'}`,
-    )
-  if (hidesSlowHeal(history, name))
-    return doubts(
-      'missing-data',
-      `the step ${name} outlasted the faults, and the nodes had no common head within \`heal.within\` of their end`,
-    )
+  const ran = runs.length > 0 ? `ran ${runs.length} of ${planned} times` : 'did not run'
+  if (runs.length < planned) return doubts('no-effect', `the step ${name} ${ran}`)
+  const slow = 'the nodes had no common head within `heal.within` of their end'
+  if (hidesSlowHeal(history, name)) return doubts('missing-data', `the step ${name} outlasted the faults, and ${slow}`)
   return passes(runs.length > 1 ? `it ended with exit code 0, ${runs.length} times` : `it ${commandEndText(runs[0]!)}`)
 }
 

@@ -31,10 +31,8 @@ export function hiddenLagIn(history: RunHistory, spans: readonly TimeSpan[]): nu
     if (newest - oldest <= MOMENT_MS) return most
     const isFresh = ({ views }: RunRound) => views.length > 0 && views.every(({ seenAt }) => seenAt >= newest)
     const later = rounds.find((other, place) => place > index && isFresh(other)) ?? rounds.at(-1)
-    return Math.max(
-      most,
-      blocksBetween(highestUntil(rounds, index, oldest), Math.max(highestHead(round), highestHead(later))),
-    )
+    const highest = Math.max(highestHead(round), highestHead(later))
+    return Math.max(most, blocksBetween(highestUntil(rounds, index, oldest), highest))
   }, 0)
 }
 

@@ -9,15 +9,15 @@ import type { Limit } from '../../experiment/limits.ts'
 import { writtenName } from '../../experiment/values.ts'
 import { aimedAt } from '../../link-rules.ts'
 import { votingPower } from '../../quorum.ts'
-import { type Answer, type CheckResult, doubts, fails, missedLimit, passes } from '../answer.ts'
+import { type Answer, type CheckResult, doubts, missedLimit, passes } from '../answer.ts'
 import { CLOCK_MS, STALLED_CHECKPOINTS } from '../constants.ts'
-import { didHarm } from '../history/effects.ts'
+import { missedHarm } from '../history/effects.ts'
 import { healOf } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
 import { wasDown } from '../history/timeline.ts'
 import { finalityReports } from '../safety/fork.ts'
 import { judgeBounds } from './bounds.ts'
-import { type JudgedPhase, measures } from './measures.ts'
+import { type JudgedPhase, judgedPhase, measures } from './measures.ts'
 import { heldByAll, inFlightMs, inForce, isOneEarlierCheckpoint, phaseOf } from './phases.ts'
 
 export function checkOwnLimits(history: RunHistory): CheckResult {
@@ -42,34 +42,30 @@ export function checkOwnLimits(history: RunHistory): CheckResult {
 function phasesFor(limit: Limit, history: RunHistory): JudgedPhase[] {
   const { figure, during, select, is } = limit
   const { windows, ended } = history
-  const measure = (name: string, spans: readonly TimeSpan[], nodes?: readonly string[]): JudgedPhase => ({
-    phase: phaseOf(history, name, spans, nodes),
-    history,
-    spans,
-  })
-  if (during === 'recovery') return [measure('after', [{ from: recoveryStart(limit, history), to: ended }])]
-  if (history.compiled.size === 0) return [measure('after', [{ from: history.faults!.to, to: ended }])]
+  if (during === 'recovery')
+    return [judgedPhase(history, 'after', [{ from: recoveryStart(limit, history), to: ended }])]
+  if (history.compiled.size === 0) return [judgedPhase(history, 'after', [{ from: history.faults!.to, to: ended }])]
   const own = windows.filter(({ compiled }) => writtenName(compiled.fault) === during)
   if (during !== 'faults' && own.length === 0) return []
   const [name, spans] = during === 'faults' ? ['during', inForce(windows)] : [during, own.map(heldByAll)]
   // `stalls` must hold in each stretch of faults by itself, the other limits over all of them together.
-  if (is === 'stalls' && spans.length > 1) return spans.map(span => measure(name, [span]))
+  if (is === 'stalls' && spans.length > 1) return spans.map(span => judgedPhase(history, name, [span]))
   // The lag of a fault is that of its targets, which differ between repetitions.
   if (figure === 'lag' && during !== 'faults' && !select)
     return own.map(window => {
       const time = [heldByAll(window)]
       // A last answer at the moment a node was stopped says nothing about its lag.
       const running = aimedAt(window.compiled).filter(node => !wasDown(history, node, time))
-      return measure(own.length > 1 ? window.record.fault : name, time, running)
+      return judgedPhase(history, own.length > 1 ? window.record.fault : name, time, running)
     })
-  const whole = measure(name, spans)
+  const whole = judgedPhase(history, name, spans)
   if (is !== 'advances' || whole.phase.finalized === 0) return [whole]
   // A short stretch may finalize nothing by chance, but one in which finality stood still is not made up for by the others.
   const rests = restsOf(spans, windows.map(heldByAll))
     .filter(span => isLong(history, span) || lacksQuorum(history, span))
     .map(span => {
       const inside = windows.filter(window => heldByAll(window).from < span.to && heldByAll(window).to > span.from)
-      return measure(`during ${listed(inside.map(({ record }) => record.fault))}`, [span])
+      return judgedPhase(history, `during ${listed(inside.map(({ record }) => record.fault))}`, [span])
     })
   return [whole, ...rests.filter(({ phase }) => phase.finalized === 0)]
 }
@@ -84,44 +80,30 @@ function recoveryStart({ figure }: Limit, history: RunHistory): number {
   return figure === 'reorgDepth' ? from : to
 }
 
+/** Votes that were cast before a phase may finalize blocks in it, so these prove neither that finality advances nor that it stalls. */
 function judgeFinality({ is }: Limit, judged: JudgedPhase): Answer {
   const { history, spans, phase } = judged
   const { value, mayBeHigher } = measures.finality(judged)
-  const unclear = value === null ? 'finality was not measured' : whyFinalityUnclear(history, spans, value, is)
-  if (unclear && value !== null && is === 'stalls' && spans.every(span => comesToAStand(history, span)))
-    return passes('nothing finalized but one checkpoint, by votes from before this phase')
-  if (unclear) return doubts('too-short', `${unclear}, expected "${is}"`)
+  const unclear = (why: string): Answer => doubts('too-short', `${why}, expected "${is}"`)
+  const earlierVotes = unclear('votes from before this phase may explain all that was finalized')
+  if (value === null) return unclear('finality was not measured')
   const text = `${value ? `${plural(value, 'height')} finalized` : 'nothing finalized'}, expected "${is}"`
-  if (!value && mayBeHigher) return doubts('missing-data', `${text}, but ${mayBeHigher}`)
-  if (Boolean(value) === (is === 'advances')) return passes(text)
-  if (is === 'stalls')
-    return didHarm(history, spans)
-      ? fails('promise', text)
-      : doubts('no-effect', `${text}, but a fault may have had no effect`)
+  const unseen = mayBeHigher ? doubts('missing-data', `${text}, but ${mayBeHigher}`) : undefined
+  if (is === 'stalls') {
+    if (value === 0) return unseen ?? passes(text)
+    if (!isOneEarlierCheckpoint(history, spans, value)) return missedHarm(history, spans, text)
+    const hasStalled = spans.every(span => comesToAStand(history, span))
+    return hasStalled ? passes('nothing finalized but one checkpoint, by votes from before this phase') : earlierVotes
+  }
+  if (value > 0) return passes(text)
+  if (isFinalizedOnlyEarly(history, spans)) return earlierVotes
+  const usualMs = blocksToFinalize(history.checkpointBlocks) * history.record.testnet.blockIntervalMs
+  if (spans.every(span => span.to - span.from < usualMs && !lacksQuorum(history, span)))
+    return unclear('nothing finalized, which may be chance in so short a time')
   const time = { from: spans[0]!.from, to: spans.at(-1)!.to, isOpen: history.lastRoundAt < history.deadline }
   // No machine is fast enough for votes that are missing.
-  const missedMs = spans.every(span => lacksQuorum(history, span)) ? Infinity : phase.ms - usualFinalityMs(history)
-  return missedLimit(history, { ...time, missedMs }, text)
-}
-
-const usualFinalityMs = ({ checkpointBlocks, record }: RunHistory): number =>
-  blocksToFinalize(checkpointBlocks) * record.testnet.blockIntervalMs
-
-const EARLIER_VOTES = 'votes from before this phase may explain all that was finalized'
-
-/** Why `heights` finalized in the time decide nothing about the limit; undefined when they do. */
-function whyFinalityUnclear(
-  history: RunHistory,
-  spans: readonly TimeSpan[],
-  heights: number | null,
-  limit: Limit['is'],
-): string | undefined {
-  if (limit === 'stalls') return heights && isOneEarlierCheckpoint(history, spans, heights) ? EARLIER_VOTES : undefined
-  if (limit !== 'advances' || heights !== 0) return undefined
-  if (isFinalizedOnlyEarly(history, spans)) return EARLIER_VOTES
-  const usualMs = usualFinalityMs(history)
-  const isChance = spans.every(span => span.to - span.from < usualMs && !lacksQuorum(history, span))
-  return isChance ? 'nothing finalized, which may be chance in so short a time' : undefined
+  const missedMs = spans.every(span => lacksQuorum(history, span)) ? Infinity : phase.ms - usualMs
+  return unseen ?? missedLimit(history, { ...time, missedMs }, text)
 }
 
 /**
@@ -151,15 +133,10 @@ function isFinalizedOnlyEarly(history: RunHistory, spans: readonly TimeSpan[]): 
 }
 
 /** Whether the chain grew by so many blocks in the time that some of them should be final. */
-function isLong(
-  { rounds, checkpointBlocks, blocksBetween, record: { testnet } }: RunHistory,
-  { from, to }: TimeSpan,
-): boolean {
-  const later = rounds.filter(
-    ({ at, views }) => at >= from + inFlightMs(testnet.blockIntervalMs) && at < to && views.length > 0,
-  )
-  const enough = STALLED_CHECKPOINTS * checkpointBlocks
-  return later.length > 0 && blocksBetween(highestHead(later[0]), highestHead(later.at(-1))) >= enough
+function isLong({ rounds, checkpointBlocks, blocksBetween, record }: RunHistory, { from, to }: TimeSpan): boolean {
+  const since = from + inFlightMs(record.testnet.blockIntervalMs)
+  const later = rounds.filter(({ at, views }) => at >= since && at < to && views.length > 0)
+  return blocksBetween(highestHead(later[0]), highestHead(later.at(-1))) >= STALLED_CHECKPOINTS * checkpointBlocks
 }
 
 /** Whether no side had the quorum at any moment of the time, apart from its edges. */

@@ -16,11 +16,16 @@ import { partsInside } from '../history/spans.ts'
 import { hasEventGap, type Silence, timelineOf, wasDown } from '../history/timeline.ts'
 import { hiddenLagIn, lagIn } from './lag.ts'
 import { emptySlotsIn, finalityLagIn, type UsageFigure, usersOf } from './phase-figures.ts'
+import { phaseOf } from './phases.ts'
 
 export interface JudgedPhase {
   readonly phase: PhaseFigures
   readonly history: RunHistory
   readonly spans: readonly TimeSpan[]
+}
+
+export function judgedPhase(history: RunHistory, name: string, spans: readonly TimeSpan[], nodes = history.names) {
+  return { phase: phaseOf(history, name, spans, nodes), history, spans } satisfies JudgedPhase
 }
 
 export interface Measure {
@@ -50,11 +55,8 @@ export const measures: Readonly<Record<Figure, (judged: JudgedPhase, node?: stri
   finalityLag: (judged, node) => {
     const { phase, history, spans } = judged
     const value = node && phase.finalityLag !== null ? finalityLagIn(history, spans, node) : phase.finalityLag
-    return {
-      value,
-      format: lag => plural(lag, phase.finalityLagUnit ?? 'block'),
-      mayBeHigher: unanswered(judged, node),
-    }
+    const format = (lag: number): string => plural(lag, phase.finalityLagUnit ?? 'block')
+    return { value, format, mayBeHigher: unanswered(judged, node) }
   },
   reorgDepth: (judged, node) => {
     const { history, spans } = judged
@@ -85,11 +87,8 @@ export const measures: Readonly<Record<Figure, (judged: JudgedPhase, node?: stri
   producers: judged => {
     const unlucky = unluckyProducers(judged)
     const value = judged.phase.producers?.filter(({ blocks }) => blocks > 0).length ?? null
-    return {
-      value,
-      hidden: unlucky.length,
-      detail: unlucky.length > 0 ? `${listed(unlucky)} may have had none by chance` : '',
-    }
+    const detail = unlucky.length > 0 ? `${listed(unlucky)} may have had none by chance` : ''
+    return { value, hidden: unlucky.length, detail }
   },
   blockShare: (judged, node) => {
     const total = blocksIn(judged.phase)
@@ -129,15 +128,10 @@ const blocksIn = ({ producers }: PhaseFigures): number => (producers ?? []).redu
 
 /** Returns the running validators that have no block in the phase, where chance or a short time explains that. */
 function unluckyProducers({ phase, history, spans }: JudgedPhase): string[] {
-  const all = (phase.producers ?? []).map(producer => ({
-    ...producer,
-    weight: history.nodeOf(producer.node)?.weight ?? 0,
-  }))
+  const all = (phase.producers ?? []).map(own => ({ ...own, weight: history.nodeOf(own.node)?.weight ?? 0 }))
   const mayHaveNone = (turns: number): boolean =>
     hasRotation(history.record.testnet) ? turns < REPEATS : Math.exp(-turns) > FAILS_BELOW
-  return all.flatMap(({ node, blocks, weight }) =>
-    blocks === 0 && mayHaveNone((blocksIn(phase) * weight) / sumOfWeights(all)) && !wasDown(history, node, spans)
-      ? node
-      : [],
-  )
+  return all
+    .filter(({ blocks, weight }) => blocks === 0 && mayHaveNone((blocksIn(phase) * weight) / sumOfWeights(all)))
+    .flatMap(({ node }) => (wasDown(history, node, spans) ? [] : node))
 }

@@ -54,10 +54,8 @@ export function transactionRateIn(history: RunHistory, spans: readonly TimeSpan[
 }
 
 /** Returns the times until inclusion of the canaries that were sent in the spans. One that still waits counts until the end. */
-export function inclusionIn(
-  { record, blocks, ended }: RunHistory,
-  spans: readonly TimeSpan[],
-): PhaseFigures['inclusion'] {
+export function inclusionIn(history: RunHistory, spans: readonly TimeSpan[]): PhaseFigures['inclusion'] {
+  const { record, blocks, ended } = history
   const times = record.canaries
     .filter(({ submittedAt, fate }) => isWithin(spans, submittedAt) && ['included', 'pool', 'missing'].includes(fate))
     .flatMap(({ submittedAt, fate, blocks: [block] }) => {
@@ -93,10 +91,7 @@ const usageFields = { memory: 'memoryBytes', cpu: 'cpuShare', disk: 'diskBytes' 
 export type UsageFigure = keyof typeof usageFields
 
 /** Returns the nodes that reported the figure, the one with the highest value first. */
-export function usersOf(
-  { usage }: Pick<PhaseFigures, 'usage'>,
-  figure: UsageFigure,
-): { readonly node: string; readonly value: number }[] {
+export function usersOf({ usage }: Pick<PhaseFigures, 'usage'>, figure: UsageFigure) {
   const values = usage.flatMap(({ node, [usageFields[figure]]: value }) => (value === null ? [] : [{ node, value }]))
   return values.sort((a, b) => b.value - a.value)
 }

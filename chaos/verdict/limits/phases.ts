@@ -26,17 +26,15 @@ export const inFlightMs = (blockIntervalMs: number): number => Math.max(SPELL_MS
 /** The steady state, the time in which any fault was in force, and the time after the last one. */
 export function phasesOf(history: RunHistory): PhaseFigures[] {
   const { began, injecting, faults, ended, windows } = history
-  const of = (name: string, spans: readonly TimeSpan[], nodes?: readonly string[]): PhaseFigures =>
-    phaseOf(history, name, spans, nodes)
-  if (!faults) return [of('before', [{ from: began, to: Math.min(injecting, ended) }])]
+  if (!faults) return [phaseOf(history, 'before', [{ from: began, to: Math.min(injecting, ended) }])]
   const steady = [{ from: began, to: injecting }]
   // A slot whose block a fault took later was not missed before the faults.
   const finalChain = lastChain(history.blocks, history.before)
   const missedSlots = emptySlotsIn({ ...history, finalChain, ended: injecting }, steady)?.length ?? null
   return [
-    { ...of('before', steady), missedSlots },
-    ...(windows.length > 0 ? [of('during', inForce(windows))] : []),
-    of('after', [{ from: faults.to, to: ended }]),
+    { ...phaseOf(history, 'before', steady), missedSlots },
+    ...(windows.length > 0 ? [phaseOf(history, 'during', inForce(windows))] : []),
+    phaseOf(history, 'after', [{ from: faults.to, to: ended }]),
   ]
 }
 
@@ -65,7 +63,7 @@ export function phaseOf(
   history: RunHistory,
   name: string,
   spans: readonly TimeSpan[],
-  nodes: readonly string[] = history.names,
+  nodes = history.names,
 ): PhaseFigures {
   return {
     name,
@@ -94,10 +92,8 @@ function blockRateIn({ rounds, record, blocksBetween }: RunHistory, spans: reado
     if (!first || !last) continue
     // Nodes that were all down may come back with a shorter chain, which then grows from there.
     const back = first.views.length === 0 ? inside.find(({ silent }) => silent.length === 0) : undefined
-    blocks += blocksBetween(
-      Math.min(heightAt(rounds, first.at), back ? highestHead(back) : Infinity),
-      heightAt(rounds, last.at),
-    )
+    const lowest = Math.min(heightAt(rounds, first.at), back ? highestHead(back) : Infinity)
+    blocks += blocksBetween(lowest, heightAt(rounds, last.at))
     ms += last.at - first.at
   }
   return ms > 0 ? (Math.max(0, blocks) * record.testnet.blockIntervalMs) / ms : null
@@ -154,12 +150,8 @@ export function isOneEarlierCheckpoint(history: RunHistory, spans: readonly Time
 function blocksFinalizedIn({ rounds, blocks }: RunHistory, { from, to }: TimeSpan): (boolean | null)[] {
   return rounds
     .filter(({ at }) => at >= from && at < to)
-    .flatMap(({ digests }) =>
-      [...digests.values()].map(({ finalized: { hash } }) => {
-        const block = blocks.known.get(hash)
-        return block ? wasMadeAfter(block, from) : null
-      }),
-    )
+    .flatMap(({ digests }) => [...digests.values()].map(({ finalized }) => blocks.known.get(finalized.hash)))
+    .map(block => (block ? wasMadeAfter(block, from) : null))
 }
 
 /** Whether a block was made after a time; null when the record does not show it. */
@@ -171,19 +163,15 @@ function producersIn(history: RunHistory, spans: readonly TimeSpan[]): PhaseFigu
   const { blocks, nodes, newcomers, finalChain } = history
   const all = [...blocks.known.values()]
   if (all.every(({ maker }) => maker === undefined)) return null
-  const made = Map.groupBy(
-    all.filter(({ madeAt }) => isWithin(spans, madeAt)),
-    ({ maker }) => maker,
-  )
+  const inside = all.filter(({ madeAt }) => isWithin(spans, madeAt))
+  const made = Map.groupBy(inside, ({ maker }) => maker)
   const hasTransactions = all.some(({ transactions }) => transactions > 0)
   const ran = (node: string): boolean => !newcomers.has(node) || newcomers.get(node)?.answeredAt !== undefined
   return nodes
     .filter(({ name, weight }) => made.has(name) || (weight > 0 && ran(name)))
     .map(({ name: node }) => {
       const own = made.get(node) ?? []
-      const kept = own.flatMap(({ height, hash, transactions }) =>
-        finalChain.get(height) === hash ? transactions : [],
-      )
+      const kept = own.filter(({ height, hash }) => finalChain.get(height) === hash).map(block => block.transactions)
       return { node, blocks: own.length, transactions: hasTransactions && kept.length > 0 ? meanOf(kept) : null }
     })
 }

@@ -6,7 +6,7 @@ import { listed } from '../../../foundation/listed.ts'
 import { headGroups } from '../../convergence.ts'
 import { type Answer, type CheckResult, doubts, fails, passes } from '../answer.ts'
 import { areOnOneChain } from '../history/chains.ts'
-import { didHarm, partitionsOf } from '../history/effects.ts'
+import { missedHarm, partitionsOf } from '../history/effects.ts'
 import { historyOf, oncePerHistory, type RunHistory } from '../history/history.ts'
 import { isWithin } from '../history/spans.ts'
 import { timelineOf } from '../history/timeline.ts'
@@ -77,7 +77,7 @@ function notApart(history: RunHistory): Answer {
   const one = after.find(({ views }) => views.length > 1 && headGroups(views).length === 1)
   if (!one) return doubts('too-short', 'the sides finalized nothing that keeps them apart')
   const text = `the nodes had one chain again ${moment(history, one.at)}, but the experiment says \`expect: apart\``
-  return didHarm(history, [faults!]) ? fails('promise', text) : doubts('no-effect', text)
+  return missedHarm(history, [faults!], text)
 }
 
 /** Names the sides of a partition that finalized a block of their own in it, and later had nodes on a chain without that block. */
@@ -92,10 +92,8 @@ function brokenSides(history: RunHistory, settled: readonly Side[]): Answer[] {
         .sort((a, b) => b.height - a.height)
       const chains = settled.filter(({ members }) => members.some(name => side.includes(name)))
       if (!own || chains.every(chain => areOnOneChain(history, chain, own) !== false)) return []
-      return fails(
-        'proof',
-        `${listed(side, 3)} were one side that finalized block ${own.height}, and some ended without it`,
-      )
+      const text = `${listed(side, 3)} were one side that finalized block ${own.height}, and some ended without it`
+      return fails('proof', text)
     }),
   )
 }

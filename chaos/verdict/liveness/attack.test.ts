@@ -265,7 +265,6 @@ test('the finding has the figures of the attack, and those without a limit are r
     offChainMs: 13_500,
     deliveries: 45,
     timely: 44,
-    missing: 1,
     usualMs: 40,
     withinMs: 250,
   })

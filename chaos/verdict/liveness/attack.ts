@@ -21,9 +21,8 @@ export function checkAttack(history: RunHistory): CheckResult {
   const window = history.windows.find(({ compiled }) => compiled.traits.attack)
   if (!window) return { answers: [] }
   const attack = { ...window, action: window.compiled.traits.attack!, tallies: talliesOf(window) }
-  const parts = [victimsView, honestDelivery, droppedAttackers, joiningNodes, doubleSigningProofs, attackCost].map(
-    part => part(history, attack),
-  )
+  const checks = [victimsView, honestDelivery, droppedAttackers, joiningNodes, doubleSigningProofs, attackCost]
+  const parts = checks.map(check => check(history, attack))
   return {
     answers: parts.flatMap(({ answers }) => answers),
     limit: parts.flatMap(({ limit }) => limit ?? []).join('; '),
@@ -110,7 +109,7 @@ function droppedAttackers(history: RunHistory, attack: AttackWindow): CheckResul
   const dropped = pairs.filter(({ drop }) => drop)
   const lastDropMs = dropped.reduce((most, { afterMs }) => Math.max(most, afterMs), 0)
   const text = `victims dropped ${dropped.length} of ${plural(pairs.length, 'attacking peer')}${dropped.length > 0 ? `, the last after ${span(lastDropMs)}` : ''}`
-  const figures = { attacking: pairs.length, dropped: dropped.length, ...(dropped.length > 0 && { lastDropMs }) }
+  const figures = { attacking: pairs.length, dropped: dropped.length }
   const evidence = dropped.map(({ node, peerId, drop }) => `${node} dropped ${peerId}: ${drop!.reason}`)
   const { dropWithinMs } = action
   if (dropWithinMs === undefined) return { answers: [], remarks: [text], figures, evidence }
@@ -121,12 +120,8 @@ function droppedAttackers(history: RunHistory, attack: AttackWindow): CheckResul
     return [missedLimit(history, { from: metAt, to: metAt + afterMs, node, missedMs: afterMs - dropWithinMs }, kept)]
   })
   const limit = `attackers dropped within ${span(dropWithinMs)}`
-  return {
-    answers: pairs.length > 0 ? orPasses(answers, text) : [doubts('no-effect', 'no attacker acted')],
-    limit,
-    figures,
-    evidence,
-  }
+  if (pairs.length === 0) return { answers: [doubts('no-effect', 'no attacker acted')], limit, figures }
+  return { answers: orPasses(answers, text), limit, figures, evidence }
 }
 
 /** An attack on others can keep a node from joining. */
@@ -143,10 +138,8 @@ function joiningNodes(history: RunHistory, { from, to, action }: AttackWindow): 
       return missedLimit(history, { ...wait, missedMs: waitedMs - action.recoverWithinMs }, text)
     return follows ? passes(text) : tooShort(text)
   })
-  return {
-    answers,
-    ...(joining.length > 0 && { figures: { waitedMs: Math.max(...joining.map(({ waitedMs }) => waitedMs)) } }),
-  }
+  const waitedMs = Math.max(...joining.map(({ waitedMs }) => waitedMs))
+  return { answers, figures: joining.length > 0 ? { waitedMs } : {} }
 }
 
 function doubleSigningProofs(history: RunHistory, attack: AttackWindow): CheckResult {
@@ -156,9 +149,9 @@ function doubleSigningProofs(history: RunHistory, attack: AttackWindow): CheckRe
   const proofs = events('equivocation').filter(({ event }) => event.at >= attack.from && !honest.has(event.producer))
   // Light nodes receive no gossip.
   const victims = attack.compiled.targets.filter(name => full.includes(name))
-  const fields = { limit: 'every victim has proof of the double signing', figures: { proofs: proofs.length } }
+  const limit = 'every victim has proof of the double signing'
   if (victims.length === 0 || attack.tallies.every(({ acts }) => acts === 0))
-    return { answers: [doubts('no-effect', 'no second signature was sent to a full node')], ...fields }
+    return { answers: [doubts('no-effect', 'no second signature was sent to a full node')], limit }
   const answers = victims
     .filter(name => !proofs.some(({ node }) => node === name))
     .map(node =>
@@ -166,16 +159,13 @@ function doubleSigningProofs(history: RunHistory, attack: AttackWindow): CheckRe
         ? doubts('missing-data', `events of ${node} may be missing`)
         : fails('promise', `${node} found no proof that the attacker signed twice`),
     )
-  return { answers: orPasses(answers, `nodes found ${plural(proofs.length, 'proof')}`), ...fields }
+  return { answers: orPasses(answers, `nodes found ${plural(proofs.length, 'proof')}`), limit }
 }
 
 function attackCost(_: RunHistory, { tallies }: AttackWindow): CheckResult {
   if (tallies.length === 0) return { answers: [] }
   const [sentBytes, servedBytes] = [tallied(tallies, 'sentBytes'), tallied(tallies, 'servedBytes')]
   const identities = `${tallies.length} ${tallies.length === 1 ? 'identity' : 'identities'}`
-  return {
-    answers: [],
-    figures: { identities: tallies.length, sentBytes, servedBytes },
-    remarks: [`${identities} sent ${byteText(sentBytes)}, victims served ${byteText(servedBytes)}`],
-  }
+  const text = `${identities} sent ${byteText(sentBytes)}, victims served ${byteText(servedBytes)}`
+  return { answers: [], figures: { sentBytes, servedBytes }, remarks: [text] }
 }

@@ -29,11 +29,8 @@ function crashAnswer(history: RunHistory, crashes: readonly NodeExit[]): Answer 
   const exit = crashes.find(other => !wasKilled(other)) ?? crashes[0]!
   const text = `${crashText(history, exit)}${crashes.length > 1 ? ` (${crashes.length} times in all)` : ''}`
   if (!exit.askedBy) return fails('proof', text)
-  if (!wasKilled(exit))
-    return fails(
-      'proof',
-      `${text}; if that is by design, set \`client.exec.stopSignal\` or \`client.exec.cleanExitCodes\``,
-    )
+  const fix = 'if that is by design, set `client.exec.stopSignal` or `client.exec.cleanExitCodes`'
+  if (!wasKilled(exit)) return fails('proof', `${text}; ${fix}`)
   // Nobody knows how much longer it needed. A process that lost most of its time had no fair chance.
   const tookMs = (exit.tookMs ?? 0) * (history.record.timeLapse ?? 1)
   return missedLimit(history, { from: exit.at - tookMs, to: exit.at, node: exit.node, missedMs: tookMs / 2 }, text)

@@ -41,22 +41,15 @@ export function doingDuties(history: RunHistory, work: Work): CheckResult {
   }
 }
 
-function fillingSlots(
-  history: RunHistory,
-  { since, due, chain }: Work,
-  empty: readonly EmptySlot[],
-): readonly Answer[] {
+function fillingSlots(history: RunHistory, work: Work, empty: readonly EmptySlot[]): readonly Answer[] {
+  const { since, due, chain } = work
   const idle = due.flatMap(({ name }): Answer[] => {
     const last = chain.find(({ maker }) => maker === name)
     const from = last?.madeAt ?? since
     const count = empty.filter(({ at, node }) => node === name && at > from).length
     if (count <= (last ? 1 : 0)) return []
     const text = `${name} missed its last ${plural(count, 'slot')}, since ${moment(history, from)}`
-    return [
-      count < MISSED_TURNS
-        ? doubts('too-short', text)
-        : missedCount(history, { from, node: name, count, limit: MISSED_TURNS }, text),
-    ]
+    return [missedCount(history, { from, node: name, count, limit: MISSED_TURNS }, text)]
   })
   const who = whoMissed(empty)
   return orPasses(idle, `${plural(empty.length, 'empty slot')} since the heal${who && ` (${who})`}`)
@@ -71,11 +64,7 @@ function voting(history: RunHistory, { since, due }: Work, votes: readonly Parti
     if (count === 0) return []
     const text = `the chain has no vote of ${name} from the last ${plural(count, 'epoch')}, up to epoch ${last.epoch}`
     const from = later.at(-count)!.beganAt
-    return [
-      count < REPEATS
-        ? doubts('too-short', text)
-        : missedCount(history, { from, node: name, count, limit: REPEATS }, text),
-    ]
+    return [missedCount(history, { from, node: name, count, limit: REPEATS }, text)]
   })
   return orPasses(silent, shareText(last))
 }

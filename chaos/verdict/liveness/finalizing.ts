@@ -20,7 +20,8 @@ export function checkFinalizing(history: RunHistory): CheckResult {
   const { record, rounds, after, before, faults, blocks, blocksBetween } = history
   const { testnet, experiment } = record
   // Clients that have reported a final block have shown that their chain finalizes, whatever the steady state waited for.
-  const isOwed = experiment.steadyState.finalizing || (testnet.finality === 'reported' && highestFinalized(rounds) > 0)
+  const hasReported = testnet.finality === 'reported' && highestFinalized(rounds) > 0
+  const isOwed = experiment.steadyState.finalizing || hasReported
   const [heal, last] = [healOf(history), after.findLast(({ views }) => views.length > 0)]
   if (!isOwed || !heal || !last || findLimit(experiment, 'finality', 'recovery')?.is === 'stalls')
     return { answers: [] }
@@ -38,12 +39,7 @@ export function checkFinalizing(history: RunHistory): CheckResult {
   const problems = last.views.flatMap(view => {
     const { answers } = timelineOf(history, view.name)
     // Where only the clients know their rules, some kinds of nodes may never name a final block.
-    if (
-      testnet.finality === 'reported' &&
-      highestFinalized(rounds) > 0 &&
-      answers.every(({ status }) => status.finalized.height === 0)
-    )
-      return []
+    if (hasReported && answers.every(({ status }) => status.finalized.height === 0)) return []
     const { finalized } = last.digests.get(view.name)!
     const behind = distance(history, headOfChain(lead), finalized)
     const isNew =
@@ -64,8 +60,7 @@ export function checkFinalizing(history: RunHistory): CheckResult {
     const text = `${what}, on ${listed(same.map(({ node }) => node))}${lastParticipationText(history)}`
     const { from, count } = same.reduce((a, b) => (b.count > a.count ? b : a))
     if (isHopeless && count > 0) return fails('promise', `${text}, and the validators that still run lack the quorum`)
-    if (count < limit) return doubts('too-short', text)
-    if (!isKnown)
+    if (count >= limit && !isKnown)
       return doubts('too-short', `${text}; write \`promises.finalityDistance\` to say how far it may fall behind`)
     return missedCount(history, { from, count, limit }, `${text}, ${moment(history, last.at)}`)
   })

@@ -123,8 +123,9 @@ const joining =
       const status = { ...sample.status!, pid: 900, startedAt: at, head, recent }
       run.samples.push({ ...sample, node: 'e', status: sample.at < at ? null : status })
     }
-    const imports = run.events.filter(({ node, event }) => node === 'a' && event.kind === 'block' && event.at >= at)
-    run.events.push(...imports.map(({ event }) => ({ node: 'e', event: { ...event, from: 'id-a' } })))
+    for (const { node, event } of [...run.events])
+      if (node === 'a' && event.kind === 'block' && event.at >= at)
+        run.events.push({ node: 'e', event: { ...event, from: 'id-a' } })
     run.changes.push({ at: times.done, node: 'e', change: 'joined' })
   }
 
@@ -207,7 +208,6 @@ test('the time to heal is split into its steps', () => {
   expect(figures).toEqual({
     noticedMs: 200,
     reconnectedMs: 600,
-    meshMs: 700,
     caughtUpMs: 850,
     tookMs: 850,
     deepestBlocks: 5,

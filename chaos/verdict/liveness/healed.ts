@@ -32,6 +32,7 @@ export function checkHealed(history: RunHistory): CheckResult {
   const deepest = deepestReorgs(history, { from: faults.from, to: Infinity })
   const deepestBlocks = Math.max(0, ...deepest.values())
   const reverting = [...deepest.keys()].filter(node => deepest.get(node) === deepestBlocks)
+  const reorg = `the deepest reorg reverted ${plural(deepestBlocks, 'block')}, on ${listed(reverting)}`
   return {
     answers: [
       ...(heal ? [inTime(history, heal), ...stayed(history, heal, last)] : [notHealed(history, last)]),
@@ -45,10 +46,7 @@ export function checkHealed(history: RunHistory): CheckResult {
       deepestBlocks,
     },
     evidence: steps.map(({ ms, what }) => `${span(ms)}: ${what}`),
-    remarks:
-      deepestBlocks > 0
-        ? [`the deepest reorg reverted ${plural(deepestBlocks, 'block')}, on ${listed(reverting)}`]
-        : [],
+    remarks: deepestBlocks > 0 ? [reorg] : [],
   }
 }
 
@@ -63,13 +61,9 @@ function inTime(history: RunHistory, { first, last, at, splits }: Heal): Answer 
     return doubts('missing-data', `${text} at the latest: there are no samples from the end of \`heal.within\``)
   const miss = { from: faults!.to, to: last.at, missedMs: Math.min(at, before.at + POLL_MS) - deadline }
   const state = `until then ${stateText(history, before)}`
-  if (last === first)
-    return missedLimit(
-      history,
-      miss,
-      `the nodes had one head only ${moment(history, at)} (${withinText(history)}); ${state}`,
-    )
-  const relapse = `the nodes had one head after ${span(first.at - faults!.to)}, but split ${plural(splits.length, 'time')} more, until ${moment(history, at)} (${withinText(history)}); ${state}`
+  const until = `${moment(history, at)} (${withinText(history)}); ${state}`
+  if (last === first) return missedLimit(history, miss, `the nodes had one head only ${until}`)
+  const relapse = `the nodes had one head after ${span(first.at - faults!.to)}, but split ${plural(splits.length, 'time')} more, until ${until}`
   const isCertain = overruns(splits, followsWithinMs(record.testnet), 'certainMs').some(
     group => group.at(-1)!.to > deadline,
   )

@@ -52,25 +52,13 @@ export function honestDelivery(history: RunHistory, attack: AttackWindow): Check
   const overall = judged(all, 'deliveries')
   // In a large testnet the bystanders would hide a victim that gets or sends nothing in time.
   const { targets } = attack.compiled
-  const exposed = judged(
-    all.filter(({ maker, node }) => targets.includes(maker) || targets.includes(node)),
-    'deliveries from or to victims',
-  )
+  const ofVictims = all.filter(({ maker, node }) => targets.includes(maker) || targets.includes(node))
+  const exposed = judged(ofVictims, 'deliveries from or to victims')
   const timely = all.filter(({ ms }) => ms <= withinMs).length
-  const arrived = all.map(({ ms }) => ms).filter(Number.isFinite)
-  const duringMs = quantile(arrived, timelyShare)
   return {
     answers: overall.holds === false || exposed.holds ? [overall] : [overall, exposed],
     limit,
-    figures: {
-      deliveries: all.length,
-      timely,
-      timelyPercent: (100 * timely) / all.length,
-      withinMs,
-      usualMs,
-      ...(duringMs !== undefined && { duringMs }),
-      missing: all.length - arrived.length,
-    },
+    figures: { deliveries: all.length, timely, withinMs, usualMs },
   }
 }
 

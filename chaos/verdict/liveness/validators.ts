@@ -22,7 +22,7 @@ import {
   USUAL_TURNS,
 } from '../constants.ts'
 import { type BlockFacts, keptBlocks } from '../history/blocks.ts'
-import { didHarm } from '../history/effects.ts'
+import { missedHarm } from '../history/effects.ts'
 import { healOf } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
 import { emptySlots } from '../history/slots.ts'
@@ -61,13 +61,8 @@ export function checkValidators(history: RunHistory): CheckResult {
   const due = nodes.filter(
     ({ name, weight }) => weight > 0 && expected.includes(name) && (newcomers.get(name)?.followsAt ?? 0) <= since,
   )
-  const work = {
-    since,
-    due,
-    chain: keptBlocks(history)
-      .filter(({ madeAt }) => madeAt >= since)
-      .reverse(),
-  }
+  const chain = keptBlocks(history).filter(({ madeAt }) => madeAt >= since)
+  const work = { since, due, chain: chain.reverse() }
   const parts = [proposing(history, work), signing(history, work), doingDuties(history, work)]
   const isUnreported = eras.length === 0 && record.testnet.validators === 'changing'
   return {
@@ -105,7 +100,7 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
       )
     if (eras.length === 0) return [doubts('missing-data', `the clients report no validator set ${field}`)]
     const text = `no validator ${changeWords[kind as keyof SetRules]} ${field}`
-    return [didHarm(history, [faults!]) ? fails('promise', text, lastRoundAt < deadline) : doubts('no-effect', text)]
+    return [missedHarm(history, [faults!], text, lastRoundAt < deadline)]
   })
 }
 
@@ -132,37 +127,28 @@ function proposing(history: RunHistory, { since, due, chain }: Work): CheckResul
     const [doubted, limit] = isRotation
       ? [(USUAL_TURNS * total) / weight, (MISSED_TURNS * total) / weight]
       : [blocksFor(DOUBTED_BELOW), blocksFor(FAILS_BELOW)]
-    const leftOut = blocks.known
-      .values()
-      .filter(({ maker, madeAt }) => maker === name && madeAt > from)
-      .toArray().length
+    const leftOut = [...blocks.known.values()].filter(({ maker, madeAt }) => maker === name && madeAt > from).length
     const text = `the chain has no block of ${name} in the last ${plural(count, testnet.blocks === 'slots' ? 'slot' : 'block')}, since ${moment(history, from)}${leftOut > 0 ? `, although it produced ${leftOut}` : ''}`
     const rule = isRotation
       ? `its turn came ${Math.floor((count * weight) / total)} times`
       : `binomial test, p < ${FAILS_BELOW}`
     // A late machine empties the slots of all validators, so only the blocks of the others show which turns it left them.
-    const miss = { from, node: name, count: Math.min(count, (made * total) / Math.max(1, total - weight)), limit }
+    const certain = Math.min(count, (made * total) / Math.max(1, total - weight))
+    const miss = { from, node: name, count, limit, certain }
     if (count > 0 && count >= limit) return [missedCount(history, miss, `${text} (${rule})`)]
     if (count > doubted) return [doubts('too-short', text)]
     const isProvable = limit * testnet.blockIntervalMs <= settleMs(experiment, testnet)
     const isAimedAt = windows.some(
       ({ compiled }) => aimedAt(compiled).length < names.length && aimedAt(compiled).includes(name),
     )
-    const isAwaited = idle.includes(validator) && (isProvable ? isRotation || isAimedAt || isManyIdle : false)
+    const isAwaited = idle.includes(validator) && isProvable && (isRotation || isAimedAt || isManyIdle)
     return isAwaited ? [passes(`${name} has had no block yet`, true)] : []
   })
+  const idleNames = idle.map(({ name }) => name)
   const producers = new Set(chain.flatMap(({ maker }) => maker ?? []))
   return {
     answers: [...answers, passes(`${plural(producers.size, 'validator')} produced blocks since the heal`)],
-    unmeasured:
-      idle.length > 0
-        ? [
-            `${listed(
-              idle.map(({ name }) => name),
-              3,
-            )} had no block since the heal, which may be chance`,
-          ]
-        : [],
+    unmeasured: idle.length > 0 ? [`${listed(idleNames, 3)} had no block since the heal, which may be chance`] : [],
   }
 }
 
@@ -208,7 +194,7 @@ function signing(history: RunHistory, { since, due, chain }: Work): CheckResult 
     const limit = UNSIGNED_BLOCKS / usualShare ** REPEATS
     if (usualShare <= 1 / 2 || (last >= 0 && count * REPEATS < limit)) return []
     const text = `${name} signed none of the last ${plural(count, 'block')}, up to height ${later[0]!.height}`
-    return [count >= limit ? missedCount(history, { from, node: name, count, limit }, text) : doubts('too-short', text)]
+    return [missedCount(history, { from, node: name, count, limit }, text)]
   })
   return { answers: orPasses(answers, 'all sign again') }
 }

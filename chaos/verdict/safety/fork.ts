@@ -4,10 +4,10 @@ import { shortHash } from '../../../api/hash.ts'
 import type { BlockRef } from '../../../api/observation.ts'
 import { isFinalByVotes } from '../../../api/promises.ts'
 import { plural } from '../../../foundation/format.ts'
-import { exceedsQuorum, hasQuorum, sumOfWeights } from '../../quorum.ts'
+import { hasQuorum } from '../../quorum.ts'
 import { type CheckResult, doubts, orPasses, proofsOf, type Violation } from '../answer.ts'
 import { CLOCK_MS, SPELL_MS } from '../constants.ts'
-import { proposedAfter } from '../history/blocks.ts'
+import { type BlockFacts, proposedAfter } from '../history/blocks.ts'
 import { areOnOneChain } from '../history/chains.ts'
 import { unprovenBarriers } from '../history/effects.ts'
 import { connectivityUnder, type RunHistory } from '../history/history.ts'
@@ -47,7 +47,6 @@ export function checkFork(history: RunHistory): CheckResult {
     answers: orPasses(answers, `finalized up to height ${highest}, ${plural(conflicts.length, 'conflict')}`),
     limit: `${isApart ? 'only the sides contradict each other' : 'no conflict'}; no final block reverted${isVoted ? '; none without the quorum' : ''}`,
     figures: { conflicts: conflicts.length, withoutQuorum: breaches.length, highestFinalized: highest },
-    evidence: isVoted ? quorumOf(history) : [],
   }
 }
 
@@ -108,38 +107,28 @@ function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]):
   return reports.flatMap(({ node, at, hash, height }) => {
     // Every node begins with the genesis.
     const weights = height === 0 ? undefined : weightsAt(height)
-    const since = weights && votedSince(hash, at)
-    if (!weights || since === undefined) return []
-    const voters = connectivity.reaching(node, since - CLOCK_MS, at + CLOCK_MS)
+    const block = history.blocks.known.get(hash)
+    if (!weights || !block) return []
+    const voters = connectivity.reaching(node, votedSince(block, at) - CLOCK_MS, at + CLOCK_MS)
     // Nothing is known of the links of a validator that is not a node of the testnet.
     const sum = (isCounted: (name: string) => boolean): number =>
       [...weights].reduce((all, [name, weight]) => all + (isCounted(name) ? weight : 0), 0)
     const [weight, total] = sums
       .getOrInsertComputed(weights, () => new Map())
       .getOrInsertComputed(voters, () => [sum(name => voters.has(name) || !known.has(name)), sum(() => true)])
-    if (total === 0) return []
-    if (hasQuorum(weight, total, record.testnet)) return []
-    return {
-      at,
-      text: `${node} finalized height ${height}, and only ${weight} of ${total} of the weight could reach it, ${moment(history, at)}`,
-    }
+    if (total === 0 || hasQuorum(weight, total, record.testnet)) return []
+    const reached = `only ${weight} of ${total} of the weight could reach it`
+    return { at, text: `${node} finalized height ${height}, and ${reached}, ${moment(history, at)}` }
   })
 }
 
-/** The earliest time of votes that finalize a block, given a time before which they were cast; undefined when no event dates the block. */
-function firstVotes({ blocks, record }: RunHistory): (hash: string, before: number) => number | undefined {
-  const { checkpointInterval } = record.testnet
-  if (record.testnet.finality === 'instant')
-    return hash => {
-      const block = blocks.known.get(hash)
-      return block && proposedAfter({ blocks, record }, block)
-    }
+/** The earliest time of votes that finalize a block, given a time before which they were cast. */
+function firstVotes({ blocks, record }: RunHistory): (block: BlockFacts, before: number) => number {
+  const { checkpointInterval, blockIntervalMs } = record.testnet
+  if (record.testnet.finality === 'instant') return block => proposedAfter({ blocks, record }, block)
+  // The next epoch begins then at the earliest, whichever slots are empty.
   if (record.testnet.blocks === 'duties')
-    return hash => {
-      const block = blocks.known.get(hash)
-      // The next epoch begins then at the earliest, whichever slots are empty.
-      return block && Math.min(block.madeAt, block.stampedAt) + checkpointInterval * record.testnet.blockIntervalMs
-    }
+    return ({ madeAt, stampedAt }) => Math.min(madeAt, stampedAt) + checkpointInterval * blockIntervalMs
   const next = new Map<string, number>()
   for (const { hash, height, notBefore } of blocks.known.values()) {
     // Where every block is a checkpoint, as with other clients, the votes may be for the block itself.
@@ -149,27 +138,9 @@ function firstVotes({ blocks, record }: RunHistory): (hash: string, before: numb
       ancestor = blocks.parents.get(ancestor)
     if (ancestor !== undefined) next.set(ancestor, Math.min(next.get(ancestor) ?? Number.POSITIVE_INFINITY, notBefore))
   }
-  return (hash, before) => {
+  return ({ hash, notBefore }, before) => {
     const successor = next.get(hash)
     // Other clients' chains can finalize a block without a later one.
-    return successor !== undefined && successor <= before ? successor : blocks.known.get(hash)?.notBefore
+    return successor !== undefined && successor <= before ? successor : notBefore
   }
-}
-
-/** Returns for each partition the number of nodes that the quorum could not reach, which explains stalled finality. */
-function quorumOf({ connectivity, record, nodes, full, windows }: RunHistory): string[] {
-  const { numerator, denominator } = record.testnet.quorum
-  const weights = new Map(nodes.map(({ name, weight }) => [name, weight]))
-  const total = sumOfWeights(nodes)
-  return windows.flatMap(({ compiled, from, to }) => {
-    if (!compiled.traits.splitsNetwork) return []
-    const network = connectivity.at((from + to) / 2)
-    const weak = full.filter(name => {
-      const weight = [...network.heardBy(name)].reduce((sum, other) => sum + (weights.get(other) ?? 0), 0)
-      return !hasQuorum(weight, total, record.testnet)
-    })
-    return [
-      `${compiled.fault.name}: ${plural(weak.length, 'node')} without the quorum${exceedsQuorum(record.testnet) ? ', more than' : ' of'} ${numerator}/${denominator}`,
-    ]
-  })
 }

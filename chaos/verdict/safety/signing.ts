@@ -23,25 +23,17 @@ export function checkSigning(history: RunHistory): CheckResult {
     return (honest.has(producer) || blocks === 'duties') && !earlier.has(`${producer} ${height}`) && !isOfTwin(event)
   })
   const remarks = twinRemarks(history)
-  if (proofs.length === 0 && !reportsDoubleSigning)
-    return {
-      answers: [],
-      remarks,
-      unmeasured: isFinalByVotes(finality) ? ['this chain does not promise to report double signing'] : [],
-    }
+  const unmeasured = isFinalByVotes(finality) ? ['this chain does not promise to report double signing'] : []
+  if (proofs.length === 0 && !reportsDoubleSigning) return { answers: [], remarks, unmeasured }
   const offences = [...Map.groupBy(proofs, ({ event }) => event.producer)].map(([producer, its]) => {
     const { at, height } = its.reduce((a, b) => (b.event.at < a.event.at ? b : a)).event
     const witnesses = listed([...new Set(its.map(({ node }) => node))])
-    return {
-      at,
-      text: `${honest.get(producer) ?? producer} signed twice at height ${height}; ${witnesses} had the proof ${moment(history, at)}`,
-    }
+    const offence = `${honest.get(producer) ?? producer} signed twice at height ${height}`
+    return { at, text: `${offence}; ${witnesses} had the proof ${moment(history, at)}` }
   })
+  const against = remarks.length > 0 ? ' against a validator without a twin' : ''
   return {
-    answers: orPasses(
-      proofsOf(offences),
-      `no node reported a proof${remarks.length > 0 ? ' against a validator without a twin' : ''}`,
-    ),
+    answers: orPasses(proofsOf(offences), `no node reported a proof${against}`),
     limit: 'no proof against an honest validator',
     figures: { validators: offences.length },
     remarks,

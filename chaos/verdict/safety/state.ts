@@ -25,24 +25,15 @@ export function checkState(history: RunHistory): CheckResult {
     const holders = roots.map(
       ([root, its]) => `${shortHash(root)} on ${listed([...new Set(its.map(({ node }) => node))])}`,
     )
-    return [
-      {
-        at,
-        text: `${roots.length} state roots at height ${height}, ${moment(history, at)}: ${holders.join('; ')}`,
-      },
-    ]
+    return {
+      at,
+      text: `${roots.length} state roots at height ${height}, ${moment(history, at)}: ${holders.join('; ')}`,
+    }
   })
   const failures = proofsOf([...splits, ...otherSets])
   const unseen = uncompared(history, reports, compared.flat())
-  const open =
-    unseen.length > 0
-      ? [
-          doubts(
-            'too-short',
-            `no state of ${listed(unseen, 3)} since the heal could be compared with that of another node`,
-          ),
-        ]
-      : []
+  const text = `no state of ${listed(unseen, 3)} since the heal could be compared with that of another node`
+  const open = unseen.length > 0 ? [doubts('too-short', text)] : []
   if (failures.length + open.length + compared.length === 0)
     return { answers: [], unmeasured: ['no two nodes reported the state of the same block'] }
   return {

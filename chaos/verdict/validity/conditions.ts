@@ -67,20 +67,12 @@ function laggingTimeLapse(history: RunHistory): Answer[] {
   const { timeLapse, testnet } = record
   if (!timeLapse) return []
   const blockMs = median(blockGaps(history, { from, to: injecting })) ?? 0
-  const why =
-    (hasRotation(testnet) &&
-      blockMs > LAPSE_SLOWDOWN * testnet.blockIntervalMs &&
-      `before the faults a block took ${span(blockMs)}, not ${span(testnet.blockIntervalMs)}`) ||
-    (to - from > LAPSE_SLOWDOWN * (to - from - lateTimersMs(history, { from, to })) &&
-      'timers were late most of the time')
-  return why
-    ? [
-        doubts(
-          'late-machine',
-          `the machine cannot keep up with a time lapse of ${timeLapse}: ${why}; choose a lower factor`,
-        ),
-      ]
-    : []
+  const text = `the machine cannot keep up with a time lapse of ${timeLapse}`
+  const lagging = (why: string): Answer[] => [doubts('late-machine', `${text}: ${why}; choose a lower factor`)]
+  if (hasRotation(testnet) && blockMs > LAPSE_SLOWDOWN * testnet.blockIntervalMs)
+    return lagging(`before the faults a block took ${span(blockMs)}, not ${span(testnet.blockIntervalMs)}`)
+  const keptMs = to - from - lateTimersMs(history, { from, to })
+  return to - from > LAPSE_SLOWDOWN * keptMs ? lagging('timers were late most of the time') : []
 }
 
 const changeVerbs: Readonly<Record<TestnetChange['change'], string>> = {

@@ -16,12 +16,8 @@ export function checkEffect(history: RunHistory): CheckResult {
   const failures = record.windows.flatMap(({ fault, failures }) =>
     failures.map(({ node, message }) => `${fault} could not be injected on ${node}: ${message}`),
   )
-  const missing = record.experiment.faults.filter(({ name }) =>
-    record.windows.every(
-      window =>
-        window.fault !== name || (window.failures.length === 0 && !windows.some(other => other.record === window)),
-    ),
-  )
+  const tried = [...record.windows.filter(({ failures }) => failures.length > 0), ...windows.map(it => it.record)]
+  const missing = record.experiment.faults.filter(({ name }) => tried.every(({ fault }) => fault !== name))
   const lapsed = windows.filter(window => hasLapsed(history, window))
   const problems = [
     ...failures,
@@ -60,24 +56,19 @@ function judgeFault(history: RunHistory, name: string, repetitions: readonly Win
   const [doubt] = unproven(repetitions).sort((a, b) => Number(b.holds === false) - Number(a.holds === false))
   if (doubt) {
     const { fault } = doubt.window.record
-    return doubts(
-      'no-effect',
-      `${doubt.holds === false ? `${fault} had no effect` : `nothing shows that ${fault} took effect`}: ${doubt.text}`,
-    )
+    const what = doubt.holds === false ? `${fault} had no effect` : `nothing shows that ${fault} took effect`
+    return doubts('no-effect', `${what}: ${doubt.text}`)
   }
   const effective = repetitions.filter(({ holds }) => holds)
-  const turns = turnsSummary(
-    history,
-    effective.map(({ window }) => window),
-  )
+  const windows = effective.map(({ window }) => window)
+  const turns = turnsSummary(history, windows)
   if (turns?.isDoubted) return doubts('no-effect', `${name}: ${turns.text}`)
   const { text, window } = effective[0]!
   const first = [text, causeText(history, window)].filter(Boolean).join(', and it ')
   const times =
     effective.length < repetitions.length ? `${effective.length} of ${repetitions.length}` : repetitions.length
-  return passes(
-    `${repetitions.length > 1 ? `${name} ${times} times, the first time: ` : ''}${first}${turns ? `; ${turns.text}` : ''}`,
-  )
+  const repeated = repetitions.length > 1 ? `${name} ${times} times, the first time: ` : ''
+  return passes(`${repeated}${first}${turns ? `; ${turns.text}` : ''}`)
 }
 
 /**
