@@ -5,7 +5,8 @@ import type { FaultEffect } from '../../faults/effect.ts'
 import { faultTypeOf } from '../../faults/table.ts'
 import { stopsNodes } from '../../faults/traits.ts'
 import { type Answer, doubts, fails } from '../answer.ts'
-import { oncePerHistory, type RunHistory, type Window } from './history.ts'
+import type { RunHistory, Window } from './history.ts'
+import { oncePerHistory } from './once.ts'
 
 export type WindowEffect = FaultEffect & { readonly window: Window }
 

@@ -149,12 +149,6 @@ export function historyOf(recorded: RunRecord, side?: ReadonlySet<string>): RunH
   }
 }
 
-/** Returns a function that derives something from a history once. */
-export function oncePerHistory<T>(derive: (history: RunHistory) => T): (history: RunHistory) => T {
-  const derived = new WeakMap<RunHistory, T>()
-  return history => derived.getOrInsertComputed(history, derive)
-}
-
 /** Returns who could reach whom with these faults of links. Near the start and the end of a stop, the node counts as running. */
 export function connectivityUnder(
   { nodes, newcomers, stops }: Pick<RunHistory, 'nodes' | 'newcomers' | 'stops'>,

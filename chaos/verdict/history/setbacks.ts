@@ -6,7 +6,8 @@ import type { BlockRef } from '../../../api/observation.ts'
 import type { Violation } from '../answer.ts'
 import { moment } from '../wording.ts'
 import { containing } from './chains.ts'
-import { oncePerHistory, type RunHistory } from './history.ts'
+import type { RunHistory } from './history.ts'
+import { oncePerHistory } from './once.ts'
 import { type NodeTimeline, timelinesOf } from './timeline.ts'
 
 export interface Setback extends Violation {

@@ -28,7 +28,7 @@ const ran =
 const check = (end?: Partial<CommandRun>) => all(heal({ checks: [{ name: 'fault-1', ...command }] }), ran('check', end))
 const step = (exitCode: number, to = 40_500) =>
   all(anotherFault({ kind: 'run', ...command }, ['a'], 30_000, to), ran('step', { exitCode }))
-const slowHeal = all(forked(40_000, 46_000), heal({ withinMs: 4_000 }))
+const slowHeal = all(reorgsUpTo(undefined), forked(40_000, 46_000), heal({ withinMs: 4_000 }))
 
 testFinding('check-fault-1', [
   ['exit code 0', 'passed', 'exit code 0', check({ exitCode: 0 })],
