@@ -94,7 +94,7 @@ testFinding('transactions', [
   [
     'none is in a block, and the pools cannot be read',
     'promise',
-    /in no block.*check that `transactions`/,
+    /in no block.*a block must list the ids/s,
     every('missing'),
   ],
   ['that is allowed, but does not pass', 'missing-data', '', every('missing'), mayLose(4)],
