@@ -47,7 +47,7 @@ const doubtKinds = [
 export type Doubt = (typeof doubtKinds)[number]
 
 export const causeKinds = [...grounds, ...doubtKinds] as const
-export type Cause = Ground | Doubt
+export type FindingCause = Ground | Doubt
 
 export interface Finding {
   /** `own-1`, `own-2`... for the checks that a user of the library added; `step-NAME` and `check-NAME` for commands. */
@@ -61,7 +61,7 @@ export interface Finding {
   /** false fails the run. null means unknown, and makes a run inconclusive that has not failed. */
   readonly passed: boolean | null
   /** Absent when it has passed. */
-  readonly cause?: Cause
+  readonly cause?: FindingCause
   /** The figures behind `value`, in the unit their name ends with. They are only displayed. */
   readonly figures: Readonly<Record<string, number>>
   /** At most MAX_EVIDENCE lines: the observations that decided. */
@@ -144,7 +144,7 @@ export interface Verdict {
   readonly result: Result
   readonly reason: string
   /** The finding that decided, and why; absent when the run has passed. */
-  readonly cause?: { readonly finding: Finding['id']; readonly kind: Cause } | undefined
+  readonly cause?: { readonly finding: Finding['id']; readonly kind: FindingCause } | undefined
   /** What made the faults on links: rules of the kernel, the nodes themselves, below encryption, or the simulator. */
   readonly fidelity: 'kernel' | 'userspace' | 'simulated'
   /** How many times as fast as true time the nodes ran. All times of the verdict are those of the chain. */

@@ -1,5 +1,5 @@
 // How reports and statuses word and order the outcome of a run, its findings and its remarks.
-import type { Cause, Finding, FindingGroup, FindingId, Result, Verdict } from '../../api/verdict.ts'
+import type { Finding, FindingCause, FindingGroup, FindingId, Result, Verdict } from '../../api/verdict.ts'
 
 export const resultWords: Readonly<Record<Result, string>> = {
   passed: '✔ Passed',
@@ -18,7 +18,7 @@ const groupTitles: Readonly<Record<FindingGroup, string>> = {
 
 export const REMARKS_TITLE = 'Remarks'
 
-const causeWords: Readonly<Record<Cause, string>> = {
+const causeWords: Readonly<Record<FindingCause, string>> = {
   proof: 'proof',
   promise: 'broken promise',
   comparison: 'comparison',

@@ -1,6 +1,6 @@
 // What a check says: answers that are true, false or unknown. The worst of them becomes its finding.
 
-import type { Cause, Doubt, Ground } from '../../api/verdict.ts'
+import type { Doubt, FindingCause, Ground } from '../../api/verdict.ts'
 import type { TimeSpan } from '../connectivity.ts'
 import type { RunHistory } from './history/history.ts'
 import { lateMs, latenessText } from './history/lateness.ts'
@@ -11,7 +11,7 @@ export interface Answer {
   /** A sentence that stands by itself, with the nodes, blocks and times that a user needs to check it. */
   readonly text: string
   /** The ground of a failure, or the kind of a doubt. */
-  readonly cause?: Cause
+  readonly cause?: FindingCause
   /** A longer observation can change it, so the runner goes on. */
   readonly isOpen: boolean
 }

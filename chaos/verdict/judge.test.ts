@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { type Cause, type FindingId, findingIds } from '../../api/verdict.ts'
+import { type FindingCause, type FindingId, findingIds } from '../../api/verdict.ts'
 import {
   aborted,
   all,
@@ -55,7 +55,7 @@ test('samples need not repeat the blocks of a head that is unchanged', () => {
   expect(judgeWith(compact)).toEqual(judgeWith())
 })
 
-describe.each<[FindingId, Cause, RecordChange]>([
+describe.each<[FindingId, FindingCause, RecordChange]>([
   ['fork', 'proof', conflict],
   ['state', 'proof', reporting(45_500, 46_500, ['b'], ({ state }) => ({ state: { ...state!, root: 'other' } }))],
   ['durability', 'proof', all(restarted(['b'], 55_000), finalizedAt(55_000, 56_000, ['b'], 'm12', 12))],
@@ -75,7 +75,7 @@ describe.each<[FindingId, Cause, RecordChange]>([
   )
 })
 
-test.each<[string, FindingId, Cause, ...RecordChange[]]>([
+test.each<[string, FindingId, FindingCause, ...RecordChange[]]>([
   ['an idle fault', 'effect', 'no-effect', idleFault],
   ['an abort before the heal', 'conditions', 'aborted', aborted, endsAt(40_600)],
   [

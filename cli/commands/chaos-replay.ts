@@ -5,7 +5,7 @@ import { milliseconds } from '../../api/units.ts'
 import { plural } from '../../foundation/format.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { readOutput } from '../../sdk/recorded-run.ts'
-import { momentOf, type RunEntry, type RunMoment, runEntryKinds, timelineOf } from '../model/run-timeline.ts'
+import { momentOf, type RunEntry, type RunMoment, runEntryKinds, runTimelineOf } from '../model/run-timeline.ts'
 import { ChoiceOption, encode, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
 import { type Column, formatTable } from '../views/table.ts'
@@ -62,7 +62,7 @@ async function replay(run: string, options: ReplayOptions, terminal: Terminal): 
   if (unknown !== undefined)
     throw new UsageError(`${unknown} did not take part in the run`, `choose from ${names.join(', ')}`)
   const isChosen = (name: string | undefined): boolean => name === undefined || !node || node.includes(name)
-  const entries = timelineOf(record, log === undefined ? [] : readNodeLogs(log)).filter(
+  const entries = runTimelineOf(record, log === undefined ? [] : readNodeLogs(log)).filter(
     entry => entry.at >= from && isChosen(entry.node),
   )
   const passed = typeof to === 'number' ? entries.filter(({ at }) => at <= to) : upTo(entries, to)

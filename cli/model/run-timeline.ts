@@ -46,7 +46,7 @@ export interface RunMoment {
 const startOf = ({ phases, samples }: RunRecord): number => phases[0]?.at ?? samples[0]?.at ?? 0
 
 /** `log`: lines of the nodes of that run. */
-export function timelineOf(record: RunRecord, log: readonly LogLine[] = []): RunEntry[] {
+export function runTimelineOf(record: RunRecord, log: readonly LogLine[] = []): RunEntry[] {
   const start = startOf(record)
   const names = new Map(record.testnet.nodes.map(({ name, peerId }) => [peerId, name]))
   const validators = new Map(

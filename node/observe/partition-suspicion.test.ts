@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { seededRng } from '../../foundation/random.ts'
+import { poissonAtMost } from '../../foundation/significance.ts'
 import { retarget } from '../chain/lottery.ts'
-import { type BlockTime, poissonAtMost, SUSPICION_BLOCKS, suspicion } from './partition-suspicion.ts'
+import { type BlockTime, SUSPICION_BLOCKS, suspicion } from './partition-suspicion.ts'
 
 const totalWeight = 100
 const intervalMs = 1_000

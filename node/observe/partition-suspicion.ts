@@ -5,6 +5,8 @@
 // Measured in that mean, block by block, time has rate 1 whatever the difficulty became, so the difficulty's slow
 // adaptation to a smaller network does not hide that it is smaller.
 
+import { poissonAtMost } from '../../foundation/significance.ts'
+
 export interface BlockTime {
   /** Producer's clock, milliseconds since the epoch. */
   readonly timestamp: number
@@ -78,15 +80,4 @@ function countWithin(window: number, recent: readonly BlockTime[], totalWeight: 
     difficulty = block.difficulty
   }
   return { expected: Math.min(expected, window), seen }
-}
-
-/** P(N <= n) of a Poisson variable with the mean `mean`. */
-export function poissonAtMost(n: number, mean: number): number {
-  let term = Math.exp(-mean)
-  let sum = term
-  for (let k = 1; k <= n; k++) {
-    term *= mean / k
-    sum += term
-  }
-  return Math.min(1, sum)
 }

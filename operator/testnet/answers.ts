@@ -2,7 +2,7 @@
 // request may be lost. Heads are compared within one round only.
 import type { NodeStatus } from '../../api/observation.ts'
 import { headAge, maxLag, type NetworkAnswers } from '../../testnet/convergence.ts'
-import type { NodeAnswer, Rounds } from './world.ts'
+import type { Rounds, StatusAnswer } from './world.ts'
 
 export interface PollAnswers extends NetworkAnswers {
   /** False until this process has finished its first round. */
@@ -24,7 +24,7 @@ export interface PollAnswers extends NetworkAnswers {
 
 /** `names`: of the nodes that should answer. `now`: milliseconds since the epoch. */
 export function answersOf(names: readonly string[], rounds: Rounds, blockIntervalMs: number, now: number): PollAnswers {
-  const read = (round: ReadonlyMap<string, NodeAnswer>) =>
+  const read = (round: ReadonlyMap<string, StatusAnswer>) =>
     names.flatMap(name => {
       const { status, at } = round.get(name) ?? {}
       return status && at !== undefined ? [{ status, at }] : []

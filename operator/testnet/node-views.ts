@@ -9,7 +9,7 @@ import type { Pod } from '../runtime/resource.ts'
 import { findingsByPod } from './causes.ts'
 import type { PodProblem } from './pod-problem.ts'
 import { isReady, isTerminating, nodeContainer } from './pods.ts'
-import type { NodeAnswer, TestnetWorld } from './world.ts'
+import type { StatusAnswer, TestnetWorld } from './world.ts'
 
 /** Causes that do not disappear without a change. */
 const failures: ReadonlySet<string> = new Set(['ImagePull', 'CannotStart', 'VolumeNotBound'])
@@ -74,7 +74,7 @@ function stateOf(
   return finding?.reason === 'CrashLoop' || finding?.reason === 'OOMKilled' ? 'waiting' : 'starting'
 }
 
-function reasonOf(state: NodeViewState, finding: PodProblem | undefined, answer: NodeAnswer | undefined): string {
+function reasonOf(state: NodeViewState, finding: PodProblem | undefined, answer: StatusAnswer | undefined): string {
   if (finding) return `${finding.reason}: ${finding.what}`
   return state === 'silent' ? (answer?.error ?? '') : ''
 }

@@ -2,7 +2,7 @@
 import pLimit from 'p-limit'
 import type { Branch } from '../../api/branch.ts'
 import { BranchNames } from '../../chaos/branches.ts'
-import { askNode, type NodeAnswer, type PollTarget } from '../../runtime/http/request-status.ts'
+import { askNode, type PollTarget, type StatusAnswer } from '../../runtime/http/request-status.ts'
 import { statusBranches } from '../../testnet/head-groups.ts'
 import type { Rounds } from './world.ts'
 
@@ -52,7 +52,7 @@ interface Round {
   readonly endedAt: number
   /** When it began; monotonic. */
   readonly at: number
-  readonly answers: ReadonlyMap<string, NodeAnswer>
+  readonly answers: ReadonlyMap<string, StatusAnswer>
 }
 
 interface Course {
@@ -82,7 +82,7 @@ const MAX_ROUNDS = 8
 /** A round counts as old enough from this share of the time on, because rounds begin with a jitter. */
 const NEARLY = 0.8
 
-const none: ReadonlyMap<string, NodeAnswer> = new Map()
+const none: ReadonlyMap<string, StatusAnswer> = new Map()
 
 export class NodePoller {
   readonly #options: PollerOptions
@@ -179,7 +179,7 @@ export class NodePoller {
   async #round(key: string, course: Course): Promise<void> {
     const { following } = course
     const { targets } = following
-    const answers = new Map<string, NodeAnswer>()
+    const answers = new Map<string, StatusAnswer>()
     const began = this.#now()
     course.asking = true
     const maxRecent = targets.length > RECENT_BLOCKS.above ? RECENT_BLOCKS.many : RECENT_BLOCKS.few

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import type { NodeStatus } from '../../api/observation.ts'
 import { answersOf } from './answers.ts'
 import { assessConditions, type ConditionInput, type Provision, provisioned } from './testnet-conditions.ts'
-import type { NodeAnswer } from './world.ts'
+import type { StatusAnswer } from './world.ts'
 
 const NOW = Date.parse('2026-06-01T12:00:00Z')
 const terms = { blockIntervalMs: 1_000, checkpointInterval: 8 }
@@ -26,7 +26,7 @@ interface NodeFacts {
   readonly headAgeMs?: number
   readonly dialFailure?: string
 }
-const round = (agoMs: number, ...nodes: NodeFacts[]): Map<string, NodeAnswer> =>
+const round = (agoMs: number, ...nodes: NodeFacts[]): Map<string, StatusAnswer> =>
   new Map(
     nodes.map(({ chain, finalized = 1, peers = 2, headAgeMs = 500, dialFailure }, index) => {
       const name = `m-${index}`

@@ -3,12 +3,12 @@
 import type { ChainAccess } from '../../api/access.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import type { Testnet } from '../../api/testnet.ts'
-import type { NodeAnswer } from '../../runtime/http/request-status.ts'
+import type { StatusAnswer } from '../../runtime/http/request-status.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import type { ApiResource, Event, KubeObject, PersistentVolumeClaim, Pod, StatefulSet } from '../runtime/resource.ts'
 import type { StoredObject } from '../stored-document.ts'
 
-export type { NodeAnswer }
+export type { StatusAnswer }
 
 export type StoredTestnet = StoredObject<TestnetStatus>
 
@@ -39,8 +39,8 @@ export interface ExperimentHold {
 
 /** Two poll rounds: growth is judged between them. */
 export interface Rounds {
-  readonly latest: ReadonlyMap<string, NodeAnswer>
-  readonly earlier: ReadonlyMap<string, NodeAnswer>
+  readonly latest: ReadonlyMap<string, StatusAnswer>
+  readonly earlier: ReadonlyMap<string, StatusAnswer>
 }
 
 export interface TestnetWorld {

@@ -23,7 +23,7 @@ export interface PollTarget {
 }
 
 /** The result of the last request. `at`: time of the request, milliseconds since the epoch. */
-export interface NodeAnswer {
+export interface StatusAnswer {
   readonly at: number
   /** Undefined when it did not answer; `error` says why. */
   readonly status: NodeStatus | undefined
@@ -44,7 +44,7 @@ export interface AskOptions {
 export async function askNode(
   { name, host, port }: PollTarget,
   { testnet, maxRecent, withinMs }: AskOptions,
-): Promise<NodeAnswer> {
+): Promise<StatusAnswer> {
   try {
     // Keeps no connection open, because thousands of idle ones between poll rounds would cost more than they save.
     const options = { agent: false, headers: { accept: 'application/json' }, withinMs, maxBytes: MAX_ANSWER_BYTES }

@@ -12,7 +12,7 @@ import { objectPath, resources } from '../../operator/runtime/resource.ts'
 import { Planner } from '../../operator/testnet/plan.ts'
 import { checkStored } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
-import { askNode, type NodeAnswer } from '../../runtime/http/request-status.ts'
+import { askNode, type StatusAnswer } from '../../runtime/http/request-status.ts'
 import { statusBranches } from '../../testnet/head-groups.ts'
 import { UsageError } from '../errors.ts'
 import type { Cluster } from './connect.ts'
@@ -90,7 +90,7 @@ async function askThroughTunnel(
   testnet: string,
   { name, pod }: NodeView,
   signal: AbortSignal,
-): Promise<NodeAnswer> {
+): Promise<StatusAnswer> {
   signal.throwIfAborted()
   const done = new AbortController()
   try {

@@ -25,7 +25,7 @@ export interface NodeAnswer {
 }
 
 /** A process that has answered. */
-export interface NodeProcess {
+export interface SeenProcess {
   readonly pid: number
   readonly startedAt: number
   /** Why it follows another one: a `fault` ended that, or `allowed` it to end. With `none`, the other one has crashed. */
@@ -45,7 +45,7 @@ export interface Silence extends TimeSpan {
 export interface NodeTimeline {
   readonly name: string
   readonly answers: readonly NodeAnswer[]
-  readonly processes: readonly NodeProcess[]
+  readonly processes: readonly SeenProcess[]
   readonly stops: readonly ProcessStop[]
   /** When a fault paused it, or slowed its CPU or its disk. */
   readonly slowed: readonly TimeSpan[]
@@ -128,7 +128,7 @@ function processesOf(
   stops: readonly ProcessStop[],
   allowed: readonly NodeExit[],
   mayEnd: readonly TimeSpan[],
-): NodeProcess[] {
+): SeenProcess[] {
   let ends = [
     ...stops.filter(({ how }) => how !== 'pause'),
     ...allowed.map(({ at }) => ({ from: at, to: at, pid: null })),
