@@ -22,7 +22,7 @@ const behind = all(paused(['d']), run => {
 
 test.each<[string, string, string, RecordChange]>([
   ['no fault touches it', 'a', '20-69.5', paused(['d'])],
-  ['it has a slow link', 'd', '40.5-69.5', faultOn(slightDelay, ['d'])],
+  ['it has a slow link', 'd', '41.5-69.5', faultOn(slightDelay, ['d'])],
   ['it was paused, and needs a new block', 'd', '20-20.1 41.5-69.5', paused(['d'])],
   ['it catches up late', 'd', '20-20.1 60-69.5', behind],
   [

@@ -14,8 +14,6 @@ import { isWithin, lastIndexUpTo, partsOutside, unionOf } from './spans.ts'
 import { type NodeAnswer, type NodeTimeline, timelinesOf } from './timeline.ts'
 
 interface Disturbance extends TimeSpan {
-  /** The node missed blocks or lost its connections, so it has recovered only when it gets a new block. */
-  readonly wasAway: boolean
   /** Nothing shows that the fault did anything from which the node would have to recover. */
   readonly isUnproven?: boolean
 }
@@ -30,16 +28,13 @@ export const healthOf = oncePerHistory((history): ReadonlyMap<string, readonly T
     [...timelinesOf(history)].map(([name, timeline]) => {
       if (history.stopped.has(name) && timeline.answers.length === 0) return [name, []]
       const restarts = timeline.processes.flatMap(({ cause, startedAt }) => (cause === 'first' ? [] : startedAt))
-      const away = [
+      const disturbances: Disturbance[] = [
+        ...(touched.get(name) ?? []),
         ...timeline.stops,
         ...timeline.mayEnd,
         ...[...timeline.crashes.map(({ at }) => at), ...restarts].map(at => ({ from: at, to: at })),
         ...unionOf(cutOff.get(name) ?? []),
         ...(history.newcomers.has(name) ? [{ from: run.from, to: timeline.answers[0]?.at ?? Infinity }] : []),
-      ]
-      const disturbances: Disturbance[] = [
-        ...(touched.get(name) ?? []),
-        ...away.map(({ from, to }) => ({ from, to, wasAway: true })),
       ]
       const spans = disturbances.map(it => ({
         from: it.from,
@@ -69,7 +64,7 @@ function touches(history: RunHistory): (Disturbance & { readonly node: string })
     return window.targets.map((node, turn) => {
       const hit = staggerMs > 0 ? window.hits?.find(hit => hit.node === node) : undefined
       const from = Math.min(start + turn * staggerMs, hit?.at ?? Infinity)
-      return { node, from, to: hit?.until ?? end, wasAway: traits.splitsNetwork === true, isUnproven }
+      return { node, from, to: hit?.until ?? end, isUnproven }
     })
   })
 }
@@ -118,15 +113,18 @@ function leadFinder({ rounds, connectivity }: RunHistory): (answer: NodeAnswer) 
       )
 }
 
-/** A node has recovered when it follows the chain again. If other faults go on, it must do so within `heal.within`. */
+/**
+ * A node has recovered when it follows the chain with a new block: its timeouts may have grown under any fault. If other faults go
+ * on, it must do so within `heal.within`.
+ */
 function recoveredAt(
   history: RunHistory,
   { name, answers }: NodeTimeline,
-  { to, wasAway }: Disturbance,
+  { to }: TimeSpan,
   leadOf: (answer: NodeAnswer) => NodeChain,
 ): number {
   const later = answers.slice(lastIndexUpTo(answers, ({ at }) => at, to) + 1)
-  const oldHeight = wasAway && later[0] ? leadOf(later[0]).height : -1
+  const oldHeight = later[0] ? leadOf(later[0]).height : -1
   const follows = later.find(answer => {
     const [{ chain }, lead] = [answer, leadOf(answer)]
     return chain.height > oldHeight && blocksAbove(lead, chain.height) <= MAX_LAG_BLOCKS && sameChain(chain, lead)

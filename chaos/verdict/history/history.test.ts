@@ -89,7 +89,7 @@ describe('the health of node a', () => {
     ['lasts on the side with the quorum', [21_000, 30_000, 40_500], [], strong],
     ['does not depend on the kill of another node', [26_000], [], strong, killed('b')],
     ['ends with its own kill, until it has a new block', [24_000, 31_000], [26_000, 28_000], strong, killed('a')],
-    ['ends while a fault impairs it', [24_000, 31_000], [26_000], strong, delay, lastWindow({ counters: [] })],
+    ['ends while a fault impairs it', [24_000, 35_000], [26_000], strong, delay, lastWindow({ counters: [] })],
   ])('%s', (_, healthy, touched, ...changes) => {
     const spans = healthOf(historyWith(...changes)).get('a')!
     expect([...healthy, ...touched].filter(at => spans.some(({ from, to }) => from <= at && at < to))).toEqual(healthy)

@@ -12,6 +12,7 @@ import {
   all,
   anotherFault,
   endsAt,
+  heal,
   killedForGood,
   type RecordChange,
   testnet,
@@ -28,6 +29,7 @@ const seven = [...names, 'e', 'f', 'g']
 const stands = (from: number, to: number, nodes = names, end = 70_000): RecordChange =>
   grows({ gapAfter: pausing(from * 1_000, to * 1_000), nodes, end })
 const allAlong = stands(20, 41)
+const timesOut = grows({ gapAfter: at => (at === 21_000 || at === 31_000 ? 9_000 + (at - 21_000) / 10 : 1_000) })
 const cut = (shape: 'isolate' | 'halves' | 'bridge', targets: string[], direction: 'both' | 'in' = 'both') =>
   faultOn({ kind: 'partition', shape, direction }, targets)
 const withoutD = all(cut('isolate', ['d']), keepHead(times.injected, times.gone, ['d']))
@@ -44,6 +46,7 @@ describe('during a fault', () =>
     ['they stand still for 16 s and recover', 'promise', 'allows 15.0 s', stands(21, 37), bft, paused(['d'])],
     ['they need 14 s and recover by themselves', 'passed', '13.5 s', stands(21, 35), bft, paused(['d'])],
     ['only the end of the fault frees them', 'too-short', 'until cut ended', stands(30, 41), bft, paused(['d'])],
+    ['they have overcome such a wait before', 'passed', '', timesOut, bft, paused(['d'])],
     ['a short wait ends with the fault', 'passed', '', stands(35, 41), bft, paused(['d'])],
     ['two of four lack the quorum', 'passed', '', allAlong, bft, paused(['c', 'd'])],
     ['so do halves', 'passed', '', allAlong, bft, cut('halves', names)],
@@ -92,6 +95,7 @@ describe('after the faults', () => {
     ['seventeen may be chance', 'too-short', 'halted at height 50', stopsFor(17)],
     ['nineteen are a halt', 'promise', 'halted at height 50', stopsFor(19)],
     ['fewer validators need longer', 'too-short', '', stopsFor(19), killedForGood(['d'])],
+    ['timeouts that grew on slow links have `heal.within`', 'passed', '', stands(20, 58), bft, heal({ withinMs: 30_000 })],
     ['a halt that ends is one too', 'promise', '', stands(45, 62), bft],
     ['missing events are no halt while the heights grow', 'passed', '', grows(), withoutEvents('block', 'head')],
     ['a record that was closed late shows none', 'passed', '', grows(), endsAt(120_000)],

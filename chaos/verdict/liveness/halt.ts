@@ -28,8 +28,11 @@ export function checkHalt(history: RunHistory): CheckResult {
   const all = pausesOf(history)
   const pauses = unionOf(cores).flatMap(owed => partsInside(all, owed))
   const longestMs = Math.round(pauses.reduce((most, { from, to }) => Math.max(most, to - from), 0))
+  const overcomeMs = pauses
+    .filter(({ from, nextAt }) => nextAt < history.faults!.to && history.windows.every(({ to }) => to <= from || to >= nextAt))
+    .reduce((most, { from, nextAt }) => Math.max(most, nextAt - from), 0)
   const answers = [
-    ...pauses.flatMap(pause => judgePause(history, pause, partsInside(cores, pause))),
+    ...pauses.flatMap(pause => judgePause(history, pause, partsInside(cores, pause), overcomeMs)),
     ...neverResumed(history),
   ]
   // The chain may just have stopped.
@@ -45,7 +48,7 @@ const waitingMs = ({ record }: RunHistory): number =>
   Math.max(SPELL_MS, MAX_LAG_BLOCKS * record.testnet.blockIntervalMs)
 
 /** Returns `promises.blockWithin` for these nodes. Each missing validator may cost a timeout, and blocks by chance come less often. */
-function blockWithinMs({ record: { testnet }, nodes }: RunHistory, healthy: ReadonlySet<string>): number {
+export function blockWithinMs({ record: { testnet }, nodes }: RunHistory, healthy: ReadonlySet<string>): number {
   const { blocks, finality, blockWithin, attackerWeight = 0 } = testnet
   const intervalMs = longestMeasuredMs(testnet)
   const promisedMs = blockWithin
@@ -97,14 +100,16 @@ function pausesOf(history: RunHistory): Pause[] {
   return pauses
 }
 
-function judgePause(history: RunHistory, { from, to, nextAt, height }: Pause, cores: readonly Core[]): Answer[] {
+/** `overcomeMs`: the longest pause that the chain ended by itself during the faults. */
+function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], overcomeMs: number): Answer[] {
+  const { from, to, nextAt, height } = pause
   const healthy = cores.map(core => core.healthy).reduce((a, b) => (b.size < a.size ? b : a))
   const limitMs = blockWithinMs(history, healthy)
   // The end of a fault may have been what ended the pause. Many missing validators allow more time than a short fault has.
   const leastMs = blockWithinMs(history, new Set(history.names)) / 2
   const lifted = history.windows.find(window => {
     const suspectMs = Math.min(limitMs / 2, Math.max(leastMs, (window.to - window.from) / 2))
-    return to - from > suspectMs && window.to - from > suspectMs && window.to < nextAt
+    return to - from > suspectMs && window.to - from > Math.max(suspectMs, overcomeMs) && window.to < nextAt
   })
   if (to - from <= limitMs / 2 && !lifted) return []
   const validators = history.nodes.filter(({ name, weight }) => weight > 0 && healthy.has(name)).map(({ name }) => name)
