@@ -123,6 +123,23 @@ describe('a node that gives no answer', () =>
     ['in a run without faults', 'absent', '', hangs(45, 55), run => void run.windows.splice(0)],
   ]))
 
+describe('where answers may need a leader', () => {
+  const others = (to: number, nodes = ['a', 'b', 'c']) =>
+    all(hung(20_000, to * 1_000, nodes), run => {
+      run.statusErrors = nodes.map(node => ({ node, at: 23_000, message: 'no leader' }))
+    })
+  const [leader, unknown] = [testnet({ blocks: 'leader' }), testnet({ blocks: 'unknown' })]
+  testFindingAfter('responsive', grows(), [
+    ['an election takes ten seconds', 'passed', '', leader, paused(['d']), others(30)],
+    ['also on a chain that promises nothing', 'passed', '', unknown, paused(['d']), others(30)],
+    ['none ends without the quorum', 'passed', '', unknown, paused(['c', 'd']), others(40, ['a', 'b'])],
+    ['one takes longer than `blockWithin`', 'promise', 'no leader', leader, paused(['d']), others(37)],
+    ['one follower hangs alone', 'promise', 'b hung', leader, paused(['d']), others(30, ['b'])],
+    ['all hang without a fault', 'promise', '', leader, allHang, sidecarsReport],
+    ['turns need no election', 'promise', '', testnet({ blocks: 'turns' }), paused(['d']), others(30)],
+  ])
+})
+
 describe('a node that answers but takes no block', () => {
   const stalls = keepHead(45_500, 55_000, ['b'])
   const [turns, inFault] = [testnet({ blocks: 'turns' }), keepHead(22_000, 38_000, ['b'])]

@@ -9,13 +9,14 @@ import { type Answer, type CheckResult, doubts, fails, orPasses, passes } from '
 import { POLL_MS, SPELL_MS } from '../constants.ts'
 import { keptBlocks } from '../history/blocks.ts'
 import { followsWithinMs, healOf, respondsWithinMs, usualPeers } from '../history/heal.ts'
-import { healthOf } from '../history/health.ts'
+import { healthOf, holdsQuorum } from '../history/health.ts'
 import type { RunHistory } from '../history/history.ts'
 import { lateMs } from '../history/lateness.ts'
 import { type RunRound, usualRoundMs } from '../history/rounds.ts'
 import { isWithin, lastIndexUpTo, mayAddUp, overruns, partsInside, type Spell, totalMs } from '../history/spans.ts'
 import { type NodeTimeline, timelinesOf, whySilent } from '../history/timeline.ts'
 import { moment } from '../wording.ts'
+import { blockWithinMs } from './halt.ts'
 
 export function checkResponsive(history: RunHistory): CheckResult {
   const { record, faults } = history
@@ -70,7 +71,7 @@ function hangsOf(history: RunHistory, { name, silences }: NodeTimeline): Spell[]
   return healthOf(history)
     .get(name)!
     .flatMap(healthy => partsInside(parts, healthy))
-    .filter(({ from, to }) => to - from > SPELL_MS)
+    .filter(time => time.to - time.from > SPELL_MS && !isElection(history, time))
     .map(time => {
       const ms = time.to - time.from - usualMs
       const lostMs = lateMs(history, time, name)
@@ -78,6 +79,20 @@ function hangsOf(history: RunHistory, { name, silences }: NodeTimeline): Spell[]
       const queryMs = lostMs > 0 ? Math.max(0, othersGapMs(history, name, time) - usualMs) : 0
       return { ...time, ms, certainMs: isWitnessed(history, time) ? Math.max(0, ms - Math.max(lostMs, queryMs)) : 0 }
     })
+}
+
+/** Where answers may need a leader, all validators fall silent together when a fault hits one. The next leader has `blockWithin`. */
+function isElection(history: RunHistory, { from, to }: TimeSpan): boolean {
+  const { blocks } = history.record.testnet
+  const middle = (from + to) / 2
+  const validators = history.nodes.flatMap(({ name, weight }) => (weight > 0 ? name : []))
+  const healthy = new Set(validators.filter(name => isWithin(healthOf(history).get(name)!, middle)))
+  return (
+    (blocks === 'leader' || blocks === 'unknown') &&
+    healthy.size < validators.length &&
+    healthy.values().every(name => isWithin(timelinesOf(history).get(name)!.silences, middle)) &&
+    (!holdsQuorum(history, healthy) || to - from <= blockWithinMs(history, healthy))
+  )
 }
 
 /** Returns the median of the other nodes' times between the two answers around the middle of this time. */
