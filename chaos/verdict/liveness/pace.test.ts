@@ -46,6 +46,8 @@ describe('a regular chain', () =>
       testnet({ blocks: 'leader' }),
       killedForGood(['d']),
     ],
+    ['waits for its timeouts', 'passed', '', at(0.3), testnet({ blocks: 'unknown' }), killedForGood(['d'])],
+    ['gets fewer transactions', 'passed', '', at(0.7), testnet({ blocks: 'leader', emptyBlocks: false }), killedForGood(['d'])],
     ['has a limit of its own', 'absent', '', at(0.55), turns, ownLimit],
     ['never healed', 'absent', '', at(0.55), hung(times.gone, Infinity, ['d'])],
   ]))

@@ -20,6 +20,7 @@ import { blockGaps } from '../history/blocks.ts'
 import { healOf } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
 import { lateMs, latenessText } from '../history/lateness.ts'
+import { blockWithinMs } from './halt.ts'
 
 export function checkPace(history: RunHistory): CheckResult {
   const { record, began, injecting, lastRoundAt, deadline, nodes, expected, newcomers, blocksBetween, after } = history
@@ -35,11 +36,14 @@ export function checkPace(history: RunHistory): CheckResult {
     ({ name }) => expected.includes(name) && (newcomers.get(name)?.followsAt ?? 0) <= time.from,
   )
   const share = sumOfWeights(working) / Math.max(1, sumOfWeights(nodes))
+  // Each of their turns may cost `blockWithin`. A chain that waits for transactions also gets fewer.
+  const hasTimeouts = ['turns', 'unknown'].includes(testnet.blocks) || !testnet.emptyBlocks
+  const timeoutsMs = hasTimeouts ? (1 / share - 1) * blockWithinMs(history, new Set(history.names)) : 0
   const partOf = ({ from, to }: typeof time): number => 1 - lateMs(history, { from, to }) / Math.max(1, to - from)
   // A chain that a late machine slowed before the faults must not pass with that rate. Only the measured one can fail it.
   const speedUp = Math.min(1, partOf({ from: began, to: injecting }) / Math.max(Number.EPSILON, partOf(time)))
   const usualMs = (intervalMs: number, scale: number): number =>
-    intervalWith(share, Math.max(intervalMs, calm.length > 0 ? scale * meanOf(calm) : 0), testnet)
+    Math.max(timeoutsMs, intervalWith(share, Math.max(intervalMs, calm.length > 0 ? scale * meanOf(calm) : 0), testnet))
   const promisedMs = usualMs(longestMeasuredMs(testnet), speedUp)
   const height = highestHead(after.findLast(({ views }) => views.length > 0))
   const made = Math.max(0, blocksBetween(highestHead(heal.last), height))
