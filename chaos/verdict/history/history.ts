@@ -4,7 +4,7 @@ import { hashKey } from '../../../api/hash.ts'
 import type { NodeEventKind } from '../../../api/observation.ts'
 import { compile } from '../../compile.ts'
 import { Connectivity, type TimeSpan } from '../../connectivity.ts'
-import { blocksAbove, chainOf, checkpointBlocks, withoutNodes } from '../../convergence.ts'
+import { blocksAbove, chainOf, checkpointBlocks, highestHead, withoutNodes } from '../../convergence.ts'
 import type { FaultAction } from '../../faults/table.ts'
 import { actsOnLinks, type CompiledFault, isLasting, staggerOf } from '../../link-rules.ts'
 import { type Newcomer, Newcomers } from '../../newcomers.ts'
@@ -12,7 +12,7 @@ import type { FaultWindow, PhaseName, RunNode, RunRecord, TestnetChange, Testnet
 import { LEASE_MS } from '../../run-length.ts'
 import { CLOCK_MS, POLL_MS } from '../constants.ts'
 import { type BlockHistory, blockHistory, lastChain } from './blocks.ts'
-import { type EventOf, type RunRound, roundsOf } from './rounds.ts'
+import { type EventOf, highestFinalized, type RunRound, roundsOf } from './rounds.ts'
 import { type ProcessStop, stopsOf } from './stops.ts'
 import { type ValidatorEra, validatorEras } from './validator-sets.ts'
 
@@ -217,7 +217,11 @@ function usualCheckpointBlocks(
         finalized.height > 0 ? [blocksBetween(finalized.height, head.height)] : [],
       ),
     )
-  const calm = distancesIn(rounds.filter(({ at }) => at < injecting))
+  const early = rounds.filter(({ at }) => at < injecting)
+  const calm = distancesIn(early)
+  // The first step begins at the genesis.
+  const beforeFirst = early[early.findIndex(round => highestFinalized([round]) > 0) - 1]
+  if (beforeFirst) calm.push(blocksBetween(0, highestHead(beforeFirst)))
   const [first = 0] = calm.length > 0 ? [] : distancesIn(rounds)
   return calm.reduce((most, distance) => Math.max(most, distance), Math.max(1, first))
 }
