@@ -57,6 +57,8 @@ export const hashAt = (chain: NodeChain, height: number): string | undefined => 
 const TIP_FORK_DEPTH = 1
 /** Blocks take time to spread: heads of one moment may be this many blocks apart. */
 export const MAX_LAG_BLOCKS = 2
+/** Where blocks are fast, heads may be this many milliseconds apart: links and queries are no faster there. */
+const MAX_LAG_MS = 500
 
 /** Returns the blocks by which finality advances in one step: the checkpoint interval, or half of the promised distance. */
 export const checkpointBlocks = ({
@@ -141,7 +143,7 @@ export function isOneHead(round: SampleRound): boolean {
 export function nodesBehind({ views, blockIntervalMs }: Pick<SampleRound, 'views' | 'blockIntervalMs'>): string[] {
   const highest = Math.max(...views.map(({ height }) => height))
   const allowed = (node: SeenChain, other: SeenChain): number =>
-    MAX_LAG_BLOCKS + Math.max(0, Math.floor((2 * (other.seenAt - node.seenAt)) / blockIntervalMs))
+    Math.max(MAX_LAG_BLOCKS, MAX_LAG_MS / blockIntervalMs) + Math.max(0, Math.floor((2 * (other.seenAt - node.seenAt)) / blockIntervalMs))
   return views
     .filter(node => node.height < highest - MAX_LAG_BLOCKS)
     .filter(node => views.some(other => blocksAbove(other, node.height) > allowed(node, other)))

@@ -33,6 +33,10 @@ const tipFork = samplesOf(42_000, 43_000, ['b'], status => {
   status.recent = [`y${status.recent![0]}`, ...status.recent!.slice(1)]
   status.head.hash = status.recent[0]!
 })
+const trails = samplesOf(45_000, Infinity, ['d'], status => {
+  status.recent = status.recent!.slice(4)
+  status.head = { hash: status.recent[0]!, height: status.head.height - 4 }
+})
 const splits = (lastsMs: number) =>
   all(...[0, 1, 2, 3].map(turn => 43_000 + 4_000 * turn).map(at => forked(at, at + lastsMs)))
 const penalty =
@@ -98,6 +102,8 @@ describe('one head from then on', () =>
     ['very short splits are forks', 'passed', '', splits(1_000)],
     ['a short fork at the end may be chance', 'too-short', '2 branches', forked(55_500, Infinity)],
     ['a long one is a split', 'promise', '2 branches', forked(53_000, Infinity)],
+    ['fast blocks take as long to spread as others', 'passed', '', trails, testnet({ blockIntervalMs: 50 })],
+    ['slow ones may not trail that far', 'promise', 'd only at', trails],
     ['a node stops following', 'promise', 'but d only at 39', keepHead(50_000, Infinity, ['d'])],
     ['it has no peers', 'promise', 'd had 0 of 3 peers left', keepHead(50_000, Infinity, ['d']), peersOfD(50_000, 0)],
     ['it loses all its blocks', 'promise', 'but d only at 0', headOfD(45_000, 'placeholder', 0)],
