@@ -12,6 +12,11 @@ const slow = testnetText({
   groups: [{ name: 'v', role: 'miner', count: 4 }],
 })
 
+const rare = testnetText({
+  chain: { protocol: 'cometbft', blockInterval: '12s' },
+  groups: [{ name: 'v', role: 'miner', count: 4 }],
+})
+
 const cut = (duration: string, at = '0s') => ({ name: `cut-${at}`, at, duration, partition: { shape: 'halves' } })
 const held = (...faults: object[]) => ({ injector: 'userspace', faults })
 
@@ -26,6 +31,7 @@ test.each([
   ['dropped packets wait for a retransmission', cometbft, { faults: [cut('30s')] }, 30 + 30],
   ['also after heavy loss', cometbft, { faults: [{ name: 'a', duration: '40s', loss: { percent: '90%' } }] }, 30 + 40],
   ['which comes after two minutes at the latest', cometbft, { faults: [cut('10m')] }, 787 + 120],
+  ['a slow chain needs time for a block', rare, held(cut('30s')), 20 * 12],
   ['the chain says', slow, { faults: [cut('30s')] }, 120 + 30],
   ['the experiment says', cometbft, { faults: [cut('10m')], heal: { within: '40s' } }, 40],
 ])('time to heal: %s', (_, testnet, spec, seconds) => {

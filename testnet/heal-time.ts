@@ -10,19 +10,21 @@ import type { FaultTraits } from '../chaos/faults/traits.ts'
 import { stopsNodes } from '../chaos/faults/traits.ts'
 import { clientOf } from './expand.ts'
 import { fitToChain } from './portable.ts'
-import { chainPromises } from './promises.ts'
+import { blockIntervalSource, chainPromises } from './promises.ts'
 
 /** Linux waits at most so long before it retransmits (TCP_RTO_MAX). */
 const MAX_RETRANSMIT_MS = 120_000
 /** Each validator votes once in an epoch, so equal branches can take turns as the head: with Lodestar for up to three. */
 const UNDECIDED_EPOCHS = 4
+/** Only a new block ends a tie or shows a node that it is behind. It may take so many intervals, by chance or by timeouts. */
+const HEAL_BLOCKS = 20
 
 /**
  * The values of the experiment on this testnet. Where no votes make blocks final, it waits for that only if it says so. An experiment that
  * is portable, or does not set `heal.within`, gives clients of other projects the time that they need by their own timers.
  */
 export function experimentOn(document: ChaosExperiment, testnet: Testnet): Experiment {
-  const { finality, blocks, healsWithin = '0s' } = chainPromises(testnet)
+  const { finality, blocks, healsWithin = '0s', blockWithin = '0s' } = chainPromises(testnet)
   const written = resolveExperiment(document, isFinalByVotes(finality))
   const { portable, heal } = document.spec
   if (heal.within !== undefined && !portable) return written
@@ -40,10 +42,12 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
   const hasSeeds = testnet.spec.groups.some(({ role }) => role === 'bootstrap')
   const { checkpointInterval } = testnet.spec.chain.finality
   const votingMs = blocks === 'duties' ? UNDECIDED_EPOCHS * checkpointInterval * blockIntervalOf(testnet.spec) : 0
+  const leastMs = Math.max(milliseconds(healsWithin), milliseconds(blockWithin), HEAL_BLOCKS * blockIntervalOf(testnet.spec))
   const needs = clients.map(
-    client => Math.max(client.healMs(silentMs, hasSeeds), milliseconds(healsWithin)) + retransmitMs + votingMs,
+    client => Math.max(client.healMs(silentMs, hasSeeds), leastMs) + retransmitMs + votingMs,
   )
-  return { ...values, heal: { ...values.heal, withinMs: Math.max(values.heal.withinMs, ...needs) } }
+  const measured = blockIntervalSource(testnet) === 'measurement' && { withinBlocks: HEAL_BLOCKS }
+  return { ...values, heal: { ...measured, ...values.heal, withinMs: Math.max(values.heal.withinMs, ...needs) } }
 }
 
 /** The longest time for which such faults follow each other without a gap. Faults that never end need no heal. */
