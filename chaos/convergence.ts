@@ -143,7 +143,8 @@ export function isOneHead(round: SampleRound): boolean {
 export function nodesBehind({ views, blockIntervalMs }: Pick<SampleRound, 'views' | 'blockIntervalMs'>): string[] {
   const highest = Math.max(...views.map(({ height }) => height))
   const allowed = (node: SeenChain, other: SeenChain): number =>
-    Math.max(MAX_LAG_BLOCKS, MAX_LAG_MS / blockIntervalMs) + Math.max(0, Math.floor((2 * (other.seenAt - node.seenAt)) / blockIntervalMs))
+    Math.max(MAX_LAG_BLOCKS, MAX_LAG_MS / blockIntervalMs) +
+    Math.max(0, Math.floor((2 * (other.seenAt - node.seenAt)) / blockIntervalMs))
   return views
     .filter(node => node.height < highest - MAX_LAG_BLOCKS)
     .filter(node => views.some(other => blocksAbove(other, node.height) > allowed(node, other)))

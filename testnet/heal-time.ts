@@ -42,10 +42,12 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
   const hasSeeds = testnet.spec.groups.some(({ role }) => role === 'bootstrap')
   const { checkpointInterval } = testnet.spec.chain.finality
   const votingMs = blocks === 'duties' ? UNDECIDED_EPOCHS * checkpointInterval * blockIntervalOf(testnet.spec) : 0
-  const leastMs = Math.max(milliseconds(healsWithin), milliseconds(blockWithin), HEAL_BLOCKS * blockIntervalOf(testnet.spec))
-  const needs = clients.map(
-    client => Math.max(client.healMs(silentMs, hasSeeds), leastMs) + retransmitMs + votingMs,
+  const leastMs = Math.max(
+    milliseconds(healsWithin),
+    milliseconds(blockWithin),
+    HEAL_BLOCKS * blockIntervalOf(testnet.spec),
   )
+  const needs = clients.map(client => Math.max(client.healMs(silentMs, hasSeeds), leastMs) + retransmitMs + votingMs)
   const measured = blockIntervalSource(testnet) === 'measurement' && { withinBlocks: HEAL_BLOCKS }
   return { ...values, heal: { ...measured, ...values.heal, withinMs: Math.max(values.heal.withinMs, ...needs) } }
 }

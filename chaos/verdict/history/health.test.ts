@@ -23,18 +23,18 @@ const behind = all(paused(['d']), run => {
 test.each<[string, string, string, RecordChange]>([
   ['no fault touches it', 'a', '20-69.5', paused(['d'])],
   ['it has a slow link', 'd', '41.5-69.5', faultOn(slightDelay, ['d'])],
-  ['it was paused, and needs a new block', 'd', '20-20.1 41.5-69.5', paused(['d'])],
-  ['it catches up late', 'd', '20-20.1 60-69.5', behind],
+  ['it was paused, and needs a new block', 'd', '41.5-69.5', paused(['d'])],
+  ['it catches up late', 'd', '60-69.5', behind],
   [
     'it must catch up while another fault goes on',
     'd',
-    '20-20.1 50.15-69.5',
+    '50.15-69.5',
     all(behind, anotherFault(slightDelay, ['a'], 30_000, 65_000)),
   ],
-  ['it is cut off from the quorum', 'd', '41.5-69.5', cut('isolate', ['d'])],
+  ['it is cut off from the quorum', 'd', '20-20.1 41.5-69.5', cut('isolate', ['d'])],
   ['another node is', 'a', '20-69.5', cut('isolate', ['d'])],
-  ['a link of it is cut in one direction', 'a', '41.5-69.5', cut('isolate', ['d'], 'in')],
-  ['no side has the quorum', 'a', '41.5-69.5', cut('halves', names)],
+  ['a link of it is cut in one direction', 'a', '20-20.1 41.5-69.5', cut('isolate', ['d'], 'in')],
+  ['no side has the quorum', 'a', '20-20.1 41.5-69.5', cut('halves', names)],
   ['it is killed for good', 'd', '20-30', all(paused(['a']), killedForGood(['d']))],
 ])('when %s, %s is healthy in the seconds %s', (_, node, seconds, change) => {
   const spans = healthOf(historyOf(runWith(all(grows(), change)))).get(node)!

@@ -63,7 +63,15 @@ testFinding('finalizing', [
     final('m1', names, 0),
     reported(),
   ],
-  ['the first step counts from the genesis', 'too-short', '', grows({ end: 66_000 }), final('m0', names, 0), final('m18', names, 18_500), reported()],
+  [
+    'the first step counts from the genesis',
+    'too-short',
+    '',
+    grows({ end: 66_000 }),
+    final('m0', names, 0),
+    final('m18', names, 18_500),
+    reported(),
+  ],
   ['the experiment does not need finality', 'absent', '', stallsAt(20, 25), notAwaited],
   [
     'it expects a stall',

@@ -29,7 +29,10 @@ export function checkHalt(history: RunHistory): CheckResult {
   const pauses = unionOf(cores).flatMap(owed => partsInside(all, owed))
   const longestMs = Math.round(pauses.reduce((most, { from, to }) => Math.max(most, to - from), 0))
   const overcomeMs = pauses
-    .filter(({ from, nextAt }) => nextAt < history.faults!.to && history.windows.every(({ to }) => to <= from || to >= nextAt))
+    .filter(
+      ({ from, nextAt }) =>
+        nextAt < history.faults!.to && history.windows.every(({ to }) => to <= from || to >= nextAt),
+    )
     .reduce((most, { from, nextAt }) => Math.max(most, nextAt - from), 0)
   const answers = [
     ...pauses.flatMap(pause => judgePause(history, pause, partsInside(cores, pause), overcomeMs)),

@@ -47,7 +47,14 @@ describe('a regular chain', () =>
       killedForGood(['d']),
     ],
     ['waits for its timeouts', 'passed', '', at(0.3), testnet({ blocks: 'unknown' }), killedForGood(['d'])],
-    ['gets fewer transactions', 'passed', '', at(0.7), testnet({ blocks: 'leader', emptyBlocks: false }), killedForGood(['d'])],
+    [
+      'gets fewer transactions',
+      'passed',
+      '',
+      at(0.7),
+      testnet({ blocks: 'leader', emptyBlocks: false }),
+      killedForGood(['d']),
+    ],
     ['has a limit of its own', 'absent', '', at(0.55), turns, ownLimit],
     ['never healed', 'absent', '', at(0.55), hung(times.gone, Infinity, ['d'])],
   ]))
