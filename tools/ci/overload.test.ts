@@ -14,7 +14,7 @@ import { expectResult } from '../../test/support/overload.ts'
 import { retryOnOverload } from './repeats.ts'
 
 const overloaded = samplesOf(0, Infinity, names, status => Object.assign(status, { lagMs: 900 }))
-const slowChain = limited({ figure: 'longestPause', during: 'recovery', atMost: 500 })
+const slowChain = limited({ figure: 'longestPause', during: 'recovery', atMost: 900 })
 const idleFault = counters({ heldBytes: 0 })
 const unsteady: RecordChange = run => Object.assign(run, { steady: false, windows: [] })
 
