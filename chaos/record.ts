@@ -31,7 +31,7 @@ const MAX_CANARIES = 256
 export const MAX_USAGE_SAMPLES = 50_000
 /** The history is read from so many nodes, in so many pages of so many blocks. */
 export const MAX_HISTORY_NODES = 16
-export const HISTORY_PAGES = 4
+const HISTORY_PAGES = 4
 export const HISTORY_PAGE_BLOCKS = 40
 export const MAX_RUN_BYTES = 512 * 1_024 * 1_024
 /** The most entries in `exits`, and in `statusErrors`. */

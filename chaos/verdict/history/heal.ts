@@ -41,7 +41,7 @@ export function roundsOfHeal({ after, rounds, faults, record }: RunHistory): rea
 }
 
 /** Whether the nodes that answered have one head. Those that did not are a matter of their own. */
-export const isTogether = (round: RunRound): boolean => isOneHead({ ...round, silent: [] })
+const isTogether = (round: RunRound): boolean => isOneHead({ ...round, silent: [] })
 
 /** Returns undefined when the network has not healed. */
 export const healOf = oncePerHistory((history): Heal | undefined => {

@@ -25,7 +25,7 @@ export interface NodeAnswer {
 }
 
 /** A process that has answered. */
-export interface SeenProcess {
+interface SeenProcess {
   readonly pid: number
   readonly startedAt: number
   /** Why it follows another one: a `fault` ended that, or `allowed` it to end. With `none`, the other one has crashed. */
@@ -142,13 +142,17 @@ function processesOf(
     if (!previous) return { pid, startedAt, cause: 'first', mayHaveLostData: false, answers: own }
     // An end after its first answer is its own. One with its id started it only where all processes have the same id, as in pods.
     const delayAfter = ({ to }: TimeSpan): number => Math.max(0, startedAt - to)
+    // A busy supervisor may report an end after the next process has started, but it names the process that it has ended.
+    const hasEnded = (id: number | null): boolean => id === previous.status.pid && id !== pid
     const [end] = ends
-      .filter(({ from }) => from <= Math.min(startedAt + 2 * CLOCK_MS, first.at))
+      .filter(end => end.from <= Math.min(startedAt + 2 * CLOCK_MS, first.at) || hasEnded(end.pid))
       .sort((a, b) => Number(a.pid === pid) - Number(b.pid === pid) || delayAfter(a) - delayAfter(b))
     if (end) ends = ends.slice(ends.indexOf(end) + 1)
     const cause = end && 'fault' in end ? 'fault' : end || isWithin(mayEnd, startedAt) ? 'allowed' : 'none'
     const mayHaveLostData = stops.some(
-      ({ data, from }) => data === 'lost' && from >= previous.at - POLL_MS && from <= first.at + POLL_MS,
+      stop =>
+        stop.data === 'lost' &&
+        (stop === end || (stop.from >= previous.at - POLL_MS && stop.from <= first.at + POLL_MS)),
     )
     const chain = startedWith && chainOf(first.chain.name, [startedWith.head])
     const start = chain ? [{ ...first, chain, status: { ...first.status, ...startedWith } }] : []

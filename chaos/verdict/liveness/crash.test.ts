@@ -184,11 +184,23 @@ describe('a fault explains one new process of its target', () => {
     all(...times.map(startedAt => reporting(startedAt + 500, Infinity, ['c'], { pid: startedAt, startedAt })))
   const restart = (at: number, node = 'c') => anotherFault({ kind: 'restart' }, [node], at, at + 1_000)
   const swap = anotherFault({ kind: 'replace', command: 'other' }, ['c'], 25_000, 30_000)
+  const namesOldProcess: RecordChange = ({ windows, samples }) => {
+    const { pid } = samples.find(({ node }) => node === 'c')!.status!
+    windows.at(-1)!.hits = [{ node: 'c', at: 25_000, until: 26_000, pid }]
+  }
   const crash = /^c crashed: process \d+ was replaced/
   testFinding('crash', [
     ['but no second one', 'proof', crash, restart(25_000), starts(25_100, 35_000)],
     ['but none of another node', 'proof', crash, restart(25_000, 'd'), starts(25_100)],
     ['but none that started before it', 'proof', crash, restart(25_000), starts(24_400)],
+    [
+      'unless the supervisor names the process before it',
+      'passed',
+      '',
+      restart(25_000),
+      starts(23_000),
+      namesOldProcess,
+    ],
     ['also one that seems to start just before it', 'passed', '', restart(25_000), starts(24_500)],
     ['unless it is a pause', 'proof', crash, anotherFault({ kind: 'pause' }, ['c'], 25_000, 26_000), starts(26_000)],
     ['so two faults explain two', 'passed', '', restart(30_000), restart(25_000), starts(25_100, 30_100)],
