@@ -110,6 +110,7 @@ testFinding('transactions', [
   ['guessed ones, of which none is included', 'unmeasured', 'write `exec.submit`', guessed, every('lost'), unlimited],
   ['guessed ones, of which some are', 'promise', 'is lost', guessed, lost, unlimited],
 
+  ['a limit allows one to stay in its pool', 'passed', '1 in a pool', waiting, heal({ lostTransactions: 1 })],
   ['one is back in the pool', 'promise', `${waits}, although it was in a block`, waiting],
   ['the record is short', 'too-short', waits, waiting, short],
   ['fewer than twenty blocks since its sending', 'too-short', waits, waitingAt(42_000)],

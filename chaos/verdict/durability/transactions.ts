@@ -48,8 +48,10 @@ export function checkTransactions(history: RunHistory): CheckResult {
   const owed = lostTransactions === undefined ? lost.filter(canary => !withNode.includes(canary)) : lost
   const unclear = sent.filter(({ fate }) => fate === 'unknown')
   const allowed = lostTransactions ?? 0
+  // A limit also covers those that stay in a pool, because some clients do not offer a transaction twice.
+  const mayWait = owed.length + unclear.length + count('pool') <= allowed
   const answers = [
-    ...sent.flatMap(canary => judgeInclusion(history, canary)),
+    ...sent.flatMap(canary => (mayWait && canary.fate === 'pool' ? [] : judgeInclusion(history, canary))),
     ...(owed.length > allowed ? owed.map(canary => judgeLoss(history, canary, withNode.includes(canary))) : []),
     ...(owed.length + unclear.length > allowed ? unclear.map(canary => unclearFate(history, canary)) : []),
     ...refusals,
@@ -60,6 +62,7 @@ export function checkTransactions(history: RunHistory): CheckResult {
     `${included} of ${sent.length} included`,
     withNode.length > 0 && `${withNode.length} lost with a node that a fault stopped`,
     lost.length > withNode.length && `${lost.length - withNode.length} lost`,
+    count('pool') > 0 && `${count('pool')} in a pool`,
     count('doubled') > 0 && `${count('doubled')} duplicated`,
     refused > 0 && `${refused} more refused`,
   ]

@@ -41,7 +41,8 @@ export function checkHalt(history: RunHistory): CheckResult {
   // The chain may just have stopped.
   const isWaiting = pauses.some(({ from, to, nextAt }) => nextAt === Infinity && to - from > waitingMs(history))
   return {
-    answers: [...answers, passes(`healthy nodes waited at most ${span(longestMs)} for a block`, isWaiting)],
+    answers:
+      answers.length > 0 ? answers : [passes(`healthy nodes waited at most ${span(longestMs)} for a block`, isWaiting)],
     limit: `a block within ${span(blockWithinMs(history, new Set(history.names)))} while healthy nodes hold the quorum`,
     figures: { longestMs },
   }
