@@ -1,6 +1,6 @@
 // Runs of examples/clients/*-halves.yaml, recorded with the real clients in network namespaces.
 
-import { readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { parseRunRecord } from '../../chaos/record.ts'
@@ -25,6 +25,21 @@ test.each(['etcd-preset-halves', 'monero-halves', 'monero-crashes', 'bitcoind-cr
   'the recorded run %s of a preset in a file passes',
   name => expect(judge(recordOf(name))).toMatchObject({ result: 'passed', fidelity: 'kernel' }),
 )
+
+// A sample of `npm run bench -- verdicts`, recorded while both cores were busy. A former judge failed these two, and ended their runs early.
+const cutShort = ['btcd.restart-all', 'litecoin.one-link']
+const tooLate = ['etcd.pause-half', 'monero.back-without-data']
+const sample = globSync('*.json.gz', { cwd: new URL('records/sound', import.meta.url) }).map(file =>
+  file.replace('.json.gz', ''),
+)
+
+test('the sample of sound runs has all seven clients', () =>
+  expect(new Set(sample.map(name => name.split('.')[0])).size).toBe(7))
+
+test.each(sample)('the sound run %s does not fail', name => {
+  const { result, reason } = judge(recordOf(`sound/${name}`))
+  expect(result, reason).toBe([...cutShort, ...tooLate].includes(name) ? 'inconclusive' : 'passed')
+})
 
 test('a devnet that has lost one of two validators is observed on, and fails at once only where a quorum is promised', () => {
   const record = recordOf('beacon-half-gone')
