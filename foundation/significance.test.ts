@@ -42,6 +42,6 @@ test('it shows nothing for a ratio up to 1, or with too few times', () =>
   expect([
     ratioTest(1, after),
     ratioTest(Number.NaN, after),
-    ratioTest(9, [1_000], after),
+    ratioTest(9, [1_000], [1_800]),
     ratioTest(9, [0, 0]),
   ]).toEqual([1, 1, 1, 1]))

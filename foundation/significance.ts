@@ -37,7 +37,7 @@ export const meanOf = (values: readonly number[]): number =>
  */
 export function ratioTest(ratio: number, ...samples: (readonly number[])[]): number {
   const degrees = samples.reduce((sum, { length }) => sum + length - 1, 0)
-  if (!(ratio > 1) || samples.some(times => times.length < 2 || meanOf(times) <= 0)) return 1
+  if (!(ratio > 1) || degrees < 1 || samples.some(times => !(meanOf(times) > 0))) return 1
   const squares = samples.flatMap(times => {
     const mean = meanOf(times)
     return times.map(time => (time / mean - 1) ** 2)

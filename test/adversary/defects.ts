@@ -109,6 +109,9 @@ function hang(simulation: Simulation, ms: number, times: number): void {
     network.stop(node, 'frozen')
     node.thawsAt = agenda.now + ms
     if (isBroken && done === 0) findings.push({ says: 'broken', certainty: 'maybe', why: 'a node began to hang' })
+    // The others may wait for it in each of its turns.
+    if (!isBroken && done === 2 && ms > 2 * simulation.record.testnet.blockIntervalMs)
+      findings.push({ says: 'broken', certainty: 'maybe', why: 'short hangs may slow the chain' })
     agenda.after(ms, () => {
       network.thaw(node)
       delete node.thawsAt

@@ -497,12 +497,25 @@ export const bugs: Readonly<Record<string, Bug>> = {
         return isQuorum(names) && (!needsAll || node.shareOf(names) === 1 || fire(false))
       }),
   },
+  'slower-for-good': {
+    style: 'turns',
+    what: 'after a restart the chain stays at about 55 % of its rate',
+    caught: ['restart-all', 'pace'],
+    plant: ({ node, patch, fire }) => patch('pauseMs', pauseMs => pauseMs() * (node.isRestart ? fire(1.9) : 1)),
+  },
   'drops-off-in-spells': {
     style: 'turns',
     what: 'after a restart a validator ignores its peers for three seconds of every six, while its API answers',
     caught: ['back-without-data', 'responsive'],
     plant: ({ node, patch, fire }) =>
       patch('receive', (receive, message) => (isInSpell(node) ? fire() : receive(message))),
+  },
+  'empty-proposer': {
+    style: 'turns',
+    what: 'after a restart one validator proposes only empty blocks',
+    caught: ['back-without-data', 'limits'],
+    limits: [{ figure: 'transactionsPerBlock', during: 'recovery', atLeast: '0.2x' }],
+    plant: ({ node, patch, fire }) => patch('select', select => (node.isRestart ? fire([]) : select())),
   },
   'stops-signing': {
     style: 'turns',

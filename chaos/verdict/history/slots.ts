@@ -5,7 +5,7 @@ import { hasSlots } from '../../../api/promises.ts'
 import { plural } from '../../../foundation/format.ts'
 import type { TestnetFacts } from '../../record.ts'
 import { SPELL_MS } from '../constants.ts'
-import { keptBlocks } from './blocks.ts'
+import { type BlockFacts, keptBlocks } from './blocks.ts'
 import type { RunHistory } from './history.ts'
 
 export interface EmptySlot {
@@ -20,7 +20,7 @@ export function distance({ record, blocks, blocksBetween }: RunHistory, upper: B
   const heights = blocksBetween(lower.height, upper.height)
   const [newer, older] = [blocks.known.get(upper.hash), blocks.known.get(lower.hash)]
   if (record.testnet.blocks !== 'duties' || !newer || !older) return heights
-  return Math.max(heights, Math.round((newer.stampedAt - older.stampedAt) / record.testnet.blockIntervalMs))
+  return Math.max(heights, Math.round(slotsApartMs(older, newer) / record.testnet.blockIntervalMs))
 }
 
 /** Writes a `distance` with its unit. */
@@ -39,11 +39,12 @@ export function emptySlots(history: RunHistory): EmptySlot[] | null {
     events('block').filter(({ event }) => event.missed),
     ({ event }) => event.hash,
   )
-  return made.flatMap(({ height, madeAt, stampedAt }, index) => {
+  return made.flatMap((block, index) => {
+    const { height, madeAt, stampedAt } = block
     const next = made[index + 1]
     const missed = reports.get(next?.hash ?? '')?.flatMap(({ event }) => event.missed ?? []) ?? []
     // The blocks of the last moments may not have been reported yet.
-    const waitedMs = next ? next.stampedAt - stampedAt : ended - SPELL_MS - madeAt
+    const waitedMs = next ? slotsApartMs(block, next) : ended - SPELL_MS - madeAt
     // A block between the two that no event shows has filled its slot.
     const empty = Math.round(waitedMs / blockIntervalMs) - (next ? history.blocksBetween(height, next.height) : 1)
     return Array.from({ length: Math.max(0, empty) }, (_, slot) => {
@@ -61,3 +62,7 @@ export const whoMissed = (slots: readonly EmptySlot[]): string =>
     .flatMap(([node, own]) => (node === undefined ? [] : [`${node} missed ${own.length}`]))
     .slice(0, 3)
     .join(', ')
+
+/** Returns the time between the slots of two blocks. Their headers give it, as far as the samples allow, because a clock may be skewed. */
+const slotsApartMs = (older: BlockFacts, newer: BlockFacts): number =>
+  Math.min(newer.seenAt - older.notBefore, Math.max(newer.notBefore - older.seenAt, newer.stampedAt - older.stampedAt))

@@ -41,7 +41,8 @@ export function checkPace(history: RunHistory): CheckResult {
   const timeoutsMs = hasTimeouts ? (1 / share - 1) * blockWithinMs(history, new Set(history.names)) : 0
   const partOf = ({ from, to }: typeof time): number => 1 - lateMs(history, { from, to }) / Math.max(1, to - from)
   // A chain that a late machine slowed before the faults must not pass with that rate. Only the measured one can fail it.
-  const speedUp = Math.min(1, partOf({ from: began, to: injecting }) / Math.max(Number.EPSILON, partOf(time)))
+  const calmPart = partOf({ from: began, to: injecting })
+  const speedUp = Math.min(1, calmPart / Math.max(Number.EPSILON, partOf(time)))
   const usualMs = (intervalMs: number, scale: number): number =>
     Math.max(timeoutsMs, intervalWith(share, Math.max(intervalMs, calm.length > 0 ? scale * meanOf(calm) : 0), testnet))
   const promisedMs = usualMs(longestMeasuredMs(testnet), speedUp)
@@ -53,7 +54,9 @@ export function checkPace(history: RunHistory): CheckResult {
     comparison: ratioTest((meanOf(later) * part * USUAL_PACE) / usualMs(testnet.blockIntervalMs, scale), calm, later),
     promise: poissonAtMost(made, (watchedMs * part * USUAL_PACE) / usualMs(longestMeasuredMs(testnet), scale)),
   })
-  const [seen, certain] = [tests(1, speedUp), tests(partOf(time), 1)]
+  // Lateness that was there before the faults explains no difference. One late timer can inflate it, so only the margin of the test counts.
+  const excessPart = Math.min(1, partOf(time) / Math.max(calmPart, USUAL_PACE))
+  const [seen, certain] = [tests(1, speedUp), tests(excessPart, 1)]
   const recent = later.slice(Math.floor(later.length / 2))
   // A few fast blocks between two slow ones are no recovery, so the runner waits for the later half of the time.
   const lastHalf = blockGaps(history, { from: (time.from + time.to) / 2, to: Infinity })
