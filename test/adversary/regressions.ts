@@ -16,6 +16,8 @@ export const regressions: readonly Regression[] = [
   ['slows', 1574, 'took the time of a template for the start of a long wait before the faults', 'unknown-reported'],
   ['slows', 254, 'passed a slow chain, because a late machine had slowed it before the faults too', 'turns-none'],
   ['breaks-a-limit', 4422, 'counted empty slots by the headers of a skewed clock', 'slots-reported'],
+  ['stops-signing', 7436, 'passed a validator that stopped signing, because it had been late before', 'turns-instant'],
+  ['slows', 7534, 'passed a slow chain whose baseline was short and uneven', 'leader-instant'],
   ['breaks-a-limit', 2502, 'said that no fault had an effect on the recovery'],
   [
     'halts',

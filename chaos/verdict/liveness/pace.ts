@@ -79,8 +79,10 @@ export function checkPace(history: RunHistory): CheckResult {
       usualMs: Math.round(usualMs(testnet.blockIntervalMs, 1)),
     },
   })
+  // A short baseline may be too uncertain to fail a chain, but its mean is enough to take away the pass.
+  const doubt = Math.min(seen.comparison, seen.promise, ratioTest((meanOf(later) * USUAL_PACE) / promisedMs, later))
   // A chain that was slow at first and has its pace again has recovered.
-  if (Math.min(seen.comparison, seen.promise) >= DOUBTED_BELOW || (recent.length >= REPEATS && hasPace(recent)))
+  if (doubt >= DOUBTED_BELOW || (recent.length >= REPEATS && hasPace(recent)))
     return result(passes(text, !isShown(later) && !isShown(lastHalf)))
   // A few blocks in a row may all be slow, as when a proposer still catches up, and their scatter is then too small.
   const isOpen = lastRoundAt < deadline || later.length < SETTLED_BLOCKS
@@ -90,7 +92,7 @@ export function checkPace(history: RunHistory): CheckResult {
     ['promise', 'Poisson test against `chain.blockInterval`'],
   ] as const)
     if (certain[ground] < FAILS_BELOW) return result(fails(ground, `${slower} (${test}, p < ${FAILS_BELOW})`, isOpen))
-  if (Math.min(certain.comparison, certain.promise) < DOUBTED_BELOW)
+  if (Math.min(certain.comparison, certain.promise) < DOUBTED_BELOW || excessPart * speedUp === 1)
     return result(doubts('too-short', `${slower}, which may be chance`))
   return result(
     doubts('late-machine', `${slower}, but ${latenessText(history, lateMs(history, { ...time, from: began }))}`, true),

@@ -92,7 +92,7 @@ describe('in a rotation', () =>
     ['one proposes but does not sign', 'promise', 'd signed none of the last 12', unsigned(58)],
     ['it had missed one before the faults', 'promise', 'd signed none', unsigned(50, 1)],
     ['chance may explain twelve if it often missed some', 'too-short', '', unsigned(58, 5)],
-    ['four are then no doubt', 'passed', 'all sign again', unsigned(66, 5)],
+    ['four are worth a longer look then too', 'too-short', 'd signed none', unsigned(66, 5)],
     ['four signatures are missing', 'too-short', 'd signed none of the last 4', unsigned(66)],
     ['three are', 'passed', 'all sign again', unsigned(67)],
     ['one was always too late to sign', 'passed', 'all sign again', unsigned(0)],

@@ -192,7 +192,7 @@ function signing(history: RunHistory, { since, due, chain }: Work): CheckResult 
     const [count, from] = [last < 0 ? later.length : last, later[last]?.madeAt ?? since]
     // One that is often late is missing in longer runs.
     const limit = UNSIGNED_BLOCKS / usualShare ** REPEATS
-    if (usualShare <= 1 / 2 || (last >= 0 && count * REPEATS < limit)) return []
+    if (usualShare <= 1 / 2 || (last >= 0 && count <= REPEATS)) return []
     const text = `${name} signed none of the last ${plural(count, 'block')}, up to height ${later[0]!.height}`
     return [missedCount(history, { from, node: name, count, limit }, text)]
   })
