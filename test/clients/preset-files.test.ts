@@ -26,7 +26,12 @@ test.skipIf(!(await hasClient('etcd')) || !(await hasNamespaces()))(
   },
 )
 
-test.skipIf(!(await hasClient('monero')))('two miners of Monero agree again after a partition', async () => {
-  const { passed } = await cutInHalves('monero')
-  expect([passed.fork, passed.transactions, passed.history]).toEqual([undefined, undefined, true])
-})
+// Its heal may take 100 s, and a doubtful pace is then observed for 128 blocks of 2 s.
+test.skipIf(!(await hasClient('monero')))(
+  'two miners of Monero agree again after a partition',
+  { timeout: 600_000 },
+  async () => {
+    const { passed } = await cutInHalves('monero')
+    expect([passed.fork, passed.transactions, passed.history]).toEqual([undefined, undefined, true])
+  },
+)
