@@ -86,7 +86,7 @@ spec:
     - { name: boot, role: bootstrap }
     - { name: home, role: miner, count: 4, reachable: false }
 `
-  // The second fault leaves the relay connected to both sides.
+  // The second fault leaves the relay connected to both sides. The runner does not wait for peers to reconnect, so it observes longer.
   const experiment = `apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata: { name: cuts }
@@ -95,6 +95,7 @@ spec:
   faults:
     - { name: halves, duration: 8s, partition: { shape: halves } }
     - { name: link, at: 16s, duration: 12s, select: { names: [home-0, home-1] }, partition: { shape: halves } }
+  heal: { observe: 30s }
 `
 
   test.each(stacks)('with the stack %s partitions heal, and no relay connects peers across a cut', async stack => {

@@ -188,7 +188,7 @@ describe.skipIf(path === undefined)('the page', () => {
     await shows('.primary[aria-disabled=false]', /Abort/)
     await focus('.primary')
     await page.press('Enter')
-    await shows('#experiment', /Verdict of cut Open the report .*Liveness ✔/)
+    await shows('#experiment', /Verdict of cut Open the report .*Liveness ○.*No crash.*the run was aborted/)
     const report = new URL(await page.evaluate<string>(`document.querySelector('#experiment a').href`))
     expect(await (await fetch(report)).text()).toContain('<h1>cut on shown</h1>')
     expect((await fetch(new URL('other', report))).status).toBe(404)
