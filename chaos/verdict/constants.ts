@@ -41,8 +41,8 @@ export const REPEATS = 3
 // Statistical tests.
 
 /**
- * A test fails a run below this p-value. A run has four tests, and the runner repeats them while it observes, which multiplies
- * their errors by less than 25. So a sound run fails less than once in 10,000.
+ * A test fails a run below this p-value. A run has five tests, and the runner repeats them while it observes, which multiplies
+ * their errors by less than 20. So a sound run fails less than once in 10,000.
  */
 export const FAILS_BELOW = 1e-6
 /** Below this p-value a run does not pass, and the runner observes longer. */

@@ -18,6 +18,7 @@ export const regressions: readonly Regression[] = [
   ['breaks-a-limit', 4422, 'counted empty slots by the headers of a skewed clock', 'slots-reported'],
   ['stops-signing', 7436, 'passed a validator that stopped signing, because it had been late before', 'turns-instant'],
   ['slows', 7534, 'passed a slow chain whose baseline was short and uneven', 'leader-instant'],
+  ['slows', 94, 'could not fail a slow chain whose baseline had only polled times', 'turns-none'],
   ['breaks-a-limit', 2502, 'said that no fault had an effect on the recovery'],
   [
     'halts',

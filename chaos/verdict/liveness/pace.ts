@@ -1,5 +1,6 @@
 // Finding: after the heal the chain makes blocks about as fast as before the faults.
 
+import { hasRotation } from '../../../api/promises.ts'
 import { percentText, span } from '../../../foundation/format.ts'
 import { meanOf, poissonAtMost, ratioTest } from '../../../foundation/significance.ts'
 import { longestMeasuredMs } from '../../block-interval.ts'
@@ -48,12 +49,30 @@ export function checkPace(history: RunHistory): CheckResult {
   const promisedMs = usualMs(longestMeasuredMs(testnet), speedUp)
   const height = highestHead(after.findLast(({ views }) => views.length > 0))
   const made = Math.max(0, blocksBetween(highestHead(heal.last), height))
+  const isRegular = hasRotation(testnet) || testnet.blocks === 'leader'
   const watchedMs = time.to - time.from
   /** `part`: the share of the time that the nodes had for their work. */
-  const tests = (part: number, scale: number) => ({
-    comparison: ratioTest((meanOf(later) * part * USUAL_PACE) / usualMs(testnet.blockIntervalMs, scale), calm, later),
-    promise: poissonAtMost(made, (watchedMs * part * USUAL_PACE) / usualMs(longestMeasuredMs(testnet), scale)),
-  })
+  const tests = (part: number, scale: number) => {
+    const [laterMs, owedMs] = [meanOf(later) * part * USUAL_PACE, usualMs(longestMeasuredMs(testnet), scale)]
+    return [
+      {
+        ground: 'comparison',
+        name: "Student's t-test",
+        p: ratioTest(laterMs / usualMs(testnet.blockIntervalMs, scale), calm, later),
+      },
+      {
+        ground: 'promise',
+        name: 'Poisson test against `chain.blockInterval`',
+        p: poissonAtMost(made, (watchedMs * part * USUAL_PACE) / owedMs),
+      },
+      // A short baseline may be too uncertain for the first test, and the second assumes the scatter of a lottery.
+      {
+        ground: 'promise',
+        name: "Student's t-test against `chain.blockInterval`",
+        p: isRegular ? ratioTest(laterMs / owedMs, later) : 1,
+      },
+    ] as const
+  }
   // Lateness that was there before the faults explains no difference. One late timer can inflate it, so only the margin of the test counts.
   const excessPart = Math.min(1, partOf(time) / Math.max(calmPart, USUAL_PACE))
   const [seen, certain] = [tests(1, speedUp), tests(excessPart, 1)]
@@ -79,21 +98,16 @@ export function checkPace(history: RunHistory): CheckResult {
       usualMs: Math.round(usualMs(testnet.blockIntervalMs, 1)),
     },
   })
-  // A short baseline may be too uncertain to fail a chain, but its mean is enough to take away the pass.
-  const doubt = Math.min(seen.comparison, seen.promise, ratioTest((meanOf(later) * USUAL_PACE) / promisedMs, later))
+  const isDoubted = (results: typeof seen): boolean => results.some(({ p }) => p < DOUBTED_BELOW)
   // A chain that was slow at first and has its pace again has recovered.
-  if (doubt >= DOUBTED_BELOW || (recent.length >= REPEATS && hasPace(recent)))
+  if (!isDoubted(seen) || (recent.length >= REPEATS && hasPace(recent)))
     return result(passes(text, !isShown(later) && !isShown(lastHalf)))
   // A few blocks in a row may all be slow, as when a proposer still catches up, and their scatter is then too small.
   const isOpen = lastRoundAt < deadline || later.length < SETTLED_BLOCKS
   const slower = `the chain is slower since the heal: ${text}`
-  for (const [ground, test] of [
-    ['comparison', "Student's t-test"],
-    ['promise', 'Poisson test against `chain.blockInterval`'],
-  ] as const)
-    if (certain[ground] < FAILS_BELOW) return result(fails(ground, `${slower} (${test}, p < ${FAILS_BELOW})`, isOpen))
-  if (Math.min(certain.comparison, certain.promise) < DOUBTED_BELOW || excessPart * speedUp === 1)
-    return result(doubts('too-short', `${slower}, which may be chance`))
+  const failed = certain.find(({ p }) => p < FAILS_BELOW)
+  if (failed) return result(fails(failed.ground, `${slower} (${failed.name}, p < ${FAILS_BELOW})`, isOpen))
+  if (isDoubted(certain)) return result(doubts('too-short', `${slower}, which may be chance`))
   return result(
     doubts('late-machine', `${slower}, but ${latenessText(history, lateMs(history, { ...time, from: began }))}`, true),
   )
