@@ -22,4 +22,10 @@ export const ownFailures: readonly OwnFailure[] = [
     reason: /^\d+ blocks gone from every node: [^;]*$/,
     what: 'the same after a power loss',
   },
+  {
+    client: 'litecoin',
+    experiment: 'disk-full',
+    reason: /^validator-\d crashed [^;]*Failed loading settings file[^;]*$/,
+    what: 'after a start on a full disk, Litecoin cannot parse its settings.json and never starts again',
+  },
 ]
