@@ -46,3 +46,10 @@ export function ratioTest(ratio: number, ...samples: (readonly number[])[]): num
   const error = Math.sqrt(variance * samples.reduce((sum, { length }) => sum + 1 / length, 0))
   return studentAbove(Math.log(ratio) / error, degrees)
 }
+
+/** Returns the standard error of the mean of these times, as a share of that mean; 0 for fewer than two. */
+export function relativeError(times: readonly number[]): number {
+  const mean = meanOf(times)
+  if (times.length < 2 || mean <= 0) return 0
+  return Math.sqrt(meanOf(times.map(time => (time / mean - 1) ** 2)) / (times.length - 1))
+}

@@ -19,6 +19,8 @@ export const regressions: readonly Regression[] = [
   ['stops-signing', 7436, 'passed a validator that stopped signing, because it had been late before', 'turns-instant'],
   ['slows', 7534, 'passed a slow chain whose baseline was short and uneven', 'leader-instant'],
   ['slows', 94, 'could not fail a slow chain whose baseline had only polled times', 'turns-none'],
+  ['slows', 14534, 'passed a slow chain, because four polled times made its baseline look slow', 'unknown-reported'],
+  ['slows', 16174, 'the same with turns', 'turns-none'],
   ['breaks-a-limit', 2502, 'said that no fault had an effect on the recovery'],
   [
     'halts',

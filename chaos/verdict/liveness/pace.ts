@@ -2,7 +2,7 @@
 
 import { hasRotation } from '../../../api/promises.ts'
 import { percentText, span } from '../../../foundation/format.ts'
-import { meanOf, poissonAtMost, ratioTest } from '../../../foundation/significance.ts'
+import { meanOf, poissonAtMost, ratioTest, relativeError } from '../../../foundation/significance.ts'
 import { longestMeasuredMs } from '../../block-interval.ts'
 import { highestHead } from '../../convergence.ts'
 import { findLimit } from '../../experiment/limits.ts'
@@ -46,7 +46,9 @@ export function checkPace(history: RunHistory): CheckResult {
   const speedUp = Math.min(1, calmPart / Math.max(Number.EPSILON, partOf(time)))
   const usualMs = (intervalMs: number, scale: number): number =>
     Math.max(timeoutsMs, intervalWith(share, Math.max(intervalMs, calm.length > 0 ? scale * meanOf(calm) : 0), testnet))
-  const promisedMs = usualMs(longestMeasuredMs(testnet), speedUp)
+  // Nor must a chain pass because a few uneven times made its baseline look slow. In a lottery all times are uneven.
+  const leastScale = speedUp * (testnet.blocks === 'lottery' ? 1 : 1 - relativeError(calm))
+  const promisedMs = usualMs(longestMeasuredMs(testnet), leastScale)
   const height = highestHead(after.findLast(({ views }) => views.length > 0))
   const made = Math.max(0, blocksBetween(highestHead(heal.last), height))
   const isRegular = hasRotation(testnet) || testnet.blocks === 'leader'
@@ -75,7 +77,7 @@ export function checkPace(history: RunHistory): CheckResult {
   }
   // Lateness that was there before the faults explains no difference. One late timer can inflate it, so only the margin of the test counts.
   const excessPart = Math.min(1, partOf(time) / Math.max(calmPart, USUAL_PACE))
-  const [seen, certain] = [tests(1, speedUp), tests(excessPart, 1)]
+  const [seen, certain] = [tests(1, leastScale), tests(excessPart, 1)]
   const recent = later.slice(Math.floor(later.length / 2))
   // A few fast blocks between two slow ones are no recovery, so the runner waits for the later half of the time.
   const lastHalf = blockGaps(history, { from: (time.from + time.to) / 2, to: Infinity })
@@ -107,7 +109,8 @@ export function checkPace(history: RunHistory): CheckResult {
   const slower = `the chain is slower since the heal: ${text}`
   const failed = certain.find(({ p }) => p < FAILS_BELOW)
   if (failed) return result(fails(failed.ground, `${slower} (${failed.name}, p < ${FAILS_BELOW})`, isOpen))
-  if (isDoubted(certain)) return result(doubts('too-short', `${slower}, which may be chance`))
+  if (isDoubted(certain) || excessPart * speedUp === 1)
+    return result(doubts('too-short', `${slower}, which may be chance`))
   return result(
     doubts('late-machine', `${slower}, but ${latenessText(history, lateMs(history, { ...time, from: began }))}`, true),
   )
