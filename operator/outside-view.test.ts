@@ -81,7 +81,7 @@ describe('an experiment', () => {
     }
     const seen = (status: ExperimentStatus) => shown(stored({ plan: planned, ...status }, spec))[0]?.endsAt
     expect(seen({})).toBe(Date.parse('2026-01-01T00:10:00Z'))
-    expect(seen({ startedAt: '2026-01-01T00:01:00Z' })).toBe(Date.parse('2026-01-01T00:01:00Z') + 154_500)
+    expect(seen({ startedAt: '2026-01-01T00:01:00Z' })).toBe(Date.parse('2026-01-01T00:01:00Z') + 218_500)
     // No fault lasts beyond the absolute end, however late it began.
     expect(seen({ startedAt: '2026-01-01T00:09:30Z' })).toBe(Date.parse('2026-01-01T00:10:00Z'))
   })

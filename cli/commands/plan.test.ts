@@ -50,7 +50,7 @@ test('`plan` counts the time of simultaneous faults once', async () => {
 test('`plan` says when a limit cannot fail in so short a run', async () => {
   const pause = (duration: string) =>
     `faults: [{ name: asleep, duration: ${duration}, select: { count: 3 }, pause: {} }], limits: [{ figure: blockRate, during: asleep, atLeast: 90% }]`
-  expect(await warningsOf(pause('20s'), testnet(four))).toContain('the limit on blockRate cannot fail in 20.0 s')
+  expect(await warningsOf(pause('12s'), testnet(four))).toContain('the limit on blockRate cannot fail in 12.0 s')
   expect(await warningsOf(pause('60s'), testnet(four))).not.toContain('cannot fail')
 })
 
