@@ -48,7 +48,7 @@ function missesSlots(name: string, count: number): Change {
     // The older blocks move back, because the record ends when it does.
     const earlierMs = 3_000 * Math.min(count, Math.max(0, top - event.height))
     if (event.at < healedAt + 20_000) return
-    event.delayMs += earlierMs
+    event.receivedAt! -= earlierMs
     if (event.height > top - 2 * count - 8) event.producer = keyOf('validator-0')
     if (event.height > top - count)
       event.missed = [{ at: event.receivedAt! - event.delayMs - 3_000, producer: keyOf(name) }]
