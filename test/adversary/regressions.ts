@@ -21,6 +21,7 @@ export const regressions: readonly Regression[] = [
   ['slows', 94, 'could not fail a slow chain whose baseline had only polled times', 'turns-none'],
   ['slows', 14534, 'passed a slow chain, because four polled times made its baseline look slow', 'unknown-reported'],
   ['slows', 16174, 'the same with turns', 'turns-none'],
+  ['cut-heals', 1401, 'added up the gaps of blocks whose estimated times went back and forth', 'turns-none'],
   ['breaks-a-limit', 2502, 'said that no fault had an effect on the recovery'],
   [
     'halts',

@@ -151,10 +151,13 @@ export function recordedHeights(chain: ReadonlyMap<number, string>): (height: nu
 
 /** Returns the time from each block of the final chain in a span back to its parent. With `whole`, the parent must be in the span too. */
 export function blockGaps(history: RunHistory, time: TimeSpan, whole?: 'whole'): number[] {
+  // An estimate may lie before that of the parent. It must not make the next gap longer.
+  let latest = Number.NEGATIVE_INFINITY
   return keptBlocks(history).flatMap(({ parent, madeAt }) => {
-    const below = history.blocks.known.get(parent)
+    const [below, since] = [history.blocks.known.get(parent), latest]
+    latest = Math.max(latest, madeAt)
     // Only its header dates a block from before the first samples.
     if (!below || !Number.isFinite(below.notBefore)) return []
-    return isWithin([time], whole ? below.madeAt : madeAt) ? Math.max(0, madeAt - below.madeAt) : []
+    return isWithin([time], whole ? below.madeAt : madeAt) ? latest - Math.max(since, below.madeAt) : []
   })
 }
