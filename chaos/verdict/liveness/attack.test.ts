@@ -143,7 +143,7 @@ const stalledUntil =
         sample.status = healthySample(0, 22_000, 'a').status
   }
 
-/** One finding has the answers on all limits of an attack. They are told apart by their words. */
+/** One finding has the answers on all limits of an attack. The tests distinguish them by their words. */
 const parts = {
   view: /honest chain|samples of|recovered/,
   delivery: /deliveries|too few blocks|events of/,

@@ -43,7 +43,7 @@ export function checkHalt(history: RunHistory): CheckResult {
   return {
     answers:
       answers.length > 0 ? answers : [passes(`healthy nodes waited at most ${span(longestMs)} for a block`, isWaiting)],
-    limit: `a block within ${span(blockWithinMs(history, new Set(history.names)))} while healthy nodes hold the quorum`,
+    limit: `a block within ${span(blockWithinMs(history))} while healthy nodes hold the quorum`,
     figures: { longestMs },
   }
 }
@@ -52,7 +52,10 @@ const waitingMs = ({ record }: RunHistory): number =>
   Math.max(SPELL_MS, MAX_LAG_BLOCKS * record.testnet.blockIntervalMs)
 
 /** Returns `promises.blockWithin` for these nodes. Each missing validator may cost a timeout, and blocks by chance come less often. */
-export function blockWithinMs({ record: { testnet }, nodes }: RunHistory, healthy: ReadonlySet<string>): number {
+export function blockWithinMs(
+  { record: { testnet }, nodes, names }: RunHistory,
+  healthy: ReadonlySet<string> = new Set(names),
+): number {
   const { blocks, finality, blockWithin, attackerWeight = 0 } = testnet
   const intervalMs = longestMeasuredMs(testnet)
   const promisedMs = blockWithin
@@ -110,7 +113,7 @@ function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], o
   const healthy = cores.map(core => core.healthy).reduce((a, b) => (b.size < a.size ? b : a))
   const limitMs = blockWithinMs(history, healthy)
   // The end of a fault may have been what ended the pause. Many missing validators allow more time than a short fault has.
-  const leastMs = blockWithinMs(history, new Set(history.names)) / 2
+  const leastMs = blockWithinMs(history) / 2
   const lifted = history.windows.find(window => {
     const suspectMs = Math.min(limitMs / 2, Math.max(leastMs, (window.to - window.from) / 2))
     return to - from > suspectMs && window.to - from > Math.max(suspectMs, overcomeMs) && window.to < nextAt

@@ -77,12 +77,11 @@ function stayed(history: RunHistory, heal: Heal, last: RunRound): Answer[] {
   const problems = problemTexts(last)
   if (!isOneHead(last) || problems.length > 0) return [doubts('too-short', `at the end ${stateText(history, last)}`)]
   const watchedMs = lastRoundAt - Math.min(deadline, heal.last.at)
+  const owedMs = observeMs(record.experiment, record.testnet)
   // The runner counts in its own time, and the last answers may be older than that.
-  if (watchedMs < observeMs(record.experiment, record.testnet) - SPELL_MS)
+  if (watchedMs < owedMs - SPELL_MS)
     return [doubts('too-short', `the healed network was observed for only ${span(watchedMs)}`)]
-  const isOpen =
-    watchedMs < observeMs(record.experiment, record.testnet) ||
-    mayAddUp(heal.splits, followsWithinMs(record.testnet), lastRoundAt)
+  const isOpen = watchedMs < owedMs || mayAddUp(heal.splits, followsWithinMs(record.testnet), lastRoundAt)
   return isOpen ? [{ ...inTime(history, heal), isOpen }] : []
 }
 

@@ -39,7 +39,7 @@ export function checkPace(history: RunHistory): CheckResult {
   const share = sumOfWeights(working) / Math.max(1, sumOfWeights(nodes))
   // Each of their turns may cost `blockWithin`. A chain that waits for transactions also gets fewer.
   const hasTimeouts = ['turns', 'unknown'].includes(testnet.blocks) || !testnet.emptyBlocks
-  const timeoutsMs = hasTimeouts ? (1 / share - 1) * blockWithinMs(history, new Set(history.names)) : 0
+  const timeoutsMs = hasTimeouts ? (1 / share - 1) * blockWithinMs(history) : 0
   const partOf = ({ from, to }: typeof time): number => 1 - lateMs(history, { from, to }) / Math.max(1, to - from)
   // A chain that a late machine slowed before the faults must not pass with that rate. Only the measured one can fail it.
   const calmPart = partOf({ from: began, to: injecting })
