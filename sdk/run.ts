@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto'
 import { rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { LogLine } from '../api/log-line.ts'
 import { type Verdict, worst } from '../api/verdict.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import type { RunRecord } from '../chaos/record.ts'
@@ -16,6 +17,10 @@ import { secondsOf } from './recorded-run.ts'
 export interface RunResult extends Pick<Recording, 'record' | 'whyNoRecord' | 'crashLog'> {
   readonly verdict: Verdict
   readonly seconds: number
+  /** The absolute path of the folder that the run has left. */
+  readonly folder?: string | undefined
+  /** The lines of all nodes, if the run did not pass. */
+  readonly logs?: readonly LogLine[] | undefined
 }
 
 /**
