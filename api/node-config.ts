@@ -1,8 +1,8 @@
 // The configuration of one node process: written by the supervisor or the operator, read by runtime/config.ts.
 import { z } from 'zod'
 import { defencesSchema, MAX_ATTACKED_NODES, MAX_IDENTITIES } from './attack.ts'
+import { logLevels } from './json-log.ts'
 import { linkSchema } from './link.ts'
-import { logLevels } from './log-line.ts'
 import { roleNames } from './roles.ts'
 
 const hex32 = z.string().regex(/^[0-9a-f]{64}$/, 'expected 64 lowercase hex digits')

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { span } from '../foundation/format.ts'
 import { endText } from '../foundation/process-end.ts'
 import { truncated } from '../foundation/truncated.ts'
-import { lastWords, readLogLine } from './log-line.ts'
+import { lastWords, readJsonLogLine } from './json-log.ts'
 
 const MAX_REASON_CHARS = 400
 const MAX_OUTPUT = { lines: 5, chars: 500 }
@@ -94,7 +94,7 @@ export function readExits(
   lines: readonly string[],
   request?: EndRequest,
 ): ProcessExit[] {
-  const logged = lines.flatMap(line => readLogLine(line) ?? [])
+  const logged = lines.flatMap(line => readJsonLogLine(line) ?? [])
   const asked = request && { askedBy: request.askedBy }
   const ofClient = clientExitsSchema.safeParse(logged.findLast(({ fields }) => fields.exits)?.fields.exits).data
   if (ofClient) {
@@ -103,7 +103,7 @@ export function readExits(
     return ofClient.map(exit => ({ ...asked, ...exit, at: Math.max(0, end.at - (latest - exit.at)) }))
   }
   const output = lines.join('\n')
-  const isExplained = logged.some(({ level }) => level === 'error') || readLogLine(lines.at(-1) ?? '') !== undefined
+  const isExplained = logged.some(({ level }) => level === 'error') || readJsonLogLine(lines.at(-1) ?? '') !== undefined
   // A process that was killed had no time to say why, and its last error is about something else.
   const words = end.signal ? '' : isExplained ? lastWords(lines)!.split('\n')[0]! : output
   const signalled = request && { sent: request.sent, tookMs: Math.max(0, end.at - request.at) }

@@ -1,5 +1,5 @@
 // Reads what a node answers and streams (api/observation.ts). A node may run any image, so every answer is checked and its
-// size is bounded. Unknown fields are dropped, but events keep theirs: a newer node may report more. Log lines: log-line.ts.
+// size is bounded. Unknown fields are dropped, but events keep theirs: a newer node may report more. Log lines: json-log.ts.
 import { z } from 'zod'
 import { tryParseJson } from '../foundation/json.ts'
 import { MAX_HASH_CHARS } from './hash.ts'

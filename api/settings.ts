@@ -1,7 +1,7 @@
 // Settings that can differ between nodes, and how their layers merge:
 // built-in < testnet (`network` and `defaults`) < group < override. Absent fields leave the layer below as it is.
 import { z } from 'zod'
-import { type LogLevel, logLevels } from './log-line.ts'
+import { type LogLevel, logLevels } from './json-log.ts'
 import type { StackName } from './stacks.ts'
 import { duration, milliseconds } from './units.ts'
 

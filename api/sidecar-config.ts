@@ -2,7 +2,7 @@
 // clients/sidecar/main.ts.
 import { z } from 'zod'
 import { apiSettings, produceRequest, standardApis, submitRequest } from './client-api.ts'
-import { logLevels } from './log-line.ts'
+import { logLevels } from './json-log.ts'
 import { genesisSchema, loadSchema, MAX_ROSTER, rosterSchema } from './node-config.ts'
 import { stopSignals } from './node-exit.ts'
 import { promiseFields } from './promises.ts'

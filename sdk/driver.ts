@@ -2,6 +2,7 @@
 // (simulated/). The library, the commands, the dashboard and the page are its users.
 
 import type { BrowserTransport } from '../api/browser-transports.ts'
+import type { LogLine } from '../api/log-line.ts'
 import type { Genesis } from '../api/node-config.ts'
 import type { PeerStatus } from '../api/observation.ts'
 import type { ParsedDocument } from '../api/parse.ts'
@@ -182,6 +183,8 @@ export type Recording = (
   readonly whyNoRecord?: string | undefined
   /** The last output of a simulation that crashed. */
   readonly crashLog?: readonly string[] | undefined
+  /** Returns the lines of all nodes for this run, merged by time and bounded. Call it before `close`. The simulator runs the seed again for it. */
+  readonly logs?: () => Promise<readonly LogLine[]>
   /** Frees the testnet for the next run. The verdict is undefined when the judge threw. */
   close?(verdict: Verdict | undefined): void | Promise<void>
 }

@@ -1,6 +1,6 @@
 // trellis chaos replay RUN: what happened in a recorded run, and the state of each node at the end of that time.
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import { type LogLine, readLogLine } from '../../api/log-line.ts'
+import { type JsonLogLine, readJsonLogLine } from '../../api/json-log.ts'
 import { milliseconds } from '../../api/units.ts'
 import { plural } from '../../foundation/format.ts'
 import { UsageError } from '../../sdk/errors.ts'
@@ -94,10 +94,10 @@ function upTo(entries: readonly RunEntry[], { kind, number }: NthEntry): RunEntr
 }
 
 /** @throws UsageError when the file has no log lines */
-function readNodeLogs(file: string): LogLine[] {
+function readNodeLogs(file: string): JsonLogLine[] {
   const lines = readOutput(file, '--simulated --log FILE')
     .split('\n')
-    .flatMap(line => readLogLine(line) ?? [])
+    .flatMap(line => readJsonLogLine(line) ?? [])
   if (lines.length === 0)
     throw new UsageError(`${file} has no log lines`, 'write it with `chaos run --simulated --log`')
   return lines

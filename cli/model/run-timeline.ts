@@ -1,7 +1,7 @@
 // What happened in a recorded run, in order: phases, faults, and what each node reported. Pure.
 
 import { shortHash } from '../../api/hash.ts'
-import type { LogLine } from '../../api/log-line.ts'
+import type { JsonLogLine } from '../../api/json-log.ts'
 import { type NodeEvent, UNSEEN } from '../../api/observation.ts'
 import type { RunRecord } from '../../chaos/record.ts'
 import { clientStartText } from '../../chaos/report/process-lines.ts'
@@ -46,7 +46,7 @@ export interface RunMoment {
 const startOf = ({ phases, samples }: RunRecord): number => phases[0]?.at ?? samples[0]?.at ?? 0
 
 /** `log`: lines of the nodes of that run. */
-export function runTimelineOf(record: RunRecord, log: readonly LogLine[] = []): RunEntry[] {
+export function runTimelineOf(record: RunRecord, log: readonly JsonLogLine[] = []): RunEntry[] {
   const start = startOf(record)
   const names = new Map(record.testnet.nodes.map(({ name, peerId }) => [peerId, name]))
   const validators = new Map(

@@ -1,5 +1,5 @@
 // Finds out why a container of a pod does not run: the node's, its net agent, or one that a webhook of the cluster added.
-import { lastWords } from '../../api/log-line.ts'
+import { lastWords } from '../../api/json-log.ts'
 import { AGENT_CONTAINER } from '../build/net-agent.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
 import { type PodProblem, type PodView, quote } from './pod-problem.ts'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { lastWords, readLogLine } from '../../api/log-line.ts'
+import { lastWords, readJsonLogLine } from '../../api/json-log.ts'
 import { Log, MAX_LINE } from './log.ts'
 
 function recorded(): { lines: string[]; log: Log } {
@@ -86,12 +86,12 @@ function logged(write: (log: Log) => void): string[] {
 test('the reader of log lines understands what the log writes', () => {
   const [text = ''] = logged(log => log.warn('slow', { peer: 'x', time: 3 }))
   const line = { at: 1_000, level: 'warn', message: 'slow', fields: { peer: 'x', time_: 3 } }
-  expect(readLogLine(text)).toEqual(line)
+  expect(readJsonLogLine(text)).toEqual(line)
 })
 
 test.each(['', 'node: bad option', '3', 'null', '{}', '{"level":"error","message":"x"}', '[{"msg":"x"}]'])(
   '%j is no line of the log',
-  text => expect(readLogLine(text)).toBeUndefined(),
+  text => expect(readJsonLogLine(text)).toBeUndefined(),
 )
 
 test.each<[string[], string | undefined]>([

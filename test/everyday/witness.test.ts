@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest'
-import type { LogLine } from '../../api/log-line.ts'
+import type { JsonLogLine } from '../../api/json-log.ts'
 import { historyOf } from '../../chaos/verdict/history/history.ts'
 import { WITNESSED, type WitnessedChain } from '../../sim/witness.ts'
 import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'
 import { chainLostIn, observationCutShort, splitAtEndOf, violationIn } from '../support/witness.ts'
 
-const finalized = (node: string, height: number, hash: string): LogLine => ({
+const finalized = (node: string, height: number, hash: string): JsonLogLine => ({
   at: 0,
   level: 'info',
   message: 'finalized',
   fields: { node, height, hash },
 })
-const error: LogLine = { at: 0, level: 'error', message: 'gossip', fields: { node: 'a', error: 'TypeError' } }
-const banned = (name: string): LogLine => ({
+const error: JsonLogLine = { at: 0, level: 'error', message: 'gossip', fields: { node: 'a', error: 'TypeError' } }
+const banned = (name: string): JsonLogLine => ({
   at: 0,
   level: 'warn',
   message: 'peer banned',
@@ -29,7 +29,7 @@ test.each([
   expect(violationIn(log)).toBe(violation)
 })
 
-const seen = (moment: WitnessedChain['moment'], chain: Partial<WitnessedChain> = {}, at = 0): LogLine => ({
+const seen = (moment: WitnessedChain['moment'], chain: Partial<WitnessedChain> = {}, at = 0): JsonLogLine => ({
   at,
   level: 'info',
   message: WITNESSED,

@@ -3,7 +3,7 @@
 // @module-tag untimed
 
 import { afterAll, describe, expect, test } from 'vitest'
-import { readLogLine } from '../../api/log-line.ts'
+import { readJsonLogLine } from '../../api/json-log.ts'
 import { stacks } from '../../api/stacks.ts'
 import { historyOf } from '../../chaos/verdict/history/history.ts'
 import { Simulator } from '../../sdk/simulated/simulator.ts'
@@ -24,7 +24,7 @@ function draw(stack: string, number: number) {
 
 test.each(stacks)('on %s', async stack => {
   const { record, verdict, log: text } = await simulate(...draw(stack, 0))
-  const log = text.split('\n').flatMap(line => readLogLine(line) ?? [])
+  const log = text.split('\n').flatMap(line => readJsonLogLine(line) ?? [])
   const history = historyOf(record)
   expect(verdict.result, verdict.reason).not.toBe('failed')
   expect(violationIn(log) ?? chainLostIn(log)).toBeUndefined()

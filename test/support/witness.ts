@@ -1,6 +1,6 @@
 // What the logs of a simulated run show without the judge. Tests compare verdicts with it. Pure.
 
-import type { LogLine } from '../../api/log-line.ts'
+import type { JsonLogLine } from '../../api/json-log.ts'
 import { observeMs } from '../../chaos/run-length.ts'
 import { healOf } from '../../chaos/verdict/history/heal.ts'
 import type { RunHistory } from '../../chaos/verdict/history/history.ts'
@@ -10,7 +10,7 @@ import { WITNESSED, type WitnessedChain } from '../../sim/witness.ts'
  * The first thing in the nodes' logs that must never happen among honest nodes. The judge does not read logs, so this also finds
  * what the record or the verdict missed.
  */
-export function violationIn(log: readonly LogLine[]): string | undefined {
+export function violationIn(log: readonly JsonLogLine[]): string | undefined {
   const finalized = new Map<unknown, unknown>()
   for (const { level, message, fields } of log) {
     if (level === 'error') return `${fields.node} logged an error: ${message}: ${fields.error}`
@@ -27,13 +27,13 @@ export function violationIn(log: readonly LogLine[]): string | undefined {
 /** A node that joined less than this before the end may still be syncing. */
 const JOINING_MS = 10_000
 
-const witnessedIn = (log: readonly LogLine[]): (WitnessedChain & { readonly at: number })[] =>
+const witnessedIn = (log: readonly JsonLogLine[]): (WitnessedChain & { readonly at: number })[] =>
   log.flatMap(({ at, message, fields }) =>
     message === WITNESSED ? { ...(fields as unknown as WitnessedChain), at } : [],
   )
 
 /** The first node that lost blocks which it had accepted, although it kept its data. */
-export function chainLostIn(log: readonly LogLine[]): string | undefined {
+export function chainLostIn(log: readonly JsonLogLine[]): string | undefined {
   const earlier = new Map<string, WitnessedChain>()
   for (const chain of witnessedIn(log)) {
     const { node, moment, finalized, justified, work } = chain
@@ -48,7 +48,10 @@ export function chainLostIn(log: readonly LogLine[]): string | undefined {
 }
 
 /** For a run that passed: why the simulator disagrees. `stopped`: nodes that a fault keeps down until the end. */
-export function splitAtEndOf(log: readonly LogLine[], stopped: ReadonlySet<string> = new Set()): string | undefined {
+export function splitAtEndOf(
+  log: readonly JsonLogLine[],
+  stopped: ReadonlySet<string> = new Set(),
+): string | undefined {
   const chains = witnessedIn(log).filter(({ node }) => !stopped.has(node))
   const joinedAt = (name: string): number => chains.find(({ node }) => node === name)!.at
   const last = chains.filter(({ moment, node, at }) => moment === 'last' && at - joinedAt(node) >= JOINING_MS)

@@ -1,6 +1,6 @@
 // The log of a node: time, level, message and fields of each line.
 
-import { type LogLevel, readLogLine } from '../../api/log-line.ts'
+import { type LogLevel, readJsonLogLine } from '../../api/json-log.ts'
 import { plural } from '../../foundation/format.ts'
 import type { Style } from '../../foundation/theme.ts'
 import type { DashboardState } from '../model/state.ts'
@@ -25,7 +25,7 @@ function linesOf(log: readonly string[]): readonly ScreenLine[] {
 const tones: Partial<Record<LogLevel, Style>> = { error: 'bad', warn: 'warn' }
 
 export function logLine(text: string): ScreenLine {
-  const read = readLogLine(text)
+  const read = readJsonLogLine(text)
   if (!read) return line(` ${text}`)
   // The header already names the node.
   const { node: _node, ...fields } = read.fields
