@@ -62,6 +62,10 @@ export interface Finding {
   readonly passed: boolean | null
   /** Absent when it has passed. */
   readonly cause?: FindingCause
+  /** The first bad moment, in milliseconds on the clock of the record. Absent when it has passed, or is about no moment. */
+  readonly at?: number
+  /** The nodes whose logs may show the cause. Absent when it has passed, or is about the whole network. */
+  readonly nodes?: readonly string[]
   /** The figures behind `value`, in the unit their name ends with. They are only displayed. */
   readonly figures: Readonly<Record<string, number>>
   /** At most MAX_EVIDENCE lines: the observations that decided. */
