@@ -1,48 +1,6 @@
-// A line of a log: one JSON object with a time, a level and a message. Nodes, operators and runners write it
-// (runtime/observe/log.ts); every part that shows or searches logs reads it here.
+// A line of a node's log, in the one form in which all three worlds deliver it, and as text: `TIME SOURCE TEXT`. Pure.
+import { type JsonLogLine, readJsonLogLine } from './json-log.ts'
 
-import { z } from 'zod'
-import { tryParseJson } from '../foundation/json.ts'
-
-/** The most important first. */
-export const logLevels = ['error', 'warn', 'info', 'debug'] as const
-export type LogLevel = (typeof logLevels)[number]
-
-/** The fields that every line has; an event adds further ones. */
-const head = z.object({ time: z.iso.datetime(), level: z.enum(logLevels), msg: z.string() })
-export type LogHead = z.infer<typeof head>
-const wholeLine = z.looseObject(head.shape)
-
-/** True for names that events cannot use for their own fields. */
-export const isHeadField = (name: string): name is keyof LogHead => Object.hasOwn(head.shape, name)
-
-export interface LogLine {
-  /** Milliseconds since the epoch. */
-  readonly at: number
-  readonly level: LogLevel
-  readonly message: string
-  /** The event's own fields, in the order of the line. */
-  readonly fields: Readonly<Record<string, unknown>>
-}
-
-/** Undefined for other text, for example a stack trace. */
-export function readLogLine(text: string): LogLine | undefined {
-  const { success, data } = wholeLine.safeParse(tryParseJson(text))
-  if (!success) return undefined
-  const { time, level, msg, ...fields } = data
-  return { at: Date.parse(time), level, message: msg, fields }
-}
-
-/** Why a process ended, as far as its log says: the last error, else the last line. Undefined when there is no line. */
-export function lastWords(lines: readonly string[]): string | undefined {
-  const error = lines.findLast(line => readLogLine(line)?.level === 'error')
-  const text = error ?? lines.at(-1)
-  const read = text === undefined ? undefined : readLogLine(text)
-  if (!read) return text
-  return typeof read.fields.error === 'string' ? `${read.message}: ${read.fields.error}` : read.message
-}
-
-/** A line of a node's log, in the one form in which all three worlds deliver it. */
 export interface LogLine {
   /** When it was written, in milliseconds on the clock of the run's record. */
   readonly at: number
@@ -52,3 +10,69 @@ export interface LogLine {
   /** Without the line break and without colour codes. */
   readonly text: string
 }
+
+/** The rest of a longer line is cut. */
+export const MAX_LOG_LINE_CHARS = 8_192
+
+const STAMP = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z) (client|trellis) /
+/** Colour codes and moves of the cursor, and a carriage return at the end. */
+const ESCAPE = /\p{Cc}(?<![\t\r])\[[\d;?]*[A-Za-z]|\r$/gu
+const CONTROL = /[^\P{Cc}\t]/gu
+
+/** Returns what precedes the text of a line in a log file. */
+export const logStamp = (at: number, source: LogLine['source']): string => `${new Date(at).toISOString()} ${source} `
+
+/** Returns the lines of one node as the text of a file, which `parseLog` reads. */
+export const formatLog = (lines: readonly Omit<LogLine, 'node'>[]): string =>
+  lines.map(({ at, source, text }) => `${logStamp(at, source)}${text}\n`).join('')
+
+/** Removes colour codes and all else that would control a terminal. */
+export const printable = (text: string): string =>
+  text.search(CONTROL) < 0 ? text : text.replace(ESCAPE, '').replace(CONTROL, ' ')
+
+/** Says at the end of a line how much of it is missing. */
+export const withCutNote = (text: string, cutChars: number): string =>
+  cutChars > 0 ? `${text}… [${cutChars} more characters were cut]` : text
+
+/** How to read the lines without a stamp, which the node's own process writes. */
+export interface UnstampedLines {
+  /** `client` for our own node, and `trellis` for a sidecar. */
+  readonly source: LogLine['source']
+  /** The time of the last write to the log. */
+  readonly endAt: number
+}
+
+/**
+ * Returns the lines of a node's log file. Our JSON lines become plain text. A line without any time, such as the last words of
+ * Node.js, gets that of the next line.
+ */
+export function parseLog(file: string, node: string, own: UnstampedLines = { source: 'trellis', endAt: 0 }): LogLine[] {
+  const lines: LogLine[] = []
+  let at = own.endAt
+  for (const line of file.split('\n').reverse()) {
+    const stamp = STAMP.exec(line)
+    const json = line.startsWith('{"time":') ? readJsonLogLine(line) : undefined
+    at = json?.at ?? (Date.parse(stamp?.[1] ?? '') || at)
+    if (stamp)
+      lines.push({ at, node, source: stamp[2] as LogLine['source'], text: printable(line.slice(stamp[0].length)) })
+    else if (line !== '')
+      lines.push({ at, node, source: own.source, text: printable(json ? jsonLogText(json) : shortened(line)) })
+  }
+  return lines.reverse()
+}
+
+const shortened = (text: string): string =>
+  withCutNote(text.slice(0, MAX_LOG_LINE_CHARS), text.length - MAX_LOG_LINE_CHARS)
+
+/** Returns one of our JSON lines as text, without its time and node: `WARN peer lost peer=miner-1 reason="no answer"`. */
+export function jsonLogText({ level, message, fields: { node: _, ...fields } }: JsonLogLine): string {
+  const values = Object.entries(fields).map(
+    ([name, value]) =>
+      ` ${name}=${typeof value === 'string' && /^[^\s"]+$/.test(value) ? value : JSON.stringify(value)}`,
+  )
+  return `${level.toUpperCase()} ${message}${values.join('')}`
+}
+
+/** Returns lines of a log file as the node's processes wrote them: without stamps, and without those of the supervisor. */
+export const asWritten = (lines: readonly string[]): string[] =>
+  lines.flatMap(line => (STAMP.exec(line)?.[2] === 'trellis' ? [] : line.replace(STAMP, '')))

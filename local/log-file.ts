@@ -1,6 +1,7 @@
 // Log files of node processes. The node writes to its file directly, in append mode, so that a slow or dead supervisor
 // cannot block it. The supervisor limits the size by copying the file and truncating it, which works in append mode.
 import { closeSync, copyFileSync, openSync, readSync, statSync, truncateSync } from 'node:fs'
+import { asWritten } from '../api/log-line.ts'
 
 /** The file is truncated beyond this size. One older copy (.1) is kept, so a node's logs take about twice this. */
 const MAX_LOG_BYTES = 16 * 1024 * 1024
@@ -31,7 +32,7 @@ export function tailLog(path: string, lines: number, from = 0): string[] {
   const all = text.split('\n').filter(line => line !== '')
   // The first line may be incomplete.
   if (length < added) all.shift()
-  return all.slice(-lines)
+  return asWritten(all).slice(-lines)
 }
 
 /** Returns 0 when the file cannot be read. */

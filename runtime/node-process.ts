@@ -30,6 +30,8 @@ export interface NodeProcess {
   readonly askTracer: AskTracer
   /** Writes to the node's log. */
   write(output: string | Buffer): void
+  /** Writes lines of the client to the node's log, also those that arrive just after the end of the node. */
+  readonly writeOutput: (lines: string) => void
   /** Starts a program in the node's namespaces and process group. */
   spawn(command: readonly string[], options: ChildOptions): NodeChild
   /** It returns where the code runs in another process. All that the code then writes or starts is ignored. */
@@ -48,6 +50,7 @@ export const thisProcess: NodeProcess = {
   procFolder: '/proc/self',
   askTracer: askOwnTracer,
   write: output => void process.stdout.write(output),
+  writeOutput: lines => void process.stdout.write(lines),
   spawn: ([program = '', ...args], { cwd, env, hasInput }) =>
     spawn(program, args, {
       cwd,

@@ -12,7 +12,7 @@ import type { NodeReader } from '../../runtime/http/view.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import { askDateHeader, ClientClock } from '../sidecar/client-clock.ts'
-import { type ClientEnd, ClientProcess, type ClientProcessParts, launchFields } from '../sidecar/client-process.ts'
+import { type ClientEnd, ClientProcess, launchFields } from '../sidecar/client-process.ts'
 import type { ClientConnections } from '../sidecar/connections.ts'
 import { DirectConnections } from '../sidecar/direct.ts'
 import { EthereumRpc } from '../sidecar/ethereum-rpc.ts'
@@ -28,7 +28,7 @@ import { PatientRpc } from './patient-rpc.ts'
 import { KeptRefusal } from './refusal.ts'
 import { executionView } from './view.ts'
 
-export interface ExecutionNodeParts extends Pick<ClientProcessParts, 'write'> {
+export interface ExecutionNodeParts {
   readonly config: ExecutionConfig
   readonly log: Log
   /** Ends the process, when the client has ended or hangs. */

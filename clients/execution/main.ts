@@ -24,7 +24,6 @@ else {
         new ExecutionNode({
           config,
           log,
-          write: thisProcess.write,
           onEnd: end => exitWithClient(process, config, end, log),
         }),
     },

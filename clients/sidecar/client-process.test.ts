@@ -20,11 +20,13 @@ async function started({ onTestFinished, expect }: TestContext, script: string, 
   const client = { ...empty, command: sh(script), stopTimeoutMs: 20_000, ...fields } as ClientConfig
   const seen = { log: '', ends: [] as ClientEnd[] }
   const process = new ClientProcess({
-    node: thisProcess,
-    config: { dataDir, client },
-    write: output => {
-      seen.log += output
+    node: {
+      ...thisProcess,
+      writeOutput: lines => {
+        seen.log += lines
+      },
     },
+    config: { dataDir, client },
     onEnd: end => seen.ends.push(end),
   })
   onTestFinished(async () => {
@@ -58,6 +60,12 @@ test.concurrent('a panic in a shutdown is quoted, and is in the log', async cont
   const { process, seen } = await started(context, atTerm('echo "panic: store is closed" >&2; exit 2'))
   expect(await process.stop()).toMatchObject([{ code: 2, reason: expect.stringContaining('panic: store is closed') }])
   expect(seen.log).toContain('panic: store is closed')
+})
+
+test.concurrent('the unfinished last line of a process that is killed is in the log', async context => {
+  const { process, seen } = await started(context, atTerm('printf "last words"; kill -9 $$'))
+  await process.stop()
+  expect(seen.log).toMatch(/Z client last words\n$/)
 })
 
 test.concurrent.for<[string, Partial<ClientConfig>, boolean, string]>([

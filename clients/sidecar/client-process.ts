@@ -27,8 +27,8 @@ export interface ClientEnd extends Partial<ProcessExit> {
 export interface ClientProcessParts {
   readonly node: NodeProcess
   readonly config: Pick<SidecarConfig, 'dataDir' | 'client'>
-  /** Takes what the client writes. */
-  readonly write: (output: Buffer) => void
+  /** Takes each whole line that a process of the client writes, without colour codes. The main process has no name. */
+  readonly onLine?: (line: string, process: string | undefined) => void
   /** Called when one of the client's processes ended by itself. */
   readonly onEnd: (end: ClientEnd) => void
   /** Called with all of the client's processes when one has started or ended. */
@@ -138,12 +138,13 @@ export class ClientProcess {
 
   /** Resolves when the program has ended; undefined when the sidecar ended it. */
   async #run({ name, command, env }: Program, signal: AbortSignal): Promise<ClientEnd | undefined> {
-    const { config, write, node, onPrograms } = this.#parts
+    const { config, node, onLine, onPrograms } = this.#parts
     const child = node.spawn(command, {
       cwd: config.dataDir,
       env: { ...clientEnvironment(config.dataDir, config.client), ...env },
     })
-    const program = new RunningProgram(child, name, write, config.client)
+    const output = { name, write: node.writeOutput, onLine: (line: string) => onLine?.(line, name) }
+    const program = new RunningProgram(child, output, config.client)
     this.#children.add(program)
     child.once('spawn', () => onPrograms?.(this.pids))
     const error = await program.closed

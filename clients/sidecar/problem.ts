@@ -28,14 +28,11 @@ export class ClientProblem {
     this.#watch = watch
   }
 
-  /** Takes whole lines that the client writes. */
-  read(output: Buffer): void {
-    if (!this.#api.crashIn) return
-    for (const line of output.toString('utf8').split('\n')) {
-      const text = this.#api.crashIn(line.slice(0, MAX_LINE_CHARS))
-      // Later errors usually follow from the first.
-      if (text !== undefined && this.#stillPrinted === undefined) this.#printed = { text, since: Date.now() }
-    }
+  /** Takes a whole line that the client has written. */
+  read(line: string): void {
+    const text = this.#api.crashIn?.(line.slice(0, MAX_LINE_CHARS))
+    // Later errors usually follow from the first.
+    if (text !== undefined && this.#stillPrinted === undefined) this.#printed = { text, since: Date.now() }
   }
 
   /** Undefined while the client works. */

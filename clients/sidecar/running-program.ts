@@ -6,6 +6,7 @@ import { isProcessRunning, processTree } from '../../foundation/process-usage.ts
 import { sendSignal } from '../../foundation/signals.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { NodeChild } from '../../runtime/node-process.ts'
+import { OutputLines, type OutputParts } from './output-lines.ts'
 
 /** The end of the client's output that is kept to say why it ended: enough for a panic with its stack. */
 const MAX_TAIL_CHARS = 32_768
@@ -28,13 +29,12 @@ export class RunningProgram {
   #tookMs = 0
   #stopped: Promise<ProcessExit> | undefined
 
-  /** The main process has no name. `write` takes whole lines. */
-  constructor(child: NodeChild, name: string | undefined, write: (output: Buffer) => void, shutdown: Shutdown) {
+  constructor(child: NodeChild, output: OutputParts, shutdown: Shutdown) {
     this.#child = child
     this.#shutdown = shutdown
-    this.#name = name
+    this.#name = output.name
     const outputs = [child.stdout, child.stderr].map(stream => {
-      const lines = wholeLines(name ? `[${name}] ` : '', write)
+      const lines = new OutputLines(output)
       stream.setEncoding('utf8').on('data', (text: string) => {
         this.#tail = (this.#tail + text).slice(-MAX_TAIL_CHARS)
         lines.take(text)
@@ -56,7 +56,7 @@ export class RunningProgram {
         resolve(error)
       })
       child.once('close', () => {
-        for (const lines of outputs) lines.flush()
+        for (const lines of outputs) lines.close()
         resolve(undefined)
       })
     })
@@ -145,15 +145,4 @@ export class RunningProgram {
     const { stdout, stderr } = this.#child
     setTimeout(() => [stdout, stderr].map(stream => stream.destroy()), LAST_WORDS_MS).unref()
   }
-}
-
-/** Passes on whole lines, so that those of the processes and of the sidecar do not mix. A very long one is broken. */
-function wholeLines(prefix: string, write: (output: Buffer) => void) {
-  let pending = ''
-  const take = (text: string): void => {
-    const lines = (pending + text).split('\n')
-    pending = lines.at(-1)!.length > MAX_TAIL_CHARS ? '' : lines.pop()!
-    if (lines.length > 0) write(Buffer.from(lines.map(line => `${prefix}${line}\n`).join('')))
-  }
-  return { take, flush: () => pending !== '' && take('\n') }
 }

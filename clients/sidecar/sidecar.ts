@@ -98,10 +98,9 @@ export class Sidecar {
     this.#client = new ClientProcess({
       ...parts,
       onPrograms: faultHost.setPrograms,
-      write: output => {
-        node.write(output)
+      onLine: line => {
         // What fails in a client that is being stopped is no problem.
-        if (!this.#stopped.signal.aborted) this.#problem.read(output)
+        if (!this.#stopped.signal.aborted) this.#problem.read(line)
       },
     })
     this.#connections = config.client.direct ? new DirectConnections(config, node) : this.#createRelays()

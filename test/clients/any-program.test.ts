@@ -83,7 +83,7 @@ setTimeout(() => require('node:net').createServer(socket => socket.end()).listen
   process.kill(Number(fileOf(cli, 'miner-0', 'signer.pid')), 'SIGKILL')
   const log = (): string => readFileSync(nodeLogFile(join(cli.home, 'any'), 'miner-0'), 'utf8')
   await expect.poll(log, { timeout: 30_000 }).toContain('exec process signer was ended by SIGKILL')
-  expect(log()).toMatch(/^\[signer\] signing$/m)
+  expect(log()).toMatch(/Z client \[signer\] signing$/m)
   expect(await cli.run('down', 'any')).toMatchObject({ code: 0 })
   expect(processesOf(cli.home)).toEqual([])
 })

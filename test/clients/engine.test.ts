@@ -49,9 +49,8 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     })[0]!
     const config = { client: node.client, dataDir: node.clientDir }
     geth = new ClientProcess({
-      node: thisProcess,
+      node: { ...thisProcess, writeOutput: () => {} },
       config,
-      write: () => {},
       onEnd: ({ reason }) => stopped.abort(new Error(reason)),
     })
     await geth.start()

@@ -33,7 +33,7 @@ test.skipIf(!(await hasNamespaces()))(
     const [exit] = crashesOf(record)
     expect(exit).toMatchObject({ node: 'b-0', askedBy: 'experiment', sent: ['SIGTERM'], code: 2 })
     expect(exit!.tookMs).toBeGreaterThanOrEqual(6_000)
-    await expect.poll(() => log().match(/^the peer has answered$/gm), { timeout: 60_000 }).toHaveLength(2)
+    await expect.poll(() => log().match(/Z client the peer has answered$/gm), { timeout: 60_000 }).toHaveLength(2)
     expect(judge(record).processes).toEqual([
       expect.stringMatching(/b-0 got SIGTERM, .* exit code 2: panic: store is closed .*the shutdown failed/),
       expect.stringMatching(/b-0 has started on its data.*, which is the limit$/),

@@ -22,7 +22,7 @@ describe.skipIf(!(await hasClient('cometbft')))('four validators of CometBFT', (
     expect(effect.value).toMatch(/twin-0 signed [1-9].*the side of validator-0 made no block/)
     const logs = globSync(join(cli.home, '**/node.log*'))
     expect(logs).not.toEqual([])
-    const crash = /^(panic:|Fatal:|.*CONSENSUS FAILURE).*/gm
+    const crash = /Z client (panic:|Fatal:|.*CONSENSUS FAILURE).*/gm
     expect(logs.flatMap(log => readFileSync(log, 'utf8').match(crash) ?? [])).toEqual([])
   })
 

@@ -3,12 +3,15 @@ import { closeSync, openSync, readFileSync, writeSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { constants } from 'node:os'
 import { NODE_PID_VARIABLE } from '../../../api/sidecar-config.ts'
+import { workLimitMs } from '../../../foundation/time-lapse.ts'
 import { type AskTracer, tracerAt } from '../../../runtime/host/native.ts'
 import type { ChildOptions, NodeChild, NodeProcess } from '../../../runtime/node-process.ts'
 import { RemoteChild, signalName } from './child.ts'
 
 /** This must equal MAX_REQUEST in native/launcher.c. */
 const MAX_REQUEST_BYTES = 2 << 20
+/** What the programs of a node wrote before its end is read for so long afterwards. */
+const DRAIN_MS = workLimitMs(1_000)
 
 export class Launcher implements NodeProcess {
   readonly pid: number
@@ -16,7 +19,8 @@ export class Launcher implements NodeProcess {
   readonly procFolder: string
   readonly remote: NonNullable<NodeProcess['remote']>
   readonly #control: Socket
-  readonly #log: number
+  /** Undefined once it is closed. */
+  #log: number | undefined
   readonly #ended = new AbortController()
   readonly #tracer = Promise.withResolvers<AskTracer>()
   /** By id, until they have ended and their outputs are closed. */
@@ -71,8 +75,12 @@ export class Launcher implements NodeProcess {
   readonly askTracer: AskTracer = async line => (await this.#tracer.promise)(line)
 
   readonly write = (output: string | Buffer): void => {
+    if (!this.#hasEnded) this.writeOutput(output)
+  }
+
+  readonly writeOutput = (output: string | Buffer): void => {
     try {
-      if (!this.#hasEnded) writeSync(this.#log, Buffer.from(output))
+      if (this.#log !== undefined) writeSync(this.#log, Buffer.from(output))
     } catch {
       // The disk is full, and the log is the only place to say so.
     }
@@ -124,11 +132,12 @@ export class Launcher implements NodeProcess {
   end(): void {
     if (this.#hasEnded) return
     this.#ended.abort()
-    closeSync(this.#log)
-    for (const child of this.#children.values()) {
-      child.ended(constants.signals.SIGKILL)
-      child.closeStreams()
-    }
+    for (const child of this.#children.values()) child.ended(constants.signals.SIGKILL)
+    setTimeout(() => {
+      for (const child of this.#children.values()) child.closeStreams()
+      closeSync(this.#log!)
+      this.#log = undefined
+    }, DRAIN_MS)
   }
 
   get #hasEnded(): boolean {

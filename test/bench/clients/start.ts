@@ -66,9 +66,8 @@ async function bareSeconds(configs: readonly SidecarConfig[], folder: string): P
   const processes = configs.map(
     config =>
       new ClientProcess({
-        node: thisProcess,
+        node: { ...thisProcess, writeOutput: () => {} },
         config: withoutRelays(config, configs, join(folder, config.name)),
-        write: () => {},
         onEnd: ({ reason }) => console.error(`${config.name} ${reason}`),
       }),
   )

@@ -1,0 +1,74 @@
+// Splits one output of a client's process into lines, and writes each to the node's log with the time of its arrival.
+import { logStamp, MAX_LOG_LINE_CHARS, printable, withCutNote } from '../../api/log-line.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
+
+/** An unfinished line is logged after this time, because a kill of the node may end its sidecar too. The rest follows as another line. */
+const UNFINISHED_MS = workLimitMs(250)
+
+export interface OutputParts {
+  /** The name of the process. The main process has none. */
+  readonly name: string | undefined
+  /** Writes whole lines to the node's log. */
+  readonly write: (lines: string) => void
+  /** Takes each whole line after it was logged, without colour codes. A long one is cut. */
+  readonly onLine: (line: string) => void
+}
+
+export class OutputLines {
+  readonly #parts: OutputParts
+  /** The unfinished line, with the number of its characters that are logged, and of those that are cut. */
+  #open = { text: '', logged: 0, cut: 0 }
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(parts: OutputParts) {
+    this.#parts = parts
+  }
+
+  take(output: string): void {
+    const pieces = output.split('\n')
+    const rest = pieces.pop()!
+    const ended = pieces.map(piece => {
+      const line = this.#append(piece)
+      this.#open = { text: '', logged: 0, cut: 0 }
+      return line
+    })
+    if (ended.length > 0) this.#stopTimer()
+    if (this.#append(rest).text.length > this.#open.logged)
+      this.#timer ??= setTimeout(() => this.#logUnfinished(), UNFINISHED_MS).unref()
+    this.#log(
+      ended.flatMap(({ text, logged, cut }) =>
+        logged > 0 && logged === text.length + cut ? [] : withCutNote(text.slice(logged), cut),
+      ),
+    )
+    for (const { text } of ended) this.#parts.onLine(printable(text))
+  }
+
+  /** Ends the last line. */
+  close(): void {
+    if (this.#open.text !== '') this.take('\n')
+  }
+
+  #append(piece: string) {
+    const room = MAX_LOG_LINE_CHARS - this.#open.text.length
+    this.#open.text += piece.slice(0, room)
+    this.#open.cut += Math.max(0, piece.length - room)
+    return this.#open
+  }
+
+  #logUnfinished(): void {
+    this.#stopTimer()
+    this.#log([this.#open.text.slice(this.#open.logged)])
+    this.#open.logged = this.#open.text.length
+  }
+
+  #stopTimer(): void {
+    clearTimeout(this.#timer)
+    this.#timer = undefined
+  }
+
+  #log(lines: readonly string[]): void {
+    const { name, write } = this.#parts
+    const prefix = `${logStamp(Date.now(), 'client')}${name ? `[${name}] ` : ''}`
+    if (lines.length > 0) write(lines.map(line => `${prefix}${line}\n`).join(''))
+  }
+}
