@@ -1,0 +1,81 @@
+// Joins the lines of a stack trace into one entry, and finds the kinds of lines that only appear once the faults have begun. Pure.
+
+import { stripVTControlCharacters } from 'node:util'
+import type { LogLine } from '../../api/log-line.ts'
+import { type LogMessage, readLogMessage, type Severity, severities } from './log-message.ts'
+
+/** A line with those that continue it. Its `text` has them all. */
+export interface LogEntry extends LogLine, Pick<LogMessage, 'level' | 'kind'> {
+  /** One line that says what happened: the first, and after a colon the one that completes it. */
+  readonly headline: string
+}
+
+/** The first entry of a kind. Its `text` is the headline. */
+export interface NewKind extends LogLine {
+  readonly level: Severity
+  /** The entries of this kind, and the nodes that wrote them, the first one first. */
+  readonly count: number
+  readonly nodes: readonly string[]
+}
+
+/** A line continues an entry only so long after the entry began, and only up to this size. */
+const MAX_ENTRY = { ms: 1_000, chars: 20_000 }
+
+/** The lines of stack traces that are not indented: those of Go, its race detector, Rust, Python, Java, Node and the sanitizers. */
+const TRACE_LINE =
+  /^(?:[Gg]oroutine \d|created by |\[signal |runtime stack:|exit status \d|[\w/-]+\.[\w./*()[\]-]+\(.*\)$|panic\(|(?:Previous )?(?:read|write|Read|Write|READ|WRITE) (?:at|of) |stack backtrace:|note: |During handling |The above exception |Caused by|Node\.js v|[-=*]{5,}$|[}\]]$)/
+
+/** Returns the entries of lines that are in the order of time. */
+export function logEntriesOf(lines: readonly LogLine[]): LogEntry[] {
+  const entries: LogEntry[] = []
+  const lastOf = new Map<string, number>()
+  for (const { at, node, source, text: raw } of lines) {
+    const text = stripVTControlCharacters(raw)
+    const writer = `${source} ${node}`
+    const message = readLogMessage(text)
+    const index = lastOf.get(writer)
+    const joined = index === undefined || message.hasLevel ? undefined : continued(entries[index]!, at, text)
+    if (joined) entries[index!] = joined
+    else if (text.trim() !== '') {
+      lastOf.set(writer, entries.length)
+      entries.push({ at, node, source, text, headline: text, level: message.level, kind: message.kind })
+    }
+  }
+  return entries
+}
+
+/** Returns the entry with this line added, or undefined when the line begins a new one. */
+function continued(entry: LogEntry, at: number, line: string): LogEntry | undefined {
+  if (at - entry.at > MAX_ENTRY.ms || entry.text.length > MAX_ENTRY.chars) return undefined
+  const text = `${entry.text}\n${line}`
+  if (/^(?:\s|$)/.test(line) || TRACE_LINE.test(line)) return { ...entry, text }
+  // Python names the exception after its frames, and Rust the reason of a panic after its place.
+  if (!entry.headline.endsWith(':') || !isError(entry.level)) return undefined
+  const headline = `${entry.headline} ${line}`
+  return { ...entry, text, headline, kind: readLogMessage(headline).kind }
+}
+
+export const isError = (level: Severity): boolean => level === 'fatal' || level === 'error'
+
+/**
+ * Returns the entries of each kind that no client had written before the first fault. The worst level comes first, and within a
+ * level the kind that appeared first.
+ */
+export function entriesOfNewKinds(entries: readonly LogEntry[], firstFaultAt: number): LogEntry[][] {
+  const ofClients = entries.filter(({ source }) => source === 'client')
+  const rank = ([first]: LogEntry[]): number => severities.indexOf(first!.level)
+  return [...Map.groupBy(ofClients, ({ kind }) => kind).values()]
+    .filter(([first]) => first!.at >= firstFaultAt)
+    .sort((a, b) => rank(a) - rank(b))
+}
+
+/** Sums up the entries of one kind. */
+export function newKindOf(alike: readonly LogEntry[]): NewKind {
+  const { at, node, source, headline, level } = alike[0]!
+  const nodes = [...new Set(alike.map(entry => entry.node))]
+  return { at, node, source, text: headline, level, count: alike.length, nodes }
+}
+
+/** Returns the first line of each kind that no client had written before the first fault, errors first. */
+export const newKindsOfLines = (lines: readonly LogLine[], firstFaultAt: number): NewKind[] =>
+  entriesOfNewKinds(logEntriesOf(lines), firstFaultAt).map(newKindOf)
