@@ -54,7 +54,7 @@ export interface Finding {
   readonly id: FindingId | `own-${number}` | `${'step' | 'check'}-${string}`
   readonly group: FindingGroup
   readonly title: string
-  /** What was measured, for people. */
+  /** What was measured, for people. Of a finding that has not passed, it is one sentence, and `evidence` has the rest. */
   readonly value: string
   /** The limit, for people. */
   readonly limit: string
@@ -84,8 +84,6 @@ export interface Remark {
 }
 
 export const MAX_EVIDENCE = 16
-/** The `value` of a finding that has not passed names so many reasons. Its `evidence` has the others. */
-export const MAX_REASONS = 3
 /** The most lines in `Verdict.processes`. The record has the others. */
 export const MAX_PROCESS_LINES = 64
 
@@ -146,6 +144,7 @@ export interface Verdict {
   readonly experiment: string
   readonly testnet: string
   readonly result: Result
+  /** One plain sentence on what happened, with which every report begins. */
   readonly reason: string
   /** The finding that decided, and why; absent when the run has passed. */
   readonly cause?: { readonly finding: Finding['id']; readonly kind: FindingCause } | undefined

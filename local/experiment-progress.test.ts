@@ -15,7 +15,9 @@ test('the progress of a run that has ended has its findings and its heal time', 
     false,
   )
   const { verdict, message, outcome } = readProgress(folder)!
-  expect(verdict).toEqual(expect.arrayContaining(['Liveness', 'passed: Healed: one head on all nodes after 850 ms']))
-  expect(message).toContain('one head on all nodes after 850 ms')
+  expect(verdict).toEqual(
+    expect.arrayContaining(['Liveness', 'passed: Healed: all nodes were on one chain 850 ms after the last fault']),
+  )
+  expect(message).toContain('all nodes were on one chain 850 ms after the last fault')
   expect(outcome).toEqual({ verdict: 'passed', healMs: 850 })
 })

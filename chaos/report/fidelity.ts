@@ -2,9 +2,9 @@
 import type { Verdict } from '../../api/verdict.ts'
 
 export const fidelityLines: Readonly<Record<Verdict['fidelity'], string>> = {
-  kernel: 'fidelity: kernel (faults on links act on real packets)',
-  userspace: 'fidelity: userspace (the nodes or their sidecars held and delayed bytes, below encryption)',
-  simulated: 'fidelity: simulated (the code of the nodes in virtual time)',
+  kernel: 'Faults on links acted on real packets in the kernel (fidelity: kernel)',
+  userspace: 'Faults on links held back or delayed data, and dropped no real packets (fidelity: userspace)',
+  simulated: 'The code of the nodes ran in virtual time (fidelity: simulated)',
 }
 
 /** What follows the fidelity of a simulated run or a time lapse; empty for other runs. */

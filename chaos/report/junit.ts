@@ -2,6 +2,8 @@
 // follow a case over time by its name. docs/reports.md lists the names.
 import type { SearchReport } from '../../api/search.ts'
 import type { ComparedRun, Finding, Verdict } from '../../api/verdict.ts'
+import { failedFindings } from '../verdict/judge.ts'
+import { clockText, sentenceOf } from '../verdict/wording.ts'
 import { causeSuffix, remarkTexts } from './outcome.ts'
 
 type ReportedVerdict = Omit<Verdict, 'fidelity'> & Partial<Verdict>
@@ -86,23 +88,29 @@ function testSuite({ verdict, seconds, values }: JudgedRun, attributes: string):
   return [
     `  <testsuite name=${quoted(suite)} ${attributes}>`,
     `    <properties>${properties.map(([name, value]) => `<property name=${quoted(name)} value=${quoted(String(value))}/>`).join('')}</properties>`,
-    ...verdict.findings.map(finding => testCase(suite, finding)),
-    `    <testcase classname=${quoted(suite)} name="verdict" time="${seconds.toFixed(3)}">${outcome}${systemOut(remarkTexts(verdict))}</testcase>`,
+    `    <testcase classname=${quoted(suite)} name="verdict" time="${seconds.toFixed(3)}">${outcome}${systemOut([verdict.reason, ...remarkTexts(verdict)])}</testcase>`,
+    ...[...new Set([...failedFindings(verdict), ...verdict.findings])].map(finding => testCase(suite, finding)),
     '  </testsuite>',
   ]
 }
 
 /** The name is the finding's id, which does not change; the title is in the output. */
 function testCase(suite: string, finding: Finding): string {
-  const { id, title, value, limit, passed, evidence, output } = finding
+  const { id, title, value, limit, passed, at, evidence, output } = finding
   const text = `${title}${causeSuffix(finding)}: ${value}`
+  const facts = [
+    text,
+    ...(at === undefined ? [] : [`at ${clockText(at)}`]),
+    ...(limit ? [`limit: ${limit}`] : []),
+    ...evidence,
+  ]
   const outcome =
     passed === null
       ? `<skipped message=${quoted(text)}/>`
       : passed
         ? ''
-        : `<failure type=${quoted(id)} message=${quoted(limit ? `${text}; limit: ${limit}` : text)}>${escaped(evidence.join('\n'))}</failure>`
-  const lines = [...(passed ? [text, `limit: ${limit}`, ...evidence] : []), ...(output ? [output] : [])]
+        : `<failure type=${quoted(id)} message=${quoted(sentenceOf(finding))}>${escaped(facts.join('\n'))}</failure>`
+  const lines = [...(passed === false ? [] : facts), ...(output ? [output] : [])]
   return `    <testcase classname=${quoted(suite)} name=${quoted(id)} time="0">${outcome}${systemOut(lines)}</testcase>`
 }
 

@@ -12,7 +12,7 @@ export interface LineOptions {
 }
 
 export type ResultTone = 'good' | 'bad' | 'open'
-const resultTones: Readonly<Record<Result, ResultTone>> = { passed: 'good', failed: 'bad', inconclusive: 'open' }
+export const resultTones: Readonly<Record<Result, ResultTone>> = { passed: 'good', failed: 'bad', inconclusive: 'open' }
 
 // Blue and orange rather than green and red, and always with a glyph and a word, for readers who cannot distinguish colours.
 const codes: Readonly<Record<ResultTone, string>> = { good: '\u001b[34m', bad: '\u001b[38;5;208m', open: '\u001b[2m' }

@@ -9,6 +9,9 @@ import { type UsageFigure, usersOf } from '../verdict/limits/phase-figures.ts'
 /** Nodes that are named of one fault, or of one side. */
 const MAX_NAMED = 12
 
+export const PHASES_NOTE =
+  '"after" begins when the last fault ends, so its lags and pauses include those that the faults left behind.'
+
 /** A header row and one row for each figure, with its name in the first cell. `each`: adds a row for each producer. */
 export function phaseTable({ phases }: Pick<Verdict, 'phases'>, each: boolean): string[][] {
   const row = (title: string, text: (phase: PhaseFigures) => string): string[] => [title, ...phases.map(text)]

@@ -24,9 +24,10 @@ const open = () =>
     run.windows[0]!.counters = []
   })
 
-test('the text has the findings by group, the cause of those that did not pass, and the remarks', () => {
-  const text = verdictText(failing(), { color: false })
-  expect(text.match(/^[A-Z].*/gm)).toEqual([
+test('the whole text has the findings by group, the cause of those that did not pass, and the remarks', () => {
+  const all = { color: false, verbose: true }
+  const text = verdictText(failing(), all)
+  expect(text.split('\n\n')[0]!.match(/^[A-Z].*/gm)).toEqual([
     'Safety',
     'Durability',
     'Liveness',
@@ -34,14 +35,13 @@ test('the text has the findings by group, the cause of those that did not pass, 
     'Validity of the test',
     'Remarks',
   ])
-  expect(text).toMatch(/✔ Healed +one head on all nodes after 850 ms\n✔/)
-  expect(text).toMatch(/✘ Your limits +FAILED \(broken promise\): .*5 blocks.*\n +limit: /)
-  expect(verdictText(stateless(), { color: false })).toContain('\n- not measured (state): the clients report no')
-  expect(text).toMatch(/\nfidelity: userspace \(.*\)\n✘ Failed: halves on quick: .*5 blocks/)
-  expect(verdictText(open(), { color: false })).toMatch(/○ The faults took effect +unknown \(no proof of an effect\): /)
-  expect(verdictText(judged(), { color: false, verbose: true })).toMatch(
-    /after 850 ms\n +limit: one head on all nodes within 10\.0 s.*\n +- /,
+  expect(text).toMatch(
+    /✔ Healed +all nodes were on one chain .*\n +limit: one head on all nodes within 10\.0 s.*\n +- /,
   )
+  expect(text).toMatch(/✘ Your limits +FAILED \(broken promise\): .*5 blocks/)
+  expect(verdictText(stateless(), all)).toContain('\n- not measured (state): the clients report no')
+  expect(text).toContain(`(fidelity: userspace)\n\n${verdictText(failing(), { color: false })}`)
+  expect(verdictText(open(), all)).toMatch(/○ The faults took effect +unknown \(no proof of an effect\): /)
 })
 
 test('the reason names a check of the user, and one of the failures that are alike', () => {
@@ -73,7 +73,8 @@ test('JUnit: failures, skips, and an error for an inconclusive run', () => {
   const junit = verdictJunit(failing(), 61.5)
   const tests = failing().findings.length + 1
   expect(junit).toContain(`<testsuites tests="${tests}" failures="1" errors="0" skipped="0" time="61.500">`)
-  expect(junit).toContain('name="limits" time="0"><failure type="limits" message="Your limits (broken promise): ')
+  expect(junit).toContain(`<system-out>${failing().reason}`)
+  expect(junit).toContain(`name="limits" time="0"><failure type="limits" message="${failing().reason}">`)
   expect(junit).toContain('<property name="finding" value="limits"/><property name="cause" value="promise"/>')
   expect(verdictJunit(stateless(), 1)).toMatch(/name="verdict" time="1.000"><system-out>[^<]*not measured \(state\)/)
   expect(verdictJunit(open(), 1)).toContain('errors="1" skipped="1"')

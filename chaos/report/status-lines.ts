@@ -13,8 +13,12 @@ export function statusLines(verdict: Pick<Verdict, 'findings' | 'remarks'>): str
   ].map(line => line.slice(0, MAX_VERDICT_LINE_CHARS))
 }
 
+/** Lines of evidence that follow the sentence of a finding that has not passed. */
+const FIRST_EVIDENCE = 2
+
 function lineOf(finding: Finding): string {
-  const { title, value, limit, passed } = finding
+  const { title, value, limit, passed, evidence } = finding
+  const proof = passed ? [] : evidence.slice(0, FIRST_EVIDENCE)
   const demand = limit && !passed ? ` (limit: ${limit})` : ''
-  return `${findingOutcome(finding)}: ${title}${causeSuffix(finding)}: ${value}${demand}`
+  return `${findingOutcome(finding)}: ${title}${causeSuffix(finding)}: ${[value, ...proof].join('; ')}${demand}`
 }

@@ -1,15 +1,19 @@
 // What a check says: answers that are true, false or unknown. The worst of them becomes its finding.
 
-import type { Doubt, FindingCause, Ground } from '../../api/verdict.ts'
+import type { Doubt, Finding, FindingCause, Ground } from '../../api/verdict.ts'
 import type { TimeSpan } from '../connectivity.ts'
 import type { RunHistory } from './history/history.ts'
 import { lateMs, latenessText } from './history/lateness.ts'
 
-export interface Answer {
+/** What happened. `limit` replaces that of the check, and names the field that changes it. */
+export interface Statement extends Partial<Pick<Finding, 'at' | 'nodes' | 'limit' | 'evidence'>> {
+  /** One plain sentence that stands by itself, because it may become the reason of the verdict. */
+  readonly text: string
+}
+
+export interface Answer extends Statement {
   /** null when the record does not show it. */
   readonly holds: boolean | null
-  /** A sentence that stands by itself, with the nodes, blocks and times that a user needs to check it. */
-  readonly text: string
   /** The ground of a failure, or the kind of a doubt. */
   readonly cause?: FindingCause
   /** A longer observation can change it, so the runner goes on. */
@@ -32,28 +36,26 @@ export interface CheckResult {
 
 export const passes = (text: string, isOpen = false): Answer => ({ holds: true, text, isOpen })
 
-export const fails = (cause: Ground, text: string, isOpen = false): Answer => ({ holds: false, text, cause, isOpen })
+const stated = (said: string | Statement): Statement => (typeof said === 'string' ? { text: said } : said)
 
-export const doubts = (cause: Doubt, text: string, isOpen = cause === 'too-short'): Answer => ({
-  holds: null,
-  text,
-  cause,
-  isOpen,
-})
+export function fails(cause: Ground, said: string | Statement, isOpen = false): Answer {
+  return { ...stated(said), holds: false, cause, isOpen }
+}
+
+export function doubts(cause: Doubt, said: string | Statement, isOpen = cause === 'too-short'): Answer {
+  return { ...stated(said), holds: null, cause, isOpen }
+}
 
 /** Returns the answers, or else one that passes with this text. */
 export const orPasses = (answers: readonly Answer[], text: string): readonly Answer[] =>
   answers.length > 0 ? answers : [passes(text)]
 
 /** A contradiction in the record. `at` is the first moment that shows it. */
-export interface Violation {
-  readonly at: number
-  readonly text: string
-}
+export type Violation = Statement & { readonly at: number }
 
 /** Returns a failure for each violation, the earliest first. */
 export const proofsOf = (violations: readonly Violation[]): Answer[] =>
-  violations.toSorted((a, b) => a.at - b.at).map(({ text }) => fails('proof', text))
+  violations.toSorted((a, b) => a.at - b.at).map(violation => fails('proof', violation))
 
 /** A time limit that was not kept. */
 export interface Miss extends TimeSpan {
@@ -68,11 +70,13 @@ export interface Miss extends TimeSpan {
 export function missedLimit(
   history: RunHistory,
   { missedMs, node, isOpen = false, ...time }: Miss,
-  text: string,
+  said: string | Statement,
 ): Answer {
+  const statement = { at: time.from, ...(node && { nodes: [node] }), ...stated(said) }
   const lostMs = lateMs(history, time, node)
-  if (lostMs === 0 || lostMs < missedMs) return fails('promise', text, isOpen)
-  return doubts('late-machine', `${text}, but ${latenessText(history, lostMs)}`, time.to >= history.lastRoundAt)
+  if (lostMs === 0 || lostMs < missedMs) return fails('promise', statement, isOpen)
+  const text = `${statement.text}, but ${latenessText(history, lostMs)}`
+  return doubts('late-machine', { ...statement, text }, time.to >= history.lastRoundAt)
 }
 
 interface MissCount extends Pick<Miss, 'from' | 'node'> {
@@ -83,10 +87,10 @@ interface MissCount extends Pick<Miss, 'from' | 'node'> {
 }
 
 /** Returns the answer on misses since a time after the faults. Too few may be chance, and more may be made up for until `heal.within`. */
-export function missedCount(history: RunHistory, misses: MissCount, text: string): Answer {
+export function missedCount(history: RunHistory, misses: MissCount, said: string | Statement): Answer {
   const { from, node, count, limit, certain = count } = misses
-  if (count < limit) return doubts('too-short', text)
+  if (count < limit) return doubts('too-short', said)
   const to = history.lastRoundAt
   const missedMs = (to - from) * (1 - limit / certain)
-  return missedLimit(history, { from, to, node, missedMs, isOpen: to < history.deadline }, text)
+  return missedLimit(history, { from, to, node, missedMs, isOpen: to < history.deadline }, said)
 }

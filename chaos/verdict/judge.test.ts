@@ -38,7 +38,10 @@ test('a run that healed passes with all findings that apply', () => {
     findingIds.filter(id => id !== 'attack').map(id => [id, true]),
   )
   expect(verdict).toMatchObject({ result: 'passed', fidelity: 'userspace', experiment: 'halves', testnet: 'quick' })
-  expect([verdict.reason, verdict.cause]).toEqual(['one head on all nodes after 850 ms', undefined])
+  expect([verdict.reason, verdict.cause]).toEqual([
+    'all nodes were on one chain 850 ms after the last fault',
+    undefined,
+  ])
   expect(verdict.targets).toEqual([{ fault: 'cut', nodes: names, sides: healthyRun().windows[0]!.sides }])
 })
 
@@ -118,12 +121,13 @@ testResult([
   [
     'proof comes first in the reason',
     'failed',
-    /^d crashed.*deepest reorg/,
+    /^d crashed[^;]*: panic$/,
     reorgsUpTo(0),
     canary({ fate: 'lost' }),
     crash,
   ],
-  ['late timers alone decide nothing', 'passed', 'one head', lateTimers(0, Infinity)],
+  ['the earlier of two proofs comes first', 'failed', /^d crashed/, conflict, crash],
+  ['late timers alone decide nothing', 'passed', 'on one chain', lateTimers(0, Infinity)],
   ['a node bans an honest peer', 'failed', /^a banned the honest peer b .*: flood$/, drops('id-b', times.merged)],
   ['it bans a peer that is no node of the testnet', 'passed', '', drops('attacker', times.merged)],
   ['it banned an honest peer before the run', 'passed', '', drops('id-b', times.steady - 1)],

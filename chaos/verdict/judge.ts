@@ -6,7 +6,6 @@ import {
   type FindingId,
   findingIds,
   MAX_EVIDENCE,
-  MAX_REASONS,
   type Remark,
   type Verdict,
 } from '../../api/verdict.ts'
@@ -33,7 +32,7 @@ import { checkSigning } from './safety/signing.ts'
 import { checkState } from './safety/state.ts'
 import { checkConditions } from './validity/conditions.ts'
 import { checkEffect } from './validity/effect.ts'
-import { firstLines, unlike } from './wording.ts'
+import { clockText, firstLines, sentenceOf, unlike } from './wording.ts'
 
 interface CheckEntry {
   readonly group: FindingGroup
@@ -41,7 +40,7 @@ interface CheckEntry {
   readonly check: (history: RunHistory) => CheckResult
 }
 
-/** The checks, in the order of the report. Among failures on the same ground, an earlier one explains the later ones. */
+/** The checks, in the order of the report. */
 const checks: Readonly<Record<FindingId, CheckEntry>> = {
   fork: { group: 'safety', title: 'No fork', check: checkFork },
   state: { group: 'safety', title: 'One state', check: checkState },
@@ -102,7 +101,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
   // What still had time when the run ended for another reason has not failed.
   const wasCutShort = record.aborted !== null || results.some(({ answers }) => answers.some(isFinalFailure))
   const settled = (answer: Answer): Answer =>
-    wasCutShort && answer.holds === false && answer.isOpen ? doubts('too-short', answer.text) : answer
+    wasCutShort && answer.holds === false && answer.isOpen ? doubts('too-short', answer) : answer
   const findings = [
     ...results.flatMap(result => findingOf({ ...result, answers: result.answers.map(settled) }) ?? []),
     ...own,
@@ -115,7 +114,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
   return {
     experiment: record.experiment.name,
     testnet: record.testnet.name,
-    ...conclude(record, findings, remarks),
+    ...conclude(record, findings, results.find(({ id }) => id === 'healed')!.answers[0]),
     fidelity: record.injector,
     ...(record.timeLapse && { timeLapse: record.timeLapse }),
     ...(record.simulation && { simulation: record.simulation }),
@@ -136,54 +135,48 @@ export type NamedResult = CheckResult & Pick<Finding, 'id' | 'group' | 'title'>
 function findingOf({ id, group, title, answers, limit = '', figures = {}, evidence = [], output }: NamedResult) {
   const [worst] = [false, null, true].flatMap(holds => answers.find(answer => answer.holds === holds) ?? [])
   if (!worst) return undefined
-  const textsOf = (some: readonly Answer[]): string[] => [...new Set(some.map(({ text }) => text))]
-  const deciding = textsOf(answers.filter(({ holds }) => holds === worst.holds))
-  const shown = worst.holds ? deciding.slice(0, MAX_EVIDENCE) : unlike(deciding).slice(0, MAX_REASONS)
-  const others = [...new Set([...deciding, ...textsOf(answers)])].filter(text => !shown.includes(text))
-  const more = deciding.length > shown.length ? `; and ${deciding.length - shown.length} more` : ''
+  const lineOf = ({ text, at }: Answer): string => (at === undefined ? text : `${text} (${clockText(at)})`)
+  const deciding = answers.filter(({ holds }) => holds === worst.holds)
+  const shown = worst.holds ? [...new Set(deciding.map(({ text }) => text))].slice(0, MAX_EVIDENCE) : [worst.text]
+  const others = [...deciding, ...answers].filter(({ text }) => !shown.includes(text)).map(lineOf)
+  const nodes = [...new Set(deciding.flatMap(({ nodes = [] }) => nodes))]
+  const different = unlike(deciding.map(lineOf)).filter(line => others.includes(line))
   return {
     id,
     group,
     title,
-    value: shown.join('; ') + more,
-    limit,
+    value: shown.join('; '),
+    limit: worst.limit ?? limit,
     passed: worst.holds,
+    ...(!worst.holds && worst.at !== undefined && { at: worst.at }),
+    ...(!worst.holds && nodes.length > 0 && { nodes }),
     ...(worst.cause && { cause: worst.cause }),
     figures,
-    evidence: firstLines([...others, ...evidence], MAX_EVIDENCE),
+    evidence: firstLines([...new Set([...(worst.evidence ?? []), ...different, ...others, ...evidence])], MAX_EVIDENCE),
     ...(output && { output }),
   } satisfies Finding
 }
 
-/** Returns the findings that failed. Those that rest on proof come first, because they explain the others. */
-export const failedFindings = ({ findings }: Pick<Verdict, 'findings'>): Finding[] =>
-  findings
-    .filter(({ passed }) => passed === false)
-    .sort((a, b) => Number(b.cause === 'proof') - Number(a.cause === 'proof'))
+/**
+ * Returns the findings that failed, the likely cause first: the proofs, earliest first, and then the others in the order of the
+ * checks. Liveness goes ahead among those, because a chain that stands still or is split also includes no transactions.
+ */
+export function failedFindings({ findings }: Pick<Verdict, 'findings'>): Finding[] {
+  const failed = findings.filter(({ passed }) => passed === false)
+  const proofs = failed.filter(({ cause }) => cause === 'proof').sort((a, b) => (a.at ?? 0) - (b.at ?? 0))
+  return [...new Set([...proofs, ...failed.filter(({ group }) => group === 'liveness'), ...failed])]
+}
 
-/** The worst finding decides. A run that was no valid test explains the other doubts, so only that is named. */
+/** The worst finding decides. A run that was no valid test explains the other doubts, so that is named. */
 function conclude(
   { experiment }: RunRecord,
   findings: readonly Finding[],
-  remarks: readonly Remark[],
+  heal: Answer | undefined,
 ): Pick<Verdict, 'result' | 'reason' | 'cause'> {
-  const failed = failedFindings({ findings })
   const unknown = findings.filter(({ passed }) => passed === null)
-  const invalid = unknown.filter(({ group }) => group === 'validity').slice(0, 1)
-  const deciding = [failed, invalid, unknown].find(some => some.length > 0)
-  if (deciding) {
-    const { id, cause } = deciding[0]!
-    // The value of a user's check is no sentence that stands by itself.
-    const reason = deciding
-      .map(({ id, title, value }) => (id.startsWith('own-') ? `${title}: ${value}` : value))
-      .join('; ')
-    return { result: deciding === failed ? 'failed' : 'inconclusive', reason, cause: { finding: id, kind: cause! } }
-  }
-  const unmeasured = new Set(remarks.flatMap(({ id, isUnmeasured }) => (isUnmeasured ? id : [])))
-  const parts = [
-    ...(experiment.faults.length === 0 ? ['no faults'] : []),
-    ...findings.flatMap(({ id, value }) => (id === 'healed' ? value : [])),
-    ...(unmeasured.size > 0 ? [`not measured: ${[...unmeasured].join(', ')}`] : []),
-  ]
-  return { result: 'passed', reason: parts.join('; ') }
+  const [first] = [...failedFindings({ findings }), ...unknown.filter(({ group }) => group === 'validity'), ...unknown]
+  const healed = experiment.faults.length > 0 ? heal?.text : undefined
+  if (!first) return { result: 'passed', reason: healed ?? 'the testnet ran well with no faults' }
+  const cause = { finding: first.id, kind: first.cause! }
+  return { result: first.passed === false ? 'failed' : 'inconclusive', reason: sentenceOf(first), cause }
 }

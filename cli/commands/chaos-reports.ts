@@ -1,5 +1,6 @@
 // The output of `chaos run`, `judge` and `report`: the verdict on stdout, reports in files, and the exit code.
 
+import { join } from 'node:path'
 import type { Command } from 'commander'
 import { type Comparison, exitCodes, type Verdict } from '../../api/verdict.ts'
 import { comparisonText } from '../../chaos/report/comparison-text.ts'
@@ -8,10 +9,12 @@ import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { verdictJson } from '../../chaos/report/json.ts'
 import { runsJunit, verdictJunit } from '../../chaos/report/junit.ts'
 import type { LineOptions } from '../../chaos/report/lines.ts'
+import type { SummaryOptions } from '../../chaos/report/summary.ts'
 import { verdictText } from '../../chaos/report/text.ts'
 import { plain } from '../../foundation/theme.ts'
 import { assertWritable, writeReport } from '../../sdk/output-file.ts'
 import type { RunResult } from '../../sdk/run.ts'
+import { shownPath } from '../../sdk/shown-path.ts'
 import type { ExitCode, SetExit } from '../exit-codes.ts'
 import { encode, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
@@ -31,12 +34,12 @@ export const addReportOptions = (command: Command): Command =>
     .option('--report-json <file>', 'write the verdict as JSON')
     .option('--junit <file>', 'write the verdict as JUnit XML')
     .option('--record <file>', 'write the recorded run, for `trellis chaos judge` and `replay`')
-    .option('-v, --verbose', 'show the evidence of passed checks too')
+    .option('-v, --verbose', 'show all findings with their evidence, and the figures')
     .addOption(outputOption(['table', 'json', 'yaml']))
 
 /** Reports one run. Its record has been written already. */
 export function report(
-  { record, verdict, seconds, whyNoRecord, crashLog = [] }: RunResult,
+  { record, verdict, seconds, whyNoRecord, folder, logs, crashLog = [] }: RunResult,
   options: ReportOptions,
   terminal: Terminal,
   setExit: SetExit,
@@ -48,7 +51,9 @@ export function report(
   if (record && options.report) writeReport(options.report, verdictHtml(record, verdict))
   if (options.reportJson) writeReport(options.reportJson, verdictJson(verdict))
   if (options.junit) writeReport(options.junit, verdictJunit(verdict, seconds))
-  terminal.out(verdictFor(verdict, options, terminal))
+  const report = record && (options.report ?? (folder && join(folder, 'report.html')))
+  const results = { record, logs, folder: folder && shownPath(folder), report: report && shownPath(report) }
+  terminal.out(verdictFor(verdict, options, terminal, results))
   setExit(exitCodes[verdict.result] as ExitCode)
 }
 
@@ -79,9 +84,11 @@ function verdictFor(
   verdict: Verdict,
   { output, verbose }: Pick<ReportOptions, 'output' | 'verbose'>,
   terminal: Terminal,
+  results: Partial<SummaryOptions> = {},
 ): string {
   if (output === 'json' || output === 'yaml') return encode(verdict, output)
-  return verdictText(verdict, { verbose: verbose === true, ...linesFor(terminal) })
+  const more = verbose ? undefined : '-v shows all findings and figures'
+  return verdictText(verdict, { verbose, more, ...results, ...linesFor(terminal) })
 }
 
 /** Called before the run. Throws UsageError when a report could not be written after it. */

@@ -3,7 +3,6 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Command, Option } from 'commander'
 import { packageFolder } from '../../foundation/package-folder.ts'
-import { makeFolder } from '../../sdk/output-file.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
 import type { SetExit } from '../exit-codes.ts'
 import type { Terminal } from '../terminal.ts'
@@ -12,7 +11,6 @@ import { chaosRun } from './chaos-run.ts'
 interface DemoOptions {
   readonly testnet: string
   readonly experiment: string
-  readonly report: string
 }
 
 export function addDemo(program: Command, terminal: Terminal, setExit: SetExit): void {
@@ -24,26 +22,14 @@ export function addDemo(program: Command, terminal: Terminal, setExit: SetExit):
     .description('start a testnet, cut it in half, heal it, print the verdict, take it down (three minutes)')
     .addOption(exampleOption('--testnet <file>', 'a Testnet', 'quickstart.yaml'))
     .addOption(exampleOption('--experiment <file>', 'a ChaosExperiment on it', 'partition-halves.yaml'))
-    .option('--report <folder>', 'where report.html, verdict.json and run.json are written', join('.trellis', 'demo'))
     .action((options: DemoOptions) => demo(options, terminal, setExit))
 }
 
 async function demo(options: DemoOptions, terminal: Terminal, setExit: SetExit): Promise<void> {
-  makeFolder(options.report)
-  const [reportJson, record, report] = ['verdict.json', 'run.json', 'report.html'].map(file =>
-    join(options.report, file),
-  ) as [string, string, string]
   terminal.err('demo: a testnet, an experiment on it, and the verdict; Ctrl-C takes everything down')
-  const ended = await chaosRun(
-    options.experiment,
-    { on: options.testnet, reportJson, record, report },
-    terminal,
-    setExit,
-  )
+  const ended = await chaosRun(options.experiment, { on: options.testnet }, terminal, setExit)
   // A package has no source, and its command is in PATH.
   const command = existsSync(join(packageFolder(), 'cli')) ? 'bin/trellis' : terminal.program
   if (ended)
-    terminal.out(
-      `report: ${shownPath(report)} (one file, for a browser)\nverdict: ${shownPath(reportJson)}\nrecorded run: ${shownPath(record)} (\`${command} chaos judge ${shownPath(record)} -v\` judges it again, with the evidence)\nnext: \`${command} up ${shownPath(options.testnet)} --detach\` starts a testnet that keeps running`,
-    )
+    terminal.err(`next: \`${command} up ${shownPath(options.testnet)} --detach\` starts a testnet that keeps running`)
 }

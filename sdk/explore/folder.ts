@@ -115,7 +115,10 @@ export class SearchFolder {
       : withPaths(candidate, this.#origins, path => relative(here, path).replace(/^(?!\.\.\/)/, './'))
     for (const file of RUN_FILES) this.#remove(join(name, file))
     for (const [kind, document] of Object.entries(documents)) this.#write(join(name, `${kind}.yaml`), yamlOf(document))
-    this.#write(join(name, 'verdict.txt'), record ? verdictText(verdict, { color: false }) : `${verdict.reason}\n`)
+    this.#write(
+      join(name, 'verdict.txt'),
+      record ? verdictText(verdict, { color: false, verbose: true }) : `${verdict.reason}\n`,
+    )
     if (record) this.#write(join(name, 'report.html'), verdictHtml(record, verdict))
     if (record) this.#write(join(name, 'run.json'), runJson(record))
     for (const [node, lines] of Object.entries(logs))

@@ -9,7 +9,7 @@ declare module 'vitest' {
   // biome-ignore lint/suspicious/noExplicitAny: a merged interface must repeat the parameters of Vitest's
   interface Matchers<T = any> {
     /**
-     * Expects the verdict `passed`, and otherwise prints the findings. `not.toPass()` expects `failed`: an inconclusive run
+     * Expects the verdict `passed`, and otherwise prints what happened. `not.toPass()` expects `failed`: an inconclusive run
      * proves nothing, so it satisfies neither.
      *
      * @example
@@ -26,7 +26,7 @@ expect.extend({
     const { isNot } = this
     return {
       pass: isNot ? verdict.result !== 'failed' : verdict.result === 'passed',
-      message: () => `expected ${verdict.experiment} on ${verdict.testnet} to ${isNot ? 'fail' : 'pass'}\n\n${verdict}`,
+      message: () => `${verdict}\nexpected ${verdict.experiment} on ${verdict.testnet} to ${isNot ? 'fail' : 'pass'}`,
     }
   },
 })

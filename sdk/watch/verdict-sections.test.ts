@@ -9,7 +9,7 @@ test('reads the lines of a status, and puts the groups first that need attention
     { group: 'liveness', title: 'No crash', value: 'none', passed: true },
     { group: 'liveness', title: 'No halt', value: 'halted: at 9', passed: false, cause: 'promise', limit: '15 s' },
     { group: 'validity', title: 'Effect', value: 'none', passed: null, cause: 'no-effect' },
-  ] as Finding[]
+  ].map(finding => ({ ...finding, evidence: [] as readonly string[] })) as Finding[]
   const remarks = [{ id: 'state', text: 'no state root', isUnmeasured: true }] as const
   const sections = verdictSections(statusLines({ findings, remarks }))
   expect(sections.map(({ title, outcome }) => `${title} ${outcome}`)).toEqual([

@@ -125,7 +125,7 @@ test.concurrent('a run waits for a starting node as long as its start timeout', 
   process.kill(readRecord(join(cli.home, 'any'))!.nodes[1]!.process!.pid, 'SIGKILL')
   const faults = [{ name: 'cut', duration: '3s', partition: { shape: 'halves' } }]
   const file = experimentFile(cli, { testnet: 'any', faults, heal: withoutWaiting.heal })
-  const { stdout, stderr } = await cli.run('chaos', 'run', file)
+  const { stdout, stderr } = await cli.run('chaos', 'run', file, '-v')
   expect(stdout, stderr).toContain('The faults took effect')
 })
 

@@ -73,8 +73,9 @@ test.each([
   ['no participation', votes(() => undefined)],
   ['no names', votes(({ absent: _, ...rest }) => rest)],
 ])('with %s from the clients, the validators are not measured', (_, change) => {
-  const { result, reason } = judgeWith(change)
-  expect([result, reason]).toEqual(['passed', expect.stringMatching(/not measured: .*validators/)])
+  const { result, remarks } = judgeWith(change)
+  expect(result).toBe('passed')
+  expect(remarks).toContainEqual(expect.objectContaining({ id: 'validators', isUnmeasured: true }))
 })
 
 test('a run cannot pass before the votes of an epoch after the heal are counted', () => {

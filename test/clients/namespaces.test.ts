@@ -191,7 +191,7 @@ describe.skipIf(!canRun)('a program that talks over UDP and reports no peers', (
 
   test('has the bytes counted that a partition blocks', full, async () => {
     const { effect } = await injectFaults(cli, { ...halves, duration: '4s' })
-    expect(effect.value).toMatch(/^[\d.]+ (bytes|[kM]B) blocked, nothing crossed$/)
+    expect(effect.value).toMatch(/^[\d.]+ (bytes|[kM]B) of traffic dropped, and nothing crossed the cut$/)
   })
 
   test('passes no run whose rules lapsed in the middle of the fault', full, async () => {

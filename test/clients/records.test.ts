@@ -8,16 +8,22 @@ import { historyOf } from '../../chaos/verdict/history/history.ts'
 import { judge, openFindings } from '../../chaos/verdict/judge.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { damage } from '../adversary/corrupt.ts'
+import { expectOneScreen } from '../support/one-screen.ts'
 
 const recordOf = (name: string) =>
   parseRunRecord(gunzipSync(readFileSync(new URL(`records/${name}.json.gz`, import.meta.url))).toString('utf8'))
 
 test.each([
-  ['cometbft-halves', 'one head on all nodes after 18.3 s; not measured: state, history'],
-  ['lodestar-halves', 'one head on all nodes after 6.4 s; not measured: state, signing, transactions'],
-  ['btcd-halves', 'one head on all nodes after 3.8 s; not measured: state, history'],
+  [
+    'cometbft-halves',
+    expect.stringMatching(/^the chain stood still at height \d+, and resumed 18.3 s after the last fault$/),
+  ],
+  ['lodestar-halves', 'all nodes were on one chain 6.4 s after the last fault'],
+  ['btcd-halves', 'all nodes were on one chain 3.8 s after the last fault'],
 ])('the recorded run %s passes', (name, reason) => {
-  expect(judge(recordOf(name))).toMatchObject({ result: 'passed', fidelity: 'kernel', reason })
+  const verdict = judge(recordOf(name))
+  expectOneScreen(verdict)
+  expect(verdict).toMatchObject({ result: 'passed', fidelity: 'kernel', reason })
 })
 
 // `crashes`: a kill, a wipe, a power loss and a restart in turn. bitcoind is Litecoin Core with -nosettings.
@@ -37,8 +43,9 @@ test('the sample of sound runs has all seven clients', () =>
   expect(new Set(sample.map(name => name.split('.')[0])).size).toBe(7))
 
 test.each(sample)('the sound run %s does not fail', name => {
-  const { result, reason } = judge(recordOf(`sound/${name}`))
-  expect(result, reason).toBe([...cutShort, ...tooLate].includes(name) ? 'inconclusive' : 'passed')
+  const verdict = judge(recordOf(`sound/${name}`))
+  expectOneScreen(verdict)
+  expect(verdict.result, verdict.reason).toBe([...cutShort, ...tooLate].includes(name) ? 'inconclusive' : 'passed')
 })
 
 test('a devnet that has lost one of two validators is observed on, and fails at once only where a quorum is promised', () => {

@@ -31,8 +31,8 @@ describe.skipIf(!(await hasClient('cometbft')))('four validators of CometBFT', (
     const copy = `cp "$(find ../.. -path '*validator-1*' -name priv_validator_key.json)" config/`
     writeFileSync(join(cli.folder, 'copy.sh'), `#!/bin/sh\n${copy}\nexec ${stdout.trim()} "$@"\n`, { mode: 0o755 })
     const faults = [{ name: 'copy', select: { groups: ['copy'] }, replace: { command: './copy.sh' } }]
-    const { cause, reason } = await expectVerdict(cli, 'failed', { faults, heal: { observe: '30s' } })
-    expect(cause).toEqual({ finding: 'signing', kind: 'proof' })
-    expect(reason).toMatch(/^validator-1 signed twice at height \d+/)
+    const { finding } = await expectVerdict(cli, 'failed', { faults, heal: { observe: '30s' } })
+    expect(finding('signing')).toMatchObject({ passed: false, cause: 'proof', nodes: ['validator-1'] })
+    expect(finding('signing').value).toMatch(/^validator-1 signed twice at height \d+/)
   })
 })

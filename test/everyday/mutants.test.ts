@@ -9,6 +9,7 @@ import { failedFindings, judge } from '../../chaos/verdict/judge.ts'
 import { bugs } from '../mutants/bugs.ts'
 import { withIdleFault, withLateMachine } from '../mutants/edits.ts'
 import { styles } from '../mutants/planting.ts'
+import { expectOneScreen } from '../support/one-screen.ts'
 
 const folder = join(import.meta.dirname, '../mutants/records')
 const recordOf = (file: string) => parseRunRecord(gunzipSync(readFileSync(join(folder, file))).toString('utf8'))
@@ -17,6 +18,8 @@ function expectFailure(record: RunRecord, id: string, how = 'as recorded'): stri
   const verdict = judge(record)
   const finding = failedFindings(verdict).find(finding => finding.id === id)
   expect([verdict.result, finding?.id], `${how}: ${verdict.reason}`).toEqual(['failed', id])
+  expectOneScreen(verdict)
+  expect(failedFindings(verdict)[0]!.value).toBe(verdict.reason)
   return finding!.value
 }
 
@@ -37,6 +40,11 @@ test.each([
 ])('the failure of %s names its cause despite both doubts', (name, id, cause) => {
   expect(expectFailure(withIdleFault(withLateMachine(recordOf(`${name}.json.gz`))), id)).toMatch(cause)
 })
+
+test('a halt is called a halt', () =>
+  expect(judge(recordOf('votes-sent-once.halves.json.gz')).reason).toBe(
+    'the chain halted at height 6 although 4 of 4 validators were connected',
+  ))
 
 test('a sound run fails when one node no longer serves one block', () => {
   const record = recordOf('sound-turns.kill-all.json.gz')
@@ -84,8 +92,9 @@ test.each(styles)('the sound chain with %s passes runs that begin before its fir
   expect(files).not.toEqual([])
   for (const file of files) {
     const record = recordOf(file)
-    const { result, reason } = judge(record)
+    const verdict = judge(record)
+    expectOneScreen(verdict)
     expect(record.samples[0]?.status?.head.height, file).toBe(0)
-    expect(result, `${file}: ${reason}`).toBe('passed')
+    expect(verdict.result, `${file}: ${verdict.reason}`).toBe('passed')
   }
 })

@@ -55,5 +55,5 @@ test('the same story passes in virtual time', async () => {
   const files = [cli.file('experiment.yaml', experiment), '--on', cli.file('testnet.yaml', testnet)]
   const { code, stdout, stderr } = await cli.run('chaos', 'run', ...files, '--simulated')
   expect(code, stdout + stderr).toBe(0)
-  expect(stdout).toContain('fidelity: simulated')
+  expect(stdout).toMatch(/^✔ Passed: .*\nSimulated +seed/s)
 })

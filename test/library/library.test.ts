@@ -112,7 +112,7 @@ describe('on one testnet', () => {
 
     const thrown = await judge(record!, { checks: { Broken: () => expect.unreachable('no data') } })
     expect(thrown).toMatchObject({ result: 'inconclusive', reason: expect.stringContaining('no data') })
-    expect(() => expect(thrown).toPass()).toThrow(/to pass.*Broken/s)
+    expect(() => expect(thrown).toPass()).toThrow(/^○ Inconclusive: Broken: .*to pass/s)
     expect(() => expect(thrown).not.toPass()).toThrow('to fail')
     const refuted = await judge(record!, { checks: { Never: () => false } })
     expect(refuted).not.toPass()

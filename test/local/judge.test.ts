@@ -88,8 +88,8 @@ beforeAll(() => {
 afterAll(() => cli.remove())
 
 test.for([
-  { result: 'inconclusive', finalized: ['a', 'a'], code: 2, says: /○ Inconclusive: cut on net: no steady state/ },
-  { result: 'failed', finalized: ['a', 'b'], code: 1, says: /✘ Failed: cut on net: / },
+  { result: 'inconclusive', finalized: ['a', 'a'], code: 2, says: /^○ Inconclusive: no steady state/ },
+  { result: 'failed', finalized: ['a', 'b'], code: 1, says: /^✘ Failed: .*cut on net/s },
 ])('$result: exit code $code, and the same in every report', async ({ result, finalized, code, says }) => {
   const file = cli.file('run.json', JSON.stringify(record(finalized)))
   const text = await cli.run('chaos', 'judge', file, '--report-json', 'verdict.json', '--junit', 'verdict.xml')

@@ -177,7 +177,7 @@ test.for(['interrupted', 'failed'])('demo that is %s: nothing left', async way =
     'c.yaml',
     experimentYaml('one', '{ name: cut, duration: 2s, partition: { shape: halves } }'),
   )
-  const demo = cli.start(['demo', '--testnet', testnet, '--experiment', experiment, '--report', '.'], {
+  const demo = cli.start(['demo', '--testnet', testnet, '--experiment', experiment], {
     TMPDIR: temporary,
   })
   const [folder] = await eventually(() => readdirSync(temporary).length > 0 && readdirSync(temporary), demo.output)

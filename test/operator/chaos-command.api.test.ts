@@ -199,7 +199,7 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     // As a runner of another version would judge.
     await end(torn, passed, recordOf('torn', { steady: false }))
     const disagreeing = await run.ended
-    expect(disagreeing).toMatchObject({ code: 2, stdout: expect.stringContaining('○ Inconclusive: torn on net') })
+    expect(disagreeing).toMatchObject({ code: 2, stdout: expect.stringMatching(/○ Inconclusive: .*torn on net/s) })
     expect(disagreeing.stderr).toContain('the status says Passed, but the record was judged inconclusive')
 
     const bare = handle('bare')
@@ -209,7 +209,7 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     const outcome = await second.ended
     expect(outcome).toMatchObject({
       code: 1,
-      stdout: expect.stringContaining('Failed: bare on net: ExpectationsNotMet'),
+      stdout: expect.stringContaining('Failed: ExpectationsNotMet'),
     })
     expect(outcome.stderr).toContain('no recorded run: the runner stored none; nothing was written for --report')
     expect(cli.read('bare.xml')).toContain('failures="1"')

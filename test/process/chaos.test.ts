@@ -173,7 +173,7 @@ await import(${JSON.stringify(own)})
   next.child.kill('SIGTERM')
   expect(await next.ended).toMatchObject({
     code: 2,
-    stdout: expect.stringContaining('○ Inconclusive: after on breakable: aborted: interrupted by Ctrl-C or a signal'),
+    stdout: expect.stringContaining('○ Inconclusive: aborted: interrupted by Ctrl-C or a signal'),
   })
   await cli.run('chaos', 'judge', 'upgrade.json', '--report', 'again.html')
   expect(cli.read('again.html')).toBe(cli.read('live.html'))

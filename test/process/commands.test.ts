@@ -26,7 +26,7 @@ const fileOf = (faults: object[], checks: object[] = []): string =>
     }),
   )
 async function run(file: string, ...more: string[]) {
-  const { code, stdout, stderr } = await cli.run('chaos', 'run', file, '--record', 'run.json', ...more)
+  const { code, stdout, stderr } = await cli.run('chaos', 'run', file, '-v', '--record', 'run.json', ...more)
   const record = parseRunRecord(cli.read('run.json'))
   throwIfOverloaded(judge(record))
   return { code, text: (stdout + stderr).replace(/\s+/g, ' '), record }
@@ -83,7 +83,7 @@ describe('in full', { tags: 'full', timeout: 240_000 }, () => {
       ),
     )
     expect(code, text).toBe(2)
-    expect(text).toMatch(/Inconclusive: own on quickstart: the step slow was killed after its timeout of 2/)
+    expect(text).toMatch(/Inconclusive: the step slow was killed after its timeout of 2.* Output waiting /)
     expect(record.windows.map(({ fault }) => fault)).toEqual(['slow'])
     expect(record.commands).toMatchObject([{ name: 'slow', output: 'waiting' }])
   })
@@ -101,7 +101,12 @@ describe('in full', { tags: 'full', timeout: 240_000 }, () => {
   })
 
   test('an interrupt ends the step and the run', async () => {
-    const started = cli.start(['chaos', 'run', fileOf([{ name: 'long', run: sh('echo $$ > pid; exec sleep 600') }])])
+    const started = cli.start([
+      'chaos',
+      'run',
+      '-v',
+      fileOf([{ name: 'long', run: sh('echo $$ > pid; exec sleep 600') }]),
+    ])
     const pid = await vi.waitFor(() => /\d+(?=\n)/.exec(cli.read('pid'))![0], 90_000)
     started.child.kill('SIGINT')
     expect((await started.ended).stdout.replace(/\s+/g, ' ')).toContain(

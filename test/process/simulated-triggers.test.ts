@@ -134,8 +134,8 @@ test('a hundred repetitions pass, and their report is as short as that of one', 
   )
   expect(record.windows).toHaveLength(100)
   const text = verdictText(verdict, { color: false })
-  expect(text).toMatch(/\nnap, 100 times: miner-\d \(\d+\), /)
-  expect(text.split('\n').length).toBeLessThan(70)
+  expect(text).toMatch(/\nFaults +nap, 100 times: miner-\d \(\d+\), /)
+  expect(text.split('\n').length).toBeLessThanOrEqual(16)
   expect(momentsOf(historyOf(record), verdict).at(-1)!.what).toBe('the record ends')
 })
 

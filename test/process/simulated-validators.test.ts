@@ -55,7 +55,7 @@ spec:
     const finalized = miner.map(({ status }) => status!.finalized.height)
     expect(finalized.lastIndexOf(0)).toBeGreaterThan(finalized.findIndex(height => height > 0))
     // The first new checkpoint conflicts with one from before, which ends the run.
-    expect(verdict.cause, verdict.reason).toEqual({ finding: 'fork', kind: 'proof' })
+    expect(findingIn(verdict, 'fork'), verdict.reason).toMatchObject({ passed: false, cause: 'proof' })
     expect(record.events.findLast(({ event }) => event.kind === 'finalized')!.event.at).toBeGreaterThan(
       record.windows[0]!.endedAt!,
     )
@@ -95,7 +95,7 @@ spec:
 
   test('twins of half of the weight finalize conflicting blocks', async () => {
     const verdict = await verdictOf(twins('twins: {}'))
-    expect(verdict).toMatchObject({ result: 'failed', cause: { finding: 'fork', kind: 'proof' } })
+    expect(findingIn(verdict, 'fork')).toMatchObject({ passed: false, cause: 'proof' })
     expect(findingIn(verdict, 'fork').figures).toMatchObject({
       conflicts: expect.toSatisfy(count => count > 0),
       withoutQuorum: 0,

@@ -27,7 +27,7 @@ describe('runs that the judge once got wrong', () => {
     expect(await verdictOf(wipe, testnet(four, 64))).toMatchObject({
       result: 'failed',
       cause: { finding: 'durability', kind: 'proof' },
-      reason: expect.stringMatching(/^\d\d blocks gone from every node: heights 1 to/),
+      reason: expect.stringMatching(/^every node lost \d\d blocks, from height 1 to/),
     })
   })
 
@@ -45,7 +45,7 @@ describe('runs that the judge once got wrong', () => {
     expect(await verdictOf(faults, testnet(groups, 4, 'links: [{ delay: 200ms }]'))).toMatchObject({
       result: 'failed',
       cause: { finding: 'healed', kind: 'promise' },
-      reason: expect.stringMatching(/head (only )?[1-9]\.\d s after the last fault/),
+      reason: expect.stringMatching(/healed (only )?[1-9]\.\d s after the last fault/),
     })
   })
 
@@ -59,7 +59,7 @@ describe('runs that the judge once got wrong', () => {
       testnet(four),
     )
     expect(verdict.cause).toEqual({ finding: 'limits', kind: 'promise' })
-    expect(findingIn(verdict, 'limits').value).toMatch(/; and 2 more$/)
+    expect(verdict.reason).toMatch(/^a limit was broken during the faults: longest pause[^;]*$/)
     expect(linesOfFinding(findingIn(verdict, 'limits'))).toMatch(
       /longest pause: .*finality lag: .*transactions a second: .*median time to inclusion: .*p99 time/s,
     )
@@ -193,12 +193,12 @@ spec:
     const { verdict } = await simulate(experimentYaml('small', faults.join('\n    - ')), testnetWith())
     expect(verdict).toMatchObject({
       result: 'inconclusive',
-      reason: expect.stringContaining('fork: the nodes did not agree on a block'),
       findings: expect.arrayContaining([
         expect.objectContaining({ id: 'effect', cause: 'no-effect' }),
         expect.objectContaining({ id: 'healed', passed: true }),
       ]),
     })
+    expect(linesOfFinding(findingIn(verdict, 'effect'))).toContain('fork: the nodes did not agree on a block')
   })
 
   describe('the effect', () => {

@@ -17,5 +17,5 @@ export const remarksOn = ({ remarks }: Pick<Verdict, 'remarks'>, id: Finding['id
 export const passedById = ({ findings }: Pick<Verdict, 'findings'>): Partial<Record<Finding['id'], boolean | null>> =>
   Object.fromEntries(findings.map(({ id, passed }) => [id, passed]))
 
-/** Returns all that a finding says: its value names only the first reasons. */
+/** Returns all that a finding says: its value names only the first reason. */
 export const linesOfFinding = ({ value, evidence }: Finding): string => [value, ...evidence].join('\n')

@@ -19,7 +19,7 @@ export function partitionEffect(history: RunHistory, window: Window): FaultEffec
   const met = meeting(history, window)
   // The kernel drops what relays hold.
   const isDropped = history.record.injector === 'kernel'
-  const stopped = `${byteText(held)} ${isDropped ? 'blocked' : 'held'}`
+  const stopped = `${byteText(held)} of traffic ${isDropped ? 'dropped' : 'held back'}`
   const lines = [
     `in force for ${span(window.to - window.from)} at ${listed(record.targets)}`,
     isDropped ? stopped : `${stopped}, ${byteText(leaked)} leaked`,
@@ -34,7 +34,7 @@ export function partitionEffect(history: RunHistory, window: Window): FaultEffec
   if (crossed.length > 0)
     return result(false, `${plural(new Set(crossed.map(({ block }) => block.hash)).size, 'block')} crossed the cut`)
   if (held === 0) return { ...result(false, 'it blocked no traffic'), isIdle: true }
-  return result(true, `${stopped}, nothing crossed`)
+  return result(true, `${stopped}, and nothing crossed the cut`)
 }
 
 /** Blocks made while the partition was in force that reached a node without a path from their makers. */

@@ -99,14 +99,14 @@ describe('the chain keeps its blocks', () => {
   const shorter = all(neverFinal, restarted(names, 58_000), headAt(58_000, Infinity, names, 'm40', 40))
   const powerLoss = (nodes = names) => anotherFault({ kind: 'powerLoss' }, nodes, 30_000, 32_000)
   const onlyFinal = testnet({ survivesCrash: 'finalized' })
-  const [gone, none] = ['9 blocks gone from every node: heights 31 to 39', /^no promised block was lost$/]
+  const [gone, none] = ['every node lost 9 blocks, from height 31 to 39', /^no promised block was lost$/]
   testFinding('durability', [
-    ['a reorg of five blocks from before the faults', 'proof', 'heights 15 to 19', replacedFrom(15)],
+    ['a reorg of five blocks from before the faults', 'proof', 'height 15 to 19', replacedFrom(15)],
     ['it is no crash that a chain may excuse', 'proof', '15 to 19', replacedFrom(15), forgetful],
     ['a reorg of four', 'passed', none, replacedFrom(16)],
     ['a reorg of five by an attacker', 'passed', none, replacedFrom(15), testnet({ attackers: ['x'] })],
     ['blocks that all nodes lost', 'proof', gone, rebuilt()],
-    ['a chain that is older than the record begins again', 'proof', 'heights 1001 to 1039', anew()],
+    ['a chain that is older than the record begins again', 'proof', 'height 1001 to 1039', anew()],
     ['the same while one node keeps its process', 'passed', none, anew(['a', 'b', 'c'])],
     ['within the limit', 'passed', gone, rebuilt(), heal({ lostBlocks: 9 })],
     ['beyond the limit', 'proof', gone, rebuilt(), heal({ lostBlocks: 8 })],
@@ -129,7 +129,7 @@ describe('the chain keeps its blocks', () => {
     ['after a power loss, blocks that were not final', 'passed', gone, rebuilt(), powerLoss()],
     ['the same at nodes that were only killed', 'proof', gone, rebuilt(), powerLoss(['a'])],
     ['after a power loss, without finality', 'passed', gone, rebuilt(), powerLoss(), neverFinal],
-    ['there, blocks from before the run', 'proof', 'gone from every node', anew(), olderThanTheRun, powerLoss()],
+    ['there, blocks from before the run', 'proof', 'every node lost', anew(), olderThanTheRun, powerLoss()],
     ['where nothing survives', 'unmeasured', 'does not promise', rebuilt(), forgetful],
   ])
 

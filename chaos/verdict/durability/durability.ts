@@ -4,7 +4,7 @@ import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { commonHeight, heightBelow } from '../../convergence.ts'
 import { unseenWrites } from '../../faults/unseen-writes.ts'
-import { type CheckResult, fails, passes, proofsOf } from '../answer.ts'
+import { type CheckResult, passes, proofsOf } from '../answer.ts'
 import { DEEP_BLOCKS, POLL_MS } from '../constants.ts'
 import type { RunHistory } from '../history/history.ts'
 import { highestFinalized } from '../history/rounds.ts'
@@ -30,8 +30,11 @@ export function checkDurability(history: RunHistory): CheckResult {
   const losses = stretches.map(stretch => {
     const { fromHeight, toHeight, heights, at, nodes } = stretch
     const upTo = promisedUpTo(stretch)
-    const text = `${plural(heights.length, 'block')} gone from every node: heights ${fromHeight} to ${toHeight}, last seen on ${listed(nodes, 3)} ${moment(history, at)}`
-    return { text, count: heights.filter(height => height <= upTo).length }
+    const text = `every node lost ${plural(heights.length, 'block')}, from height ${fromHeight} to ${toHeight}`
+    const evidence = [`they were last seen on ${listed(nodes, 3)} ${moment(history, at)}`]
+    const reorg = history.events('reorg').find(({ event }) => event.at > at && event.depth >= heights.length)
+    const lostAt = reorg?.event.at ?? history.stops.find(({ from }) => from >= at)?.from ?? at
+    return { text, at: lostAt, evidence, count: heights.filter(height => height <= upTo).length }
   })
   const lostBlocks = losses.reduce((sum, { count }) => sum + count, 0)
   const allowed = record.experiment.heal.lostBlocks
@@ -39,7 +42,7 @@ export function checkDurability(history: RunHistory): CheckResult {
     count > 0 && lostBlocks > allowed ? 'broken' : 'kept',
   )
   const mayForget = survivesCrash === 'nothing'
-  const failures = [...(mayForget ? [] : proofsOf(setbacks)), ...broken.map(({ text }) => fails('proof', text))]
+  const failures = [...(mayForget ? [] : proofsOf(setbacks)), ...proofsOf(broken)]
   const unseen = clientStarts(history).flatMap(({ node, event }) =>
     hasFinal && event.data === 'kept' && event.ranOut ? node : [],
   )
@@ -52,7 +55,7 @@ export function checkDurability(history: RunHistory): CheckResult {
   const forgotten = mayForget ? setbacks.slice(0, 1) : []
   return {
     answers: failures.length > 0 || unmeasured.length > 0 ? failures : [passes('no promised block was lost')],
-    limit: `no node loses a final block, and at most ${plural(allowed, 'block')} gone from every node`,
+    limit: `no node loses a final block, and at most ${plural(allowed, 'block')} gone from every node (\`heal.lostBlocks\`)`,
     figures: { lostBlocks },
     unmeasured,
     remarks: [

@@ -3,7 +3,7 @@
 import { shortHash } from '../../../api/hash.ts'
 import { plural } from '../../../foundation/format.ts'
 import { HISTORY_PAGE_BLOCKS, type OldBlock, pageStarts, type RunRecord } from '../../record.ts'
-import { type Answer, type CheckResult, doubts, fails, orPasses } from '../answer.ts'
+import { type Answer, type CheckResult, doubts, fails, orPasses, proofsOf, type Violation } from '../answer.ts'
 import { REPEATS } from '../constants.ts'
 import { keptBlocks, recordedHeights } from '../history/blocks.ts'
 import { chainContains } from '../history/chains.ts'
@@ -17,12 +17,12 @@ export function checkOldBlocks(history: RunHistory): CheckResult {
   const all = history.record.history
   const settled = all.filter(reading => wasSettled(history, reading))
   const blocks = settled.reduce((sum, { blocks }) => sum + blocks.length, 0)
-  const changes = settled.flatMap(changeFinder(history)).map(text => fails('proof', text))
+  const changes = proofsOf(settled.flatMap(changeFinder(history)))
   const answers = [
     ...changes,
     ...all.flatMap(reading =>
       settled.includes(reading)
-        ? missingBlocks(history, reading, settled)
+        ? missingBlocks(history, reading, settled).map(it => ({ ...it, at: reading.at, nodes: [reading.node] }))
         : doubts('missing-data', `a reorg reached the blocks that were read from ${reading.node}`, true),
     ),
   ]
@@ -75,7 +75,7 @@ function missingBlocks(history: RunHistory, reading: Reading, all: readonly Read
   if (testnet.prunes || !oldest) return []
   const serves = blocks[0] ? `its oldest block is ${own}` : 'it serves no old block'
   const text = `${node} has lost history: ${serves}, but ${oldest.by === node ? 'earlier it' : oldest.by} served block ${oldest.height}`
-  return [fails('promise', `${text}. A chain that prunes says \`promises.prunes: true\``)]
+  return [fails('promise', { text, limit: 'a chain that prunes says `promises.prunes: true`' })]
 }
 
 /** What a block has for good, and the words for a difference. An empty text or 0 means that the client does not know it. */
@@ -87,7 +87,7 @@ const lasting = {
 const lastingFields = Object.keys(lasting) as (keyof typeof lasting)[]
 
 /** Returns a function that names the first block of a reading that differs from the record, or from the readings before it. */
-function changeFinder({ finalChain, blocks, events, record }: RunHistory): (reading: Reading) => string[] {
+function changeFinder({ finalChain, blocks, events, record }: RunHistory): (reading: Reading) => Violation[] {
   const known = new Map<string, { readonly value: string | number; readonly source: string }>()
   /** Remembers the first value of a fact, and returns that one when this value contradicts it. */
   function contradicted(fact: string, value: string | number | undefined, source: string) {
@@ -125,8 +125,10 @@ function changeFinder({ finalChain, blocks, events, record }: RunHistory): (read
     contradicted(`count ${block.hash}`, block.transactionCount, source)
     for (const field of lastingFields) contradicted(`${field} ${block.hash}`, block[field] || undefined, source)
   }
-  return ({ node, blocks }) =>
-    blocks.flatMap((block, index) => changeIn(node, block, blocks[index - 1]) ?? []).slice(0, 1)
+  return ({ node, at, blocks }) => {
+    const [text] = blocks.flatMap((block, index) => changeIn(node, block, blocks[index - 1]) ?? [])
+    return text ? [{ text, at, nodes: [node] }] : []
+  }
 }
 
 /** Whether no reorg reached the heights of the reading from just before it until the end. */

@@ -17,7 +17,7 @@ export function checkTransactions(history: RunHistory): CheckResult {
   const { lostTransactions, includedWithinMs } = record.experiment.heal
   const { repeatsTransactions = false, guessesTransactions } = record.testnet
   const within = includedWithinMs === undefined ? '' : ` within ${span(includedWithinMs)}`
-  const limit = `at most ${lostTransactions ?? 0} lost, ${repeatsTransactions ? '' : 'none twice, '}the others included${within}`
+  const limit = `at most ${lostTransactions ?? 0} lost, ${repeatsTransactions ? '' : 'none twice, '}the others included${within} (\`heal.lostTransactions\`, \`heal.includedWithin\`)`
   // A limit of the user must be measured for a pass.
   const unmeasured = (why: string, isOpen = false): CheckResult =>
     lostTransactions === undefined && !isOpen
@@ -50,10 +50,12 @@ export function checkTransactions(history: RunHistory): CheckResult {
   const allowed = lostTransactions ?? 0
   // A limit also covers those that stay in a pool, because some clients do not offer a transaction twice.
   const mayWait = owed.length + unclear.length + count('pool') <= allowed
+  const each = (some: readonly Canary[], judge: (canary: Canary) => Answer[]): Answer[] =>
+    some.flatMap(canary => judge(canary).map(answer => ({ at: canary.submittedAt, nodes: [canary.node], ...answer })))
   const answers = [
-    ...sent.flatMap(canary => (mayWait && canary.fate === 'pool' ? [] : judgeInclusion(history, canary))),
-    ...(owed.length > allowed ? owed.map(canary => judgeLoss(history, canary, withNode.includes(canary))) : []),
-    ...(owed.length + unclear.length > allowed ? unclear.map(canary => unclearFate(history, canary)) : []),
+    ...each(sent, canary => (mayWait && canary.fate === 'pool' ? [] : judgeInclusion(history, canary))),
+    ...each(owed.length > allowed ? owed : [], canary => [judgeLoss(history, canary, withNode.includes(canary))]),
+    ...each(owed.length + unclear.length > allowed ? unclear : [], canary => [unclearFate(history, canary)]),
     ...refusals,
   ]
   if (answers.length === 0 && included === 0) return unmeasured('no canary transaction outlived its node')
@@ -83,10 +85,12 @@ function judgeInclusion(history: RunHistory, canary: Canary): Answer[] {
   const { record, faults, blocks } = history
   const name = nameOf(history, canary)
   const heights = listed(canary.blocks.map(({ height }) => `${height}`))
-  if (canary.fate === 'failed') return [fails('proof', `${name} failed in block ${heights}: ${canary.failure}`)]
-  const fix = 'a chain that allows that says `promises.repeatsTransactions: true`'
+  const at = blocks.known.get(canary.blocks.at(-1)?.hash ?? '')?.madeAt ?? history.ended
+  if (canary.fate === 'failed')
+    return [fails('proof', { text: `${name} failed in block ${heights}: ${canary.failure}`, at })]
+  const limit = 'a chain that allows that says `promises.repeatsTransactions: true`'
   if (canary.fate === 'doubled' && !record.testnet.repeatsTransactions)
-    return [fails('proof', `${name} is in the blocks ${heights}; ${fix}`)]
+    return [fails('proof', { text: `${name} was included twice: it is in the blocks ${heights}`, at, limit })]
   if (canary.fate === 'pool')
     return [judgeWait(history, canary, `${name} still waits in a pool${returnedText(canary)}`)]
   const from = Math.max(canary.submittedAt, faults!.to)
@@ -110,7 +114,7 @@ function judgeLoss(history: RunHistory, canary: Canary, isWithNode: boolean): An
   if (canary.fate === 'missing' && !isWithNode)
     return judgeWait(history, canary, `${name} is in no block${returnedText(canary)}`)
   const isOpen = history.lastRoundAt < Math.max(history.deadline, canary.submittedAt + RESPONDS_WITHIN_MS)
-  return fails('promise', `${name} is lost${returnedText(canary)} (\`heal.lostTransactions\`)`, isOpen)
+  return fails('promise', `${name} is lost${returnedText(canary)}`, isOpen)
 }
 
 function judgeWait(history: RunHistory, canary: Canary, text: string): Answer {

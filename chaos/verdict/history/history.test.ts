@@ -49,8 +49,18 @@ testFinding('effect', [
 ])
 
 testFinding('healed', [
-  ['the first samples after the faults are in time', 'passed', 'after 5.8 s', unsampled(times.gone, 46_000)],
-  ['they give only an upper bound', 'missing-data', 'after 11.8 s at the latest', unsampled(times.gone, 52_000)],
+  [
+    'the first samples after the faults are in time',
+    'passed',
+    ' 5.8 s after the last fault',
+    unsampled(times.gone, 46_000),
+  ],
+  [
+    'they give only an upper bound',
+    'missing-data',
+    '11.8 s after the last fault at the latest',
+    unsampled(times.gone, 52_000),
+  ],
 ])
 
 const noEvents = withoutEvents('reorg')

@@ -79,7 +79,7 @@ test('a node that starts loses the same share of its time as the runner', () => 
 const slowHeal = all(forked(40_000, 48_000), heal({ withinMs: 4_000 }))
 
 testFinding('healed', [
-  ['a slow heal', 'promise', 'one head only', slowHeal],
+  ['a slow heal', 'promise', 'healed only', slowHeal],
   ['timers are late in it', 'late-machine', 'the machine was late by', slowHeal, lateTimers(40_000, 48_000)],
   ['they are not late enough', 'promise', '', slowHeal, lateTimers(40_000, 48_000, 260)],
   ['they are late at other times', 'promise', '', slowHeal, lateTimers(0, 40_000), lateTimers(49_000, Infinity)],

@@ -44,7 +44,8 @@ function* setbacksIn(history: RunHistory, { name, processes, damagedAt }: NodeTi
         const what = isLower
           ? `${isRestart ? 'came back from a restart with' : 'went back to'} the final height ${finalized.height}, after ${height}`
           : `reverted its final block ${shortHash(hash)} at height ${height}, for a head at ${head.height}`
-        const setback = { at, text: `${name} ${what}, ${moment(history, at)}`, isRestart, isCertain: isRestart }
+        const text = `${name} ${what}, ${moment(history, at)}`
+        const setback = { at, nodes: [name], text, isRestart, isCertain: isRestart }
         yield previous ? { ...previous, isCertain: true } : setback
         if (previous) return
         if (!isRestart) {

@@ -53,7 +53,7 @@ const givesUp = (from: number) =>
     away(36_000, 38_000),
   )
 const wipe = killed({ kind: 'kill', wipe: true }, 29_000, { pid: null })
-const [crashed, cameBack, unmeasured] = [/^b crashed/, 'b came back from a restart', /not measured: .*durability/]
+const [crashed, cameBack] = [/^b crashed/, 'b came back from a restart']
 
 testResult([
   ['a node ends on a full disk and comes back', 'passed', '', full, exits(26_000, 30_000), away(26_000, 40_100)],
@@ -68,10 +68,6 @@ testResult([
   ['a node ends under a CPU limit', 'failed', crashed, cpuLimit, endsUntil(26_000, 27_000)],
   ['a node is silent under a CPU limit', 'passed', '', cpuLimit, silent(26_000, 40_000, ['b'])],
   ['a node loses power', 'passed', '', powerLoss(lost(0))],
-  ['after a whole watch', 'passed', /^(?!.*durability)/, watched()],
-  ['after a late watch', 'passed', unmeasured, watched({ watchedSince: 24_000 })],
-  ['it has written nothing', 'passed', unmeasured, watched({ wroteNothing: true })],
-  ['it syncs elsewhere', 'passed', unmeasured, watched({ syncedOutside: '/db' })],
   ['it hides its syncs', 'inconclusive', 'b uses io_uring', watched({ blind: 'uses io_uring' })],
   ['it loses final blocks', 'failed', cameBack, powerLoss(lost(9)), forgets(27_000)],
   ['a node syncs again after damage', 'passed', '', damage(), back, forgets(27_000)],
@@ -80,6 +76,13 @@ testResult([
   ['it refuses to start', 'failed', /b gave no answer.*cannot write/, damage(), exits(27_500), away(25_000, 1e9)],
   ['it refuses until it is wiped', 'passed', '', damage(), exits(27_500, 28_200), wipe, away(25_000, 31_000)],
   ['it starts, and crashes later', 'failed', crashed, damage(), back, endsUntil(33_000, 34_000)],
+])
+
+testFinding('durability', [
+  ['after a whole watch', 'passed', '', watched()],
+  ['after a late watch', 'unmeasured', '', watched({ watchedSince: 24_000 })],
+  ['a node has written nothing', 'unmeasured', '', watched({ wroteNothing: true })],
+  ['it syncs elsewhere', 'unmeasured', '', watched({ syncedOutside: '/db' })],
 ])
 
 const failsAtB = (errors: number) => leased({ ...disk, errors }, { failedCalls: 3 }, ['b', 'c'])

@@ -203,16 +203,17 @@ export function wasDown(history: RunHistory, node: string, spans: readonly TimeS
 export const crashesIn = (history: RunHistory): NodeExit[] =>
   [...timelinesOf(history).values()].flatMap(({ crashes }) => crashes).sort((a, b) => a.at - b.at)
 
-/** Returns a text such as `miner-0 crashed 1.2 s after the last fault (12:00:41 UTC): it ended with exit code 2: panic: wrong app hash`. */
+/** Returns a text such as `miner-0 crashed 1.2 s after its restart: it ended with exit code 2: panic: wrong app hash`. */
 export function crashText(history: RunHistory, { node, at, askedBy, reason, process }: NodeExit): string {
   const how = `${process ? 'its' : 'it'} ${reason}`
-  if (askedBy) return `${node} failed to shut down (${clockText(at)}): ${how}`
+  if (askedBy) return `${node} failed to shut down ${moment(history, at)}: ${how}`
   const swap = history.windows
     .filter(({ compiled }) => compiled.traits.changesBuild)
     .flatMap(({ record: { fault, hits = [] } }) => hits.map(hit => ({ fault, ...hit })))
     .find(hit => hit.node === node && hit.at <= at && at <= (hit.until ?? at))
-  const when = swap && `${span(at - swap.at)} after ${swap.fault} started the other build (${clockText(at)})`
-  return `${node} crashed ${when ?? moment(history, at)}: ${how}`
+  if (swap) return `${node} crashed ${span(at - swap.at)} after ${swap.fault} started the other build: ${how}`
+  const stop = timelineOf(history, node).stops.findLast(({ how, to }) => how !== 'pause' && to <= at)
+  return `${node} crashed ${stop ? `${span(at - stop.to)} after its restart` : moment(history, at)}: ${how}`
 }
 
 /** Quotes why the node has given no status since that time: how its process ended, or else its last error. */

@@ -54,7 +54,7 @@ function compare(limit: Limit, judged: JudgedPhase, selected?: string) {
   const { value, node = selected, format = unit.format, detail } = measure
   const subject = `${title}${node ? ` of ${node}` : ''}`
   const { bounds, expected } = boundsOf(limit, judged.history, selected, format)
-  const of = (answer: Answer) => ({ answer, value, format, expected })
+  const of = (answer: Answer) => ({ answer: { ...answer, nodes: node ? [node] : [] }, value, format, expected })
   if (value === null) return of(doubts('missing-data', `${subject}: not measured`, true))
   if (!bounds) return of(doubts('missing-data', `${subject}: not measured before the faults`))
   const text = `${subject}: ${format(value)}, expected ${expected}${detail ? ` (${detail})` : ''}`

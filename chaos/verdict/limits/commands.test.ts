@@ -37,16 +37,16 @@ testFinding('check-fault-1', [
   ['it cannot tell', 'failed-command', 'exit code 125', check({ exitCode: 125 })],
   ['its program is missing', 'failed-command', 'could not start a program', check({ exitCode: 127 })],
   ['it was killed', 'failed-command', 'SIGKILL', check({ problem: 'was ended by SIGKILL' })],
-  ['it did not run', 'failed-command', /did not run$/, check()],
+  ['it did not run', 'failed-command', /did not run;/, check()],
   ['it did not run after a failed step', 'failed-command', 'because a step failed', step(1), check()],
 ])
 
 testResult([
   ['a check fails', 'failed', /^the check fault-1/, check({ exitCode: 1 })],
-  ['a step succeeds', 'passed', 'one head', step(0)],
+  ['a step succeeds', 'passed', 'on one chain', step(0)],
   ['a step fails', 'inconclusive', /^the step fault-1 ended with exit code 1/, step(1)],
   ['a check of what a failed step was to do', 'inconclusive', /^the step/, step(1), check({ exitCode: 1 })],
-  ['a heal is slow', 'failed', 'one head only', slowHeal],
+  ['a heal is slow', 'failed', 'healed only', slowHeal],
   [
     'a step that outlasts the faults does not hide that',
     'inconclusive',
@@ -68,7 +68,7 @@ test('limits with `during: faults` do not apply while only a step runs', () => {
 test.each([0, 1, 125])('every report has the output of a check with exit code %i', exitCode => {
   const record = runWith(check({ exitCode, output: 'first\n<b>last</b>' }))
   const verdict = judge(record)
-  expect(verdictText(verdict, { color: false })).toContain('  | first\n  | <b>last</b>\n')
+  expect(verdictText(verdict, { color: false, verbose: true })).toContain('  | first\n  | <b>last</b>\n')
   expect(verdictJunit(verdict, 1)).toContain('first\n&lt;b&gt;last&lt;/b&gt;</system-out>')
   expect(verdictHtml(record, verdict)).toContain('<pre>first\n&lt;b&gt;last&lt;/b&gt;</pre>')
 })

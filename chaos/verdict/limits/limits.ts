@@ -28,14 +28,16 @@ export function checkOwnLimits(history: RunHistory): CheckResult {
     if (phases.length === 0) return [doubts('no-effect', `${limit.during}: the fault was not injected`)]
     return phases.flatMap(judged => {
       const isRunning = judged.spans.some(({ to }) => to >= history.ended)
+      const during = judged.phase.name.replace(/^(?!after$|during\b)/, 'during ').replace(/^\w+$/, '$& the faults')
       return (limit.is ? [judgeFinality(limit, judged)] : judgeBounds(limit, judged)).map(answer => ({
+        ...(!answer.holds && judged.spans[0] && { at: judged.spans[0].from }),
         ...answer,
-        text: `${judged.phase.name}: ${answer.text}`,
+        text: `${answer.holds === false ? `a limit was broken ${during}` : judged.phase.name}: ${answer.text}`,
         isOpen: answer.isOpen && isRunning,
       }))
     })
   })
-  return { answers, limit: 'set by the experiment' }
+  return { answers, limit: 'set in `spec.limits` of the experiment' }
 }
 
 /** Returns the phases in each of which the limit must hold; none if it names a fault that was not injected. */

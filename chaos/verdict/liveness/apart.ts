@@ -68,7 +68,7 @@ export function checkHealedOrApart(history: RunHistory): CheckResult {
   const apart =
     lastRoundAt < deadline
       ? doubts('too-short', `the sides were observed for only ${span(lastRoundAt - faults.to)}`)
-      : passes(`${sides.length} chains, each with finalized blocks of its own`)
+      : passes(`the sides stayed apart on ${sides.length} chains, each with finalized blocks of its own`)
   const ofSides = onEachSide(checkHealed)(history).answers.filter(({ holds, isOpen }) => !holds || isOpen)
   return { answers: [apart, ...brokenSides(history, sides), ...ofSides], ...fields }
 }

@@ -27,13 +27,14 @@ function crashAnswer(history: RunHistory, crashes: readonly NodeExit[]): Answer 
   const wasKilled = ({ askedBy, sent }: NodeExit): boolean =>
     askedBy !== undefined && sent?.includes('SIGKILL') === true
   const exit = crashes.find(other => !wasKilled(other)) ?? crashes[0]!
-  const text = `${crashText(history, exit)}${crashes.length > 1 ? ` (${crashes.length} times in all)` : ''}`
-  if (!exit.askedBy) return fails('proof', text)
-  const fix = 'if that is by design, set `client.exec.stopSignal` or `client.exec.cleanExitCodes`'
-  if (!wasKilled(exit)) return fails('proof', `${text}; ${fix}`)
+  const evidence = crashes.length > 1 ? [`${exit.node} crashed ${crashes.length} times in all`] : []
+  const said = { text: crashText(history, exit), at: exit.at, nodes: [exit.node], evidence }
+  if (!exit.askedBy) return fails('proof', said)
+  const limit = 'if that is by design, set `client.exec.stopSignal` or `client.exec.cleanExitCodes`'
+  if (!wasKilled(exit)) return fails('proof', { ...said, limit })
   // Nobody knows how much longer it needed. A process that lost most of its time had no fair chance.
   const tookMs = (exit.tookMs ?? 0) * (history.record.timeLapse ?? 1)
-  return missedLimit(history, { from: exit.at - tookMs, to: exit.at, node: exit.node, missedMs: tookMs / 2 }, text)
+  return missedLimit(history, { from: exit.at - tookMs, to: exit.at, node: exit.node, missedMs: tookMs / 2 }, said)
 }
 
 /** Where the supervisor reports no ends, a new process shows that the one before it has crashed. */
@@ -41,9 +42,8 @@ function unexplainedRestarts(history: RunHistory, { name, processes, crashes }: 
   const index = crashes.length > 0 ? -1 : processes.findIndex(({ cause }) => cause === 'none')
   if (index < 0) return []
   const [{ pid }, { pid: next, startedAt: at }] = [processes[index - 1]!, processes[index]!]
-  return [
-    { at, text: `${name} crashed: process ${pid} was replaced by ${next} ${moment(history, at)}, without a fault` },
-  ]
+  const text = `${name} crashed: process ${pid} was replaced by ${next} ${moment(history, at)}, without a fault`
+  return [{ at, nodes: [name], text }]
 }
 
 /** A client may survive the crash of its consensus. It may do so when it may end, and an old release may halt before its upgrade. */
@@ -59,7 +59,8 @@ function stoppedConsensus(history: RunHistory, { name, processes, mayEnd }: Node
     const { at = 0, status } = answers.find(({ status }) => status.hasCrashed) ?? {}
     if (!status || isWithin(mayEnd, at)) return []
     if (isHaltMessage(status.problem ?? '', history.record.testnet) && swaps.some(swap => startedAt < swap)) return []
-    return { at, text: `${name} crashed ${moment(history, at)}, although its process ran on: "${status.problem}"` }
+    const text = `${name} crashed ${moment(history, at)}, although its process ran on: "${status.problem}"`
+    return { at, nodes: [name], text }
   })
   return violations.slice(0, 1)
 }

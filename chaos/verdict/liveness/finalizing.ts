@@ -57,12 +57,13 @@ export function checkFinalizing(history: RunHistory): CheckResult {
     return { node: view.name, from, count, text: `${what}, ${distanceText(testnet, behind)} below the head` }
   })
   const answers = [...Map.groupBy(problems, ({ text }) => text)].map(([what, same]) => {
-    const text = `${what}, on ${listed(same.map(({ node }) => node))}${lastParticipationText(history)}`
+    const nodes = same.map(({ node }) => node)
+    const text = `${what}, on ${listed(nodes)}${lastParticipationText(history)}`
     const { from, count } = same.reduce((a, b) => (b.count > a.count ? b : a))
     if (isHopeless && count > 0) return fails('promise', `${text}, and the validators that still run lack the quorum`)
     if (count >= limit && !isKnown)
-      return doubts('too-short', `${text}; write \`promises.finalityDistance\` to say how far it may fall behind`)
-    return missedCount(history, { from, count, limit }, `${text}, ${moment(history, last.at)}`)
+      return doubts('too-short', { text, limit: 'write `promises.finalityDistance` to say how far it may fall behind' })
+    return missedCount(history, { from, count, limit }, { text: `${text}, ${moment(history, last.at)}`, nodes })
   })
   return {
     answers: orPasses(answers, `every node has finalized new blocks, up to height ${highestFinalized([last])}`),

@@ -41,8 +41,15 @@ const idleFault = all(anotherFault({ kind: 'loss', loss: 0.1 }, names, 21_000, 3
 describe('during a fault', () =>
   testFinding('halt', [
     ['three of four go on', 'passed', 'at most 500 ms', grows(), bft, paused(['d'])],
-    ['they stand still', 'promise', 'halted at height 20 for 20', allAlong, bft, paused(['d'])],
-    ['they stand still beside an isolated node', 'promise', 'a, b, c were healthy', allAlong, bft, withoutD],
+    ['they stand still', 'promise', /halted at height 20 .* stood still for 20/, allAlong, bft, paused(['d'])],
+    [
+      'they stand still beside an isolated node',
+      'promise',
+      'although 3 of 4 validators were connected',
+      allAlong,
+      bft,
+      withoutD,
+    ],
     ['they stand still for 16 s and recover', 'promise', 'allows 15.0 s', stands(21, 37), bft, paused(['d'])],
     ['they need 14 s and recover by themselves', 'passed', '13.5 s', stands(21, 35), bft, paused(['d'])],
     ['only the end of the fault frees them', 'too-short', 'until cut ended', stands(30, 41), bft, paused(['d'])],
@@ -64,7 +71,7 @@ describe('during a fault', () =>
     ['but not three', 'promise', 'allows 12.0 s', stands(20, 38, seven), bft, paused(['f', 'g']), within('6s')],
     ['one leader is elected for both', 'promise', 'allows 15.0 s', stands(20, 38, seven), raft, paused(['f', 'g'])],
     ['a majority elects one', 'passed', '', stands(20, 30, ['a', 'b', 'c']), raft, paused(['c'])],
-    ['it elects none', 'promise', 'a, b were', stands(20, 41, ['a', 'b', 'c']), raft, paused(['c'])],
+    ['it elects none', 'promise', '2 of 3 validators', stands(20, 41, ['a', 'b', 'c']), raft, paused(['c'])],
     ['a lottery may wait that long by chance', 'passed', '', stands(20, 39), lottery, paused(['d'])],
     ['a fast one may not', 'promise', '', allAlong, lottery, paused(['d']), testnet({ blockIntervalMs: 500 })],
     ['a one-way cut promises nothing', 'passed', '', allAlong, raft, cut('isolate', ['d'], 'in')],

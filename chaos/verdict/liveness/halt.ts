@@ -2,11 +2,11 @@
 
 import { milliseconds } from '../../../api/units.ts'
 import { span } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
 import { longestMeasuredMs } from '../../block-interval.ts'
 import type { TimeSpan } from '../../connectivity.ts'
 import { highestHead, MAX_LAG_BLOCKS } from '../../convergence.ts'
 import { sumOfWeights } from '../../quorum.ts'
+import { stateOf } from '../../report/network-state.ts'
 import { type Answer, type CheckResult, doubts, missedLimit, passes } from '../answer.ts'
 import { BLOCK_WITHIN_INTERVALS, BLOCK_WITHIN_MS, CHANCE_INTERVALS, SPELL_MS } from '../constants.ts'
 import { healOf } from '../history/heal.ts'
@@ -119,15 +119,24 @@ function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], o
     return to - from > suspectMs && window.to - from > Math.max(suspectMs, overcomeMs) && window.to < nextAt
   })
   if (to - from <= limitMs / 2 && !lifted) return []
-  const validators = history.nodes.filter(({ name, weight }) => weight > 0 && healthy.has(name)).map(({ name }) => name)
-  const text = `the chain halted at height ${height} for ${span(to - from)}, beginning ${moment(history, from)}, although ${listed(validators)} were healthy and connected`
-  if (to - from > limitMs) {
-    const miss = { from, to: nextAt === Infinity ? history.lastRoundAt : to, missedMs: to - from - limitMs }
-    return [missedLimit(history, miss, `${text} (\`promises.blockWithin\` allows ${span(limitMs)})`)]
+  const said = {
+    text: haltText(history, height, healthy),
+    at: from,
+    evidence: [`it stood still for ${span(to - from)}, beginning ${moment(history, from)}`],
+    limit: `\`promises.blockWithin\` allows ${span(limitMs)}`,
   }
-  if (nextAt === Infinity) return [doubts('too-short', text)]
-  const fix = `make it longer than ${span(limitMs)}, or write a shorter \`promises.blockWithin\``
-  return lifted ? [doubts('too-short', `${text}, until ${lifted.record.fault} ended: ${fix}`, false)] : []
+  const miss = { from, to: nextAt === Infinity ? history.lastRoundAt : to, missedMs: to - from - limitMs }
+  if (to - from > limitMs) return [missedLimit(history, miss, said)]
+  if (nextAt === Infinity) return [doubts('too-short', said)]
+  if (!lifted) return []
+  const limit = `make the fault longer than ${span(limitMs)}, or write a shorter \`promises.blockWithin\``
+  return [doubts('too-short', { ...said, text: `${said.text}, until ${lifted.record.fault} ended`, limit }, false)]
+}
+
+function haltText(history: RunHistory, height: number, connected: ReadonlySet<string>): string {
+  const validators = history.nodes.filter(({ weight }) => weight > 0)
+  const count = `${validators.filter(({ name }) => connected.has(name)).length} of ${validators.length} validators`
+  return `the chain halted at height ${height} ${holdsQuorum(history, connected) ? 'although' : 'while just'} ${count} were connected`
 }
 
 /** Nodes that were away are not healthy before their next block. So a chain that has not healed owes it within `heal.within`. */
@@ -140,8 +149,13 @@ function neverResumed(history: RunHistory): Answer[] {
   const hasGrown = from > faults!.to
   const waitMs = hasGrown || record.testnet.finality !== 'instant' ? blockWithinMs(history, new Set(expected)) : 0
   const dueAt = Math.max(deadline, from + waitMs)
-  const text = `the chain halted at height ${height}: no node had a higher block ${moment(history, to)}`
-  if (to <= dueAt) return hasGrown ? [] : [doubts('too-short', text)]
-  const miss = { from, to, missedMs: to - dueAt }
-  return [missedLimit(history, miss, `${text} (\`heal.within\` is ${span(record.experiment.heal.withinMs)})`)]
+  const { troubled, evidence, limit } = stateOf(history, after.at(-1)!)
+  const said = {
+    text: haltText(history, height, new Set(expected).difference(new Set(troubled))),
+    nodes: troubled,
+    evidence: [`no node had a higher block ${moment(history, to)}`, ...evidence],
+    limit,
+  }
+  if (to <= dueAt) return hasGrown ? [] : [doubts('too-short', said)]
+  return [missedLimit(history, { from, to, missedMs: to - dueAt }, said)]
 }

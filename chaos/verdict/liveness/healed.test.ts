@@ -48,8 +48,8 @@ const penalty =
 
 describe('one head in time', () =>
   testFinding('healed', [
-    ['the nodes heal', 'passed', 'after 850 ms'],
-    ['exactly in time', 'passed', 'after 850 ms', heal({ withinMs: 850 })],
+    ['the nodes heal', 'passed', ' 850 ms after the last fault'],
+    ['exactly in time', 'passed', ' 850 ms after the last fault', heal({ withinMs: 850 })],
     ['too slowly', 'promise', 'only 850 ms after', heal({ withinMs: 800 })],
     ['too slowly on a machine that lost that time', 'late-machine', '', forked(times.gone, 52_000), lateBy(0.4)],
     ['too slowly on one that lost less', 'promise', '', forked(times.gone, 56_000), lateBy(0.15)],
@@ -67,11 +67,11 @@ describe('one head in time', () =>
     ['not yet', 'too-short', '2 branches', fork, heal({ withinMs: 60_000 })],
     ['a node stays silent', 'promise', 'd gave no answer', silent(times.gone, Infinity, ['d'])],
     ['it has time left', 'too-short', 'd gave no answer', silent(30_000, Infinity, ['d']), endsAt(50_000)],
-    ['a fault keeps it down', 'passed', 'after 850 ms', killedForGood(['d'])],
+    ['a fault keeps it down', 'passed', ' 850 ms after the last fault', killedForGood(['d'])],
     ['a node far behind on the same chain is no branch', 'promise', 'but d only at 14', headOfD(15_000, 'm14', 14)],
     ['nodes with one head wait for a block', 'too-short', 'stand at height 30', noNewBlock],
     ['a short fork does not end that wait', 'too-short', '', noNewBlock, forked(50_000, 52_000)],
-    ['with instant finality every node needs a new block', 'passed', 'after 1.0 s', instant],
+    ['with instant finality every node needs a new block', 'passed', ' 1.0 s after the last fault', instant],
     ['without one, a common head is no heal', 'too-short', '', instant, noNewBlock],
     ['there are no samples after the faults', 'too-short', 'no samples', endsAt(times.gone)],
     ['no event shows a connection or a mesh', 'passed', '', withoutEvents('peer', 'mesh', 'block')],
@@ -79,8 +79,13 @@ describe('one head in time', () =>
 
 describe('one head from then on', () =>
   testFinding('healed', [
-    ['competing blocks are no split', 'passed', 'after 850 ms', tipFork],
-    ['a fork of less than five seconds is no relapse', 'passed', 'after 850 ms', forked(48_000, 52_500)],
+    ['competing blocks are no split', 'passed', ' 850 ms after the last fault', tipFork],
+    [
+      'a fork of less than five seconds is no relapse',
+      'passed',
+      ' 850 ms after the last fault',
+      forked(48_000, 52_500),
+    ],
     [
       'a slow chain may fork for five intervals',
       'passed',
@@ -108,7 +113,7 @@ describe('one head from then on', () =>
     ['it has no peers', 'promise', 'd had 0 of 3 peers left', keepHead(50_000, Infinity, ['d']), peersOfD(50_000, 0)],
     ['it loses all its blocks', 'promise', 'but d only at 0', headOfD(45_000, 'placeholder', 0)],
     ['a node that follows may lose most of its peers', 'passed', '', peersOfD(50_000, 1)],
-    ['a silence is no split', 'passed', 'after 850 ms', silent(44_000, 54_000, ['d'])],
+    ['a silence is no split', 'passed', ' 850 ms after the last fault', silent(44_000, 54_000, ['d'])],
     ['a node does not answer at the very end', 'too-short', 'd gave no answer', silent(58_500, Infinity, ['d'])],
     ['none does', 'too-short', 'gave no answer', silent(59_500, Infinity, names)],
     ['the observation was cut short', 'too-short', 'observed for only', endsAt(45_000)],
@@ -147,7 +152,12 @@ describe('a node that joins later', () => {
   testFinding('healed', [
     ['joins during the partition', 'passed', 'e joined, and had caught up after 2.0 s', inTheCut],
     ['had joined before the run', 'passed', '', joining({ height: 1 }, 0, 0)],
-    ['joins after the heal, and takes its time', 'passed', 'after 850 ms', joining({ at: 43_000 }, 44_000, 9_000)],
+    [
+      'joins after the heal, and takes its time',
+      'passed',
+      ' 850 ms after the last fault',
+      joining({ at: 43_000 }, 44_000, 9_000),
+    ],
     ['is not due yet', 'passed', '', joining({ height: 1_000 })],
     [
       'was due just before the end',

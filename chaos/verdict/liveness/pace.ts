@@ -92,7 +92,7 @@ export function checkPace(history: RunHistory): CheckResult {
   const text = `a block every ${span(afterMs)} from height ${highestHead(heal.last)} to ${height}, and ${beforeText}`
   const result = (answer: Answer): CheckResult => ({
     answers: [answer],
-    limit: `at least ${percentText(USUAL_PACE)} of the rate before the faults, except by chance`,
+    limit: `at least ${percentText(USUAL_PACE)} of the rate before the faults, unless you set a limit on \`blockRate\``,
     figures: {
       blocks: made,
       watchedMs: Math.round(watchedMs),
@@ -108,7 +108,8 @@ export function checkPace(history: RunHistory): CheckResult {
   const isOpen = lastRoundAt < deadline || later.length < SETTLED_BLOCKS
   const slower = `the chain is slower since the heal: ${text}`
   const failed = certain.find(({ p }) => p < FAILS_BELOW)
-  if (failed) return result(fails(failed.ground, `${slower} (${failed.name}, p < ${FAILS_BELOW})`, isOpen))
+  const evidence = [`that is no chance (${failed?.name}, p < ${FAILS_BELOW})`]
+  if (failed) return result(fails(failed.ground, { text: slower, at: time.from, evidence }, isOpen))
   if (isDoubted(certain) || excessPart * speedUp === 1)
     return result(doubts('too-short', `${slower}, which may be chance`))
   return result(

@@ -5,7 +5,7 @@ import { span } from '../../../foundation/format.ts'
 import { median } from '../../../foundation/statistics.ts'
 import type { TimeSpan } from '../../connectivity.ts'
 import { nodesBehind } from '../../convergence.ts'
-import { type Answer, type CheckResult, doubts, fails, orPasses, passes } from '../answer.ts'
+import { type Answer, type CheckResult, doubts, fails, orPasses, passes, type Statement } from '../answer.ts'
 import { POLL_MS, SPELL_MS } from '../constants.ts'
 import { keptBlocks } from '../history/blocks.ts'
 import { followsWithinMs, healOf, respondsWithinMs, usualPeers } from '../history/heal.ts'
@@ -27,7 +27,10 @@ export function checkResponsive(history: RunHistory): CheckResult {
     ...judgeSpells(history, own.name, stallsOf(history, own), followMs, 'hung: it was behind and took no block'),
   ])
   return {
-    answers: orPasses(answers, 'no node hung'),
+    answers: orPasses(
+      answers.sort((a, b) => (a.at ?? 0) - (b.at ?? 0)),
+      'no node hung',
+    ),
     limit: `no node silent for ${span(answerMs)} or stuck behind for ${span(followMs)}; shorter spells add up`,
   }
 }
@@ -40,20 +43,21 @@ function judgeSpells(
   what: string,
 ): Answer[] {
   const { lastRoundAt } = history
-  const describe = (group: readonly Spell[]): string => {
-    const times = group.length > 1 ? ` in ${group.length} spells within ${span(group.at(-1)!.to - group[0]!.from)}` : ''
-    const why = whySilent(history, node, group[0]!.from)
-    return `${node} ${what} for ${span(totalMs(group))}${times}, beginning ${moment(history, group[0]!.from)}${why ? `; ${why}` : ''}`
+  const limit = `\`promises.respondsWithin\` allows ${span(limitMs)}`
+  const describe = (group: readonly Spell[], but = ''): Statement => {
+    const at = group[0]!.from
+    const times = group.length > 1 ? ` in ${group.length} spells within ${span(group.at(-1)!.to - at)}` : ''
+    const text = `${node} ${what} for ${span(totalMs(group))}${times}, beginning ${moment(history, at)}${but}`
+    return { text, at, nodes: [node], limit, evidence: [whySilent(history, node, at) ?? []].flat() }
   }
-  const allowed = ` (\`promises.respondsWithin\` allows ${span(limitMs)})`
   const [certain] = overruns(spells, limitMs, 'certainMs')
-  if (certain) return [fails('promise', describe(certain) + allowed)]
+  if (certain) return [fails('promise', describe(certain))]
   const isOpen = mayAddUp(spells, limitMs, lastRoundAt)
   const [possible] = overruns(spells, limitMs, 'ms')
   const last = spells.at(-1)
   const isSilent = last !== undefined && last.to >= lastRoundAt
   if (possible)
-    return [doubts('late-machine', `${describe(possible)}, but the machine or the runner was late`, isOpen || isSilent)]
+    return [doubts('late-machine', describe(possible, ', but the machine or the runner was late'), isOpen || isSilent)]
   if (isSilent) return [doubts('too-short', describe([last]))]
   return last && isOpen ? [passes(`no node hung for ${span(limitMs)}`, true)] : []
 }

@@ -113,7 +113,7 @@ describe('the validator set', () =>
     [
       'slashes all, which is forbidden',
       'promise',
-      '; and 1 more',
+      /a lost weight.*d lost weight/,
       equal,
       set(44, [1, 1, 1, 1]),
       rule({ loseWeight: 'forbidden' }),

@@ -85,7 +85,7 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
       const [was, is] = [earlier.get(name) ?? 0, weights.get(name) ?? 0]
       const kind = is === 0 ? 'leave' : was === 0 ? 'join' : is < was ? 'loseWeight' : undefined
       return kind
-        ? { kind, name, text: `${name} ${changeWords[kind]} at height ${fromHeight}, ${moment(history, at)}` }
+        ? { kind, name, at, text: `${name} ${changeWords[kind]} at height ${fromHeight}, ${moment(history, at)}` }
         : []
     })
   })
@@ -95,8 +95,10 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
     const own = changes.filter(change => change.kind === kind)
     const field = `(\`heal.validators.${kind}\` is \`${rule}\`)`
     if (rule !== 'expected' || own.length > 0)
-      return own.map(({ name, text }) =>
-        rule !== 'forbidden' || twinned.has(name) ? passes(text) : fails('promise', `${text} ${field}`),
+      return own.map(({ name, at, text }) =>
+        rule !== 'forbidden' || twinned.has(name)
+          ? passes(text)
+          : fails('promise', { text: `${text} ${field}`, at, nodes: [name] }),
       )
     if (eras.length === 0) return [doubts('missing-data', `the clients report no validator set ${field}`)]
     const text = `no validator ${changeWords[kind as keyof SetRules]} ${field}`
@@ -131,11 +133,11 @@ function proposing(history: RunHistory, { since, due, chain }: Work): CheckResul
     const text = `the chain has no block of ${name} in the last ${plural(count, testnet.blocks === 'slots' ? 'slot' : 'block')}, since ${moment(history, from)}${leftOut > 0 ? `, although it produced ${leftOut}` : ''}`
     const rule = isRotation
       ? `its turn came ${Math.floor((count * weight) / total)} times`
-      : `binomial test, p < ${FAILS_BELOW}`
+      : `that is no chance (binomial test, p < ${FAILS_BELOW})`
     // A late machine empties the slots of all validators, so only the blocks of the others show which turns it left them.
     const certain = Math.min(count, (made * total) / Math.max(1, total - weight))
     const miss = { from, node: name, count, limit, certain }
-    if (count > 0 && count >= limit) return [missedCount(history, miss, `${text} (${rule})`)]
+    if (count > 0 && count >= limit) return [missedCount(history, miss, { text, evidence: [rule] })]
     if (count > doubted) return [doubts('too-short', text)]
     const isProvable = limit * testnet.blockIntervalMs <= settleMs(experiment, testnet)
     const isAimedAt = windows.some(
@@ -148,7 +150,10 @@ function proposing(history: RunHistory, { since, due, chain }: Work): CheckResul
   const producers = new Set(chain.flatMap(({ maker }) => maker ?? []))
   return {
     answers: [...answers, passes(`${plural(producers.size, 'validator')} produced blocks since the heal`)],
-    unmeasured: idle.length > 0 ? [`${listed(idleNames, 3)} had no block since the heal, which may be chance`] : [],
+    unmeasured:
+      idle.length > 0
+        ? [`${listed(idleNames, 3)} had no block since the heal, which may be chance: lengthen \`heal.observe\``]
+        : [],
   }
 }
 

@@ -56,7 +56,7 @@ testFinding('fork', [
 
 test('a certain setback is named, and a single sample is only evidence', () => {
   expect(finding('fork', finalizedAt(52_000, 52_500, ['a', 'b'], 'm12', 12), lower(56_000))).toMatchObject({
-    value: expect.stringMatching(/^b went back[^;]*00:00:55 UTC\)$/),
+    value: expect.stringMatching(/^b went back[^;]*after the last fault$/),
     evidence: expect.arrayContaining([expect.stringMatching(/^a went back.*in one sample/)]),
   })
 })

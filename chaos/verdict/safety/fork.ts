@@ -70,7 +70,8 @@ function conflictsOf(history: RunHistory, reports: readonly FinalityReport[]): V
     const [first, second] = [a, b].map(
       ({ node, hash, height }) => `${node} finalized ${shortHash(hash)} at height ${height}`,
     )
-    return { at, text: `the chain forked: ${first}, and ${second} on another branch, ${moment(history, at)}` }
+    const text = `the chain forked ${moment(history, at)}: ${first}, and ${second} on another branch`
+    return { at, nodes: [a.node, b.node], text }
   }
   // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
   const inOrder = reports.filter(({ height }) => height > 0).sort((a, b) => a.at - b.at)
@@ -118,7 +119,7 @@ function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]):
       .getOrInsertComputed(voters, () => [sum(name => voters.has(name) || !known.has(name)), sum(() => true)])
     if (total === 0 || hasQuorum(weight, total, record.testnet)) return []
     const reached = `only ${weight} of ${total} of the weight could reach it`
-    return { at, text: `${node} finalized height ${height}, and ${reached}, ${moment(history, at)}` }
+    return { at, nodes: [node], text: `${node} finalized height ${height} ${moment(history, at)}, although ${reached}` }
   })
 }
 

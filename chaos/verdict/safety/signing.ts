@@ -28,8 +28,9 @@ export function checkSigning(history: RunHistory): CheckResult {
   const offences = [...Map.groupBy(proofs, ({ event }) => event.producer)].map(([producer, its]) => {
     const { at, height } = its.reduce((a, b) => (b.event.at < a.event.at ? b : a)).event
     const witnesses = listed([...new Set(its.map(({ node }) => node))])
-    const offence = `${honest.get(producer) ?? producer} signed twice at height ${height}`
-    return { at, text: `${offence}; ${witnesses} had the proof ${moment(history, at)}` }
+    const node = honest.get(producer)
+    const evidence = [`${witnesses} had the proof ${moment(history, at)}`]
+    return { at, nodes: node ? [node] : [], text: `${node ?? producer} signed twice at height ${height}`, evidence }
   })
   const against = remarks.length > 0 ? ' against a validator without a twin' : ''
   return {

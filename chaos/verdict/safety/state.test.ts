@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { all, finding, headAt, reporting, silent } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
-import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
+import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 
 const stateless = (nodes: string[], from = 0) => reporting(from, Infinity, nodes, { state: undefined })
 const setOf = (weight: number, fromHeight = 1) => ({ validators: { fromHeight, members: [{ key: 'a', weight }] } })
@@ -22,10 +22,10 @@ testFinding('state', [
   [
     'another root',
     'proof',
-    /2 state roots at height 35, 5.3 s after .*: state-m35 on a, c, d; other on b/,
+    /^b diverged 5.3 s after .* 2 state roots at height 35; state-m35 on a, c, d; other on b/,
     otherRoot(45_500, 46_500),
   ],
-  ['another validator set', 'proof', /2 validator sets at height 35, .*: one on a, c, d; one on b/, early],
+  ['another validator set', 'proof', /2 validator sets at height 35; one on a, c, d; one on b/, early],
   ['a new set that one node reports a block earlier', 'passed', '', early, weight(names, 47_000, 2)],
   [
     'other weights, which change with every block',
@@ -42,8 +42,6 @@ testFinding('state', [
   ['no roots', 'unmeasured', 'no state root', stateless(names)],
   ['those of one node only', 'unmeasured', 'no two nodes', stateless(['a', 'b', 'c'])],
 ])
-
-testResult([['a pass says that the state was not measured', 'passed', /; not measured: state$/, stateless(names)]])
 
 test('counts the blocks that were compared, and those that differ', () => {
   // The heights 0 to 49, and five blocks of the losing branch.

@@ -7,7 +7,7 @@ import { type CheckResult, doubts, orPasses, proofsOf, type Violation } from '..
 import { REPEATS } from '../constants.ts'
 import { healOf } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
-import { moment } from '../wording.ts'
+import { moment, outsiders } from '../wording.ts'
 
 export function checkState(history: RunHistory): CheckResult {
   const reports = history.record.samples.flatMap(({ node, at, status }) =>
@@ -22,13 +22,8 @@ export function checkState(history: RunHistory): CheckResult {
     const roots = [...Map.groupBy(ofBlock, ({ root }) => root)]
     const [at, height] = [roots[1]?.[1][0]?.at, ofBlock[0]!.height]
     if (at === undefined) return []
-    const holders = roots.map(
-      ([root, its]) => `${shortHash(root)} on ${listed([...new Set(its.map(({ node }) => node))])}`,
-    )
-    return {
-      at,
-      text: `${roots.length} state roots at height ${height}, ${moment(history, at)}: ${holders.join('; ')}`,
-    }
+    const sides = roots.map(([root, its]) => ({ name: shortHash(root), its }))
+    return divergence(history, 'state roots', height, at, sides)
   })
   const failures = proofsOf([...splits, ...otherSets])
   const unseen = uncompared(history, reports, compared.flat())
@@ -41,6 +36,15 @@ export function checkState(history: RunHistory): CheckResult {
     limit: 'one state root and one validator set for each block',
     figures: { blocks: compared.length, differing: failures.length },
   }
+}
+
+type Sides = readonly { readonly name: string; readonly its: Reports }[]
+
+function divergence(history: RunHistory, what: string, height: number, at: number, sides: Sides): Violation {
+  const groups = sides.map(({ its }) => [...new Set(its.map(({ node }) => node))])
+  const nodes = outsiders(groups)
+  const text = `${listed(nodes, 3)} diverged ${moment(history, at)}: the nodes had ${sides.length} ${what} at height ${height}`
+  return { at, nodes, text, evidence: sides.map(({ name }, index) => `${name} on ${listed(groups[index]!)}`) }
 }
 
 /**
@@ -63,9 +67,8 @@ function findOtherValidatorSets(history: RunHistory): Violation[] {
     if (onOneHead.length < 2) continue
     const { at, hash, height } = onOneHead[0]!
     const holders = Map.groupBy(onOneHead, ({ set }) => set)
-    const sides = [...holders.values()].map(side => `one on ${listed(side.map(({ node }) => node))}`)
-    const text = `${holders.size} validator sets at height ${height}, ${moment(history, at)}: ${sides.join('; ')}`
-    const here = { at, text }
+    const sides = [...holders.values()].map(its => ({ name: 'one', its }))
+    const here = divergence(history, 'validator sets', height, at, sides)
     for (const { node, set } of onOneHead) {
       if (2 * holders.get(set)!.length > onOneHead.length) {
         streaks.delete(node)

@@ -63,7 +63,7 @@ testResult([
   ['a run whose observation was skipped', 'inconclusive', 'did not observe', unobserved],
   ['a run without a steady state', 'inconclusive', /^no steady state to start from: 2 head groups$/, unsteady],
   ['a time lapse heals', 'passed', '', lapse],
-  ['its sides never join', 'failed', 'no common head', lapse, forked(times.gone, Infinity)],
+  ['its sides never join', 'failed', 'had not healed', lapse, forked(times.gone, Infinity)],
   ['its reorg is too deep', 'failed', 'deepest reorg', lapse, reorgsUpTo(0)],
   ['a killed node is not back', 'failed', 'a gave no answer', neverBack],
   ['the same in a time lapse, which makes no start faster', 'inconclusive', 'time lapse', neverBack, lapse],

@@ -134,10 +134,14 @@ function rowsOf(half: Half, folder: string, { say }: BenchOptions): Row[] {
     const { client, experiment, verdict }: LiveOutcome = JSON.parse(readFileSync(join(folder, file), 'utf8'))
     if (!verdict) return 'without a verdict'
     const text = gunzipSync(readFileSync(join(folder, `${name}.json.gz`))).toString('utf8')
-    const { result, reason } = judge(parseRunRecord(text))
+    const { result, reason, findings } = judge(parseRunRecord(text))
+    const failed = findings.filter(({ passed }) => passed === false)
     const own = ownFailures.find(
       each =>
-        result === 'failed' && each.client === client && each.experiment === experiment && each.reason.test(reason),
+        result === 'failed' &&
+        each.client === client &&
+        each.experiment === experiment &&
+        failed.every(({ value }) => each.reason.test(value)),
     )
     if (result !== 'passed') say(`${name}, judged again: ${result}: ${own?.what ?? reason}`)
     return own ? "the client's own failures" : result

@@ -3,7 +3,7 @@
 interface OwnFailure {
   readonly client: string
   readonly experiment: string
-  /** Words of the verdict's reason, so that another failure of the same run still counts against the judge. */
+  /** Words that each failed finding must have, so that another failure of the same run still counts against the judge. */
   readonly reason: RegExp
   /** What the logs show. */
   readonly what: string
@@ -13,19 +13,19 @@ export const ownFailures: readonly OwnFailure[] = [
   {
     client: 'btcd',
     experiment: 'kill-all',
-    reason: /^\d+ blocks gone from every node: [^;]*$/,
+    reason: /^every node lost \d+ blocks/,
     what: 'btcd starts without the blocks that it had not flushed before it was killed',
   },
   {
     client: 'btcd',
     experiment: 'power-loss',
-    reason: /^\d+ blocks gone from every node: [^;]*$/,
+    reason: /^every node lost \d+ blocks/,
     what: 'the same after a power loss',
   },
   {
     client: 'litecoin',
     experiment: 'disk-full',
-    reason: /^validator-\d crashed [^;]*Failed loading settings file[^;]*$/,
+    reason: /^validator-\d crashed .*Failed loading settings file/,
     what: 'after a start on a full disk, Litecoin cannot parse its settings.json and never starts again',
   },
 ]

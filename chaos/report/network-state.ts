@@ -1,0 +1,58 @@
+// Describes the state of the network for the findings on a halt and on the heal. It decides nothing.
+
+import { shortHash } from '../../api/hash.ts'
+import { plural, span } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
+import { highestHead, MAX_LAG_BLOCKS, nodesBehind } from '../convergence.ts'
+import { SPELL_MS } from '../verdict/constants.ts'
+import { chainGroups } from '../verdict/history/chains.ts'
+import { usualPeers } from '../verdict/history/heal.ts'
+import type { RunHistory } from '../verdict/history/history.ts'
+import { heightAt, problemTexts, type RunRound } from '../verdict/history/rounds.ts'
+import { timelineOf, whySilent } from '../verdict/history/timeline.ts'
+import { outsiders } from '../verdict/wording.ts'
+
+/** Says which nodes are silent, on another branch or behind. The `troubled` ones are silent, or have lost most of their peers. */
+export function stateOf(history: RunHistory, round: RunRound) {
+  const { silent, digests } = round
+  const groups = chainGroups(history, round)
+  const [behind, problems] = [nodesBehind(round), problemTexts(round)]
+  const lonely = [...digests].flatMap(([name, { peers = Infinity }]) => {
+    const usual = usualPeers(history, name)
+    return peers < usual / 2 ? { name, text: `${name} had ${peers} of ${plural(usual, 'peer')} left` } : []
+  })
+  const [why] = silent.flatMap(node => {
+    const since = timelineOf(history, node).answers.findLast(({ at }) => at < round.at)?.at ?? 0
+    return whySilent(history, node, since) ?? []
+  })
+  const heights = listed(
+    behind.map(node => `${node} only at ${digests.get(node)!.head.height}`),
+    2,
+  )
+  const [first = `all nodes stood at height ${highestHead(round)}`, ...others] = [
+    silent.length > 0 && `${listed(silent, 3)} gave no answer${why ? ` (${why})` : ''}`,
+    groups.length > 1 && `the chain had ${groups.length} branches`,
+    groups.length === 1 && behind.length > 0 && `the chain was at height ${highestHead(round)}, but ${heights}`,
+    ...problems,
+  ].flatMap(part => part || [])
+  const lost = lonely.length > 1 ? `${lonely.length} nodes had lost most of their peers` : lonely[0]?.text
+  const heads = groups.map(
+    ({ height, hash, members }) => `${listed(members, 3)} at height ${height} (${shortHash(hash)})`,
+  )
+  const troubled = [...silent, ...lonely.map(({ name }) => name)]
+  return {
+    text: lost ? `${first}, and ${lost}` : first,
+    nodes: [...troubled, ...(groups.length > 1 ? outsiders(groups.map(({ members }) => members)) : behind)],
+    evidence: [...(groups.length > 1 ? heads.slice(0, 3) : []), ...others, ...lonely.map(({ text }) => text)],
+    limit: `\`heal.within\` is ${span(history.record.experiment.heal.withinMs)}`,
+    troubled,
+  }
+}
+
+/** Returns the height at which a chain with instant finality stood still in the second half of the last fault, if it did. */
+export function haltedHeight({ record, rounds, faults, windows }: RunHistory): number | undefined {
+  const { from, to } = windows.find(({ gone }) => gone === faults!.to) ?? faults!
+  const since = Math.min((from + to) / 2, to - Math.max(SPELL_MS, MAX_LAG_BLOCKS * record.testnet.blockIntervalMs))
+  const height = heightAt(rounds, to)
+  return record.testnet.finality === 'instant' && height === heightAt(rounds, since) ? height : undefined
+}

@@ -1,0 +1,66 @@
+import { expect, test } from 'vitest'
+import type { LogLine } from '../../api/log-line.ts'
+import type { Verdict } from '../../api/verdict.ts'
+import { aborted, ends, endsAt, idleFault, reorgsUpTo, runWith } from '../../test/fixtures/chaos/record-changes.ts'
+import { expectOneScreen } from '../../test/support/one-screen.ts'
+import type { RunRecord } from '../record.ts'
+import { judge } from '../verdict/judge.ts'
+
+const crashed = () => runWith(ends(['d'], 30_000, 2, 'panic'), reorgsUpTo(0))
+const line = (at: number, node: string, text: string): LogLine => ({ at, node, source: 'client', text })
+const textOf = (record: RunRecord, logs: LogLine[] = []): string => expectOneScreen(judge(record), { record, logs })
+
+test('a failure begins with its cause, and has one line for what else failed', () => {
+  const text = textOf(crashed())
+  expect(text).toMatch(/^✘ Failed: d crashed .*\nNodes +d\nWhen +00:00:30.000 UTC\n/s)
+  expect(text).toMatch(/\nAlso +a limit was broken .*\nRun .*\n.*\nReport +runs\/1\/report.html\n/)
+})
+
+test('the new kinds of lines of the named node and near the bad moment are shown', () => {
+  const others = ['one', 'two', 'three', 'four'].map(word => line(29_000, 'a', `ERROR peer ${word}`))
+  const early = ['five', 'six', 'seven', 'eight'].map(word => line(21_000, 'd', `dialled ${word}`))
+  const logs = [line(1_000, 'd', 'ERROR usual'), ...early, ...others, line(29_500, 'd', 'ERROR usual')]
+  const text = textOf(crashed(), [...logs, line(29_900, 'd', 'undo data is gone')])
+  expect(text).toContain('4 of 9 kinds')
+  expect(text).toContain('\n  00:00:29.900 d: undo data is gone\n')
+  expect(text).not.toContain('ERROR')
+})
+
+test('what was not measured is one line, which says how to get it measured', () => {
+  const record = runWith(({ samples }) => {
+    for (const { status } of samples) delete status?.state
+  })
+  expect(textOf(record)).toContain('\nNot measured  state; `trellis check FILE` says what to add\n')
+})
+
+test('an inconclusive run says what to do, and an interrupted one little more', () => {
+  expect(textOf(runWith(idleFault))).toMatch(/\nTo do +run it again; if the fault has no effect/)
+  expect(textOf(runWith(aborted, endsAt(30_000))).split('\n').length).toBeLessThanOrEqual(6)
+})
+
+test.each([
+  ['passed', runWith()],
+  ['failed', crashed()],
+  ['inconclusive', runWith(idleFault)],
+])('a run that is %s fits on one screen, however long its texts are', (result, record) => {
+  const long = `\u001b[31m${'f'.repeat(300)}\n${'漢字 '.repeat(200)}`
+  const nodes = Array.from({ length: 1_000 }, (_, index) => `validator-${index}`)
+  const verdict = judge(record)
+  const swollen: Verdict = {
+    ...verdict,
+    experiment: long,
+    reason: long,
+    simulation: { seed: long, hash: long },
+    targets: nodes.map(fault => ({ fault, nodes, sides: [] })),
+    remarks: verdict.findings.flatMap(({ id }) =>
+      [true, false].map(isUnmeasured => ({ id, text: long, isUnmeasured })),
+    ),
+    findings: verdict.findings.map(finding => ({
+      ...finding,
+      ...{ title: long, value: `${finding.id} ${long}`, limit: long, output: long.repeat(9), evidence: nodes, nodes },
+      passed: result === 'passed' || (result === 'failed' ? false : null),
+    })),
+  }
+  const logs = [...'abcdefgh'].map(letter => line(30_000, nodes[0]!, `x${letter.repeat(3)}y ${long}`))
+  expect(expectOneScreen(swollen, { record, logs })).not.toContain('\u001b')
+})

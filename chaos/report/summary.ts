@@ -1,0 +1,180 @@
+// The verdict on one screen: the sentence on what happened, the lines that prove it, and where the results are.
+
+import { stripVTControlCharacters } from 'node:util'
+import type { LogLine } from '../../api/log-line.ts'
+import type { Doubt, Finding, Verdict } from '../../api/verdict.ts'
+import { plural } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
+import { cut, wrap } from '../../foundation/width.ts'
+import type { RunRecord } from '../record.ts'
+import { failedFindings } from '../verdict/judge.ts'
+import { clockText, sentenceOf } from '../verdict/wording.ts'
+import { fidelityDetails } from './fidelity.ts'
+import { type LineOptions, page, resultTones } from './lines.ts'
+import { groupedFindings, resultWords } from './outcome.ts'
+import { targetTexts } from './phase-table.ts'
+import { tellingLines } from './telling-lines.ts'
+
+export interface SummaryOptions extends LineOptions {
+  /** With both, a run that did not pass shows the lines of the logs that may tell why. */
+  readonly record?: RunRecord | undefined
+  readonly logs?: readonly LogLine[] | undefined
+  /** The folder of the run, and its report. Paths are never cut. */
+  readonly folder?: string | undefined
+  readonly report?: string | undefined
+  /** How to see the rest of the verdict. */
+  readonly more?: string | undefined
+}
+
+const MAX_LINES = { passed: 15, failed: 30, inconclusive: 30 }
+const LABEL_COLUMNS = 14
+
+const advice: Readonly<Record<Doubt, string>> = {
+  'late-machine': 'run it again on a quieter machine, or with fewer nodes',
+  'too-short': 'lengthen `heal.observe` or the fault, and run it again',
+  'missing-data':
+    'run it again; if the data is missing again, `trellis check FILE` shows what the client does not report',
+  'no-effect': 'run it again; if the fault has no effect again, make it stronger or longer, or change its targets',
+  'no-steady-state':
+    'see with `trellis status` and `trellis logs` why the nodes do not follow one chain; if they only need more time, raise `steadyState.within`',
+  'failed-command': 'fix the step or the check, and run it again',
+  'changed-testnet': 'run it again, and leave the testnet alone meanwhile',
+  aborted: 'run it again, and let it finish',
+  'internal-error': 'report this bug in Trellis, with the record of the run',
+}
+
+/** A label, its texts, and how many lines they may take. Each text begins a line. */
+type Row = readonly [label: string, texts: readonly string[], most: number]
+
+/** Returns at most 15 lines for a pass, and 30 for any other result. */
+export function summaryLines(verdict: Verdict, options: SummaryOptions): string[] {
+  const { paint, columns } = page(options)
+  const { result, reason, experiment, testnet, simulation, cause } = verdict
+  const { folder, report, more = '' } = options
+  const linesOf = (rows: readonly Row[]): string[] =>
+    rows.flatMap(([label, texts, most]) => labelled(label, fitted(texts, columns - LABEL_COLUMNS, most)))
+  const word = resultWords[result]
+  const [first = '', ...rest] = fitted([`${word}: ${reason}`], columns, result === 'passed' ? 2 : 5)
+  const lead = verdict.findings.find(({ id }) => id === cause?.finding)
+  const isAborted = cause?.kind === 'aborted'
+  const head = [
+    paint(resultTones[result], word) + first.slice(word.length),
+    ...rest,
+    '',
+    ...linesOf(result === 'passed' ? passRows(verdict) : causeRows(verdict, lead, columns - LABEL_COLUMNS)),
+  ]
+  const tail = [
+    ...linesOf([
+      ['Run', [`${experiment} on ${testnet}`], 1],
+      [simulation ? 'Simulated' : 'Time', [fidelityDetails(verdict).slice('; '.length)], 1],
+      ['Faults', isAborted ? [] : [targetTexts(verdict).join('; ')], 1],
+      ['Not measured', isAborted ? [] : unmeasuredText(verdict, columns - LABEL_COLUMNS), 1],
+    ]),
+    ...labelled('Report', report ? [report] : []),
+    ...labelled('Folder', folder ? [folder] : []),
+  ]
+  const room = MAX_LINES[result] - head.length - tail.length
+  const hint = linesOf([['More', isAborted ? [] : [more], Math.min(1, room)]])
+  const left = room - hint.length
+  const middle =
+    result === 'passed'
+      ? linesOf([['Remarks', remarksOf(verdict), Math.min(2, left)]])
+      : logLines(verdict, lead, options, left)
+  return [...head, ...middle, ...tail, ...hint]
+}
+
+const labelled = (label: string, lines: readonly string[]): string[] =>
+  lines.map((line, index) => (index === 0 ? label : '').padEnd(LABEL_COLUMNS) + line)
+
+/** Texts come from clients and commands too, so they may have line breaks, escape codes and any length. */
+const oneLine = (text: string): string =>
+  stripVTControlCharacters(text)
+    .replace(/[\s\p{Cc}]+/gu, ' ')
+    .trim()
+
+/** Wraps the texts into at most so many lines. An ellipsis shows where something is left out. */
+function fitted(texts: readonly string[], columns: number, most: number): string[] {
+  const longWord = new RegExp(`\\S{${columns}}(?=\\S)`, 'gu')
+  const lines = texts.flatMap(text => wrap(oneLine(text).replace(longWord, '$& '), columns)).filter(Boolean)
+  const kept = lines.slice(0, Math.max(0, most))
+  return kept.map((line, index) => cut(index === most - 1 && lines.length > most ? `${line} …` : line, columns))
+}
+
+const titlesOf = (findings: readonly Finding[]): string =>
+  findings.map(({ title }) => title.replace(/^[A-Z](?=[a-z])/, letter => letter.toLowerCase())).join(', ')
+
+function passRows(verdict: Verdict): Row[] {
+  const groups = groupedFindings(verdict).filter(({ findings }) => findings[0]!.group !== 'validity')
+  const effect = verdict.targets.length > 0 ? verdict.findings.find(({ id }) => id === 'effect') : undefined
+  return [
+    ...groups.map(({ title, findings }): Row => {
+      const { group } = findings[0]!
+      return [group === 'limits' ? 'Yours' : title, [`✔ ${titlesOf(findings)}`], group === 'liveness' ? 2 : 1]
+    }),
+    ['Effect', effect ? [`✔ ${effect.value}`] : [], 1],
+  ]
+}
+
+const remarksOf = ({ remarks }: Verdict): string[] =>
+  remarks.flatMap(({ text, isUnmeasured }) => (isUnmeasured ? [] : text))
+
+/** Lines of a command's output that are shown. The last ones usually say why it failed. */
+const LAST_LINES = 4
+
+function causeRows(verdict: Verdict, lead: Finding | undefined, columns: number): Row[] {
+  const { result, reason, cause, findings } = verdict
+  const toDo: Row = ['To do', result === 'inconclusive' && cause ? [advice[cause.kind as Doubt] ?? ''] : [], 3]
+  // What else is open in a run that was no test at all only follows from that.
+  if (!lead || lead.id === 'conditions') return [toDo]
+  const { at, nodes = [], evidence, limit } = lead
+  // A step that fails leaves the effect of the faults unknown, and has a finding of its own.
+  const { output } = findings.find(({ value, output }) => output && value === lead.value) ?? lead
+  const others = (result === 'failed' ? failedFindings(verdict) : findings.filter(({ passed }) => passed === null))
+    .filter(finding => sentenceOf(finding) !== reason)
+    .map(finding => cut(oneLine(sentenceOf(finding)), columns))
+  const last = output?.split('\n').slice(-LAST_LINES) ?? []
+  return [
+    ['Nodes', [listed(nodes, 3)], 1],
+    ['When', at === undefined ? [] : [clockText(at)], 1],
+    ['Evidence', evidence, output ? 2 : 4],
+    ['Output', last.map(line => cut(oneLine(line), columns)), LAST_LINES],
+    ['Limit', lead.group === 'validity' ? [] : [limit], 2],
+    ['Also', others.length > 3 ? [...others.slice(0, 2), `and ${others.length - 2} more`] : others, 3],
+    toDo,
+  ]
+}
+
+/** `trellis check` tries a client, and says what it must report. The remarks on the other findings say themselves what is missing. */
+function unmeasuredText({ remarks }: Verdict, columns: number): string[] {
+  const ids = [...new Set(remarks.flatMap(({ id, isUnmeasured }) => (isUnmeasured ? id : [])))]
+  const how = ids.some(id => id === 'state' || id === 'transactions')
+    ? '`trellis check FILE` says what to add'
+    : '-v says what is missing'
+  const forms = [ids.join(', '), `${ids[0]} and ${ids.length - 1} more`].map(names => `${names}; ${how}`)
+  return ids.length === 0 ? [] : [forms.find(form => form.length <= columns) ?? forms[0]!]
+}
+
+/** The most entries of logs that are shown. Each may take two lines. */
+const MAX_LOG_ENTRIES = 4
+
+function logLines(
+  { cause }: Verdict,
+  lead: Finding | undefined,
+  { record, logs, ...options }: SummaryOptions,
+  room: number,
+): string[] {
+  const { columns } = page(options)
+  const count = Math.min(MAX_LOG_ENTRIES, Math.floor((room - 3) / 2))
+  const isOfNodes = lead?.group !== 'validity' || cause?.kind === 'no-steady-state'
+  if (!record || !logs?.length || count < 1 || !isOfNodes) return []
+  const kinds = tellingLines(logs, record, lead)
+  if (kinds.length === 0) return labelled('Logs', ['no line of a kind that is new since the first fault'])
+  const shown = kinds.slice(0, count).sort((a, b) => a.at - b.at)
+  const lines = shown.flatMap(({ at, node, text, count }) => {
+    const times = count > 1 ? ` (${count}x)` : ''
+    const [first, ...rest] = fitted([`${clockText(at).replace(' UTC', '')} ${node}${times}: ${text}`], columns - 4, 2)
+    return [`  ${first}`, ...rest.map(line => `    ${line}`)]
+  })
+  const which = shown.length < kinds.length ? `${shown.length} of ${kinds.length} kinds` : plural(kinds.length, 'kind')
+  return ['', `New in the logs (${which} of lines)`, ...lines, '']
+}
