@@ -40,6 +40,10 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
   ],
   logs: [
     example('trellis logs quickstart miner-0 --tail 50', 'the last lines of one node'),
+    example(
+      'trellis logs --since 12:00:41 --source all',
+      'all nodes since a time of a report, with the lines of Trellis',
+    ),
     example('trellis logs -f', 'follow all nodes until Ctrl-C'),
   ],
   restart: [

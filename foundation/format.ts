@@ -44,3 +44,6 @@ export function timeLeftText(until: number | null, now: number): string {
   const seconds = Math.ceil((until - now) / 1_000)
   return seconds > 0 ? `, ${seconds} s left` : ''
 }
+
+/** Returns the time in UTC with milliseconds, as in logs: `12:00:41.539`. */
+export const timeOfDay = (at: number): string => new Date(at).toISOString().slice(11, 23)

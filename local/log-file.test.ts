@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileS
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { boundLog, tailLog } from './log-file.ts'
+import { appendToLog, boundLog, tailLog } from './log-file.ts'
 
 let folder: string
 let path: string
@@ -21,6 +21,21 @@ test('a log that is too large is copied and truncated, and writing continues', (
   expect(readFileSync(`${path}.1`, 'utf8')).toMatch(/a\nb\n$/)
   appendFileSync(path, 'c\n')
   expect(tailLog(path, 5)).toEqual(['c'])
+})
+
+test('the beginning of a log stays when later lines are deleted', () => {
+  for (const line of ['first\n', 'second\n', 'third\n', 'fourth\n']) {
+    appendFileSync(path, line)
+    boundLog(path, 1)
+  }
+  expect(['.0', '.1'].map(suffix => readFileSync(path + suffix, 'utf8'))).toEqual(['first\n', 'fourth\n'])
+})
+
+test('a line of the supervisor ends an unfinished one, and is not quoted as the last words of the node', () => {
+  writeFileSync(path, '1970-01-01T00:00:00.000Z client ready\nout of mem')
+  appendToLog(path, 1, 'ended')
+  expect(readFileSync(path, 'utf8')).toMatch(/mem\n1970-01-01T00:00:00.001Z trellis ended\n$/)
+  expect(tailLog(path, 5)).toEqual(['ready', 'out of mem'])
 })
 
 test('the tail has only whole lines', () => {

@@ -5,31 +5,29 @@ import { readAt, sizeOf } from './log-file.ts'
 
 const POLL_MS = 200
 /** Most bytes read from one file in a round. */
-const CHUNK_BYTES = 256 * 1024
-/** A longer line is split. */
-const MAX_LINE_CHARS = 64 * 1024
+const CHUNK_BYTES = 1024 * 1024
 
-/** Calls `onLine` for every new line until the signal aborts. */
-export async function followLogs(
-  files: readonly { readonly label: string; readonly path: string }[],
+/** Calls `onRound` with the whole lines that each file has gained beyond its `size`, until the signal aborts. */
+export async function followLogs<File extends { readonly path: string; readonly size: number }>(
+  files: readonly File[],
   signal: AbortSignal,
-  onLine: (label: string, line: string) => void,
+  onRound: (added: readonly { readonly file: File; readonly text: string }[]) => void,
 ): Promise<void> {
-  const states = files.map(file => ({ ...file, offset: sizeOf(file.path), rest: '', decoder: new TextDecoder() }))
+  const states = files.map(file => ({ file, offset: file.size }))
   while (!signal.aborted) {
-    for (const state of states) {
-      const size = sizeOf(state.path)
+    const added = states.flatMap(state => {
+      const { file } = state
+      const size = sizeOf(file.path)
       // The file was truncated, so its whole content is new.
       if (size < state.offset) state.offset = 0
-      if (size === state.offset) continue
-      const bytes = readAt(state.path, state.offset, Math.min(CHUNK_BYTES, size - state.offset))
-      state.offset += bytes.length
-      const lines = (state.rest + state.decoder.decode(bytes, { stream: true })).split('\n')
-      state.rest = lines.pop() ?? ''
-      if (state.rest.length > MAX_LINE_CHARS) lines.push(state.rest.slice(0, MAX_LINE_CHARS))
-      if (state.rest.length > MAX_LINE_CHARS) state.rest = state.rest.slice(MAX_LINE_CHARS)
-      for (const line of lines) onLine(state.label, line)
-    }
+      if (size === state.offset) return []
+      const bytes = readAt(file.path, state.offset, Math.min(CHUNK_BYTES, size - state.offset))
+      // A line that fills the chunk is split.
+      const length = bytes.lastIndexOf('\n') + 1 || (bytes.length === CHUNK_BYTES ? CHUNK_BYTES : 0)
+      state.offset += length
+      return { file, text: bytes.toString('utf8', 0, length) }
+    })
+    onRound(added)
     await pause(POLL_MS, signal)
   }
 }

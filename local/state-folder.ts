@@ -4,6 +4,7 @@
 //   <root>/<testnet>/experiment.json    which process runs an experiment on it, while one does
 //   <root>/<testnet>/progress.json      progress of that experiment, or the result of the last one
 //   <root>/<testnet>/last-run.json      the record and the verdict of the last one
+//   <root>/<testnet>/run-times          when each experiment began and ended, one a line
 //   <root>/<testnet>/prometheus-targets.json  addresses of its metrics, for Prometheus (targets-file.ts)
 //   <root>/<testnet>/supervisor.log     output of the supervisor
 //   <root>/<testnet>/sidecars.sock    with namespaces, where the nodes reach the process of their sidecars
@@ -34,6 +35,7 @@ export const recordFile = (folder: string): string => join(folder, 'testnet.json
 export const controlFile = (folder: string): string => join(folder, 'control.json')
 export const experimentFile = (folder: string): string => join(folder, 'experiment.json')
 export const progressFile = (folder: string): string => join(folder, 'progress.json')
+export const runTimesFile = (folder: string): string => join(folder, 'run-times')
 export const targetsFile = (folder: string): string => join(folder, 'prometheus-targets.json')
 export const supervisorLog = (folder: string): string => join(folder, 'supervisor.log')
 export const nodeFolder = (folder: string, node: string): string => join(folder, 'nodes', node)

@@ -13,7 +13,7 @@ import { WIPE_FILE } from '../api/wipe.ts'
 import type { ProcessAct } from '../chaos/runner/target.ts'
 import { freeze } from '../foundation/freeze.ts'
 import { pause } from '../foundation/pause.ts'
-import { type TimeLapse, timeLapseEnvironment } from '../foundation/time-lapse.ts'
+import { type TimeLapse, timeLapseEnvironment, toChainTime } from '../foundation/time-lapse.ts'
 import { applyFileLoss } from '../runtime/host/lose-data.ts'
 import { forgetUnsynced } from '../runtime/host/shadows.ts'
 import { nodeEnvironment } from '../testnet/program.ts'
@@ -21,7 +21,7 @@ import { alarmAt } from './alarm.ts'
 import { daemonMark, killDaemons } from './daemons.ts'
 import { fromSystemError } from './errors.ts'
 import { limitedMemoryBytes } from './limits.ts'
-import { boundLog, tailLog } from './log-file.ts'
+import { appendToLog, boundLog, tailLog } from './log-file.ts'
 import type { Namespaces } from './network/namespaces.ts'
 import { type OtherBuild, otherBuild } from './other-build.ts'
 import { niceSession, withNice } from './priority.ts'
@@ -354,6 +354,12 @@ export class SupervisedNode {
         ? [{ at, code: null, reason: known }]
         : readExits({ at, code, signal }, lines, request)
       this.#record = { ...this.#record, exits: [...(this.#record.exits ?? []), ...exits].slice(-MAX_RECORDED_EXITS) }
+      const asked = request ? ` (the ${request.askedBy} had asked for its end)` : ''
+      appendToLog(
+        nodeLogFile(folder, name),
+        toChainTime(this.#options.timeLapse, at),
+        `${name} ${exits[0]!.reason}${asked}`,
+      )
       if (hasCrashed) this.#afterCrash(code, signal, failure, lines)
     }
     done()

@@ -19,6 +19,7 @@ import type { Lifetime } from '../local/supervisor-process.ts'
 import type { ExperimentFile, TestnetFile } from './documents.ts'
 import type { Archive } from './dump/archive.ts'
 import type { PlannedRun } from './experiment-plan.ts'
+import type { LogSelection } from './logs/select.ts'
 import type { TestnetAccess } from './model/access.ts'
 import type { ExperimentRow } from './model/experiment-rows.ts'
 import type { NodeRow } from './model/node-rows.ts'
@@ -74,7 +75,7 @@ export interface Driver {
    */
   access(name: string | undefined, options?: { readonly forward: boolean }): Promise<WithNotes<TestnetAccess>>
   /** Resolves after the last line, or with the signal. Returns notes about nodes without a log. */
-  logs(request: LogRequest, onLine: OnLine, signal: AbortSignal): Promise<readonly string[]>
+  logs(request: LogRequest, onLines: OnLines, signal: AbortSignal): Promise<readonly string[]>
 
   /** Returns the key (`testnetKeyOf`) of the named testnet or of the only one; undefined when there are none or several. */
   choose(name: string | undefined): Promise<string | undefined>
@@ -183,7 +184,10 @@ export type Recording = (
   readonly whyNoRecord?: string | undefined
   /** The last output of a simulation that crashed. */
   readonly crashLog?: readonly string[] | undefined
-  /** Returns the lines of all nodes for this run, merged by time and bounded. Call it before `close`. The simulator runs the seed again for it. */
+  /**
+   * Returns the lines of all nodes for this run, merged by time and bounded (logs/merge.ts). It works as long as the driver is open and
+   * the testnet exists. The simulator runs the seed again for it.
+   */
   readonly logs?: () => Promise<readonly LogLine[]>
   /** Frees the testnet for the next run. The verdict is undefined when the judge threw. */
   close?(verdict: Verdict | undefined): void | Promise<void>
@@ -232,17 +236,16 @@ interface RestartRequest {
   readonly force: boolean
 }
 
-interface LogRequest {
+export interface LogRequest extends LogSelection {
   /** Undefined means the only one. */
   readonly testnet: string | undefined
   /** Undefined means all nodes. */
   readonly node: string | undefined
-  readonly tail: number
   readonly follow: boolean
 }
 
-/** `label` is the node's name when lines of several are mixed. */
-export type OnLine = (label: string | undefined, line: string) => void
+/** Takes lines in the order of their times. There may be none. */
+export type OnLines = (lines: readonly LogLine[]) => void
 
 /** Actions on experiments that outlive the caller. Each returns a sentence about what was done, or throws the reason. */
 export interface ExperimentControl {

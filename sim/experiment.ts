@@ -91,7 +91,7 @@ async function ready({ name, statusUrl }: NodeEndpoint): Promise<void> {
     if (answer?.ok) return
     await pause(POLL_EVERY_MS)
   }
-  throw new NodeNotReady(`${name} was not ready within ${READY_WITHIN_MS / 1_000} s; --log writes its log`)
+  throw new NodeNotReady(`${name} was not ready within ${READY_WITHIN_MS / 1_000} s`)
 }
 
 /** Starts nodes when their time or height has come, as a supervisor does. */

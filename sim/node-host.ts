@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import type { NodeConfig } from '../api/node-config.ts'
 import { isTwin } from '../api/roles.ts'
 import { WIPE_FILE } from '../api/wipe.ts'
+import { WITNESSED } from '../chaos/runner/simulation-job.ts'
 import { Attacker } from '../node/attacker/attacker.ts'
 import { Node } from '../node/node.ts'
 import { stayDormant } from '../runtime/lifecycle/dormant.ts'
@@ -21,7 +22,7 @@ import { loseData } from './disk.ts'
 import type { HostCommand, HostResult } from './packet.ts'
 import { receivedChecksum, resetSockets } from './sockets.ts'
 import { writeFile } from './stubs/files.ts'
-import { WITNESSED, type WitnessedChain, witness } from './witness.ts'
+import { type WitnessedChain, witness } from './witness.ts'
 
 /** The time until a process runs its first line. */
 const START_MS = 500

@@ -1,11 +1,11 @@
 // What the simulator knows without the runner: it reads the chain of a node directly, and writes it to the log. Tests check
 // verdicts against these lines.
 import type { NodeStatus } from '../api/observation.ts'
+import { WITNESSED } from '../chaos/runner/simulation-job.ts'
 import type { Log } from '../runtime/observe/log.ts'
 import { currentProcess } from './clock.ts'
 import { runMap } from './run-map.ts'
 
-export const WITNESSED = 'chain seen by the simulator'
 /** Heads further apart than this many blocks are no ordinary fork. */
 const TIP_BLOCKS = 8
 

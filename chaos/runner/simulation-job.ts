@@ -26,3 +26,6 @@ export type SimulatorMessage =
 
 /** The simulator's exit code when the runner or the log file has failed, which says nothing about the nodes. */
 export const OWN_FAILURE_CODE = 70
+
+/** The message of the log lines that the simulator writes about a node (sim/witness.ts). */
+export const WITNESSED = 'chain seen by the simulator'

@@ -1,14 +1,21 @@
-// trellis logs [NAME] [NODE]: the last lines that nodes logged, and with --follow the new ones.
-import type { Command } from 'commander'
-import type { OnLine } from '../../sdk/driver.ts'
+// trellis logs [NAME] [NODE]: the lines of the nodes, merged by time, and with --follow the new ones.
+import { type Command, InvalidArgumentError } from 'commander'
+import type { LogLine } from '../../api/log-line.ts'
+import { milliseconds } from '../../api/units.ts'
+import { timeOfDay } from '../../foundation/format.ts'
 import { UsageError } from '../../sdk/errors.ts'
+import type { LogSelection } from '../../sdk/logs/select.ts'
 import { PROGRAM } from '../../sdk/program-names.ts'
+import { ChoiceOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
 import { numberFrom } from './numbers.ts'
 import { addPlaceOptions, callDriver, nodeNamed, type PlaceOptions } from './place.ts'
 
-interface LogOptions extends PlaceOptions {
-  readonly tail: number
+const USUAL_TAIL = 20
+const DAY_MS = 86_400_000
+const sources = ['client', 'trellis', 'all'] as const
+
+interface LogOptions extends PlaceOptions, LogSelection {
   readonly follow?: boolean
 }
 
@@ -17,9 +24,25 @@ export function addLogs(program: Command, terminal: Terminal): void {
     program
       .command('logs [name] [node]')
       .summary('print node logs')
-      .description('print the logs of all nodes, or of one; on this machine NODE may also be `supervisor`'),
+      .description(
+        'Prints the logs of all nodes, merged by time, or of one. Times are in UTC, as in a report. On this machine NODE may also be `supervisor`.',
+      ),
   )
-    .option('--tail <lines>', 'how many lines of each node', numberFrom(0, 'number of lines'), 20)
+    .option(
+      '--tail <lines>',
+      `how many lines of each node; ${USUAL_TAIL} by default, and all with --since`,
+      numberFrom(0, 'number of lines'),
+    )
+    .option(
+      '--since <time>',
+      'begin so long ago (5m), or at this time in UTC (12:00:41.539, 2026-01-31T12:00:41Z)',
+      parseSince,
+    )
+    .addOption(
+      new ChoiceOption('--source <writer>', "whose lines: the client's, those of Trellis beside it, or all", sources)
+        .choices(sources)
+        .default('client'),
+    )
     .option('-f, --follow', 'keep printing new lines until Ctrl-C')
     .action((name: string | undefined, node: string | undefined, options: LogOptions) =>
       logs(name, node, options, terminal),
@@ -35,11 +58,48 @@ async function logs(
   const { namespace, context } = options
   if (namespace !== undefined && /^\d+$/.test(namespace) && context === undefined && terminal.program === PROGRAM)
     throw new UsageError(`-n ${namespace} is a namespace, not a number of lines`, `write --tail ${namespace}`)
-  const { tail, follow = false } = options
-  const onLine: OnLine = (label, line) =>
-    terminal.out(label === undefined ? line : `${terminal.paint('accent', label)} ${line}`)
-  const notes = await callDriver(options, terminal, async (driver, _onProgress, stop) =>
-    driver.logs({ ...(await nodeNamed(driver, name, node)), tail, follow }, onLine, stop),
-  )
+  const { source, since, tail = since ? undefined : USUAL_TAIL, follow = false } = options
+  let isEmpty = true
+  const notes = await callDriver(options, terminal, async (driver, _onProgress, stop) => {
+    const named = await nodeNamed(driver, name, node)
+    const textOf = lineWriter(terminal, named.node === undefined, source !== 'trellis')
+    const onLines = (lines: readonly LogLine[]): void => {
+      if (lines.length === 0) return
+      isEmpty = false
+      terminal.write(textOf(lines))
+    }
+    return await driver.logs({ ...named, source, since, tail, follow }, onLines, stop)
+  })
   for (const note of notes) terminal.err(note)
+  if (isEmpty && source === 'client' && tail !== 0 && !follow)
+    terminal.err(`the client has written no lines${since ? ' since then' : ''}; --source all adds those of Trellis`)
+}
+
+/** Returns the function that writes lines as `TIME [NODE] TEXT`. The column of the nodes is as wide as the longest name so far. */
+function lineWriter({ paint }: Terminal, namesNodes: boolean, marksTrellis: boolean) {
+  let width = 0
+  const textOf = ({ at, node, source, text }: LogLine): string => {
+    const label = namesNodes ? `${paint('accent', node.padEnd(width))} ` : ''
+    const said = marksTrellis && source === 'trellis' ? paint('dim', `[trellis] ${text}`) : text
+    return `${paint('dim', timeOfDay(at))} ${label}${said}\n`
+  }
+  return (lines: readonly LogLine[]): string => {
+    for (const { node } of lines) width = Math.max(width, node.length)
+    return lines.map(textOf).join('')
+  }
+}
+
+/** Returns the function that finds the time from the present one. A time of day means the last such time. */
+export function parseSince(text: string): (now: number) => number {
+  const [, date, time] = /^(?:(\d{4}-\d\d-\d\d)T)?(\d\d:\d\d(?::\d\d(?:\.\d+)?)?)Z?$/.exec(text) ?? []
+  const at = time === undefined ? Number.NaN : Date.parse(`${date ?? '1970-01-01'}T${time}Z`)
+  if (!Number.isNaN(at)) return now => (date ? at : now - ((now - at) % DAY_MS))
+  try {
+    const ms = milliseconds(text)
+    return now => now - ms
+  } catch {
+    throw new InvalidArgumentError(
+      'Expected a duration such as 5m, or a time in UTC such as 12:00:41 or 2026-01-31T12:00:41Z.',
+    )
+  }
 }

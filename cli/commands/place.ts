@@ -1,5 +1,6 @@
 // Where a command works: on this machine, or in the cluster that its options (or the name `kubectl trellis`) choose.
 import type { Command } from 'commander'
+import { listed } from '../../foundation/listed.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import type { Driver } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
@@ -46,13 +47,26 @@ export const driverOf = async (
     ? (await import('../../sdk/cluster/driver.ts')).clusterDriver(cluster, { allNamespaces, env })
     : localDriver(env)
 
-/** Returns what the arguments [TESTNET] [NODE] mean. With only one testnet, its name may be left out. */
+/**
+ * Returns what the arguments [TESTNET] [NODE] mean. The testnet may be left out if only one has that node.
+ * @throws UsageError when several have it
+ */
 export async function nodeNamed(driver: Driver, first: string | undefined, second: string | undefined) {
   const asTyped = { testnet: first, node: second }
   if (first === undefined || second !== undefined) return asTyped
   if (await driver.choose(first).catch(() => undefined)) return asTyped
-  const nodes = await driver.nodes(undefined).catch(() => undefined)
-  return nodes?.value.some(({ name }) => name === first) ? { testnet: undefined, node: first } : asTyped
+  const hasNode = async (testnet: string | undefined): Promise<boolean> =>
+    (await driver.nodes(testnet).catch(() => undefined))?.value.some(({ name }) => name === first) === true
+  if (await hasNode(undefined)) return { testnet: undefined, node: first }
+  const owners: string[] = []
+  for (const { name } of (await driver.reports(undefined).catch(() => undefined))?.value ?? [])
+    if (await hasNode(name)) owners.push(name)
+  if (owners.length > 1)
+    throw new UsageError(
+      `the testnets ${listed(owners)} each have a node ${first}`,
+      `name one before it: \`${owners[0]} ${first}\``,
+    )
+  return owners.length === 1 ? { testnet: owners[0], node: first } : asTyped
 }
 
 /** Calls `use` with the driver that the flags mean, and closes it. */

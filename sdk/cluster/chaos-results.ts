@@ -17,6 +17,7 @@ import { type RunResult, storeAndJudge, verdictWithoutRecord } from '../run.ts'
 import { chooseExperiment, listRuns } from './chaos-experiments.ts'
 import { fetchRecord } from './chaos-record.ts'
 import type { Cluster } from './connect.ts'
+import { podLogsOfRun } from './pod-logs.ts'
 
 /** Reasons of Inconclusive that mean that nothing began: usage or environment, as on this machine. */
 const refusals = new Set([
@@ -74,7 +75,7 @@ export async function requireRecord(
       `name one of the runs; ${cluster.command(`chaos list ${name}`)} lists them`,
     )
   const found = await fetchRecord(cluster, over, signal)
-  if ('record' in found) return withStatus(found.record, over, progress)
+  if ('record' in found) return withStatus(cluster, found.record, over, progress)
   const series = metadata.labels?.[SERIES_LABEL]
   const others = series === undefined ? '' : `, ${cluster.command(`chaos list ${series}`)} lists the other runs`
   throw new UsageError(
@@ -93,16 +94,17 @@ export async function readRecording(
   signal: AbortSignal,
 ): Promise<Recording> {
   const found = await fetchRecord(cluster, over, signal)
-  if ('record' in found) return withStatus(found.record, over, progress)
+  if ('record' in found) return withStatus(cluster, found.record, over, progress)
   const { verdict, seconds } = resultInStatus(over)
-  return { reported: verdict, seconds, whyNoRecord: found.none }
+  return { reported: verdict, seconds, whyNoRecord: found.none, logs: () => podLogsOfRun(cluster, over) }
 }
 
-function withStatus(record: RunRecord, over: StoredExperiment, progress: StepListener) {
+function withStatus(cluster: Cluster, record: RunRecord, over: StoredExperiment, progress: StepListener) {
   warnIfCut(record, text => progress.line(text))
   // An aborted run cannot pass, but it may have failed: conflicting finality always counts.
   const isAborted = over.status?.phase === 'Aborted' && record.aborted !== null
-  return { record, reported: isAborted ? undefined : resultInStatus(over).verdict }
+  const logs = () => podLogsOfRun(cluster, over, record)
+  return { record, reported: isAborted ? undefined : resultInStatus(over).verdict, logs }
 }
 
 export function resultInStatus(over: StoredExperiment): RunResult {

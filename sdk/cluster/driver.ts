@@ -129,8 +129,8 @@ export function clusterDriver(
       const testnet = await chooseClusterTestnet(cluster, name, signal)
       return await clusterAccess(cluster, testnet, await listNodes(testnet), options?.forward ? signal : undefined)
     },
-    logs: async ({ testnet, ...request }, onLine, stop) =>
-      await podLogs(cluster, await chooseClusterTestnet(cluster, testnet, stop), request, onLine, stop),
+    logs: async (request, onLines, stop) =>
+      await podLogs(cluster, await chooseClusterTestnet(cluster, request.testnet, stop), request, onLines, stop),
     down: async ({ name, keepData, timeoutMs = DOWN_TIMEOUT_MS }, onProgress, stop) => {
       if (keepData)
         throw new UsageError(

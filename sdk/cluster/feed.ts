@@ -7,7 +7,7 @@ import { type Feed, type OnFeed, repeat } from '../watch/feed.ts'
 import type { Focus } from '../watch/picture.ts'
 import { testnetNameOf } from '../watch/state.ts'
 import type { Cluster } from './connect.ts'
-import { podLogs } from './pod-logs.ts'
+import { tailPod } from './pod-logs.ts'
 import { ReadApiClient } from './read-api.ts'
 import { ClusterTestnet } from './testnet-feed.ts'
 import { chooseClusterTestnet } from './testnet-objects.ts'
@@ -131,16 +131,7 @@ function followNode(
 ): void {
   let log: readonly string[] = []
   const readLog = async (): Promise<void> => {
-    const lines: string[] = []
-    const stored = await chooseClusterTestnet(cluster, testnet, signal)
-    const notes = await podLogs(
-      cluster,
-      stored,
-      { node, tail: LOG_LINES, follow: false },
-      (_label, line) => lines.push(line),
-      signal,
-    )
-    log = [...lines, ...notes]
+    log = await tailPod(cluster, await chooseClusterTestnet(cluster, testnet, signal), node, LOG_LINES, signal)
   }
   const readPeers = async (): Promise<void> => {
     const detail = { at: Date.now(), node, log }

@@ -1,15 +1,24 @@
 // The logs of a testnet's nodes, from their pods.
 
+import pLimit from 'p-limit'
 import { nearestOf } from '../../api/explain.ts'
+import { asWritten, type LogLine, parseLog } from '../../api/log-line.ts'
+import { runsClients } from '../../api/testnet.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { pause } from '../../foundation/pause.ts'
+import { type StoredExperiment, testnetOf } from '../../operator/chaos/stored-experiment.ts'
 import { ApiError, ConnectionError, isNotFound } from '../../operator/runtime/api-error.ts'
 import { objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'
+import { checkStored } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
-import type { OnLine } from '../driver.ts'
+import type { LogRequest, OnLines } from '../driver.ts'
 import { UsageError } from '../errors.ts'
+import { byTime, MAX_MERGED_LINES, mergeLogs, noticeAt } from '../logs/merge.ts'
+import { hasAllChosen, isFromSource, selectLines } from '../logs/select.ts'
 import type { Cluster } from './connect.ts'
 import { listTestnetPods, type TestnetPod } from './pods.ts'
+import { chooseClusterTestnet } from './testnet-objects.ts'
 import { fetchText, followLines } from './text.ts'
 
 /** Pods followed at a time: each keeps a connection. */
@@ -18,31 +27,86 @@ const MAX_AT_ONCE = 8
 /** How often to look for new pods and restarted containers. */
 const POLL_EVERY_MS = 2_000
 const CONTAINER = 'node'
+/** Among the lines of a log, a kubelet may write an error of its own, which has no time. */
+const STAMPED = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-][\d:]+) /
+/** So many lines more than the requested ones are read first, because some are of the other source. */
+const SPARE_LINES = 200
+/** New lines wait at most so long for earlier ones of other pods. */
+const MERGE_EVERY_MS = 250
+const RUN_LOGS_WITHIN_MS = 60_000
+/** The end of a run is known in whole seconds, and by the clock of another machine. */
+const AFTER_RUN_MS = 5_000
 
-export interface PodLogRequest {
-  /** All nodes when absent. */
-  readonly node: string | undefined
-  readonly tail: number
-  readonly follow: boolean
+/** A log as a kubelet serves it, with its time before each line, or the reason why there is none. */
+interface ServedLog {
+  readonly stamped: readonly string[]
+  readonly problem?: string
 }
 
-/** Returns notes about nodes without a log. @throws UsageError, ApiError, ConnectionError */
+/** Passes on the chosen lines. Returns notes about nodes without a log. @throws UsageError, ApiError, ConnectionError */
 export async function podLogs(
   cluster: Cluster,
   testnet: StoredTestnet,
-  request: PodLogRequest,
-  onLine: OnLine,
+  request: LogRequest,
+  onLines: OnLines,
   signal: AbortSignal,
 ): Promise<string[]> {
   const pods = await chosenPods(cluster, testnet, request.node, signal)
-  const several = request.node === undefined && (pods.length > 1 || request.follow)
-  const label = (node: string): string | undefined => (several ? node : undefined)
-  if (!request.follow)
-    return await tails(cluster, pods, request.tail, (node, line) => onLine(label(node), line), signal)
-  if (pods.length > MAX_FOLLOWED_PODS)
+  if (request.follow && pods.length > MAX_FOLLOWED_PODS)
     throw new UsageError(`${pods.length} nodes are more than the ${MAX_FOLLOWED_PODS} that can be followed`, 'name one')
-  await followAll(cluster, testnet, request, (node, line) => onLine(label(node), line), signal)
+  const [parse, now] = [parserOf(testnet), Date.now()]
+  const logs = await pLimit(MAX_AT_ONCE).map(pods, async each => {
+    let log = await fetchLog(cluster, each.pod, (request.tail ?? 0) + SPARE_LINES, signal)
+    if (!hasAllChosen(parse(each.node, log.stamped), request, now))
+      log = await fetchBoth(cluster, each.pod, linesPerPod(pods), signal)
+    return { ...each, ...log, lines: selectLines(parse(each.node, log.stamped), request, now) }
+  })
+  onLines(mergeLogs(logs.map(({ lines }) => ({ size: lines.length, read: () => lines }))))
+  if (!request.follow) return logs.flatMap(({ node, problem }) => (problem ? `${node} has no log: ${problem}` : []))
+
+  const waiting: LogLine[] = []
+  const merging = setInterval(() => onLines(waiting.splice(0).sort(byTime)), MERGE_EVERY_MS)
+  const shown = new Map(logs.map(({ pod, stamped }) => [pod.metadata.uid, stampOf(stamped.at(-1) ?? '')]))
+  const onLine = (node: string, line: string): void =>
+    void waiting.push(...parse(node, [line]).filter(each => isFromSource(each, request)))
+  await followAll(cluster, testnet, request.node, shown, onLine, signal).finally(() => clearInterval(merging))
   return []
+}
+
+/** Returns the last lines of a node as it wrote them, or a note. @throws as `podLogs` */
+export async function tailPod(
+  cluster: Cluster,
+  testnet: StoredTestnet,
+  node: string,
+  lines: number,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const [chosen] = await chosenPods(cluster, testnet, node, signal)
+  const { stamped, problem } = await fetchLog(cluster, chosen!.pod, lines, signal)
+  return problem ? [`${node} has no log: ${problem}`] : asWritten(stamped.map(withoutStamp))
+}
+
+/** Returns the lines that the pods still have, up to the end of the experiment. @throws UsageError, ApiError, ConnectionError */
+export async function podLogsOfRun(cluster: Cluster, over: StoredExperiment, record?: RunRecord): Promise<LogLine[]> {
+  const signal = AbortSignal.timeout(RUN_LOGS_WITHIN_MS)
+  const testnet = await chooseClusterTestnet(cluster, testnetOf(over), signal)
+  const pods = await listTestnetPods(cluster, testnet, signal)
+  const [parse, limit] = [parserOf(testnet), linesPerPod(pods)]
+  const endAt = Date.parse(over.status?.endedAt ?? '') || Date.now()
+  const startAt = record?.phases[0]?.at ?? endAt
+  const logs = await pLimit(MAX_AT_ONCE).map(pods, async ({ node, pod }) => {
+    const { stamped, problem } = await fetchBoth(cluster, pod, limit, signal)
+    const lines = parse(node, stamped).filter(({ at }) => at <= endAt + AFTER_RUN_MS)
+    const gaps = [
+      problem && `the pod has no log: ${problem}`,
+      Date.parse(pod.metadata.creationTimestamp ?? '') > startAt &&
+        'the pod was created after the run began; the lines of an earlier one are gone',
+      restartsOf(pod) > 1 && 'earlier lines are gone, because a kubelet keeps only those of the last two containers',
+      stamped.length >= limit && `only the last ${limit} lines of each container were read`,
+    ].flatMap(text => (text ? noticeAt(lines[0] ?? { at: startAt, node }, text) : []))
+    return { size: lines.length, read: () => [...gaps, ...lines] }
+  })
+  return mergeLogs(logs, record)
 }
 
 async function chosenPods(
@@ -69,85 +133,92 @@ async function chosenPods(
 const logPath = ({ metadata: { namespace, name } }: Pod): string =>
   objectPath(resources.pods, { namespace, name }, 'log')
 
-async function tails(
-  cluster: Cluster,
-  pods: readonly TestnetPod[],
-  tail: number,
-  onLine: (node: string, line: string) => void,
-  signal: AbortSignal,
-): Promise<string[]> {
-  const notes: string[] = []
-  for (let from = 0; from < pods.length; from += MAX_AT_ONCE) {
-    const some = pods.slice(from, from + MAX_AT_ONCE)
-    const answers = await Promise.all(
-      some.map(({ pod }) =>
-        fetchText(cluster, { path: logPath(pod), query: { container: CONTAINER, tailLines: String(tail) }, signal }),
-      ),
-    )
-    for (const [index, { status, text }] of answers.entries()) {
-      const { node } = some[index]!
-      if (status === 200) for (const line of linesOf(text)) onLine(node, line)
-      else
-        notes.push(
-          `${node} has no log: ${(tryParseJson(text) as { message?: string } | undefined)?.message ?? `code ${status}`}`,
-        )
-    }
-  }
-  return notes
+/** Twice an equal share of the bound, because some logs are short. */
+const linesPerPod = (pods: readonly TestnetPod[]): number => Math.ceil(MAX_MERGED_LINES / Math.max(1, pods.length / 2))
+
+const restartsOf = ({ status }: Pod): number =>
+  status?.containerStatuses?.find(({ name }) => name === CONTAINER)?.restartCount ?? 0
+
+const stampOf = (line: string): string => line.slice(0, Math.max(0, line.indexOf(' ')))
+const withoutStamp = (line: string): string => line.slice(line.indexOf(' ') + 1)
+
+/** Returns the function that reads served lines. The kubelet's time counts for those that have none of their own. */
+function parserOf(testnet: StoredTestnet) {
+  const { valid } = checkStored(testnet)
+  const source = valid && runsClients(valid.spec) ? 'trellis' : 'client'
+  return (node: string, stamped: readonly string[]): LogLine[] =>
+    stamped.flatMap(line => parseLog(withoutStamp(line), node, { source, endAt: Date.parse(stampOf(line)) }))
 }
 
-const linesOf = (text: string): string[] => (text === '' ? [] : text.replace(/\n$/, '').split('\n'))
+async function fetchLog(
+  cluster: Cluster,
+  pod: Pod,
+  lines: number,
+  signal: AbortSignal,
+  previous?: 'true',
+): Promise<ServedLog> {
+  const query = { container: CONTAINER, timestamps: 'true', tailLines: String(lines), previous }
+  const { status, text } = await fetchText(cluster, { path: logPath(pod), query, signal })
+  // 204: the log is empty.
+  if (status === 200 || status === 204) return { stamped: text.split('\n').filter(line => STAMPED.test(line)) }
+  return { stamped: [], problem: (tryParseJson(text) as { message?: string } | undefined)?.message ?? `code ${status}` }
+}
 
-/** Follows all pods, including new ones. */
+/** Fetches the logs of the previous container and of the present one. While a restart is delayed, the kubelet serves the same for both. */
+async function fetchBoth(cluster: Cluster, pod: Pod, lines: number, signal: AbortSignal): Promise<ServedLog> {
+  const present = await fetchLog(cluster, pod, lines, signal)
+  if (restartsOf(pod) === 0) return present
+  const { stamped } = await fetchLog(cluster, pod, lines, signal, 'true')
+  if (present.stamped.length === 0) return stamped.length > 0 ? { stamped } : present
+  const first = stampOf(present.stamped[0]!)
+  return { stamped: [...stamped.filter(line => stampOf(line) < first), ...present.stamped] }
+}
+
+/** Follows all pods, including new ones. `shown` has the stamp of the last line that has been shown of a pod, by its uid. */
 async function followAll(
   cluster: Cluster,
   testnet: StoredTestnet,
-  { node, tail }: PodLogRequest,
+  node: string | undefined,
+  shown: ReadonlyMap<string | undefined, string>,
   onLine: (node: string, line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const followed = new Map<string, Promise<void>>()
   const failure = new AbortController()
   const stop = AbortSignal.any([signal, failure.signal])
-  let tailLines: number | undefined = tail
   while (!stop.aborted) {
     const pods = await listTestnetPods(cluster, testnet, stop).catch(ignoreDisconnect(stop))
     for (const each of pods ?? []) {
       const { uid = '' } = each.pod.metadata
       if ((node !== undefined && each.node !== node) || followed.has(uid) || followed.size >= MAX_FOLLOWED_PODS)
         continue
-      const lines = followOne(cluster, each, tailLines, onLine, stop)
+      const lines = followOne(cluster, each, shown.get(uid) ?? '', onLine, stop)
         .catch(error => failure.abort(error))
         .finally(() => followed.delete(uid))
       followed.set(uid, lines)
     }
-    // Pods that come later are followed from their first line.
-    tailLines = undefined
     await pause(POLL_EVERY_MS, stop)
   }
   await Promise.all(followed.values())
   if (failure.signal.aborted) throw failure.signal.reason
 }
 
-/** Follows one pod through restarts of its container. The timestamps of lines prevent repeats. */
+/** Follows one pod through restarts of its container. The stamps of lines prevent repeats. */
 async function followOne(
   cluster: Cluster,
   { node, pod }: TestnetPod,
-  tail: number | undefined,
+  after: string,
   onLine: (node: string, line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  let last = ''
+  let last = after
   while (!signal.aborted) {
-    const from = last !== '' ? { sinceTime: last } : { tailLines: tail === undefined ? undefined : String(tail) }
-    const query = { container: CONTAINER, follow: 'true', timestamps: 'true', ...from }
+    const query = { container: CONTAINER, follow: 'true', timestamps: 'true', sinceTime: last || undefined }
     try {
       await followLines(cluster, { path: logPath(pod), query, signal }, line => {
-        const blank = line.indexOf(' ')
-        const at = line.slice(0, Math.max(0, blank))
-        if (at <= last && last !== '') return
-        last = at
-        onLine(node, line.slice(blank + 1))
+        if (!STAMPED.test(line) || stampOf(line) <= last) return
+        last = stampOf(line)
+        onLine(node, line)
       })
     } catch (error) {
       if (signal.aborted || isNotFound(error)) return

@@ -4,6 +4,7 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import pLimit from 'p-limit'
 import type { Testnet } from '../../api/testnet.ts'
 import { secretsIn } from '../../foundation/redaction.ts'
+import { logCopies } from '../../local/log-file.ts'
 import { type NodeRecord, readRecord, type TestnetRecord } from '../../local/record.ts'
 import {
   controlFile,
@@ -69,7 +70,7 @@ export async function dumpLocal(
     if (config !== undefined) archive.value(`nodes/${node.name}/config.json`, config)
     const log = nodeLogFile(folder, node.name)
     addLog(archive, `nodes/${node.name}/node.log`, log)
-    addLog(archive, `nodes/${node.name}/node.log.1`, `${log}.1`)
+    addLog(archive, `nodes/${node.name}/node.log.1`, logCopies(log).older)
     await addAnswers(archive, `nodes/${node.name}`, readerOf(node), { streams: true })
   })
 }

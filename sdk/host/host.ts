@@ -2,6 +2,7 @@
 
 import { randomBytes } from 'node:crypto'
 import { stringify } from 'yaml'
+import type { LogLine } from '../../api/log-line.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import type { SearchReport } from '../../api/search.ts'
 import { MAX_TESTNET_NAME, seedOf, type Testnet } from '../../api/testnet.ts'
@@ -100,9 +101,16 @@ export class LibraryHost implements Handlers {
   }
 
   async logs({ node, tail }: Request<'logs'>, signal: AbortSignal): Promise<string[]> {
-    const lines: string[] = []
-    await this.#driver.logs({ testnet: this.#name, node, tail, follow: false }, (_, line) => lines.push(line), signal)
-    return lines
+    let lines: readonly LogLine[] = []
+    const request = { testnet: this.#name, node, source: 'client', tail, follow: false } as const
+    await this.#driver.logs(
+      request,
+      all => {
+        lines = all
+      },
+      signal,
+    )
+    return lines.map(({ text }) => text)
   }
 
   async until(request: Request<'until'>, signal: AbortSignal): Promise<void> {

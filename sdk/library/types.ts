@@ -184,7 +184,7 @@ export interface RunningTestnet extends AsyncDisposable {
   node(name: string): NodeHandle
   /** Returns the state of every node. */
   status(options?: AbortOptions): Promise<NodeReading[]>
-  /** Returns the last lines of a node's log, 100 by default. */
+  /** Returns the last lines that a node's client has written, 100 by default. */
   logs(node: string, options?: AbortOptions & { readonly tail?: number }): Promise<string[]>
   /** Waits until every node has reached the goal. @throws TrellisError `timeout`, which shows the nodes that have not */
   until(goal: Goal, options?: UntilOptions): Promise<void>

@@ -6,12 +6,10 @@ import type { Testnet } from '../../api/testnet.ts'
 import { planAddresses } from '../../local/addresses.ts'
 import { downAdvice, upAdvice } from '../../local/advice.ts'
 import { readProgress } from '../../local/experiment-progress.ts'
-import { tailLog } from '../../local/log-file.ts'
-import { followLogs } from '../../local/log-follow.ts'
 import { usedHosts } from '../../local/provision.ts'
 import { pendingJoins } from '../../local/record.ts'
 import { restartNode } from '../../local/restart-node.ts'
-import { nodeLogFile, rootOfStateFolders, supervisorLog, testnetFolder } from '../../local/state-folder.ts'
+import { rootOfStateFolders, testnetFolder } from '../../local/state-folder.ts'
 import { takeDown } from '../../local/take-down.ts'
 import { chooseTestnet, type LocalTestnet, listTestnets } from '../../local/testnets.ts'
 import { localConditions } from '../../testnet/convergence.ts'
@@ -29,11 +27,10 @@ import type { WithNotes } from '../model/with-notes.ts'
 import { abortHere, busyTestnets } from './abort.ts'
 import { localAccess } from './access.ts'
 import { localLiveDriver } from './live.ts'
+import { localLogs, SUPERVISOR } from './logs.ts'
 import { observeNodes } from './node-status.ts'
 import { planHere, recordHere, requireRunning } from './run.ts'
 import { upHere } from './up.ts'
-
-const SUPERVISOR = 'supervisor'
 
 export function localDriver(env: NodeJS.ProcessEnv): Driver {
   const root = rootOfStateFolders(env)
@@ -80,11 +77,12 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
       const nodes = await listNodes(testnet)
       return testnet.record ? await localAccess(testnet.record, nodes) : withoutAccess(testnet.name, nodes)
     },
-    logs: async ({ testnet, node, tail, follow }, onLine, signal) => {
-      const files = logFiles(chooseTestnet(root, testnet), node)
-      const labelled = (label: string): string | undefined => (files.length > 1 ? label : undefined)
-      for (const { label, path } of files) for (const line of tailLog(path, tail)) onLine(labelled(label), line)
-      if (follow) await followLogs(files, signal, (label, line) => onLine(labelled(label), line))
+    logs: async (request, onLines, signal) => {
+      const testnet = chooseTestnet(root, request.testnet)
+      const { folder, record } = testnet
+      const { node = SUPERVISOR } = request
+      if (node !== SUPERVISOR) checkNode(testnet, node, record?.nodes.map(({ name }) => name) ?? [], [SUPERVISOR])
+      await localLogs(folder, record ?? { nodes: [] }, request, onLines, signal)
       return []
     },
     down: async ({ name, keepData }, onProgress) => {
@@ -132,13 +130,6 @@ async function report(testnet: LocalTestnet): Promise<WithNotes<TestnetReport>> 
     conditions: localConditions(now, record.chain, joinsText(pendingJoins(record.nodes))),
   }
   return { value, notes: nodeTroubles(name, nodeRows(record.nodes, now.nodes)) }
-}
-
-function logFiles(testnet: LocalTestnet, node: string | undefined): { label: string; path: string }[] {
-  const names = testnet.record?.nodes.map(({ name }) => name) ?? []
-  if (node === SUPERVISOR) return [{ label: SUPERVISOR, path: supervisorLog(testnet.folder) }]
-  if (node !== undefined) checkNode(testnet, node, names, [SUPERVISOR])
-  return (node === undefined ? names : [node]).map(name => ({ label: name, path: nodeLogFile(testnet.folder, name) }))
 }
 
 function checkNode(

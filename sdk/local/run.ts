@@ -25,6 +25,7 @@ import { UsageError } from '../errors.ts'
 import { assertNotAborted, type PlannedRun, planRuns, type TestnetUnderTest } from '../experiment-plan.ts'
 import { localCommands } from './commands.ts'
 import { keepLastRun } from './last-run.ts'
+import { logsOfRun } from './logs.ts'
 import { withPrograms } from './programs.ts'
 
 const READ_SCRIPT_MS = 20
@@ -134,6 +135,7 @@ export async function recordHere(
     })
     return {
       record: recorded,
+      logs: logsOfRun(folder, record, recorded),
       close: verdict => {
         if (verdict) keepLastRun(folder, { record: recorded, verdict })
         close(verdict)

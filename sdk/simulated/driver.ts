@@ -11,6 +11,7 @@ import { UsageError } from '../errors.ts'
 import { assertNotAborted, planRuns } from '../experiment-plan.ts'
 import { verdictWithoutRecord } from '../run.ts'
 import { findSimulatedTestnet } from './find-testnet.ts'
+import { simulateLogs } from './logs.ts'
 import { SimulationEnded, Simulator, simulatorScript } from './simulator.ts'
 
 const MAX_REASON_CHARS = 1_000
@@ -18,6 +19,10 @@ const MAX_REASON_CHARS = 1_000
 export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
   /** Simulators are used again, because a first run takes up to twice as long. */
   const idle: Simulator[] = []
+  const withSimulator = <T>(use: (simulator: Simulator) => Promise<T>): Promise<T> => {
+    const simulator = idle.pop() ?? new Simulator(simulatorScript())
+    return use(simulator).finally(() => idle.push(simulator))
+  }
   return {
     up: async ({ testnet }) => {
       assertSimulated(testnet)
@@ -31,9 +36,10 @@ export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
       return planRuns(document, { testnet, world: 'simulated' }, Date.now())
     },
     record: async ({ testnet, experiment, seed = seedOf(testnet), logFile, onProgress }, _progress, signal) => {
-      const simulator = idle.pop() ?? new Simulator(simulatorScript())
+      const job = { testnet, experiment, seed, logFile }
       try {
-        return { record: await simulator.run({ testnet, experiment, seed, logFile }, signal, onProgress) }
+        const record = await withSimulator(simulator => simulator.run(job, signal, onProgress))
+        return { record, logs: () => withSimulator(simulator => simulateLogs(simulator, job, record)) }
       } catch (error) {
         signal.throwIfAborted()
         if (error instanceof PreflightFailed)
@@ -43,9 +49,9 @@ export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
         const result = error.isDefect ? 'failed' : 'inconclusive'
         const cause = error.isDefect ? ({ finding: 'crash', kind: 'proof' } as const) : undefined
         const reported = verdictWithoutRecord(experiment, { result, reason, cause, fidelity: 'simulated' })
-        return { reported, whyNoRecord: 'the simulation did not reach its end', crashLog: error.log }
-      } finally {
-        idle.push(simulator)
+        // A simulation that hung has no last lines, and would hang again.
+        const logs = async () => (error.log.length > 0 ? await withSimulator(again => simulateLogs(again, job)) : [])
+        return { reported, whyNoRecord: 'the simulation did not reach its end', crashLog: error.log, logs }
       }
     },
     close: () => {

@@ -104,6 +104,9 @@ describe.skipIf(!canRun)('three nodes of an ordinary user', () => {
     await expect.poll(() => node(1), soon).toMatchObject({ state: 'ready', restarts: 1 })
     expect(node(1).exits).toMatchObject([{ code: null, reason: expect.stringContaining('was ended by SIGUSR2') }])
     expect(node(2).restarts).toBe(0)
+    const ended = /^[\d:.]{12} a-1 .*a-1 was ended by SIGUSR2/m
+    expect((await cli.run('logs', '--since', '10m', '--source', 'trellis')).stdout).toMatch(ended)
+    expect((await cli.run('logs', '--since', '10m')).stdout).not.toMatch(ended)
   })
 
   test('the testnet ends with that process, and no client is blamed', async () => {

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import type { JsonLogLine } from '../../api/json-log.ts'
+import { WITNESSED } from '../../chaos/runner/simulation-job.ts'
 import { historyOf } from '../../chaos/verdict/history/history.ts'
-import { WITNESSED, type WitnessedChain } from '../../sim/witness.ts'
+import type { WitnessedChain } from '../../sim/witness.ts'
 import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'
 import { chainLostIn, observationCutShort, splitAtEndOf, violationIn } from '../support/witness.ts'
 

@@ -27,11 +27,12 @@ test('detached: up, status, nodes, logs and down work; two testnets use differen
   // With one testnet its name may be left out.
   const rows = JSON.parse((await cli.run('nodes', '-o', 'json')).stdout)
   expect(rows).toMatchObject([{ name: 'good-0', state: 'ready', inbound: 2, outbound: 3 }, { name: 'good-1' }])
-  expect((await cli.run('logs', 'good-1')).stdout).toContain('"listening"')
+  expect((await cli.run('logs', 'good-1')).stdout).toMatch(/^\d\d:\d\d:\d\d\.\d{3} INFO listening/m)
   expect((await cli.run('nodes', '-o', 'name')).stdout).toBe('good-0\ngood-1\n')
   expect((await cli.run('status', '-o', 'name')).stdout).toBe('one\n')
 
   expect((await cli.run('up', file, '-d', '--name', 'two')).code).toBe(0)
+  expect((await cli.run('logs', 'good-1')).stderr).toMatch(/one, two each have a node good-1.*`one good-1`/s)
   const hosts = ['one', 'two'].flatMap(
     name => record(name)?.nodes.map(node => `${node.address.host}:${node.address.http}`) ?? [],
   )

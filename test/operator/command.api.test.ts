@@ -269,11 +269,19 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
     await inCluster('up', small('net'))
     for (const pod of ['net-boot-0', 'net-miners-0', 'net-miners-1']) logs.say(pod, `hello of ${pod}`)
     logs.say('net-miners-0', 'second')
-    expect((await inCluster('logs', 'net', '--tail', '1')).stdout).toBe(
-      'boot-0 hello of net-boot-0\nminers-0 second\nminers-1 hello of net-miners-1\n',
-    )
+    expect((await inCluster('logs', 'net', '--tail', '1')).stdout.split('\n')).toEqual([
+      '00:00:00.000 boot-0   hello of net-boot-0',
+      '00:00:00.002 miners-1 hello of net-miners-1',
+      '00:00:00.003 miners-0 second',
+      '',
+    ])
     // With one testnet its name may be left out.
-    expect((await inCluster('logs', 'miners-0')).stdout).toBe('hello of net-miners-0\nsecond\n')
+    expect((await inCluster('logs', 'miners-0')).stdout).toBe(
+      '00:00:00.001 hello of net-miners-0\n00:00:00.003 second\n',
+    )
+    expect((await inCluster('logs', 'net', '--since', '2026-01-01T00:00:00.003Z')).stdout).toBe(
+      '00:00:00.003 miners-0 second\n',
+    )
     expect(await inCluster('logs', 'net', 'miners-00')).toMatchObject({
       code: 3,
       stderr: expect.stringMatching(/did you mean miners-0/),
@@ -292,7 +300,7 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
     logs.say('net-miners-0', 'after the restart')
     await says('miners-0 after the restart')
     // Each once, also those of the same second as the last one before.
-    expect(follow.output().stdout.match(/^miners-0 /gm)).toHaveLength(3)
+    expect(follow.output().stdout.match(/^\S+ miners-0 /gm)).toHaveLength(3)
     expect(await ended(follow)).toMatchObject({ code: 0 })
   })
 

@@ -2,9 +2,10 @@
 
 import type { JsonLogLine } from '../../api/json-log.ts'
 import { observeMs } from '../../chaos/run-length.ts'
+import { WITNESSED } from '../../chaos/runner/simulation-job.ts'
 import { healOf } from '../../chaos/verdict/history/heal.ts'
 import type { RunHistory } from '../../chaos/verdict/history/history.ts'
-import { WITNESSED, type WitnessedChain } from '../../sim/witness.ts'
+import type { WitnessedChain } from '../../sim/witness.ts'
 
 /**
  * The first thing in the nodes' logs that must never happen among honest nodes. The judge does not read logs, so this also finds

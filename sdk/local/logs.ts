@@ -1,0 +1,105 @@
+// The logs of a testnet on this machine, from the files of its nodes.
+import { appendFileSync, statSync } from 'node:fs'
+import { type LogLine, parseLog } from '../../api/log-line.ts'
+import type { RunRecord } from '../../chaos/record.ts'
+import { toChainTime } from '../../foundation/time-lapse.ts'
+import { logCopies, readAt, sizeOf, tailLog } from '../../local/log-file.ts'
+import { followLogs } from '../../local/log-follow.ts'
+import type { TestnetRecord } from '../../local/record.ts'
+import { nodeLogFile, runTimesFile, supervisorLog } from '../../local/state-folder.ts'
+import type { LogRequest, OnLines } from '../driver.ts'
+import { byTime, keepLines, mergeLogs, noticeAt } from '../logs/merge.ts'
+import { hasAllChosen, isFromSource, selectLines } from '../logs/select.ts'
+
+/** The name by which the supervisor's own log is requested. */
+export const SUPERVISOR = 'supervisor'
+/** So much of the end of a log is read first. */
+const END_BYTES = 256 * 1024
+const MAX_EARLIER_RUNS = 200
+
+type LoggingTestnet = Pick<TestnetRecord, 'nodes' | 'timeLapse'>
+
+interface LogFile {
+  readonly node: string
+  readonly path: string
+  /** Its size when it was looked at. What comes later is not read. */
+  readonly size: number
+  parse(text: string): LogLine[]
+}
+
+/** Passes on the chosen lines, and with `follow` the new ones until the signal aborts. */
+export async function localLogs(
+  folder: string,
+  record: LoggingTestnet,
+  request: LogRequest,
+  onLines: OnLines,
+  signal: AbortSignal,
+): Promise<void> {
+  const files =
+    request.node === SUPERVISOR
+      ? [logFile(record, SUPERVISOR, supervisorLog(folder), request.source === 'client' ? 'client' : 'trellis')]
+      : nodeLogs(folder, record).filter(({ node }) => request.node === undefined || node === request.node)
+  const now = toChainTime(record.timeLapse, Date.now())
+  const read = (file: LogFile): LogLine[] => {
+    const end = readEnd(file)
+    return selectLines(hasAllChosen(end, request, now) ? end : readWhole(file), request, now)
+  }
+  onLines(mergeLogs(files.map(file => ({ size: wholeSize(file), read: () => read(file) }))))
+  if (!request.follow) return
+  await followLogs(files, signal, added => {
+    const lines = added.flatMap(({ file, text }) => file.parse(text))
+    onLines(lines.filter(line => isFromSource(line, request)).sort(byTime))
+  })
+}
+
+/**
+ * Notes that the run is over, and returns the function that reads its logs. They begin at the start of the nodes, but lack the
+ * times of earlier runs, whose faults would make the lines of this one's look familiar.
+ */
+export function logsOfRun(folder: string, record: LoggingTestnet, run: RunRecord): () => Promise<LogLine[]> {
+  const earlier = tailLog(runTimesFile(folder), MAX_EARLIER_RUNS).map(line => line.split(' ').map(Number))
+  const now = toChainTime(record.timeLapse, Date.now())
+  try {
+    appendFileSync(runTimesFile(folder), `${run.phases[0]?.at ?? now} ${now}\n`)
+  } catch {
+    // The disk is full, or the testnet was taken down. Neither may cost the verdict.
+  }
+  const isKept = ({ at }: LogLine): boolean => !earlier.some(([from = 0, to = 0]) => from <= at && at <= to)
+  const read = (file: LogFile): LogLine[] => keepLines(readWhole(file), isKept, 'an earlier experiment ran')
+  return async () =>
+    mergeLogs(
+      nodeLogs(folder, record).map(file => ({ size: wholeSize(file), read: () => read(file) })),
+      run,
+    )
+}
+
+const nodeLogs = (folder: string, record: LoggingTestnet): LogFile[] =>
+  record.nodes.map(({ name, address }) =>
+    logFile(record, name, nodeLogFile(folder, name), address.client ? 'trellis' : 'client'),
+  )
+
+function logFile({ timeLapse }: LoggingTestnet, node: string, path: string, source: LogLine['source']): LogFile {
+  const lastWrite = (): number => Math.round(statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Date.now())
+  return {
+    node,
+    path,
+    size: sizeOf(path),
+    parse: text => parseLog(text, node, { source, endAt: toChainTime(timeLapse, lastWrite()) }),
+  }
+}
+
+const wholeSize = ({ path, size }: LogFile): number => size + sizeOf(logCopies(path).older)
+
+function readEnd({ path, size, parse }: LogFile): LogLine[] {
+  const text = readAt(path, Math.max(0, size - END_BYTES), Math.min(size, END_BYTES)).toString()
+  return parse(size > END_BYTES ? text.slice(text.indexOf('\n') + 1) : text)
+}
+
+function readWhole({ path, size, parse }: LogFile): LogLine[] {
+  const textOf = (file: string, bytes = sizeOf(file)): string => readAt(file, 0, bytes).toString()
+  const copies = logCopies(path)
+  const beginning = textOf(copies.beginning)
+  const first = parse(beginning.slice(0, beginning.lastIndexOf('\n') + 1))
+  const gap = first.slice(-1).map(last => noticeAt(last, 'lines were deleted here: the log file grew too large'))
+  return [...first, ...gap, ...parse(`${textOf(copies.older)}\n${textOf(path, size)}`)]
+}

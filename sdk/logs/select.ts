@@ -1,0 +1,25 @@
+// Chooses the lines that `trellis logs` shows, in any world. Pure.
+import type { LogLine } from '../../api/log-line.ts'
+
+export interface LogSelection {
+  readonly source: LogLine['source'] | 'all'
+  /** The most lines of each node. */
+  readonly tail?: number | undefined
+  /** Returns the time of the first line. It gets the present time on the testnet's clock. */
+  readonly since?: ((now: number) => number) | undefined
+}
+
+export const isFromSource = (line: LogLine, { source }: LogSelection): boolean =>
+  source === 'all' || line.source === source
+
+/** Returns the chosen lines of one node. */
+export function selectLines(lines: readonly LogLine[], selection: LogSelection, now: number): LogLine[] {
+  const from = selection.since?.(now) ?? 0
+  const chosen = lines.filter(line => line.at >= from && isFromSource(line, selection))
+  return chosen.slice(Math.max(0, chosen.length - (selection.tail ?? chosen.length)))
+}
+
+/** Tells whether the end of a log has all the chosen lines, so that the rest need not be read. */
+export const hasAllChosen = (end: readonly LogLine[], selection: LogSelection, now: number): boolean =>
+  selectLines(end, selection, now).length === selection.tail ||
+  (end[0] !== undefined && end[0].at < (selection.since?.(now) ?? 0))

@@ -1,0 +1,51 @@
+// The logs of a simulated run. A run writes none, because most pass. Its seed is simulated again, which gives the same run.
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { readJsonLogLine } from '../../api/json-log.ts'
+import { jsonLogText, type LogLine } from '../../api/log-line.ts'
+import type { RunRecord } from '../../chaos/record.ts'
+import { type SimulationJob, WITNESSED } from '../../chaos/runner/simulation-job.ts'
+import { readAt, sizeOf } from '../../local/log-file.ts'
+import { mergeLogs, noticeAt } from '../logs/merge.ts'
+import { SimulationEnded, type Simulator } from './simulator.ts'
+
+/** Of a file with more than twice this, so much of its beginning and of its end is read. */
+const PART_BYTES = 64 * 1024 * 1024
+
+/** Returns the lines of the job's nodes, up to the end of the run or to its crash. */
+export async function simulateLogs(simulator: Simulator, job: SimulationJob, record?: RunRecord): Promise<LogLine[]> {
+  const folder = mkdtempSync(join(tmpdir(), 'trellis-logs-'))
+  try {
+    const logFile = join(folder, 'nodes.log')
+    await simulator.run({ ...job, logFile }).catch(error => {
+      if (!(error instanceof SimulationEnded && error.isDefect)) throw error
+    })
+    const logs = [...Map.groupBy(readLines(logFile), ({ node }) => node).values()]
+    return mergeLogs(
+      logs.map(lines => ({ size: lines.length, read: () => lines })),
+      record,
+    )
+  } finally {
+    rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+function readLines(path: string): LogLine[] {
+  const size = sizeOf(path)
+  if (size <= 2 * PART_BYTES) return parse(readAt(path, 0, size))
+  const first = parse(readAt(path, 0, PART_BYTES))
+  const gap = noticeAt(first.at(-1)!, 'lines of all nodes were left out here: the logs are too long')
+  return [...first, gap, ...parse(readAt(path, size - PART_BYTES, PART_BYTES))]
+}
+
+const parse = (bytes: Buffer): LogLine[] =>
+  bytes
+    .toString()
+    .split('\n')
+    .flatMap(text => {
+      const line = readJsonLogLine(text)
+      if (!line) return []
+      const source = line.message === WITNESSED ? 'trellis' : 'client'
+      return { at: line.at, node: String(line.fields.node), source, text: jsonLogText(line) } satisfies LogLine
+    })
