@@ -70,6 +70,10 @@ test.each(Object.entries(examples).flatMap(([path, list]) => list.map(({ line })
 test.each([
   [['statsu'], 'Did you mean status?'],
   [['nodes', '--wtch'], 'Did you mean --watch?'],
+  [['run', 'cut.yaml', '--on', 'net.yaml'], 'Did you mean `trellis chaos run`?'],
+  [['repaly'], 'Did you mean `trellis chaos replay`?'],
+  [['chaos', 'explore'], 'Did you mean `trellis explore`?'],
+  [['stop'], 'Did you mean `trellis down`?'],
   [['chaos', 'lst'], 'Did you mean list?'],
   [['dump', '--outptu', 'x'], 'Did you mean --output?'],
 ])('%j: %s', async (args, says) => {

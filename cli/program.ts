@@ -26,6 +26,7 @@ import { addWatch } from './commands/watch.ts'
 import { explainError } from './errors.ts'
 import { addExamples, commandPathOf } from './examples.ts'
 import { type ExitCode, exitCode, type SetExit } from './exit-codes.ts'
+import { withNearMiss } from './near-miss.ts'
 import type { Terminal } from './terminal.ts'
 
 /** Runs one command line; resolves with the exit code. Never throws. */
@@ -60,7 +61,7 @@ function formatHelp(command: Command, help: Help): string {
 
 /** All commands. A command that has a result calls `setExit`. */
 export function build(terminal: Terminal, setExit: SetExit): Command {
-  const program = new Command(terminal.program)
+  const program: Command = new Command(terminal.program)
     .description('Testnets from one file, broken on purpose, with proof of whether they healed.')
     .usage('[--version] COMMAND [--help]')
     .addHelpOption(new Option('-h, --help', 'show this help').hideHelp())
@@ -76,7 +77,10 @@ export function build(terminal: Terminal, setExit: SetExit): Command {
     .configureOutput({
       writeOut: text => terminal.out(text),
       writeErr: text => terminal.err(text),
-      outputError: (text, write) => write(`${terminal.errorPaint('bad', '✗')} ${text.replace(/^error: /, '')}`),
+      outputError: (text, write) => {
+        const [, ...commands] = all(program)
+        write(`${terminal.errorPaint('bad', '✗')} ${withNearMiss(text.replace(/^error: /, ''), terminal.program, commands)}`)
+      },
     })
     .addHelpText('after', EXIT_CODES)
   addInit(program, terminal)

@@ -25,6 +25,11 @@ test.each([
   expect(decideRestart(crashes, at, exitCode, () => random)).toMatchObject(expected)
 })
 
+test('while its testnet starts, a node is given up at its second crash, however late that is', () => {
+  expect(decideRestart([], 0, 1, () => 0, true).kind).toBe('restart')
+  expect(decideRestart([0], 2 * CRASH_WINDOW_MS, 1, () => 0, true).kind).toBe('give-up')
+})
+
 test('delays stay within their limits, and a node that always crashes is finally not restarted', () => {
   fc.assert(
     fc.property(

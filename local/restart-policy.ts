@@ -10,21 +10,26 @@ export const CRASH_WINDOW_MS = 60_000
 /** Exit code of a node that cannot run as configured, so that a restart is useless. */
 export const EXIT_UNUSABLE = 3
 
+/** The reason of a node that is given up before its testnet is ready. The first crash may be chance, such as a port that was still taken. */
+export const CRASHED_AT_START = 'crashed twice at its start'
+
 export type RestartDecision =
   | { readonly kind: 'restart'; readonly delayMs: number }
   | { readonly kind: 'give-up'; readonly reason: string }
 
 /**
  * `crashes`: times of earlier crashes in milliseconds; `now`: time of this one. Half of the delay is random, so that nodes
- * that crashed together do not restart together.
+ * that crashed together do not restart together. `isStarting`: somebody still waits for the testnet to be ready.
  */
 export function decideRestart(
   crashes: readonly number[],
   now: number,
   exitCode: number | null,
   random: () => number,
+  isStarting = false,
 ): RestartDecision {
   if (exitCode === EXIT_UNUSABLE) return { kind: 'give-up', reason: 'cannot run as configured (exit code 3)' }
+  if (isStarting && crashes.length > 0) return { kind: 'give-up', reason: CRASHED_AT_START }
   const recent = crashes.filter(at => now - at < CRASH_WINDOW_MS).length + 1
   if (recent > MAX_CRASHES) {
     return { kind: 'give-up', reason: `crashed ${recent} times within ${CRASH_WINDOW_MS / 1000} s` }

@@ -9,7 +9,6 @@ import { LocalError } from './errors.ts'
 import { awaitJoins } from './joining.ts'
 import type { LocalMetrics } from './metrics.ts'
 import { Namespaces } from './network/namespaces.ts'
-import { OPT_OUT } from './network/support.ts'
 import { hasNamespaces, readRecord, type TestnetRecord } from './record.ts'
 import { discardUnused, testnetFolder } from './state-folder.ts'
 import { leaveStopped } from './stop-testnet.ts'
@@ -23,6 +22,8 @@ export interface SuperviseOptions {
   readonly name: string
   /** Time for all nodes to get ready. */
   readonly readyTimeoutMs: number
+  /** With true, the first node that cannot run ends the start, and the testnet is deleted. */
+  readonly needsAllNodes?: boolean
   /** Aborted to stop the testnet in order. */
   readonly stop: AbortSignal
   /** Aborted to kill the nodes instead of waiting for a clean end. */
@@ -73,7 +74,7 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
     metrics = await serveMetrics(folder, supervisor)
     // The addresses do not change while a supervisor runs.
     writeTargets(folder, scrapeTargets(supervisor.record, metrics.port))
-    await supervisor.ready(options.readyTimeoutMs, ended)
+    await supervisor.ready(options.readyTimeoutMs, ended, options.needsAllNodes)
     if (record.restored) await (await import('./saved/restore.ts')).checkRestored(folder, supervisor.record, ended)
     ended.throwIfAborted()
     isUnproven = false
@@ -81,16 +82,17 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
     void awaitJoins(supervisor, ended)
     if (!ended.aborted) await new Promise(resolve => ended.addEventListener('abort', resolve, { once: true }))
   } catch (error) {
-    if (!ended.aborted) failure = network ? withOptOut(error) : error
+    if (!ended.aborted) failure = error
   }
   failure ??= lost.signal.reason
   noAlarm()
-  await supervisor.stop(options.force?.aborted ?? false)
+  const isInVain = options.needsAllNodes === true && failure instanceof LocalError && failure.code === 'node-failed'
+  await supervisor.stop(isInVain || options.force?.aborted)
   control?.close()
   await metrics?.close()
   await network?.stop()
   const by = requested.signal.aborted ? 'request' : timeUp.signal.aborted && !stop.aborted ? 'ttl' : 'signal'
-  if ((by === 'ttl' && failure === undefined) || (isUnproven && by !== 'request') || options.isUnwanted?.())
+  if ((by === 'ttl' && failure === undefined) || (isUnproven && by !== 'request') || isInVain || options.isUnwanted?.())
     deleteTestnet(folder)
   else if (by === 'request' || !discardUnused(folder)) leaveStopped(folder, supervisor.record)
   if (failure !== undefined) throw failure
@@ -103,10 +105,3 @@ const networkLost = (record: TestnetRecord, why: string): LocalError =>
     `the network process of ${record.name} is gone (${why}), and all nodes with it`,
     upAdvice(record),
   )
-
-/** A client that does not start may miss what its namespace lacks. */
-function withOptOut(error: unknown): unknown {
-  if (!(error instanceof LocalError) || !['node-failed', 'not-ready'].includes(error.code)) return error
-  const hint = `(Clients run in namespaces, without the internet and the programs of this machine. ${OPT_OUT} in the spec turns that off.)`
-  return new LocalError(error.code, error.message, error.fix, [...error.detail, hint])
-}

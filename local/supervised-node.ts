@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { USUAL_STOP_TIMEOUT_MS } from '../api/exec.ts'
 import type { FileLoss } from '../api/host-faults.ts'
 import { joinText } from '../api/join-time.ts'
-import { lastWords } from '../api/json-log.ts'
+import { lastWords, readJsonLogLine } from '../api/json-log.ts'
 import { type EndRequest, type ProcessExit, readExits } from '../api/node-exit.ts'
 import { memoryBytes } from '../api/quantity.ts'
 import { WIPE_FILE } from '../api/wipe.ts'
@@ -38,6 +38,10 @@ const LAST_LINES = 50
 /** A sound client answers within this time of opening its first port, so an earlier reason is not worth showing. */
 const USUAL_WAIT_MS = 3_000
 const MAX_REASON_CHARS = 300
+/** Last lines of the log in which the output of a start is searched. */
+const OUTPUT_LINES = 2_000
+/** A status file from before a crash makes a client look ready until its next one, so after a crash it must stay ready for so long. */
+const RECOVERED_AFTER_MS = 3_000
 
 /**
  * kill: SIGKILL; the node stays down until `start`, or `revive`, which only starts killed nodes. restart: clean end, then
@@ -69,6 +73,8 @@ export interface SupervisedNodeOptions {
   readonly timeLapse?: TimeLapse | undefined
   /** The nice value of the node's processes. */
   readonly nice: number
+  /** Whether somebody still waits for the testnet to be ready. */
+  readonly isStarting: () => boolean
   readonly onChange: () => void
 }
 
@@ -89,6 +95,8 @@ export class SupervisedNode {
   /** The build that an experiment left as the node's own. */
   #keptBuild: OtherBuild | undefined
   #crashes: number[] = []
+  /** When it last became ready. */
+  #readyAt = 0
   /** Why the process was killed for its memory. */
   #outOfMemory: string | undefined
   /** Size of the log when the process started: what is before it was written by others. */
@@ -109,6 +117,18 @@ export class SupervisedNode {
 
   get record(): NodeRecord {
     return this.#record
+  }
+
+  /** Whether it is ready, and no recent crash puts that in doubt. */
+  get hasStarted(): boolean {
+    return this.#record.state === 'ready' && (this.#crashes.length === 0 || Date.now() - this.#readyAt >= RECOVERED_AFTER_MS)
+  }
+
+  /** Returns what its program has printed since its last start, without the log lines of Trellis. */
+  output(): string[] {
+    const { name } = this.#record
+    const lines = tailLog(nodeLogFile(this.#options.folder, name), OUTPUT_LINES, this.#logStart)
+    return lines.filter(line => readJsonLogLine(line)?.fields.node !== name)
   }
 
   /** Starts the process unless it is running. Never throws: errors are in the record. */
@@ -368,11 +388,13 @@ export class SupervisedNode {
   #afterCrash(code: number | null, signal: string | null, failure: string | undefined, lines: readonly string[]): void {
     const now = Date.now()
     const words = signal === null ? lastWords(lines)?.slice(0, MAX_REASON_CHARS) : undefined
-    const how =
-      failure ?? this.#outOfMemory ?? (signal ? `ended by ${signal}` : `exit code ${code}${words ? `: ${words}` : ''}`)
+    // The exit code of a sidecar says nothing about its client.
+    const ofClient = /^client ended: (.*)/s.exec(words ?? '')?.[1]
+    const own = signal ? `ended by ${signal}` : `exit code ${code}${words ? `: ${words}` : ''}`
+    const how = failure ?? this.#outOfMemory ?? ofClient ?? own
     const decision =
       failure === undefined
-        ? decideRestart(this.#crashes, now, code, Math.random)
+        ? decideRestart(this.#crashes, now, code, Math.random, this.#options.isStarting())
         : ({ kind: 'give-up', reason: 'could not be started' } as const)
     this.#crashes = [...this.#crashes.filter(at => now - at < CRASH_WINDOW_MS), now]
     if (decision.kind === 'give-up') {
@@ -406,7 +428,10 @@ export class SupervisedNode {
   }
 
   #setReadiness(found: Readiness | undefined): void {
-    if (found?.state === 'ready') this.#update({ state: 'ready', reason: undefined })
+    if (found?.state === 'ready') {
+      this.#readyAt = Date.now()
+      this.#update({ state: 'ready', reason: undefined })
+    }
     if (found?.state === 'unable') this.#update({ state: 'unable', reason: found.reason })
   }
 

@@ -20,6 +20,7 @@ interface Assignment {
   readonly root: string
   readonly name: string
   readonly readyTimeoutMs: number
+  readonly needsAllNodes: boolean
   readonly lifetime: Lifetime
 }
 

@@ -3,28 +3,21 @@
 import { availableParallelism } from 'node:os'
 import { isTwin } from '../api/roles.ts'
 import type { ProcessAct } from '../chaos/runner/target.ts'
-import { pluralIs } from '../foundation/format.ts'
-import { listed } from '../foundation/listed.ts'
-import { downAdvice, needsWipe } from './advice.ts'
 import { LocalError } from './errors.ts'
-import { tailLog } from './log-file.ts'
 import type { Namespaces } from './network/namespaces.ts'
 import { niceValue } from './priority.ts'
 import { identityOf } from './process-identity.ts'
-import { cannotRun, type NodeRecord, type TestnetRecord, writeRecord } from './record.ts'
-import { keepFromNowOn, nodeLogFile } from './state-folder.ts'
+import { cannotRun, type TestnetRecord, writeRecord } from './record.ts'
+import { cannotRunError, notReadyError } from './start-failure.ts'
+import { keepFromNowOn } from './state-folder.ts'
 import { type ActionOptions, type NodeAction, SupervisedNode } from './supervised-node.ts'
 
 /** Least time between two writes of the record. */
 const WRITE_INTERVAL_MS = 100
 /** Interval at which log sizes and the readiness of nodes are checked. */
 const POLL_MS = 2_000
-/** Log lines shown for a node that did not start. */
-const DETAIL_LINES = 10
 /** Nodes that start at the same time; the next starts when one is ready or has failed. */
 const MAX_STARTING = 32
-/** Different states that one message lists. */
-const MAX_STATES = 5
 
 export interface SupervisorOptions {
   readonly folder: string
@@ -62,6 +55,7 @@ export class Supervisor {
           network: options.network,
           timeLapse: options.record.timeLapse,
           nice: options.network ? niceValue(options.record.nodes.length, availableParallelism()) : 0,
+          isStarting: () => this.#base.phase === 'starting',
           onChange: () => this.#changed(),
         }),
       ]),
@@ -92,36 +86,22 @@ export class Supervisor {
   }
 
   /**
-   * Resolves when every node that does not join later is ready or cannot run. Throws LocalError `node-failed` when none can
-   * run, `not-ready` after `timeoutMs`, `interrupted` when the signal aborts or the supervisor is stopped.
+   * Resolves when every node that does not join later is ready or cannot run. Throws LocalError `node-failed` when none can run, or
+   * with `needsAll` as soon as one cannot; `not-ready` after `timeoutMs`; `interrupted` when the signal aborts or the supervisor is stopped.
    */
-  async ready(timeoutMs: number, signal: AbortSignal): Promise<void> {
+  async ready(timeoutMs: number, signal: AbortSignal, needsAll = false): Promise<void> {
     const deadline = Date.now() + timeoutMs
     for (;;) {
-      const nodes = this.record.nodes.filter(({ joins }) => !joins)
+      const nodes = [...this.#nodes.values()].filter(({ record }) => !record.joins)
       if (signal.aborted || this.#stopping) throw new LocalError('interrupted', 'interrupted', 'run it again')
-      const unsettled = nodes.filter(node => node.state !== 'ready' && !cannotRun(node))
-      if (unsettled.length === 0) {
-        // A dormant twin is ready although it has not tried to start its client.
-        const working = nodes.filter(node => !isTwin(node))
-        const [first] = working
-        if (working.some(node => node.state === 'ready') || first === undefined) break
-        const { name } = this.#base
-        const reason = first.reason ?? 'no reason given'
-        throw new LocalError(
-          'node-failed',
-          `no node of ${name} can run; ${first.name}: ${reason}`,
-          `${needsWipe(reason) ? downAdvice(name) : 'correct that and run it again'}; its log ends with:`,
-          tailLog(nodeLogFile(this.#options.folder, first.name), DETAIL_LINES),
-        )
-      }
-      if (Date.now() >= deadline) {
-        throw new LocalError(
-          'not-ready',
-          `${unsettled.length} of ${pluralIs(nodes.length, 'node')} not ready after ${timeoutMs / 1000} s: ${stateText(unsettled)}`,
-          'start fewer nodes on this machine, or allow more time with --timeout',
-        )
-      }
+      // A dormant twin is ready although it has not tried to start its client.
+      const working = nodes.filter(({ record }) => !isTwin(record))
+      const failed = nodes.find(({ record }) => cannotRun(record))
+      if (failed && (needsAll || working.every(({ record }) => cannotRun(record))))
+        throw cannotRunError(this.#base.name, failed.record, failed.output())
+      const late = nodes.flatMap(({ record, hasStarted }) => (hasStarted || cannotRun(record) ? [] : record))
+      if (late.length === 0) break
+      if (Date.now() >= deadline) throw notReadyError(late, nodes.length, timeoutMs)
       await this.#nextChange(Math.min(1_000, deadline - Date.now()), signal)
     }
     this.#base = { ...this.#base, phase: 'running' }
@@ -193,13 +173,4 @@ export class Supervisor {
       signal.addEventListener('abort', wake)
     })
   }
-}
-
-/** `miner-0 is starting; miner-1, miner-2 are waiting (port 7 is taken)` */
-export function stateText(nodes: readonly Pick<NodeRecord, 'name' | 'state' | 'reason'>[]): string {
-  const byState = Map.groupBy(nodes, ({ state, reason }) => (reason ? `${state} (${reason})` : state))
-  return [...byState]
-    .slice(0, MAX_STATES)
-    .map(([state, its]) => `${listed(its.map(({ name }) => name))} ${its.length === 1 ? 'is' : 'are'} ${state}`)
-    .join('; ')
 }

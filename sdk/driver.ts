@@ -119,7 +119,7 @@ export interface UpRequest extends Pick<ProvisionOptions, 'testnet' | 'from' | '
   /** A cluster cannot see this process end, so there only `stop` or a ttl ends the testnet. */
   readonly lifetime: Lifetime
   readonly timeoutMs?: number | undefined
-  /** Whether the testnet counts as ready although some of its nodes cannot run. */
+  /** Whether the testnet counts as ready although some of its nodes cannot run. A new testnet of clients never does. */
   readonly allowsFailedNodes?: boolean
   /** When it aborts, the nodes are killed without waiting for a clean end. */
   readonly force?: AbortSignal

@@ -1,6 +1,6 @@
 // Command lines for `sh`: run and printed in the same form.
 import { spawn } from 'node:child_process'
-import { accessSync, constants } from 'node:fs'
+import { accessSync, constants, statSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { UsageError } from './errors.ts'
@@ -26,7 +26,7 @@ export const isInPath = (program: string, env: NodeJS.ProcessEnv): boolean => fi
 export function isExecutable(path: string): boolean {
   try {
     accessSync(path, constants.X_OK)
-    return true
+    return statSync(path).isFile()
   } catch {
     return false
   }

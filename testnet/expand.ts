@@ -144,7 +144,7 @@ export function clientOf(
 ): Omit<NonNullable<NodeSpec['client']>, 'publicKey'> | undefined {
   const settings = client ?? presetAlone
   const name = clientNameOf(spec.chain, client)
-  return name && { client: withExec(name === 'exec' ? anyProgram : clients[name], settings.exec), settings }
+  return name && { client: withExec(name === 'exec' ? anyProgram(settings) : clients[name], settings.exec), settings }
 }
 
 /** Undefined with discovery. Light nodes relay no blocks, so the topology connects only the others. */

@@ -138,7 +138,9 @@ function whyApart({ sampler, record }: Session): string | undefined {
   if (!isOneHead(last)) {
     const heads = listed(headGroups(last.views).map(({ height, members }) => `${height} (${listed(members)})`))
     const behind = nodesBehind(last)
-    return `heads at ${heads}${behind.length > 0 ? `; behind: ${listed(behind)}` : ''}`
+    const alone = [...last.digests].flatMap(([node, { peers }]) => (peers === 0 ? node : []))
+    const clause = (label: string, nodes: readonly string[]) => (nodes.length > 0 ? `; ${label}: ${listed(nodes)}` : '')
+    return `heads at ${heads}${clause('behind', behind)}${clause('without peers', alone)}`
   }
   return undefined
 }

@@ -75,7 +75,7 @@ async function checkFile(file: string, options: CheckOptions, terminal: Terminal
     release()
     driver.close()
   })
-  if (checked.log?.length) for (const line of ['the log of the node ends with:', ...checked.log]) terminal.err(line)
+  if (checked.log?.length) for (const line of ['the client printed:', ...checked.log]) terminal.err(line)
   print(checked.rows, options, terminal)
   terminal.err(checkSummary(checked, started < all))
   setExit(exitCodes[checked.result] as ExitCode)

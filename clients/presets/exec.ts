@@ -2,6 +2,7 @@
 import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { apiSettingsOf } from '../../api/client-api.ts'
 import { commandIn, type ExecSettings, hasOwnQuery, parsePort, sendsTransactions } from '../../api/exec.ts'
+import { placeholdersIn } from '../../api/placeholders.ts'
 import { usualPorts } from '../../api/protocols.ts'
 import { milliseconds } from '../../api/units.ts'
 import { btcd } from './btcd.ts'
@@ -15,7 +16,7 @@ export const CHAIN_FILE = 'trellis-genesis.json'
 const CATCH_UP_MS = 30_000
 
 /** The client of `protocol: exec` before its file says anything. */
-export const anyProgram: Client = {
+const withApi: Client = {
   name: 'exec',
   program: '',
   ports: usualPorts.exec,
@@ -24,6 +25,14 @@ export const anyProgram: Client = {
   // Programs that dial less and less often wait at most as long as the peers were away.
   healMs: cutMs => CATCH_UP_MS + cutMs,
   launch: () => ({ args: [], files: {}, genesis: CHAIN_FILE, initial: {} }),
+}
+
+/** Returns the client of `protocol: exec`. It has no endpoint if its settings never mention the port of an API. */
+export function anyProgram(settings: { readonly exec?: ExecSettings | undefined }): Client {
+  const { api, ports, submit, produce } = settings.exec ?? {}
+  const hasRequests = api !== undefined || [submit, produce].some(each => each && !commandIn(each))
+  const hasApi = hasRequests || ports?.api !== undefined || placeholdersIn(settings).includes('port.api')
+  return hasApi ? withApi : { ...withApi, endpoints: {} }
 }
 
 /** Returns the client with the program, ports, timers and transactions that the file gives it. */

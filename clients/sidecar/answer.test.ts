@@ -37,6 +37,7 @@ test.each<[field: string, answer: unknown, message: string]>([
   ['blocks.0.time', withBlock({ time: 1_767_225_600e6 }), 'divide microseconds by 1000'],
   ['blocks.0.time', withBlock({ time: 'noon' }), 'gave "noon" as `blocks.0.time`: expected milliseconds'],
   ['height', { height: '0x5', blocks: [] }, 'gave "0x5" as `height`: expected a whole number'],
+  ['height', { height: '5', blocks: [] }, 'expected a whole number; write the number without quotes'],
   ['hash', { ...withBlock({}), hash: 'two words' }, 'without spaces'],
   ['hash', { ...withBlock({}), hash: 'B' }, 'two hashes for height 5'],
   ['blocks.1.height', { height: 5, hash: 'b', blocks: [block, { ...block, height: 4 }] }, 'lowest first'],

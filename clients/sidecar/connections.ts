@@ -1,6 +1,10 @@
 // How a client is connected to its peers: directly in the namespaces of a testnet (direct.ts), or through relays (relays.ts).
 import type { ClientPeer } from './chain-api.ts'
 
+/** The `dialFailure` of a client that ignores the address that it was given. */
+export const notListening = ({ host, p2p }: { readonly host: string; readonly p2p: number }): string =>
+  `its client does not listen for peers on ${host}:${p2p}; make it listen at {host}:{port.p2p}`
+
 export interface ClientConnections {
   /** @throws the system's error for a port */
   start(): Promise<void>

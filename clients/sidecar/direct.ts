@@ -4,7 +4,7 @@ import { createSocket } from 'node:dgram'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
 import type { ClientPeer } from './chain-api.ts'
-import type { ClientConnections } from './connections.ts'
+import { type ClientConnections, notListening } from './connections.ts'
 import { readSockets, type SocketEntry } from './socket-table.ts'
 
 /** The kernel walks through the sockets of all namespaces to write a table. */
@@ -58,7 +58,7 @@ export class DirectConnections implements ClientConnections {
   get dialFailure(): string | undefined {
     const { host, p2p } = this.#config.client
     const listens = [...this.#sockets('tcp'), ...this.#sockets('udp')].some(({ localPort }) => localPort === p2p)
-    return listens ? undefined : `its client does not listen for peers on ${host}:${p2p}`
+    return listens ? undefined : notListening({ host, p2p })
   }
 
   async stop(): Promise<void> {}

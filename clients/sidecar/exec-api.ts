@@ -179,6 +179,7 @@ const shown = (text: string): string => JSON.stringify(text.slice(0, MAX_SHOWN_C
 function jsonOf(printed: string, source: string): unknown {
   if (printed.trim() === '') throw new Error(`${source} printed nothing`)
   const json = tryParseJson(printed)
-  if (json === undefined) throw new ContractError(`${source} printed no JSON: ${shown(printed)}`, '', { mayPass: true })
-  return json
+  if (json !== undefined) return json
+  const fix = 'print only one JSON object with `height`, `hash` and `blocks`, or exit with an error while the client is not ready'
+  throw new ContractError(`${source} printed no JSON: ${shown(printed)}; ${fix}`)
 }

@@ -14,7 +14,7 @@ import { linkTransport } from '../../runtime/links/transport.ts'
 import { hostComponent } from '../../runtime/wire/addresses.ts'
 import { type RawConnection, Wire } from '../../runtime/wire/wire.ts'
 import type { ClientPeer } from './chain-api.ts'
-import type { ClientConnections } from './connections.ts'
+import { type ClientConnections, notListening } from './connections.ts'
 
 /** The first bytes of a connection between sidecars are the name of the one that dialled, filled up with zeros. */
 const GREETING_BYTES = 80
@@ -176,7 +176,7 @@ export class ClientRelays implements ClientConnections {
         return socket.once('close', () => this.#peerAt.delete(port))
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code !== 'ECONNREFUSED') break
-        this.#acceptFailure = `its client does not listen for peers on ${host}:${p2p}`
+        this.#acceptFailure = notListening({ host, p2p })
         if (!isStarting) break
         await pause(CONNECT_EVERY_MS)
       }

@@ -57,7 +57,9 @@ export class ClientView implements NodeReader {
 
   waitsFor(): string | undefined {
     const { watch, config, problem } = this.#parts
-    if (watch.mistake || watch.silence === undefined) return watch.mistake?.message ?? problem.text
+    // Any other mistake is about to become the node's problem.
+    if (watch.mistake) return watch.mistake.mayPass ? watch.mistake.message : undefined
+    if (watch.silence === undefined) return problem.text
     // A client without an open port is most likely still starting.
     const listeners = this.#parts.listeners()
     return listeners.length > 0 ? explainSilence(config.client, listeners, watch.silence) : undefined

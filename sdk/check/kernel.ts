@@ -45,6 +45,6 @@ export async function tryKernel(): Promise<Primitive[]> {
 export const primitiveRows = (primitives: readonly Primitive[]): CheckRow[] =>
   primitives.map(({ name, present, reason = '' }) => {
     const use = uses[name] ?? 'some faults'
-    if (present) return ok(name, reason ? `missing, so a process of Trellis makes ${use}` : `for ${use}`)
+    if (present) return ok(name, reason ? `Trellis makes ${use} itself, so the kernel need not` : `for ${use}`)
     return without(name, reason, `the kernel cannot inject ${use}; relays can, with ${OPT_OUT} in the testnet`)
   })

@@ -43,7 +43,7 @@ test('a missing kernel primitive is no failure, and its row says what needs it',
   expect(rows).toMatchObject([
     { state: 'ok' },
     { state: 'without', found: 'qdisc kind is unknown', fix: expect.stringContaining('latency') },
-    { state: 'ok', found: 'missing, so a process of Trellis makes jitter' },
+    { state: 'ok', found: 'Trellis makes jitter itself, so the kernel need not' },
   ])
   expect(isFit(rows)).toBe(true)
 })

@@ -22,7 +22,7 @@ export interface TestnetCheck {
   readonly result: Result
   /** False when a mistake has ended the check before its other points. */
   readonly isComplete: boolean
-  /** The end of the log of a node whose client has ended. */
+  /** What the client of a node that cannot run has printed. */
   readonly log?: readonly string[]
 }
 
@@ -43,9 +43,7 @@ export async function tryTestnet(
   } catch (error) {
     if (error instanceof PreflightFailed) return stoppedAt(refusalRow(error.problems[0]!))
     if (!(error instanceof LocalError) || (error.code !== 'node-failed' && error.code !== 'not-ready')) throw error
-    const hasEnded = started.local!.record().nodes.some(({ state }) => state === 'failed')
-    const row = nodeMistake(error.message.replace(/^no node of \S+ can run; /, ''))
-    return { ...stoppedAt(row), ...(hasEnded && { log: error.detail }) }
+    return { ...stoppedAt(nodeMistake(error.message)), log: error.detail }
   } finally {
     progress.update(`taking ${request.testnet.metadata.name} down`)
     await started.stop()

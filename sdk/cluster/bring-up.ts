@@ -22,6 +22,8 @@ const QUIET_MS = 10_000
 
 /** A client that does not work for this long ends the wait. A rollout that repairs it has replaced its pod by then. */
 const NOT_WORKING_MS = 30_000
+/** Kubernetes restarts a container at once after its first crash, and waits 10 s after its second. */
+const SECOND_CRASH_MS = 5_000
 
 export type ApplyResult = 'created' | 'changed' | 'unchanged'
 
@@ -61,6 +63,13 @@ export function clusterReadyMs(stored: StoredTestnet): number {
   return CLUSTER_READY_MS + setupMs + readyTimeoutMs(valid)
 }
 
+/** Returns for how long the wait bears the present state of the pods. In a new testnet no rollout can be about to repair them. */
+export function patienceMs({ metadata, status }: StoredTestnet): number {
+  const has = (...reasons: string[]) => status?.conditions?.some(({ reason = '' }) => reasons.includes(reason))
+  if (has('CrashLoop', 'OOMKilled')) return metadata.generation === 1 ? SECOND_CRASH_MS : NOT_WORKING_MS
+  return has('NotWorking') ? NOT_WORKING_MS : Number.POSITIVE_INFINITY
+}
+
 /** Resolves with the Testnet once it is ready, or suspended as it should be. @throws UsageError, InterruptedError */
 export async function waitReady(
   cluster: Cluster,
@@ -88,9 +97,9 @@ export async function waitReady(
         `${name} is not ready yet: ${line}`,
         `it keeps running without this command; ${cluster.command(`down ${name}`)} deletes it with its data`,
       )
-    const isWorking = !seen || !last.status?.conditions?.some(({ reason }) => reason === 'NotWorking')
-    if (isWorking) workedAt = performance.now()
-    if (performance.now() - started > timeoutMs || performance.now() - workedAt > NOT_WORKING_MS)
+    const bearsMs = seen ? patienceMs(last) : Number.POSITIVE_INFINITY
+    if (!Number.isFinite(bearsMs)) workedAt = performance.now()
+    if (performance.now() - started > timeoutMs || performance.now() - workedAt > bearsMs)
       throw new UsageError(
         `${name} is not ready after ${Math.round(Math.min(timeoutMs, performance.now() - started) / 1_000)} s: ${line}`,
         `it keeps running without this command; ${cluster.command(`status ${name}`)} shows its status, ${cluster.command(`down ${name}`)} deletes it with its data`,

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import type { Testnet } from '../../api/testnet.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
-import { withPrograms } from './programs.ts'
+import type { NodeSpec } from '../../testnet/spec.ts'
+import { programsOf, withPrograms } from './programs.ts'
 
 function argumentsFor(protocol: string, args: string[]): readonly string[] | undefined {
   const experiment = { spec: { heal: {}, faults: [{ name: 'swap', replace: { args } }] } } as ChaosExperiment
@@ -19,4 +20,24 @@ test.each([
   ['cometbft', ['{port.grpc}'], 'unknown placeholder {port.grpc}'],
 ])('refuses arguments for %s: %s', (protocol, args, message) => {
   expect(() => argumentsFor(protocol, args)).toThrow(message)
+})
+
+/** Returns the command of a client whose testnet is in the tutorial's folder. */
+function clientCommand(...words: string[]): string[] {
+  const testnet = { spec: { chain: { protocol: 'exec' }, groups: [] } } as unknown as Testnet
+  return programsOf(testnet, 'examples/tutorial/testnet.yaml', process.env).clientCommand({ group: 'a' } as NodeSpec, words)
+}
+
+test.each([
+  [['./chaind'], /group a: .*tutorial\/chaind does not exist/],
+  [['./testnet.yaml'], /testnet.yaml is not executable \(`chmod \+x`/],
+  [['../tutorial'], /tutorial is not a program/],
+  [['node', '--no-warnings', './clint.mjs'], /clint.mjs does not exist/],
+  [['sh', './start'], /start does not exist/],
+])('refuses the client %j before it starts', (words, message) => {
+  expect(() => clientCommand(...words)).toThrow(message)
+})
+
+test('a path that is no script need not exist yet', () => {
+  expect(clientCommand('node', './client.mjs', './data').at(-1)).toMatch(/tutorial\/data$/)
 })

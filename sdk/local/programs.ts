@@ -1,6 +1,6 @@
 // The programs that the nodes of a testnet run.
-import { existsSync } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { existsSync, statSync } from 'node:fs'
+import { basename, dirname, resolve } from 'node:path'
 import { placeholdersOf } from '../../api/check/exec.ts'
 import { placeholdersIn } from '../../api/placeholders.ts'
 import { presetAlone } from '../../api/protocols.ts'
@@ -15,7 +15,26 @@ import type { ProvisionOptions } from '../../local/provision.ts'
 import { UsageError } from '../errors.ts'
 import { findInPath, isExecutable } from '../shell-line.ts'
 
-const SCRIPT = /^\.\.?\/.*\.([cm]?[jt]s|py|rb|sh)$/
+const SCRIPT = /\.([cm]?[jt]s|jar|p[ly]|rb|sh)$/
+/** These take the exact path of a script as their first argument. */
+const INTERPRETER = /^((ba|da|z)?sh|perl|python[\d.]*|ruby)$/
+
+/** Returns what is wrong with the program at this path; undefined when it can be run. */
+function whyNoProgram(path: string): string | undefined {
+  if (isExecutable(path)) return undefined
+  if (!existsSync(path)) return `${path} does not exist`
+  return statSync(path).isFile() ? `${path} is not executable (\`chmod +x\` changes that)` : `${path} is not a program`
+}
+
+/** Returns a script that a command names and that does not exist. Other relative paths may be those of files that it creates. */
+function missingScript([program = '', ...args]: readonly string[], file: string): string | undefined {
+  const isScript = (word: string, index: number): boolean =>
+    isRelativeWord(word) && (SCRIPT.test(word) || (index === 0 && INTERPRETER.test(basename(program))))
+  return args
+    .filter(isScript)
+    .map(word => absoluteWord(word, file))
+    .find(path => !existsSync(path))
+}
 
 /**
  * Returns the experiment with absolute paths in its commands, and in the builds that replace nodes. `file`: that of the experiment, to which paths in it
@@ -30,14 +49,14 @@ export function withPrograms(
   const find = (command: string, place: string, field: string, isFit: (path: string) => boolean): string => {
     const program = command.includes('/') ? resolve(dirname(file), command) : findInPath(command, env)
     if (program !== undefined && isFit(program)) return program
-    const why = program === undefined ? `${command} is not in PATH` : `${program} is not a program`
+    const why = program === undefined ? `${command} is not in PATH` : whyNoProgram(program)
     throw new UsageError(`${place}: ${why}`, `correct \`${field}\`, or build the program`)
   }
   const located = <T extends { command: string[] }>(fields: T, place: string): T => {
     const [program = '', ...args] = fields.command
     // An interpreter that finds no script exits like a check that has failed.
-    const script = args.slice(0, 1).find(word => SCRIPT.test(word) && !existsSync(absoluteWord(word, file)))
-    if (script) throw new UsageError(`${place}: ${absoluteWord(script, file)} does not exist`, 'correct `command`')
+    const script = missingScript(fields.command, file)
+    if (script) throw new UsageError(`${place}: ${script} does not exist`, 'correct `command`')
     const words = [find(program, place, 'command', isExecutable), ...args.map(word => absoluteWord(word, file))]
     return { ...fields, command: words }
   }
@@ -86,8 +105,9 @@ export const programsOf = (
   const find = (program: string, group: string): string => {
     if (program.includes('/')) {
       const path = resolve(dirname(file), program)
-      if (isExecutable(path)) return path
-      throw new UsageError(`group ${group}: ${path} is not a program`, 'correct `client` of the group, or build it')
+      const why = whyNoProgram(path)
+      if (why === undefined) return path
+      throw new UsageError(`group ${group}: ${why}`, 'correct `client` of the group, or build it')
     }
     const preset = Object.values(clients).find(client => client.program === program)
     const found = findInPath(program, env) ?? (preset && builtProgram(program, preset.module.version))
@@ -101,9 +121,12 @@ export const programsOf = (
   }
   return {
     program: nodeProgram(env, spec),
-    clientCommand: ({ group }, [program = '', ...words]) => [
-      find(program, group),
-      ...words.map(word => absoluteWord(word, file)),
-    ],
+    clientCommand: ({ group }, command) => {
+      const [program = '', ...words] = command
+      const script = missingScript(command, file)
+      if (script)
+        throw new UsageError(`group ${group}: ${script} does not exist`, `correct the path, which is relative to ${basename(file)}`)
+      return [find(program, group), ...words.map(word => absoluteWord(word, file))]
+    },
   }
 }

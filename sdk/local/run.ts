@@ -24,6 +24,7 @@ import type { PlanRequest, Recording, RunRequest, StepListener } from '../driver
 import { UsageError } from '../errors.ts'
 import { assertNotAborted, type PlannedRun, planRuns, type TestnetUnderTest } from '../experiment-plan.ts'
 import { localCommands } from './commands.ts'
+import { warnIfUnconnected } from './connection-warning.ts'
 import { keepLastRun } from './last-run.ts'
 import { logsOfRun } from './logs.ts'
 import { withPrograms } from './programs.ts'
@@ -118,6 +119,7 @@ export async function recordHere(
     }
     const { target, note } = await chaosTarget(folder, record, script ? withAnyCut(values) : values)
     if (note !== undefined) progress.line(note)
+    await warnIfUnconnected(record, progress, signal)
     const length = runLength(values, compile(values, target.testnet.nodes), target.testnet)
     writer = new ProgressWriter(folder, experiment.metadata.name, length, target.fidelity)
     const recorded = await recordExperiment({

@@ -3,17 +3,16 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { resolve } from 'node:path'
+import { runsClients } from '../../api/testnet.ts'
 import { plural } from '../../foundation/format.ts'
 import { pause } from '../../foundation/pause.ts'
 import { downAdvice, upAdvice } from '../../local/advice.ts'
 import { LocalError } from '../../local/errors.ts'
-import { tailLog } from '../../local/log-file.ts'
 import { type ProvisionedTestnet, provision } from '../../local/provision.ts'
 import { readyTimeoutMs } from '../../local/ready-timeout.ts'
-import { cannotRun, type TestnetRecord } from '../../local/record.ts'
+import type { TestnetRecord } from '../../local/record.ts'
 import {
   discardUnused,
-  nodeLogFile,
   removalOptions,
   rootOfStateFolders,
   targetsFile,
@@ -28,11 +27,10 @@ import type { StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { troubleReporter } from '../model/node-troubles.ts'
 import { startLine } from '../model/start-line.ts'
 import { shownPath } from '../shown-path.ts'
+import { warnIfUnconnected } from './connection-warning.ts'
 import { observeNodes } from './node-status.ts'
 import { programsOf } from './programs.ts'
 
-/** Lines of the log of a node that cannot run. */
-const FAILURE_LINES = 10
 const CONVERGE_TIMEOUT_MS = 90_000
 const CONVERGE_POLL_MS = 500
 
@@ -63,7 +61,7 @@ export async function upHere(
 
 function startSupervisor(
   root: string,
-  { folder, record }: ProvisionedTestnet,
+  { folder, record, resumed }: ProvisionedTestnet,
   { testnet, lifetime, timeoutMs = readyTimeoutMs(testnet), allowsFailedNodes, force }: UpRequest,
   progress: StepListener,
   signal: AbortSignal,
@@ -80,8 +78,10 @@ function startSupervisor(
     progress.update(startLine(now))
   }
   let wasReady = false
+  // A client that cannot begin a new chain has a mistake in its file, and the others may wait for it in vain.
+  const needsAllNodes = !allowsFailedNodes || (runsClients(testnet.spec) && !resumed)
   const supervisor = new SupervisorProcess(
-    { root, name, readyTimeoutMs: timeoutMs, lifetime },
+    { root, name, readyTimeoutMs: timeoutMs, needsAllNodes, lifetime },
     now => {
       latest = now
       if (!signal.aborted) onChange(now)
@@ -109,22 +109,15 @@ function startSupervisor(
   }
   return {
     ready: async () => {
-      const { nodes } = await Promise.race([supervisor.ready, supervisor.ended.then(() => undefined)]).then(
+      const ready = await Promise.race([supervisor.ready, supervisor.ended.then(() => undefined)]).then(
         now => now ?? ended().then(() => Promise.reject(interrupted)),
       )
       wasReady = true
-      onChange = troubleReporter(name, nodes, line => progress.line(line))
+      onChange = troubleReporter(name, ready.nodes, line => progress.line(line))
       if (lifetime !== 'foreground') signal.removeEventListener('abort', stop)
       if (lifetime === 'detached') supervisor.order('detach')
-      const unable = allowsFailedNodes ? undefined : nodes.find(cannotRun)
-      if (!unable) return undefined
-      const log = tailLog(nodeLogFile(folder, unable.name), FAILURE_LINES)
-      throw new LocalError(
-        'node-failed',
-        `${unable.name} cannot run: ${unable.reason}`,
-        'fix that and run it again',
-        log,
-      )
+      await warnIfUnconnected(ready, progress, signal)
+      return undefined
     },
     converged: async finalizing => await awaitConvergence(await supervisor.ready, finalizing, progress, signal),
     stop: async () => {

@@ -6,11 +6,12 @@ import { cannotRun, type NodeState, type TestnetRecord } from '../../local/recor
 const stateTexts: Partial<Record<NodeState, string>> = {
   stopped: 'not started yet',
   starting: 'starting',
+  waiting: 'crashed, restarts',
   paused: 'paused',
   killed: 'killed',
 }
 
-/** `5/8 nodes ready, waiting for miner-3: ended by SIGKILL, restarts` */
+/** `5/8 nodes ready, waiting for miner-3: starting`. It gives no reasons, because the error will have them in full. */
 export function startLine(record: TestnetRecord): string {
   const nodes = record.nodes.filter(({ joins }) => !joins)
   const ready = nodes.filter(node => node.state === 'ready').length
@@ -18,10 +19,7 @@ export function startLine(record: TestnetRecord): string {
   const waiting = nodes.filter(node => node.state !== 'ready' && !cannotRun(node))
   const line = `${ready}/${nodes.length} nodes ready${unable.length > 0 ? `, cannot run: ${listed(unable)}` : ''}`
   if (waiting.length === 0) return line
-  const troubled = waiting.find(node => node.reason !== undefined && node.state !== 'starting')
-  if (troubled)
-    return `${line}, waiting for ${troubled.name}: ${troubled.reason}${troubled.state === 'waiting' ? ', restarts' : ''}`
-  const [first] = waiting
-  const state = first ? (stateTexts[first.state] ?? first.state) : ''
-  return `${line}, waiting for ${listed(waiting.map(node => node.name))}: ${state}`
+  const { state } = waiting.find(node => node.state === 'waiting') ?? waiting[0]!
+  const names = waiting.flatMap(node => (node.state === state ? node.name : []))
+  return `${line}, waiting for ${listed(names)}: ${stateTexts[state] ?? state}`
 }

@@ -27,7 +27,7 @@ export function library(): LibraryEntry[] {
 function entryOf(file: string): LibraryEntry | undefined {
   try {
     const { metadata, spec } = readExperimentFile(file).parsed.value
-    const faults = spec.faults.map(fault => `${fault.name} ${fault.duration}`).join(', ')
+    const faults = spec.faults.map(({ name, duration }) => (duration ? `${name} ${duration}` : name)).join(', ')
     return { name: metadata.name, file, faults, summary: summaryOf(readInput(file)) }
   } catch {
     return undefined

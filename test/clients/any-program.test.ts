@@ -186,7 +186,7 @@ describe('one node', { tags: 'full' }, () => {
     const status = ['echo', JSON.stringify({ height: 0, blocks: [], problem: 'no licence' })]
     const yaml = single(JSON.stringify({ exec: { command: ['sleep', '1000'], status } }))
     const { code, stderr } = await cli.run('up', cli.file('net.yaml', yaml), '-d', '--timeout', '600')
-    expect(stderr).toContain('no node of net can run; a-0: no licence')
+    expect(stderr).toContain('a-0 cannot run: no licence')
     expect([code, processesOf(cli.home)]).toEqual([3, []])
   })
 

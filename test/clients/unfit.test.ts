@@ -1,6 +1,6 @@
 // Clients that do not work: the command names the cause.
 // @module-tag full
-import { chmodSync } from 'node:fs'
+import { chmodSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { test as base, describe, expect } from 'vitest'
 import { readRecord } from '../../local/record.ts'
@@ -36,7 +36,7 @@ describe.concurrent('status or `up` says what is wrong with a client that', () =
       client: '{ command: no-such-chaind }',
       says: 'no-such-chaind is not in PATH; install it',
     },
-    { does: 'is no program', client: '{ command: ./nowhere }', says: '/nowhere is not a program' },
+    { does: 'is no program', client: '{ command: ./nowhere }', says: '/nowhere does not exist' },
     {
       does: 'has a folder among its files',
       client: '{ files: { config: text } }',
@@ -46,7 +46,7 @@ describe.concurrent('status or `up` says what is wrong with a client that', () =
       does: 'ends at once',
       client: '{ command: ./client }',
       script: '#!/bin/sh\necho "cannot open the database: disk is full" >&2\nexit 4\n',
-      says: 'cometbft ended with exit code 4: cannot open the database: disk is full',
+      says: 'crashed twice at its start: it ended with exit code 4: cannot open the database: disk is full',
     },
     {
       does: 'becomes a daemon, which is not left behind',
@@ -54,7 +54,7 @@ describe.concurrent('status or `up` says what is wrong with a client that', () =
       script: `#!${process.execPath}
 const args = ['-c', 'sleep 600; true', process.cwd()]
 require('node:child_process').spawn('sh', args, { detached: process.platform === 'linux', stdio: 'ignore' }).unref()`,
-      says: 'cometbft ended with exit code 0 (it must stay in the foreground)',
+      says: 'it ended with exit code 0 (it must stay in the foreground)',
     },
     {
       does: 'never answers',
@@ -113,6 +113,31 @@ require('node:child_process').spawn('sh', args, { detached: process.platform ===
       expect(processesOf(cli.home)).toEqual([])
     },
   )
+
+  const tutorial = (port: string): string => {
+    const script = join(import.meta.dirname, '../../examples/tutorial/client.mjs')
+    const command = [process.execPath, script, '{name}', '{genesis}', '{host}', port, '{peers}']
+    return exec({ command, status: ['cat', 'status.json'] })
+  }
+
+  test('crashes after it has written its status, beside one that never gets ready', async ({ cli }) => {
+    const groups = `    - { name: a, role: miner, client: ${tutorial('none')} }\n    - { name: b, role: miner, client: ${exec({ startTimeout: '10m' })} }`
+    const { code, stderr } = await cli.run('up', cli.file('bad.yaml', clientYaml('exec', 'bad', groups)), '--detach')
+    expect(stderr).toMatch(/a-0 crashed twice at its start.*\n +at .*client\.mjs/s)
+    expect(stderr.match(/RangeError/g)).toHaveLength(1)
+    expect([code, processesOf(cli.home), existsSync(join(cli.home, 'bad'))]).toEqual([3, [], false])
+  })
+
+  test('ignores the port that it is given', async ({ cli }) => {
+    const yaml = clientYaml('exec', 'deaf', `    - { name: a, role: miner, count: 2, client: ${tutorial('0')} }`)
+    const says = /deaf is not connected yet: .* does not listen for peers on .*; make it listen at/
+    const { stderr } = await cli.run('up', cli.file('deaf.yaml', yaml), '--detach')
+    expect(stderr).toMatch(says)
+    expect(stderr).not.toContain('the port `api`')
+    const pause = experimentYaml('deaf', '{ name: pause, duration: 5s, select: { names: [a-0] }, pause: {} }')
+    const run = await cli.run('chaos', 'run', cli.file('pause.yaml', `${pause}  steadyState: { within: 5s }\n`))
+    expect(run.stderr).toMatch(says)
+  })
 
   test.skipIf(!hasCometbft)('answers but produces no blocks, and no run on it passes', async ({ cli }) => {
     const client = '{ files: { config/config.toml: { priv_validator_key_file: config/another-key.json } } }'

@@ -81,7 +81,7 @@ test('nodes that cannot run: `up` shows their errors and leaves nothing', async 
     cli.file('a.yaml', `${testnetYaml('net', { refuse: 2 })}    - { name: good, role: twin, twinOf: refuse }\n`)
     for (const flags of [[], ['--detach']]) {
       const { code, stderr } = await cli.run('up', 'a.yaml', ...flags)
-      expect(stderr).toMatch(/no node of net can run; refuse-0: port 7 is taken; correct that and run it again/)
+      expect(stderr).toMatch(/refuse-\d cannot run: port 7 is taken; correct that and run it again/)
       expect(code).toBe(3)
       expect(readdirSync(cli.home)).toEqual([])
     }

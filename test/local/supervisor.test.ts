@@ -100,13 +100,14 @@ test('starts a crashed node again, and counts it', async () => {
   expect(it.node('good-1')?.restarts).toBe(0)
 })
 
-test('gives up a node that keeps crashing, with its last error as the reason; the others run', async () => {
+test('gives up a node at its second crash during the start, with its last error as the reason; the others run', async () => {
   const it = await run(['good-0', 'crash-0'])
   await eventually(it.ready, it.last)
   expect(it.node('good-0')?.state).toBe('ready')
   expect(it.node('crash-0')).toMatchObject({
     state: 'failed',
-    reason: expect.stringMatching(/crashed 6 times.*boiler burst/),
+    reason: expect.stringMatching(/crashed twice at its start.*boiler burst/),
+    restarts: 1,
   })
 })
 
@@ -121,7 +122,7 @@ test('fails when no node can run, and leaves nothing that never ran', async () =
   const it = await run(['refuse-0', 'refuse-1'])
   await expect(it.ended).rejects.toMatchObject({
     code: 'node-failed',
-    message: 'no node of net can run; refuse-0: port 7 is taken',
+    message: 'refuse-0 cannot run: port 7 is taken',
   })
   expect(processes(it.last()).some(ref => isAlive(ref))).toBe(false)
   expect(existsSync(it.folder)).toBe(false)

@@ -1,0 +1,28 @@
+// Finds the command that somebody meant who wrote it at the wrong level, or with the word of another tool.
+import type { Command } from 'commander'
+import { nearestOf } from '../api/explain.ts'
+import { commandPathOf } from './examples.ts'
+
+/** What Docker, kubectl and their like call our commands. */
+const otherWords: Readonly<Record<string, readonly string[]>> = {
+  up: ['start', 'apply', 'deploy'],
+  down: ['stop', 'delete', 'destroy', 'rm', 'clean'],
+  status: ['ps', 'ls', 'get', 'describe', 'info'],
+  init: ['new', 'create'],
+  plan: ['validate', 'lint'],
+  check: ['doctor'],
+  explore: ['search', 'fuzz'],
+  'chaos run': ['test', 'inject'],
+}
+
+/** Returns commander's error for an unknown command with the command that was probably meant. Other errors stay as they are. */
+export function withNearMiss(error: string, program: string, commands: readonly Command[]): string {
+  const [unknown, word = ''] = /^unknown command '(.*)'/.exec(error) ?? []
+  if (!unknown) return error
+  const paths = new Map(commands.toReversed().map(command => [command.name(), commandPathOf(command)]))
+  const exact = paths.get(word) ?? Object.keys(otherWords).find(path => otherWords[path]!.includes(word))
+  // Commander compares the spelling only with the commands of one level.
+  const misspelt = error.includes('Did you mean') ? undefined : paths.get(nearestOf(word, [...paths.keys()]) ?? '')
+  const meant = exact ?? misspelt
+  return meant ? `${unknown}\n(Did you mean \`${program} ${meant}\`?)\n` : error
+}
