@@ -37,11 +37,13 @@ export function inTimeLapse(target: ChaosTarget, timeLapse: TimeLapse): ChaosTar
     const faster = classes.map(each => ({ ...each, link: trueLink(each.link, timeLapse.factor) }))
     return links.put(node, { id, endsAt: toTrueTime(timeLapse, endsAt), classes: faster }, options)
   }
+  const end: typeof links.end = (node, id, { liftedAt, ...options }) =>
+    links.end(node, id, { ...options, ...(liftedAt && { liftedAt: toTrueTime(timeLapse, liftedAt) }) })
   return {
     ...target,
     timeLapse,
     // Relays are a part of the sidecars, which are in the time lapse themselves.
-    links: target.fidelity === 'kernel' ? { ...links, put } : links,
+    links: target.fidelity === 'kernel' ? { ...links, put, end } : links,
     lifecycle: lifecycle && withTrueEnds(lifecycle, timeLapse),
     exits: exits && (() => exits().map(exit => ({ ...exit, at: toChainTime(timeLapse, exit.at) }))),
   }

@@ -63,7 +63,7 @@ test.each<[Chain, string[]]>([
   ['bitcoin', [...onClients, 'cut-while-syncing', 'slow-best-miner']],
   ['two', [...onClients, ...needSpare, 'reorg-of-six', 'bridge', 'majorities-ring', 'minority-third']],
   ['raft', [...onClients, 'reorg-of-six', 'majorities-ring', 'minority-third']],
-  ['forgetful', [...onClients, ...stopAll, 'reorg-of-six']],
+  ['forgetful', [...onClients, ...stopAll, 'reorg-of-six', 'cut-while-syncing', 'slow-best-miner']],
 ])(
   'on %s only those are refused that need what it lacks, and the others ask for nothing impossible',
   (chain, refused) => {
@@ -79,7 +79,7 @@ test.each<[Chain, string[]]>([
 test.each<[string, Chain, RegExp]>([
   ['bootstrap-gone', 'cometbft', /^the testnet has no role `bootstrap`$/],
   ['reorg-of-six', 'cometbft', /^Trellis decides when blocks are produced only /],
-  ['slow-best-miner', 'bitcoin', /^64kbit\/s will have no effect: a link of this testnet needs about 4kbit\/s$/],
+  ['slow-best-miner', 'bitcoin', /^64kbit\/s will have no effect: a link of this testnet needs about 2.8kbit\/s$/],
   ['stay-apart', 'cometbft', /^its quorum does not let two sides finalize different blocks$/],
   ['back-without-data', 'two', /^the other validators would not have the quorum without node-\d$/],
   ['kill-all', 'forgetful', /may lose their blocks when they stop/],

@@ -27,12 +27,13 @@ export const bandwidthFault: FaultType<typeof schema, BandwidthAction> = {
   schema,
   resolve: fields => ({ kind: 'bandwidth', rate: bytesPerSecond(fields.rate) }),
   traits: ({ rate }) => ({ link: linkWith({ rate }) }),
-  warnings: ({ fault: { action } }, { testnet: { blockIntervalMs }, loadBytes, hasCompactRelay }) => {
+  warnings: ({ fault: { action } }, { testnet: { blockIntervalMs, finality }, loadBytes, hasCompactRelay }) => {
     if (loadBytes === undefined) return []
     // A transaction crosses the busiest link by itself, and again if its block is sent whole. With small blocks, simulated testnets
     // of seven nodes use from a quarter of this (casper) to 1.4 times as much (websocket).
     const crossings = 1 + (hasCompactRelay ? shareInSmallBlocks((loadBytes * blockIntervalMs) / 1_000) : 1)
-    const needed = (EMPTY_BLOCK_BYTES * 1_000) / blockIntervalMs + crossings * loadBytes
+    const emptyBytes = finality === 'none' ? EMPTY_BLOCK_BYTES_WITHOUT_VOTES : EMPTY_BLOCK_BYTES
+    const needed = (emptyBytes * 1_000) / blockIntervalMs + crossings * loadBytes
     return [
       needed < action.rate * BUSY_SHARE &&
         `${rateText(action.rate, 6)} will have no effect: a link of this testnet needs about ${rateText(needed)}; choose less than that, or more load`,
@@ -53,6 +54,8 @@ export const bandwidthFault: FaultType<typeof schema, BandwidthAction> = {
 
 /** Bytes that an empty block, its votes and its gossip use on a link. Source: the measurement of the stacks in docs/benchmarks.md. */
 const EMPTY_BLOCK_BYTES = 1_000
+/** The same where nobody votes. Source: Litecoin Core 0.21.2 used 720 on its busiest link. */
+const EMPTY_BLOCK_BYTES_WITHOUT_VOTES = 700
 
 /** Share of the transactions in blocks that are too small for compact relay. Sizes are exponential, like the times between blocks. */
 function shareInSmallBlocks(meanBlockBytes: number): number {

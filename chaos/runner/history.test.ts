@@ -30,6 +30,15 @@ test.each<[string, (height: number) => boolean, boolean, number, string | undefi
   expect([reading.blocks.length, reading.problem]).toEqual([count, problem])
 })
 
+test('reads all blocks of a node that needs a second for each', async () => {
+  const blocks = async (from: number, limit: number, { timeoutMs = 0 }: { readonly timeoutMs?: number }) => {
+    if (limit * 1_000 > timeoutMs) throw new Error('timeout')
+    return Array.from({ length: limit }, (_, index) => ({ height: from + index, hash: 'h', parent: 'p' }))
+  }
+  const reading = await readOldBlocks({ blocks }, 100, new AbortController().signal)
+  expect(reading.blocks.map(({ height }) => height)).toEqual(Array.from({ length: 100 }, (_, index) => index + 1))
+})
+
 test('counts the readings of each node that were refused in a row', () => {
   const reading = (node: string, problem?: string) => ({
     node,

@@ -57,14 +57,14 @@ export function leasedActuator<Item extends Leased, Status>(
     }
     return false
   }
-  const end = async (node: string): Promise<void> => {
+  const end = async (node: string, liftedAt: number): Promise<void> => {
     // A node that was stopped for the whole time had no traffic to act on.
     if ((await late.get(node)) === false && isStopped(node)) return
     // The row of a node that does not answer ends with its lease: there is no need to retry after that.
     // No packet of a node that is down waits for it, so the heal must not either. Only a net agent can answer for it.
     while (!isDown(node) || target.fidelity === 'kernel') {
       try {
-        const status = await store.end(node, id, { signal: always })
+        const status = await store.end(node, id, { signal: always, liftedAt })
         if (status) counted(node, status)
         return
       } catch {
@@ -101,9 +101,10 @@ export function leasedActuator<Item extends Leased, Status>(
       await renewal
     },
     lift: async node => {
+      const liftedAt = now()
       lifting.abort()
       await renewals.get(node)
-      await end(node)
+      await end(node, liftedAt)
       await revive(node)
     },
   }

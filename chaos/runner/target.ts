@@ -52,8 +52,8 @@ export interface FaultStore<Item extends { readonly id: string; readonly endsAt:
   /** May return the counters so far, where a node can lose them before the item ends. */
   // biome-ignore lint/suspicious/noConfusingVoidType: most stores return nothing
   put(node: string, item: Item, options: NodeCallOptions): Promise<Status | undefined | void>
-  /** Ends the item and returns its last counters; undefined when there are none. */
-  end(node: string, id: string, options: NodeCallOptions): Promise<Status | undefined>
+  /** Ends the item and returns its last counters; undefined when there are none. `liftedAt`: until when the run counts it as in force. */
+  end(node: string, id: string, options: NodeCallOptions & { readonly liftedAt?: number }): Promise<Status | undefined>
   /** Ids in force: an earlier run may have left some. */
   inForce(node: string, options: NodeCallOptions): Promise<readonly string[]>
 }

@@ -1,4 +1,4 @@
-# A quarter of the validators get a twentieth of a core each. Finality continues, and they catch up afterwards.
+# A quarter of the validators get a hundredth of a core each, which slows even an idle client. Finality continues, and they catch up afterwards.
 #   trellis chaos run examples/chaos/slow-cpu.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -11,7 +11,7 @@ spec:
     - name: slow
       duration: 20s
       select: { roles: [validator], percent: 25% }
-      cpu: { limit: 50m }
+      cpu: { limit: 10m }
   limits:
     - { figure: finality, during: faults, is: advances }
   heal:

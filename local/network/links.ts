@@ -28,8 +28,8 @@ interface Installed {
   readonly id: string
   /** The end of the last lease that the kernel got. */
   endsAt: number
-  /** The longest time without a lease. */
-  gapMs: number
+  /** The first time without a lease that a renewal has ended. */
+  gap?: { readonly from: number; readonly to: number }
   /** What the delay line had dropped before the row began. */
   readonly droppedBefore: number
 }
@@ -84,16 +84,16 @@ export class Links implements LinkCalls {
     const key = `${node} ${id}`
     const droppedBefore = this.#installed.get(key)?.droppedBefore ?? this.#line?.dropped ?? 0
     await this.#apply(node, this.#nameOf(id), row, startsAt)
-    const installed = this.#installed.get(key) ?? { node, id, endsAt, gapMs: 0, droppedBefore }
+    const installed: Installed = this.#installed.get(key) ?? { node, id, endsAt, droppedBefore }
     this.#installed.set(key, installed)
-    installed.gapMs = Math.max(installed.gapMs, Date.now() - installed.endsAt)
+    if (Date.now() > installed.endsAt) installed.gap ??= { from: installed.endsAt, to: Date.now() }
     installed.endsAt = endsAt
     if (Date.now() >= endsAt) throw new Error('the kernel got its rules after their end')
   }
 
-  async end({ node, id }: Parameters<LinkCalls['end']>[0]): Promise<FaultStatus> {
+  async end({ node, id, liftedAt = Date.now() }: Parameters<LinkCalls['end']>[0]): Promise<FaultStatus> {
     const key = `${node} ${id}`
-    const failure = this.#failureOf(this.#installed.get(key))
+    const failure = this.#failureOf(this.#installed.get(key), liftedAt)
     const name = this.#nameOf(id)
     const report = await (await this.#agentOf(node)).end(claimOf(name))
     await this.#line?.set(`${node} ${name}`, undefined)
@@ -101,10 +101,11 @@ export class Links implements LinkCalls {
     return { ...(faultStatus(id, report) ?? { id, endsAt: 0, links: [] }), ...(failure && { failure }) }
   }
 
-  /** Why a row that ends now has not done what it says, all the time. */
-  #failureOf(row: Installed | undefined): string | undefined {
+  /** Why a row has not done what it says until it was lifted. A lease that runs out while a busy machine lifts it takes nothing away. */
+  #failureOf(row: Installed | undefined, liftedAt: number): string | undefined {
     if (!row) return 'the kernel never got its rules'
-    const gapMs = Math.max(row.gapMs, Date.now() - row.endsAt)
+    const { from, to } = row.gap ?? { from: row.endsAt, to: liftedAt }
+    const gapMs = Math.min(to, liftedAt) - from
     if (gapMs > 0) return `the kernel was without its rules for ${span(gapMs)}, because they were not renewed in time`
     const dropped = (this.#line?.dropped ?? 0) - row.droppedBefore
     return dropped > 0 ? overloadText(dropped) : undefined

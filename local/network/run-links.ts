@@ -40,8 +40,8 @@ export async function runLinks(
   const start = startsTogether ? new CommonStart(needed.size) : undefined
   const links: FaultStore<LinkRow> = {
     put: async (node, row) => void (await askNetwork(folder, 'put', { node, row, startsAt: start?.of(row) })),
-    end: (node, id) =>
-      askNetwork(folder, 'end', { node, id }).catch(error => ({
+    end: (node, id, { liftedAt }) =>
+      askNetwork(folder, 'end', { node, id, liftedAt }).catch(error => ({
         id,
         endsAt: 0,
         links: [],

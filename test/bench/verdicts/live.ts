@@ -1,6 +1,7 @@
 // Live runs of sound real clients, each on a new testnet, on a quiet machine or while all cores are kept busy. Needs Linux.
 //   RECORDS=FOLDER  keeps each run there: NAME.json.gz, NAME.outcome.json and NAME.logs. A run with an outcome is not run again,
 //                   and the table judges all records of the folder with the judge of this checkout.
+//                   To repeat a run, delete its outcome.
 //   JOBS=N          runs so many testnets at a time.
 //   BURN=idle       says that other work loads the machine, so that the burners only use the time that it leaves.
 
@@ -63,9 +64,12 @@ async function runMissing(half: Half, folder: string, { trials = 100, say }: Ben
   const testedCommit = commit()
   const work = async (job: number): Promise<void> => {
     await delay(job * STAGGER_MS, undefined, { signal: stop }).catch(() => {})
-    for (const run of queue) {
+    for (const scheduled of queue) {
       if (stop.aborted) return
-      if (isKept(run)) continue
+      if (isKept(scheduled)) continue
+      // A run that is repeated keeps its experiment, also if the schedule has changed since.
+      const [logs] = globSync(`${scheduled.client}.*.${scheduled.number}.${half}.logs`, { cwd: folder })
+      const run = { ...scheduled, experiment: logs?.split('.')[1] ?? scheduled.experiment }
       const name = `${run.client}.${run.experiment}.${run.number}.${half}`
       const outcome = await runLive(run, join(folder, name), testedCommit, stop)
       if (outcome) say(`${name}, ${progressOf(outcome)}`)
