@@ -138,6 +138,7 @@ test('the plan has one entry and one warning for 200 repetitions', () => {
 test.each([
   [{ producer: 'n-0' }, 7],
   [{ producer: 'n-1' }, undefined],
+  [{ producer: '', from: 'self' }, 7],
   [{ producer: 'n-1', unsigned: [] }, 7],
   [{ producer: 'n-1', unsigned: ['n-0'] }, undefined],
   [{ producer: 'n-0', from: 'sync:unknown' }, undefined],

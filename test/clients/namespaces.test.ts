@@ -72,7 +72,8 @@ function put(link: Partial<Link>, endsAt = Date.now() + 10 * WITHIN_MS): Promise
   return askNetwork(folder(), 'put', { node: from.name, row })
 }
 const begin = () => askNetwork(folder(), 'begin', { nodes: [] })
-const end = (): Promise<FaultStatus> => askNetwork(folder(), 'end', { node: nodes()[0].name, id: 'row' })
+const end = (liftedAt?: number): Promise<FaultStatus> =>
+  askNetwork(folder(), 'end', { node: nodes()[0].name, id: 'row', liftedAt })
 
 async function under<T>(link: Partial<Link>, measure: () => Promise<T>): Promise<T> {
   await begin()
@@ -171,6 +172,11 @@ describe.skipIf(!canRun)('a program that talks over UDP and reports no peers', (
     await until('the lease has ended', WITHIN_MS, async () => Date.now() > endsAt)
     await put({ drop: true })
     expect((await end()).failure).toMatch(/without its rules for/)
+    // A lease may run out while the fault is being lifted.
+    await begin()
+    await until('the rules are installed', WITHIN_MS, putBriefly)
+    await until('the lease has ended', WITHIN_MS, async () => Date.now() > endsAt)
+    expect((await end(endsAt - 1)).failure).toBeUndefined()
   })
 
   test('the delay line counts what it drops', full, async ({ skip }) => {
