@@ -17,6 +17,8 @@ import { readSockets } from './socket-table.ts'
 const FREED_WITHIN_MS = workLimitMs(5_000)
 /** A client opens its other ports about when it first answers. A node is ready without one that takes longer. */
 const OPEN_WITHIN_MS = workLimitMs(5_000)
+/** Without such a port, only time shows that a client runs: its status may come from a file that it wrote just before a crash. */
+const RUNS_AFTER_MS = workLimitMs(2_000)
 const SOON_MS = 100
 const LATER_MS = 2_000
 
@@ -75,11 +77,13 @@ export function listenersOf(
 export class EndpointPorts {
   readonly #config: Pick<SidecarConfig, 'client' | 'listen' | 'dataDir'>
   readonly #closed: Set<string>
+  readonly #hasPorts: boolean
   #waitsUntil = Number.POSITIVE_INFINITY
 
   constructor(config: Pick<SidecarConfig, 'client' | 'listen' | 'dataDir'>) {
     this.#config = config
     this.#closed = new Set(config.client.endpointPorts)
+    this.#hasPorts = this.#closed.size > 0
   }
 
   get closed(): string[] {
@@ -88,7 +92,7 @@ export class EndpointPorts {
 
   /** Whether all are open, or have had their time. */
   get isSettled(): boolean {
-    return this.#closed.size === 0 || Date.now() >= this.#waitsUntil
+    return (this.#hasPorts && this.#closed.size === 0) || Date.now() >= this.#waitsUntil
   }
 
   /**
@@ -98,7 +102,7 @@ export class EndpointPorts {
   async watch(hasAnswered: () => boolean, signal: AbortSignal): Promise<void> {
     const { host, ports } = this.#config.client
     while (!hasAnswered() && !signal.aborted) await pause(SOON_MS / 2, signal)
-    this.#waitsUntil = Date.now() + OPEN_WITHIN_MS
+    this.#waitsUntil = Date.now() + (this.#hasPorts ? OPEN_WITHIN_MS : RUNS_AFTER_MS)
     while (this.#closed.size > 0 && !signal.aborted) {
       for (const name of this.#closed) {
         if (!(await isListening(host, ports[name]!))) continue
