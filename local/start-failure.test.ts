@@ -8,7 +8,7 @@ const exitAfter = (output: readonly string[], code = 1) =>
 
 /** Returns the lines that a user sees when the client has crashed with this output. */
 function shownFor(output: readonly string[], more: object = {}): string[] {
-  const node = { name: 'a-0', state: 'failed', reason: CRASHED_AT_START, exits: [exitAfter(output)], ...more } as const
+  const node = { name: 'a-0', state: 'failed' as const, reason: CRASHED_AT_START, exits: [exitAfter(output)], ...more }
   const { message, fix, detail } = cannotRunError('net', node, output)
   return [`${message}; ${fix}`, ...detail]
 }

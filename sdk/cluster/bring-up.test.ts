@@ -20,5 +20,5 @@ test.each([
   ['ImagePull', 1, Number.POSITIVE_INFINITY],
 ])('`up` bears %s in generation %i for %d ms', (reason, generation, ms) => {
   const testnet = { metadata: { name: 'net', generation }, status: { conditions: [{ type: 'Ready', reason }] } }
-  expect(patienceMs(testnet as StoredTestnet)).toBe(ms)
+  expect(patienceMs(testnet as unknown as StoredTestnet)).toBe(ms)
 })
