@@ -43,7 +43,8 @@ export const eventTypes: Readonly<Record<TriggerEvent, EventType>> = {
       if (report.kind === 'voted') return report.height
       if (report.kind !== 'block' || isSynced(report) || validator === undefined) return undefined
       // A client whose blocks name no producer is known to have made those that its sidecar asked for.
-      const hasSigned = report.from === 'self' || report.producer === validator || report.unsigned?.includes(validator) === false
+      const hasSigned =
+        report.from === 'self' || report.producer === validator || report.unsigned?.includes(validator) === false
       return hasSigned ? report.height : undefined
     },
     whyNever: (_, nodes) =>

@@ -79,7 +79,9 @@ export function build(terminal: Terminal, setExit: SetExit): Command {
       writeErr: text => terminal.err(text),
       outputError: (text, write) => {
         const [, ...commands] = all(program)
-        write(`${terminal.errorPaint('bad', '✗')} ${withNearMiss(text.replace(/^error: /, ''), terminal.program, commands)}`)
+        write(
+          `${terminal.errorPaint('bad', '✗')} ${withNearMiss(text.replace(/^error: /, ''), terminal.program, commands)}`,
+        )
       },
     })
     .addHelpText('after', EXIT_CODES)

@@ -43,8 +43,12 @@ test('a timeout names the nodes by state, and blames the machine only when nothi
     message: '2 of 3 nodes are not ready after 4 s: a-0, a-1 are starting',
     fix: expect.stringContaining('start fewer nodes'),
   })
-  expect(notReadyError([starting('a-0'), { ...starting('a-1'), exits: [exitAfter(['boom'])] }], 3, 4_000)).toMatchObject({
-    message: expect.stringContaining('a-0 is starting; a-1 is starting (after a crash: it ended with exit code 1: boom)'),
+  expect(
+    notReadyError([starting('a-0'), { ...starting('a-1'), exits: [exitAfter(['boom'])] }], 3, 4_000),
+  ).toMatchObject({
+    message: expect.stringContaining(
+      'a-0 is starting; a-1 is starting (after a crash: it ended with exit code 1: boom)',
+    ),
     fix: expect.stringMatching(/^correct that/),
   })
 })

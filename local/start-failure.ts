@@ -13,7 +13,8 @@ const SHOWN_LINES = { first: 10, last: 40 }
 /** Different states that one message lists. */
 const MAX_STATES = 5
 /** How programs say that they cannot reach another machine, or a service of this one. */
-const UNREACHABLE = /unreachable|ENETUNREACH|no route to|no such host|EAI_AGAIN|ENOTFOUND|resolve host|name resolution|refused/i
+const UNREACHABLE =
+  /unreachable|ENETUNREACH|no route to|no such host|EAI_AGAIN|ENOTFOUND|resolve host|name resolution|refused/i
 
 type StartingNode = Pick<NodeRecord, 'name' | 'state' | 'reason' | 'exits' | 'inside'>
 

@@ -121,7 +121,9 @@ export class SupervisedNode {
 
   /** Whether it is ready, and no recent crash puts that in doubt. */
   get hasStarted(): boolean {
-    return this.#record.state === 'ready' && (this.#crashes.length === 0 || Date.now() - this.#readyAt >= RECOVERED_AFTER_MS)
+    return (
+      this.#record.state === 'ready' && (this.#crashes.length === 0 || Date.now() - this.#readyAt >= RECOVERED_AFTER_MS)
+    )
   }
 
   /** Returns what its program has printed since its last start, without the log lines of Trellis. */

@@ -88,7 +88,9 @@ export async function readOldBlocks(
     try {
       for (let next = from; next < end; next += PART.blocks) {
         askedAt = performance.now()
-        page.push(...(await client.blocks(next, Math.min(PART.blocks, end - next), { signal, timeoutMs: PART.timeoutMs })))
+        page.push(
+          ...(await client.blocks(next, Math.min(PART.blocks, end - next), { signal, timeoutMs: PART.timeoutMs })),
+        )
       }
       // The judge expects that a page which fails is missing as a whole.
       blocks.push(...page)

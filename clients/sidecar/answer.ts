@@ -115,7 +115,8 @@ function mistakeOf(issue: z.core.$ZodIssue, json: unknown, source: string): Cont
     return new ContractError(`${source} gave no ${field ? `\`${field}\`` : 'answer'}: ${fix}`, field, { mayPass: true })
   }
   const given = truncated(JSON.stringify(value), MAX_QUOTED_CHARS)
-  const isQuoted = typeof value === 'string' && /^\d+$/.test(value) && ['height', 'time', 'now'].includes(`${path.at(-1)}`)
+  const isQuoted =
+    typeof value === 'string' && /^\d+$/.test(value) && ['height', 'time', 'now'].includes(`${path.at(-1)}`)
   const expected = `${issue.message.replace(/^Invalid input: /, '')}${isQuoted ? '; write the number without quotes' : ''}`
   return new ContractError(`${source} gave ${given} as ${field ? `\`${field}\`` : 'its answer'}: ${expected}`, field)
 }

@@ -180,6 +180,7 @@ function jsonOf(printed: string, source: string): unknown {
   if (printed.trim() === '') throw new Error(`${source} printed nothing`)
   const json = tryParseJson(printed)
   if (json !== undefined) return json
-  const fix = 'print only one JSON object with `height`, `hash` and `blocks`, or exit with an error while the client is not ready'
+  const fix =
+    'print only one JSON object with `height`, `hash` and `blocks`, or exit with an error while the client is not ready'
   throw new ContractError(`${source} printed no JSON: ${shown(printed)}; ${fix}`)
 }

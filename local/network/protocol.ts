@@ -17,7 +17,11 @@ export interface LinkCalls {
   /** Resolves when the row is installed. `startsAt`: as in chaos/agent/protocol.ts. */
   put(request: { readonly node: string; readonly row: LinkRow; readonly startsAt?: number | undefined }): Promise<void>
   /** `liftedAt`: until when the row had to be in force; by default until now. */
-  end(request: { readonly node: string; readonly id: string; readonly liftedAt?: number | undefined }): Promise<FaultStatus>
+  end(request: {
+    readonly node: string
+    readonly id: string
+    readonly liftedAt?: number | undefined
+  }): Promise<FaultStatus>
 }
 export const linkCalls = ['begin', 'put', 'end'] as const satisfies readonly (keyof LinkCalls)[]
 

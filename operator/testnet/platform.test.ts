@@ -33,7 +33,12 @@ describe('an exposed group', () => {
       latest: new Map([['m-0', { status: { parameters } }]]),
       earlier: new Map(),
     }) as unknown as TestnetWorld['rounds']
-  const exec = { command: ['a', '{port.api}'], status: ['b'], ports: { ws: 9001, admin: 9002 }, endpoints: { admin: '' } }
+  const exec = {
+    command: ['a', '{port.api}'],
+    status: ['b'],
+    ports: { ws: 9001, admin: 9002 },
+    endpoints: { admin: '' },
+  }
 
   test.each<[name: string, chain: object, ports: number[], client?: object]>([
     ['geth', { execution: 'geth' }, [8545, 8546]],

@@ -10,12 +10,17 @@ const CONNECTS_WITHIN_MS = 4_000
 const POLL_MS = 250
 
 /** Prints the reason that `trellis status` gives if a client fails to connect for some seconds. Without a failure it returns at once. */
-export async function warnIfUnconnected(record: TestnetRecord, progress: StepListener, signal: AbortSignal): Promise<void> {
+export async function warnIfUnconnected(
+  record: TestnetRecord,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<void> {
   if (!record.nodes.some(({ address }) => address.client)) return
   for (const deadline = Date.now() + CONNECTS_WITHIN_MS; !signal.aborted; await pause(POLL_MS, signal)) {
     const seen = await observeNodes(record)
     const connected = localConditions(seen, record.chain).find(({ name }) => name === 'Connected')!
     if (connected.code !== 'NodesAlone' || !seen.nodes.values().some(status => status?.dialFailure)) return
-    if (Date.now() >= deadline) return progress.line(`warning: ${record.name} is not connected yet: ${connected.reason}`)
+    if (Date.now() >= deadline)
+      return progress.line(`warning: ${record.name} is not connected yet: ${connected.reason}`)
   }
 }

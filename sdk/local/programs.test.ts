@@ -25,7 +25,10 @@ test.each([
 /** Returns the command of a client whose testnet is in the tutorial's folder. */
 function clientCommand(...words: string[]): string[] {
   const testnet = { spec: { chain: { protocol: 'exec' }, groups: [] } } as unknown as Testnet
-  return programsOf(testnet, 'examples/tutorial/testnet.yaml', process.env).clientCommand({ group: 'a' } as NodeSpec, words)
+  return programsOf(testnet, 'examples/tutorial/testnet.yaml', process.env).clientCommand(
+    { group: 'a' } as NodeSpec,
+    words,
+  )
 }
 
 test.each([

@@ -125,7 +125,10 @@ export const programsOf = (
       const [program = '', ...words] = command
       const script = missingScript(command, file)
       if (script)
-        throw new UsageError(`group ${group}: ${script} does not exist`, `correct the path, which is relative to ${basename(file)}`)
+        throw new UsageError(
+          `group ${group}: ${script} does not exist`,
+          `correct the path, which is relative to ${basename(file)}`,
+        )
       return [find(program, group), ...words.map(word => absoluteWord(word, file))]
     },
   }

@@ -11,12 +11,7 @@ import { LocalError } from '../../local/errors.ts'
 import { type ProvisionedTestnet, provision } from '../../local/provision.ts'
 import { readyTimeoutMs } from '../../local/ready-timeout.ts'
 import type { TestnetRecord } from '../../local/record.ts'
-import {
-  discardUnused,
-  removalOptions,
-  rootOfStateFolders,
-  targetsFile,
-} from '../../local/state-folder.ts'
+import { discardUnused, removalOptions, rootOfStateFolders, targetsFile } from '../../local/state-folder.ts'
 import { supervisorGraceMs } from '../../local/stop-testnet.ts'
 import { SupervisorProcess } from '../../local/supervisor-process.ts'
 import { takeDown } from '../../local/take-down.ts'
