@@ -275,10 +275,8 @@ describe.skipIf(!canRun)('a new testnet for each test', () => {
     await cli.run('down', 'net')
   })
 
-  test('`up` says how to do without namespaces when a client does not start in them', full, async () => {
-    const yaml = udpYaml(cli)
-      .replace(/command: .*/, 'command: [sleep, "600"]')
-      .replace('60s', '1s')
+  test('`up` says how to do without namespaces when a client misses the network in them', full, async () => {
+    const yaml = udpYaml(cli).replace(/command: .*/, 'command: [sh, -c, "echo no such host; exit 1"]')
     const { code, stderr } = await cli.run('up', cli.file('silent.yaml', yaml), '--detach')
     expect(stderr).toContain('`chaos: { kernel: false }` in the spec turns that off')
     expect(code).toBe(3)
