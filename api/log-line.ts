@@ -52,7 +52,8 @@ export function parseLog(file: string, node: string, own: UnstampedLines = { sou
   for (const line of file.split('\n').reverse()) {
     const stamp = STAMP.exec(line)
     const json = line.startsWith('{"time":') ? readJsonLogLine(line) : undefined
-    at = json?.at ?? (Date.parse(stamp?.[1] ?? '') || at)
+    const written = json?.at ?? Date.parse(stamp?.[1] ?? '')
+    if (!Number.isNaN(written)) at = written
     if (stamp)
       lines.push({ at, node, source: stamp[2] as LogLine['source'], text: printable(line.slice(stamp[0].length)) })
     else if (line !== '')
