@@ -4,6 +4,7 @@ import type { LogLine } from '../../api/log-line.ts'
 import { milliseconds } from '../../api/units.ts'
 import { timeOfDay } from '../../foundation/format.ts'
 import { UsageError } from '../../sdk/errors.ts'
+import { SUPERVISOR } from '../../sdk/local/logs.ts'
 import type { LogSelection } from '../../sdk/logs/select.ts'
 import { PROGRAM } from '../../sdk/program-names.ts'
 import { ChoiceOption } from '../output.ts'
@@ -61,7 +62,8 @@ async function logs(
   const { source, since, tail = since ? undefined : USUAL_TAIL, follow = false } = options
   let isEmpty = true
   const notes = await callDriver(options, terminal, async (driver, _onProgress, stop) => {
-    const named = await nodeNamed(driver, name, node)
+    const named =
+      name === SUPERVISOR && !node ? { testnet: undefined, node: name } : await nodeNamed(driver, name, node)
     const textOf = lineWriter(terminal, named.node === undefined, source !== 'trellis')
     const onLines = (lines: readonly LogLine[]): void => {
       if (lines.length === 0) return
