@@ -1,5 +1,5 @@
 // Writes the files that the user has asked for.
-import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs'
+import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs'
 import { fromSystemError } from '../local/errors.ts'
 import { UsageError } from './errors.ts'
 
@@ -12,9 +12,6 @@ export function assertWritable(file: string): void {
 
 /** @throws LocalError, UsageError */
 export const writeReport = (file: string, text: string): void => attempt(file, () => writeFileSync(file, text))
-
-/** @throws LocalError, UsageError */
-export const makeFolder = (folder: string): void => attempt(folder, () => mkdirSync(folder, { recursive: true }))
 
 function attempt(file: string, write: () => unknown): void {
   try {
