@@ -29,9 +29,11 @@ export function stateOf(history: RunHistory, round: RunRound) {
     behind.map(node => `${node} only at ${digests.get(node)!.head.height}`),
     2,
   )
+  const astray = groups.length > 1 ? outsiders(groups.map(({ members }) => members)) : behind
+  const apart = astray.length < round.views.length ? `, with ${listed(astray, 2)} apart from the others` : ''
   const [first = `all nodes stood at height ${highestHead(round)}`, ...others] = [
     silent.length > 0 && `${listed(silent, 3)} gave no answer${why ? ` (${why})` : ''}`,
-    groups.length > 1 && `the chain had ${groups.length} branches`,
+    groups.length > 1 && `the chain had ${groups.length} branches${apart}`,
     groups.length === 1 && behind.length > 0 && `the chain was at height ${highestHead(round)}, but ${heights}`,
     ...problems,
   ].flatMap(part => part || [])
@@ -42,7 +44,7 @@ export function stateOf(history: RunHistory, round: RunRound) {
   const troubled = [...silent, ...lonely.map(({ name }) => name)]
   return {
     text: lost ? `${first}, and ${lost}` : first,
-    nodes: [...troubled, ...(groups.length > 1 ? outsiders(groups.map(({ members }) => members)) : behind)],
+    nodes: [...troubled, ...astray],
     evidence: [...(groups.length > 1 ? heads.slice(0, 3) : []), ...others, ...lonely.map(({ text }) => text)],
     limit: `\`heal.within\` is ${span(history.record.experiment.heal.withinMs)}`,
     troubled,
