@@ -69,7 +69,7 @@ test.each([
 test('the text has a reason below each run that did not pass, and keeps to the width', () => {
   const text = comparisonText(all, { color: false, width: 100 })
   expect(text).toMatch(/^run {2}reorgDepth.atMost {2}duration/)
-  expect(text).toMatch(/\n2 .*✘ Failed.*\n {5}after: deepest reorg: 5 blocks/)
+  expect(text).toMatch(/\n2 .*✘ Failed.*\n {5}a limit was broken after the faults: deepest reorg: 5 blocks/)
   expect(text).toMatch(/\n✘ Failed: sizes on quick: 1 of 3 runs passed, 1 failed, 1 inconclusive\n$/)
   const narrow = comparisonText(all, { color: false, width: 60 })
   expect(narrow).toContain('run 1, reorgDepth.atMost 40, duration 20s, result ✔ Passed')

@@ -163,7 +163,7 @@ function findingOf({ id, group, title, answers, limit = '', figures = {}, eviden
  */
 export function failedFindings({ findings }: Pick<Verdict, 'findings'>): Finding[] {
   const failed = findings.filter(({ passed }) => passed === false)
-  const proofs = failed.filter(({ cause }) => cause === 'proof').sort((a, b) => (a.at ?? 0) - (b.at ?? 0))
+  const proofs = failed.filter(({ cause }) => cause === 'proof').sort((a, b) => (a.at ?? Infinity) - (b.at ?? Infinity))
   return [...new Set([...proofs, ...failed.filter(({ group }) => group === 'liveness'), ...failed])]
 }
 

@@ -139,7 +139,11 @@ describe('the chain keeps its blocks', () => {
       finalizedAt(56_000, Infinity, names, 'new-m44', 44),
     )
     const found = finding('durability', rebuilt(), finality, silent(48_000, 50_000, ['b']), onlyFinal)
-    expect(found).toMatchObject({ passed: false, value: expect.stringContaining(gone), figures: { lostBlocks: 5 } })
+    expect(found).toMatchObject({
+      passed: false,
+      evidence: expect.arrayContaining([expect.stringContaining(gone)]),
+      figures: { lostBlocks: 5 },
+    })
   })
 
   testFinding('limits', [['lost blocks count as reverted', 'promise', '9 blocks', rebuilt(), forgetful]])

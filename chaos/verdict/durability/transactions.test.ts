@@ -155,7 +155,7 @@ test('counts each fate', () => {
     Object.assign(c!, { fate: 'lost', blocks: [] })
   }
   expect(finding('transactions', doubled, mixed, within(15_000))).toMatchObject({
-    limit: 'at most 0 lost, none twice, the others included within 15.0 s',
+    limit: expect.stringContaining('`promises.repeatsTransactions: true`'),
     figures: { sent: 4, included: 1, lost: 1, doubled: 1, refused: 0 },
   })
 })

@@ -206,7 +206,7 @@ export const crashesIn = (history: RunHistory): NodeExit[] =>
 /** Returns a text such as `miner-0 crashed 1.2 s after its restart: it ended with exit code 2: panic: wrong app hash`. */
 export function crashText(history: RunHistory, { node, at, askedBy, reason, process }: NodeExit): string {
   const how = `${process ? 'its' : 'it'} ${reason}`
-  if (askedBy) return `${node} failed to shut down ${moment(history, at)}: ${how}`
+  if (askedBy) return `${node} failed to shut down cleanly: ${how}`
   const swap = history.windows
     .filter(({ compiled }) => compiled.traits.changesBuild)
     .flatMap(({ record: { fault, hits = [] } }) => hits.map(hit => ({ fault, ...hit })))

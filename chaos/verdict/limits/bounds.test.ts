@@ -141,7 +141,12 @@ test.each([
     true,
     'after: deepest reorg of b, d: 5 blocks, expected at least 5 blocks and at most 5 blocks',
   ],
-  [['a', 'b'], { atLeast: 1 }, false, 'after: deepest reorg of a: 0 blocks, expected at least 1 block'],
+  [
+    ['a', 'b'],
+    { atLeast: 1 },
+    false,
+    'a limit was broken after the faults: deepest reorg of a: 0 blocks, expected at least 1 block',
+  ],
 ])('the reorgs of %j within %j: %s', (nodes, range, passed, value) =>
   expect(
     finding(

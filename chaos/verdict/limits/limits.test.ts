@@ -209,7 +209,7 @@ describe('phase limits', () => {
     [
       'limits after the faults',
       false,
-      'after: largest lag',
+      'after the faults: largest lag',
       limited({ figure: 'lag', during: 'recovery', atLeast: 1 }),
     ],
   ])('%s', (_, passed, value, change) => {

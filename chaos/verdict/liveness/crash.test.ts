@@ -87,7 +87,7 @@ describe('upgrades', () => {
     [
       'a crash at the halt height',
       'proof',
-      /^a .*no block 19$/,
+      /^a .*no block 19;/,
       upgrade(),
       ends(['a'], HALTED_AT, 2, 'no block 19'),
       halts(['b', 'c', 'd']),
@@ -245,6 +245,9 @@ testResult([
     'b, c: "syncing"',
     reporting(0, Infinity, ['b', 'c'], { problem: 'syncing' }),
   ],
-  ['the error of a silent node is quoted', 'failed', 'd reports "no parent"', mute, reports(45_000)],
-  ['one from before its last answer is not', 'failed', /^(?!.*no parent)/, mute, reports(2_000)],
+])
+
+testFinding('responsive', [
+  ['the error of a silent node is quoted', 'promise', 'd reports "no parent"', mute, reports(45_000)],
+  ['one from before its last answer is not', 'promise', /^(?!.*no parent)/, mute, reports(2_000)],
 ])

@@ -89,14 +89,14 @@ describe('one head from then on', () =>
     [
       'a slow chain may fork for five intervals',
       'passed',
-      'after 850 ms',
+      ' 850 ms after',
       testnet({ blockIntervalMs: 2_000 }),
       forked(45_000, 54_000),
     ],
     [
       'a relapse that ends in time counts from its end',
       'passed',
-      'after 9.',
+      'chain 9.',
       forked(43_500, 49_500),
       heal({ observeMs: 5_000 }),
     ],

@@ -32,7 +32,7 @@ testFinding('fork', [
   [
     'two final blocks of one height',
     'proof',
-    /forked: a finalized m12 .* b finalized other/,
+    /forked .*: a finalized m12 .* b finalized other/,
     finalizes('b', 50_000, 'other', 12),
   ],
   ['final blocks of two branches', 'proof', 'on another branch', finalizes('b', 50_000, 'r25', 25)],
@@ -47,7 +47,7 @@ testFinding('fork', [
   ['a placeholder for the genesis', 'passed', '0 conflicts', placeholder],
   ['a chain without finality', 'absent', '', lower(56_000), testnet({ finality: 'none' })],
   ['no final block', 'unmeasured', 'no block became final', neverFinal(names)],
-  ['finality without the quorum', 'proof', 'a finalized height 24, and only 2 of 4 of the weight', byHalf],
+  ['finality without the quorum', 'proof', 'a finalized height 24 although only 2 of 4 of the weight', byHalf],
   ['the same behind a cut that leaked', 'passed', '', byHalf, counters({ leakedBytes: 1 })],
   ['the same behind a cut without counters', 'passed', '', byHalf, lastWindow({ counters: [] })],
   ['the same beside an idle fault', 'proof', 'only 2 of 4', byHalf, idleFault],

@@ -119,7 +119,7 @@ function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]):
       .getOrInsertComputed(voters, () => [sum(name => voters.has(name) || !known.has(name)), sum(() => true)])
     if (total === 0 || hasQuorum(weight, total, record.testnet)) return []
     const reached = `only ${weight} of ${total} of the weight could reach it`
-    return { at, nodes: [node], text: `${node} finalized height ${height} ${moment(history, at)}, although ${reached}` }
+    return { at, nodes: [node], text: `${node} finalized height ${height} although ${reached}, ${moment(history, at)}` }
   })
 }
 

@@ -32,7 +32,7 @@ testFinding('signing', [
   [
     'the earliest proof against each validator',
     'proof',
-    /^a signed .* 2.0 s after .*; c signed .* 5.0 s after/,
+    /^a signed .* 2.0 s after .*; c signed .*00:00:45.150 UTC/,
     several,
   ],
   ['a chain without votes or proofs', 'absent', '', unpromised, testnet({ finality: 'reported' })],
