@@ -10,12 +10,14 @@ import { editorFiles } from './generate/editor-schemas.ts'
 import { grpcProtocol } from './generate/grpc-protocol.ts'
 import { metricsPage } from './generate/metrics-page.ts'
 import { referencePage } from './generate/reference-page.ts'
+import { reportScript } from './generate/report-script.ts'
 
 const root = join(import.meta.dirname, '..')
 const rules = ruleFile()
 const files: Record<string, string> = {
   'dashboards/alerts/trellis.rules.yaml': rules,
   'charts/trellis/files/alerts/trellis.rules.yaml': rules,
+  'chaos/report/html/timeline-script.ts': reportScript(),
   'docs/command.md': commandPage(),
   'docs/metrics.md': metricsPage(),
   'docs/reference.md': referencePage(),

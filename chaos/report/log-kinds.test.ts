@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { LogLine } from '../../api/log-line.ts'
-import { logEntriesOf, newKindsOfLines } from './log-kinds.ts'
+import { entriesOfNewKinds, logEntriesOf, newKindOf } from './log-kinds.ts'
 import { readLogMessage } from './log-message.ts'
 
 const linesOf = (at: number, text: string, node = 'a'): LogLine[] =>
@@ -50,6 +50,7 @@ test.each([
     'panic: no parent\n[signal SIGSEGV: segmentation violation]\n\ngoroutine 7 [running]:\nmain.(*Chain).reorg(0xc0, {0x1})\n\t/src/chain.go:12 +0x1d\ncreated by main.main in goroutine 1\n\t/src/main.go:3',
     'panic: no parent',
   ],
+  ['Go in a further process', '[signer] panic: no key\n[signer] \tmain.go:3', '[signer] panic: no key'],
   [
     'Python',
     'Traceback (most recent call last):\n  File "node.py", line 3, in reorg\n    blocks[parent]\nKeyError: 7',
@@ -67,7 +68,11 @@ test.each([
   ],
 ])('a stack trace of %s is one entry, whatever other nodes write meanwhile', (_, trace, headline) => {
   const lines = [...linesOf(0, `${trace}\nstarting again`), ...linesOf(1, 'block 5', 'b')].sort((a, b) => a.at - b.at)
-  expect(logEntriesOf(lines)).toMatchObject([{ text: trace, headline }, { node: 'b' }, { text: 'starting again' }])
+  expect(logEntriesOf(lines)).toMatchObject([
+    { text: trace.replace('\n[signer] ', '\n'), headline },
+    { node: 'b' },
+    { text: 'starting again' },
+  ])
 })
 
 test('lists the kinds that no client wrote before the first fault, the worst first, with their counts and nodes', () => {
@@ -81,7 +86,7 @@ test('lists the kinds that no client wrote before the first fault, the worst fir
     ...linesOf(200, 'ERROR bad vote 2\nERROR bad vote 3\npanic: no parent'),
     { at: 300, node: 'a', source: 'trellis', text: 'client ended' } as const,
   ]
-  expect(newKindsOfLines(lines, 100)).toMatchObject([
+  expect(entriesOfNewKinds(logEntriesOf(lines), 100).map(newKindOf)).toMatchObject([
     { at: 202, text: 'panic: no parent', level: 'fatal', count: 1, nodes: ['a'] },
     { at: 103, node: 'b', text: 'ERROR bad vote 1', level: 'error', count: 3, nodes: ['b', 'a'] },
     { at: 102, text: 'round 2 begins', level: 'info' },

@@ -25,18 +25,22 @@ const MAX_ENTRY = { ms: 1_000, chars: 20_000 }
 const TRACE_LINE =
   /^(?:[Gg]oroutine \d|created by |\[signal |runtime stack:|exit status \d|[\w/-]+\.[\w./*()[\]-]+\(.*\)$|panic\(|(?:Previous )?(?:read|write|Read|Write|READ|WRITE) (?:at|of) |stack backtrace:|note: |During handling |The above exception |Caused by|Node\.js v|[-=*]{5,}$|[}\]]$)/
 
+/** The lines of a node's further processes begin with their name, as in `[signer] `. */
+const PROCESS_NAME = /^\[(?!fatal|error|warn|info|debug|trace)[a-z][a-z\d-]*\] /
+
 /** Returns the entries of lines that are in the order of time. */
 export function logEntriesOf(lines: readonly LogLine[]): LogEntry[] {
   const entries: LogEntry[] = []
   const lastOf = new Map<string, number>()
   for (const { at, node, source, text: raw } of lines) {
     const text = stripVTControlCharacters(raw)
-    const writer = `${source} ${node}`
-    const message = readLogMessage(text)
+    const [name = ''] = PROCESS_NAME.exec(text) ?? []
+    const [writer, line] = [`${source} ${node} ${name}`, text.slice(name.length)]
+    const message = readLogMessage(line)
     const index = lastOf.get(writer)
-    const joined = index === undefined || message.hasLevel ? undefined : continued(entries[index]!, at, text)
+    const joined = index === undefined || message.hasLevel ? undefined : continued(entries[index]!, at, line)
     if (joined) entries[index!] = joined
-    else if (text.trim() !== '') {
+    else if (line.trim() !== '') {
       lastOf.set(writer, entries.length)
       entries.push({ at, node, source, text, headline: text, level: message.level, kind: message.kind })
     }
@@ -55,7 +59,7 @@ function continued(entry: LogEntry, at: number, line: string): LogEntry | undefi
   return { ...entry, text, headline, kind: readLogMessage(headline).kind }
 }
 
-export const isError = (level: Severity): boolean => level === 'fatal' || level === 'error'
+const isError = (level: Severity): boolean => level === 'fatal' || level === 'error'
 
 /**
  * Returns the entries of each kind that no client had written before the first fault. The worst level comes first, and within a
@@ -75,7 +79,3 @@ export function newKindOf(alike: readonly LogEntry[]): NewKind {
   const nodes = [...new Set(alike.map(entry => entry.node))]
   return { at, node, source, text: headline, level, count: alike.length, nodes }
 }
-
-/** Returns the first line of each kind that no client had written before the first fault, errors first. */
-export const newKindsOfLines = (lines: readonly LogLine[], firstFaultAt: number): NewKind[] =>
-  entriesOfNewKinds(logEntriesOf(lines), firstFaultAt).map(newKindOf)

@@ -47,14 +47,18 @@ const WARNING_WORDS =
 
 export function readLogMessage(text: string): LogMessage {
   const { header, fields } = partsOf(text)
-  const field = (name: keyof typeof fieldNames): string => textOf(fieldNames[name].map(fields).find(Boolean))
+  const field = (name: keyof typeof fieldNames): unknown => fieldNames[name].map(fields).find(Boolean)
   // After a sentence, a field `msg` is something that the sentence is about, such as a message of the protocol.
-  const message = wordsOf(header).length > MAX_HEADER_WORDS ? header : `${header} ${field('message')}`
+  const message = wordsOf(header).length > MAX_HEADER_WORDS ? header : `${header} ${textOf(field('message'))}`
   const declared = severityOf(field('level')) ?? severityOf(levelIn(header))
   const level = declared ?? suggestedBy(message)
   // Where the fields are all there is, they are the message.
   const words = wordsOf(message).join(' ') || wordsOf(text).join(' ')
-  return { level, hasLevel: declared !== undefined, kind: `${level} ${words}: ${wordsOf(field('error')).join(' ')}` }
+  return {
+    level,
+    hasLevel: declared !== undefined,
+    kind: `${level} ${words}: ${wordsOf(textOf(field('error'))).join(' ')}`,
+  }
 }
 
 /** Splits a line into its fields and the text around them. */
@@ -71,7 +75,7 @@ function partsOf(text: string): { header: string; fields: (name: string) => unkn
 }
 
 function textOf(value: unknown): string {
-  if (typeof value === 'string' || typeof value === 'number') return String(value)
+  if (typeof value === 'string') return value
   const message = (value as { message?: unknown } | undefined)?.message
   return typeof message === 'string' ? message : ''
 }
@@ -85,11 +89,12 @@ function levelIn(header: string): string {
   return ''
 }
 
-function severityOf(level: string): Severity | undefined {
+function severityOf(level: unknown): Severity | undefined {
   // The numbers of pino and bunyan.
-  if (/^[1-6]0$/.test(level)) return severities[(60 - Number(level)) / 10] ?? 'info'
+  if (typeof level === 'number') return severities[(60 - level) / 10] ?? 'info'
+  if (typeof level !== 'string') return undefined
   if (/^"?[fpc]/i.test(level)) return 'fatal'
-  if (/^"?[es]/i.test(level)) return 'error'
+  if (/^"?(?:e|sev)/i.test(level)) return 'error'
   if (/^"?w/i.test(level)) return 'warn'
   return /^"?[nidt]/i.test(level) ? 'info' : undefined
 }

@@ -14,16 +14,18 @@ const askers = { experiment: 'the experiment', user: 'the user', trellis: 'Trell
 
 /** Returns lines such as `12:00:41.250 UTC miner-0 got SIGTERM, and 5.0 s later ended with exit code 0 (asked by the experiment)`. */
 export function processLines(history: RunHistory): readonly string[] {
-  const entries = [
-    ...(history.record.exits ?? []).map(exit => ({ ...exit, text: endLine(exit) })),
-    ...clientStarts(history).map(({ node, event }) => ({ node, at: event.at, text: clientStartText(event) })),
-    ...watchLines(history),
-  ]
-  const lines = entries
+  const lines = processEntries(history)
     .sort((a, b) => a.at - b.at)
     .map(({ at, node, text }) => `${new Date(at).toISOString().slice(11, 23)} UTC ${node} ${text}`)
   return firstLines(lines, MAX_PROCESS_LINES)
 }
+
+/** Returns the ends, the starts and the watches of processes, in no order. Each text continues the name of its node. */
+export const processEntries = (history: RunHistory): { at: number; node: string; text: string; exit?: NodeExit }[] => [
+  ...(history.record.exits ?? []).map(exit => ({ node: exit.node, at: exit.at, text: endLine(exit), exit })),
+  ...clientStarts(history).map(({ node, event }) => ({ node, at: event.at, text: clientStartText(event) })),
+  ...watchLines(history),
+]
 
 /** Returns the beginning of each watch that led to a power loss. */
 function watchLines({ record }: RunHistory) {

@@ -11,6 +11,7 @@ import { failedFindings } from '../verdict/judge.ts'
 import { clockText, sentenceOf } from '../verdict/wording.ts'
 import { fidelityDetails } from './fidelity.ts'
 import { type LineOptions, page, resultTones } from './lines.ts'
+import { logEntriesOf } from './log-kinds.ts'
 import { groupedFindings, resultWords } from './outcome.ts'
 import { targetTexts } from './phase-table.ts'
 import { tellingLines } from './telling-lines.ts'
@@ -167,7 +168,7 @@ function logLines(
   const count = Math.min(MAX_LOG_ENTRIES, Math.floor((room - 3) / 2))
   const isOfNodes = lead?.group !== 'validity' || cause?.kind === 'no-steady-state'
   if (!record || !logs?.length || count < 1 || !isOfNodes) return []
-  const kinds = tellingLines(logs, record, lead)
+  const kinds = tellingLines(logEntriesOf(logs), record, lead)
   if (kinds.length === 0) return labelled('Logs', ['no line of a kind that is new since the first fault'])
   const shown = kinds.slice(0, count).sort((a, b) => a.at - b.at)
   const lines = shown.flatMap(({ at, node, text, count }) => {

@@ -3,7 +3,7 @@
 import type { LogLine } from '../../api/log-line.ts'
 import type { Finding } from '../../api/verdict.ts'
 import type { RunRecord } from '../record.ts'
-import { entriesOfNewKinds, logEntriesOf, type NewKind, newKindOf } from './log-kinds.ts'
+import { entriesOfNewKinds, type LogEntry, type NewKind, newKindOf } from './log-kinds.ts'
 import { severities } from './log-message.ts'
 
 /**
@@ -11,14 +11,14 @@ import { severities } from './log-message.ts'
  * then those whose kind appeared nearer to the bad moment. In a run without faults all kinds are new.
  */
 export function tellingLines(
-  logs: readonly LogLine[],
+  log: readonly LogEntry[],
   { phases }: Pick<RunRecord, 'phases'>,
   { at, nodes }: Pick<Finding, 'at' | 'nodes'> = {},
 ): NewKind[] {
   const since = phases.find(({ phase }) => phase === 'inject')?.at ?? 0
   const isNamed = ({ node }: LogLine): boolean => nodes?.includes(node) ?? true
   const distance = (line: LogLine): number => Math.abs(line.at - (at ?? since))
-  return entriesOfNewKinds(logEntriesOf(logs), since)
+  return entriesOfNewKinds(log, since)
     .map(alike => newKindOf(alike.some(isNamed) ? alike.filter(isNamed) : alike))
     .sort(
       (a, b) =>

@@ -19,6 +19,7 @@ import { commit, machine } from './machine.ts'
 import { mutants } from './mutants.ts'
 import { pageBench } from './page.ts'
 import { record, table } from './report.ts'
+import { reportPageBench } from './report-page.ts'
 import type { Bench } from './row.ts'
 import { simulation } from './simulation.ts'
 import { verdicts } from './verdicts/index.ts'
@@ -38,6 +39,7 @@ const benches: Readonly<Record<string, Bench>> = {
   worlds,
   following,
   page: pageBench,
+  'report-page': reportPageBench,
   'chaos-cluster': chaosCluster,
   attacks,
   mutants,

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import type { LogLine } from '../../api/log-line.ts'
 import type { RunRecord } from '../../chaos/record.ts'
 import { compare } from '../../chaos/report/comparison.ts'
 import { comparisonHtml } from '../../chaos/report/html/comparison-page.ts'
@@ -82,8 +83,22 @@ function matrixPage(): string {
   return comparisonHtml(compare({ experiment: 'shares', testnet: 'quick', combinations: 4 }, runs))
 }
 
+const CRASH_AT = 45_000
+
+/** A run in which `b` crashes. Its logs have many more lines than the page draws at a time. */
+function crashPage(): string {
+  const run = healthyRun()
+  run.exits = [{ node: 'b', at: CRASH_AT, code: 2, reason: 'ended with exit code 2' }]
+  const line = (at: number, node: string, text: string): LogLine => ({ at, node, source: 'client', text })
+  const logs = [
+    ...Array.from({ length: 5_000 }, (_, index) => line(index * 10, 'abcd'[index % 4]!, `INFO tick ${index}`)),
+    line(25_000, 'b', 'ERROR bad parent <img src=x onerror=alert(1)></script>'),
+  ].sort((a, b) => a.at - b.at)
+  return verdictHtml(run, judge(run), logs)
+}
+
 const page = (run: RunRecord): string => verdictHtml(run, judge(run))
-const reports = { healthy: page(healthyRun()), crowded: page(crowdedRun()), matrix: matrixPage() }
+const reports = { healthy: page(healthyRun()), crowded: page(crowdedRun()), crash: crashPage(), matrix: matrixPage() }
 const views: readonly (View & { name: string })[] = [
   { name: '1280 px', width: 1_280 },
   { name: '800 px', width: 800 },
@@ -142,7 +157,49 @@ describe.skipIf(path === undefined)('the report in a browser', () => {
     expect(await shown()).toMatch(/^\+[\d.]+ s · branch l21: 4 nodes at height \d+$/m)
     // After the last moment comes the first.
     await page.press('ArrowRight')
-    expect(await shown()).toMatch(/^−[\d.]+ s · trunk: 4 nodes/)
+    expect(await shown()).toMatch(/^−[\d.]+ s · trunk: 4 nodes/m)
+  })
+
+  test('the timeline opens at the crash, follows links and the chart, and can be filtered', async () => {
+    const page = await chromium.open(pathToFileURL(join(folder, 'crash.html')).href)
+    const inView = (rows = '.entry'): Promise<string[]> =>
+      page.evaluate(`(() => {
+        const list = document.querySelector('#entries'), { top, bottom } = list.getBoundingClientRect()
+        return [...list.querySelectorAll('${rows}')]
+          .filter(row => row.getBoundingClientRect().top >= top && row.getBoundingClientRect().top < bottom)
+          .map(row => [...row.children].map(cell => cell.textContent).join(' '))
+      })()`)
+    expect(await inView('.chosen')).toEqual([expect.stringMatching(/^00:00:45\.000 .* finding b .*exit code 2/)])
+
+    await page.click('a.entry')
+    expect(await inView('.chosen')).toEqual([
+      expect.stringMatching(/^00:00:25\.000 .* b log new ERROR bad parent <img/),
+    ])
+
+    // The middle of this bar is the middle of the cut.
+    await page.click('#heads .fault')
+    const [row = ''] = await inView('.chosen')
+    const { injectedAt, liftedAt } = healthyRun().windows[0]!
+    expect(Math.abs(Date.parse(`1970-01-01T${row.slice(0, 12)}Z`) - (injectedAt! + liftedAt!) / 2)).toBeLessThan(200)
+
+    const lastDrawn = (): Promise<string> => page.evaluate(`document.querySelector('#entries').lastChild.textContent`)
+    const before = await lastDrawn()
+    await page.evaluate(`document.querySelector('#entries').scrollTop = 1e6`)
+    await expect.poll(lastDrawn, { timeout: 30_000 }).toSatisfy((text: string) => text > before)
+
+    await page.click('[name=text]')
+    await page.type('TICK 499')
+    await page.click('[value=faults]')
+    await page.click('[value=findings]')
+    await page.evaluate(`document.querySelector('[name=node]').focus()`)
+    await page.press('c')
+    expect((await inView()).map(text => text.split(' ').slice(-5).join(' '))).toEqual([
+      'c log INFO tick 4990',
+      'c log INFO tick 4994',
+      'c log INFO tick 4998',
+    ])
+    expect(page.complaints).toEqual([])
+    expect(page.requests).toHaveLength(1)
   })
 
   test('it prints', async () => {

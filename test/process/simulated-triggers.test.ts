@@ -4,9 +4,7 @@
 
 import { describe, expect, test } from 'vitest'
 import type { RunRecord } from '../../chaos/record.ts'
-import { momentsOf } from '../../chaos/report/html/timeline.ts'
 import { verdictText } from '../../chaos/report/text.ts'
-import { historyOf } from '../../chaos/verdict/history/history.ts'
 import { experimentYaml } from '../local/command-line.ts'
 import { findingIn } from '../support/findings.ts'
 import { passingRun, simulate } from '../support/simulated-run.ts'
@@ -136,7 +134,6 @@ test('a hundred repetitions pass, and their report is as short as that of one', 
   const text = verdictText(verdict, { color: false })
   expect(text).toMatch(/\nFaults +nap, 100 times: miner-\d \(\d+\), /)
   expect(text.split('\n').length).toBeLessThanOrEqual(16)
-  expect(momentsOf(historyOf(record), verdict).at(-1)!.what).toBe('the record ends')
 })
 
 test('two repeated kills pass although they meet at a node once', async () => {

@@ -190,7 +190,7 @@ describe.skipIf(path === undefined)('the page', () => {
     await page.press('Enter')
     await shows('#experiment', /Verdict of cut Open the report .*Liveness ○.*No crash.*the run was aborted/)
     const report = new URL(await page.evaluate<string>(`document.querySelector('#experiment a').href`))
-    expect(await (await fetch(report)).text()).toContain('<h1>cut on shown</h1>')
+    expect(await (await fetch(report)).text()).toContain('<b>cut on shown</b>')
     expect((await fetch(new URL('other', report))).status).toBe(404)
     expect((await fetch(new URL('../guessed/cut', report))).status).toBe(404)
     await shows('#summary', /^One chain$/)

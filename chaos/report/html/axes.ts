@@ -24,14 +24,14 @@ export interface TimeAxis {
   readonly x: Scale
   readonly from: number
   readonly to: number
-  /** Time 0 of the axis: the planned start of the first fault. */
+  /** Time 0 of the axis: the start of the first fault, from which the verdict counts too. */
   readonly zero: number
 }
 
-export function timeAxis({ began, ended, injecting, rounds }: RunHistory): TimeAxis {
+export function timeAxis({ began, ended, injecting, faults, rounds }: RunHistory): TimeAxis {
   const from = Math.min(began, rounds[0]?.at ?? began)
   const to = Math.max(ended, rounds.at(-1)?.at ?? ended, from + 1)
-  const zero = Number.isFinite(injecting) ? injecting : from
+  const zero = faults?.from ?? (Number.isFinite(injecting) ? injecting : from)
   return { x: scale(from, to, LEFT, WIDTH - RIGHT), from, to, zero }
 }
 

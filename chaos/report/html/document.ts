@@ -1,17 +1,20 @@
-// One self-contained HTML file: no scripts, no external resources, and a content security policy that forbids both.
+// One self-contained HTML file: its content security policy allows only our style and our script, and no external resources.
 
 import { createHash } from 'node:crypto'
 import type { Verdict } from '../../../api/verdict.ts'
 import { resultWords } from '../outcome.ts'
 import { textElement } from './markup.ts'
 import { STYLE } from './style.ts'
+import { TIMELINE_SCRIPT } from './timeline-script.ts'
+
+const allowed = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`
 
 /** `body`: elements, each on its own lines. */
 export function htmlDocument(
   { result, experiment, testnet }: Pick<Verdict, 'result' | 'experiment' | 'testnet'>,
   ...body: readonly string[]
 ): string {
-  const policy = `default-src 'none'; style-src 'sha256-${createHash('sha256').update(STYLE).digest('base64')}'; base-uri 'none'; form-action 'none'`
+  const policy = `default-src 'none'; style-src ${allowed(STYLE)}; script-src ${allowed(TIMELINE_SCRIPT)}; base-uri 'none'; form-action 'none'`
   return [
     '<!doctype html>',
     '<html lang="en">',

@@ -1,5 +1,6 @@
-// The findings by group, and the remarks.
+// The finding that decided, the others that did not pass folded under it, the rest by group, and the remarks.
 import type { Finding, Verdict } from '../../../api/verdict.ts'
+import { plural } from '../../../foundation/format.ts'
 import {
   causeSuffix,
   type FindingOutcome,
@@ -11,16 +12,28 @@ import {
 import { element, textElement } from './markup.ts'
 import { section } from './sections.ts'
 
+export const leadOf = ({ findings, cause }: Pick<Verdict, 'findings' | 'cause'>): Finding | undefined =>
+  findings.find(({ id }) => id === cause?.finding)
+
 /** `prefix`: for the ids of its elements, on pages with the findings of several runs. */
-export function findingsSection(verdict: Pick<Verdict, 'findings' | 'remarks'>, prefix = ''): string {
+export function findingsSection(verdict: Pick<Verdict, 'findings' | 'remarks' | 'cause'>, prefix = ''): string {
   const heading = (title: string): string => textElement('h3', {}, title)
-  const groups = groupedFindings(verdict).flatMap(({ title, findings }) => [
-    heading(title),
-    ...findings.map(each => finding(each, prefix)),
-  ])
+  const shown = (findings: readonly Finding[]): string[] => findings.map(each => finding(each, prefix))
+  const lead = leadOf(verdict)
+  const others = verdict.findings.filter(each => !each.passed && each !== lead)
+  const titles = others.map(({ title }) => title).join(', ')
+  const summary = textElement(
+    'summary',
+    {},
+    `${plural(others.length, 'more finding')} did not pass, perhaps because of that: ${titles}`,
+  )
+  const folded = others.length > 0 ? [element('details', { class: 'more' }, summary, ...shown(others))] : []
+  const groups = groupedFindings({ findings: verdict.findings.filter(({ passed }) => passed) }).flatMap(
+    ({ title, findings }) => [heading(title), ...shown(findings)],
+  )
   const items = remarkTexts(verdict).map(text => textElement('li', {}, text))
   const remarks = items.length > 0 ? [heading(REMARKS_TITLE), element('ul', { class: 'remarks' }, ...items)] : []
-  return section('Findings', ...groups, ...remarks)
+  return section('Findings', ...shown(lead ? [lead] : []), ...folded, ...groups, ...remarks)
 }
 
 const looks: Readonly<Record<FindingOutcome, readonly [tone: string, mark: string]>> = {

@@ -2,12 +2,12 @@
 import { type BranchFate, fateLabel, type HeadRun } from '../../branch-history.ts'
 import { TRUNK } from '../../branches.ts'
 import { offset, type TimeAxis } from './axes.ts'
-import { element, textElement } from './markup.ts'
+import { element, rounded, textElement } from './markup.ts'
 
 /** Height of a node's row, in pixels. */
 export const ROW = 18
 /** Narrower bars have no name. */
-const NAME_WIDTH = 44
+export const NAME_WIDTH = 44
 
 type Box = Readonly<Record<'x' | 'y' | 'width' | 'height', number>>
 
@@ -33,3 +33,13 @@ export function runMark({ from, to, branch }: HeadRun, node: string, y: number, 
     bar + element('rect', { class: 'chip', ...chip }) + textElement('text', { class: 'name', ...middle }, branch.name)
   )
 }
+
+/** A cross in a circle around that point. */
+export const crashMark = (x: number, y: number, ...children: readonly string[]): string =>
+  element(
+    'g',
+    { class: 'crash', transform: `translate(${rounded(x)} ${rounded(y)})` },
+    ...children,
+    element('circle', { r: 7 }),
+    element('path', { d: 'M-3 -3L3 3M3 -3L-3 3' }),
+  )

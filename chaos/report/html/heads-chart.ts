@@ -1,13 +1,15 @@
-// Heads by node over time, coloured and named by branch, with the faults above.
+// Heads by node over time, coloured and named by branch, with the faults above, and with stalls, crashes and the first bad moment.
 
-import { plural } from '../../../foundation/format.ts'
+import { isCrash } from '../../../api/node-exit.ts'
+import { plural, timeOfDay } from '../../../foundation/format.ts'
 import type { BranchHistory } from '../../branch-history.ts'
 import { staggerOf } from '../../link-rules.ts'
-import type { FaultWindow } from '../../record.ts'
+import type { FaultWindow, NodeExit } from '../../record.ts'
 import type { RunHistory } from '../../verdict/history/history.ts'
 import { bands, chart, offset, rowLabel, type TimeAxis, timeTicks, WIDTH } from './axes.ts'
-import { ROW, runMark } from './head-run.ts'
+import { crashMark, ROW, runMark } from './head-run.ts'
 import { element, textElement } from './markup.ts'
+import { type Stall, stallMark } from './stalls.ts'
 
 /** Nodes with a row; of more nodes, an even selection. */
 export const MAX_CHART_ROWS = 60
@@ -16,26 +18,67 @@ const MAX_LANES = 16
 const LANE = 22
 /** Largest width of a letter of a fault's name. */
 const FAULT_LETTER = 8
+/** The room for the label of the first bad moment. */
+const BAD_LABEL = { width: 310, height: 18 }
 
-export function headsChart(history: RunHistory, branches: BranchHistory, axis: TimeAxis): string {
+export const crashesOf = ({ record, began }: RunHistory): NodeExit[] =>
+  (record.exits ?? []).filter(exit => exit.at >= began && isCrash(exit))
+
+export function headsChart(
+  history: RunHistory,
+  branches: BranchHistory,
+  axis: TimeAxis,
+  { stalls, badAt }: { readonly stalls: ReadonlyMap<string, readonly Stall[]>; readonly badAt: number | undefined },
+): string {
   const { record, compiled } = history
   const laneOf = ({ fault }: FaultWindow): string => compiled.get(fault)?.fault.repetition?.of ?? fault
   const lanes = [...Map.groupBy(record.windows, laneOf)].slice(0, MAX_LANES)
   const names = rowNames(history)
   const top = 6 + lanes.length * LANE + (lanes.length > 0 ? 8 : 0)
   const bottom = top + names.length * ROW
+  const crashes = Map.groupBy(crashesOf(history), ({ node }) => node)
   const rows = names.map((name, index) => {
     const y = top + index * ROW
-    return rowLabel(name, y + 13) + (branches.runs.get(name) ?? []).map(run => runMark(run, name, y, axis)).join('')
+    return [
+      rowLabel(name, y + 13),
+      ...(branches.runs.get(name) ?? []).map(run => runMark(run, name, y, axis)),
+      ...(stalls.get(name) ?? []).map(stall => stallMark(stall, name, y, axis)),
+    ].join('')
   })
-  return chart(
+  const crosses = names.flatMap((name, index) =>
+    (crashes.get(name) ?? []).map(({ at, reason }) =>
+      crashMark(axis.x(at), top + (index + 0.5) * ROW, textElement('title', {}, `${name} ${reason}`)),
+    ),
+  )
+  const picture = chart(
     'Heads by node over time: one row for each node, with the name of the branch that it followed',
-    bottom + 24,
+    bottom + 24 + (badAt === undefined ? 0 : BAD_LABEL.height),
     bands(history, axis, 4, bottom),
     ...lanes.map(([name, windows], index) => faultLane(history, name, windows, index, axis)),
     ...rows,
     element('line', { class: 'frame', x1: axis.x(axis.from), x2: axis.x(axis.to), y1: bottom, y2: bottom }),
     timeTicks(axis, bottom),
+    // The script of the timeline moves it into the picture.
+    element('line', { id: 'cursor', x1: 0, x2: 0, y1: 0, y2: bottom + 4, transform: 'translate(-9)' }),
+    badAt === undefined ? '' : badMoment(badAt, bottom, axis),
+    ...crosses,
+  )
+  return element('div', { id: 'heads' }, picture)
+}
+
+/** A line through all rows, with its time below the axis. */
+function badMoment(at: number, bottom: number, axis: TimeAxis): string {
+  const x = axis.x(Math.min(axis.to, Math.max(axis.from, at)))
+  const text = `first bad moment, ${timeOfDay(at)}`
+  const isRight = x + BAD_LABEL.width <= WIDTH
+  const place = {
+    x: x + (isRight ? -6 : 6),
+    y: bottom + 18 + BAD_LABEL.height,
+    'text-anchor': isRight ? 'start' : 'end',
+  }
+  return (
+    element('line', { class: 'limit', x1: x, x2: x, y1: 0, y2: bottom + 4 }) +
+    textElement('text', { class: 'bad-moment', ...place }, isRight ? `▲ ${text}` : `${text} ▲`)
   )
 }
 

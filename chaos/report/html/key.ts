@@ -1,6 +1,6 @@
 // Patterns that accompany the colours, and the keys below the charts.
 import { type BranchHistory, fateLabel, longestBranches } from '../../branch-history.ts'
-import { branchBox } from './head-run.ts'
+import { branchBox, crashMark } from './head-run.ts'
 import { marker } from './line-charts.ts'
 import { element, escaped, textElement } from './markup.ts'
 
@@ -25,7 +25,7 @@ export function patterns(): string {
 const entry = (picture: string, name: string): string =>
   element('li', {}, element('svg', { viewBox: '0 0 26 14', 'aria-hidden': 'true' }, picture), escaped(name))
 
-export function branchKey(history: BranchHistory): string {
+export function branchKey(history: BranchHistory, { hasStall = false, hasCrash = false } = {}): string {
   const box = { x: 0, y: 0, width: 26, height: 14 }
   const listed = longestBranches(history, MAX_LISTED)
   const more = history.fates.size - listed.length
@@ -36,6 +36,8 @@ export function branchKey(history: BranchHistory): string {
     ...listed.map(branch => entry(branchBox(branch, box), fateLabel(branch))),
     more > 0 ? textElement('li', {}, `and ${more} more`) : '',
     hasSilence ? entry(branchBox(null, box), 'no answer') : '',
+    hasStall ? entry(element('rect', { class: 'stall', ...box }), 'no new block') : '',
+    hasCrash ? entry(crashMark(13, 7), 'a crash') : '',
     entry(element('rect', { class: 'band', ...box }), 'a fault in force'),
   )
 }

@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import type { LogLine } from '../../../api/log-line.ts'
 import { findingIds } from '../../../api/verdict.ts'
 import { reorgsUpTo } from '../../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
-import { MAX_RUN_NODES, type RunRecord } from '../../record.ts'
+import { MAX_RUN_NODES, type RunRecord, type StatusDigest } from '../../record.ts'
 import { historyOf } from '../../verdict/history/history.ts'
 import { judge } from '../../verdict/judge.ts'
 import { branchesOf } from './branches.ts'
@@ -11,7 +12,7 @@ import { delaySpreads } from './delays.ts'
 import { MAX_CHART_ROWS, rowNames } from './heads-chart.ts'
 import { verdictHtml } from './page.ts'
 import { connectionsAcross } from './peers.ts'
-import { MAX_TIMELINE, momentsOf } from './timeline.ts'
+import type { TimelineData } from './timeline-rows.ts'
 
 type Change = (run: RunRecord) => void
 const changed = (change: Change = () => {}): RunRecord => {
@@ -19,15 +20,21 @@ const changed = (change: Change = () => {}): RunRecord => {
   change(run)
   return run
 }
-const page = (change?: Change): string => {
+const page = (change?: Change, logs?: readonly LogLine[]): string => {
   const run = changed(change)
-  return verdictHtml(run, judge(run))
+  return verdictHtml(run, judge(run), logs)
 }
+const withoutScripts = (html: string): string => html.replaceAll(/<script.*?<\/script>/gs, '')
+const dataOf = (html: string): TimelineData => JSON.parse(/id="timeline-data">(.*?)<\/script>/s.exec(html)![1]!)
+const line = (at: number, text: string): LogLine => ({ at, node: 'b', source: 'client', text })
 /** The text of a page, element by element. */
-const words = (html: string): string => html.replace(/<style>.*?<\/style>/s, '').replaceAll(/<[^>]*>/g, ' ')
+const words = (html: string): string =>
+  withoutScripts(html)
+    .replace(/<style>.*?<\/style>/s, '')
+    .replaceAll(/<[^>]*>/g, ' ')
 
 test('the page of a healthy run', async () => {
-  await expect(page()).toMatchFileSnapshot('../golden/halves.html')
+  await expect(withoutScripts(page())).toMatchFileSnapshot('../golden/halves.html')
 })
 
 test.each<{ name: string; change: Change; says: (string | RegExp)[] }>([
@@ -76,7 +83,7 @@ test.each<{ name: string; change: Change; says: (string | RegExp)[] }>([
 })
 
 test('escapes all text from the record, so that it cannot add elements, attributes or scripts', () => {
-  const nasty = `"><script>alert(1)</script>&'\u0000<img src=x onerror=alert(1)>`
+  const nasty = `"></script><!--<script>alert(1)</script>&'\u0000<img src=x onerror=alert(1)>`
   const run = changed(record => {
     record.experiment = { ...record.experiment, name: nasty, testnet: nasty }
     record.testnet.name = nasty
@@ -87,15 +94,17 @@ test('escapes all text from the record, so that it cannot add elements, attribut
     record.testnet.nodes[0]!.name = nasty
     for (const sample of record.samples) if (sample.node === 'a') sample.node = nasty
   })
-  const html = verdictHtml(run, judge(run))
-  for (const part of ['<script', '<img', '\u0000']) expect(html).not.toContain(part)
+  const html = verdictHtml(run, judge(run), [{ ...line(times.injected + 1, nasty), node: nasty }])
+  for (const part of ['<script>alert', '<!--', '<img', '\u0000']) expect(html).not.toContain(part)
+  expect(html.match(/<\/script>/g)).toHaveLength(2)
+  expect(dataOf(html).rows.find(([, , kind]) => kind === 'log')![5]).toBe(nasty)
   expect(html.match(/<h1>/g)).toHaveLength(1)
   expect(html).toContain('&lt;script&gt;')
 })
 
 test('the page has no external resources, inline styles or event handlers', () => {
   const html = page()
-  expect(html).not.toMatch(/https?:|\ssrc=|\shref=|\sstyle=|\son\w+=|@import|url\((?!#)/)
+  expect(html).not.toMatch(/https?:|\ssrc=|\shref="(?!#)|\sstyle=|\son\w+=|@import|url\((?!#)/)
   expect(html).toContain(`default-src 'none'`)
 })
 
@@ -115,21 +124,22 @@ test('both branches have a name from their first block on, and the one that won 
   }
 })
 
-test('opens with the chart of heads, and folds only the evidence of findings that passed', () => {
+test('opens with the sentence and the chart of heads, and folds only the evidence of findings that passed', () => {
   const html = page(reorgsUpTo(2))
   expect([...html.matchAll(/<h2>(.*?)<\/h2>/g)].slice(0, 2).map(([, title]) => title)).toEqual([
     'Heads by node',
-    'Findings',
+    'Timeline',
   ])
+  expect(html).toContain(`✘ Failed</span> ${judge(changed(reorgsUpTo(2))).reason}</h1>`)
   expect(html).toMatch(/id="finding-effect".*<details>/)
   expect(html).toMatch(/id="finding-limits"(?!.*<details>)/)
   expect(words(html)).not.toMatch(/\d×|\d{4} bytes|Times below/)
 })
 
-test('has the findings by group with their causes, then the remarks, and the steps of the heal', () => {
+test('has the deciding finding with its cause, the others by group, then the remarks, and the steps of the heal', () => {
   const html = page(reorgsUpTo(2))
   expect([...html.matchAll(/<h3>(.*?)<\/h3>/g)].map(([, title]) => title).join()).toBe(
-    'Safety,Durability,Liveness,Your limits and checks,Validity of the test,Remarks',
+    'Safety,Durability,Liveness,Validity of the test,Remarks',
   )
   expect(words(html)).toMatch(/✘ +Your limits +failed \(broken promise\)/)
   expect(html).toContain('<li>the deepest reorg reverted 5 blocks, on b')
@@ -176,7 +186,46 @@ test('delays include only blocks made and delivered in the same phase', () => {
   expect(spreads.every(({ count }) => count > 10)).toBe(true)
 })
 
-test('groups rows by side and bounds rows and timeline', () => {
+/** No node has a new block after the cut has begun. */
+const halt: Change = run => {
+  const heads = new Map<string, StatusDigest>()
+  for (const sample of run.samples) {
+    if (sample.at <= times.injected) heads.set(sample.node, sample.status!)
+    else sample.status = heads.get(sample.node)!
+  }
+  run.events = run.events.filter(({ event }) => event.at <= times.injected)
+}
+
+test('a halt hollows out the bars of the first chart, and what follows from it is folded', () => {
+  expect(page()).not.toContain('class="stall"')
+  const html = page(halt)
+  expect(html.match(/>stayed at height \d+ for [\d.]+ s</g)).toHaveLength(names.length)
+  expect(html).toMatch(/<h2>Findings<\/h2>\n.*id="finding-halt".*\n<details class="more"><summary>\d+ more finding/)
+})
+
+test('the timeline opens at the first bad moment, or else at the first fault', () => {
+  const openingOf = ({ rows, opening }: TimelineData) => rows[opening]!
+  expect(openingOf(dataOf(page()))[5]).toBe('cut begins at 4 nodes: a, c | b, d')
+  expect(openingOf(dataOf(page(halt)))[5]).toBe(judge(changed(halt)).reason)
+})
+
+test('each new kind of line links to its first entry, errors first, and the timeline marks all its entries', () => {
+  const texts = ['round 1', 'panic: no parent', '\tchain.go:3', 'block 9', 'round 2']
+  const html = page(undefined, [line(1_000, 'block 1'), ...texts.map(text => line(30_001, text))])
+  const { rows } = dataOf(html)
+  const linked = [...html.matchAll(/<a class="entry[^>]* data-row="(\d+)"/g)].map(([, row]) => rows[Number(row)]![5])
+  expect(linked).toEqual(['panic: no parent\n\tchain.go:3', 'round 1'])
+  expect(rows.filter(row => row[4]).map(row => row[5])).toEqual(['round 1', linked[0], 'round 2'])
+})
+
+test('the replay places the nodes by their side of the cut', () => {
+  const moment = /checked=""><div class="moment">(.*)/.exec(page())![1]!
+  const xOf = (label: string): number => Number(new RegExp(`x="([\\d.]+)"[^>]*>${label}<`).exec(moment)![1])
+  const isOnFirstSide = (node: string) => Math.abs(xOf(node) - xOf('side 1')) < Math.abs(xOf(node) - xOf('side 2'))
+  expect(names.filter(isOnFirstSide)).toEqual(['a', 'c'])
+})
+
+test('groups rows by side and bounds them', () => {
   expect(rowNames(historyOf(healthyRun()))).toEqual(['a', 'c', 'b', 'd'])
   const crowd = changed(run => {
     const [node] = run.testnet.nodes
@@ -185,14 +234,9 @@ test('groups rows by side and bounds rows and timeline', () => {
       name: `n${index}`,
       peerId: `id${index}`,
     }))
-    run.gaps = Array.from({ length: 200 }, (_, index) => ({ node: 'n1', from: 1_000 + index, to: 2_000 + index }))
   })
   const rows = rowNames(historyOf(crowd))
   expect(new Set(rows).size).toBe(MAX_CHART_ROWS)
-  const timeline = momentsOf(historyOf(crowd), judge(crowd))
-  expect(timeline).toHaveLength(MAX_TIMELINE)
-  expect(timeline.at(-1)!.what).toMatch(/^and \d+ more$/)
-  expect(timeline.map(({ at }) => at)).toEqual(timeline.map(({ at }) => at).sort((a, b) => a - b))
 })
 
 test('docs/reports.md lists every finding with its figures', () => {

@@ -1,6 +1,7 @@
 // The report of a run as one HTML file.
 
-import type { Verdict } from '../../../api/verdict.ts'
+import type { LogLine } from '../../../api/log-line.ts'
+import type { Finding, Verdict } from '../../../api/verdict.ts'
 import { byteText, plural, span } from '../../../foundation/format.ts'
 import { findLimit } from '../../experiment/limits.ts'
 import type { RunRecord } from '../../record.ts'
@@ -11,21 +12,13 @@ import { figureOf, resultWords } from '../outcome.ts'
 import { timeAxis } from './axes.ts'
 import { branchesOf } from './branches.ts'
 import { htmlDocument } from './document.ts'
-import { findingsSection } from './findings.ts'
+import { findingsSection, leadOf } from './findings.ts'
 import { patterns } from './key.ts'
-import { element, textElement } from './markup.ts'
+import { element, escaped, textElement } from './markup.ts'
 import { phasesSection } from './phases.ts'
 import { replayFigure } from './replay.ts'
-import {
-  canariesSection,
-  delaySection,
-  headsSection,
-  heightsSection,
-  peersSection,
-  processSections,
-  reorgSection,
-  timelineSection,
-} from './sections.ts'
+import { canariesSection, delaySection, headsSection, heightsSection, peersSection, reorgSection } from './sections.ts'
+import { timelineParts } from './timeline.ts'
 
 const fidelities: Readonly<Record<Verdict['fidelity'], string>> = {
   kernel: 'kernel: faults on links act on real packets',
@@ -33,36 +26,61 @@ const fidelities: Readonly<Record<Verdict['fidelity'], string>> = {
   simulated: 'simulated: the code of the nodes in virtual time',
 }
 
-/** The whole report. `verdict` must be the verdict on this record. */
-export function verdictHtml(record: RunRecord, verdict: Verdict): string {
+/** The lines of evidence under the sentence. The finding has the others. */
+const LEAD_EVIDENCE = 3
+
+/** Returns the whole report. `verdict` must be the verdict on this record, and `logs` the lines of its nodes in the order of time. */
+export function verdictHtml(record: RunRecord, verdict: Verdict, logs: readonly LogLine[] = []): string {
   const history = historyOf(record)
   const axis = timeAxis(history)
   const branches = branchesOf(history)
+  const lead = leadOf(verdict)
+  const { newKinds, timeline, scripts } = timelineParts(history, verdict, lead, logs, axis)
+  const [figures, heads] = [keyFigures(verdict, history), headsSection(history, branches, axis, lead?.at)]
+  const findings = findingsSection(verdict)
   return htmlDocument(
     verdict,
     patterns(),
-    header(record, verdict, history),
-    headsSection(history, branches, axis),
-    findingsSection(verdict),
+    header(verdict, lead, history),
+    // The reader of a failure looks for its cause, and that of a pass for its figures.
+    ...(lead ? [newKinds, heads, timeline, findings, figures] : [figures, heads, timeline, newKinds, findings]),
     phasesSection(verdict),
-    ...processSections(verdict),
     replayFigure(history, branches, axis),
     heightsSection(history, branches, axis),
     peersSection(history, axis),
     reorgSection(history, findLimit(record.experiment, 'reorgDepth', 'recovery')?.atMost),
     canariesSection(history, axis),
     delaySection(history),
-    timelineSection(history, verdict, axis),
+    scripts,
   )
 }
 
 const shown = (value: number | undefined, text: (value: number) => string): string =>
   value === undefined ? 'not measured' : text(value)
 
-function header(record: RunRecord, verdict: Verdict, { ended, faults, windows }: RunHistory): string {
+function header(verdict: Verdict, lead: Finding | undefined, { record, ended }: RunHistory): string {
+  const { result, reason, experiment, testnet, fidelity } = verdict
+  const began = record.phases[0]?.at ?? ended
+  const evidence = (lead?.evidence ?? []).slice(0, LEAD_EVIDENCE).map(line => textElement('li', {}, line))
+  return element(
+    'header',
+    {},
+    element('h1', {}, textElement('span', { class: `result ${result}` }, resultWords[result]), ` ${escaped(reason)}`),
+    evidence.length > 0 ? element('ul', { class: 'evidence' }, ...evidence) : '',
+    element(
+      'p',
+      { class: 'note' },
+      textElement('b', {}, `${experiment} on ${testnet}`),
+      escaped(
+        `, ${new Date(began).toISOString().replace('T', ' ').slice(0, 19)} UTC, ${span(ended - began)} in all. Fidelity ${fidelities[fidelity]}${fidelityDetails(verdict)}.`,
+      ),
+    ),
+  )
+}
+
+function keyFigures(verdict: Verdict, { record, faults, windows }: RunHistory): string {
   const [healed, deepest] = ['tookMs', 'deepestBlocks'].map(name => figureOf(verdict, 'healed', name))
   const [lost, sent] = ['lost', 'sent'].map(name => figureOf(verdict, 'transactions', name))
-  const began = record.phases[0]?.at ?? ended
   const numbers: readonly (readonly [string, string])[] = [
     ['healed after', healed === undefined ? 'not healed' : span(healed)],
     ['deepest reorg', shown(deepest, count => plural(count, 'block'))],
@@ -75,21 +93,9 @@ function header(record: RunRecord, verdict: Verdict, { ended, faults, windows }:
     ...attackNumbers(verdict),
   ]
   return element(
-    'header',
-    {},
-    textElement('p', { class: `result ${verdict.result}` }, resultWords[verdict.result]),
-    textElement('h1', {}, `${verdict.experiment} on ${verdict.testnet}`),
-    textElement('p', { class: 'reason' }, verdict.reason),
-    textElement(
-      'p',
-      { class: 'note' },
-      `${new Date(began).toISOString().replace('T', ' ').slice(0, 19)} UTC, ${span(ended - began)} in all. Fidelity ${fidelities[verdict.fidelity]}${fidelityDetails(verdict)}.`,
-    ),
-    element(
-      'dl',
-      { class: 'key-figures' },
-      ...numbers.map(([name, value]) => element('div', {}, textElement('dt', {}, name), textElement('dd', {}, value))),
-    ),
+    'dl',
+    { class: 'key-figures' },
+    ...numbers.map(([name, value]) => element('div', {}, textElement('dt', {}, name), textElement('dd', {}, value))),
   )
 }
 

@@ -1,8 +1,8 @@
 // The targets of the faults, and the figures before, during and after them.
 import type { Verdict } from '../../../api/verdict.ts'
-import { phaseTable, targetTexts } from '../phase-table.ts'
+import { PHASES_NOTE, phaseTable, targetTexts } from '../phase-table.ts'
 import { element, textElement } from './markup.ts'
-import { section } from './sections.ts'
+import { note, section } from './sections.ts'
 
 export function phasesSection(verdict: Verdict): string {
   const [head = [], ...rows] = phaseTable(verdict, true)
@@ -26,5 +26,6 @@ export function phasesSection(verdict: Verdict): string {
         ),
       ),
     ),
+    note(PHASES_NOTE),
   )
 }

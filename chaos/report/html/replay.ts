@@ -1,9 +1,10 @@
 // The network at evenly spaced moments of the run, with a time slider. The slider is a row of radio buttons, each of which
-// shows its moment by CSS, so that the report needs no script.
+// shows its moment by CSS, so that it needs no script.
 
 import { plural } from '../../../foundation/format.ts'
 import type { BranchFate, BranchHistory } from '../../branch-history.ts'
 import { branchLabel, TRUNK } from '../../branches.ts'
+import type { FaultWindow, RunNode } from '../../record.ts'
 import type { RunHistory } from '../../verdict/history/history.ts'
 import { chart, offset, shortLabel, type TimeAxis, WIDTH } from './axes.ts'
 import { rowNames } from './heads-chart.ts'
@@ -18,6 +19,7 @@ const NAME_RADIUS = 15
 const NAME_SPACING = 72
 
 interface Moment {
+  readonly at: number
   readonly caption: string
   readonly hasFault: boolean
   /** Names of the nodes that had joined. */
@@ -29,11 +31,8 @@ export function replayFigure(history: RunHistory, branches: BranchHistory, axis:
   const { rounds, record } = history
   if (rounds.length === 0) return ''
   const shown = new Set(rowNames(history))
-  const layout = networkLayout(
-    record.testnet.nodes.filter(({ name }) => shown.has(name)),
-    WIDTH,
-    HEIGHT,
-  )
+  const nodes = record.testnet.nodes.filter(({ name }) => shown.has(name))
+  const cuts = history.windows.filter(window => window.record.sides.length > 1).sort((a, b) => a.from - b.from)
   const [from, to] = [rounds[0]!.at, rounds.at(-1)!.at]
   const moments = Array.from({ length: MOMENTS }, (_, index) =>
     momentAt(from + ((to - from) * index) / (MOMENTS - 1), history, branches, axis),
@@ -43,7 +42,9 @@ export function replayFigure(history: RunHistory, branches: BranchHistory, axis:
   const steps = moments.map(moment => {
     const state = { class: moment.hasFault ? 'during' : undefined, checked: moment === chosen ? '' : undefined }
     const input = voidElement('input', { type: 'radio', name: 'moment', 'aria-label': moment.caption, ...state })
-    const picture = chart('The branch of each node', HEIGHT, ...nodeMarks(moment, layout))
+    const cut = cuts.findLast(({ from }) => from <= moment.at) ?? cuts[0]
+    const layout = networkLayout(cut ? bySide(nodes, cut.record.sides) : nodes, WIDTH, HEIGHT)
+    const picture = chart('The branch of each node', HEIGHT, ...background(layout), ...nodeMarks(moment, layout))
     return `\n${input}${element('div', { class: 'moment' }, picture, textElement('p', {}, moment.caption))}`
   })
   return figure(
@@ -51,15 +52,25 @@ export function replayFigure(history: RunHistory, branches: BranchHistory, axis:
     element(
       'div',
       { class: 'replay' },
-      chart('The nodes by region', HEIGHT, ...background(layout)),
+      // The moments lie over this empty picture, which gives them their size.
+      chart('The replay', HEIGHT),
       element('div', { class: 'slider', role: 'radiogroup', 'aria-label': 'Time' }, ...steps),
     ),
     textElement(
       'p',
       { class: 'note' },
-      'Click the slider, or use the arrow keys. Its coloured part is the time of the faults. Nodes and names are those of the first chart.',
+      `Click the slider, or use the arrow keys. Its coloured part is the time of the faults. Nodes are placed by ${cuts.length > 0 ? 'their side of the cut' : 'region'}, and have the colours and names of the first chart.`,
     ),
   )
+}
+
+/** Returns the nodes with their side in the place of their region. A node on several sides counts for the first. */
+function bySide(nodes: readonly RunNode[], sides: FaultWindow['sides']) {
+  const sideOf = (name: string): number => sides.findIndex(side => side.includes(name)) + 1
+  return nodes
+    .map(({ name }) => ({ name, side: sideOf(name) }))
+    .sort((a, b) => a.side - b.side)
+    .map(({ name, side }) => ({ name, region: side > 0 ? `side ${side}` : 'on no side' }))
 }
 
 function momentAt(
@@ -81,7 +92,7 @@ function momentAt(
     ...chains,
     members.has(null) && `no answer: ${plural(members.get(null)!.length, 'node')}`,
   ]
-  return { members, hasFault: faults.length > 0, caption: parts.filter(Boolean).join(' · ') }
+  return { at, members, hasFault: faults.length > 0, caption: parts.filter(Boolean).join(' · ') }
 }
 
 function background({ regions, regionRadius, nodes, nodeRadius, spacing }: NetworkLayout): string[] {

@@ -1,45 +1,36 @@
 // The charts of a report with their titles, keys and notes.
 
-import type { Verdict } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import type { BranchHistory } from '../../branch-history.ts'
 import type { RunHistory } from '../../verdict/history/history.ts'
-import { offset, type TimeAxis } from './axes.ts'
+import type { TimeAxis } from './axes.ts'
 import { delayChart, reorgChart, reorgsByNode } from './bar-charts.ts'
 import { canariesChart, canariesTable, fates } from './canaries-chart.ts'
 import { delaySpreads } from './delays.ts'
-import { headsChart, MAX_CHART_ROWS } from './heads-chart.ts'
+import { crashesOf, headsChart, MAX_CHART_ROWS } from './heads-chart.ts'
 import { branchKey, lineKey } from './key.ts'
 import { branchLines, heightsChart, peersChart } from './line-charts.ts'
-import { element, escaped, textElement } from './markup.ts'
+import { element, textElement } from './markup.ts'
 import { connectionsAcross, peersPerNode } from './peers.ts'
-import { momentsOf } from './timeline.ts'
+import { stallsByNode } from './stalls.ts'
 
 export const section = (title: string, ...children: readonly string[]): string =>
   element('section', {}, `${textElement('h2', {}, title)}\n`, children.join('\n'))
 /** A chart with its title and key, kept together on paper. */
 export const figure = (title: string, ...children: readonly string[]): string =>
   element('figure', {}, `${textElement('h2', {}, title)}\n`, children.join('\n'))
-const note = (text: string): string => textElement('p', { class: 'note' }, text)
+export const note = (text: string): string => textElement('p', { class: 'note' }, text)
 
-export const processSections = ({ processes }: Verdict): string[] =>
-  processes
-    ? [
-        section(
-          'Starts and ends of processes',
-          element('ul', {}, ...processes.map(line => textElement('li', {}, line))),
-        ),
-      ]
-    : []
-
-export function headsSection(history: RunHistory, branches: BranchHistory, axis: TimeAxis): string {
+/** `badAt`: the first bad moment. */
+export function headsSection(history: RunHistory, branches: BranchHistory, axis: TimeAxis, badAt?: number): string {
+  const stalls = stallsByNode(history)
   const all = history.names.length
   return figure(
     'Heads by node',
-    headsChart(history, branches, axis),
-    branchKey(branches),
+    headsChart(history, branches, axis, { stalls, badAt }),
+    branchKey(branches, { hasStall: [...stalls.values()].flat().length > 0, hasCrash: crashesOf(history).length > 0 }),
     note(
-      `A branch is named by its first block after the fork. Blue is what all nodes ended up with. Times on the charts and in the timeline count from the start of the faults.${all > MAX_CHART_ROWS ? ` ${MAX_CHART_ROWS} of ${all} nodes are shown.` : ''}`,
+      `A branch is named by its first block after the fork. Blue is what all nodes ended up with. Times on the charts count from the first fault.${all > MAX_CHART_ROWS ? ` ${MAX_CHART_ROWS} of ${all} nodes are shown.` : ''}`,
     ),
   )
 }
@@ -99,33 +90,4 @@ export const delaySection = (history: RunHistory): string =>
     note(
       'Time from the producer’s timestamp to the receipt by each other node. The box contains half of the deliveries, the whiskers nine tenths.',
     ),
-  )
-
-export const timelineSection = (history: RunHistory, verdict: Verdict, axis: TimeAxis): string =>
-  section(
-    'Timeline',
-    element(
-      'table',
-      {},
-      element(
-        'thead',
-        {},
-        element('tr', {}, textElement('th', { scope: 'col' }, 'when'), textElement('th', { scope: 'col' }, 'what')),
-      ),
-      element(
-        'tbody',
-        {},
-        ...momentsOf(history, verdict).map(({ at, what }) =>
-          element(
-            'tr',
-            {},
-            textElement('td', { class: 'when' }, offset(at, axis.zero)),
-            element('td', {}, escaped(what)),
-          ),
-        ),
-      ),
-    ),
-    ...(history.record.notes.length > 0
-      ? [note(`Notes of the runner: ${history.record.notes.slice(-8).join('; ')}`)]
-      : []),
   )

@@ -9,14 +9,16 @@ export const STYLE = `
 *{box-sizing:border-box}
 html{background:var(--page)}
 body{margin:0 auto;padding:24px 28px 48px;max-width:1120px;font:15px/1.5 system-ui,-apple-system,"Segoe UI",Roboto,"DejaVu Sans",sans-serif;color:var(--ink);background:var(--page)}
-h1{font-size:24px;line-height:1.25;margin:0 0 4px;overflow-wrap:anywhere}
-h2{font-size:17px;margin:36px 0 8px;padding-top:12px;border-top:1px solid var(--rule)}
+h1{font-size:21px;line-height:1.35;margin:0 0 4px;overflow-wrap:anywhere}
+h2{font-size:17px;margin:20px 0 6px;padding-top:10px;border-top:1px solid var(--rule)}
 h3{font-size:13px;margin:22px 0 0;color:var(--soft);text-transform:uppercase;letter-spacing:.05em}
 p{margin:6px 0}
 .soft,.note,caption{color:var(--soft)}
 .note{font-size:13px}
 .result{display:inline-block;padding:2px 12px;border-radius:4px;border:2px solid currentColor;font-weight:700;font-size:17px;margin:0 0 8px}
 .passed{color:var(--good)}.failed{color:var(--bad);border-style:double;border-width:4px}.inconclusive{color:var(--soft);border-style:dashed}
+h1 .result{margin:0 6px 0 0;padding:0 10px;white-space:nowrap}
+.evidence{margin:6px 0;padding-left:18px;font-size:14px;overflow-wrap:anywhere}
 .reason{font-size:17px;overflow-wrap:anywhere}
 .key-figures{display:grid;grid-template-columns:repeat(auto-fit,minmax(136px,1fr));gap:12px;margin:18px 0 0;padding:0}
 .key-figures div{background:var(--card);border:1px solid var(--rule);border-radius:6px;padding:10px 14px}
@@ -38,6 +40,36 @@ td.when{white-space:nowrap;font-variant-numeric:tabular-nums}
 .remarks{margin:8px 0;padding-left:18px}
 .finding li,.remarks li{overflow-wrap:anywhere}
 .good{color:var(--good)}.bad{color:var(--bad)}.open{color:var(--soft)}
+.more>summary{margin:6px 0;font-size:14px;font-weight:400;color:var(--soft)}
+a{color:var(--good)}
+.entry{display:grid;grid-template-columns:12ch 10ch 15ch 9ch minmax(0,1fr);column-gap:1ch;padding:1px 6px;border-left:4px solid transparent;font:12px/1.5 ui-monospace,Menlo,Consolas,"DejaVu Sans Mono",monospace;color:var(--ink);text-decoration:none;overflow-wrap:anywhere}
+.entry .since{text-align:right;padding-right:1ch}
+.entry .since,.entry .kind,.entry.is-block,.entry.is-trellis{color:var(--soft)}
+.entry .text{display:-webkit-box;-webkit-box-orient:vertical;-webkit-line-clamp:3;overflow:hidden;white-space:pre-line;tab-size:2}
+a.entry>:first-child{text-decoration:underline}
+.chosen .text,.excerpt .text{display:block;white-space:pre-wrap}
+.entry mark{padding:0 4px;border-radius:3px;background:var(--good);color:var(--page);font-weight:700}
+.entry.is-warn{border-left-color:var(--fault)}
+.entry.is-error,.entry.is-fatal{border-left-color:var(--bad);color:var(--bad)}
+.entry.is-fault,.entry.is-finding,.entry.is-process,.entry.is-fatal{font-weight:700}
+.entry.is-fault,.entry.is-phase{background:var(--band)}
+.entry.is-finding,a.entry:hover{background:var(--silent)}
+.entry.chosen{outline:2px solid var(--ink);outline-offset:-2px}
+.live,.scripted .excerpt{display:none}
+.scripted .live{display:block}
+#entries{position:relative;height:min(60vh,640px);min-height:260px;overflow:auto;overflow-anchor:none;resize:vertical;scroll-margin:40px;border:1px solid var(--rule);border-radius:4px}
+#filters,#filters div{display:flex;flex-wrap:wrap;gap:4px 12px;font-size:13px}
+#filters{margin:0 0 6px}
+#filters div{width:100%}
+#filters>input{flex:1}
+#filters>input,#filters select{max-width:100%;padding:3px 6px;font:inherit}
+#heads{overflow-x:auto;cursor:crosshair}
+#heads svg{min-width:640px}
+#cursor{stroke:var(--ink);stroke-width:1.5;pointer-events:none}
+.stall{fill:var(--page);stroke:var(--soft);stroke-width:.5}
+.key .stall{stroke-width:2}
+.crash circle{fill:var(--bad);stroke:var(--page)}.crash path{stroke:var(--page);stroke-width:2}
+svg text.bad-moment{fill:var(--bad);font-weight:700}
 svg{display:block;width:100%;height:auto;overflow:hidden}
 svg.defs{position:absolute;width:0;height:0}
 svg text{font:13px system-ui,-apple-system,"Segoe UI",Roboto,"DejaVu Sans",sans-serif;fill:var(--ink)}
@@ -74,10 +106,12 @@ svg text.fault-name{fill:#16181d}
 .slider input:checked+.moment{display:block}
 .moment .silent{stroke:var(--soft)}
 @media (max-width:860px){body{padding:18px 18px 36px}.finding{grid-template-columns:26px minmax(0,1fr)}.finding .body{grid-column:2}svg text{font-size:15px}svg text.axis{font-size:14px}.key svg text{font-size:13px}}
+@media screen and (max-width:700px){.entry{grid-template-columns:12ch 10ch minmax(0,1fr) 9ch}.entry .text{grid-column:1/-1;padding:0 0 3px 2ch}}
 @media print{:root{color-scheme:light;--page:#fff;--card:#fff;--ink:#000;--soft:#444;--rule:#bbb;--band:#e69f0026;--fault:#e69f00;
 --b0:#0072b2;--b1:#d55e00;--b2:#009e73;--b3:#cc79a7;--b4:#b38600;--b5:#56b4e9;--b6:#6a4c93;--b7:#808080;--good:#00558a;--bad:#a63f00;--silent:#e4e6ea}
 *{print-color-adjust:exact;-webkit-print-color-adjust:exact}
 body{max-width:none;padding:0;font-size:11pt}
+.scripted .live,#cursor{display:none}.scripted .excerpt{display:block}.entry{font-size:7.5pt;break-inside:avoid}
 h2,h3{break-after:avoid}svg,figure,.finding,tr,.key-figures{break-inside:avoid}figure h2{border-top:0}}
 figure{margin:0}
 @page{size:A4;margin:14mm}

@@ -1,88 +1,203 @@
-// The events of a run in words: phases, faults and results of the findings.
+// The timeline of the report: its filters, the rows for its script, an excerpt for paper, and the links from the new kinds of lines.
 
-import type { Verdict } from '../../../api/verdict.ts'
-import { plural, span } from '../../../foundation/format.ts'
-import { commandEndText, commandRunOf } from '../../command-runs.ts'
-import { staggerOf } from '../../link-rules.ts'
+import type { LogLine } from '../../../api/log-line.ts'
+import type { Finding, Verdict } from '../../../api/verdict.ts'
+import { plural, timeOfDay } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { truncated } from '../../../foundation/truncated.ts'
 import type { RunHistory } from '../../verdict/history/history.ts'
-import { healSteps } from '../heal-steps.ts'
-import { figureOf } from '../outcome.ts'
+import { logEntriesOf, type NewKind } from '../log-kinds.ts'
+import { tellingLines } from '../telling-lines.ts'
+import { type RunEntry, runTimelineOf } from '../timeline.ts'
+import type { TimeAxis } from './axes.ts'
+import { element, escaped, textElement, voidElement } from './markup.ts'
+import { note, section } from './sections.ts'
+import { groupOfKind, rowGroups, rowHtml, type TimelineData, type TimelineRow } from './timeline-rows.ts'
+import { TIMELINE_SCRIPT } from './timeline-script.ts'
 
-export const MAX_TIMELINE = 60
+/** The size of all rows. A row takes its text and ROW_CHARS, so this is enough for 250,000 lines of a usual length. */
+const MAX_CHARS = 64_000_000
+const ROW_CHARS = 60
+/** The new kinds of lines that are shown, and those that are listed when the reader unfolds the rest. */
+const KINDS = { shown: 6, listed: 200 }
+/** The rows on paper and without scripts: the landmarks, and the others around the opening. */
+const EXCERPT = { landmarks: 40, others: 30 }
+const MAX_SHORT_TEXT_CHARS = 600
 
-export interface Moment {
-  readonly at: number
-  readonly what: string
+const LANDMARKS = ['faults', 'findings', 'processes']
+/** These mostly repeat what other rows say. */
+const UNCHECKED = ['logs of Trellis', 'other events']
+
+interface TimelineParts {
+  readonly newKinds: string
+  readonly timeline: string
+  /** They belong at the end of the page, so that the browser can show the rest first. */
+  readonly scripts: string
 }
 
-const phases: Readonly<Record<string, string>> = {
-  preflight: 'checked that every node answers and is the expected one',
-  'steady-state': 'waited for one growing chain on all nodes',
-  inject: 'steady state reached; the faults began',
-  heal: 'all faults are over; waited for one head',
-  observe: 'one head; observed until the evidence sufficed',
-  done: 'the record ends',
-}
-
-/** Returns at most MAX_TIMELINE moments, in order of time. */
-export function momentsOf(history: RunHistory, verdict: Verdict): Moment[] {
-  const { record, faults, windows } = history
-  const moments: Moment[] = record.phases.map(({ phase, at }) => ({ at, what: phases[phase] ?? phase }))
-  for (const { fault, injectedAt, liftedAt, endedAt, targets, failures } of record.windows) {
-    // The first and the last repetition stand for the others, which would leave no room for the heal.
-    const { number = 1, times = 1 } = history.compiled.get(fault)?.fault.repetition ?? {}
-    if (number > 1 && number < times && failures.length === 0) continue
-    const step = commandRunOf(record, 'step', fault)
-    if (step) {
-      if (injectedAt !== null) moments.push({ at: injectedAt, what: `${fault}: the command started` })
-      moments.push({ at: step.endedAt ?? history.ended, what: `${fault}: the command ${commandEndText(step)}` })
-      continue
-    }
-    const nodes = plural(targets.length, 'node')
-    const inTurns = windows.find(({ compiled }) => compiled.fault.name === fault && staggerOf(compiled) > 0)
-    if (injectedAt !== null)
-      moments.push({
-        at: inTurns?.from ?? injectedAt,
-        what: `${fault}: in force at ${inTurns && targets.length > 1 ? 'the first of ' : ''}${nodes}`,
-      })
-    if (liftedAt !== null) moments.push({ at: liftedAt, what: `${fault}: lifting began` })
-    if (endedAt !== null) moments.push({ at: endedAt, what: `${fault}: removed from the last node` })
-    for (const { node, message } of failures.slice(0, 4))
-      moments.push({ at: endedAt ?? injectedAt ?? history.ended, what: `${fault}: ${node}: ${message}` })
+/** `lead` is the finding that decided. The timeline opens at its moment, or else at the first fault. */
+export function timelineParts(
+  history: RunHistory,
+  verdict: Verdict,
+  lead: Finding | undefined,
+  logs: readonly LogLine[],
+  { from, to, zero }: TimeAxis,
+): TimelineParts {
+  const log = logEntriesOf(logs)
+  const all = runTimelineOf(history, verdict, log)
+  const at = lead?.at ?? history.faults?.from ?? history.ended
+  const entries = nearest(all, at, MAX_CHARS, ({ text }) => text.length + ROW_CHARS)
+  const rowAt = (time: number, isIt: (entry: RunEntry) => boolean): number => {
+    const exact = entries.findIndex(entry => entry.at === time && isIt(entry))
+    return exact >= 0 ? exact : Math.min(indexAt(entries, time), entries.length - 1)
   }
-  if (faults) {
-    const after = (ms: number | undefined, what: string): void => {
-      if (ms !== undefined) moments.push({ at: faults.to + ms, what: `${what}, ${span(ms)} after the last fault` })
-    }
-    for (const { ms, what } of healSteps(history)) after(ms, what)
-    after(figureOf(verdict, 'healed', 'tookMs'), 'one stable head on all nodes')
-    moments.push(...deepestReorg(history, faults.from), ...finality(history, faults.to))
+  const opening = rowAt(at, ({ kind }) => kind === (lead?.at === undefined ? 'fault' : 'finding'))
+  const data: TimelineData = { from, to, zero, opening, rows: entries.map(rowOf) }
+  const kinds = tellingLines(log, history.record, lead)
+  const rowOfKind = ({ at, node, text }: NewKind): number =>
+    rowAt(at, entry => entry.node === node && text.startsWith(entry.text.split('\n', 1)[0]!))
+  const moment = lead?.at !== undefined ? 'the first bad moment' : history.faults ? 'the first fault' : 'the end'
+  const notes = [
+    logs.length === 0 && 'This report has no logs of the nodes.',
+    entries.length < all.length && `${all.length - entries.length} entries far from ${moment} did not fit in.`,
+    history.record.notes.length > 0 && `Notes of the runner: ${history.record.notes.slice(-8).join('; ')}`,
+  ]
+  return {
+    newKinds: logs.length === 0 ? '' : newKindsSection(history, kinds, rowOfKind),
+    timeline: element(
+      'section',
+      { id: 'timeline' },
+      '<h2>Timeline</h2>\n',
+      element(
+        'div',
+        { class: 'live' },
+        filters(history, all),
+        element('div', { id: 'entries', tabindex: 0, role: 'group', 'aria-label': 'The entries of the timeline' }),
+        element(
+          'p',
+          { class: 'note' },
+          '<span id="matches"></span> Times are UTC, and seconds from the first fault. Click a row to see all of it, or the chart to move there. ',
+          link(opening, `Back to ${moment}`),
+        ),
+      ),
+      element(
+        'div',
+        { class: 'excerpt' },
+        ...excerptOf(entries, at).map(entry => `\n${rowHtml(rowOf(entry), zero)}`),
+        note(
+          `An excerpt around ${moment}. Times are UTC, and seconds from the first fault. A browser with scripts shows all.`,
+        ),
+      ),
+      ...notes.flatMap(text => (text ? note(text) : [])),
+    ),
+    // Without `<`, no text of a log can end the element.
+    scripts: `<script type="application/json" id="timeline-data">${JSON.stringify(data).replaceAll('<', '\\u003c')}</script>\n<script>${TIMELINE_SCRIPT}</script>`,
   }
-  for (const { node, from, to } of record.gaps)
-    moments.push({ at: from, what: `${node}: events may be missing for ${span(to - from)}` })
-  moments.sort((a, b) => a.at - b.at)
-  if (moments.length <= MAX_TIMELINE) return moments
-  const kept = moments.slice(0, MAX_TIMELINE - 1)
-  return [...kept, { at: moments.at(-1)!.at, what: `and ${moments.length - kept.length} more` }]
 }
 
-function deepestReorg({ events }: RunHistory, from: number): Moment[] {
-  const reorgs = events('reorg').filter(({ event }) => event.at >= from)
-  if (reorgs.length === 0) return []
-  const { node, event } = reorgs.reduce((a, b) => (b.event.depth > a.event.depth ? b : a))
-  return [{ at: event.at, what: `${node} reverted ${plural(event.depth, 'block')}, the deepest reorg` }]
+const rowOf = ({ at, node = '', kind, level = 'info', isNew, text }: RunEntry): TimelineRow => [
+  Math.floor(at),
+  node,
+  kind,
+  level,
+  isNew ? 1 : 0,
+  text,
+]
+
+const link = (row: number, text: string): string => textElement('a', { href: '#timeline', 'data-row': row }, text)
+
+const indexAt = (entries: readonly RunEntry[], at: number): number => entries.findLastIndex(entry => entry.at < at) + 1
+
+/** Returns the entries around that time whose sizes add up to at most `room`. */
+function nearest(entries: readonly RunEntry[], at: number, room: number, sizeOf = (_: RunEntry) => 1): RunEntry[] {
+  let from = indexAt(entries, at)
+  let to = from
+  while (from > 0 || to < entries.length) {
+    const [before, after] = [entries[from - 1], entries[to]]
+    const isBefore = !after || (before !== undefined && at - before.at < after.at - at)
+    room -= sizeOf(isBefore ? before! : after)
+    if (room < 0) break
+    if (isBefore) from--
+    else to++
+  }
+  return entries.slice(from, to)
 }
 
-/** The first checkpoint that was finalized after the faults. */
-function finality({ events }: RunHistory, to: number): Moment[] {
-  const first = events('finalized')
-    .filter(({ event }) => event.at >= to)
-    .reduce<Moment | undefined>(
-      (best, { node, event }) =>
-        best && best.at <= event.at
-          ? best
-          : { at: event.at, what: `${node} finalized height ${event.height}, the first after the faults` },
-      undefined,
+function excerptOf(entries: readonly RunEntry[], at: number): RunEntry[] {
+  const checked = entries.filter(({ kind }) => !UNCHECKED.includes(groupOfKind(kind)))
+  const { landmarks = [], others = [] } = Object.groupBy(checked, ({ kind }) =>
+    LANDMARKS.includes(groupOfKind(kind)) ? 'landmarks' : 'others',
+  )
+  const kept = new Set([...nearest(landmarks, at, EXCERPT.landmarks), ...nearest(others, at, EXCERPT.others)])
+  return checked
+    .filter(entry => kept.has(entry))
+    .map(entry => ({ ...entry, text: truncated(entry.text, MAX_SHORT_TEXT_CHARS) }))
+}
+
+function filters({ names }: RunHistory, entries: readonly RunEntry[]): string {
+  const select = (name: string, options: readonly (readonly [value: string, text: string])[]): string =>
+    element(
+      'select',
+      { name, 'aria-label': name },
+      ...options.map(([value, text]) => textElement('option', { value }, text)),
     )
-  return first ? [first] : []
+  const nodes = new Set([...names, ...entries.flatMap(({ node }) => node ?? [])])
+  const groups = new Set(entries.map(({ kind }) => groupOfKind(kind)))
+  const checkbox = (value: string): string => {
+    const checked = UNCHECKED.includes(value) ? undefined : ''
+    return element(
+      'label',
+      {},
+      voidElement('input', { type: 'checkbox', name: 'group', value, checked }),
+      escaped(value),
+    )
+  }
+  return element(
+    'form',
+    { id: 'filters', autocomplete: 'off' },
+    voidElement('input', { type: 'search', name: 'text', placeholder: 'Filter by text', 'aria-label': 'text' }),
+    select('node', [['', 'all nodes'], ...[...nodes].map(name => [name, name] as const)]),
+    select('lines', [
+      ['', 'all entries'],
+      ['new', 'only new kinds of lines'],
+      ['problems', 'only warnings and errors'],
+    ]),
+    element(
+      'div',
+      {},
+      ...Object.keys(rowGroups)
+        .filter(group => groups.has(group))
+        .map(checkbox),
+    ),
+  )
+}
+
+function newKindsSection(
+  { injecting }: RunHistory,
+  kinds: readonly NewKind[],
+  rowOfKind: (kind: NewKind) => number,
+): string {
+  const title = Number.isFinite(injecting)
+    ? 'Kinds of log lines that are new since the first fault'
+    : 'Kinds of log lines'
+  if (kinds.length === 0) return section(title, note('There is none. The timeline has all lines.'))
+  const items = kinds.slice(0, KINDS.listed).map(kind => {
+    const { at, node, level, count, nodes, text } = kind
+    return element(
+      'a',
+      { class: `entry is-${level}`, href: '#timeline', 'data-row': rowOfKind(kind) },
+      textElement('span', {}, timeOfDay(at)),
+      textElement('span', { class: 'since' }, plural(count, 'time')),
+      textElement('span', { title: listed(nodes) }, nodes.length > 1 ? `${node} +${nodes.length - 1}` : node),
+      textElement('span', { class: 'kind' }, level),
+      textElement('span', { class: 'text' }, truncated(text, MAX_SHORT_TEXT_CHARS)),
+    )
+  })
+  const rest = items.slice(KINDS.shown)
+  const summary = `${plural(kinds.length - KINDS.shown, 'more kind')}${kinds.length > items.length ? `, of which ${rest.length} are listed` : ''}`
+  return section(
+    title,
+    ...items.slice(0, KINDS.shown),
+    rest.length > 0 ? element('details', { class: 'more' }, textElement('summary', {}, summary), ...rest) : '',
+  )
 }

@@ -1,0 +1,55 @@
+// The events that nodes report, as texts that continue their name and kind. Pure.
+
+import { shortHash } from '../../api/hash.ts'
+import { type NodeEvent, UNSEEN } from '../../api/observation.ts'
+import { plural, span } from '../../foundation/format.ts'
+import type { TestnetFacts } from '../record.ts'
+import { clientStartText } from './process-lines.ts'
+
+/** Returns a function that words an event, with the names of these nodes in the place of their ids and keys. */
+export function eventTexts({ nodes }: TestnetFacts): (event: NodeEvent) => string {
+  const names = new Map(
+    nodes.flatMap(({ name, peerId, validator }) => [peerId, validator].map(id => [id, name] as const)),
+  )
+  return event => textOf(event, id => names.get(id) ?? shortHash(id))
+}
+
+function textOf(event: NodeEvent, nameOf: (id: string) => string): string {
+  switch (event.kind) {
+    case 'head':
+      return `${event.height} ${shortHash(event.hash)}`
+    case 'block': {
+      const { from, producer, delayMs } = event
+      const sender = from === UNSEEN || from === 'unknown' ? '' : ` from ${nameOf(from.replace('sync:', ''))}`
+      const parts = [
+        `${event.height} ${shortHash(event.hash)}${producer && ` by ${nameOf(producer)}`}`,
+        from === 'self' ? 'produced' : `received${sender}, ${span(delayMs)} old`,
+        plural(event.transactions, 'transaction'),
+      ]
+      return parts.join(', ')
+    }
+    case 'reorg':
+      return `reverted ${plural(event.depth, 'block')} above ${event.ancestor.height}, new head ${event.to.height} ${shortHash(event.to.hash)}`
+    case 'voted':
+    case 'justified':
+    case 'finalized':
+      return `${event.height} ${shortHash(event.hash)}`
+    case 'equivocation':
+      return `${nameOf(event.producer)} produced two blocks at height ${event.height}`
+    case 'peer':
+      return `${event.change} ${nameOf(event.peer)}, ${event.direction}${event.reason && `: ${event.reason}`}`
+    case 'mesh':
+      return `${event.topic}: ${event.peers.map(nameOf).join(', ') || 'no peers'}`
+    case 'sync':
+      return `${event.state} at ${event.height}, target ${event.target}`
+    case 'snapshot':
+      return event.state === 'abandoned' ? `abandoned: ${event.reason}` : `${event.state} at ${event.height}`
+    case 'start':
+      return clientStartText(event)
+    case 'exit':
+    case 'timeout':
+      return event.reason
+    case 'faults':
+      return `link rules of ${event.id} ${event.change}`
+  }
+}

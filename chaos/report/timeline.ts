@@ -1,0 +1,162 @@
+// All that happened in a run, in order and on one clock. The HTML report and `chaos replay` show this list. Pure.
+
+import { isCrash } from '../../api/node-exit.ts'
+import type { Verdict } from '../../api/verdict.ts'
+import { plural, span } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
+import { commandEndText, commandRunOf } from '../command-runs.ts'
+import type { FaultWindow, PhaseName } from '../record.ts'
+import type { RunHistory } from '../verdict/history/history.ts'
+import { changesText } from '../verdict/validity/conditions.ts'
+import { sentenceOf } from '../verdict/wording.ts'
+import { eventTexts } from './event-text.ts'
+import { healSteps } from './heal-steps.ts'
+import { entriesOfNewKinds, type LogEntry } from './log-kinds.ts'
+import type { Severity } from './log-message.ts'
+import { figureOf } from './outcome.ts'
+import { processEntries } from './process-lines.ts'
+
+/** The kinds that `chaos replay` can choose. The other events of nodes have their own kinds too. */
+export const runEntryKinds = [
+  'phase',
+  'fault',
+  'finding',
+  'change',
+  'process',
+  'status',
+  'head',
+  'block',
+  'reorg',
+  'finalized',
+  'equivocation',
+  'peer',
+  'mesh',
+  'log',
+  'trellis',
+] as const
+
+export interface RunEntry {
+  /** Milliseconds on the clock of the record. */
+  readonly at: number
+  /** Absent for what concerns the whole testnet. */
+  readonly node?: string
+  readonly kind: string
+  /** It has several lines for a stack trace. */
+  readonly text: string
+  /** Absent or `info` for what is no problem. */
+  readonly level?: Severity
+  /** No client had written a line of this kind before the first fault. */
+  readonly isNew?: true
+}
+
+const phases: Readonly<Record<PhaseName, string>> = {
+  preflight: 'checking that every node answers and is the expected one',
+  'steady-state': 'waiting for one growing chain on all nodes',
+  inject: 'the steady state is reached, and the faults begin',
+  heal: 'all faults are over; waiting for one head',
+  observe: 'observing until the evidence suffices',
+  done: 'the record ends',
+}
+
+/** Returns the entries in the order of time. */
+export function runTimelineOf(history: RunHistory, verdict: Verdict, log: readonly LogEntry[]): RunEntry[] {
+  const { record, injecting } = history
+  const ofNewKinds = new Set(entriesOfNewKinds(log, injecting).flat())
+  const textOf = eventTexts(record.testnet)
+  const entries: RunEntry[] = [
+    ...record.phases.map(({ phase, at }) => ({ at, kind: 'phase', text: phases[phase] })),
+    ...record.windows.flatMap(window => faultEntries(history, window)),
+    ...healEntries(history, verdict),
+    ...record.changes.map(change => ({ at: change.at, kind: 'change', text: changesText([change]) })),
+    ...lifeEntries(history),
+    ...statusEntries(history),
+    ...record.events.flatMap(({ node, event }) =>
+      event.kind === 'start' ? [] : { at: event.at, node, kind: event.kind, text: textOf(event) },
+    ),
+    ...log.map(entry => ({
+      at: entry.at,
+      node: entry.node,
+      kind: entry.source === 'client' ? 'log' : 'trellis',
+      text: entry.text,
+      level: entry.level,
+      ...(ofNewKinds.has(entry) && { isNew: true as const }),
+    })),
+    ...findingEntries(verdict),
+  ]
+  return entries.sort((a, b) => a.at - b.at)
+}
+
+function faultEntries({ record, windows, ended }: RunHistory, window: FaultWindow): RunEntry[] {
+  const { fault, injectedAt, endedAt, targets, sides, failures } = window
+  const entry = (at: number | null | undefined, text: string): RunEntry[] =>
+    typeof at === 'number' ? [{ at, kind: 'fault', text }] : []
+  const step = commandRunOf(record, 'step', fault)
+  if (step)
+    return [
+      ...entry(injectedAt, `${fault}: the command started`),
+      ...entry(step.endedAt ?? ended, `${fault}: the command ${commandEndText(step)}`),
+    ]
+  const nodes = (sides.length > 1 ? sides : [targets]).map(names => listed(names)).join(' | ')
+  const from = windows.find(other => other.record === window)?.from ?? injectedAt
+  return [
+    ...entry(from, `${fault} begins at ${plural(targets.length, 'node')}: ${nodes}`),
+    ...entry(endedAt, `${fault} is over`),
+    ...failures.flatMap(({ node, message }) => entry(endedAt ?? injectedAt ?? ended, `${fault}: ${node}: ${message}`)),
+  ]
+}
+
+function healEntries(history: RunHistory, verdict: Verdict): RunEntry[] {
+  const { faults } = history
+  const healed = { ms: figureOf(verdict, 'healed', 'tookMs'), what: 'one stable head on all nodes' }
+  return [...healSteps(history), healed].flatMap(({ ms, what }) =>
+    faults && ms !== undefined
+      ? { at: faults.to + ms, kind: 'phase', text: `${what}, ${span(ms)} after the last fault` }
+      : [],
+  )
+}
+
+/** Returns what Trellis did to each process, and how each started and ended. */
+function lifeEntries(history: RunHistory): RunEntry[] {
+  const { stops, ended } = history
+  const verbs = { kill: 'killed', pause: 'paused', restart: 'restarted' }
+  return [
+    ...stops.flatMap(({ node, fault, how, from, to }) => [
+      { at: from, node, kind: 'process', text: `is ${verbs[how]} by the fault ${fault}` },
+      ...(how === 'pause' && to < ended ? [{ at: to, node, kind: 'process', text: 'runs again' }] : []),
+    ]),
+    ...processEntries(history).map(({ at, node, text, exit }) => ({
+      at,
+      node,
+      kind: 'process',
+      text,
+      ...(exit && isCrash(exit) && { level: 'fatal' as const }),
+    })),
+  ]
+}
+
+/** Returns when nodes stopped and began to answer, and what they answered instead of a status. */
+function statusEntries({ record }: RunHistory): RunEntry[] {
+  const entry = (at: number, node: string, text: string): RunEntry => ({ at, node, kind: 'status', text })
+  const changes = [...Map.groupBy(record.samples, ({ node }) => node).values()].flatMap(samples =>
+    samples.filter(({ status }, index) => index > 0 && !status !== !samples[index - 1]!.status),
+  )
+  return [
+    ...changes.map(({ at, node, status }) =>
+      entry(at, node, status ? `answers again, at height ${status.head.height}` : 'does not answer'),
+    ),
+    ...(record.statusErrors ?? []).map(({ at, node, message }) => entry(at, node, message)),
+    ...record.gaps.map(({ node, from, to }) => entry(from, node, `its events may be missing for ${span(to - from)}`)),
+  ]
+}
+
+const findingEntries = ({ findings }: Verdict): RunEntry[] =>
+  findings.flatMap(finding =>
+    finding.at === undefined
+      ? []
+      : {
+          at: finding.at,
+          kind: 'finding',
+          text: sentenceOf(finding),
+          level: finding.passed === false ? 'error' : 'warn',
+        },
+  )

@@ -1,0 +1,104 @@
+// The script of the HTML report. It filters the timeline, and draws only the rows around the place that the reader looks at.
+// `npm run generate` bundles it into chaos/report/html/timeline-script.ts.
+
+import { LEFT, RIGHT, scale, WIDTH } from '../../chaos/report/html/axes.ts'
+import { groupOfKind, rowHtml, type TimelineData, type TimelineRow } from '../../chaos/report/html/timeline-rows.ts'
+
+/** So many rows are drawn on each side of the centre. They are drawn anew when the reader has scrolled through half of them. */
+const AROUND = 200
+/** The place that the reader looks at, as a share of the list's height. */
+const EYE = 0.4
+
+const byId = (id: string): HTMLElement => document.getElementById(id)!
+const { from, to, zero, opening, rows } = JSON.parse(byId('timeline-data').textContent) as TimelineData
+const [list, chart, filters] = [byId('entries'), byId('heads'), byId('filters') as HTMLFormElement]
+
+/** The indexes of the rows that pass the filters. A position is an index of this list. */
+let shown: number[] = []
+let centre = 0
+let chosen = opening
+
+const firstDrawn = (): number => Math.max(0, centre - AROUND)
+const drawnRows = (): HTMLElement[] => [...list.children] as HTMLElement[]
+
+/** Faults and findings pass every filter but their checkboxes, so that the reader does not lose them. */
+function readFilters(): (row: TimelineRow) => boolean {
+  const form = new FormData(filters)
+  const groups = new Set(form.getAll('group'))
+  const [wanted, lines, words] = [form.get('node'), form.get('lines'), String(form.get('text')).toLowerCase()]
+  return ([, node, kind, level, isNew, text]) =>
+    groups.has(groupOfKind(kind)) &&
+    (kind === 'fault' ||
+      kind === 'finding' ||
+      ((!wanted || node === wanted) &&
+        (lines !== 'new' || isNew === 1) &&
+        (lines !== 'problems' || level !== 'info') &&
+        (!words || text.toLowerCase().includes(words))))
+}
+
+function applyFilters(): void {
+  const passes = readFilters()
+  shown = [...rows.keys()].filter(index => passes(rows[index]!))
+  byId('matches').textContent = `${shown.length} of ${rows.length} entries.`
+  moveTo(index => index >= chosen)
+}
+
+/** Scrolls to the first row that is shown and has been reached, or to the last one. */
+function moveTo(isReached: (index: number) => boolean): void {
+  const position = shown.findIndex(isReached)
+  draw(position < 0 ? shown.length - 1 : position, list.clientHeight * EYE)
+}
+
+/** Draws the rows around that position, whose own row begins `top` pixels below the top of the list. */
+function draw(position: number, top: number): void {
+  centre = position
+  const indexes = shown.slice(firstDrawn(), centre + AROUND)
+  list.innerHTML = indexes.map(index => rowHtml(rows[index]!, zero)).join('')
+  choose(chosen)
+  const row = drawnRows()[centre - firstDrawn()]
+  if (row) list.scrollTop = row.offsetTop - top
+}
+
+/** Marks the row in the list, which also unfolds it, and its time in the chart. */
+function choose(index: number | undefined): void {
+  if (index === undefined || !rows[index]) return
+  chosen = index
+  for (const [place, row] of drawnRows().entries())
+    row.classList.toggle('chosen', shown[firstDrawn() + place] === index)
+  const at = Math.min(to, Math.max(from, rows[index][0]))
+  byId('cursor').setAttribute('transform', `translate(${scale(from, to, LEFT, WIDTH - RIGHT)(at)})`)
+}
+
+list.addEventListener('scroll', () => {
+  const drawn = drawnRows()
+  const place = drawn.findLastIndex(row => row.offsetTop <= list.scrollTop + list.clientHeight * EYE)
+  const position = firstDrawn() + place
+  if (place >= 0 && Math.abs(position - centre) > AROUND / 2) draw(position, drawn[place]!.offsetTop - list.scrollTop)
+})
+
+list.addEventListener('click', ({ target }) => {
+  const place = drawnRows().findIndex(row => row.contains(target as Node))
+  if (place >= 0) choose(shown[firstDrawn() + place])
+})
+
+chart.addEventListener('click', ({ clientX }) => {
+  const { left, width } = chart.firstElementChild!.getBoundingClientRect()
+  const at = scale(LEFT, WIDTH - RIGHT, from, to)(((clientX - left) / width) * WIDTH)
+  moveTo(index => rows[index]![0] >= at)
+  choose(shown[centre])
+  list.scrollIntoView({ block: 'nearest' })
+})
+
+for (const link of document.querySelectorAll<HTMLElement>('a[data-row]'))
+  link.addEventListener('click', event => {
+    event.preventDefault()
+    chosen = Number(link.dataset.row)
+    if (!shown.includes(chosen)) filters.reset()
+    applyFilters()
+    list.scrollIntoView({ block: 'nearest' })
+  })
+
+filters.addEventListener('input', applyFilters)
+filters.addEventListener('submit', event => event.preventDefault())
+byId('timeline').classList.add('scripted')
+applyFilters()
