@@ -76,7 +76,7 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
   ],
   chaos: [
     example('trellis chaos run examples/partition-halves.yaml', 'break, heal, judge'),
-    example('trellis chaos list', 'running experiments'),
+    example('trellis chaos list', 'running experiments and past runs'),
   ],
   'chaos run': [
     example(
@@ -98,12 +98,14 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
     ),
   ],
   'chaos replay': [
-    example('trellis chaos replay run.json --from 10s --to 12s', 'two seconds of a run'),
+    example('trellis chaos replay --from -1s --to 2s', 'the last run around its first fault'),
+    example('trellis chaos replay --from 12:00:41 --node miner-0 --event log', 'what one node logged from then on'),
     example('trellis chaos replay run.json --to reorg:2', 'everything up to the second reorg'),
     example('trellis chaos replay run.json --event reorg finalized', 'all reorgs and finalized blocks'),
     example('trellis chaos replay nightly-12 -n default --event fault', 'the faults of a run in a cluster'),
   ],
   'chaos report': [
+    example('trellis chaos report', 'the last run on this machine'),
     example('trellis chaos report nightly -n default', "last night's run of the schedule nightly, as nightly-N.html"),
     example('trellis chaos report nightly-12 -n default --record run.json', 'an earlier run, and its record'),
     example('trellis chaos report run.json --report report.html', 'from a file'),

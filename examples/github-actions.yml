@@ -10,6 +10,8 @@ jobs:
   experiment:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
+    env:
+      TRELLIS_RUNS: runs
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
@@ -24,19 +26,14 @@ jobs:
         run: trellis up testnet.yaml --detach
       - name: Run the experiment
         run: trellis chaos run experiment.yaml --report report.html --junit junit.xml --record run.json
-      - name: Collect the logs of the nodes
-        if: failure()
-        run: trellis dump tutorial -o dump.tar.gz
       - name: Upload the results
         if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v4
         with:
           name: chaos-results
           path: |
-            report.html
+            runs
             junit.xml
-            run.json
-            dump.tar.gz
       - name: Stop the testnet
         if: always()
         run: trellis down tutorial

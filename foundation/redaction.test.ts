@@ -71,6 +71,8 @@ test.each<[string, string]>([
   ['says a phrase with \\"blanks\\" in it', `says ${REDACTED}`],
   ['authorization: Bearer abcdefgh.ijkl', `authorization: Bearer ${REDACTED}`],
   ['the bearer of news', 'the bearer of news'],
+  ['basic validation failed', 'basic validation failed'],
+  ['Basic dXNlcjpwYXNz', `Basic ${REDACTED}`],
   ['-----BEGIN EC PRIVATE KEY-----\nxyz\n-----END EC PRIVATE KEY-----\nrest', `${REDACTED}\nrest`],
   ['-----BEGIN PRIVATE KEY-----\ncut', REDACTED],
 ])('text %j', (text, expected) => expect(redactor.text(text)).toBe(expected))

@@ -21,12 +21,16 @@ const bearer = /\b(Bearer|Basic)[ \t]+[A-Za-z0-9._~+/=-]{8,}/gi
 const pem = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z0-9 ]*PRIVATE KEY-----|$)/g
 const run = /[A-Za-z0-9+/=_-]{16,}/g
 
-type Visit = (text: string) => unknown
+/** `field` is given for a field that is secret by its own name. */
+type Visit = (text: string, field?: string) => unknown
+
+/** Returns a copy of a value in which each secret text is what `replace` returns for it. */
+export const replaceSecrets = (value: unknown, replace: Visit): unknown => walk(value, '', '', replace)
 
 /** Every secret text of a value: a configuration, or an object of a cluster. */
 export function secretsIn(value: unknown): string[] {
   const found: string[] = []
-  walk(value, '', '', text => found.push(text))
+  replaceSecrets(value, text => found.push(text))
   return found
 }
 
@@ -49,12 +53,15 @@ export class Redactor {
 
   /** A copy without secrets, and without managedFields and the last-applied annotation, which repeat the object. */
   value(value: unknown): unknown {
-    const copy = walk(value, '', '', () => REDACTED)
+    const copy = replaceSecrets(value, () => REDACTED)
     return JSON.parse(this.text(JSON.stringify(copy ?? null)))
   }
 
   text(text: string): string {
-    let result = text.replace(pem, REDACTED).replace(bearer, (_all, scheme: string) => `${scheme} ${REDACTED}`)
+    let result = text.replace(pem, REDACTED).replace(bearer, (all, scheme: string) =>
+      // As in "basic validation failed".
+      /^[Bb]asic [A-Z]?[a-z]+\.?$/.test(all) ? all : `${scheme} ${REDACTED}`,
+    )
     for (const phrase of this.#phrases) {
       result = result.replaceAll(phrase, REDACTED)
       // As it is escaped in JSON.
@@ -88,11 +95,17 @@ function walk(value: unknown, name: string, parent: string, visit: Visit): unkno
     if (isSecret && (field === 'data' || field === 'stringData')) copy[field] = ofSecret(inner, field, visit)
     else if (secretBranch(field, name)) copy[field] = everyText(inner, visit)
     else if (isText(inner) && (secretField.test(field) || isVariable(object, field, name)))
-      copy[field] = visit(String(inner))
+      copy[field] = ofField(inner, field, visit)
     else if (name === 'files' && typeof inner === 'string') copy[field] = ofFile(inner, visit)
     else copy[field] = walk(inner, field, name, visit)
   }
   return copy
+}
+
+/** A number that `visit` leaves as it is stays a number. */
+function ofField(value: unknown, field: string, visit: Visit): unknown {
+  const replaced = visit(String(value), field)
+  return replaced === String(value) ? value : replaced
 }
 
 const isText = (value: unknown): boolean => (typeof value === 'string' && value !== '') || typeof value === 'number'
@@ -105,7 +118,11 @@ const isVariable = (object: Record<string, unknown>, field: string, name: string
 
 function ofArgument(word: string, before: unknown, visit: Visit): unknown {
   if (typeof before === 'string' && secretOption.test(before) && /^[^{-]/.test(word)) return visit(word)
-  return word.replace(optionWithValue, value => String(visit(value.replace(/^(["'])(.*)\1$/, '$2'))))
+  return word.replace(optionWithValue, value => {
+    const bare = value.replace(/^(["'])(.*)\1$/, '$2')
+    const replaced = visit(bare)
+    return replaced === bare ? value : String(replaced)
+  })
 }
 
 /** A client's file is text, and may be a JSON document with secret fields. */

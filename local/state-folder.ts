@@ -3,13 +3,13 @@
 //   <root>/<testnet>/control.json       address and token of the supervisor's control endpoint, 0600
 //   <root>/<testnet>/experiment.json    which process runs an experiment on it, while one does
 //   <root>/<testnet>/progress.json      progress of that experiment, or the result of the last one
-//   <root>/<testnet>/last-run.json      the record and the verdict of the last one
 //   <root>/<testnet>/run-times          when each experiment began and ended, one a line
 //   <root>/<testnet>/prometheus-targets.json  addresses of its metrics, for Prometheus (targets-file.ts)
 //   <root>/<testnet>/supervisor.log     output of the supervisor
 //   <root>/<testnet>/sidecars.sock    with namespaces, where the nodes reach the process of their sidecars
 //   <root>/<testnet>/unused             exists until a node is ready for the first time
 //   <root>/<testnet>/nodes/<node>/      config.json, data/, node.log; with namespaces agent.json and netns (network/)
+//   <root>/.runs/<run>/                 what a run has left, which outlives its testnet (sdk/run-folder/)
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'

@@ -34,6 +34,8 @@ import type { LibraryEntry } from './watch/picture.ts'
 export interface Driver {
   /** `this machine`, or the context and namespace. */
   readonly place: string
+  /** The folder of this machine in which each run leaves one of its own. */
+  readonly runsFolder: string
 
   /** Starts the testnet. The signal ends the start, and also a testnet in the foreground. */
   up(request: UpRequest, progress: StepListener, signal: AbortSignal): Promise<StartedTestnet>
@@ -96,7 +98,7 @@ export interface Driver {
 }
 
 /** The part that all three worlds have. A simulated testnet exists only during a run, so there is nothing to look at. */
-export type RunDriver = Pick<Driver, 'up' | 'plan' | 'record' | 'close'>
+export type RunDriver = Pick<Driver, 'runsFolder' | 'up' | 'plan' | 'record' | 'close'>
 /** The part that only the dashboard and the page use. */
 export type LiveDriver = Pick<
   Driver,
@@ -160,12 +162,16 @@ export interface PlanRequest {
 export interface RunRequest extends Pick<PlannedRun, 'testnet' | 'experiment'> {
   readonly script?: Script | undefined
   readonly onProgress?: ((progress: RunProgress) => void) | undefined
-  /** Where the record is stored. */
+  /** Returns the experiment that repeats the run, where that is not `experiment`: the faults of a script, with their times. */
+  readonly repeatedBy?: ((record: RunRecord) => ChaosExperiment) | undefined
+  /** With this, only a run for which it returns true leaves a folder, or one that cannot be judged. For thousands of runs. */
+  readonly needsFolder?: ((verdict: Verdict) => boolean) | undefined
+  /** Whether the folder gets the logs even if the run passes. */
+  readonly keepsLogs?: boolean | undefined
+  /** Where a copy of the record is stored. */
   readonly recordFile?: string | undefined
   /** In the simulator all random choices follow from it. It is that of the testnet by default. */
   readonly seed?: string | undefined
-  /** Where the simulator writes the logs of the nodes. */
-  readonly logFile?: string | undefined
   /** A cluster needs the experiment without its defaults. */
   readonly written?: ExperimentFile['written']
   /** With this, the experiment stays in the cluster under its own name. `replace` first deletes one of that name. */
@@ -182,13 +188,15 @@ export type Recording = (
   /** How long a run without a record took. */
   readonly seconds?: number
   readonly whyNoRecord?: string | undefined
-  /** The last output of a simulation that crashed. */
-  readonly crashLog?: readonly string[] | undefined
   /**
    * Returns the lines of all nodes for this run, merged by time and bounded (logs/merge.ts). It works as long as the driver is open and
    * the testnet exists. The simulator runs the seed again for it.
    */
   readonly logs?: () => Promise<readonly LogLine[]>
+  /** The tokens of the testnet and the secrets in its environment, which must stay out of the run's folder. */
+  readonly secrets?: readonly string[]
+  /** The folder to which the paths in the testnet are relative; absent where they are not those of this machine. */
+  readonly testnetFolder?: string
   /** Frees the testnet for the next run. The verdict is undefined when the judge threw. */
   close?(verdict: Verdict | undefined): void | Promise<void>
 }
@@ -196,6 +204,7 @@ export type Recording = (
 export interface FinishedRun {
   readonly record: RunRecord
   readonly verdict: Verdict
+  readonly logs?: readonly LogLine[] | undefined
 }
 
 interface AbortedExperiment {

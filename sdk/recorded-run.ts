@@ -7,7 +7,7 @@ import { cutNote } from '../operator/runner/cut-record.ts'
 import { UsageError } from './errors.ts'
 
 /** Returns the recorded run in a file. @throws UsageError */
-export const readRun = (file: string): RunRecord => parseRun(readOutput(file, '--record RUN.json'), file)
+export const readRun = (file: string): RunRecord => parseRun(readOutput(file), file)
 
 /** Parses a recorded run. `source` is for messages only. @throws UsageError */
 export function parseRun(text: string, source: string): RunRecord {
@@ -25,14 +25,17 @@ export function secondsOf(phases: readonly { readonly at: number }[]): number {
   return first && last ? (last.at - first.at) / 1_000 : 0
 }
 
-/** The text of a file that `chaos run` wrote with these options. @throws UsageError */
-export function readOutput(file: string, options: string): string {
+function readOutput(file: string): string {
   try {
     return readFileSync(file, 'utf8')
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
     if (code === 'ENOENT')
-      throw new UsageError(`${file} does not exist`, `\`trellis chaos run ${options}\` writes one`, 'not-found')
+      throw new UsageError(
+        `${file} does not exist`,
+        '`trellis chaos list` shows the runs that have left a folder',
+        'not-found',
+      )
     throw new UsageError(`${file} cannot be read: ${message}`, 'check the path and its permissions')
   }
 }

@@ -1,54 +1,111 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import type { LogLine } from '../api/log-line.ts'
 import type { RunRecord } from '../chaos/record.ts'
 import { healthyRun } from '../test/fixtures/chaos/recorded-runs.ts'
 import { temporaryRoot } from '../test/local/testnet-folder.ts'
+import { readExperiment, readTestnet } from './documents.ts'
+import type { Recording, RunRequest } from './driver.ts'
 import { describeFailure } from './failure.ts'
-import { storeAndJudge, verdictWithoutRecord } from './run.ts'
+import { concludeRun, verdictWithoutRecord } from './run.ts'
+import { readEvidence } from './run-folder/files.ts'
 
-let folder: ReturnType<typeof temporaryRoot>
+const examples = join(import.meta.dirname, '../examples')
+const tutorial = join(examples, 'tutorial')
+const request: RunRequest = {
+  testnet: readTestnet(join(tutorial, 'testnet.yaml'), undefined),
+  experiment: readExperiment(join(tutorial, 'experiment.yaml')).value,
+}
+const logs: LogLine[] = [
+  { at: 1_000, node: 'b', source: 'client', text: 'lost a' },
+  { at: 2_000, node: 'a', source: 'trellis', text: 'stopped' },
+]
+const cause = { finding: 'healed', kind: 'promise' } as const
+const failed = verdictWithoutRecord(request.experiment, { result: 'failed', reason: 'two heads', cause })
+
+let temporary: ReturnType<typeof temporaryRoot>
 let lines: string[]
 const progress = { update: () => {}, line: (text: string) => void lines.push(text) }
+const conclude = (recording: Partial<Recording>, more: Partial<RunRequest> = {}, root = temporary.root) =>
+  concludeRun(
+    root,
+    { ...request, ...more },
+    { record: healthyRun(), logs: async () => logs, ...recording } as Recording,
+    progress,
+  )
 beforeEach(() => {
   lines = []
-  folder = temporaryRoot()
-  vi.stubEnv('TMPDIR', folder.root)
+  temporary = temporaryRoot()
 })
-afterEach(() => {
-  vi.unstubAllEnvs()
-  folder.remove()
-})
+afterEach(() => temporary.remove())
 
-test.each(['run.json', 'missing/run.json', undefined])(
-  'when the judge throws, the error names the stored record (asked for: %s)',
-  name => {
-    const record = { ...healthyRun(), windows: null } as unknown as RunRecord
-    const judged = vi.fn(storeAndJudge)
-    expect(() => judged({ record }, name && join(folder.root, name), progress)).toThrow()
-    const { code, problems } = describeFailure(judged.mock.results[0]!.value)
-    const [, file] = /its record is in (\S+);/.exec(problems[0]!)!
-    expect(code).toBe('internal')
-    expect(file === join(folder.root, 'run.json')).toBe(name === 'run.json')
-    expect(JSON.parse(readFileSync(file!, 'utf8')).samples).toEqual(record.samples)
-  },
-)
-
-test('a run that is judged leaves no temporary file', () => {
-  expect(storeAndJudge({ record: healthyRun() }, undefined, progress).verdict.result).toBe('passed')
-  expect(readdirSync(folder.root)).toEqual([])
+test('a pass leaves a folder without logs, and gets them when a later check fails it', async () => {
+  const { folder, verdict, revise } = await conclude({})
+  expect(verdict.result).toBe('passed')
+  const files = ['experiment.yaml', 'report.html', 'run.json', 'testnet.yaml', 'verdict.json', 'verdict.txt']
+  expect(readdirSync(folder!).sort()).toEqual(files)
+  expect(await revise({ ...verdict, result: 'failed' })).toMatchObject({ folder })
+  expect(readEvidence(folder!)).toMatchObject({ verdict: { result: 'failed' }, record: healthyRun(), logs })
+  expect(readFileSync(join(folder!, 'logs/b.log'), 'utf8')).toBe('1970-01-01T00:00:01.000Z client lost a\n')
 })
 
-test('a record that cannot be written to its file stays in a temporary one', () => {
-  storeAndJudge({ record: healthyRun() }, join(folder.root, 'missing/run.json'), progress)
-  expect(lines.at(-1)).toBe(`the record is in ${join(folder.root, readdirSync(folder.root)[0]!)} instead`)
-})
-
-test('a record that passes does not override a failure that the operator has reported', () => {
-  const about = { metadata: { name: 'cut' }, spec: { testnet: 'net' } }
-  const cause = { finding: 'healed', kind: 'promise' } as const
-  const reported = verdictWithoutRecord(about, { result: 'failed', reason: 'two heads', cause })
-  const { verdict } = storeAndJudge({ record: healthyRun(), reported }, undefined, progress)
+test('a record that passes does not override a failure that the operator has reported', async () => {
+  const { verdict } = await conclude({ reported: failed })
   expect(verdict).toMatchObject({ result: 'failed', reason: 'two heads', cause })
   expect(lines).toEqual(['the status says Failed, but the record was judged passed; the worse result counts'])
+})
+
+test('one of many runs that needs no folder writes nothing, and does not read its logs', async () => {
+  await conclude({ reported: failed, logs: () => Promise.reject(new Error('read')) }, { needsFolder: () => false })
+  expect(readdirSync(temporary.root)).toEqual([])
+  expect(lines).toHaveLength(1)
+})
+
+test('when the judge throws, the error names a folder with the record and the logs', async () => {
+  const record = { ...healthyRun(), windows: null } as unknown as RunRecord
+  const error = await conclude({ record }, { needsFolder: () => false }).catch(error => error)
+  const { code, problems } = describeFailure(error)
+  const [, folder] = /its record is in (\S+);/.exec(problems[0]!)!
+  expect(code).toBe('internal')
+  expect(JSON.parse(readFileSync(join(folder!, 'run.json'), 'utf8')).samples).toEqual(record.samples)
+  expect(readdirSync(join(folder!, 'logs'))).toEqual(['a.log', 'b.log'])
+})
+
+test('files that cannot be written cost neither the verdict nor the logs', async () => {
+  const file = join(temporary.root, 'file')
+  writeFileSync(file, '')
+  const result = await conclude({ reported: failed }, { recordFile: join(file, 'run.json') }, join(file, 'runs'))
+  expect(result).toMatchObject({ verdict: { result: 'failed' }, logs })
+  expect(result.folder).toBeUndefined()
+  expect(lines.join('\n')).toMatch(
+    /folder of the run cannot be written: .*TRELLIS_RUNS.*\nthe record cannot be written/,
+  )
+})
+
+test('logs that cannot be read cost neither the verdict nor the folder', async () => {
+  const { folder } = await conclude({ reported: failed, logs: () => Promise.reject(new Error('forbidden')) })
+  expect(readEvidence(folder!).verdict?.result).toBe('failed')
+  expect(lines).toContain('the logs of the nodes cannot be read: forbidden')
+})
+
+test('the paths in the files of a folder lead to the same programs', async () => {
+  const { folder } = await conclude({ testnetFolder: tutorial })
+  expect(readFileSync(join(folder!, 'testnet.yaml'), 'utf8')).toContain(join(tutorial, 'client.mjs'))
+})
+
+test('the files of a folder are read as those that were run, for every example', { tags: 'gate' }, async () => {
+  const files = globSync('{,clients/,chaos/,commands/}*.yaml', { cwd: examples }).map(file => join(examples, file))
+  const ofKind = (kind: string) => files.filter(file => readFileSync(file, 'utf8').includes(`\nkind: ${kind}\n`))
+  const requests = [
+    ...ofKind('Testnet').map(file => ({ ...request, testnet: readTestnet(file, undefined) })),
+    ...ofKind('ChaosExperiment').map(file => ({ ...request, experiment: readExperiment(file).value })),
+  ]
+  expect(requests.length).toBeGreaterThan(50)
+  const reported = { ...failed, fidelity: 'simulated' } as const
+  for (const each of requests) {
+    const { folder } = await conclude({ record: undefined, reported }, each)
+    expect(readTestnet(join(folder!, 'testnet.yaml'), undefined)).toEqual(each.testnet)
+    expect(readExperiment(join(folder!, 'experiment.yaml')).value).toEqual(each.experiment)
+  }
 })

@@ -1,9 +1,6 @@
-// One run of an experiment, in any world: the driver records it, the record is stored, and only then it is judged.
+// One run of an experiment, in any world: the driver records it, the record is stored in the run's folder, and only then it is judged.
 
-import { randomUUID } from 'node:crypto'
-import { rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { writeFileSync } from 'node:fs'
 import type { LogLine } from '../api/log-line.ts'
 import { type Verdict, worst } from '../api/verdict.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
@@ -13,72 +10,88 @@ import { judge } from '../chaos/verdict/judge.ts'
 import type { Recording, RunDriver, RunRequest, StepListener } from './driver.ts'
 import { UsageError } from './errors.ts'
 import { secondsOf } from './recorded-run.ts'
+import { EvidenceKeeper, type KeptEvidence } from './run-folder/keeper.ts'
 
-export interface RunResult extends Pick<Recording, 'record' | 'whyNoRecord' | 'crashLog'> {
-  readonly verdict: Verdict
+export interface RunResult extends KeptEvidence, Pick<Recording, 'whyNoRecord'> {
   readonly seconds: number
-  /** The absolute path of the folder that the run has left. */
-  readonly folder?: string | undefined
-  /** The lines of all nodes, if the run did not pass. */
-  readonly logs?: readonly LogLine[] | undefined
+}
+
+/** The result of a run that has just ended. It has no secrets. Its functions work as long as the testnet and the driver exist. */
+export interface EndedRun extends RunResult {
+  /** Returns the lines of all nodes, also where `logs` is absent. */
+  readLogs(): Promise<readonly LogLine[]>
+  /** Replaces the verdict in the folder, as when a check of the user has failed. */
+  revise(verdict: Verdict): Promise<KeptEvidence>
 }
 
 /**
- * Runs one experiment and returns its verdict. When the signal aborts, it lifts the faults and judges what was recorded.
- * @throws what the driver throws when the run cannot begin, and as `storeAndJudge`
+ * Runs one experiment, leaves its folder and returns its verdict. When the signal aborts, it lifts the faults and judges what
+ * was recorded.
+ * @throws what the driver throws when the run cannot begin, and as `concludeRun`
  */
 export async function run(
   driver: RunDriver,
   request: RunRequest,
   progress: StepListener,
   signal: AbortSignal,
-): Promise<RunResult> {
+): Promise<EndedRun> {
   const recording = await driver.record(request, progress, signal)
-  let result: RunResult | undefined
+  let result: EndedRun | undefined
   try {
-    result = storeAndJudge(recording, request.recordFile, progress)
+    result = await concludeRun(driver.runsFolder, request, recording, progress)
     return result
   } finally {
     await recording.close?.(result?.verdict)
   }
 }
 
-/**
- * Writes the record to the file, and then judges it. Without a file it uses a temporary one, which stays only if the judge throws.
- * A temporary file also stays in place of one that cannot be written.
- * @throws UsageError `internal`, which names the stored record
- */
-export function storeAndJudge(recording: Recording, file: string | undefined, progress: StepListener): RunResult {
-  const { record, reported, seconds = 0, whyNoRecord, crashLog } = recording
-  if (!record) return { verdict: reported, seconds, whyNoRecord, crashLog }
-  const temporary = join(tmpdir(), `trellis-run-${randomUUID()}.json`)
-  const stored = (file && store(record, file, 0o666, progress)) || store(record, temporary, 0o600, progress)
-  const verdict = judgeStored(record, stored)
-  if (file && stored === temporary) progress.line(`the record is in ${temporary} instead`)
-  else rmSync(temporary, { force: true })
-  return { record, verdict: worseOf(verdict, reported, progress), seconds: secondsOf(record.phases) }
-}
-
-/** Returns the file. A full disk must not cost the verdict, so a failure is only reported. */
-function store(record: RunRecord, file: string, mode: number, progress: StepListener): string | undefined {
+/** Judges a recording, and leaves its folder in `root`. @throws UsageError `internal` when the judge throws; it names the folder */
+export async function concludeRun(
+  root: string,
+  request: RunRequest,
+  recording: Recording,
+  progress: StepListener,
+): Promise<EndedRun> {
+  const keeper = new EvidenceKeeper(root, request, recording, progress)
+  if (!request.needsFolder) keeper.begin()
+  if (keeper.record && request.recordFile) storeRecord(keeper.record, request.recordFile, progress)
+  let judged: RunResult
   try {
-    writeFileSync(file, runJson(record), { mode })
-    return file
+    judged = judgeRecording(recording, progress)
   } catch (error) {
-    progress.line(`the record cannot be written to ${file}: ${(error as Error).message}`)
-    return undefined
-  }
-}
-
-function judgeStored(record: RunRecord, file: string | undefined): Verdict {
-  try {
-    return judge(record)
-  } catch (error) {
+    keeper.begin()
+    const reason = 'Trellis could not judge the run, because of a bug of its own.'
+    const fidelity = recording.record?.injector
+    const { folder } = await keeper.keep(
+      verdictWithoutRecord(request.experiment, { result: 'inconclusive', reason, ...(fidelity && { fidelity }) }),
+    )
     throw new UsageError(
-      `${record.experiment.name} could not be judged, and its record ${file ? `is in ${file}` : 'could not be stored'}`,
+      `${request.experiment.metadata.name} could not be judged, and its record ${folder ? `is in ${folder}` : 'could not be stored'}`,
       `this is a bug in trellis, please report it:\n${(error as Error).stack ?? error}`,
       'internal',
     )
+  }
+  return {
+    ...judged,
+    ...(await keeper.keep(judged.verdict)),
+    readLogs: () => keeper.logs(),
+    revise: verdict => keeper.keep(verdict),
+  }
+}
+
+/** Returns the verdict on a recording: that of the judge, unless its world has reported a worse one. */
+export function judgeRecording(recording: Recording, progress: StepListener): RunResult {
+  const { record, reported, seconds = 0, whyNoRecord } = recording
+  if (!record) return { verdict: reported, seconds, whyNoRecord }
+  return { record, verdict: worseOf(judge(record), reported, progress), seconds: secondsOf(record.phases) }
+}
+
+/** Writes the file of `--record`. A full disk must not cost the verdict, so a failure is only reported. */
+export function storeRecord(record: RunRecord, file: string, progress: StepListener): void {
+  try {
+    writeFileSync(file, runJson(record))
+  } catch (error) {
+    progress.line(`the record cannot be written to ${file}: ${(error as Error).message}`)
   }
 }
 

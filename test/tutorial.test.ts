@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
+import { globSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { parse } from 'yaml'
@@ -20,13 +20,14 @@ interface WorkflowStep {
   readonly run?: string
   readonly with?: { readonly path?: string }
 }
-const steps: WorkflowStep[] = parse(read('examples/github-actions.yml')).jobs.experiment.steps
+const { steps, env }: { steps: WorkflowStep[]; env: NodeJS.ProcessEnv } = parse(read('examples/github-actions.yml'))
+  .jobs.experiment
 
 let cli: CommandLine
 
 /** An empty folder with Trellis installed, until the test ends. */
 function install(): void {
-  cli = commandLine(realNodes)
+  cli = commandLine({ ...realNodes, ...env })
   onTestFinished(cli.remove)
   // In place of `npm install`, which test/release runs.
   mkdirSync(join(cli.folder, 'node_modules'))
@@ -68,7 +69,12 @@ test('the client fails, its log shows why, and it passes with the fix', async ()
   expect(changes).toEqual(['connected to', 'connected to', 'connected to', 'lost', 'lost'])
   expect(cli.read('junit.xml')).toContain('<failure')
   const uploaded = steps.flatMap(step => step.with?.path?.trim().split('\n') ?? [])
-  expect(uploaded).toContain('report.html')
+  expect(
+    globSync(
+      uploaded.map(path => `${path}/*/logs/*.log`),
+      { cwd: cli.folder },
+    ),
+  ).toHaveLength(4)
   expect(readdirSync(cli.folder)).toEqual(expect.arrayContaining(uploaded))
 
   cli.file('client.mjs', cli.read('client.mjs').replace(buggyLine, fixedLine))

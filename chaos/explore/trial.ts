@@ -1,5 +1,6 @@
 // What a search needs from the world in which it runs.
 
+import type { LogLine } from '../../api/log-line.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { RunRecord } from '../record.ts'
 import { failedFindings } from '../verdict/judge.ts'
@@ -11,8 +12,8 @@ export interface TrialRun {
   readonly verdict: Verdict
   /** Absent when the run did not begin, was lost, or a node ended the simulation. */
   readonly record?: RunRecord
-  /** The ends of the logs by node, of a real run that did not pass. */
-  readonly logs?: Readonly<Record<string, readonly string[]>>
+  /** Returns the lines of all nodes of a run that failed. A simulation runs again for them. Never rejects. */
+  readonly readLogs?: () => Promise<readonly LogLine[]>
 }
 
 export interface SearchExecutor {

@@ -5,7 +5,10 @@ import { followExperiment } from '../../sdk/cluster/chaos-follow.ts'
 import { assertBegun, compareRuns, resultInStatus } from '../../sdk/cluster/chaos-results.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import { submitExperiment } from '../../sdk/cluster/run.ts'
-import type { RunRequest, StepListener } from '../../sdk/driver.ts'
+import type { Recording, RunRequest, StepListener } from '../../sdk/driver.ts'
+import { numbered } from '../../sdk/recorded-run.ts'
+import { concludeRun, type RunResult } from '../../sdk/run.ts'
+import { shownPath } from '../../sdk/shown-path.ts'
 import type { SetExit } from '../exit-codes.ts'
 import type { RunDisplay } from '../run-display.ts'
 import type { Terminal } from '../terminal.ts'
@@ -18,6 +21,9 @@ interface SeriesOptions {
   readonly progress: StepListener
   readonly display: RunDisplay
   readonly stop: AbortSignal
+  /** One for each combination of the matrix. */
+  readonly runs: readonly RunRequest[]
+  readonly runsFolder: string
 }
 
 export const exists = async (cluster: Cluster, { metadata }: ChaosExperiment, signal: AbortSignal): Promise<boolean> =>
@@ -27,7 +33,7 @@ export const exists = async (cluster: Cluster, { metadata }: ChaosExperiment, si
 export async function leaveToOperator(
   cluster: Cluster,
   request: RunRequest,
-  { options, terminal, setExit, progress, display, stop }: SeriesOptions,
+  { options, terminal, setExit, progress, display, stop, runs, runsFolder }: SeriesOptions,
 ): Promise<void> {
   const { experiment, keep, recordFile, force = stop } = request
   const stored = await submitExperiment(cluster, request, progress, force)
@@ -35,8 +41,21 @@ export async function leaveToOperator(
   if (keep?.detach) return terminal.err(`${cluster.command('chaos list')} shows its state, ${abort} ends it`)
   const over = await followExperiment(cluster, terminal.env, stored, request, progress, stop)
   display.close()
-  const comparison = experiment.spec.matrix && (await compareRuns(cluster, over, recordFile, progress, force))
-  if (comparison) return reportComparison(comparison, options, terminal, setExit)
+  const judgeRun = async (recording: Recording, number: number): Promise<RunResult> => {
+    const run = runs[(number - 1) % runs.length]!
+    // The operator gives each repetition a seed of its own.
+    const spec = { ...run.experiment.spec, ...(recording.record && { seed: recording.record.experiment.seed }) }
+    const own = {
+      ...run,
+      experiment: { ...run.experiment, spec },
+      recordFile: recordFile && numbered(recordFile, number),
+    }
+    const result = await concludeRun(runsFolder, own, recording, progress)
+    if (result.folder) progress.line(`run ${number} is in ${shownPath(result.folder)}`)
+    return result
+  }
+  const comparison = await compareRuns(cluster, over, judgeRun, progress, force)
+  if (comparison && experiment.spec.matrix) return reportComparison(comparison, options, terminal, setExit)
   assertBegun(over, progress)
   report({ ...resultInStatus(over), whyNoRecord: 'each run has its own' }, options, terminal, setExit)
 }

@@ -1,59 +1,87 @@
-// trellis chaos judge RUN: judges a finished run again. trellis chaos report RUN: the same for its HTML report.
+// trellis chaos judge [RUN]: judges a finished run again. trellis chaos report [RUN]: finds or writes its HTML report.
 
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import type { Command } from 'commander'
-import { storeAndJudge } from '../../sdk/run.ts'
+import type { Recording, StepListener } from '../../sdk/driver.ts'
+import { numbered, secondsOf } from '../../sdk/recorded-run.ts'
+import { judgeRecording, type RunResult, storeRecord } from '../../sdk/run.ts'
+import { runFiles } from '../../sdk/run-folder/files.ts'
 import type { SetExit } from '../exit-codes.ts'
 import type { Terminal } from '../terminal.ts'
 import { addReportOptions, checkReports, type ReportOptions, report, reportComparison } from './chaos-reports.ts'
 import { addPlaceOptions, type PlaceOptions } from './place.ts'
-import { isRunFile, loadRun, notesTo, RUN_ARGUMENT, withClusterOf } from './run-source.ts'
+import { findRun, notesTo, RUN_ARGUMENT, type StoredRunEvidence, withClusterOf } from './run-source.ts'
 
 type JudgeOptions = PlaceOptions & ReportOptions
 
 export function addJudge(chaos: Command, terminal: Terminal, setExit: SetExit): void {
   const add = (name: string, summary: string, description: string): Command =>
     addReportOptions(
-      addPlaceOptions(chaos.command(`${name} <run>`).summary(summary).description(`${description} ${RUN_ARGUMENT}`)),
+      addPlaceOptions(chaos.command(`${name} [run]`).summary(summary).description(`${description} ${RUN_ARGUMENT}`)),
     )
   add(
     'report',
-    'write the HTML report of a finished run',
-    'Writes the report of a finished run to NAME.html, or to the file of --report, and prints its verdict. The exit code is 0 whatever the result.',
-  ).action(async (run: string, options: JudgeOptions) => {
+    'find or write the HTML report of a finished run',
+    'Prints the verdict of a finished run and the path of its report. If the run has no folder with a report, it writes one to NAME.html; --report names another file. The exit code is 0 whatever the result.',
+  ).action(async (run: string | undefined, options: JudgeOptions) => {
+    checkReports(options)
+    const found = findRun(run, options, terminal)
+    if (typeof found !== 'string' && showStored(found, options, terminal)) return
     const withFile = (name: string) => ({ ...options, report: options.report ?? `${name.replaceAll('/', '-')}.html` })
-    const { report } = await judgeRun(run, options, withFile, terminal, () => {})
-    terminal.err(`the report is in ${report}`)
+    const { report } = await judgeRun(found, options, withFile, terminal, () => {})
+    if (report) terminal.err(`the report is in ${report}`)
   })
   add('judge', 'judge a finished run again', 'Judges a finished run again. The exit code is its result.').action(
-    async (run: string, options: JudgeOptions) => void (await judgeRun(run, options, () => options, terminal, setExit)),
+    async (run: string | undefined, options: JudgeOptions) => {
+      checkReports(options)
+      await judgeRun(findRun(run, options, terminal), options, () => options, terminal, setExit)
+    },
   )
+}
+
+/** Prints the verdict in a folder, which may have the findings of the user's checks. False when it has no report. */
+function showStored(found: StoredRunEvidence, options: ReportOptions, terminal: Terminal): boolean {
+  const { folder, record, verdict } = found
+  const file = folder && join(folder, runFiles.report)
+  if (!record || !verdict || !file || !existsSync(file)) return false
+  if (options.record) storeRecord(record, options.record, notesTo(terminal))
+  report({ ...found, verdict, seconds: secondsOf(record.phases) }, options, terminal, () => {})
+  return true
 }
 
 /** Prints the verdict and writes the reports. `optionsFor` gives their files by the name of the run; its result is returned. */
 async function judgeRun(
-  run: string,
+  run: StoredRunEvidence | string,
   place: JudgeOptions,
   optionsFor: (name: string) => ReportOptions,
   terminal: Terminal,
   setExit: SetExit,
 ): Promise<ReportOptions> {
-  checkReports(place)
-  if (isRunFile(run)) {
-    const record = await loadRun(run, place, terminal)
-    const options = optionsFor(record.experiment.name)
-    report(storeAndJudge({ record }, options.record, notesTo(terminal)), options, terminal, setExit)
+  if (typeof run !== 'string') {
+    const { record, verdict, logs, folder } = run
+    const options = record ? optionsFor(record.experiment.name) : place
+    const recording = record ? { record } : { reported: verdict!, whyNoRecord: 'its folder has none' }
+    report({ ...judgeAgain(recording, options.record, notesTo(terminal)), logs, folder }, options, terminal, setExit)
     return options
   }
   const { compareRuns, finishedExperiment, requireRecord } = await import('../../sdk/cluster/chaos-results.ts')
-  return await withClusterOf(run, place, terminal, async (cluster, progress, signal) => {
+  return await withClusterOf(place, terminal, async (cluster, progress, signal) => {
     const over = await finishedExperiment(cluster, run, progress, signal)
     const options = optionsFor(over.metadata.name)
-    const comparison = await compareRuns(cluster, over, options.record, progress, signal)
+    const judgeOne = (recording: Recording, number: number): RunResult =>
+      judgeAgain(recording, options.record && numbered(options.record, number), progress)
+    const comparison = await compareRuns(cluster, over, judgeOne, progress, signal)
     if (comparison) reportComparison(comparison, options, terminal, setExit)
     else {
       const recording = await requireRecord(cluster, over, progress, signal)
-      report(storeAndJudge(recording, options.record, progress), options, terminal, setExit)
+      report(judgeAgain(recording, options.record, progress), options, terminal, setExit)
     }
     return options
   })
+}
+
+function judgeAgain(recording: Recording, recordFile: string | undefined, progress: StepListener): RunResult {
+  if (recording.record && recordFile) storeRecord(recording.record, recordFile, progress)
+  return judgeRecording(recording, progress)
 }

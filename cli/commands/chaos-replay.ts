@@ -1,16 +1,20 @@
-// trellis chaos replay RUN: what happened in a recorded run, and the state of each node at the end of that time.
-import { type Command, InvalidArgumentError, Option } from 'commander'
-import { type JsonLogLine, readJsonLogLine } from '../../api/json-log.ts'
+// trellis chaos replay [RUN]: what happened in a recorded run, and the state of each node at the end of that time.
+import { type Command, InvalidArgumentError } from 'commander'
 import { milliseconds } from '../../api/units.ts'
-import { plural } from '../../foundation/format.ts'
+import type { RunRecord } from '../../chaos/record.ts'
+import { historyOf } from '../../chaos/verdict/history/history.ts'
+import { plural, timeOfDay } from '../../foundation/format.ts'
 import { UsageError } from '../../sdk/errors.ts'
-import { readOutput } from '../../sdk/recorded-run.ts'
 import { momentOf, type RunEntry, type RunMoment, runEntryKinds, runTimelineOf } from '../model/run-timeline.ts'
 import { ChoiceOption, encode, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
 import { type Column, formatTable } from '../views/table.ts'
 import { addPlaceOptions, type PlaceOptions } from './place.ts'
 import { loadRun, RUN_ARGUMENT } from './run-source.ts'
+
+const DAY_MS = 86_400_000
+
+type GivenTime = { readonly ofDayMs: number } | { readonly afterFaultMs: number }
 
 /** Such as the second reorg. */
 interface NthEntry {
@@ -20,51 +24,50 @@ interface NthEntry {
 }
 
 interface ReplayOptions extends PlaceOptions {
-  /** Milliseconds since the start of the run. */
-  readonly from: number
-  readonly to: number | NthEntry
+  readonly from?: GivenTime
+  readonly to?: GivenTime | NthEntry
   readonly node?: readonly string[]
   readonly event?: readonly string[]
-  readonly log?: string
   readonly output?: Format
 }
 
 export function addReplay(chaos: Command, terminal: Terminal): void {
-  addPlaceOptions(chaos.command('replay <run>'))
-    .summary('show the events of a finished run')
-    .description(`Shows the events of a finished run, and the state of its nodes at a given time. ${RUN_ARGUMENT}`)
-    .option('--from <time>', 'begin at this offset from the start of the run', time, 0)
-    .addOption(
-      new Option(
-        '--to <time|event>',
-        'end at this offset, or at an event: reorg is the first one shown, reorg:2 the second',
-      )
-        .argParser(timeOrEntry)
-        .default(Number.POSITIVE_INFINITY, 'the end of the run'),
+  addPlaceOptions(chaos.command('replay [run]'))
+    .summary('show the events and logs of a finished run')
+    .description(
+      `Shows the events and the logs of a finished run, and the state of its nodes at a given time. ${RUN_ARGUMENT}`,
+    )
+    .option('--from <time>', 'begin at this time: 12:00:41.539 in UTC, or 12s or -2s from the first fault', time)
+    .option(
+      '--to <time|event>',
+      'end at this time, or at an event: reorg is the first one shown, reorg:2 the second',
+      timeOrEntry,
     )
     .option('--node <name...>', 'show only these nodes')
     .addOption(
       new ChoiceOption('--event <kind...>', 'show only entries of these kinds', runEntryKinds).choices(runEntryKinds),
     )
-    .option('--log <file>', 'also show the node logs that `chaos run --simulated --log` wrote')
     .addOption(outputOption(['table', 'json', 'yaml']))
-    .action((run: string, options: ReplayOptions) => replay(run, options, terminal))
+    .action((run: string | undefined, options: ReplayOptions) => replay(run, options, terminal))
 }
 
-async function replay(run: string, options: ReplayOptions, terminal: Terminal): Promise<void> {
-  const { from, to, node, event, log, output } = options
+async function replay(run: string | undefined, options: ReplayOptions, terminal: Terminal): Promise<void> {
+  const { node, event, output } = options
+  const { record, logs = [] } = await loadRun(run, options, terminal)
+  if (event?.includes('log') && logs.length === 0)
+    throw new UsageError(
+      'this run has no log lines',
+      'name the folder of a run that did not pass, or of one that ran with `chaos run --logs`',
+    )
+  const from = options.from ? timeIn(options.from, record) : 0
+  const to = !options.to ? Number.POSITIVE_INFINITY : 'kind' in options.to ? options.to : timeIn(options.to, record)
   if (typeof to === 'number' && to < from) throw new UsageError('--to is before --from', 'swap them')
-  if (event?.includes('log') && log === undefined)
-    throw new UsageError('a record has no log lines', 'name the file of `chaos run --simulated --log` with --log')
-  const record = await loadRun(run, options, terminal)
   const names = record.testnet.nodes.map(({ name }) => name)
   const unknown = node?.find(name => !names.includes(name))
   if (unknown !== undefined)
     throw new UsageError(`${unknown} did not take part in the run`, `choose from ${names.join(', ')}`)
   const isChosen = (name: string | undefined): boolean => name === undefined || !node || node.includes(name)
-  const entries = runTimelineOf(record, log === undefined ? [] : readNodeLogs(log)).filter(
-    entry => entry.at >= from && isChosen(entry.node),
-  )
+  const entries = runTimelineOf(record, logs).filter(entry => entry.at >= from && isChosen(entry.node))
   const passed = typeof to === 'number' ? entries.filter(({ at }) => at <= to) : upTo(entries, to)
   const events = passed.filter(({ kind }) => !event || event.includes(kind))
   const nodes = momentOf(record, typeof to === 'number' ? to : passed.at(-1)!.at).filter(moment =>
@@ -76,7 +79,7 @@ async function replay(run: string, options: ReplayOptions, terminal: Terminal): 
   }
   const layout = { wide: false, columns: terminal.columns }
   if (events.length > 0) {
-    terminal.out(formatTable(events, eventColumns, layout))
+    terminal.out(formatTable(events, eventColumns, { ...layout, columns: Number.POSITIVE_INFINITY }))
     terminal.out('')
   }
   terminal.out(formatTable(nodes, nodeColumns, layout))
@@ -93,27 +96,22 @@ function upTo(entries: readonly RunEntry[], { kind, number }: NthEntry): RunEntr
   )
 }
 
-/** @throws UsageError when the file has no log lines */
-function readNodeLogs(file: string): JsonLogLine[] {
-  const lines = readOutput(file, '--simulated --log FILE')
-    .split('\n')
-    .flatMap(line => readJsonLogLine(line) ?? [])
-  if (lines.length === 0)
-    throw new UsageError(`${file} has no log lines`, 'write it with `chaos run --simulated --log`')
-  return lines
+/** Returns the time on the clock of the record. A time of day is the one that is nearest to the first fault. */
+function timeIn(given: GivenTime, record: RunRecord): number {
+  const faultAt = historyOf(record).faults?.from ?? record.phases.at(-1)?.at ?? 0
+  if ('afterFaultMs' in given) return faultAt + given.afterFaultMs
+  return given.ofDayMs + Math.round((faultAt - given.ofDayMs) / DAY_MS) * DAY_MS
 }
 
-const seconds = (ms: number): string => `${(ms / 1_000).toFixed(3)} s`
-
 const eventColumns: readonly Column<RunEntry>[] = [
-  { title: 'TIME', cell: ({ at }) => seconds(at), right: true },
+  { title: 'TIME (UTC)', cell: ({ at }) => timeOfDay(at) },
   { title: 'NODE', cell: ({ node }) => node ?? '-' },
   { title: 'EVENT', cell: ({ kind }) => kind },
   { title: 'WHAT', cell: ({ text }) => text },
 ]
 
 const nodeColumns: readonly Column<RunMoment>[] = [
-  { title: 'SAMPLED', cell: ({ sampledAt }) => (sampledAt === null ? '-' : seconds(sampledAt)), right: true },
+  { title: 'SAMPLED', cell: ({ sampledAt }) => (sampledAt === null ? '-' : timeOfDay(sampledAt)) },
   { title: 'NODE', cell: ({ node }) => node },
   { title: 'HEIGHT', cell: ({ height }) => `${height ?? '-'}`, right: true },
   { title: 'HEAD', cell: ({ head }) => head ?? 'no answer' },
@@ -121,17 +119,21 @@ const nodeColumns: readonly Column<RunMoment>[] = [
   { title: 'PEERS', cell: ({ peers }) => `${peers ?? '-'}`, right: true },
 ]
 
-function timeOrEntry(text: string): number | NthEntry {
-  if (/^\d/.test(text)) return time(text)
+function timeOrEntry(text: string): GivenTime | NthEntry {
+  if (/^-?\d/.test(text)) return time(text)
   const [, kind, number = '1'] = /^(\w+)(?::([1-9]\d*))?$/.exec(text) ?? []
   if (runEntryKinds.some(known => known === kind)) return { kind: kind!, number: Number(number) }
-  throw new InvalidArgumentError(`Expected a duration such as 12s, or one of ${runEntryKinds.join(', ')}.`)
+  throw new InvalidArgumentError(`Expected a time such as 12:00:41 or 12s, or one of ${runEntryKinds.join(', ')}.`)
 }
 
-function time(text: string): number {
+function time(text: string): GivenTime {
+  const ofDayMs = Date.parse(`1970-01-01T${text}Z`)
+  if (!Number.isNaN(ofDayMs)) return { ofDayMs }
   try {
-    return milliseconds(text)
+    return { afterFaultMs: text.startsWith('-') ? -milliseconds(text.slice(1)) : milliseconds(text) }
   } catch {
-    throw new InvalidArgumentError('Expected a duration such as 12s or 1m30s.')
+    throw new InvalidArgumentError(
+      'Expected a time in UTC such as 12:00:41.539, or one after the first fault such as 12s or -2s.',
+    )
   }
 }

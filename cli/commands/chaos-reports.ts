@@ -39,21 +39,21 @@ export const addReportOptions = (command: Command): Command =>
 
 /** Reports one run. Its record has been written already. */
 export function report(
-  { record, verdict, seconds, whyNoRecord, folder, logs, crashLog = [] }: RunResult,
+  { record, verdict, seconds, whyNoRecord, folder, logs }: RunResult,
   options: ReportOptions,
   terminal: Terminal,
   setExit: SetExit,
 ): void {
-  for (const line of crashLog) terminal.err(line)
   const missing = record ? [] : [options.report && '--report', options.record && '--record'].filter(Boolean)
   if (missing.length > 0)
     terminal.err(`no recorded run: ${whyNoRecord}; nothing was written for ${missing.join(' and ')}`)
-  if (record && options.report) writeReport(options.report, verdictHtml(record, verdict))
+  if (record && options.report) writeReport(options.report, verdictHtml(record, verdict, logs))
   if (options.reportJson) writeReport(options.reportJson, verdictJson(verdict))
   if (options.junit) writeReport(options.junit, verdictJunit(verdict, seconds))
   const report = record && (options.report ?? (folder && join(folder, 'report.html')))
   const results = { record, logs, folder: folder && shownPath(folder), report: report && shownPath(report) }
   terminal.out(verdictFor(verdict, options, terminal, results))
+  if (folder && (options.output === 'json' || options.output === 'yaml')) terminal.err(`results: ${results.folder}`)
   setExit(exitCodes[verdict.result] as ExitCode)
 }
 
@@ -93,8 +93,8 @@ function verdictFor(
 
 /** Called before the run. Throws UsageError when a report could not be written after it. */
 export function checkReports(
-  files: Partial<Record<'report' | 'reportJson' | 'junit' | 'record' | 'log', string | undefined>>,
+  files: Partial<Record<'report' | 'reportJson' | 'junit' | 'record', string | undefined>>,
 ): void {
-  const { report, reportJson, junit, record, log } = files
-  for (const file of [report, reportJson, junit, record, log]) if (file !== undefined) assertWritable(file)
+  const { report, reportJson, junit, record } = files
+  for (const file of [report, reportJson, junit, record]) if (file !== undefined) assertWritable(file)
 }

@@ -25,6 +25,7 @@ import { numbered } from '../../sdk/recorded-run.ts'
 import type { RunResult } from '../../sdk/run.ts'
 import { runAll } from '../../sdk/run-all.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
+import { shownPath } from '../../sdk/shown-path.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
 import { stderrProgress } from '../progress.ts'
 import { RunDisplay } from '../run-display.ts'
@@ -42,7 +43,7 @@ export interface RunOptions extends PlaceOptions, ReportOptions {
   readonly seed?: string
   readonly seeds?: number
   readonly jobs?: number
-  readonly log?: string
+  readonly logs?: boolean
   readonly detach?: boolean
   readonly replace?: boolean
 }
@@ -51,6 +52,10 @@ type Source = ExperimentFile & { readonly file: string }
 /** `name` is that of the experiment, where a folder has several. */
 type SourcedRun = PlannedRun & Pick<RunRequest, 'written'> & { readonly name?: string }
 type NumberedRun = RunRequest & Pick<ComparedRun, 'values'> & { readonly index: number }
+type RunInFolder = Pick<ComparedRun, 'values' | 'verdict'> & { readonly folder: string }
+
+/** Each costs a second simulation, for its logs. */
+const MAX_SEED_FOLDERS = 10
 
 /** Returns false when it was interrupted before there was a result. */
 export async function chaosRun(
@@ -88,6 +93,8 @@ export async function chaosRun(
     const requests = requestsOf(planned, options, isCompared, {
       keep: { replace, detach },
       force,
+      keepsLogs: options.logs,
+      needsFolder: options.seeds === undefined ? undefined : firstFailures(),
       onProgress: simulated && isCompared ? undefined : now => display.update(now),
     })
     checkReports({ ...options, record: requests[0]?.recordFile })
@@ -96,15 +103,26 @@ export async function chaosRun(
     if (!inFolder && (replace || !(await inCluster?.exists(cluster!, experiment, stop)))) warn(planned, progress)
     if (inCluster && (detach || isSeries(experiment))) {
       const request = { ...requests[0]!, experiment, recordFile: options.record }
-      await inCluster.leaveToOperator(cluster, request, { options, terminal, setExit, progress, display, stop })
+      const series = { runs: requests, runsFolder: driver.runsFolder }
+      await inCluster.leaveToOperator(cluster, request, {
+        options,
+        terminal,
+        setExit,
+        progress,
+        display,
+        stop,
+        ...series,
+      })
       return true
     }
     const runs: ComparedRun[] = []
+    const folders: RunInFolder[] = []
     let only: RunResult | undefined
     const onResult = ({ index, values }: NumberedRun, result: RunResult): void => {
       display.reset()
-      const { seconds, verdict } = result
+      const { seconds, verdict, folder } = result
       runs[index] = { values, seconds, verdict }
+      if (folder) folders[index] = { values, verdict, folder }
       const count = `${runs.filter(Boolean).length} of ${requests.length}`
       if (!isCompared) only = result
       else if (simulated) progress.update(`${count} runs simulated`)
@@ -122,6 +140,7 @@ export async function chaosRun(
     if (only) report(only, options, terminal, setExit)
     else if (done.length === 0) setExit(exitCode.interrupted)
     else reportComparison(compare({ ...about, combinations: requests.length }, done), options, terminal, setExit)
+    if (isCompared) for (const line of folderLines(folders.filter(Boolean), terminal)) terminal.err(line)
     if (options.seeds !== undefined) for (const line of replays(done, file, options, terminal)) terminal.err(line)
     return done.length > 0
   } finally {
@@ -184,7 +203,7 @@ function checkWorld(options: RunOptions, isInCluster: boolean): void {
     if (flag) throw new UsageError(`--${flag.replace('timeLapse', 'time-lapse')} ${why}`, fix)
   }
   if (isInCluster) refuse(['simulated'], 'works only on this machine', 'leave out --context')
-  if (!options.simulated) refuse(['seed', 'seeds', 'jobs', 'log'], 'needs --simulated', 'add it')
+  if (!options.simulated) refuse(['seed', 'seeds', 'jobs'], 'needs --simulated', 'add it')
   if (isInCluster) refuse(['from', 'timeLapse'], 'works only on this machine', 'leave it out')
   else refuse(['detach', 'replace'], 'works only in a cluster', 'add --context, or leave it out')
 }
@@ -214,14 +233,13 @@ async function startOf({ on, from, timeLapse, simulated }: RunOptions, isFile: b
 /** Makes a request for each combination of the matrix and each seed. */
 function requestsOf(
   planned: readonly SourcedRun[],
-  { simulated, seed: given, seeds, record, log }: RunOptions,
+  { simulated, seed: given, seeds, record }: RunOptions,
   isCompared: boolean,
   shared: Partial<RunRequest>,
 ): NumberedRun[] {
-  const flag = record !== undefined ? '--record' : log !== undefined && '--log'
-  if (flag && simulated && isCompared)
+  if (record !== undefined && simulated && isCompared)
     throw new UsageError(
-      `${flag} is for a single run, and this command simulates several`,
+      '--record is for a single run, and this command simulates several',
       'leave it out; `--seed SEED` runs one of them again',
     )
   const first = simulated ? (given ?? seedOf(planned[0]!.testnet)) : undefined
@@ -241,7 +259,6 @@ function requestsOf(
         ...(seeds !== undefined && { seed: seed! }),
       },
       recordFile: record && isCompared ? numbered(record, index + 1) : record,
-      logFile: log,
     }))
 }
 
@@ -251,6 +268,20 @@ function warn(runs: readonly PlannedRun[], progress: Pick<StepListener, 'line'>,
   const fatal = warnings.find(warning => warning.fatal)
   if (fatal) throw new UsageError(runWarningText(fatal).replace(/^(error: )?/, prefix), 'see `trellis plan EXPERIMENT`')
   for (const warning of warnings) progress.line(`${prefix}${runWarningText(warning)}`)
+}
+
+/** Chooses the runs of `--seeds` that leave a folder: the first of each result but a pass. A seed repeats any other. */
+function firstFailures(): RunRequest['needsFolder'] {
+  const counts = { failed: 0, inconclusive: 0 }
+  return ({ result }) => result !== 'passed' && ++counts[result] <= MAX_SEED_FOLDERS
+}
+
+/** Names the folder of each run that did not pass, and says where the others are. */
+function folderLines(runs: readonly RunInFolder[], { program }: Terminal): string[] {
+  const lines = runs
+    .filter(({ verdict }) => verdict.result !== 'passed')
+    .map(({ values, folder }) => `results of ${valuesText(values)}: ${shownPath(folder)}`)
+  return lines.length < runs.length ? [...lines, `\`${program} chaos list\` shows the folders of all runs`] : lines
 }
 
 /** Says how to repeat the slowest run, and each that did not pass. */

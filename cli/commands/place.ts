@@ -23,11 +23,14 @@ export const addPlaceOptions = (command: Command): Command =>
     .option('-n, --namespace <name>', 'use this namespace of the cluster')
     .option('--kubeconfig <file>', 'use this file instead of KUBECONFIG or ~/.kube/config')
 
+/** Whether the flags, or the name of the program, mean a cluster. */
+export const namesCluster = ({ context, namespace, kubeconfig }: PlaceOptions, { program }: Terminal): boolean =>
+  context !== undefined || namespace !== undefined || kubeconfig !== undefined || program === PLUGIN
+
 /** The cluster that the flags mean; undefined for this machine. @throws UsageError */
 export async function clusterOf(options: PlaceOptions, terminal: Terminal): Promise<Cluster | undefined> {
   const { context, namespace, kubeconfig } = options
-  const named = context !== undefined || namespace !== undefined || kubeconfig !== undefined
-  if (!named && terminal.program !== PLUGIN) return undefined
+  if (!namesCluster(options, terminal)) return undefined
   // Loaded only when needed: the code for clusters doubles the start time.
   const { connect } = await import('../../sdk/cluster/connect.ts')
   return connect(

@@ -1,36 +1,78 @@
-// The argument of `chaos report`, `judge` and `replay`: the file of a recorded run, or the name of an experiment in a cluster.
+// The argument of `chaos report`, `judge` and `replay`: a run of this machine, or the name of an experiment in a cluster.
 
 import { statSync } from 'node:fs'
+import { resolve } from 'node:path'
 import type { RunRecord } from '../../chaos/record.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import type { StepListener } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { readRun, warnIfCut } from '../../sdk/recorded-run.ts'
+import { type RunEvidence, readEvidence } from '../../sdk/run-folder/files.ts'
+import { pastRuns, rootOfRunFolders } from '../../sdk/run-folder/store.ts'
 import type { Terminal } from '../terminal.ts'
-import { clusterOf, type PlaceOptions } from './place.ts'
+import { clusterOf, namesCluster, type PlaceOptions } from './place.ts'
 
 /** The text for the help of those commands. */
 export const RUN_ARGUMENT =
-  'RUN is a file that `chaos run --record` wrote, or the name of an experiment in a cluster. The name of a schedule means its last finished run.'
+  'RUN is the folder of a run, its name in `chaos list`, or a file that `chaos run --record` wrote. The name of an experiment, or in a cluster of a schedule, means its last run. Without RUN it is the last run on this machine.'
 
-/** True when the argument cannot be a name, or a file has that name. */
-export const isRunFile = (run: string): boolean =>
-  !/^[a-z0-9-]{1,253}$/.test(run) || statSync(run, { throwIfNoEntry: false })?.isDirectory() === false
+/** A run of this machine. It has a record, a verdict or both; a file has only the record. */
+export type StoredRunEvidence = Partial<RunEvidence> & { readonly folder?: string }
 
-/** Calls `use` with the cluster in which the name is looked up. @throws UsageError when the options name none */
+/** Returns the run that the argument means, or the name to look up in the cluster. @throws UsageError */
+export function findRun(
+  run: string | undefined,
+  options: PlaceOptions,
+  terminal: Terminal,
+): StoredRunEvidence | string {
+  const isName = run === undefined || /^[a-z0-9-]{1,253}$/.test(run)
+  const isInCluster = namesCluster(options, terminal)
+  const found = run === undefined ? undefined : attemptStat(run)
+  if (!isName && found?.isDirectory()) return inFolder(resolve(run), terminal)
+  if (!isName || found?.isFile()) return { record: warnIfCut(readRun(run!), text => terminal.err(text)) }
+  const past = pastRuns(rootOfRunFolders(terminal.env))
+  const named = past.find(({ name }) => name === run)
+  if (named) return inFolder(named.folder, terminal)
+  if (isInCluster && run !== undefined) return run
+  const last = past.find(({ verdict }) => verdict && (run === undefined || verdict.experiment === run))
+  if (last) return inFolder(last.folder, terminal)
+  if (found?.isDirectory()) return inFolder(resolve(run!), terminal)
+  throw new UsageError(
+    run === undefined
+      ? 'no run has left a folder on this machine'
+      : `there is no file ${run}, and no run of that name on this machine`,
+    `\`${terminal.program} chaos list\` shows the runs; name an experiment and add --context or -n NAMESPACE for one in a cluster`,
+    'not-found',
+  )
+}
+
+/** `readRun` explains why a path cannot be read. */
+function attemptStat(path: string) {
+  try {
+    return statSync(path)
+  } catch {
+    return undefined
+  }
+}
+
+function inFolder(folder: string, terminal: Terminal): StoredRunEvidence {
+  const evidence = readEvidence(folder)
+  if (evidence.record) warnIfCut(evidence.record, text => terminal.err(text))
+  if (evidence.record || evidence.verdict) return { ...evidence, folder }
+  throw new UsageError(
+    `${folder} is not the folder of a run: it has neither run.json nor verdict.json`,
+    `\`${terminal.program} chaos list\` shows the runs`,
+    'not-found',
+  )
+}
+
+/** Calls `use` with the cluster of the options, for a name that `findRun` has returned. */
 export async function withClusterOf<T>(
-  name: string,
   options: PlaceOptions,
   terminal: Terminal,
   use: (cluster: Cluster, progress: StepListener, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const cluster = await clusterOf(options, terminal)
-  if (!cluster)
-    throw new UsageError(
-      `there is no file ${name}, and this machine keeps no runs by name`,
-      'name a file that `trellis chaos run --record` wrote, or add --context or -n NAMESPACE for an experiment in a cluster',
-      'not-found',
-    )
+  const cluster = (await clusterOf(options, terminal))!
   try {
     // Nothing is changed, so Ctrl-C may simply end the process.
     return await use(cluster, notesTo(terminal), new AbortController().signal)
@@ -41,11 +83,21 @@ export async function withClusterOf<T>(
 
 export const notesTo = (terminal: Terminal): StepListener => ({ update: () => {}, line: text => terminal.err(text) })
 
-/** Returns the record that the argument means, and warns when its middle is missing. @throws UsageError, ApiError, ConnectionError */
-export async function loadRun(run: string, options: PlaceOptions, terminal: Terminal): Promise<RunRecord> {
-  if (isRunFile(run)) return warnIfCut(readRun(run), text => terminal.err(text))
+/** Returns the record that the argument means, with the logs in its folder. @throws UsageError, ApiError, ConnectionError */
+export async function loadRun(
+  run: string | undefined,
+  options: PlaceOptions,
+  terminal: Terminal,
+): Promise<Pick<RunEvidence, 'logs'> & { readonly record: RunRecord }> {
+  const found = findRun(run, options, terminal)
+  if (typeof found !== 'string') {
+    const { record, logs, folder, verdict } = found
+    if (record) return { record, logs }
+    throw new UsageError(`the run has left no record: ${verdict?.reason}`, `read the other files in ${folder}`)
+  }
   const { finishedExperiment, requireRecord } = await import('../../sdk/cluster/chaos-results.ts')
-  return await withClusterOf(run, options, terminal, async (cluster, ...rest) => {
-    return (await requireRecord(cluster, await finishedExperiment(cluster, run, ...rest), ...rest)).record
+  return await withClusterOf(options, terminal, async (cluster, ...rest) => {
+    const { record } = await requireRecord(cluster, await finishedExperiment(cluster, found, ...rest), ...rest)
+    return { record }
   })
 }

@@ -1,7 +1,7 @@
 // What happened in a recorded run, in order: phases, faults, and what each node reported. Pure.
 
 import { shortHash } from '../../api/hash.ts'
-import type { JsonLogLine } from '../../api/json-log.ts'
+import type { LogLine } from '../../api/log-line.ts'
 import { type NodeEvent, UNSEEN } from '../../api/observation.ts'
 import type { RunRecord } from '../../chaos/record.ts'
 import { clientStartText } from '../../chaos/report/process-lines.ts'
@@ -20,10 +20,11 @@ export const runEntryKinds = [
   'peer',
   'mesh',
   'log',
+  'trellis',
 ] as const
 
 export interface RunEntry {
-  /** Milliseconds since the start of the run. */
+  /** Milliseconds since the epoch, on the clock of the record. */
   readonly at: number
   /** Absent for what concerns the whole testnet. */
   readonly node?: string
@@ -34,7 +35,7 @@ export interface RunEntry {
 /** What a node answered last; null when it gave no answer. */
 export interface RunMoment {
   readonly node: string
-  /** Milliseconds since the start, of the last sample of the node; null before the first. Events may be newer. */
+  /** The time of the last sample of the node; null before the first. Events may be newer. */
   readonly sampledAt: number | null
   readonly height: number | null
   /** First digits of the hash. */
@@ -43,11 +44,8 @@ export interface RunMoment {
   readonly peers: number | null
 }
 
-const startOf = ({ phases, samples }: RunRecord): number => phases[0]?.at ?? samples[0]?.at ?? 0
-
 /** `log`: lines of the nodes of that run. */
-export function runTimelineOf(record: RunRecord, log: readonly JsonLogLine[] = []): RunEntry[] {
-  const start = startOf(record)
+export function runTimelineOf(record: RunRecord, log: readonly LogLine[] = []): RunEntry[] {
   const names = new Map(record.testnet.nodes.map(({ name, peerId }) => [peerId, name]))
   const validators = new Map(
     record.testnet.nodes.flatMap(({ name, validator }) => (validator ? [[validator, name]] : [])),
@@ -63,23 +61,15 @@ export function runTimelineOf(record: RunRecord, log: readonly JsonLogLine[] = [
     ]),
     ...record.changes.map(change => ({ at: change.at, kind: 'change', text: changesText([change]) })),
     ...record.events.map(({ node, event }) => ({ at: event.at, node, kind: event.kind, text: textOf(event, nameOf) })),
-    ...log.map(({ at, level, message, fields: { node, ...rest } }) => ({
-      at,
-      node: String(node),
-      kind: 'log',
-      text: `${level}: ${message} ${JSON.stringify(rest)}`,
-    })),
-  ]
-    .map(entry => ({ ...entry, at: entry.at - start }))
-    .sort((a, b) => a.at - b.at)
+    ...log.map(({ at, node, source, text }) => ({ at, node, kind: source === 'client' ? 'log' : 'trellis', text })),
+  ].sort((a, b) => a.at - b.at)
 }
 
-/** The last answer of each node up to `at`, milliseconds since the start of the run. */
-export function momentOf(record: RunRecord, at: number): RunMoment[] {
-  const until = startOf(record) + at
+/** The last answer of each node up to that time. */
+export function momentOf(record: RunRecord, until: number): RunMoment[] {
   return record.testnet.nodes.map(({ name }) => {
     const sample = record.samples.findLast(({ node, at }) => node === name && at <= until)
-    const sampledAt = sample ? sample.at - startOf(record) : null
+    const sampledAt = sample?.at ?? null
     if (!sample?.status) return { node: name, sampledAt, height: null, head: null, finalized: null, peers: null }
     const { head, finalized, peers = null } = sample.status
     return {

@@ -13,8 +13,8 @@ export async function serveReport(
   response: ServerResponse,
 ): Promise<void> {
   try {
-    const { record, verdict } = await place.finishedRun(testnet, experiment, AbortSignal.timeout(READ_TIMEOUT_MS))
-    const html = verdictHtml(record, verdict)
+    const { record, verdict, logs } = await place.finishedRun(testnet, experiment, AbortSignal.timeout(READ_TIMEOUT_MS))
+    const html = verdictHtml(record, verdict, logs)
     response.writeHead(200, { ...headers, 'content-type': 'text/html; charset=utf-8' }).end(html)
   } catch (error) {
     response

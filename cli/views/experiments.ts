@@ -18,8 +18,21 @@ export function experimentTable(
     { title: 'REORG', cell: row => String(row.deepestReorg ?? '-'), right: true },
     { title: 'AGE', cell: row => age(row.ageMs), right: true },
     { title: 'FIDELITY', cell: row => row.fidelity ?? '-', wide: true },
-    { title: 'PID', cell: row => String(row.pid ?? '-'), right: true, wide: true },
     { title: 'MESSAGE', cell: row => row.message || '-', wide: true },
   ]
   return formatTable(rows, columns, options)
+}
+
+/** Returns the table of the runs of this machine. It does not cut the sentences, which are the reason to look at it. */
+export function localRunTable(rows: readonly ExperimentRow[], wide: boolean): string {
+  const columns: Column<ExperimentRow>[] = [
+    { title: 'NAME', cell: row => row.name },
+    { title: 'TESTNET', cell: row => row.testnet },
+    { title: 'PHASE', cell: row => row.phase },
+    { title: 'AGE', cell: row => age(row.ageMs), right: true },
+    { title: 'FIDELITY', cell: row => row.fidelity ?? '-', wide: true },
+    { title: 'PID', cell: row => String(row.pid ?? '-'), right: true, wide: true },
+    { title: 'MESSAGE', cell: row => row.message || '-' },
+  ]
+  return formatTable(rows, columns, { wide, columns: Number.POSITIVE_INFINITY })
 }

@@ -12,8 +12,8 @@ import { isOver } from '../../operator/chaos/run.ts'
 import { checkStoredExperiment, documentOf, type StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import type { Recording, StepListener } from '../driver.ts'
 import { InterruptedError, UsageError } from '../errors.ts'
-import { numbered, warnIfCut } from '../recorded-run.ts'
-import { type RunResult, storeAndJudge, verdictWithoutRecord } from '../run.ts'
+import { warnIfCut } from '../recorded-run.ts'
+import { type RunResult, verdictWithoutRecord } from '../run.ts'
 import { chooseExperiment, listRuns } from './chaos-experiments.ts'
 import { fetchRecord } from './chaos-record.ts'
 import type { Cluster } from './connect.ts'
@@ -128,11 +128,11 @@ export function assertBegun({ metadata: { name }, status = {} }: StoredExperimen
   for (const line of status.verdict ?? []) progress.line(line)
 }
 
-/** Judges each run of a series by its record, where it has one. Returns undefined when there are no runs. */
+/** Lets `judgeRun` judge each run of a series, which are numbered from 1. Returns undefined when there are no runs. */
 export async function compareRuns(
   cluster: Cluster,
   series: StoredExperiment,
-  recordFile: string | undefined,
+  judgeRun: (recording: Recording, number: number) => RunResult | Promise<RunResult>,
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<Comparison | undefined> {
@@ -142,11 +142,7 @@ export async function compareRuns(
   const runs: ComparedRun[] = []
   for (const { number, run } of await listRuns(cluster, series, signal)) {
     const recording = await readRecording(cluster, run, progress, signal)
-    const { verdict, seconds, whyNoRecord } = storeAndJudge(
-      recording,
-      recordFile && numbered(recordFile, number),
-      progress,
-    )
+    const { verdict, seconds, whyNoRecord } = await judgeRun(recording, number)
     if (whyNoRecord) progress.line(`${run.metadata.name} is shown by its status; no recorded run: ${whyNoRecord}`)
     runs.push({ values: valuesOf(variants[(number - 1) % variants.length]!.assignments), seconds, verdict })
   }

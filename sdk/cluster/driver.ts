@@ -13,6 +13,7 @@ import { clusterReport } from '../model/cluster-report.ts'
 import { clusterRow } from '../model/experiment-rows.ts'
 import { podRows } from '../model/node-rows.ts'
 import { previewTestnet } from '../model/testnet-preview.ts'
+import { rootOfRunFolders } from '../run-folder/store.ts'
 import { clusterAccess } from './access.ts'
 import { applyTestnet, waitReady } from './bring-up.ts'
 import { chooseExperiment, listExperiments, runningExperimentOn } from './chaos-experiments.ts'
@@ -48,6 +49,7 @@ export function clusterDriver(
   return {
     ...clusterLiveDriver(cluster, operator, env),
     place: `${cluster.context}/${cluster.namespace}`,
+    runsFolder: rootOfRunFolders(env),
     up: async ({ written, lifetime, timeoutMs, forceConflicts: force = false }, progress, stop) => {
       // An abort must not leave a temporary testnet behind that nobody knows of.
       const { testnet, applied } = await applyTestnet(

@@ -1,26 +1,22 @@
 // The folder of a search: its state, from which it can be resumed, and a folder for each failure.
 import { hash } from 'node:crypto'
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
-import { Document, isCollection, visit } from 'yaml'
 import { newSearch, type SearchState } from '../../chaos/explore/state.ts'
 import { findOf, type PlaceOfFailure } from '../../chaos/explore/summary.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
-import { verdictHtml } from '../../chaos/report/html/page.ts'
-import { runJson } from '../../chaos/report/json.ts'
 import { findSummary } from '../../chaos/report/search-text.ts'
-import { verdictText } from '../../chaos/report/text.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { UsageError } from '../errors.ts'
 import { PROGRAM } from '../program-names.ts'
+import { runFiles, writeEvidence, writeRecording } from '../run-folder/files.ts'
+import { type Origins, withPaths } from '../run-folder/paths.ts'
+import { RunSecrets, secretSeedOf } from '../run-folder/secrets.ts'
 import { shellLine } from '../shell-line.ts'
-import { type Origins, withPaths } from './paths.ts'
 import type { CommonSettings } from './settings.ts'
 
 const STATE_FILE = 'search.json'
 const STATE_VERSION = 2
-/** What a run leaves in a folder beside its two files. */
-const RUN_FILES = ['report.html', 'run.json', 'logs']
 
 /** The names that a search gives to files and folders. */
 const OWN_NAME = /^(\d+-.+|unconfirmed|search\.json)$/
@@ -47,6 +43,9 @@ export class SearchFolder {
   readonly #origins: Origins
   /** The failures that have a folder. */
   #names: readonly string[] = []
+  /** The runs whose folders still lack their logs, by the name of the folder. */
+  readonly #withoutLogs = new Map<string, TrialRun>()
+  #writing: Promise<void> = Promise.resolve()
 
   constructor(path: string, subject: SearchSubject, settings: CommonSettings, origins: Origins) {
     this.#path = path
@@ -107,22 +106,34 @@ export class SearchFolder {
     this.#names = names
   }
 
-  /** Writes the files of a run that failed. */
-  saveRun(name: string, { candidate, record, verdict, logs = {} }: TrialRun): void {
+  /** Writes the folder of a run that failed. Its logs follow in the background, so that the search does not wait for them. */
+  saveRun(name: string, run: TrialRun): void {
+    const { candidate } = run
     const here = resolve(this.#path, name)
-    const documents = this.#settings.cluster
-      ? candidate
-      : withPaths(candidate, this.#origins, path => relative(here, path).replace(/^(?!\.\.\/)/, './'))
-    for (const file of RUN_FILES) this.#remove(join(name, file))
-    for (const [kind, document] of Object.entries(documents)) this.#write(join(name, `${kind}.yaml`), yamlOf(document))
-    this.#write(
-      join(name, 'verdict.txt'),
-      record ? verdictText(verdict, { color: false, verbose: true }) : `${verdict.reason}\n`,
+    const safe = new RunSecrets(candidate, this.#settings.simulated ? [] : [secretSeedOf(candidate.testnet)]).documents(
+      candidate,
     )
-    if (record) this.#write(join(name, 'report.html'), verdictHtml(record, verdict))
-    if (record) this.#write(join(name, 'run.json'), runJson(record))
-    for (const [node, lines] of Object.entries(logs))
-      this.#write(join(name, 'logs', `${node}.log`), `${lines.join('\n')}\n`)
+    const documents = this.#settings.cluster
+      ? safe
+      : withPaths(safe, this.#origins, path => relative(here, path).replace(/^(?!\.\.\/)/, './'))
+    for (const file of Object.values(runFiles)) this.#remove(join(name, file))
+    writeRecording(here, documents, run.record)
+    writeEvidence(here, run)
+    this.#withoutLogs.set(name, run)
+    // A smaller form may have taken its place meanwhile, or it may have turned out to be an earlier find.
+    const isCurrent = (): boolean => this.#withoutLogs.get(name) === run && existsSync(here)
+    this.#writing = this.#writing.then(async () => {
+      const logs = isCurrent() ? await run.readLogs?.() : undefined
+      if (logs?.length && isCurrent()) writeEvidence(here, { ...run, logs })
+      if (this.#withoutLogs.get(name) === run) this.#withoutLogs.delete(name)
+    })
+    // `completed` throws it.
+    this.#writing.catch(() => {})
+  }
+
+  /** Resolves when all folders have their logs. @throws the system's error */
+  completed(): Promise<void> {
+    return this.#writing
   }
 
   readonly placeOf: PlaceOfFailure = name => ({
@@ -131,7 +142,7 @@ export class SearchFolder {
   })
 
   #commandIn(folder: string): string {
-    const [testnet, experiment] = [join(folder, 'testnet.yaml'), join(folder, 'experiment.yaml')]
+    const [testnet, experiment] = [join(folder, runFiles.testnet), join(folder, runFiles.experiment)]
     const { cluster, simulated, from } = this.#settings
     const start = simulated ? ['--simulated'] : from ? ['--from', resolve(from)] : []
     if (!cluster) return shellLine(PROGRAM, 'chaos', 'run', experiment, '--on', testnet, ...start)
@@ -160,13 +171,4 @@ function readStored(file: string): StoredSearch | undefined {
   } catch {
     return undefined
   }
-}
-
-/** Short lists and mappings take one line, as in the examples. */
-function yamlOf(value: object): string {
-  const document = new Document(value, { aliasDuplicateObjects: false })
-  visit(document, (_key, node, path) => {
-    if (isCollection(node) && path.length > 5 && JSON.stringify(node).length < 70) node.flow = true
-  })
-  return document.toString({ lineWidth: 0 })
 }

@@ -20,10 +20,10 @@ import { placements } from '../../testnet/expand.ts'
 import type { StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { openSavedIfNamed } from '../local/saved.ts'
+import type { Origins } from '../run-folder/paths.ts'
 import { expandWritten, planCandidate } from './check.ts'
 import { Concurrency, readMachine } from './concurrency.ts'
 import { SearchFolder, type SearchSubject } from './folder.ts'
-import type { Origins } from './paths.ts'
 import type { CommonSettings } from './settings.ts'
 import { realTrials, simulatedTrials } from './trials.ts'
 
@@ -161,7 +161,7 @@ async function searchInFolder(
     ended.abort()
     if (running.size > 0 && !settings.simulated) progress.update('taking the testnets down')
     while (running.size > 0) await Promise.all(running)
-    trials.close()
+    await folder.completed().finally(() => trials.close())
   }
   save()
   return reportOf(state, {

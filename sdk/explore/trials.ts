@@ -9,14 +9,12 @@ import { UsageError } from '../errors.ts'
 import { TrellisError } from '../library/error.ts'
 import { HostProcess } from '../library/host-process.ts'
 import { run, verdictWithoutRecord } from '../run.ts'
+import { type Origins, withPaths } from '../run-folder/paths.ts'
 import { simulatedDriver } from '../simulated/driver.ts'
 import { simulatorScript } from '../simulated/simulator.ts'
 import type { PlannedCandidate } from './check.ts'
-import { type Origins, withPaths } from './paths.ts'
 import type { CommonSettings } from './settings.ts'
 
-const LOG_LINES = 2_000
-const MAX_LOGGED_NODES = 32
 const MAX_REASON_CHARS = 1_000
 /** Removes a testnet from a cluster if the machine of the search is lost. */
 const BACKSTOP_TTL = '6h'
@@ -34,8 +32,9 @@ export function simulatedTrials(): Trials {
   return {
     async run({ candidate, documents }, signal) {
       try {
-        const { record, verdict, crashLog } = await run(driver, documents, { update: () => {}, line: () => {} }, signal)
-        return { candidate, verdict, ...(record && { record }), ...(crashLog?.length && { logs: { nodes: crashLog } }) }
+        const request = { ...documents, needsFolder: () => false }
+        const { record, verdict, readLogs } = await run(driver, request, { update: () => {}, line: () => {} }, signal)
+        return { candidate, verdict, ...(record && { record }), readLogs }
       } catch (error) {
         signal.throwIfAborted()
         return lostRun(candidate, error as Error, 'simulated')
@@ -65,15 +64,10 @@ export function realTrials({ cluster, from, timeLapse: factor }: CommonSettings,
         const request = cluster
           ? { testnet: { ...testnet, spec: { ttl: BACKSTOP_TTL, ...testnet.spec } }, options: { cluster } }
           : { testnet, options: { from, timeLapse } }
-        const { nodes } = await host.call('start', request, signal)
+        await host.call('start', request, signal)
         hasStarted = true
-        const { record, verdict } = await host.call('run', { experiment }, signal)
-        const logged = verdict.result === 'failed' ? nodes.slice(0, MAX_LOGGED_NODES) : []
-        const logs = logged.map(async ({ name }) => [
-          name,
-          await host.call('logs', { node: name, tail: LOG_LINES }, signal).catch(error => [String(error)]),
-        ])
-        return { candidate, verdict, ...(record && { record }), logs: Object.fromEntries(await Promise.all(logs)) }
+        const { record, verdict, logs } = await host.call('trial', { experiment }, signal)
+        return { candidate, verdict, ...(record && { record }), readLogs: async () => logs }
       } catch (error) {
         signal.throwIfAborted()
         if (!(error instanceof TrellisError)) throw error

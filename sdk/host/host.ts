@@ -1,6 +1,7 @@
 // The calls of the library, carried out with a driver.
 
 import { randomBytes } from 'node:crypto'
+import { join } from 'node:path'
 import { stringify } from 'yaml'
 import type { LogLine } from '../../api/log-line.ts'
 import { API_VERSION } from '../../api/metadata.ts'
@@ -11,6 +12,7 @@ import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { verdictJunit } from '../../chaos/report/junit.ts'
 import { verdictText } from '../../chaos/report/text.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
+import { RecentMap } from '../../foundation/bounded-map.ts'
 import { continuing } from '../../local/saved/manifest.ts'
 import { type ExperimentFile, readTestnetFile, type TestnetFile } from '../documents.ts'
 import type { Driver, RunDriver, StartedTestnet, StepListener } from '../driver.ts'
@@ -22,13 +24,17 @@ import { localDriver } from '../local/driver.ts'
 import { openSavedIfNamed } from '../local/saved.ts'
 import { PROGRAM } from '../program-names.ts'
 import { parseRun, readRun, secondsOf } from '../recorded-run.ts'
-import { type RunResult, run, worseOf } from '../run.ts'
+import { type EndedRun, run, worseOf } from '../run.ts'
+import { readRunLogs, runFiles } from '../run-folder/files.ts'
+import type { KeptEvidence } from '../run-folder/keeper.ts'
 import { simulatedDriver } from '../simulated/driver.ts'
 import { checkArguments, checkLocalSettings, hostSettingsSchema, readHostInput, readSingleRun } from './inputs.ts'
 import { ScriptedRun, type SingleRun } from './scripted-run.ts'
 import { reachGoal } from './until.ts'
 
 const SUFFIX_BYTES = 3
+/** The runs whose checks may go on at the same time. */
+const MAX_ENDED_RUNS = 16
 
 const silent: StepListener = { update: () => {}, line: () => {} }
 
@@ -48,6 +54,8 @@ export class LibraryHost implements Handlers {
   /** The testnet that `stop` takes down; undefined when it was only attached, or is kept. */
   #owned: StartedTestnet | undefined
   readonly #scripts = new Map<number, ScriptedRun>()
+  /** The latest runs by their folder, because the user's checks may still change their verdicts. */
+  readonly #ended = new RecentMap<string, EndedRun>(MAX_ENDED_RUNS)
   readonly #running = new Set<AbortController>()
 
   async start({ testnet: input, options }: Request<'start'>, signal: AbortSignal): Promise<TestnetLayout> {
@@ -127,6 +135,12 @@ export class LibraryHost implements Handlers {
     return this.#judged(await this.#run(request, signal), signal, request.experiment)
   }
 
+  async trial({ experiment: input }: Request<'trial'>, signal: AbortSignal): Promise<ReturnType<HostCalls['trial']>> {
+    const request = { ...readSingleRun(input, this.#writtenName), needsFolder: () => false }
+    const { record, verdict, readLogs } = await this.#run(request, signal)
+    return { record, verdict, logs: verdict.result === 'failed' ? await readLogs() : [] }
+  }
+
   async inject({ script, settings, fault }: Request<'inject'>, signal: AbortSignal) {
     const executor = { testnet: this.#testnet, isLocal: !this.#settings.cluster, run: this.#run.bind(this) }
     if (!this.#scripts.has(script)) this.#scripts.set(script, new ScriptedRun(executor, settings))
@@ -150,14 +164,16 @@ export class LibraryHost implements Handlers {
     this.#scripts.delete(script)
   }
 
-  async judge({ record: input, own, earlier }: Request<'judge'>, signal: AbortSignal): Promise<JudgedRun> {
+  async judge({ record: input, own, earlier, folder }: Request<'judge'>, signal: AbortSignal): Promise<JudgedRun> {
     const record = typeof input === 'string' ? readRun(input) : parseRun(JSON.stringify(input), 'the object')
-    return this.#judged({ record, verdict: worseOf(judge(record, own), earlier, silent) }, signal)
+    const verdict = worseOf(judge(record, own), earlier, silent)
+    const ended = folder === undefined ? undefined : this.#ended.get(folder)
+    return this.#judged((await ended?.revise(verdict)) ?? { record, verdict, folder }, signal)
   }
 
-  async reports({ record, verdict }: Request<'reports'>): Promise<ReturnType<HostCalls['reports']>> {
+  async reports({ record, verdict, folder }: Request<'reports'>): Promise<ReturnType<HostCalls['reports']>> {
     return {
-      report: record && verdictHtml(record, verdict),
+      report: record && verdictHtml(record, verdict, folder === undefined ? [] : readRunLogs(folder)),
       junit: verdictJunit(verdict, secondsOf(record?.phases ?? [])),
     }
   }
@@ -201,7 +217,7 @@ export class LibraryHost implements Handlers {
     return this.#testnet.metadata.name
   }
 
-  async #run({ experiment: { parsed, written }, file, script }: SingleRun, signal: AbortSignal): Promise<RunResult> {
+  async #run({ experiment: { parsed, written }, file, ...more }: SingleRun, signal: AbortSignal): Promise<EndedRun> {
     const own = new AbortController()
     const either = AbortSignal.any([signal, own.signal])
     const { simulated } = this.#settings
@@ -212,9 +228,10 @@ export class LibraryHost implements Handlers {
         { document: parsed, file, on: simulated ? this.#testnet : this.#name },
         either,
       )
-      const result = await run(this.#runner!, { ...planned!, written, script, seed }, silent, either)
+      const result = await run(this.#runner!, { ...planned!, ...more, written, seed }, silent, either)
+      if (result.folder) this.#ended.set(result.folder, result)
       // Without a record the user's checks cannot run, so only a failure stands.
-      if (result.record || (result.verdict.result === 'failed' && !script)) return result
+      if (result.record || (result.verdict.result === 'failed' && !more.script)) return result
       throw new UsageError(result.verdict.reason, `there is no record: ${result.whyNoRecord}`)
     } finally {
       this.#running.delete(own)
@@ -234,12 +251,18 @@ export class LibraryHost implements Handlers {
   }
 
   #judged(
-    { record, verdict }: Pick<RunResult, 'record' | 'verdict'>,
+    { record, verdict, folder, logs }: KeptEvidence,
     signal: AbortSignal,
     experiment?: ExperimentFile,
   ): JudgedRun {
     if (verdict.result !== 'passed' && !signal.aborted) this.#noteFailure()
-    const judged = { record, verdict, text: verdictText(verdict, { color: false }) }
+    const report = record && folder && join(folder, runFiles.report)
+    const judged = {
+      record,
+      verdict,
+      folder,
+      text: verdictText(verdict, { color: false, record, logs, folder, report }),
+    }
     if (!experiment) return judged
     const { metadata, spec: written } = experiment.written
     const spec = { ...(written as object), testnet: this.#writtenName }

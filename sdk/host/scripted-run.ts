@@ -12,6 +12,7 @@ import { expand } from '../../testnet/expand.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
 import { targetsOf } from '../cluster/chaos-progress.ts'
 import type { ExperimentFile } from '../documents.ts'
+import type { RunRequest } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { planRuns } from '../experiment-plan.ts'
 import type { HostCalls, ScriptSettings } from '../library/protocol.ts'
@@ -27,7 +28,7 @@ const ownSettings = z.object({ within: withinSchema.default('10m'), limits: limi
 /** A fault as the user wrote it, with a name. */
 type WrittenFault = Partial<FaultSpec> & { readonly name: string }
 
-export type SingleRun = ReturnType<typeof readSingleRun> & { readonly script?: Script }
+export type SingleRun = ReturnType<typeof readSingleRun> & Pick<RunRequest, 'script' | 'repeatedBy' | 'needsFolder'>
 
 interface ScriptExecutor {
   readonly testnet: Testnet
@@ -84,7 +85,9 @@ export class ScriptedRun {
           ? { name, duration: within, pause: { stagger: '0s' } }
           : { ...written, duration: within },
       ])
-      this.#started = { script, result: this.#executor.run({ ...plan, script }, this.#cancelled.signal) }
+      const repeatedBy = (record: RunRecord) =>
+        this.#experimentWith(withRecordedTimes(this.#written, record)).experiment.parsed.value
+      this.#started = { script, result: this.#executor.run({ ...plan, script, repeatedBy }, this.#cancelled.signal) }
     }
     this.#written.push(written)
     const ended = await this.#reached(name, 'in force', signal)

@@ -1,5 +1,6 @@
 // The calls of the library to its host process (sdk/host), and the JSON messages that carry them.
 
+import type { LogLine } from '../../api/log-line.ts'
 import type { SearchReport } from '../../api/search.ts'
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import type { RunRecord } from '../../chaos/record.ts'
@@ -31,6 +32,8 @@ export interface JudgedRun {
   /** Absent only for a run that has failed, as when a node crashed in a simulation. */
   readonly record?: RunRecord | undefined
   readonly verdict: Verdict
+  /** Absent for a record that is judged again. */
+  readonly folder?: string | undefined
   /** The verdict as the command prints it. */
   readonly text: string
   /** The experiment; absent for a record that is judged again. */
@@ -45,6 +48,8 @@ export interface HostCalls {
   logs(request: { node: string; tail: number }): string[]
   until(request: { goal: Goal; within: string | undefined }): void
   run(request: { experiment: HostInput }): JudgedRun
+  /** A run of a search, which keeps the evidence itself. A failed one has its logs. */
+  trial(request: { experiment: HostInput }): Pick<JudgedRun, 'record' | 'verdict'> & { logs: readonly LogLine[] }
   inject(request: {
     script: number
     settings: ScriptSettings
@@ -53,9 +58,14 @@ export interface HostCalls {
   lift(request: { script: number; fault: string }): void
   finish(request: { script: number }): JudgedRun
   cancel(request: { script: number; hasFailed: boolean }): void
-  /** The result is never better than that of `earlier`, which may be the operator's. */
-  judge(request: { record: HostInput; own: readonly Finding[]; earlier?: Verdict }): JudgedRun
-  reports(request: Pick<JudgedRun, 'record' | 'verdict'>): { report: string | undefined; junit: string }
+  /** The result is never better than that of `earlier`, which may be the operator's. The new verdict replaces that in `folder`. */
+  judge(request: {
+    record: HostInput
+    own: readonly Finding[]
+    earlier?: Verdict
+    folder?: string | undefined
+  }): JudgedRun
+  reports(request: Pick<JudgedRun, 'record' | 'verdict' | 'folder'>): { report: string | undefined; junit: string }
   explore(request: { testnet: HostInput; options: SearchSettings }): SearchReport
   shrink(request: { experiment: HostInput; testnet: HostInput; options: SearchSettings }): SearchReport
   save(request: { path: string }): { height: number }

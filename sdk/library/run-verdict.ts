@@ -26,11 +26,12 @@ export async function withChecks(host: HostProcess, run: JudgedRun, options: Jud
       ...outcome,
     })
   }
-  const request = { record: record!, own, earlier: run.verdict }
+  const request = { record: record!, own, earlier: run.verdict, folder: run.folder }
   const judged = own.length === 0 ? run : { ...run, ...(await host.call('judge', request, options.signal)) }
   // Not enumerable, so that a verdict can be printed and compared without megabytes of samples.
   return Object.defineProperties(judged.verdict, {
     record: { get: () => record ?? refuseRecord(judged) },
+    folder: { value: judged.folder },
     toString: { value: () => judged.text },
     save: { value: (files: VerdictFiles) => save(judged, files) },
   }) as RunVerdict
@@ -56,11 +57,11 @@ async function runCheck(
   }
 }
 
-async function save({ record, verdict, yaml }: JudgedRun, files: VerdictFiles): Promise<void> {
+async function save({ record, verdict, folder, yaml }: JudgedRun, files: VerdictFiles): Promise<void> {
   if (files.experiment !== undefined && yaml === undefined)
     throw new TrellisError('refused', 'a record that is judged again has no experiment file; save it after the run')
   const needsHost = files.report !== undefined || files.junit !== undefined
-  const reports = needsHost ? await withHost(host => host.call('reports', { record, verdict })) : undefined
+  const reports = needsHost ? await withHost(host => host.call('reports', { record, verdict, folder })) : undefined
   const texts = { ...reports, record: record && `${JSON.stringify(record)}\n`, experiment: yaml }
   for (const kind of ['report', 'junit', 'record', 'experiment'] as const) {
     const file = files[kind]

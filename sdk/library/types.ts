@@ -240,6 +240,11 @@ export interface VerdictFiles {
 export interface RunVerdict extends Verdict {
   /** Throws for a run that failed without a record, as when a node crashed in a simulation. `save` then skips record and report. */
   readonly record: RunRecord
+  /**
+   * The absolute path of the run's folder, with its files, record, verdict and report, and unless it has passed the logs of all nodes.
+   * Undefined for a record that is judged again, and when the folder could not be written.
+   */
+  readonly folder: string | undefined
   /** Returns the findings as the command prints them. */
   toString(): string
   /** Writes the files. */

@@ -24,6 +24,7 @@ import { nodeTroubles } from '../model/node-troubles.ts'
 import { previewTestnet } from '../model/testnet-preview.ts'
 import { summarize, type TestnetReport } from '../model/testnet-summary.ts'
 import type { WithNotes } from '../model/with-notes.ts'
+import { rootOfRunFolders } from '../run-folder/store.ts'
 import { abortHere, busyTestnets } from './abort.ts'
 import { localAccess } from './access.ts'
 import { localLiveDriver } from './live.ts'
@@ -39,6 +40,7 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
   return {
     ...localLiveDriver(root, env),
     place: 'this machine',
+    runsFolder: rootOfRunFolders(env),
     up: async (request, progress, signal) => {
       const started = await upHere(request, env, progress, signal)
       privateRoots.set(request.testnet.metadata.name, started.root)

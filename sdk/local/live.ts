@@ -3,15 +3,16 @@
 import { browserTransports } from '../../api/browser-transports.ts'
 import { type NodeConfig, nodeConfigSchema } from '../../api/node-config.ts'
 import { boundedText } from '../../foundation/bounded-text.ts'
-import { nodeConfigFile, readJson, testnetFolder } from '../../local/state-folder.ts'
+import { nodeConfigFile, readJson } from '../../local/state-folder.ts'
 import { chooseTestnet, listTestnets } from '../../local/testnets.ts'
 import { fetchPeers } from '../../operator/read-api/node-http.ts'
 import type { BrowserAccess, LiveDriver } from '../driver.ts'
+import { readEvidence } from '../run-folder/files.ts'
+import { pastRuns, rootOfRunFolders } from '../run-folder/store.ts'
 import { library } from '../watch/library.ts'
 import { startHere } from '../watch/start-experiment.ts'
 import { abortHere } from './abort.ts'
 import { localFeed } from './feed.ts'
-import { readLastRun } from './last-run.ts'
 
 /** Twice the largest block in hex. */
 const MAX_RESPONSE_BYTES = 16 * 1024 * 1024
@@ -34,7 +35,14 @@ export function localLiveDriver(root: string, env: NodeJS.ProcessEnv): LiveDrive
       return { status: response.status, text: await boundedText(response, MAX_RESPONSE_BYTES) }
     },
     genesis: async testnet => firstConfig(root, testnet)?.genesis,
-    finishedRun: async (testnet, experiment) => readLastRun(testnetFolder(root, testnet), experiment),
+    finishedRun: async (testnet, experiment) => {
+      const last = pastRuns(rootOfRunFolders(env)).find(
+        ({ verdict }) => verdict?.testnet === testnet && verdict.experiment === experiment,
+      )
+      const { record, verdict, logs } = last ? readEvidence(last.folder) : {}
+      if (record && verdict) return { record, verdict, logs }
+      throw new Error('no folder has its record; `trellis chaos list` shows the runs that are kept')
+    },
     browsers: browserAccess(root),
   }
 }

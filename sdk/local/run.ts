@@ -1,5 +1,6 @@
 // Runs an experiment on a testnet of this machine.
 
+import { dirname } from 'node:path'
 import type { ParsedDocument } from '../../api/parse.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import type { Verdict } from '../../api/verdict.ts'
@@ -10,13 +11,14 @@ import { runLength } from '../../chaos/run-length.ts'
 import { onOtherClock } from '../../chaos/runner/progress.ts'
 import { recordExperiment } from '../../chaos/runner/run.ts'
 import { type ScriptSource, withAnyCut } from '../../chaos/runner/script.ts'
+import { secretsIn } from '../../foundation/redaction.ts'
 import { toTrueTime } from '../../foundation/time-lapse.ts'
 import { upAdvice } from '../../local/advice.ts'
 import { chaosTarget } from '../../local/chaos-target.ts'
 import { claimTestnet, type ExperimentClaim, queueForTestnet } from '../../local/experiment-claim.ts'
 import { ProgressWriter } from '../../local/experiment-progress.ts'
 import type { TestnetRecord } from '../../local/record.ts'
-import { rootOfStateFolders } from '../../local/state-folder.ts'
+import { controlFile, nodeConfigFile, readJson, rootOfStateFolders } from '../../local/state-folder.ts'
 import { chooseTestnet, type LocalTestnet } from '../../local/testnets.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import { assertNoNamespace, refuse } from '../documents.ts'
@@ -25,7 +27,6 @@ import { UsageError } from '../errors.ts'
 import { assertNotAborted, type PlannedRun, planRuns, type TestnetUnderTest } from '../experiment-plan.ts'
 import { localCommands } from './commands.ts'
 import { warnIfUnconnected } from './connection-warning.ts'
-import { keepLastRun } from './last-run.ts'
 import { logsOfRun } from './logs.ts'
 import { withPrograms } from './programs.ts'
 
@@ -91,6 +92,18 @@ async function acquireTestnet(
   )
 }
 
+/** Returns the token of the supervisor, and those of the administration ports. */
+function tokensOf(folder: string, { nodes }: TestnetRecord): string[] {
+  const files = [
+    controlFile(folder),
+    ...nodes.flatMap(({ name, inside }) => (inside ? nodeConfigFile(folder, name) : [])),
+  ]
+  return files.flatMap(file => {
+    const { token, adminToken } = (readJson(file) ?? {}) as { token?: string; adminToken?: string }
+    return token ?? adminToken ?? []
+  })
+}
+
 /** Runs the experiment on the testnet, which stays claimed until the recording is closed. @throws PreflightFailed, UsageError */
 export async function recordHere(
   root: string,
@@ -109,6 +122,8 @@ export async function recordHere(
     signal.throwIfAborted()
     // It may have changed while the run waited for its turn.
     const { folder, record } = requireRunning(root, name)
+    // Now, because the testnet may be taken down during the run.
+    const secrets = [...tokensOf(folder, record), ...secretsIn({ env: process.env })]
     const resolve = (faults: FaultSpec[]) =>
       experimentOn({ ...experiment, spec: { ...experiment.spec, faults } }, record.testnet as Testnet)
     const values = resolve(experiment.spec.faults)
@@ -138,10 +153,9 @@ export async function recordHere(
     return {
       record: recorded,
       logs: logsOfRun(folder, record, recorded),
-      close: verdict => {
-        if (verdict) keepLastRun(folder, { record: recorded, verdict })
-        close(verdict)
-      },
+      secrets,
+      testnetFolder: dirname(record.file),
+      close,
     }
   } catch (error) {
     close()

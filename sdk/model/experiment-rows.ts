@@ -1,16 +1,18 @@
 // Experiments as `trellis chaos list` shows them: the same fields on this machine and in a cluster. Pure.
 import { type ExperimentStatus, endPhases, experimentPhases } from '../../api/status.ts'
+import type { Verdict } from '../../api/verdict.ts'
 import type { ExperimentClaim } from '../../local/experiment-claim.ts'
 import type { StoredProgress } from '../../local/experiment-progress.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { testnetOf } from '../../operator/chaos/stored-experiment.ts'
+import type { PastRun } from '../run-folder/store.ts'
 
 export interface ExperimentRow {
   readonly name: string
   /** Empty on this machine. */
   readonly namespace: string
   readonly testnet: string
-  /** The phase in the status of a ChaosExperiment. It is always `Running` on this machine. */
+  /** The phase in the status of a ChaosExperiment. On this machine it is `Running`, or the result of a past run. */
   readonly phase: string
   readonly reason: string
   readonly message: string
@@ -20,6 +22,8 @@ export interface ExperimentRow {
   readonly ageMs: number
   /** The process that runs it; null in a cluster. */
   readonly pid: number | null
+  /** The folder of a past run of this machine. */
+  readonly folder?: string
 }
 
 export function clusterRow({ metadata, spec, status = {} }: StoredExperiment, now: number): ExperimentRow {
@@ -58,6 +62,26 @@ export const localRow = (
   fidelity: progress?.pid === pid ? progress.fidelity : null,
   ageMs: now - since,
   pid,
+})
+
+/** A run that has left a folder. Its age counts from its end. */
+export const pastRow = (
+  { name, folder, endedAt }: Omit<PastRun, 'verdict'>,
+  { testnet, result, reason, cause, fidelity }: Verdict,
+  now: number,
+): ExperimentRow => ({
+  name,
+  namespace: '',
+  testnet,
+  phase: result.replace(/^./, letter => letter.toUpperCase()),
+  reason: cause?.finding ?? '',
+  message: reason,
+  healTime: null,
+  deepestReorg: null,
+  fidelity,
+  ageMs: now - endedAt,
+  pid: null,
+  folder,
 })
 
 /** Running ones first, in the order of their phases; then finished ones, the newest first. */

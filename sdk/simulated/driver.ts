@@ -10,6 +10,7 @@ import type { RunDriver } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { assertNotAborted, planRuns } from '../experiment-plan.ts'
 import { verdictWithoutRecord } from '../run.ts'
+import { rootOfRunFolders } from '../run-folder/store.ts'
 import { findSimulatedTestnet } from './find-testnet.ts'
 import { simulateLogs } from './logs.ts'
 import { SimulationEnded, Simulator, simulatorScript } from './simulator.ts'
@@ -24,6 +25,7 @@ export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
     return use(simulator).finally(() => idle.push(simulator))
   }
   return {
+    runsFolder: rootOfRunFolders(env),
     up: async ({ testnet }) => {
       assertSimulated(testnet)
       return { ready: async () => undefined, stop: async () => {} }
@@ -35,8 +37,8 @@ export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
       assertSimulated(testnet)
       return planRuns(document, { testnet, world: 'simulated' }, Date.now())
     },
-    record: async ({ testnet, experiment, seed = seedOf(testnet), logFile, onProgress }, _progress, signal) => {
-      const job = { testnet, experiment, seed, logFile }
+    record: async ({ testnet, experiment, seed = seedOf(testnet), onProgress }, _progress, signal) => {
+      const job = { testnet, experiment, seed }
       try {
         const record = await withSimulator(simulator => simulator.run(job, signal, onProgress))
         return { record, logs: () => withSimulator(simulator => simulateLogs(simulator, job, record)) }
@@ -51,7 +53,7 @@ export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
         const reported = verdictWithoutRecord(experiment, { result, reason, cause, fidelity: 'simulated' })
         // A simulation that hung has no last lines, and would hang again.
         const logs = async () => (error.log.length > 0 ? await withSimulator(again => simulateLogs(again, job)) : [])
-        return { reported, whyNoRecord: 'the simulation did not reach its end', crashLog: error.log, logs }
+        return { reported, whyNoRecord: 'the simulation did not reach its end', logs }
       }
     },
     close: () => {

@@ -3,7 +3,7 @@
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
@@ -106,6 +106,10 @@ describe('on one testnet', () => {
       ],
     })
     for (const file of ['report.html', 'junit.xml']) expect(cli.read(`out/${file}`)).toContain('Three faults')
+    const inFolder = (file: string): string => readFileSync(join(verdict.folder!, file), 'utf8')
+    expect(JSON.parse(inFolder('verdict.json')).findings).toEqual(verdict.findings)
+    expect(parse(inFolder('experiment.yaml')).spec.faults).toMatchObject(parse(cli.read('out/again.yaml')).spec.faults)
+    expect(() => expect(verdict).not.toPass()).toThrow(verdict.folder)
     const again = await cli.run('chaos', 'judge', record!, '-o', 'json')
     expect(JSON.parse(again.stdout).findings).toEqual(verdict.findings.slice(0, -1))
     expect(await cli.run('plan', experiment!, '--on', net.name)).toMatchObject({ code: 0 })

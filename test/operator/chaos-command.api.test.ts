@@ -240,6 +240,8 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     )
     expect(stdout).toContain('✘ Failed: sizes on net: 1 of 2 runs passed, 1 failed')
     expect(runRecordSchema.parse(JSON.parse(cli.read('sizes-1.json'))).experiment.name).toBe('sizes-1')
+    const listed = await callCommand(cli, 'chaos', 'list', 'sizes')
+    expect(listed.stdout).toMatch(/^NAME .*\n\S+-sizes-2 +net +Failed .*two heads\n\S+-sizes-1 +net +Passed /)
     expect(cli.read('sizes.xml').match(/<testsuite /g)).toHaveLength(2)
     expect(await inCluster('judge', 'sizes')).toMatchObject({ code: 1, stdout })
   })
@@ -415,7 +417,7 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
       code: 3,
       stderr: expect.stringContaining('already ended: Aborted'),
     })
-    const none = await callCommand(cli, 'chaos', 'list')
+    const none = await callCommand({ ...cli, env: { TRELLIS_RUNS: 'none' } }, 'chaos', 'list')
     expect(none).toMatchObject({
       code: 0,
       stdout: '',

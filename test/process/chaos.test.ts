@@ -91,7 +91,7 @@ test('a partition is shown, a second experiment is refused or queued, and abort 
   expect(queued.output().stderr).not.toContain('steady state')
 
   const { stdout: listed } = await cli.run('chaos', 'list')
-  expect(listed).toMatch(/^NAME +TESTNET +PHASE .*\nfirst +breakable +Running .*\n$/)
+  expect(listed).toMatch(/^NAME +TESTNET +PHASE .*\nfirst +breakable +Running .*\n/)
   const aborted = await cli.run('chaos', 'abort', 'breakable')
   expect(aborted).toMatchObject({ code: 0, stdout: 'first on breakable is aborted; its faults are lifted\n' })
   expect((await first.ended).code).toBe(2)

@@ -82,11 +82,13 @@ test('a search that is killed continues, and the command of its find repeats the
   expect(find).toMatchObject({ finding: 'limits', faults: [expect.any(String)], of: 10, isShrunk: true })
   expect(readdirSync(join(cli.folder, find!.folder)).sort()).toEqual([
     'experiment.yaml',
+    'logs',
     'original',
     'report.html',
     'run.json',
     'summary.md',
     'testnet.yaml',
+    'verdict.json',
     'verdict.txt',
   ])
   expect(cli.read('a b/1-limits/summary.md')).toContain(`fails ${find!.fails} of 10 runs`)

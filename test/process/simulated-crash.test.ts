@@ -65,12 +65,6 @@ test.each([
   expect(JSON.parse(stdout)).toMatchObject(result)
 })
 
-test('a full disk under `--log` is not blamed on a node', async () => {
-  const flags = ['--simulated', '--log', '/dev/full', '-o', 'json']
-  const { stdout } = await cli.start(['chaos', 'run', experiment, ...flags]).ended
-  expect(JSON.parse(stdout)).toMatchObject({ result: 'inconclusive', reason: expect.stringContaining('ENOSPC') })
-})
-
 test('a crash is a failure of the search', async () => {
   const search = cli.start(['explore', testnet, '--simulated', '--runs', '1', '--faults', 'pause'], crashing)
   await eventually(

@@ -125,10 +125,10 @@ test('a simulator that is killed costs only its seed, and the result is inconclu
 })
 
 test('what happened in a run can be looked up, with the log of its nodes', { tags: 'full' }, async () => {
-  const record = 'run.json'
-  await cli.run('chaos', 'run', file, '--simulated', '--record', record, '--log', 'nodes.log')
+  await cli.run('chaos', 'run', file, '--simulated', '--record', 'run.json', '--logs')
+  const clock = (at: number): string => new Date(at).toISOString().slice(11, 23)
   const replay = async (...options: string[]) => {
-    const { stdout } = await cli.run('chaos', 'replay', record, '-o', 'json', ...options)
+    const { stdout } = await cli.run('chaos', 'replay', '-o', 'json', ...options)
     return JSON.parse(stdout) as { events: RunEntry[]; nodes: RunMoment[] }
   }
   const { events } = await replay('--event', 'fault')
@@ -140,22 +140,21 @@ test('what happened in a run can be looked up, with the log of its nodes', { tag
     'still is over',
     'cut is over',
   ])
-  const [from, to] = [events[0]!.at, events.at(-1)!.at]
-  const during = await replay('--from', `${from + 1_000}ms`, '--to', `${to - 1_000}ms`, '--node', 'miner-0', 'miner-3')
+  const during = await replay('--from', '1s', '--to', clock(events.at(-1)!.at - 1_000), '--node', 'miner-0', 'miner-3')
   expect(new Set(during.events.flatMap(({ node }) => node ?? []))).toEqual(new Set(['miner-0', 'miner-3']))
   // They are on different sides.
   expect(new Set(during.nodes.map(({ head }) => head)).size).toBe(2)
   const stepped = await replay('--to', 'fault:4')
   expect(stepped.events.at(-1)).toEqual(events[3])
-  expect(stepped.nodes).toEqual((await replay('--to', `${events[3]!.at}ms`)).nodes)
-  expect(await cli.run('chaos', 'replay', record, '--to', 'fault:7')).toMatchObject({
+  expect(stepped.nodes).toEqual((await replay('--to', clock(Math.ceil(events[3]!.at)))).nodes)
+  expect(await cli.run('chaos', 'replay', '--to', 'fault:7')).toMatchObject({
     code: 3,
     stderr: expect.stringContaining('have 6 events of that kind'),
   })
   for (const { sampledAt } of stepped.nodes) expect(sampledAt).toBeLessThanOrEqual(events[3]!.at)
   for (const options of ['--from 2s --to 1s', '--event log'])
-    expect((await cli.run('chaos', 'replay', record, ...options.split(' '))).code, options).toBe(3)
-  const logged = await replay('--log', 'nodes.log', '--event', 'log', '--from', `${from}ms`)
+    expect((await cli.run('chaos', 'replay', 'run.json', ...options.split(' '))).code, options).toBe(3)
+  const logged = await replay('--event', 'log', '--from', '0s')
   expect(logged.events.filter(({ text }) => text.includes('starting without its chain'))).toMatchObject([
     { node: 'miner-1' },
   ])

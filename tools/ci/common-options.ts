@@ -9,6 +9,9 @@ import { repositoryRoot, testTags } from './test-files.ts'
 process.env.NODE_COMPILE_CACHE ??= join(cacheFolder(), 'compiled')
 // Otherwise each geth spends its first six seconds of CPU time on tables that only blobs need.
 process.env.GETH_CRYPTO_KZG_LAZY ??= 'true'
+// Every run leaves a folder. Those of a test without its own TRELLIS_HOME must not land among the user's.
+process.env.XDG_STATE_HOME = join(repositoryRoot, 'node_modules/.cache/state')
+delete process.env.TRELLIS_RUNS
 // Tests compare what programs print, and Node warns when this meets their NO_COLOR.
 delete process.env.FORCE_COLOR
 

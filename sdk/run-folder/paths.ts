@@ -9,7 +9,7 @@ export interface Origins {
   readonly experiment: string
 }
 
-const COMMAND_FIELDS = ['command', 'setup', 'prepare', 'status', 'watch', 'submit']
+const COMMAND_FIELDS = ['command', 'setup', 'prepare', 'status', 'watch', 'submit', 'produce']
 
 /** Returns the candidate with each relative path of a command resolved, and then written by `write` (rules: sdk/local/programs.ts). */
 export function withPaths(candidate: Candidate, origins: Origins, write: (absolute: string) => string): Candidate {

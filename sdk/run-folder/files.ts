@@ -1,0 +1,106 @@
+// The files in the folder of a run (docs/reports.md). A find of a search has the same.
+
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { Document, isCollection, visit } from 'yaml'
+import { z } from 'zod'
+import { formatLog, type LogLine, parseLog } from '../../api/log-line.ts'
+import type { Verdict } from '../../api/verdict.ts'
+import type { Candidate } from '../../chaos/explore/candidate.ts'
+import type { RunRecord } from '../../chaos/record.ts'
+import { verdictHtml } from '../../chaos/report/html/page.ts'
+import { runJson, verdictJson } from '../../chaos/report/json.ts'
+import { verdictText } from '../../chaos/report/text.ts'
+import { REDACTED } from '../../foundation/redaction.ts'
+import { readRun } from '../recorded-run.ts'
+
+export const runFiles = {
+  testnet: 'testnet.yaml',
+  experiment: 'experiment.yaml',
+  record: 'run.json',
+  logs: 'logs',
+  report: 'report.html',
+  text: 'verdict.txt',
+  verdict: 'verdict.json',
+} as const
+
+/** What a run has shown. */
+export interface RunEvidence {
+  readonly verdict: Verdict
+  /** Absent when the run was lost, or a node ended the simulation. */
+  readonly record?: RunRecord | undefined
+  /** The lines of all nodes. A run that has passed has them only on request. */
+  readonly logs?: readonly LogLine[] | undefined
+}
+
+/** Writes the files that were run and the record, which are known before the judge begins. @throws the system's error */
+export function writeRecording(folder: string, documents: Candidate, record: RunRecord | undefined): void {
+  mkdirSync(folder, { recursive: true })
+  writeFileSync(join(folder, runFiles.experiment), yamlOf(documents.experiment))
+  writeFileSync(join(folder, runFiles.testnet), yamlOf(documents.testnet))
+  if (record) writeFileSync(join(folder, runFiles.record), runJson(record))
+}
+
+/** Writes the logs, the report and the verdict. A folder is complete when it has verdict.json. @throws the system's error */
+export function writeEvidence(folder: string, { verdict, record, logs = [] }: RunEvidence): void {
+  try {
+    if (logs.length > 0) mkdirSync(join(folder, runFiles.logs), { recursive: true })
+    for (const [node, lines] of Map.groupBy(logs, ({ node }) => node))
+      writeFileSync(join(folder, runFiles.logs, `${basename(node)}.log`), formatLog(lines))
+    if (record) writeFileSync(join(folder, runFiles.report), verdictHtml(record, verdict, logs))
+  } finally {
+    writeFileSync(join(folder, runFiles.text), verdictText(verdict, { color: false, verbose: true, record, logs }))
+    writeFileSync(join(folder, runFiles.verdict), verdictJson(verdict))
+  }
+}
+
+/** The fields by which runs are listed and pruned. */
+const storedVerdictSchema = z.looseObject({
+  experiment: z.string(),
+  testnet: z.string(),
+  result: z.enum(['passed', 'failed', 'inconclusive']),
+  reason: z.string(),
+  findings: z.array(z.object({}).loose()),
+})
+
+/** Returns the verdict in a folder; undefined when it has none that can be read. */
+export function readRunVerdict(folder: string): Verdict | undefined {
+  try {
+    return storedVerdictSchema.parse(
+      JSON.parse(readFileSync(join(folder, runFiles.verdict), 'utf8')),
+    ) as unknown as Verdict
+  } catch {
+    return undefined
+  }
+}
+
+/** Returns the lines of all nodes in a folder, merged by time. */
+export function readRunLogs(folder: string): LogLine[] {
+  const logs = join(folder, runFiles.logs)
+  return (existsSync(logs) ? readdirSync(logs) : [])
+    .filter(file => file.endsWith('.log'))
+    .flatMap(file => parseLog(readFileSync(join(logs, file), 'utf8'), basename(file, '.log')))
+    .sort((a, b) => a.at - b.at)
+}
+
+/** Returns what the folder has. @throws UsageError when its record is damaged */
+export function readEvidence(folder: string): Partial<RunEvidence> {
+  const [record, verdict] = [join(folder, runFiles.record), readRunVerdict(folder)]
+  return {
+    ...(verdict && { verdict }),
+    record: existsSync(record) ? readRun(record) : undefined,
+    logs: readRunLogs(folder),
+  }
+}
+
+/** Short lists and mappings take one line, as in the examples. */
+function yamlOf(value: object): string {
+  const document = new Document(value, { aliasDuplicateObjects: false })
+  visit(document, (_key, node, path) => {
+    if (isCollection(node) && path.length > 5 && JSON.stringify(node).length < 70) node.flow = true
+  })
+  const text = document.toString({ lineWidth: 0 })
+  return text.includes(REDACTED)
+    ? `# Write your secrets in place of ${REDACTED} before you run this again.\n${text}`
+    : text
+}

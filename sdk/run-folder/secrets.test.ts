@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest'
+import type { Candidate } from '../../chaos/explore/candidate.ts'
+import { REDACTED } from '../../foundation/redaction.ts'
+import { RunSecrets, secretSeedOf } from './secrets.ts'
+
+const redacted = <T>(value: T): T => new RunSecrets({} as Candidate).documents(value)
+
+test.each([
+  [{ env: { API_TOKEN: 'short', HOST: 'a' } }, { env: { API_TOKEN: REDACTED, HOST: 'a' } }],
+  [{ args: ['--private-key', 'abc'] }, { args: ['--private-key', REDACTED] }],
+  [
+    { env: { A_SECRET: 'long enough to be searched' }, args: ['say long enough to be searched'] },
+    { env: { A_SECRET: REDACTED }, args: [`say ${REDACTED}`] },
+  ],
+])('replaces the secret in %j', (value, expected) => expect(redacted(value)).toEqual(expected))
+
+test.each([
+  { env: { RPC_PASSWORD: '{password}' } },
+  { command: ['sh', '-c', 'run --key="0x{key}"'] },
+  { args: ['--key', './key', '--jwt-secret=data/jwt.hex'] },
+  { select: { seed: 'the-same-nodes-as-before' } },
+])('keeps %j, which is needed to run it again', value => expect(redacted(value)).toEqual(value))
+
+test.each([
+  ['a-long-name-of-a-testnet-12ab34', 'a-long-name-of-a-testnet', ''],
+  ['net', 'chosen to be hard to guess', 'chosen to be hard to guess'],
+])('the seed of %s is secret only if the name does not give it away', (name, seed, secret) =>
+  expect(secretSeedOf({ metadata: { name }, spec: { seed } } as Candidate['testnet'])).toBe(secret),
+)
+
+test('a key in PEM is replaced although the lines of another node lie between its own', () => {
+  const lines = [
+    ['a', '-----BEGIN PRIVATE KEY-----'],
+    ['b', 'ready'],
+    ['a', 'MC4CAQAwBQYDK2Vw'],
+    ['a', '-----END PRIVATE KEY-----'],
+    ['a', 'ready'],
+  ].map(([node, text]) => ({ at: 0, node: node!, source: 'client' as const, text: text! }))
+  const texts = new RunSecrets({} as Candidate).logs(lines).map(({ text }) => text)
+  expect(texts).toEqual([REDACTED, 'ready', REDACTED, '-----END PRIVATE KEY-----', 'ready'])
+})

@@ -1,0 +1,80 @@
+// Keeps tokens, keys and the user's secrets out of all that a run leaves. Pure.
+
+import type { LogLine } from '../../api/log-line.ts'
+import { placeholdersIn } from '../../api/placeholders.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import type { Candidate } from '../../chaos/explore/candidate.ts'
+import type { RunRecord } from '../../chaos/record.ts'
+import { REDACTED, Redactor, replaceSecrets } from '../../foundation/redaction.ts'
+import { expand } from '../../testnet/expand.ts'
+import { clientKeys } from '../dump/client-keys.ts'
+import { isRelativeWord } from '../local/programs.ts'
+
+/** The bytes of a key whose base64 does not depend on what follows them, such as the public key. */
+const BASE64_BYTES = 30
+
+/** Returns the private keys and the password that derive from the seed of a testnet, in hex and base64, and the seed itself. */
+export function keysOfTestnet(testnet: Testnet): string[] {
+  const { nodes, canaries } = expand(testnet)
+  const keys = [
+    ...clientKeys(testnet),
+    ...nodes.flatMap(({ keys }) => [keys.network, keys.validator ?? '']),
+    ...canaries.map(({ seed }) => seed),
+  ]
+  const inBase64 = keys.map(key => Buffer.from(key, 'hex').subarray(0, BASE64_BYTES).toString('base64'))
+  return [...keys, ...inBase64, secretSeedOf(testnet)]
+}
+
+/** Returns the seed, or nothing if the name gives it away. The redactor ignores one that is short enough to be guessed. */
+export function secretSeedOf({ metadata, spec }: Candidate['testnet']): string {
+  const seed = String(spec.seed ?? '')
+  return metadata.name.startsWith(seed) ? '' : seed
+}
+
+/** The name of a file with an extension, such as `jwt.hex`. */
+const FILE = /^[\w./-]+\.[a-z]{2,5}$/
+
+/** Whether the text of a secret field must stay, so that the files run again: it only says where the secret is, or it is a seed. */
+const isHarmless = (text: string, field?: string): boolean =>
+  field === 'seed' || isRelativeWord(text) || FILE.test(text) || placeholdersIn(text).length > 0
+
+export class RunSecrets {
+  readonly #redactor = new Redactor()
+
+  /** Learns the secrets that are written in the files that were run, and the others. */
+  constructor(documents: Candidate, others: readonly string[] = []) {
+    this.#redactor.learn(others)
+    this.documents(documents)
+  }
+
+  /** Returns a copy without secrets. The value of a field, variable or option with the name of a secret is one, however short. */
+  documents<T>(value: T): T {
+    const copy = replaceSecrets(value, (text, field) => {
+      if (isHarmless(text, field)) return text
+      this.#redactor.learn([text])
+      return REDACTED
+    })
+    return this.texts(copy as T)
+  }
+
+  /** Returns a copy of plain data without secrets in any of its texts. */
+  texts<T>(value: T): T {
+    return JSON.parse(JSON.stringify(value), (_, each) => (typeof each === 'string' ? this.#redactor.text(each) : each))
+  }
+
+  record(record: RunRecord): RunRecord {
+    return this.texts({ ...record, experiment: this.documents(record.experiment) })
+  }
+
+  logs(lines: readonly LogLine[]): LogLine[] {
+    // A key in PEM takes several lines, and the redactor recognizes only its first.
+    const inKey = new Set<string>()
+    return lines.map(line => {
+      const { node, text } = line
+      if (inKey.has(node) && /^\s*[A-Za-z0-9+/=]+$/.test(text)) return { ...line, text: REDACTED }
+      if (/-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----\s*$/.test(text)) inKey.add(node)
+      else if (line.source === 'client') inKey.delete(node)
+      return { ...line, text: this.#redactor.text(text) }
+    })
+  }
+}

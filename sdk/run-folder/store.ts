@@ -1,0 +1,85 @@
+// The folders that runs have left on this machine: their names, the list of them, and the bound on their number and size.
+
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import type { Verdict } from '../../api/verdict.ts'
+import { removalOptions, rootOfStateFolders } from '../../local/state-folder.ts'
+import { readRunVerdict, runFiles } from './files.ts'
+
+/** Each result has its own count, so that neither passes nor interrupted runs push out a failure. */
+const KEPT = { ofEachResult: 50, bytes: 1024 ** 3 }
+/** A folder without a verdict is being written for at most this long. After that, its process was killed. */
+const WRITING_MS = 3_600_000
+/** When the folders are too large, they are deleted in this order. */
+const LEAST_WANTED_FIRST = ['passed', 'inconclusive', 'failed'] as const
+/** The end of the run in UTC, and its experiment: `20260131-120041-halves`. */
+const RUN_NAME = /^(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)-[a-z0-9-]+$/
+
+export interface PastRun {
+  readonly name: string
+  readonly folder: string
+  /** Milliseconds since the epoch, to the second. */
+  readonly endedAt: number
+  /** Undefined while the folder is being written, and when its process was killed meanwhile. */
+  readonly verdict: Verdict | undefined
+}
+
+/** Returns where runs leave their folders. In the state root, a name without a dot would be that of a testnet. */
+export const rootOfRunFolders = (env: NodeJS.ProcessEnv): string =>
+  env.TRELLIS_RUNS ? resolve(env.TRELLIS_RUNS) : join(rootOfStateFolders(env), '.runs')
+
+/** Creates a folder that no other run has, and returns its path. @throws the system's error */
+export function createRunFolder(root: string, experiment: string, now: number): string {
+  mkdirSync(root, { recursive: true, mode: 0o700 })
+  const time = new Date(now).toISOString().slice(0, 19).replace(/[-:]/g, '').replace('T', '-')
+  for (let number = 1; ; number++) {
+    const folder = join(root, `${time}-${experiment}${number === 1 ? '' : `-${number}`}`)
+    try {
+      mkdirSync(folder)
+      return folder
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
+    }
+  }
+}
+
+/** Returns the runs, the newest first. Whatever else is in the root is left out, also a folder that the user has renamed. */
+export function pastRuns(root: string): PastRun[] {
+  const names = statSync(root, { throwIfNoEntry: false })?.isDirectory() ? readdirSync(root) : []
+  return names
+    .filter(name => RUN_NAME.test(name) && existsSync(join(root, name, runFiles.experiment)))
+    .sort(new Intl.Collator('en', { numeric: true }).compare)
+    .reverse()
+    .map(name => ({
+      name,
+      folder: join(root, name),
+      endedAt: Date.parse(name.replace(RUN_NAME, '$1-$2-$3T$4:$5:$6Z')),
+      verdict: readRunVerdict(join(root, name)),
+    }))
+}
+
+/** Deletes the oldest folders beyond the bound, but never `own` or one that is being written. Other processes may do the same. */
+export function pruneRunFolders(root: string, own: string, now: number, kept = KEPT): void {
+  const runs = pastRuns(root)
+    .filter(({ verdict, endedAt }) => verdict || now - endedAt > WRITING_MS)
+    .map(({ folder, verdict }) => ({ folder, result: verdict?.result ?? 'inconclusive', bytes: bytesIn(folder) }))
+  let bytes = runs.reduce((sum, run) => sum + run.bytes, 0)
+  const remove = (run: (typeof runs)[number]): void => {
+    if (run.folder === own) return
+    rmSync(run.folder, removalOptions)
+    bytes -= run.bytes
+  }
+  const byResult = LEAST_WANTED_FIRST.map(result => runs.filter(run => run.result === result))
+  for (const alike of byResult) alike.splice(kept.ofEachResult).forEach(remove)
+  for (const run of byResult.flatMap(alike => alike.reverse())) if (bytes > kept.bytes) remove(run)
+}
+
+function bytesIn(folder: string): number {
+  try {
+    const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    return files.reduce((sum, file) => sum + statSync(join(folder, file)).size, 0)
+  } catch {
+    // Another process is deleting it.
+    return 0
+  }
+}

@@ -1,0 +1,109 @@
+// The folder that a run leaves, and the commands that find it.
+import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import type { Comparison, Verdict } from '../../api/verdict.ts'
+import type { RunEntry } from '../../cli/model/run-timeline.ts'
+import { controlFile, nodeConfigFile, readJson } from '../../local/state-folder.ts'
+import type { ExperimentRow } from '../../sdk/model/experiment-rows.ts'
+import { callCommand } from '../local/call-command.ts'
+import { type CommandLine, commandLine, experimentYaml, realNodes, testnetYaml } from '../local/command-line.ts'
+
+const client = join(import.meta.dirname, '../../examples/tutorial/client.mjs')
+const [WRITTEN, INHERITED, SEED] = [
+  'written-in-the-file-7f3a',
+  'inherited-from-the-shell-91c2',
+  'a-seed-nobody-can-guess',
+]
+
+let cli: CommandLine
+beforeEach(() => {
+  cli = commandLine({ ...realNodes, CI_TOKEN: INHERITED })
+})
+afterEach(() => cli.remove())
+
+const call = async <T>(...args: string[]): Promise<T> =>
+  JSON.parse((await callCommand(cli, 'chaos', ...args, '-o', 'json')).stdout)
+
+test('an interrupted run leaves the logs of its nodes, without the secrets that they have printed', async () => {
+  const state = join(cli.home, 'leaky')
+  const leaks = `echo leak {key} {validator.key} {key.secp256k1} {password} $API_TOKEN $CI_TOKEN; cat ${controlFile(state)} ${nodeConfigFile(state, '{name}')}; echo`
+  const start = `exec ${process.execPath} ${client} {name} {genesis} {host} {port.p2p} {peers}`
+  const script = `(while sleep 1; do ${leaks}; done) & ${start}`
+  const spec = {
+    seed: SEED,
+    chain: { protocol: 'exec', blockInterval: '1s', promises: { blocks: 'slots', finality: 'none' } },
+    groups: [
+      {
+        ...{ name: 'node', role: 'validator', count: 2 },
+        client: {
+          env: { API_TOKEN: WRITTEN },
+          exec: { command: ['sh', '-c', script], status: ['cat', 'status.json'] },
+        },
+      },
+    ],
+  }
+  await cli.up(
+    JSON.stringify({ apiVersion: 'trellis.dev/v1alpha1', kind: 'Testnet', metadata: { name: 'leaky' }, spec }),
+  )
+  const file = cli.file(
+    'cut.yaml',
+    experimentYaml('leaky', '{ name: cut, duration: 5m, partition: { shape: halves } }'),
+  )
+  const run = cli.start(['chaos', 'run', file, '--report', 'copy.html', '--record', 'copy.json'])
+  await expect.poll(() => run.output().stderr, { timeout: 120_000 }).toContain('fault cut')
+  run.child.kill('SIGINT')
+  const { code, stdout, stderr } = await run.ended
+  expect(code, stdout + stderr).toBe(2)
+
+  const [{ folder, name, message }] = await call<[ExperimentRow]>('list')
+  expect(stdout + stderr).toContain(folder)
+  expect((await call<Verdict>('judge', name)).reason).toBe(message)
+  expect(readdirSync(join(folder!, 'logs'))).toEqual(['node-0.log', 'node-1.log'])
+  expect(readFileSync(join(folder!, 'logs/node-0.log'), 'utf8')).toMatch(/^\d{4}-\S+Z client leak( \(redacted\)){6}$/m)
+  const { events } = await call<{ events: RunEntry[] }>('replay', '--event', 'log')
+  expect(events).toContainEqual(expect.objectContaining({ node: 'node-1', text: expect.stringMatching(/^leak/) }))
+
+  const printed = /leak( \S+){6}/
+    .exec(readFileSync(join(state, 'nodes/node-0/node.log'), 'utf8'))![0]
+    .split(' ')
+    .slice(1)
+  const { token } = readJson(controlFile(state)) as { token: string }
+  // Without network namespaces a node has no token.
+  const { adminToken = token } = readJson(nodeConfigFile(state, 'node-0')) as SidecarConfig
+  expect(printed.slice(-2)).toEqual([WRITTEN, INHERITED])
+  for (const path of globSync([join(folder!, '**/*.*'), join(cli.folder, 'copy.*')]))
+    for (const secret of [...printed, token, adminToken, SEED])
+      expect(readFileSync(path, 'utf8'), path).not.toContain(secret)
+})
+
+test('of many seeds only failures leave a folder, whose files repeat the run', async () => {
+  const testnet = cli.file('net.yaml', testnetYaml('net', { miner: 2 }, '{ blockInterval: 500ms }'))
+  const cut = experimentYaml('net', '{ name: cut, duration: 5s, partition: { shape: halves } }')
+  const simulate = (text: string, ...more: string[]) =>
+    cli.run('chaos', 'run', cli.file('cut.yaml', text), '--on', testnet, '--simulated', '--seeds', '1', ...more)
+  expect(await simulate(cut)).toMatchObject({ code: 0 })
+  expect(existsSync(join(cli.home, '.runs'))).toBe(false)
+
+  const { stdout, stderr } = await simulate(
+    `${cut}  limits: [{ figure: reorgDepth, during: recovery, atMost: 0 }]\n`,
+    '-o',
+    'json',
+  )
+  const { verdict } = (JSON.parse(stdout) as Comparison).runs[0]!
+  const [{ folder, phase }] = await call<[ExperimentRow]>('list', 'cut')
+  expect(phase).toBe('Failed')
+  expect(stderr).toContain(folder)
+  expect(readdirSync(join(folder!, 'logs'))).toEqual(['miner-0.log', 'miner-1.log'])
+  expect(await callCommand(cli, 'chaos', 'report')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining(`${folder}/report.html`),
+  })
+
+  const files = [join(folder!, 'experiment.yaml'), '--on', join(folder!, 'testnet.yaml')]
+  const again = await cli.start(['chaos', 'run', ...files, '--simulated', '-o', 'json'], { TRELLIS_RUNS: 'artifacts' })
+    .ended
+  expect(JSON.parse(again.stdout).simulation).toEqual(verdict.simulation)
+  expect(globSync('artifacts/*-cut/report.html', { cwd: cli.folder })).toHaveLength(1)
+})
