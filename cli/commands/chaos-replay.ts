@@ -2,10 +2,13 @@
 import { type Command, InvalidArgumentError } from 'commander'
 import { milliseconds } from '../../api/units.ts'
 import type { RunRecord } from '../../chaos/record.ts'
+import { logEntriesOf } from '../../chaos/report/log-kinds.ts'
+import { type RunEntry, runEntryKinds, runTimelineOf } from '../../chaos/report/timeline.ts'
 import { historyOf } from '../../chaos/verdict/history/history.ts'
+import { judge } from '../../chaos/verdict/judge.ts'
 import { plural, timeOfDay } from '../../foundation/format.ts'
 import { UsageError } from '../../sdk/errors.ts'
-import { momentOf, type RunEntry, type RunMoment, runEntryKinds, runTimelineOf } from '../model/run-timeline.ts'
+import { momentOf, type RunMoment } from '../model/run-moment.ts'
 import { ChoiceOption, encode, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
 import { type Column, formatTable } from '../views/table.ts'
@@ -67,7 +70,8 @@ async function replay(run: string | undefined, options: ReplayOptions, terminal:
   if (unknown !== undefined)
     throw new UsageError(`${unknown} did not take part in the run`, `choose from ${names.join(', ')}`)
   const isChosen = (name: string | undefined): boolean => name === undefined || !node || node.includes(name)
-  const entries = runTimelineOf(record, logs).filter(entry => entry.at >= from && isChosen(entry.node))
+  const timeline = runTimelineOf(historyOf(record), judge(record), logEntriesOf(logs))
+  const entries = timeline.filter(entry => entry.at >= from && isChosen(entry.node))
   const passed = typeof to === 'number' ? entries.filter(({ at }) => at <= to) : upTo(entries, to)
   const events = passed.filter(({ kind }) => !event || event.includes(kind))
   const nodes = momentOf(record, typeof to === 'number' ? to : passed.at(-1)!.at).filter(moment =>
@@ -79,7 +83,8 @@ async function replay(run: string | undefined, options: ReplayOptions, terminal:
   }
   const layout = { wide: false, columns: terminal.columns }
   if (events.length > 0) {
-    terminal.out(formatTable(events, eventColumns, { ...layout, columns: Number.POSITIVE_INFINITY }))
+    const lines = events.flatMap(entry => entry.text.split('\n').map(text => ({ ...entry, text })))
+    terminal.out(formatTable(lines, eventColumns, { ...layout, columns: Number.POSITIVE_INFINITY }))
     terminal.out('')
   }
   terminal.out(formatTable(nodes, nodeColumns, layout))

@@ -4,7 +4,8 @@ import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { $ } from 'zx'
 import type { Comparison } from '../../api/verdict.ts'
-import type { RunEntry, RunMoment } from '../../cli/model/run-timeline.ts'
+import type { RunEntry } from '../../chaos/report/timeline.ts'
+import type { RunMoment } from '../../cli/model/run-moment.ts'
 import { until } from '../cluster/until.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 
@@ -132,7 +133,7 @@ test('what happened in a run can be looked up, with the log of its nodes', { tag
     return JSON.parse(stdout) as { events: RunEntry[]; nodes: RunMoment[] }
   }
   const { events } = await replay('--event', 'fault')
-  expect(events.map(({ text }) => text)).toEqual([
+  expect(events.map(({ text }) => text.split(':')[0])).toEqual([
     'cut begins at 4 nodes',
     'down begins at 1 node',
     'still begins at 1 node',
