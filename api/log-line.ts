@@ -35,7 +35,7 @@ export const withCutNote = (text: string, cutChars: number): string =>
   cutChars > 0 ? `${text}… [${cutChars} more characters were cut]` : text
 
 /** How to read the lines without a stamp, which the node's own process writes. */
-export interface UnstampedLines {
+interface UnstampedLines {
   /** `client` for our own node, and `trellis` for a sidecar. */
   readonly source: LogLine['source']
   /** The time of the last write to the log. */

@@ -12,7 +12,7 @@ const NEW_KIND_DISTANCE = 100
 /** Lines are of one kind if they agree in so many characters, without the words that have a digit. */
 const KIND_CHARS = 120
 
-export interface NodeLog {
+interface NodeLog {
   /** Any measure by which the logs can be ordered before they are read. */
   readonly size: number
   read(): readonly LogLine[]
