@@ -28,8 +28,8 @@ const call = async <T>(...args: string[]): Promise<T> =>
 
 test('an interrupted run leaves the logs of its nodes, without the secrets that they have printed', async () => {
   const state = join(cli.home, 'leaky')
-  const leaks = `echo leak {key} {validator.key} {key.secp256k1} {password} $API_TOKEN $CI_TOKEN; cat ${controlFile(state)} ${nodeConfigFile(state, '{name}')}; echo`
-  const start = `exec ${process.execPath} ${client} {name} {genesis} {host} {port.p2p} {peers}`
+  const leaks = `echo leak {key} {validator.key} {key.secp256k1} {password} $API_TOKEN $CI_TOKEN; grep -ioh 'token":"[0-9a-f]*' ${controlFile(state)} ${nodeConfigFile(state, '{name}')}`
+  const start = `exec ${process.execPath} ${client} {name} {genesis} {host} {port.p2p} '{peers}'`
   const script = `(while sleep 1; do ${leaks}; done) & ${start}`
   const spec = {
     seed: SEED,
@@ -65,13 +65,12 @@ test('an interrupted run leaves the logs of its nodes, without the secrets that 
   const { events } = await call<{ events: RunEntry[] }>('replay', '--event', 'log')
   expect(events).toContainEqual(expect.objectContaining({ node: 'node-1', text: expect.stringMatching(/^leak/) }))
 
-  const printed = /leak( \S+){6}/
-    .exec(readFileSync(join(state, 'nodes/node-0/node.log'), 'utf8'))![0]
-    .split(' ')
-    .slice(1)
+  const log = readFileSync(join(state, 'nodes/node-0/node.log'), 'utf8')
+  const printed = /client leak(( \S+){6})/.exec(log)![1]!.trim().split(' ')
   const { token } = readJson(controlFile(state)) as { token: string }
   // Without network namespaces a node has no token.
   const { adminToken = token } = readJson(nodeConfigFile(state, 'node-0')) as SidecarConfig
+  for (const each of [token, adminToken]) expect(log).toContain(each)
   expect(printed.slice(-2)).toEqual([WRITTEN, INHERITED])
   for (const path of globSync([join(folder!, '**/*.*'), join(cli.folder, 'copy.*')]))
     for (const secret of [...printed, token, adminToken, SEED])
