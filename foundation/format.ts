@@ -46,4 +46,4 @@ export function timeLeftText(until: number | null, now: number): string {
 }
 
 /** Returns the time in UTC with milliseconds, as in logs: `12:00:41.539`. */
-export const timeOfDay = (at: number): string => new Date(at).toISOString().slice(11, 23)
+export const utcTimeText = (at: number): string => new Date(at).toISOString().slice(11, 23)

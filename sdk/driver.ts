@@ -201,7 +201,7 @@ export type Recording = (
   close?(verdict: Verdict | undefined): void | Promise<void>
 }
 
-export interface FinishedRun {
+interface FinishedRun {
   readonly record: RunRecord
   readonly verdict: Verdict
   readonly logs?: readonly LogLine[] | undefined

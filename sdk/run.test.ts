@@ -9,7 +9,7 @@ import { readExperiment, readTestnet } from './documents.ts'
 import type { Recording, RunRequest } from './driver.ts'
 import { describeFailure } from './failure.ts'
 import { concludeRun, verdictWithoutRecord } from './run.ts'
-import { readEvidence } from './run-folder/files.ts'
+import { readRunFolder } from './run-folder/files.ts'
 
 const examples = join(import.meta.dirname, '../examples')
 const tutorial = join(examples, 'tutorial')
@@ -46,7 +46,7 @@ test('a pass leaves a folder without logs, and gets them when a later check fail
   const files = ['experiment.yaml', 'report.html', 'run.json', 'testnet.yaml', 'verdict.json', 'verdict.txt']
   expect(readdirSync(folder!).sort()).toEqual(files)
   expect(await revise({ ...verdict, result: 'failed' })).toMatchObject({ folder })
-  expect(readEvidence(folder!)).toMatchObject({ verdict: { result: 'failed' }, record: healthyRun(), logs })
+  expect(readRunFolder(folder!)).toMatchObject({ verdict: { result: 'failed' }, record: healthyRun(), logs })
   expect(readFileSync(join(folder!, 'logs/b.log'), 'utf8')).toBe('1970-01-01T00:00:01.000Z client lost a\n')
 })
 
@@ -85,7 +85,7 @@ test('files that cannot be written cost neither the verdict nor the logs', async
 
 test('logs that cannot be read cost neither the verdict nor the folder', async () => {
   const { folder } = await conclude({ reported: failed, logs: () => Promise.reject(new Error('forbidden')) })
-  expect(readEvidence(folder!).verdict?.result).toBe('failed')
+  expect(readRunFolder(folder!).verdict?.result).toBe('failed')
   expect(lines).toContain('the logs of the nodes cannot be read: forbidden')
 })
 

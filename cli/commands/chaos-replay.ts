@@ -6,7 +6,7 @@ import { logEntriesOf } from '../../chaos/report/log-kinds.ts'
 import { type RunEntry, runEntryKinds, runTimelineOf } from '../../chaos/report/timeline.ts'
 import { historyOf } from '../../chaos/verdict/history/history.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
-import { plural, timeOfDay } from '../../foundation/format.ts'
+import { plural, utcTimeText } from '../../foundation/format.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { momentOf, type RunMoment } from '../model/run-moment.ts'
 import { ChoiceOption, encode, type Format, outputOption } from '../output.ts'
@@ -109,14 +109,14 @@ function timeIn(given: GivenTime, record: RunRecord): number {
 }
 
 const eventColumns: readonly Column<RunEntry>[] = [
-  { title: 'TIME (UTC)', cell: ({ at }) => timeOfDay(at) },
+  { title: 'TIME (UTC)', cell: ({ at }) => utcTimeText(at) },
   { title: 'NODE', cell: ({ node }) => node ?? '-' },
   { title: 'EVENT', cell: ({ kind }) => kind },
   { title: 'WHAT', cell: ({ text }) => text },
 ]
 
 const nodeColumns: readonly Column<RunMoment>[] = [
-  { title: 'SAMPLED', cell: ({ sampledAt }) => (sampledAt === null ? '-' : timeOfDay(sampledAt)) },
+  { title: 'SAMPLED', cell: ({ sampledAt }) => (sampledAt === null ? '-' : utcTimeText(sampledAt)) },
   { title: 'NODE', cell: ({ node }) => node },
   { title: 'HEIGHT', cell: ({ height }) => `${height ?? '-'}`, right: true },
   { title: 'HEAD', cell: ({ head }) => head ?? 'no answer' },

@@ -2,7 +2,7 @@
 import { type Command, InvalidArgumentError } from 'commander'
 import type { LogLine } from '../../api/log-line.ts'
 import { milliseconds } from '../../api/units.ts'
-import { timeOfDay } from '../../foundation/format.ts'
+import { utcTimeText } from '../../foundation/format.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { SUPERVISOR } from '../../sdk/local/logs.ts'
 import type { LogSelection } from '../../sdk/logs/select.ts'
@@ -83,7 +83,7 @@ function lineWriter({ paint }: Terminal, namesNodes: boolean, marksTrellis: bool
   const textOf = ({ at, node, source, text }: LogLine): string => {
     const label = namesNodes ? `${paint('accent', node.padEnd(width))} ` : ''
     const said = marksTrellis && source === 'trellis' ? paint('dim', `[trellis] ${text}`) : text
-    return `${paint('dim', timeOfDay(at))} ${label}${said}\n`
+    return `${paint('dim', utcTimeText(at))} ${label}${said}\n`
   }
   return (lines: readonly LogLine[]): string => {
     for (const { node } of lines) width = Math.max(width, node.length)

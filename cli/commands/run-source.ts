@@ -7,7 +7,7 @@ import type { Cluster } from '../../sdk/cluster/connect.ts'
 import type { StepListener } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { readRun, warnIfCut } from '../../sdk/recorded-run.ts'
-import { type RunEvidence, readEvidence } from '../../sdk/run-folder/files.ts'
+import { type RunEvidence, readRunFolder } from '../../sdk/run-folder/files.ts'
 import { pastRuns, rootOfRunFolders } from '../../sdk/run-folder/store.ts'
 import type { Terminal } from '../terminal.ts'
 import { clusterOf, namesCluster, type PlaceOptions } from './place.ts'
@@ -56,7 +56,7 @@ function attemptStat(path: string) {
 }
 
 function inFolder(folder: string, terminal: Terminal): StoredRunEvidence {
-  const evidence = readEvidence(folder)
+  const evidence = readRunFolder(folder)
   if (evidence.record) warnIfCut(evidence.record, text => terminal.err(text))
   if (evidence.record || evidence.verdict) return { ...evidence, folder }
   throw new UsageError(

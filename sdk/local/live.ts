@@ -7,7 +7,7 @@ import { nodeConfigFile, readJson } from '../../local/state-folder.ts'
 import { chooseTestnet, listTestnets } from '../../local/testnets.ts'
 import { fetchPeers } from '../../operator/read-api/node-http.ts'
 import type { BrowserAccess, LiveDriver } from '../driver.ts'
-import { readEvidence } from '../run-folder/files.ts'
+import { readRunFolder } from '../run-folder/files.ts'
 import { pastRuns, rootOfRunFolders } from '../run-folder/store.ts'
 import { library } from '../watch/library.ts'
 import { startHere } from '../watch/start-experiment.ts'
@@ -39,7 +39,7 @@ export function localLiveDriver(root: string, env: NodeJS.ProcessEnv): LiveDrive
       const last = pastRuns(rootOfRunFolders(env)).find(
         ({ verdict }) => verdict?.testnet === testnet && verdict.experiment === experiment,
       )
-      const { record, verdict, logs } = last ? readEvidence(last.folder) : {}
+      const { record, verdict, logs } = last ? readRunFolder(last.folder) : {}
       if (record && verdict) return { record, verdict, logs }
       throw new Error('no folder has its record; `trellis chaos list` shows the runs that are kept')
     },

@@ -84,7 +84,7 @@ export function readRunLogs(folder: string): LogLine[] {
 }
 
 /** Returns what the folder has. @throws UsageError when its record is damaged */
-export function readEvidence(folder: string): Partial<RunEvidence> {
+export function readRunFolder(folder: string): Partial<RunEvidence> {
   const [record, verdict] = [join(folder, runFiles.record), readRunVerdict(folder)]
   return {
     ...(verdict && { verdict }),

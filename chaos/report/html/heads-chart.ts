@@ -1,7 +1,7 @@
 // Heads by node over time, coloured and named by branch, with the faults above, and with stalls, crashes and the first bad moment.
 
 import { isCrash } from '../../../api/node-exit.ts'
-import { plural, timeOfDay } from '../../../foundation/format.ts'
+import { plural, utcTimeText } from '../../../foundation/format.ts'
 import type { BranchHistory } from '../../branch-history.ts'
 import { staggerOf } from '../../link-rules.ts'
 import type { FaultWindow, NodeExit } from '../../record.ts'
@@ -69,7 +69,7 @@ export function headsChart(
 /** A line through all rows, with its time below the axis. */
 function badMoment(at: number, bottom: number, axis: TimeAxis): string {
   const x = axis.x(Math.min(axis.to, Math.max(axis.from, at)))
-  const text = `first bad moment, ${timeOfDay(at)}`
+  const text = `first bad moment, ${utcTimeText(at)}`
   const isRight = x + BAD_LABEL.width <= WIDTH
   const place = {
     x: x + (isRight ? -6 : 6),

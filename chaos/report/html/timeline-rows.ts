@@ -1,6 +1,6 @@
 // A row of the timeline. The report draws a few for paper, and its script (web/report) draws those that the reader looks at.
 
-import { timeOfDay } from '../../../foundation/format.ts'
+import { utcTimeText } from '../../../foundation/format.ts'
 import type { Severity } from '../log-message.ts'
 import { offset } from './axes.ts'
 import { element, escaped, textElement } from './markup.ts'
@@ -41,7 +41,7 @@ export const rowHtml = ([at, node, kind, level, isNew, text]: TimelineRow, zero:
   element(
     'div',
     { class: `entry is-${kind} is-${level}` },
-    textElement('span', {}, timeOfDay(at)),
+    textElement('span', {}, utcTimeText(at)),
     textElement('span', { class: 'since' }, offset(at, zero)),
     textElement('span', {}, node),
     textElement('span', { class: 'kind' }, kind),

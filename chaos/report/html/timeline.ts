@@ -2,7 +2,7 @@
 
 import type { LogLine } from '../../../api/log-line.ts'
 import type { Finding, Verdict } from '../../../api/verdict.ts'
-import { plural, timeOfDay } from '../../../foundation/format.ts'
+import { plural, utcTimeText } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { truncated } from '../../../foundation/truncated.ts'
 import type { RunHistory } from '../../verdict/history/history.ts'
@@ -186,7 +186,7 @@ function newKindsSection(
     return element(
       'a',
       { class: `entry is-${level}`, href: '#timeline', 'data-row': rowOfKind(kind) },
-      textElement('span', {}, timeOfDay(at)),
+      textElement('span', {}, utcTimeText(at)),
       textElement('span', { class: 'since' }, plural(count, 'time')),
       textElement('span', { title: listed(nodes) }, nodes.length > 1 ? `${node} +${nodes.length - 1}` : node),
       textElement('span', { class: 'kind' }, level),
