@@ -14,7 +14,7 @@ export function checkEffect(history: RunHistory): CheckResult {
   const limit = 'the record shows that every fault acted on its targets'
   if (history.compiled.size === 0) return { answers: [passes('the experiment has no faults')], limit }
   const failures = record.windows.flatMap(({ fault, failures }) =>
-    failures.map(({ node, message }) => `${fault} could not be injected on ${node}: ${message}`),
+    failures.map(({ node, message }) => `the fault ${fault} could not be injected on ${node}: ${message}`),
   )
   const tried = [...record.windows.filter(({ failures }) => failures.length > 0), ...windows.map(it => it.record)]
   const missing = record.experiment.faults.filter(({ name }) => tried.every(({ fault }) => fault !== name))
@@ -56,7 +56,7 @@ function judgeFault(history: RunHistory, name: string, repetitions: readonly Win
   const [doubt] = unproven(repetitions).sort((a, b) => Number(b.holds === false) - Number(a.holds === false))
   if (doubt) {
     const { fault } = doubt.window.record
-    const what = doubt.holds === false ? `${fault} had no effect` : `nothing shows that ${fault} took effect`
+    const what = doubt.holds === false ? `the fault ${fault} had no effect` : `nothing shows that ${fault} took effect`
     return doubts('no-effect', `${what}: ${doubt.text}`)
   }
   const effective = repetitions.filter(({ holds }) => holds)
