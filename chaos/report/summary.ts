@@ -110,7 +110,7 @@ function passRows(verdict: Verdict): Row[] {
   return [
     ...groups.map(({ title, findings }): Row => {
       const { group } = findings[0]!
-      return [group === 'limits' ? 'Yours' : title, [`✔ ${titlesOf(findings)}`], group === 'liveness' ? 2 : 1]
+      return [group === 'limits' ? 'Experiment' : title, [`✔ ${titlesOf(findings)}`], group === 'liveness' ? 2 : 1]
     }),
     ['Effect', effect ? [`✔ ${effect.value}`] : [], 1],
   ]
