@@ -2,7 +2,7 @@
 
 import { stripVTControlCharacters } from 'node:util'
 import type { LogLine } from '../../api/log-line.ts'
-import { type LogMessage, readLogMessage, type Severity, severities } from './log-message.ts'
+import { cachingLogReader, type LogMessage, readLogMessage, type Severity, severities } from './log-message.ts'
 
 /** A line with those that continue it. Its `text` has them all. */
 export interface LogEntry extends LogLine, Pick<LogMessage, 'level' | 'kind'> {
@@ -32,11 +32,12 @@ const PROCESS_NAME = /^\[(?!fatal|error|warn|info|debug|trace)[a-z][a-z\d-]*\] /
 export function logEntriesOf(lines: readonly LogLine[]): LogEntry[] {
   const entries: LogEntry[] = []
   const lastOf = new Map<string, number>()
+  const read = cachingLogReader()
   for (const { at, node, source, text: raw } of lines) {
-    const text = stripVTControlCharacters(raw)
+    const text = raw.includes('\u001b') ? stripVTControlCharacters(raw) : raw
     const [name = ''] = PROCESS_NAME.exec(text) ?? []
     const [writer, line] = [`${source} ${node} ${name}`, text.slice(name.length)]
-    const message = readLogMessage(line)
+    const message = read(line)
     const index = lastOf.get(writer)
     const joined = index === undefined || message.hasLevel ? undefined : continued(entries[index]!, at, line)
     if (joined) entries[index!] = joined

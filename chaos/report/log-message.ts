@@ -21,6 +21,7 @@ const MAX_READ_CHARS = 1_000
 const MAX_HEADER_CHARS = 80
 /** A level and the name of a module. More words before the fields are a sentence. */
 const MAX_HEADER_WORDS = 2
+const MAX_SHAPES = 20_000
 
 const fieldNames = {
   level: ['level', 'lvl', 'severity', 'levelname', '_level'],
@@ -44,6 +45,19 @@ const FATAL_WORDS = /\b(?:panic(?:ked)?|fatal|traceback|segmentation fault|asser
 const ERROR_WORDS = /(?:error|exception)\b/i
 const WARNING_WORDS =
   /\b(?:warn|fail|cannot|can't|could not|unable|refus|reject|invalid|mismatch|corrupt|time(?:d )?out|lost\b|ban(?:ned|ning)?\b|drop|giv(?:ing|e) up|ignor)/i
+
+/** Returns a `readLogMessage` that reads lines which differ only in their numbers and hashes once, as most lines of a log do. */
+export function cachingLogReader(): typeof readLogMessage {
+  const known = new Map<string, LogMessage>()
+  return text => {
+    // In JSON a number may be the level.
+    if (text.startsWith('{')) return readLogMessage(text)
+    const shape = text.slice(0, MAX_READ_CHARS).replace(/[\da-fA-F]{8,}|\d[\d.:-]*/g, '0')
+    const message = known.get(shape) ?? readLogMessage(text)
+    if (known.size < MAX_SHAPES) known.set(shape, message)
+    return message
+  }
+}
 
 export function readLogMessage(text: string): LogMessage {
   const { header, fields } = partsOf(text)

@@ -48,8 +48,9 @@ export function timelineParts(
   const at = lead?.at ?? history.faults?.from ?? history.ended
   const entries = nearest(all, at, MAX_CHARS, ({ text }) => text.length + ROW_CHARS)
   const rowAt = (time: number, isIt: (entry: RunEntry) => boolean): number => {
-    const exact = entries.findIndex(entry => entry.at === time && isIt(entry))
-    return exact >= 0 ? exact : Math.min(indexAt(entries, time), entries.length - 1)
+    const first = indexAt(entries, time)
+    for (let index = first; entries[index]?.at === time; index++) if (isIt(entries[index]!)) return index
+    return Math.min(first, entries.length - 1)
   }
   const opening = rowAt(at, ({ kind }) => kind === (lead?.at === undefined ? 'fault' : 'finding'))
   const data: TimelineData = { from, to, zero, opening, rows: entries.map(rowOf) }
@@ -106,7 +107,16 @@ const rowOf = ({ at, node = '', kind, level = 'info', isNew, text }: RunEntry): 
 
 const link = (row: number, text: string): string => textElement('a', { href: '#timeline', 'data-row': row }, text)
 
-const indexAt = (entries: readonly RunEntry[], at: number): number => entries.findLastIndex(entry => entry.at < at) + 1
+/** Returns the index of the first entry that is not before that time. */
+function indexAt(entries: readonly RunEntry[], at: number): number {
+  let [low, high] = [0, entries.length]
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if (entries[middle]!.at < at) low = middle + 1
+    else high = middle
+  }
+  return low
+}
 
 /** Returns the entries around that time whose sizes add up to at most `room`. */
 function nearest(entries: readonly RunEntry[], at: number, room: number, sizeOf = (_: RunEntry) => 1): RunEntry[] {
@@ -141,7 +151,8 @@ function filters({ names }: RunHistory, entries: readonly RunEntry[]): string {
       { name, 'aria-label': name },
       ...options.map(([value, text]) => textElement('option', { value }, text)),
     )
-  const nodes = new Set([...names, ...entries.flatMap(({ node }) => node ?? [])])
+  const nodes = new Set([...names, ...entries.map(({ node = '' }) => node)])
+  nodes.delete('')
   const groups = new Set(entries.map(({ kind }) => groupOfKind(kind)))
   const checkbox = (value: string): string => {
     const checked = UNCHECKED.includes(value) ? undefined : ''
