@@ -1,4 +1,5 @@
 // How long it takes to write the HTML report of a run with many log lines, to open it and to filter it.
+import { hash } from 'node:crypto'
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -19,11 +20,16 @@ const logsUntil = (end: number): LogLine[] =>
     at: (end * index) / LINES,
     node: names[index % names.length]!,
     source: 'client',
-    text: `I[2026-01-01|12:00:41.539] received complete proposal block   module=consensus height=${index} hash=${String(index).padStart(64, 'A')}`,
+    text: `I[2026-01-01|12:00:41.539] received complete proposal block   module=consensus height=${index} hash=${hash('sha256', String(index))}`,
   }))
 
-/** An expression that gives the time of the page once it has painted. */
-const painted = 'new Promise(done => requestAnimationFrame(() => setTimeout(() => done(performance.now()))))'
+/** An expression that gives the time of the page once it has painted its timeline. */
+const painted = `(async () => {
+  do await new Promise(requestAnimationFrame)
+  while (!document.querySelector('#entries .entry'))
+  await new Promise(done => setTimeout(done))
+  return performance.now()
+})()`
 
 export const reportPageBench: Bench = async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'trellis-report-'))

@@ -10,7 +10,7 @@ const AROUND = 200
 const EYE = 0.4
 
 const byId = (id: string): HTMLElement => document.getElementById(id)!
-const { from, to, zero, opening, rows } = JSON.parse(byId('timeline-data').textContent) as TimelineData
+const { from, to, zero, opening, rows } = await unpack(byId('timeline-data').textContent)
 const [list, chart, filters] = [byId('entries'), byId('heads'), byId('filters') as HTMLFormElement]
 
 /** The indexes of the rows that pass the filters. A position is an index of this list. */
@@ -20,6 +20,12 @@ let chosen = opening
 
 const firstDrawn = (): number => Math.max(0, centre - AROUND)
 const drawnRows = (): HTMLElement[] => [...list.children] as HTMLElement[]
+
+function unpack(base64: string): Promise<TimelineData> {
+  const text = atob(base64)
+  const bytes = new Uint8Array(text.length).map((_, index) => text.charCodeAt(index))
+  return new Response(new Response(bytes).body!.pipeThrough(new DecompressionStream('gzip'))).json()
+}
 
 /** Faults and findings pass every filter but their checkboxes, so that the reader does not lose them. */
 function readFilters(): (row: TimelineRow) => boolean {

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import type { LogLine } from '../../../api/log-line.ts'
 import { findingIds } from '../../../api/verdict.ts'
@@ -25,7 +26,7 @@ const page = (change?: Change, logs?: readonly LogLine[]): string => {
   return verdictHtml(run, judge(run), logs)
 }
 const withoutScripts = (html: string): string => html.replaceAll(/<script.*?<\/script>/gs, '')
-const dataOf = (html: string): TimelineData => JSON.parse(/id="timeline-data">(.*?)<\/script>/s.exec(html)![1]!)
+const dataOf = (html: string): TimelineData => JSON.parse(gunzipSync(Buffer.from(/id="timeline-data">(.*?)</.exec(html)![1]!, 'base64')).toString())
 const line = (at: number, text: string): LogLine => ({ at, node: 'b', source: 'client', text })
 /** The text of a page, element by element. */
 const words = (html: string): string =>

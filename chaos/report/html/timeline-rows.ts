@@ -8,7 +8,7 @@ import { element, escaped, textElement } from './markup.ts'
 /** An entry as a tuple, which keeps the file small. The node is empty for what concerns the whole testnet. */
 export type TimelineRow = readonly [at: number, node: string, kind: string, level: Severity, isNew: 0 | 1, text: string]
 
-/** What the report gives its script. */
+/** What the report gives its script, as JSON in gzip and base64. */
 export interface TimelineData {
   /** The times at both ends of the chart of heads, and that of the first fault. */
   readonly from: number

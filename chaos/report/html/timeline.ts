@@ -1,5 +1,6 @@
 // The timeline of the report: its filters, the rows for its script, an excerpt for paper, and the links from the new kinds of lines.
 
+import { gzipSync } from 'node:zlib'
 import type { LogLine } from '../../../api/log-line.ts'
 import type { Finding, Verdict } from '../../../api/verdict.ts'
 import { plural, utcTimeText } from '../../../foundation/format.ts'
@@ -91,10 +92,12 @@ export function timelineParts(
       ),
       ...notes.flatMap(text => (text ? note(text) : [])),
     ),
-    // Without `<`, no text of a log can end the element.
-    scripts: `<script type="application/json" id="timeline-data">${JSON.stringify(data).replaceAll('<', '\\u003c')}</script>\n<script>${TIMELINE_SCRIPT}</script>`,
+    scripts: `<script type="text/plain" id="timeline-data">${packed(data)}</script>\n<script type="module">${TIMELINE_SCRIPT}</script>`,
   }
 }
+
+/** A browser unpacks this much faster than it parses the same text as HTML, and no text of a log can end the element. */
+const packed = (data: TimelineData): string => gzipSync(JSON.stringify(data), { level: 1 }).toString('base64')
 
 const rowOf = ({ at, node = '', kind, level = 'info', isNew, text }: RunEntry): TimelineRow => [
   Math.floor(at),
