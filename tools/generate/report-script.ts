@@ -4,7 +4,14 @@ import { buildSync } from 'esbuild'
 
 export function reportScript(): string {
   const entryPoints = [join(import.meta.dirname, '../../web/report/main.ts')]
-  const { outputFiles } = buildSync({ entryPoints, bundle: true, minify: true, format: 'esm', target: 'es2023', write: false })
+  const { outputFiles } = buildSync({
+    entryPoints,
+    bundle: true,
+    minify: true,
+    format: 'esm',
+    target: 'es2023',
+    write: false,
+  })
   const script = JSON.stringify(outputFiles[0]!.text.trim())
   return `// Generated from web/report/main.ts by \`npm run generate\`. Do not edit it.\nexport const TIMELINE_SCRIPT: string =\n  ${script}\n`
 }

@@ -21,7 +21,7 @@ const FAULT_LETTER = 8
 /** The room for the label of the first bad moment. */
 const BAD_LABEL = { width: 310, height: 18 }
 
-export const crashesOf = ({ record, began }: RunHistory): NodeExit[] =>
+export const crashedProcesses = ({ record, began }: RunHistory): NodeExit[] =>
   (record.exits ?? []).filter(exit => exit.at >= began && isCrash(exit))
 
 export function headsChart(
@@ -36,7 +36,7 @@ export function headsChart(
   const names = rowNames(history)
   const top = 6 + lanes.length * LANE + (lanes.length > 0 ? 8 : 0)
   const bottom = top + names.length * ROW
-  const crashes = Map.groupBy(crashesOf(history), ({ node }) => node)
+  const crashes = Map.groupBy(crashedProcesses(history), ({ node }) => node)
   const rows = names.map((name, index) => {
     const y = top + index * ROW
     return [

@@ -26,7 +26,8 @@ const page = (change?: Change, logs?: readonly LogLine[]): string => {
   return verdictHtml(run, judge(run), logs)
 }
 const withoutScripts = (html: string): string => html.replaceAll(/<script.*?<\/script>/gs, '')
-const dataOf = (html: string): TimelineData => JSON.parse(gunzipSync(Buffer.from(/id="timeline-data">(.*?)</.exec(html)![1]!, 'base64')).toString())
+const dataOf = (html: string): TimelineData =>
+  JSON.parse(gunzipSync(Buffer.from(/id="timeline-data">(.*?)</.exec(html)![1]!, 'base64')).toString())
 const line = (at: number, text: string): LogLine => ({ at, node: 'b', source: 'client', text })
 /** The text of a page, element by element. */
 const words = (html: string): string =>

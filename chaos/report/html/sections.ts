@@ -7,7 +7,7 @@ import type { TimeAxis } from './axes.ts'
 import { delayChart, reorgChart, reorgsByNode } from './bar-charts.ts'
 import { canariesChart, canariesTable, fates } from './canaries-chart.ts'
 import { delaySpreads } from './delays.ts'
-import { crashesOf, headsChart, MAX_CHART_ROWS } from './heads-chart.ts'
+import { crashedProcesses, headsChart, MAX_CHART_ROWS } from './heads-chart.ts'
 import { branchKey, lineKey } from './key.ts'
 import { branchLines, heightsChart, peersChart } from './line-charts.ts'
 import { element, textElement } from './markup.ts'
@@ -28,7 +28,10 @@ export function headsSection(history: RunHistory, branches: BranchHistory, axis:
   return figure(
     'Heads by node',
     headsChart(history, branches, axis, { stalls, badAt }),
-    branchKey(branches, { hasStall: [...stalls.values()].flat().length > 0, hasCrash: crashesOf(history).length > 0 }),
+    branchKey(branches, {
+      hasStall: [...stalls.values()].flat().length > 0,
+      hasCrash: crashedProcesses(history).length > 0,
+    }),
     note(
       `A branch is named by its first block after the fork. Blue is what all nodes ended up with. Times on the charts count from the first fault.${all > MAX_CHART_ROWS ? ` ${MAX_CHART_ROWS} of ${all} nodes are shown.` : ''}`,
     ),
