@@ -1,6 +1,7 @@
 // `client.exec`: how a program is started and queried. Without a preset it describes the whole client; with one, each field replaces
 // what the preset would do.
 import { z } from 'zod'
+import { alarmSettings } from './alarm.ts'
 import { apiSettings, apiSettingsOf, produceRequest, standardApis, submitRequest } from './client-api.ts'
 import { stopSignals } from './node-exit.ts'
 import { listPlaceholders, nodePlaceholders, peerPlaceholders, setupPlaceholders } from './placeholders.ts'
@@ -137,6 +138,11 @@ export const execSettings = z.strictObject({
     .optional()
     .describe(
       'The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for.',
+    ),
+  alarms: alarmSettings
+    .optional()
+    .describe(
+      'The lines of the client that fail a run, by name: a regular expression, `false`, or `match` and `except`. The names `race`, `sanitizer`, `panic` and `assertion` are built in (docs/alarms.md).',
     ),
   status: command
     .optional()

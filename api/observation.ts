@@ -1,6 +1,7 @@
 // What a node reports: the types of GET /status, GET /v1/peers and the events of GET /v1/events. runtime/http produces them; the
 // supervisor, the operator, the chaos runner and the dashboard read them.
 import type { ChainParameters } from './access.ts'
+import type { Alarm, AssertionEvent } from './alarm.ts'
 import type { ProcessExit } from './node-exit.ts'
 
 /** The most ports of a client, and so of `closedPorts`. */
@@ -68,8 +69,6 @@ export interface NodeStatus {
   readonly storeFailure?: string
   /** Why a client that runs and answers does not work. The node is then not ready. */
   readonly problem?: string
-  /** The `problem` is a crash, although the process lives on. */
-  readonly hasCrashed?: true
   /** Names of the ports of a client's endpoints at which nothing listens. */
   readonly closedPorts?: readonly string[]
   readonly parameters?: ChainParameters
@@ -245,6 +244,8 @@ export type NodeEvent = { readonly at: number } & (
   | ({ readonly kind: 'exit' } & Omit<ProcessExit, 'at'>)
   /** A sidecar has given up a query that its client did not answer in time. */
   | { readonly kind: 'timeout'; readonly reason: string }
+  | Alarm
+  | AssertionEvent
 )
 
 export type NodeEventKind = NodeEvent['kind']

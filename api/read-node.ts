@@ -61,7 +61,6 @@ const nodeStatusSchema = z.object({
   dialFailure: failure.optional(),
   storeFailure: failure.optional(),
   problem: failure.optional(),
-  hasCrashed: z.literal(true).optional(),
   closedPorts: z.array(text).max(MAX_CLIENT_PORTS).optional(),
   parameters: z
     .record(text, text)
@@ -126,6 +125,8 @@ const eventFields: { readonly [Kind in NodeEventKind]: { readonly [Field in Fiel
   start: { data: 'string', heldMs: 'number' },
   exit: { reason: 'string' },
   timeout: { reason: 'string' },
+  alarm: { name: 'string', text: 'string', lines: 'array' },
+  assertion: { message: 'string' },
 }
 
 const hasType = (value: unknown, type: FieldType): boolean =>

@@ -1,6 +1,7 @@
 // The configuration of the sidecar of one node whose program is a client of another project: written by the supervisor or the operator, read by
 // clients/sidecar/main.ts.
 import { z } from 'zod'
+import { alarmSettings } from './alarm.ts'
 import { apiSettings, produceRequest, standardApis, submitRequest } from './client-api.ts'
 import { logLevels } from './json-log.ts'
 import { genesisSchema, loadSchema, MAX_ROSTER, rosterSchema } from './node-config.ts'
@@ -78,6 +79,7 @@ const clientSchema = z.strictObject({
   stopTimeoutMs: z.number().positive(),
   stopSignal: z.enum(stopSignals).optional(),
   cleanExitCodes: z.array(z.int()).optional(),
+  alarms: alarmSettings.optional(),
   /** The time limit for each command of the setup and of `prepare`; absent unless the file sets it. */
   commandTimeoutMs: z.number().positive().optional(),
   /** Prints the state of the client, where the sidecar does not know its API. */

@@ -9,6 +9,7 @@ export const findingIds = [
   'history',
   'transactions',
   'crash',
+  'alarms',
   'halt',
   'responsive',
   'healed',
@@ -26,7 +27,7 @@ export type FindingId = (typeof findingIds)[number]
 export type FindingGroup = 'safety' | 'durability' | 'liveness' | 'limits' | 'validity'
 
 /**
- * Why a finding fails. `proof`: the answers of the nodes contradict each other or their past, or a process crashed. `promise`: a limit
+ * Why a finding fails. `proof`: the answers of the nodes contradict each other or their past, or a process crashed or raised an alarm. `promise`: a limit
  * of the experiment or of the chain was not kept. `comparison`: a statistical test shows that the chain is worse than before the faults.
  */
 const grounds = ['proof', 'promise', 'comparison'] as const
@@ -135,6 +136,15 @@ export interface FaultTargets {
   readonly sides: readonly (readonly string[])[]
 }
 
+/** A `sometimes` or a `reachable` in the code of the clients. */
+export interface AssertionState {
+  readonly message: string
+  readonly isReached: boolean
+  /** A node that has reached it, and when. That may be before the run, because a process reports only the first time. */
+  readonly node?: string
+  readonly at?: number
+}
+
 /** The worst first. */
 const results = ['failed', 'inconclusive', 'passed'] as const
 export type Result = (typeof results)[number]
@@ -157,6 +167,8 @@ export interface Verdict {
   readonly targets: readonly FaultTargets[]
   /** The ends of processes and the starts of clients during the run, in order, for people; absent without any. */
   readonly processes?: readonly string[] | undefined
+  /** By message; absent when the clients have named none. */
+  readonly assertions?: readonly AssertionState[] | undefined
   /** The figures before, during and after the faults. */
   readonly phases: readonly PhaseFigures[]
   readonly findings: readonly Finding[]

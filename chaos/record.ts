@@ -119,8 +119,6 @@ export const digestSchema = z.object({
   lagMs: millis.optional(),
   /** Why its client does not work although it answers. */
   problem: message.optional(),
-  /** The `problem` is a crash, although the process lives on. */
-  hasCrashed: z.literal(true).optional(),
   /** Absent when the node reports none, and when it is as in the node's previous sample. */
   state: stateSchema.optional(),
   /** The same. */

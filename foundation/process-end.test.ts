@@ -25,6 +25,8 @@ test.each([
     'TypeError: no head\n    at main (a.js:1:1)\n\nNode.js v24.1.0\n',
     ': TypeError: no head',
   ],
+  ['a sanitizer', 1, '==7==ERROR: AddressSanitizer: SEGV\n==7==ABORTING\n', ': ==7==ERROR: AddressSanitizer: SEGV'],
+  ['no recovered panic', 1, '12:00:41 http: panic serving 10.0.0.1:80: nil\nError: no space\n', ': Error: no space'],
   ['an error above the usage', 1, 'Error: unknown flag\nUsage:\n  chaind start\n', ': Error: unknown flag'],
   ['a line in colours', 1, '\u001b[31mERR\u001b[0m no space left\n', ': ERR no space left'],
   ['the last line without an error', 1, 'started\nno space left\n', ': no space left'],

@@ -1,20 +1,24 @@
+import { alarmPatterns, headlineOf, LOG_ENTRY } from './alarm-patterns.ts'
+
 const MAX_WORDS_CHARS = 300
 /** An error further from the end is probably not why the process ended. */
 const MAX_LINES_AFTER_ERROR = 60
 
 const COLOUR = /\p{Cc}\[[\d;]*m/gu
-/** Go and Rust write the reason above the stack; Rust on the line after the place. */
-const PANIC = /^(?:panic: |fatal error: ).*|^thread '.*panicked at (?:.*:\r?\n)?.*/m
+/** These write the reason above the stack. A panic in an entry of the log was recovered. */
+const FATAL_REPORTS = [alarmPatterns.panic, alarmPatterns.sanitizer, /^fatal error: /]
 const ERROR = /^(?:\w*error|fatal)(?: \[\w+\])?:/i
 /** Lines of a stack trace, and what Node.js writes below one. */
 const TRACE = /^(?:\s+at |\s*[}\]]?\s*$|Node\.js v\d)/
 
-/** Says how a process ended, and quotes its panic, or else its last error, or else the last line that it wrote. */
+/** Says how a process ended, and quotes its panic or the report of a sanitizer, or else its last error, or else the last line that it wrote. */
 export function endText(code: number | null, signal: string | null, output: string): string {
   const written = output.replaceAll(COLOUR, '')
   const how = signal ? `was ended by ${signal}` : `ended with exit code ${code}`
   const lines = written.split('\n').filter(line => !TRACE.test(line))
-  const error = PANIC.exec(written)?.[0] ?? lines.slice(-MAX_LINES_AFTER_ERROR).findLast(line => ERROR.test(line))
-  const words = ((code === 0 ? undefined : error) ?? lines.at(-1))?.replace(/\r?\n/, ' ').trim()
+  const reportAt = lines.findIndex(line => !LOG_ENTRY.test(line) && FATAL_REPORTS.some(report => report.test(line)))
+  const report = reportAt < 0 ? undefined : headlineOf(lines.slice(reportAt))
+  const error = report ?? lines.slice(-MAX_LINES_AFTER_ERROR).findLast(line => ERROR.test(line))
+  const words = ((code === 0 ? undefined : error) ?? lines.at(-1))?.trim()
   return `${how}${words ? `: ${words.slice(0, MAX_WORDS_CHARS)}` : ''}`
 }

@@ -8,6 +8,7 @@ import { goProgram } from '../foundation/go-tool.ts'
 import { canInstall, install } from '../tools/debian-packages.ts'
 import { missingPackages } from './agent/tools.ts'
 import { getParts, whyNoVm } from './agent/vm/parts.ts'
+import { assertingPrograms } from './clients/asserting/programs.ts'
 import { debianClient } from './clients/debian.ts'
 import { lodestarProgram } from './clients/lodestar.ts'
 import { NEWEST_COMETBFT } from './clients/testnet.ts'
@@ -60,6 +61,7 @@ const forFullTier = [
   ...(['etcd', 'monero'] as const).map(name => async () => report(await debianClient(name, log))),
   () => buildClient('geth'),
   () => buildClient('btcd'),
+  ...Object.values(assertingPrograms).map(build => async () => report(await build())),
   () => buildClient('cometbft', NEWEST_COMETBFT),
   ...(['kubeconform', 'kube-score', 'health'] as const).map(name => () => testTool(name)),
 ]

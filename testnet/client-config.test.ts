@@ -169,3 +169,19 @@ test('`up` waits as long as the commands of `prepare` may take', () => {
   const testnet = testnetOf(cometbft, validator({ exec: { prepare: [['import'], ['index']] } }))
   expect(readyTimeoutMs(testnet)).toBeGreaterThan(2 * 300_000 + 25_000)
 })
+
+test('the patterns of alarms reach the sidecar as they are written', () => {
+  const alarms = { own: 'bad \\{host} {{x}}', race: false }
+  expect(clientsOf(cometbft, validator({ exec: { alarms } }))[0]!.alarms).toEqual(alarms)
+})
+
+test.each([
+  [{ own: 'bad (' }, /alarms\.own.*is not a regular expression/],
+  [{ race: { except: '(a)\\1' } }, /alarms\.race\.except.*linear time/],
+  [{ own: 'bad|' }, /alarms\.own.*matches an empty line/],
+  [{ races: { except: 'x' } }, /alarms\.races.*is none of race, sanitizer, panic, assertion/],
+  [{ races: false }, /alarms\.races.*is none of/],
+  [{ assertion: 'x' }, /alarms\.assertion.*is not read from the output/],
+])('the alarms %j are refused', (alarms, message) => {
+  expect(() => testnetOf(cometbft, validator({ exec: { alarms } }))).toThrow(message)
+})

@@ -40,7 +40,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
   const { node, place, launch } = placed
   const { client, settings } = node.client!
   const { peer, member } = formsOf(node.client!)
-  const { setup: _, processes = [], ...written } = settings.exec ?? {}
+  const { setup: _, processes = [], alarms, ...written } = settings.exec ?? {}
   const values = parts.placeholders.of(place, peer, member)
   const { exec, args, env, files: changes } = fill({ ...settings, exec: written }, values)
   const absolute = (command: readonly string[]): string[] => parts.commandOf(node, withBuild(node, command))
@@ -73,6 +73,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
     ...timeoutsOf(exec),
     ...(exec.stopSignal && { stopSignal: exec.stopSignal }),
     ...(exec.cleanExitCodes && { cleanExitCodes: exec.cleanExitCodes }),
+    ...(alarms && { alarms }),
     ...(status && { status: absolute(status) }),
     ...(watch && { watch: absolute(watch) }),
     ...(speaks && { speaks }),

@@ -40,6 +40,8 @@ jobs:
         with:
           go-version-file: test/cluster/kube/go.mod
           cache: false
+      - uses: dtolnay/rust-toolchain@stable
+        if: env.IS_FULL == 'true'
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -7,6 +7,7 @@ import { MAX_CLIENT_PORTS } from '../observation.ts'
 import { listPlaceholders, nodePlaceholders, peerPlaceholders, setupPlaceholders } from '../placeholders.ts'
 import { type ClientSettings, clientNameOf, usualPorts } from '../protocols.ts'
 import type { Testnet } from '../testnet.ts'
+import { checkAlarmSettings } from './alarms.ts'
 import { checkClientApi } from './client-api.ts'
 import { checkTexts } from './placeholders.ts'
 
@@ -32,6 +33,7 @@ export function checkExec({ spec }: Testnet): RuleViolation[] {
       ...checkPorts(client, spec),
       ...checkProcesses(client, spec),
       ...checkPlaceholders(client, spec),
+      ...checkAlarmSettings(exec.alarms),
       ...checkClientApi(exec, placeholdersOf(client, spec), spec).map(each => ({
         ...each,
         path: ['exec', ...each.path],

@@ -4,6 +4,7 @@ import { shortHash } from '../../api/hash.ts'
 import { type NodeEvent, UNSEEN } from '../../api/observation.ts'
 import { plural, span } from '../../foundation/format.ts'
 import type { TestnetFacts } from '../record.ts'
+import { alarmLines } from './alarm-text.ts'
 import { clientStartText } from './process-lines.ts'
 
 /** Returns a function that words an event, with the names of these nodes in the place of their ids and keys. */
@@ -49,6 +50,10 @@ function textOf(event: NodeEvent, nameOf: (id: string) => string): string {
     case 'exit':
     case 'timeout':
       return event.reason
+    case 'alarm':
+      return `${event.name}: ${[event.text, ...alarmLines(event)].join('\n')}`
+    case 'assertion':
+      return `"${event.message}" is ${event.isReached ? '' : 'not yet '}reached`
     case 'faults':
       return `link rules of ${event.id} ${event.change}`
   }

@@ -21,6 +21,7 @@ export const runEntryKinds = [
   'phase',
   'fault',
   'finding',
+  'alarm',
   'change',
   'process',
   'status',
@@ -70,9 +71,10 @@ export function runTimelineOf(history: RunHistory, verdict: Verdict, log: readon
     ...record.changes.map(change => ({ at: change.at, kind: 'change', text: changesText([change]) })),
     ...lifeEntries(history),
     ...statusEntries(history),
-    ...record.events.flatMap(({ node, event }) =>
-      event.kind === 'start' ? [] : { at: event.at, node, kind: event.kind, text: textOf(event) },
-    ),
+    ...record.events.flatMap(({ node, event }) => {
+      const level = event.kind === 'alarm' && { level: 'error' as const }
+      return event.kind === 'start' ? [] : { at: event.at, node, kind: event.kind, text: textOf(event), ...level }
+    }),
     ...log.map(entry => ({
       at: entry.at,
       node: entry.node,

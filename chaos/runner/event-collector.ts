@@ -5,7 +5,7 @@ import type { NodeClient } from './node-client.ts'
 import type { Recorder } from './recorder.ts'
 import { elapse } from './time.ts'
 
-const KINDS = 'head,block,reorg,finalized,equivocation,peer,mesh,snapshot,start,exit,timeout'
+const KINDS = 'head,block,reorg,finalized,equivocation,peer,mesh,snapshot,start,exit,timeout,alarm,assertion'
 /** No finding reads these. */
 const TRIGGER_KINDS = 'sync,voted'
 const RECONNECT_MS = 250
@@ -104,7 +104,8 @@ async function follow(
           const read = readNodeEvent(data)
           if (read) {
             recorder.event(client.name, read)
-            place.lastAt = read.at
+            // An alarm may be older than the stream.
+            if (read.kind !== 'alarm' && read.kind !== 'assertion') place.lastAt = read.at
           } else recorder.gap(client.name, place.lastAt, now())
         }
         if (id !== undefined) place.lastId = id

@@ -66,3 +66,13 @@ test('a query that timed out between two samples is among the errors of its node
   expect(own.record.statusErrors).toEqual([{ node: 'a', at: 2, message: 'no answer within 3 s' }])
   expect(own.record.events).toEqual([])
 })
+
+test('an alarm is recorded once with its longest report, and of a flood the first and the last ones stay', () => {
+  const own = recorder()
+  const alarm = (at: number, ...lines: string[]) => ({ kind: 'alarm' as const, at, name: 'panic', text: 'x', lines })
+  for (const lines of [['x'], ['x', 'stack'], ['x']]) own.event('a', alarm(0, ...lines))
+  for (const _ of ['sent', 'sent again']) for (let at = 1; at < 100; at++) own.event('a', alarm(at, 'x'))
+  expect(own.record.events[0]).toEqual({ node: 'a', event: alarm(0, 'x', 'stack') })
+  const times = own.record.events.map(({ event }) => event.at).sort((a, b) => a - b)
+  expect(times).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 92, 93, 94, 95, 96, 97, 98, 99])
+})

@@ -1,5 +1,6 @@
 // Collects the record of a run, within the record's bounds.
 
+import { type Alarm, alarmSchema, assertionSchema, MAX_ASSERTIONS, placeOfAlarm } from '../../api/alarm.ts'
 import { exitSchema, isCrash } from '../../api/node-exit.ts'
 import type { NodeEvent, NodeStatus } from '../../api/observation.ts'
 import { truncated } from '../../foundation/truncated.ts'
@@ -30,6 +31,8 @@ const MAX_ERRORS_OF_NODE = 32
 /** Ends that went as requested leave the rest of the room to crashes. */
 const MAX_ORDERLY_EXITS = MAX_NODE_ERRORS / 4
 const MAX_ERROR_CHARS = 400
+/** Other events leave so much of the record free. */
+const ROOM_FOR_ALARMS = 1_000
 
 type Growing<T> = { -readonly [K in keyof T]: T[K] extends readonly (infer E)[] ? E[] : T[K] }
 
@@ -40,6 +43,10 @@ export class Recorder {
   readonly listeners = new Set<(event: RecordedEvent) => void>()
   readonly #previous = new Map<string, StatusDigest>()
   readonly #statusErrors = new Map<string, string | undefined>()
+  /** The entries of the record's alarms, by node and name. */
+  readonly #alarms = new Map<string, { node: string; event: Alarm }[]>()
+  /** Whether each assertion has been reached. */
+  readonly #assertions = new Map<string, boolean>()
   readonly #now: () => number
 
   /** `resumeState`: the state of an earlier runner from which the record continues. */
@@ -112,9 +119,45 @@ export class Recorder {
       if (exit) this.exit({ node, ...exit })
       return
     }
-    if (this.record.events.length < MAX_EVENTS) this.record.events.push({ node, event })
+    if (event.kind === 'alarm') {
+      const alarm = alarmSchema.safeParse(event).data
+      if (alarm) this.#alarm(node, alarm)
+      else this.gap(node, event.at, event.at)
+      return
+    }
+    if (event.kind === 'assertion' && !this.#isNewAssertion(event)) return
+    if (this.record.events.length < MAX_EVENTS - ROOM_FOR_ALARMS) this.record.events.push({ node, event })
     else this.gap(node, event.at, event.at)
     for (const listener of this.listeners) listener({ node, event })
+  }
+
+  /** A node sends an alarm again when its report has grown, on each new stream, and after a restart. */
+  #alarm(node: string, event: Alarm): void {
+    const key = `${node} ${event.name}`
+    const entries = this.#alarms.get(key) ?? []
+    const place = placeOfAlarm(
+      entries.map(entry => entry.event),
+      event,
+    )
+    if (place === undefined) return
+    const known = entries[place]
+    if (known) {
+      if (known.event.at !== event.at || known.event.lines.length < event.lines.length) known.event = event
+    } else if (this.record.events.length < MAX_EVENTS) {
+      const entry = { node, event }
+      this.#alarms.set(key, [...entries, entry])
+      this.record.events.push(entry)
+    }
+  }
+
+  /** All nodes have the same assertions, so the record has each once, and once more when a node has reached it. */
+  #isNewAssertion(sent: NodeEvent): boolean {
+    const event = assertionSchema.safeParse(sent).data
+    if (!event) return false
+    const wasReached = this.#assertions.get(event.message)
+    const isNew = wasReached === undefined ? this.#assertions.size < MAX_ASSERTIONS : event.isReached && !wasReached
+    if (isNew) this.#assertions.set(event.message, event.isReached)
+    return isNew
   }
 
   /** Records a time in which events may be missing; adjacent ones of a node are merged. Ignored for nodes that have not joined. */
@@ -210,7 +253,6 @@ function digestOf(status: NodeStatus): StatusDigest | null {
       validators,
       startedWith: status.startedWith,
       ...((status.problem ?? status.storeFailure) !== undefined && { problem: status.problem ?? status.storeFailure }),
-      ...(status.hasCrashed && { hasCrashed: true }),
       clock: now,
       ...(status.timestamps && { timestamps: status.timestamps }),
       lagMs,

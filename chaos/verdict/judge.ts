@@ -10,6 +10,7 @@ import {
   type Verdict,
 } from '../../api/verdict.ts'
 import type { RunRecord } from '../record.ts'
+import { assertionsOf } from '../report/alarm-text.ts'
 import { processLines } from '../report/process-lines.ts'
 import { type Answer, type CheckResult, doubts } from './answer.ts'
 import { checkDurability } from './durability/durability.ts'
@@ -19,6 +20,7 @@ import { historyOf, type RunHistory } from './history/history.ts'
 import { checkCommands } from './limits/commands.ts'
 import { checkOwnLimits } from './limits/limits.ts'
 import { phasesOf } from './limits/phases.ts'
+import { checkAlarms } from './liveness/alarms.ts'
 import { checkHealedOrApart, onEachSide, onOneChain } from './liveness/apart.ts'
 import { checkAttack } from './liveness/attack.ts'
 import { checkCrash } from './liveness/crash.ts'
@@ -49,6 +51,7 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
   history: { group: 'durability', title: 'No lost history', check: onOneChain(checkOldBlocks) },
   transactions: { group: 'durability', title: 'No lost transactions', check: onOneChain(checkTransactions) },
   crash: { group: 'liveness', title: 'No crash', check: checkCrash },
+  alarms: { group: 'liveness', title: 'No alarm', check: checkAlarms },
   halt: { group: 'liveness', title: 'No halt', check: onEachSide(checkHalt) },
   responsive: { group: 'liveness', title: 'No hang', check: onEachSide(checkResponsive) },
   healed: { group: 'liveness', title: 'Healed', check: checkHealedOrApart },
@@ -80,12 +83,12 @@ const isFinalFailure = ({ holds, isOpen }: Answer): boolean => holds === false &
 
 /**
  * Returns the findings that a longer observation can change. With none, the evidence suffices and the run can end. A failure
- * that cannot change ends it too: a crash or a fork immediately, and any other once the network has healed or its time is over.
+ * that cannot change ends it too: a crash, an alarm or a fork immediately, and any other once the network has healed or its time is over.
  */
 export function openFindings(history: RunHistory): FindingId[] {
   const isHealing = resultOf(history, 'healed').answers.some(({ isOpen }) => isOpen)
   const isEarly = isHealing && history.lastRoundAt < history.deadline
-  const ids: readonly FindingId[] = isEarly ? ['crash', 'fork'] : findingIds
+  const ids: readonly FindingId[] = isEarly ? ['crash', 'alarms', 'fork'] : findingIds
   const all = ids.map(id => ({ id, answers: resultOf(history, id).answers }))
   if (all.some(({ answers }) => answers.some(isFinalFailure))) return []
   return isEarly ? ['healed'] : all.flatMap(({ id, answers }) => (answers.some(({ isOpen }) => isOpen) ? id : []))
@@ -123,6 +126,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
       return { fault, ...(repetitionOf !== undefined && { repetitionOf }), nodes: targets, sides }
     }),
     ...(processes.length > 0 && { processes }),
+    ...(history.events('assertion').length > 0 && { assertions: assertionsOf(history) }),
     phases: phasesOf(history),
     findings,
     remarks,

@@ -11,6 +11,7 @@ import { processHost } from '../../runtime/host/process-host.ts'
 import type { NodeReader } from '../../runtime/http/view.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
 import type { Log } from '../../runtime/observe/log.ts'
+import { Alarms } from '../sidecar/alarms/alarms.ts'
 import { askDateHeader, ClientClock } from '../sidecar/client-clock.ts'
 import { type ClientEnd, ClientProcess, launchFields } from '../sidecar/client-process.ts'
 import type { ClientConnections } from '../sidecar/connections.ts'
@@ -72,12 +73,6 @@ export class ExecutionNode {
       faultHost.isSlowed,
     )
     const engine = new Engine(patient, reason => this.#refusal.keep(reason))
-    this.#client = new ClientProcess({
-      ...parts,
-      node: thisProcess,
-      config: { client, dataDir: clientDir },
-      onPrograms: faultHost.setPrograms,
-    })
     this.#refusal = new KeptRefusal(clientDir)
     this.#watch = new EngineWatch(patient, engine, client.startTimeoutMs)
     this.#ports = new EndpointPorts(config)
@@ -92,6 +87,13 @@ export class ExecutionNode {
         this.#own = own
         return executionView(own, { rpc, watch: this.#watch, ports: this.#ports, clock, failure })
       },
+    })
+    this.#client = new ClientProcess({
+      ...parts,
+      node: thisProcess,
+      config: { client, dataDir: clientDir },
+      onPrograms: faultHost.setPrograms,
+      alarms: new Alarms({ dataDir: config.dataDir, settings: client.alarms, events: this.#node.events, log }),
     })
   }
 

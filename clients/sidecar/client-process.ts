@@ -9,6 +9,7 @@ import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
+import type { Alarms } from './alarms/alarms.ts'
 import { clientEnvironment } from './client-environment.ts'
 import { ClientFolder } from './client-folder.ts'
 import { isListening, whyPortIsTaken } from './ports.ts'
@@ -27,8 +28,8 @@ export interface ClientEnd extends Partial<ProcessExit> {
 export interface ClientProcessParts {
   readonly node: NodeProcess
   readonly config: Pick<SidecarConfig, 'dataDir' | 'client'>
-  /** Takes each whole line that a process of the client writes, without colour codes. The main process has no name. */
-  readonly onLine?: (line: string, process: string | undefined) => void
+  /** Watches each process of the client, but not the commands that prepare it. */
+  readonly alarms?: Pick<Alarms, 'watch'>
   /** Called when one of the client's processes ended by itself. */
   readonly onEnd: (end: ClientEnd) => void
   /** Called with all of the client's processes when one has started or ended. */
@@ -138,16 +139,18 @@ export class ClientProcess {
 
   /** Resolves when the program has ended; undefined when the sidecar ended it. */
   async #run({ name, command, env }: Program, signal: AbortSignal): Promise<ClientEnd | undefined> {
-    const { config, node, onLine, onPrograms } = this.#parts
+    const { config, node, alarms, onPrograms } = this.#parts
+    const watch = this.#isPreparing ? undefined : alarms?.watch(name, signal)
     const child = node.spawn(command, {
       cwd: config.dataDir,
-      env: { ...clientEnvironment(config.dataDir, config.client), ...env },
+      env: { ...clientEnvironment(config.dataDir, config.client), ...env, ...watch?.env },
     })
-    const output = { name, write: node.writeOutput, onLine: (line: string) => onLine?.(line, name) }
+    const output = { name, write: node.writeOutput, stream: watch?.stream ?? (() => () => {}) }
     const program = new RunningProgram(child, output, config.client)
     this.#children.add(program)
     child.once('spawn', () => onPrograms?.(this.pids))
     const error = await program.closed
+    watch?.close()
     this.#children.delete(program)
     onPrograms?.(this.pids)
     if (signal.aborted) return undefined

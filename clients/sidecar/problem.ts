@@ -5,8 +5,6 @@ import type { ChainApi } from './chain-api.ts'
 import type { ClientWatch } from './client-watch.ts'
 import type { Production } from './production.ts'
 
-/** The start of a line that is searched. */
-const MAX_LINE_CHARS = 4_096
 /** A client that has a block made so long after the line has recovered. Allows for the clocks of other machines. */
 const RECOVERED_AFTER_MS = 5_000
 /** What an API reports may pass by itself, as while a client starts. */
@@ -28,11 +26,12 @@ export class ClientProblem {
     this.#watch = watch
   }
 
-  /** Takes a whole line that the client has written. */
-  read(line: string): void {
-    const text = this.#api.crashIn?.(line.slice(0, MAX_LINE_CHARS))
+  /** Takes a line that the client has written. Returns the cause if the client gives up with it. */
+  read(line: string): string | undefined {
+    const text = this.#api.crashIn?.(line)
     // Later errors usually follow from the first.
     if (text !== undefined && this.#stillPrinted === undefined) this.#printed = { text, since: Date.now() }
+    return text
   }
 
   /** Undefined while the client works. */
@@ -48,11 +47,6 @@ export class ClientProblem {
       this.#production?.problem ??
       (problem && Date.now() - problem.since >= LASTING_MS ? problem.text : undefined)
     )
-  }
-
-  /** Whether `text` is a crash that the client has printed. */
-  get hasCrashed(): boolean {
-    return this.#stillPrinted !== undefined
   }
 
   get #stillPrinted(): string | undefined {

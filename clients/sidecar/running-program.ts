@@ -6,6 +6,7 @@ import { isProcessRunning, processTree } from '../../foundation/process-usage.ts
 import { sendSignal } from '../../foundation/signals.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { NodeChild } from '../../runtime/node-process.ts'
+import type { ProcessWatch } from './alarms/alarms.ts'
 import { OutputLines, type OutputParts } from './output-lines.ts'
 
 /** The end of the client's output that is kept to say why it ended: enough for a panic with its stack. */
@@ -29,12 +30,17 @@ export class RunningProgram {
   #tookMs = 0
   #stopped: Promise<ProcessExit> | undefined
 
-  constructor(child: NodeChild, output: OutputParts, shutdown: Shutdown) {
+  /** `stream` returns the reader of the lines of one output. */
+  constructor(
+    child: NodeChild,
+    output: Omit<OutputParts, 'onLine'> & Pick<ProcessWatch, 'stream'>,
+    shutdown: Shutdown,
+  ) {
     this.#child = child
     this.#shutdown = shutdown
     this.#name = output.name
     const outputs = [child.stdout, child.stderr].map(stream => {
-      const lines = new OutputLines(output)
+      const lines = new OutputLines({ ...output, onLine: output.stream() })
       stream.setEncoding('utf8').on('data', (text: string) => {
         this.#tail = (this.#tail + text).slice(-MAX_TAIL_CHARS)
         lines.take(text)

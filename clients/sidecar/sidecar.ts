@@ -19,6 +19,7 @@ import { measureLinks } from '../../runtime/observe/measure-links.ts'
 import { createMetrics, createSharedMetrics } from '../../runtime/observe/metrics.ts'
 import { Observer } from '../../runtime/observe/observer.ts'
 import { createUsageMeter } from '../../runtime/observe/usage.ts'
+import { Alarms } from './alarms/alarms.ts'
 import type { ChainApi } from './chain-api.ts'
 import { ClientClock } from './client-clock.ts'
 import { ClientProcess, type ClientProcessParts, launchFields } from './client-process.ts'
@@ -98,10 +99,13 @@ export class Sidecar {
     this.#client = new ClientProcess({
       ...parts,
       onPrograms: faultHost.setPrograms,
-      onLine: line => {
-        // What fails in a client that is being stopped is no problem.
-        if (!this.#stopped.signal.aborted) this.#problem.read(line)
-      },
+      alarms: new Alarms({
+        dataDir: config.dataDir,
+        settings: config.client.alarms,
+        events: this.#observer.events,
+        log,
+        crashIn: line => this.#problem.read(line),
+      }),
     })
     this.#connections = config.client.direct ? new DirectConnections(config, node) : this.#createRelays()
     this.#api = parts.createApi({

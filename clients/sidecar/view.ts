@@ -113,7 +113,6 @@ export class ClientView implements NodeReader {
       ...(watch.ageMs > 0 && { ageMs: watch.ageMs }),
       ...(dialFailure !== undefined && { dialFailure }),
       ...(problem !== undefined && { problem }),
-      ...(this.#parts.problem.hasCrashed && { hasCrashed: true }),
       ...(closedPorts.length > 0 && { closedPorts }),
       ...(parameters && { parameters }),
       ...(timestamps && { timestamps }),

@@ -26,7 +26,7 @@ export async function cutRecord(
 }
 
 /**
- * Keeps `share` of the samples and events, half from the beginning and half from the end. A note says how many are missing.
+ * Keeps `share` of the samples and events, half from the beginning and half from the end. Alarms stay. A note says how many are missing.
  */
 export function withoutMiddle(record: RunRecord, share: number): RunRecord {
   const samples = atRounds(record.samples, cut(record.samples, share))
@@ -38,7 +38,9 @@ export function withoutMiddle(record: RunRecord, share: number): RunRecord {
   return {
     ...record,
     samples: carryChains(record.samples, samples),
-    events: events.kept,
+    events: record.events.filter(
+      ({ event }, index) => index < events.headEnd || index >= events.tailStart || event.kind === 'alarm',
+    ),
     gaps: [
       ...record.gaps,
       ...(from !== undefined && to !== undefined && events.tailStart > events.headEnd

@@ -27,6 +27,8 @@ const kindTable: Record<NodeEventKind, true> = {
   start: true,
   exit: true,
   timeout: true,
+  alarm: true,
+  assertion: true,
 }
 const allKinds = Object.keys(kindTable)
 
@@ -43,7 +45,7 @@ export interface EventStreamOptions {
 /**
  * The handler. Query: `kinds` (comma-separated) and `after` (an event id, like the Last-Event-ID header; 0 is all that
  * is kept). Without an id the stream begins with the next event. Events that are no longer kept are announced by
- * an event `gap` with their number.
+ * an event `gap` with their number. The standing events of the kinds that the query names come first, without an id.
  */
 export function eventStream(options: EventStreamOptions): RequestHandler {
   const { events, startedAt, maxClients = MAX_EVENT_CLIENTS, heartbeatMs = HEARTBEAT_MS } = options
@@ -65,6 +67,8 @@ export function eventStream(options: EventStreamOptions): RequestHandler {
       'x-accel-buffering': 'no',
     })
     response.write(': events\n\n')
+    for (const event of events.standing())
+      if (kinds?.has(event.kind)) response.write(frame(event.kind, undefined, event))
 
     let next = Math.min(from, events.last) + 1
     if (next < events.oldest) {
@@ -102,8 +106,8 @@ function onEnd(response: Response, end: () => void): void {
   response.once('close', end)
 }
 
-function frame(name: string, id: string, data: unknown): string {
-  return `id: ${id}\nevent: ${name}\ndata: ${JSON.stringify(data)}\n\n`
+function frame(name: string, id: string | undefined, data: unknown): string {
+  return `${id === undefined ? '' : `id: ${id}\n`}event: ${name}\ndata: ${JSON.stringify(data)}\n\n`
 }
 
 function kindsOf(text: string | undefined): ReadonlySet<NodeEventKind> | undefined {

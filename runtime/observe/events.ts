@@ -14,6 +14,8 @@ export interface NumberedEvent {
 export type NewEvent = NodeEvent extends infer E ? (E extends NodeEvent ? Omit<E, 'at'> : never) : never
 
 export class Events {
+  /** Returns the events that a reader must get however late it comes, such as alarms. */
+  standing: () => readonly NodeEvent[] = () => []
   readonly #ring: NumberedEvent[] = []
   readonly #max: number
   readonly #now: () => number

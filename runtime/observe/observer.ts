@@ -36,8 +36,8 @@ export class Observer {
     this.#now = parts.now
     this.events.subscribe(({ event }) => {
       const { kind, at: _, ...fields } = event
-      // Blocks and mesh changes are frequent; the event stream has them all.
-      if (kind === 'block' || kind === 'head' || kind === 'mesh') this.#log.debug(kind, fields)
+      // Blocks and mesh changes are frequent, and alarms repeat the client's lines. The event stream has them all.
+      if (['block', 'head', 'mesh', 'alarm', 'assertion'].includes(kind)) this.#log.debug(kind, fields)
       else this.#log.info(kind, fields)
     })
   }

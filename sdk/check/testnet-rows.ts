@@ -131,6 +131,7 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
     ...(finalityRow(seen) ?? restate('finality', 'fork', 'correct `promises.finality` or `chain.finality.quorum`')),
     ...restate('transactions', 'transactions', record.canaryAccounts === 0 ? 'add `exec.submit`' : fixes.submit),
     ...restate('state', 'state', hasStates ? 'report as `stateRoot` the state after the head' : 'report `stateRoot`'),
+    ...restate('alarms', 'alarms', 'fix the client, or set `exec.alarms`').filter(({ state }) => state === 'missing'),
     ...stop,
     ...loading,
     ...restate('crash', 'durability', hasLost ? fixes.crash : 'say in `promises.survivesCrash` what a node keeps'),

@@ -675,6 +675,24 @@ export interface TestnetDocument {
                */
               cleanExitCodes?: number[]
               /**
+               * The lines of the client that fail a run, by name: a regular expression, `false`, or `match` and `except`. The names `race`, `sanitizer`, `panic` and `assertion` are built in (docs/alarms.md).
+               */
+              alarms?: {
+                [k: string]:
+                  | string
+                  | false
+                  | {
+                      /**
+                       * A regular expression for the first line of a report.
+                       */
+                      match?: string
+                      /**
+                       * A regular expression. A report is ignored if one of its lines matches.
+                       */
+                      except?: string
+                    }
+              }
+              /**
                * The command that prints the client's head as JSON, with its blocks from height `{from}` on (docs/any-program.md). It runs about every second and must finish within 3s. Without a preset, one of `status`, `watch` and `api` is required. From 1 to 64 items.
                *
                * @minItems 1

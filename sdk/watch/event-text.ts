@@ -69,6 +69,9 @@ export function eventLine(
       return line(event.change === 'ended' ? 'good' : 'warn', `fault ${event.id} ${event.change}`)
     case 'exit':
       return line('warn', event.reason)
+    case 'alarm':
+      return line('bad', `alarm: ${event.text}`)
+    case 'assertion':
     case 'start':
     case 'timeout':
     case 'block':

@@ -98,7 +98,13 @@ describe.skipIf(!canRun)('two validators of CometBFT', () => {
       async path => (await fetch(`${sidecarUrl(cli, 'a-0')}/${path}`)).status,
     )
     expect(await Promise.all(answers)).toEqual([503, 200, 200])
-    expect(await (await fetch(`${sidecarUrl(cli, 'a-0')}/status`)).json()).toMatchObject({ hasCrashed: true })
+    const events = await fetch(`${sidecarUrl(cli, 'a-0')}/v1/events?kinds=alarm`)
+    let sent = ''
+    for await (const chunk of events.body!) {
+      sent += Buffer.from(chunk)
+      if (sent.includes('"lines"')) break
+    }
+    expect(sent).toMatch(/"name":"panic","text":"consensus failure: /)
   })
 
   test('leave no process after `down`', async () => {

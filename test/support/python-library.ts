@@ -7,7 +7,7 @@ import { cacheFolder } from '../../foundation/cache-folder.ts'
 import { createOnce } from '../../foundation/exclusively.ts'
 import type { FoundTool } from '../../foundation/go-tool.ts'
 
-const versions = { websockets: '17.4', 'grpcio-tools': '1.86.0' } as const
+const versions = { websockets: '17.4', 'grpcio-tools': '1.86.0', antithesis: '0.4.0' } as const
 export type PythonLibrary = keyof typeof versions
 
 /** Several times what a slow package registry needs. */

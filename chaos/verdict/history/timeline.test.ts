@@ -18,6 +18,7 @@ import {
   silent,
   stoppedBy,
   unsampled,
+  withEvent,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import type { FaultAction } from '../../faults/table.ts'
@@ -48,7 +49,8 @@ const watched = (watch: object = {}) => powerLoss(lost(0, { watchedSince: 0, ...
 const forgets = (from: number) => finalizedAt(from, from + 3_000, ['b'], 'm0', 0)
 const givesUp = (from: number) =>
   all(
-    reporting(from, 36_000, ['b'], { problem: 'cannot write', hasCrashed: true }),
+    reporting(from, 36_000, ['b'], { problem: 'cannot write' }),
+    withEvent('b', { kind: 'alarm', at: from, name: 'panic', text: 'cannot write', lines: ['panic: cannot write'] }),
     killed({ kind: 'kill' }, 36_000),
     away(36_000, 38_000),
   )
@@ -63,7 +65,7 @@ testResult([
   ['it is replaced again long after that', 'failed', crashed, full, endsUntil(26_000, 27_000), away(45_000, 45_500)],
   ['it had not stored its final blocks', 'failed', cameBack, full, endsUntil(26_000, 30_000), forgets(30_000)],
   ['it gives up until it is restarted', 'passed', '', full, givesUp(26_000)],
-  ['it had given up before', 'failed', crashed, full, givesUp(22_000)],
+  ['it had given up before', 'failed', /^b logged a panic/, full, givesUp(22_000)],
   ['a node ends on a disk that is only slow', 'failed', crashed, slow, endsUntil(26_000, 27_000)],
   ['a node ends under a CPU limit', 'failed', crashed, cpuLimit, endsUntil(26_000, 27_000)],
   ['a node is silent under a CPU limit', 'passed', '', cpuLimit, silent(26_000, 40_000, ['b'])],

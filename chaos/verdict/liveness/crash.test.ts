@@ -13,6 +13,7 @@ import {
   reporting,
   restarted,
   silent,
+  withEvent,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
@@ -43,8 +44,8 @@ const upgrade = ({ targets = names, height = HALT, pid = null as number | null, 
     restarted(targets, SWAPPED_AT + 100),
   )
 const halts = (nodes = names) => ends(nodes, HALTED_AT, 0)
-const givesUp = (nodes: string[], problem: string, from = 19_000, to = HALTED_AT) =>
-  reporting(from, to, nodes, { problem, hasCrashed: true })
+const givesUp = (nodes: string[], text: string, at = 19_000) =>
+  all(...nodes.map(node => withEvent(node, { kind: 'alarm', at, name: 'panic', text, lines: [text] })))
 
 describe('upgrades', () => {
   const needed = 'UPGRADE "v2" NEEDED at height: 19'
@@ -76,14 +77,6 @@ describe('upgrades', () => {
     ['it answers once more from a new process', 'passed', '', upgrade({ pid: 500 }), halts(), answersAgain],
     ['it ends unseen, and starts again with the last block', 'passed', '', startsWith(HALT)],
     ['it starts again without that block', 'proof', 'b crashed', startsWith(HALT - 1)],
-    ['it halts, and its process runs on', 'passed', '', upgrade({ pid: 101 }), givesUp(names, needed)],
-    [
-      'the new release says the same',
-      'proof',
-      'b crashed',
-      upgrade({ pid: 101 }),
-      givesUp(['b'], needed, 30_000, 31_000),
-    ],
     [
       'a crash at the halt height',
       'proof',
@@ -91,14 +84,6 @@ describe('upgrades', () => {
       upgrade(),
       ends(['a'], HALTED_AT, 2, 'no block 19'),
       halts(['b', 'c', 'd']),
-    ],
-    [
-      'a consensus failure that the swap ends',
-      'proof',
-      /^b .*"nil pointer"/,
-      upgrade(),
-      halts(),
-      givesUp(['b'], 'nil pointer'),
     ],
     ['a crash before the halt', 'proof', 'b crashed before the faults: ', upgrade(), ends(['b'], 10_000), halts()],
     ['a clean end long before the halt', 'proof', /^b crashed.*exit code 0/, upgrade(), earlyEnd],
@@ -122,6 +107,11 @@ describe('upgrades', () => {
     ],
     ['the same, although the old one comes back', 'proof', 'old schema', ofB(30_000), away(31_000), oldSchema],
     ['a new release ends with code 0', 'proof', /^c crashed/, upgrade(), halts(), ends(['c'], SWAPPED_AT + 200, 0)],
+  ])
+  testFinding('alarms', [
+    ['a release halts, and its process runs on', 'passed', 'halted', upgrade({ pid: 101 }), givesUp(names, needed)],
+    ['the new release says the same', 'proof', 'b logged', upgrade({ pid: 101 }), givesUp(['b'], needed, 30_000)],
+    ['a consensus failure that the swap ends', 'proof', /^b .*: nil/, upgrade(), halts(), givesUp(['b'], 'nil')],
   ])
   testFinding('effect', [
     ['a planned halt', 'passed', 'the chain stopped at height 19 and went on at 20', upgrade(), halts()],
@@ -233,12 +223,7 @@ testResult([
     ends(['d'], 41_150, 2, 'panic'),
   ],
   ['a crash before a kill that then finds no process', 'failed', 'b crashed', killsNothing, ends(['b'], 19_000)],
-  [
-    'a client survives the crash of its consensus',
-    'failed',
-    'although its process ran on: "nil"',
-    givesUp(['b'], 'nil', 30_000, 31_000),
-  ],
+  ['a client survives the crash of its consensus', 'failed', 'b logged a panic', givesUp(['b'], 'nil', 30_000)],
   [
     'clients say at the end that they do not work',
     'inconclusive',

@@ -1,19 +1,19 @@
 // Finding: no process crashed. A shutdown that ends with an error or has to be killed is a crash too.
 
-import { isHaltMessage } from '../../faults/upgrade-halts.ts'
 import type { NodeExit } from '../../record.ts'
+import { alarmLines } from '../../report/alarm-text.ts'
 import { type Answer, type CheckResult, fails, missedLimit, orPasses, proofsOf, type Violation } from '../answer.ts'
 import type { RunHistory } from '../history/history.ts'
-import { isWithin } from '../history/spans.ts'
 import { crashesIn, crashText, type NodeTimeline, timelinesOf } from '../history/timeline.ts'
 import { moment } from '../wording.ts'
+import { hasEndedWith } from './alarms.ts'
 
 export function checkCrash(history: RunHistory): CheckResult {
   const timelines = [...timelinesOf(history).values()]
   const first = [...Map.groupBy(crashesIn(history), ({ node }) => node).values()]
   const answers = [
     ...first.map(own => crashAnswer(history, own)),
-    ...proofsOf(timelines.flatMap(own => [...unexplainedRestarts(history, own), ...stoppedConsensus(history, own)])),
+    ...proofsOf(timelines.flatMap(own => unexplainedRestarts(history, own))),
   ]
   return {
     answers: orPasses(answers, 'no process ended by itself, and no shutdown failed'),
@@ -28,6 +28,8 @@ function crashAnswer(history: RunHistory, crashes: readonly NodeExit[]): Answer 
     askedBy !== undefined && sent?.includes('SIGKILL') === true
   const exit = crashes.find(other => !wasKilled(other)) ?? crashes[0]!
   const evidence = crashes.length > 1 ? [`${exit.node} crashed ${crashes.length} times in all`] : []
+  const report = history.events('alarm').find(({ node, event }) => node === exit.node && hasEndedWith(exit, event))
+  if (report) evidence.push(...alarmLines(report.event))
   const said = { text: crashText(history, exit), at: exit.at, nodes: [exit.node], evidence }
   if (!exit.askedBy) return fails('proof', said)
   const limit = 'if that is by design, set `client.exec.stopSignal` or `client.exec.cleanExitCodes`'
@@ -44,23 +46,4 @@ function unexplainedRestarts(history: RunHistory, { name, processes, crashes }: 
   const [{ pid }, { pid: next, startedAt: at }] = [processes[index - 1]!, processes[index]!]
   const text = `${name} crashed: process ${pid} was replaced by ${next} ${moment(history, at)}, without a fault`
   return [{ at, nodes: [name], text }]
-}
-
-/** A client may survive the crash of its consensus. It may do so when it may end, and an old release may halt before its upgrade. */
-function stoppedConsensus(history: RunHistory, { name, processes, mayEnd }: NodeTimeline): Violation[] {
-  const upgrades = [...history.compiled.values()].filter(
-    ({ traits, targets }) => traits.changesBuild && targets.includes(name),
-  )
-  const swaps = upgrades.map(({ fault }) => {
-    const hits = history.record.windows.find(window => window.fault === fault.name)?.hits
-    return hits?.find(({ node }) => node === name)?.at ?? Infinity
-  })
-  const violations = processes.flatMap(({ startedAt, answers }) => {
-    const { at = 0, status } = answers.find(({ status }) => status.hasCrashed) ?? {}
-    if (!status || isWithin(mayEnd, at)) return []
-    if (isHaltMessage(status.problem ?? '', history.record.testnet) && swaps.some(swap => startedAt < swap)) return []
-    const text = `${name} crashed ${moment(history, at)}, although its process ran on: "${status.problem}"`
-    return { at, nodes: [name], text }
-  })
-  return violations.slice(0, 1)
 }

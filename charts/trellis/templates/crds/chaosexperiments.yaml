@@ -1570,8 +1570,8 @@ spec:
                     - finding
                     - kind
                 verdict:
-                  description: The findings under the titles of their groups, and then the remarks, one line each, for people. At most 119 items.
-                  maxItems: 119
+                  description: The findings under the titles of their groups, and then the remarks, one line each, for people. At most 120 items.
+                  maxItems: 120
                   type: array
                   items:
                     type: string

@@ -1,0 +1,48 @@
+// The alarms and assertions of clients, as a verdict lists them.
+
+import type { Alarm } from '../../api/alarm.ts'
+import type { AssertionState } from '../../api/verdict.ts'
+import { PANIC_FRAME } from '../../foundation/alarm-patterns.ts'
+import { listed } from '../../foundation/listed.ts'
+import type { RunHistory } from '../verdict/history/history.ts'
+import { moment } from '../verdict/wording.ts'
+
+const deeds = new Map([
+  ['race', 'reported a race'],
+  ['sanitizer', 'wrote the report of a sanitizer'],
+  ['panic', 'logged a panic'],
+  ['assertion', 'violated an assertion'],
+])
+
+/** Returns a sentence such as `miner-0 reported a race 1.2 s after the last fault: WARNING: DATA RACE (pool.go:31)`. */
+export function alarmText(history: RunHistory, node: string, { name, process, at, text }: Alarm): string {
+  const deed = deeds.get(name) ?? `raised the alarm \`${name}\``
+  const when = at < history.began ? 'before the run' : moment(history, at)
+  return `${node} ${deed}${process ? ` in its process ${process}` : ''} ${when}: ${text}`
+}
+
+/** Returns the lines of the report that its sentence lacks, with a line for each frame of Go, from where a panic began. */
+export function alarmLines({ text, lines }: Alarm): string[] {
+  const joined = lines
+    .join('\n')
+    .replaceAll(/\n\s+(\S+\.go:\d+).*/g, ' $1')
+    .replaceAll('\t', '  ')
+    .split('\n')
+  const cause = joined.slice(joined.findLastIndex(line => PANIC_FRAME.test(line)) + 1)
+  return cause.filter(line => !text.includes(line.trim()))
+}
+
+/** Returns each `sometimes` and `reachable` that the clients have named, with the node that first reported that it was reached. */
+export function assertionsOf(history: RunHistory): AssertionState[] {
+  const byMessage = Map.groupBy(history.events('assertion'), ({ event }) => event.message)
+  return [...byMessage.keys()].sort().map(message => {
+    const reached = byMessage.get(message)!.find(({ event }) => event.isReached)
+    return { message, isReached: Boolean(reached), ...(reached && { node: reached.node, at: reached.event.at }) }
+  })
+}
+
+export function assertionRemarks(history: RunHistory): string[] {
+  const groups = Map.groupBy(assertionsOf(history), ({ isReached }) => (isReached ? 'reached' : 'not reached'))
+  const parts = [...groups].map(([state, some]) => `${state}: ${listed(some.map(({ message }) => `"${message}"`))}`)
+  return parts.length > 0 ? [`the clients' own assertions, ${parts.sort().reverse().join('; ')}`] : []
+}

@@ -1,0 +1,58 @@
+// Finding: no client reported a defect of its own, or violated one of its assertions.
+
+import { type Alarm, MAX_ALARM_CHARS, PANIC_ALARM } from '../../../api/alarm.ts'
+import { isHaltMessage } from '../../faults/upgrade-halts.ts'
+import type { NodeExit } from '../../record.ts'
+import { alarmLines, alarmText, assertionRemarks } from '../../report/alarm-text.ts'
+import { type CheckResult, orPasses, proofsOf } from '../answer.ts'
+import type { RunHistory } from '../history/history.ts'
+import { isWithin } from '../history/spans.ts'
+import { timelineOf } from '../history/timeline.ts'
+import { unlike } from '../wording.ts'
+
+export function checkAlarms(history: RunHistory): CheckResult {
+  const all = history
+    .events('alarm')
+    .filter(({ node, event }) => !timelineOf(history, node).crashes.some(exit => hasEndedWith(exit, event)))
+    .map(({ node, event }) => ({
+      node,
+      event,
+      text: alarmText(history, node, event),
+      why: whyAllowed(history, node, event),
+    }))
+  // Trellis' own nodes raise none.
+  if (all.length + history.events('start').length === 0) return { answers: [] }
+  const counted = all.filter(({ why }) => !why)
+  const violations = counted.map(({ node, event, text }) => {
+    const limit = `if that is by design, set \`client.exec.alarms.${event.name}.except\``
+    return { at: event.at, nodes: [node], text, evidence: alarmLines(event), limit }
+  })
+  const allowed = all.flatMap(({ text, why }) => (why ? `${text}; that does not count, because ${why}` : []))
+  return {
+    answers: orPasses(proofsOf(violations), 'no client raised an alarm'),
+    limit: 'no race, report of a sanitizer, logged panic or violated assertion',
+    figures: { alarms: counted.length },
+    remarks: [...unlike(allowed), ...assertionRemarks(history)],
+  }
+}
+
+/** Whether the alarm is the last words of this crash, and so belongs to that finding. */
+export const hasEndedWith = ({ reason, sent }: NodeExit, { lines: [first = ''] }: Alarm): boolean =>
+  !sent?.includes('SIGKILL') && reason.includes(first.trim().slice(0, MAX_ALARM_CHARS - 1))
+
+/** A client may give up with a panic wherever it may end. No fault excuses a race or a violated assertion. */
+function whyAllowed(history: RunHistory, node: string, { name, at, text }: Alarm): string | undefined {
+  const { processes, mayEnd } = timelineOf(history, node)
+  // Tools report each race and assertion once, so an early one counts for as long as its process runs.
+  if (at < Math.min(history.began, processes[0]?.startedAt ?? Infinity)) return 'that process had ended before the run'
+  if (name !== PANIC_ALARM) return undefined
+  if (at < history.began) return 'a fault before this run may have caused it'
+  if (isWithin(mayEnd, at)) return 'a fault allowed the node to end then'
+  const startedAt = processes.findLast(process => process.startedAt <= at)?.startedAt ?? 0
+  const isOldRelease = [...history.compiled.values()].some(({ fault, traits, targets }) => {
+    const hits = history.record.windows.find(window => window.fault === fault.name)?.hits
+    const swappedAt = hits?.find(hit => hit.node === node)?.at ?? Infinity
+    return traits.changesBuild && targets.includes(node) && startedAt < swappedAt
+  })
+  return isOldRelease && isHaltMessage(text, history.record.testnet) ? 'the release halted for its upgrade' : undefined
+}

@@ -1,0 +1,125 @@
+import { appendFileSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import type { Alarm, AlarmSettings } from '../../../api/alarm.ts'
+import { Events } from '../../../runtime/observe/events.ts'
+import { Alarms } from './alarms.ts'
+
+function folder(): string {
+  const dataDir = mkdtempSync(join(tmpdir(), 'trellis-alarms-'))
+  onTestFinished(() => rmSync(dataDir, { recursive: true }))
+  return dataDir
+}
+
+function sidecar(settings: AlarmSettings = {}, dataDir = folder()) {
+  const [events, ending] = [new Events(), new AbortController()]
+  const watch = new Alarms({ dataDir, settings, events, log: { warn() {} } }).watch(undefined, ending.signal)
+  onTestFinished(() => watch.close())
+  const read = watch.stream()
+  const kept = () => events.standing().filter((event): event is Alarm => event.kind === 'alarm')
+  return {
+    events,
+    ending,
+    kept,
+    write: (output: string) => output.split('\n').forEach(read),
+    asserts: (text: string) => appendFileSync(watch.env.ANTITHESIS_SDK_LOCAL_OUTPUT!, text),
+    end() {
+      watch.close()
+      return kept().map(({ name, text }) => `${name} | ${text}`)
+    },
+  }
+}
+
+function alarmsIn(output: string, settings?: AlarmSettings): string[] {
+  const { write, end } = sidecar(settings)
+  write(output)
+  return end()
+}
+
+const RACE =
+  'WARNING: DATA RACE\nWrite at 0x0c by goroutine 8:\n  main.add()\n      /src/pool.go:31 +0x3c\n=================='
+const STACK =
+  'goroutine 7 [running]:\nmain.rescue()\n\t/src/main.go:5 +0x1\npanic({0x6f, 0x7c})\n\truntime/panic.go:860 +0x1\nmain.get()\n\t/src/db.go:9 +0x2'
+
+test.each([
+  [RACE, 'race | WARNING: DATA RACE (pool.go:31)'],
+  ['WARNING: ThreadSanitizer: data race (pid=9)', 'race | WARNING: ThreadSanitizer: data race (pid=9)'],
+  ['==9==ERROR: LeakSanitizer: detected memory leaks', 'sanitizer | ==9==ERROR: LeakSanitizer: detected memory leaks'],
+  ['==9==WARNING: MemorySanitizer: use-of-it', 'sanitizer | ==9==WARNING: MemorySanitizer: use-of-it'],
+  ['a.c:3:5: runtime error: signed overflow', 'sanitizer | a.c:3:5: runtime error: signed overflow'],
+  [`panic: no block\n\n${STACK}`, 'panic | panic: no block (db.go:9)'],
+  [`12:00:41 we go on after: nil\n${STACK}`, 'panic | 12:00:41 we go on after: nil (db.go:9)'],
+  [
+    `ERR task failed stack="${JSON.stringify(STACK).slice(1)}`,
+    'panic | ERR task failed stack="goroutine 7 [running]: (db.go:9)',
+  ],
+  [
+    "thread 'db' (12) panicked at src/db.rs:7:5:\nno column",
+    "panic | thread 'db' (12) panicked at src/db.rs:7:5: no column",
+  ],
+])('finds the alarm in %j', (output, alarm) => {
+  expect(alarmsIn(`12:00:40 started\n${output}\n12:00:42 imported /src/other.go:1`)).toEqual([alarm])
+})
+
+test.each([
+  "  --panic-on-error   don't panic: exit instead",
+  'panic: false',
+  'level=panic msg=started',
+  'ERR panic recovered in runTx err="out of gas in location: WritePerByte; gasWanted: 200000"',
+  'built with AddressSanitizer and the race detector',
+  '==9==WARNING: AddressSanitizer failed to allocate 0x10 bytes',
+  'goroutine 1 [running]:\nruntime.Goexit()\n\truntime/panic.go:636 +0x5e',
+  'VM runtime error: out of gas',
+])('finds none in %j', output => {
+  expect(alarmsIn(output)).toEqual([])
+})
+
+test.each<[AlarmSettings, string[]]>([
+  [{ race: false }, []],
+  [{ race: { except: 'pool\\.go' } }, []],
+  [{ race: { except: 'other\\.go' } }, ['race']],
+  [{ corrupt: 'bad (block|sum)' }, ['race', 'corrupt']],
+  [{ corrupt: { match: 'bad', except: 'sum' } }, ['race']],
+  [{ panic: 'bad sum' }, ['race', 'panic']],
+])('the settings %j leave %j', (settings, names) => {
+  expect(alarmsIn(`${RACE}\nbad sum`, settings).map(alarm => alarm.split(' ')[0])).toEqual(names)
+})
+
+test('a pattern that would backtrack without end is matched, and a flood leaves few alarms', () => {
+  expect(alarmsIn(`${'a'.repeat(100_000)}!`.slice(-4_000), { slow: '^(a+)+$' })).toEqual([])
+  expect(alarmsIn(Array.from({ length: 2_000 }, (_, index) => `panic: ${index}`).join('\n')).length).toBeLessThan(17)
+})
+
+test('in a shutdown a race counts, but a panic does not', () => {
+  const { ending, write, end } = sidecar()
+  ending.abort()
+  write(`panic: closed\n${STACK}\n${RACE}`)
+  expect(end()).toEqual(['race | WARNING: DATA RACE (pool.go:31)'])
+})
+
+const violation = (message: string): string =>
+  `${JSON.stringify({ antithesis_assert: { assert_type: 'always', message, hit: true, condition: false } })}\n`
+
+test('an assertion is read while its process runs, also after rubbish and in two parts', async () => {
+  const { asserts, kept } = sidecar()
+  asserts(`null\n{"antithesis_assert":1}\n${'x'.repeat(2 << 20)}\n${violation('a')}${violation('b').slice(0, 30)}`)
+  await expect.poll(kept, { timeout: 20_000 }).toHaveLength(1)
+  asserts(violation('b').slice(30))
+  await expect.poll(kept, { timeout: 20_000 }).toMatchObject([{ text: 'always "a"' }, { text: 'always "b"' }])
+})
+
+test('the next sidecar reports what a killed one had begun to read, or had not read, and nothing twice', async () => {
+  const dataDir = folder()
+  const killed = sidecar({}, dataDir)
+  killed.asserts(violation('read'))
+  await expect.poll(killed.kept, { timeout: 20_000 }).toHaveLength(1)
+  killed.write('WARNING: DATA RACE')
+  await Promise.resolve()
+  killed.asserts(violation('unread'))
+  expect(sidecar({}, dataDir).end()).toEqual([
+    'assertion | always "read"',
+    'assertion | always "unread"',
+    'race | WARNING: DATA RACE',
+  ])
+})

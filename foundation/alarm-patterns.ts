@@ -1,0 +1,34 @@
+// The lines with which the runtimes and tools of Go, Rust and C report a defect. Each needs more than a word such as "panic".
+
+const anyOf = (...patterns: readonly RegExp[]): RegExp => new RegExp(patterns.map(({ source }) => source).join('|'))
+
+/** The first line of each kind of report. */
+export const alarmPatterns = {
+  race: /WARNING: (?:DATA RACE|ThreadSanitizer: )/,
+  sanitizer: anyOf(
+    /(?:ERROR|WARNING): (?:Address|HWAddress|Leak|Memory|Thread|UndefinedBehavior)Sanitizer: /,
+    // UBSan names itself only in an optional summary.
+    /\w:\d+:\d+: runtime error: /,
+  ),
+  panic: anyOf(
+    /(?:^|[\d\]] |\bERR(?:OR)? {1,8})panic: (?!true\b|false\b)/,
+    /\bthread '[^']{0,200}' (?:\(\d+\) )?panicked at /,
+    /\bhttp2?: panic serving /,
+    /\bruntime error: (?:index out of range|slice bounds out of range|invalid memory address|integer divide by zero)/,
+    /\b[Rr]ecovered (?:from )?panic: /,
+    /\b[Pp]anic in (?:RPC HTTP|WSJSONRPC) handler|\bMConnection panicked|CONSENSUS FAILURE!!!/,
+  ),
+}
+
+/**
+ * The frame in the stack of a goroutine that panics, whatever words are logged with it. The Cosmos SDK logs "panic recovered" for
+ * each transaction that runs out of gas, but a stack only for a defect.
+ */
+export const PANIC_FRAME = /(?:^|\\n)(?:panic\(\{?0x|runtime\.gopanic\b)/
+
+/** A line with a time or in JSON is an entry of a log. Runtimes write their reports without either. */
+export const LOG_ENTRY = /^\{|^(?!panic: ).{0,40}?\d:\d\d(?::\d\d|[AP]M)/
+
+/** Returns the first line of a report. Rust writes the message on the line after the place. */
+export const headlineOf = ([first = '', second = '']: readonly string[]): string =>
+  (/panicked at \S+:\s*$/.test(first) ? `${first.trim()} ${second}` : first).trim()
