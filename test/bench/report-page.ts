@@ -23,10 +23,10 @@ const logsUntil = (end: number): LogLine[] =>
     text: `I[2026-01-01|12:00:41.539] received complete proposal block   module=consensus height=${index} hash=${hash('sha256', String(index))}`,
   }))
 
-/** An expression that gives the time of the page once it has painted its timeline. */
+/** An expression for the time of the page once it has painted the timeline with all its entries. */
 const painted = `(async () => {
   do await new Promise(requestAnimationFrame)
-  while (!document.querySelector('#entries .entry'))
+  while (!document.querySelector('#matches')?.textContent.includes(' of '))
   await new Promise(done => setTimeout(done))
   return performance.now()
 })()`
@@ -42,10 +42,11 @@ export const reportPageBench: Bench = async () => {
 
   await using cleanup = new AsyncDisposableStack()
   const chromium = cleanup.adopt(await startChromium(requireChromium()), ({ close }) => close())
-  const [opening, filtering]: [number[], number[]] = [[], []]
+  const [opening, reading, filtering]: [number[], number[], number[]] = [[], [], []]
   for (let trial = 0; trial < TRIALS; trial++) {
     const page = await chromium.open(pathToFileURL(file).href)
-    opening.push(await page.evaluate(painted))
+    reading.push(await page.evaluate(painted))
+    opening.push(await page.evaluate(`performance.getEntriesByName('opened')[0].startTime`))
     await page.click('[name=text]')
     const typedAt = await page.evaluate<number>(painted)
     await page.type('height=1234')
@@ -55,6 +56,7 @@ export const reportPageBench: Bench = async () => {
   return [
     { name: `writing a report with ${LINES} lines`, value: writingMs, unit: 'ms' },
     { name: 'opening it', value: median(opening), unit: 'ms', aim: '<= 2000 ms' },
+    { name: 'until all its lines can be searched', value: median(reading), unit: 'ms' },
     { name: 'filtering it by text', value: median(filtering), unit: 'ms' },
   ]
 }

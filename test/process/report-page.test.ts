@@ -169,8 +169,8 @@ describe.skipIf(path === undefined)('the report in a browser', () => {
           .filter(row => row.getBoundingClientRect().top >= top && row.getBoundingClientRect().top < bottom)
           .map(row => [...row.children].map(cell => cell.textContent).join(' '))
       })()`)
-    // A click waits until the script has shown the element.
-    await page.click('#matches')
+    // A click waits until the script has read all entries.
+    await page.click('#matches:has-text(" of ")')
     expect(await inView('.chosen')).toEqual([expect.stringMatching(/^00:00:45\.000 .* finding b .*exit code 2/)])
 
     await page.click('a.entry')

@@ -10,9 +10,13 @@ const AROUND = 200
 const EYE = 0.4
 
 const byId = (id: string): HTMLElement => document.getElementById(id)!
-const { from, to, zero, opening, rows } = await unpack(byId('timeline-data').textContent)
+const near = await unpack('near-rows')
+const { from, to, zero, opening } = near
 const [list, chart, filters] = [byId('entries'), byId('heads'), byId('filters') as HTMLFormElement]
 
+/** Until all are read, it has holes around the rows near the opening. */
+let rows: readonly TimelineRow[] = new Array(near.first).concat(near.rows)
+let isComplete = false
 /** The indexes of the rows that pass the filters. A position is an index of this list. */
 let shown: number[] = []
 let centre = 0
@@ -21,8 +25,8 @@ let chosen = opening
 const firstDrawn = (): number => Math.max(0, centre - AROUND)
 const drawnRows = (): HTMLElement[] => [...list.children] as HTMLElement[]
 
-function unpack(base64: string): Promise<TimelineData> {
-  const text = atob(base64)
+function unpack(id: string): Promise<TimelineData> {
+  const text = atob(byId(id).textContent)
   const bytes = new Uint8Array(text.length).map((_, index) => text.charCodeAt(index))
   return new Response(new Response(bytes).body!.pipeThrough(new DecompressionStream('gzip'))).json()
 }
@@ -44,8 +48,8 @@ function readFilters(): (row: TimelineRow) => boolean {
 
 function applyFilters(): void {
   const passes = readFilters()
-  shown = [...rows.keys()].filter(index => passes(rows[index]!))
-  byId('matches').textContent = `${shown.length} of ${rows.length} entries.`
+  shown = rows.map((row, index) => (passes(row) ? index : -1)).filter(index => index >= 0)
+  byId('matches').textContent = isComplete ? `${shown.length} of ${rows.length} entries.` : 'Reading the other entries…'
   moveTo(index => index >= chosen)
 }
 
@@ -107,4 +111,12 @@ for (const link of document.querySelectorAll<HTMLElement>('a[data-row]'))
 filters.addEventListener('input', applyFilters)
 filters.addEventListener('submit', event => event.preventDefault())
 byId('timeline').classList.add('scripted')
+applyFilters()
+// The browser paints these rows before the others keep it busy. test/bench/report-page.ts reads the mark.
+await new Promise(done => requestAnimationFrame(() => setTimeout(done)))
+performance.mark('opened')
+
+if (document.readyState === 'loading') await new Promise(done => document.addEventListener('DOMContentLoaded', done))
+rows = (await unpack('all-rows')).rows
+isComplete = true
 applyFilters()

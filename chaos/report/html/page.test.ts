@@ -27,7 +27,7 @@ const page = (change?: Change, logs?: readonly LogLine[]): string => {
 }
 const withoutScripts = (html: string): string => html.replaceAll(/<script.*?<\/script>/gs, '')
 const dataOf = (html: string): TimelineData =>
-  JSON.parse(gunzipSync(Buffer.from(/id="timeline-data">(.*?)</.exec(html)![1]!, 'base64')).toString())
+  JSON.parse(gunzipSync(Buffer.from(/id="all-rows">(.*?)</.exec(html)![1]!, 'base64')).toString())
 const line = (at: number, text: string): LogLine => ({ at, node: 'b', source: 'client', text })
 /** The text of a page, element by element. */
 const words = (html: string): string =>
@@ -98,7 +98,7 @@ test('escapes all text from the record, so that it cannot add elements, attribut
   })
   const html = verdictHtml(run, judge(run), [{ ...line(times.injected + 1, nasty), node: nasty }])
   for (const part of ['<script>alert', '<!--', '<img', '\u0000']) expect(html).not.toContain(part)
-  expect(html.match(/<\/script>/g)).toHaveLength(2)
+  expect(html.match(/<\/script>/g)).toHaveLength(3)
   expect(dataOf(html).rows.find(([, , kind]) => kind === 'log')![5]).toBe(nasty)
   expect(html.match(/<h1>/g)).toHaveLength(1)
   expect(html).toContain('&lt;script&gt;')

@@ -16,6 +16,8 @@ export interface TimelineData {
   readonly zero: number
   /** The index of the row at which the timeline opens. */
   readonly opening: number
+  /** The index that the first of these rows has among all. */
+  readonly first: number
   readonly rows: readonly TimelineRow[]
 }
 

@@ -19,10 +19,12 @@ import { TIMELINE_SCRIPT } from './timeline-script.ts'
 /** The size of all rows. A row takes its text and ROW_CHARS, so this is enough for 250,000 lines of a usual length. */
 const MAX_CHARS = 64_000_000
 const ROW_CHARS = 60
+/** So many rows on each side of the opening come first, so that the timeline opens before the browser has read all. */
+const NEAR_ROWS = 1_000
 /** The new kinds of lines that are shown, and those that are listed when the reader unfolds the rest. */
 const KINDS = { shown: 6, listed: 200 }
-/** The rows on paper and without scripts: the landmarks, and the others around the opening. */
-const EXCERPT = { landmarks: 40, others: 30 }
+/** The rows on paper and without scripts: the landmarks, and of the others mostly those before the opening, as a cause is. */
+const EXCERPT = { landmarks: 40, before: 20, after: 10 }
 const MAX_SHORT_TEXT_CHARS = 600
 
 const LANDMARKS = ['faults', 'findings', 'processes']
@@ -54,7 +56,8 @@ export function timelineParts(
     return Math.min(first, entries.length - 1)
   }
   const opening = rowAt(at, ({ kind }) => kind === (lead?.at === undefined ? 'fault' : 'finding'))
-  const data: TimelineData = { from, to, zero, opening, rows: entries.map(rowOf) }
+  const data: TimelineData = { from, to, zero, opening, first: 0, rows: entries.map(rowOf) }
+  const first = Math.max(0, opening - NEAR_ROWS)
   const kinds = tellingLines(log, history.record, lead)
   const rowOfKind = ({ at, node, text }: NewKind): number =>
     rowAt(at, entry => entry.node === node && text.startsWith(entry.text.split('\n', 1)[0]!))
@@ -92,12 +95,17 @@ export function timelineParts(
       ),
       ...notes.flatMap(text => (text ? note(text) : [])),
     ),
-    scripts: `<script type="text/plain" id="timeline-data">${packed(data)}</script>\n<script type="module">${TIMELINE_SCRIPT}</script>`,
+    scripts: [
+      packed('near-rows', { ...data, first, rows: data.rows.slice(first, opening + NEAR_ROWS) }),
+      element('script', { type: 'module', async: '' }, TIMELINE_SCRIPT),
+      packed('all-rows', data),
+    ].join('\n'),
   }
 }
 
-/** A browser unpacks this much faster than it parses the same text as HTML, and no text of a log can end the element. */
-const packed = (data: TimelineData): string => gzipSync(JSON.stringify(data), { level: 1 }).toString('base64')
+/** Packing keeps the file small, and no text of a log can end the element. */
+const packed = (id: string, data: TimelineData): string =>
+  element('script', { type: 'text/plain', id }, gzipSync(JSON.stringify(data), { level: 1 }).toString('base64'))
 
 const rowOf = ({ at, node = '', kind, level = 'info', isNew, text }: RunEntry): TimelineRow => [
   Math.floor(at),
@@ -141,7 +149,9 @@ function excerptOf(entries: readonly RunEntry[], at: number): RunEntry[] {
   const { landmarks = [], others = [] } = Object.groupBy(checked, ({ kind }) =>
     LANDMARKS.includes(groupOfKind(kind)) ? 'landmarks' : 'others',
   )
-  const kept = new Set([...nearest(landmarks, at, EXCERPT.landmarks), ...nearest(others, at, EXCERPT.others)])
+  const middle = indexAt(others, at)
+  const around = others.slice(Math.max(0, middle - EXCERPT.before), middle + EXCERPT.after)
+  const kept = new Set([...nearest(landmarks, at, EXCERPT.landmarks), ...around])
   return checked
     .filter(entry => kept.has(entry))
     .map(entry => ({ ...entry, text: truncated(entry.text, MAX_SHORT_TEXT_CHARS) }))
