@@ -32,6 +32,9 @@ const headFields = {
   chainId: expression('The id of the chain, for applications.'),
   stateRoot: expression('A text that identifies the state after the head.'),
   validators: expression('An object with the weight of each validator.'),
+  consensus: expression(
+    'An object with the `round` of the next block, and optionally its `height`, the `step`, and the validators whose votes are `missing`.',
+  ),
   now: expression("The time by the client's clock. Default: the `Date` header of the answer."),
   problem: expression('Why the client does not work although it answers, or `null`.'),
 }

@@ -78,6 +78,8 @@ export interface NodeStatus {
   readonly startedWith?: { readonly head: BlockRef; readonly finalized: BlockRef }
   /** Only clients whose validators can change report it. */
   readonly validators?: ValidatorSet
+  /** Only some clients report it, and only while their head stands still. */
+  readonly consensus?: ConsensusRound
   /** Only a node behind NAT reports it. */
   readonly nat?: NatCounters
   /** Only from a node with a client, while a clock fault is in force. */
@@ -97,6 +99,18 @@ export interface ValidatorSet {
   readonly fromHeight: number
   /** `key`: the public key, hex, or the name of a validator that is not one of the testnet. */
   readonly members: readonly { readonly key: string; readonly weight: number }[]
+}
+
+/** How far a node has come with the block after its head. */
+export interface ConsensusRound {
+  readonly height: number
+  readonly round: number
+  /** In the client's own words, such as `prevote`. */
+  readonly step?: string | undefined
+  /** The kind of message that the node waits for. Default: `vote`. */
+  readonly awaits?: string | undefined
+  /** The validators from which it has no such message, by node name. Others than the testnet's are as the client writes them. */
+  readonly missing?: readonly string[] | undefined
 }
 
 /** The answer to GET /v1/usage: of a node's process with its descendants, or of a client without its sidecar. */

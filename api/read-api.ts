@@ -37,7 +37,7 @@ export type NodeViewState =
   | 'stopped'
   | 'silent'
 
-export interface NodeView extends Pick<NodeStatus, 'closedPorts' | 'parameters'> {
+export interface NodeView extends Pick<NodeStatus, 'closedPorts' | 'parameters' | 'consensus'> {
   readonly name: string
   readonly role: string
   readonly group: string
@@ -45,6 +45,8 @@ export interface NodeView extends Pick<NodeStatus, 'closedPorts' | 'parameters'>
   readonly state: NodeViewState
   readonly height: number | null
   readonly head: string | null
+  /** The age of its head when it answered, by its own clock; absent before its first block. */
+  readonly headAgeMs?: number
   readonly finalized: number | null
   readonly inbound: number | null
   readonly outbound: number | null

@@ -30,6 +30,13 @@ export const validatorSetSchema = z.object({
   fromHeight: count,
   members: z.array(z.object({ key: text, weight: z.number().min(0) })).max(MAX_VALIDATORS),
 })
+export const consensusRoundSchema = z.object({
+  height: count,
+  round: count,
+  step: text.optional(),
+  awaits: text.optional(),
+  missing: z.array(text).max(MAX_VALIDATORS).optional(),
+})
 export const timestampCountsSchema = z.object({ skewed: count, unskewed: count, patched: z.boolean().optional() })
 export const usageSchema = z.object({ memoryBytes: count, cpuMs: count, waitMs: count.optional(), diskBytes: count })
 
@@ -68,6 +75,7 @@ const nodeStatusSchema = z.object({
     .optional(),
   state: stateSchema.optional(),
   validators: validatorSetSchema.optional(),
+  consensus: consensusRoundSchema.optional(),
   startedWith: z.object({ head: ref, finalized: ref }).optional(),
   nat: z.object({ admitted: count, refused: count }).optional(),
   timestamps: timestampCountsSchema.optional(),

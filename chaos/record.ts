@@ -9,6 +9,7 @@ import { exitSchema } from '../api/node-exit.ts'
 import type { NodeEvent } from '../api/observation.ts'
 import { promiseFields } from '../api/promises.ts'
 import {
+  consensusRoundSchema,
   isNodeEvent,
   linkCountersSchema,
   stateSchema,
@@ -123,6 +124,8 @@ export const digestSchema = z.object({
   state: stateSchema.optional(),
   /** The same. */
   validators: validatorSetSchema.optional(),
+  /** The same. It is out of date once the head has reached its height. */
+  consensus: consensusRoundSchema.optional(),
   /** The same. */
   startedWith: z.object({ head: ref, finalized: ref }).optional(),
 })

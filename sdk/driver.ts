@@ -260,8 +260,8 @@ export type OnLines = (lines: readonly LogLine[]) => void
 export interface ExperimentControl {
   abort(testnet: string, experiment: string): Promise<string>
   start(testnet: string, file: string): Promise<string>
-  /** Experiments that can be started. */
-  library(): readonly LibraryEntry[]
+  /** Returns the experiments of the library that fit the testnet. */
+  library(testnet: string): Promise<readonly LibraryEntry[]>
 }
 
 /** An answer of a node's HTTP API. */

@@ -5,6 +5,8 @@ export type ReportedView = Pick<
   NodeView,
   | 'height'
   | 'head'
+  | 'headAgeMs'
+  | 'consensus'
   | 'finalized'
   | 'inbound'
   | 'outbound'
@@ -23,6 +25,8 @@ export type ReportedView = Pick<
 export const reportedView = (status: NodeStatus | undefined): ReportedView => ({
   height: status?.head.height ?? null,
   head: status?.head.hash ?? null,
+  ...(status && status.head.height > 0 && { headAgeMs: Math.max(0, status.now - status.head.timestamp) }),
+  ...(status?.consensus && { consensus: status.consensus }),
   finalized: status?.finalized.height ?? null,
   inbound: status?.peers?.inbound ?? null,
   outbound: status?.peers?.outbound ?? null,

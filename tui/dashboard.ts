@@ -100,7 +100,7 @@ export async function showDashboard(options: DashboardOptions): Promise<void> {
       feed?.setFocus(focus)
       // Read on first use, after the view is on screen.
       if (topOf(store.state).kind === 'library' && store.state.library === undefined)
-        setImmediate(() => store.setNow(update(store.state, { kind: 'library', entries: options.control.library() })))
+        setImmediate(() => void readLibrary(store, options.control))
     },
     action => {
       if (action.kind === 'quit' || action.kind === 'suspend') return session?.end(action.kind)
@@ -128,6 +128,16 @@ export async function showDashboard(options: DashboardOptions): Promise<void> {
   } finally {
     feed.close()
     store.close()
+  }
+}
+
+async function readLibrary(store: Store, control: ExperimentControl): Promise<void> {
+  const { testnet } = store.state
+  try {
+    const entries = await control.library(testnet)
+    if (store.state.testnet === testnet) store.setNow(update(store.state, { kind: 'library', entries }))
+  } catch (error) {
+    store.setNow({ ...store.state, notice: (error as Error).message })
   }
 }
 

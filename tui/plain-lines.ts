@@ -40,7 +40,7 @@ export async function printChanges({ testnet, feed, terminal, signal }: LinesOpt
         terminal.out(`${new Date(line.at).toISOString()} ${line.node} ${line.text}`)
     }
   })
-  source.setFocus({ testnet, node: undefined, blocks: false })
+  source.setFocus({ testnet, node: undefined, blocks: 0 })
   if (!signal.aborted) await new Promise<void>(resolve => signal.addEventListener('abort', () => resolve()))
   source.close()
 }

@@ -1,5 +1,5 @@
 // The state of the page, and all its I/O.
-import type { FeedEvent, TestnetPicture } from '../sdk/watch/picture.ts'
+import { type FeedEvent, PAGE_BLOCKS, type TestnetPicture } from '../sdk/watch/picture.ts'
 import { emptyWatchState, update, type WatchState, withFocus } from '../sdk/watch/state.ts'
 import { LightHandle } from './light/handle.ts'
 import type { LightState } from './light/messages.ts'
@@ -9,7 +9,6 @@ import type { PageSocket } from './socket.ts'
 
 /** Nodes whose links are drawn: each takes a request, and more lines would hide the nodes. */
 export const MAX_LINKED_NODES = 32
-export const SHOWN_BLOCKS = 8
 const LINKS_MS = 1_500
 /** Events come in bursts, which are drawn together. */
 const REDRAW_MS = 100
@@ -66,7 +65,7 @@ export class PageStore {
     if (event.kind === 'node-event' && event.event.kind === 'block') this.onBlock(event.event.from, event.node)
     if (event.kind === 'lost') {
       // The testnet may come back with another genesis.
-      this.#light?.stop('the testnet does not answer')
+      if (this.state.light.kind !== 'absent') this.#light?.stop('the testnet does not answer')
       this.#light = undefined
     }
   }
@@ -79,7 +78,7 @@ export class PageStore {
     const peers = light.kind === 'running' ? light.status.sources : []
     const ordered = picture.nodes.toSorted((a, b) => Number(peers.includes(b.name)) - Number(peers.includes(a.name)))
     const nodes = nodesToAsk(ordered, dashboard.branches)
-    const blocks = dashboard.blocks.slice(0, SHOWN_BLOCKS).map(({ hash }) => hash)
+    const blocks = dashboard.blocks.slice(0, PAGE_BLOCKS).map(({ hash }) => hash)
     if (nodes.length > 0) this.#light ??= new LightHandle(this.socket, light => this.#set({ light }))
     if (this.#light) this.#light.shown = { nodes, blocks }
   }

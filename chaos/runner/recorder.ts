@@ -223,14 +223,15 @@ export class Recorder {
   #withoutKnown(node: string, digest: StatusDigest): StatusDigest {
     const previous = this.#previous.get(node)
     this.#previous.set(node, digest)
-    const { recent, heights, state, validators, startedWith, ...rest } = digest
-    const isNew = (field: 'state' | 'validators'): boolean =>
+    const { recent, heights, state, validators, consensus, startedWith, ...rest } = digest
+    const isNew = (field: 'state' | 'validators' | 'consensus'): boolean =>
       JSON.stringify(digest[field]) !== JSON.stringify(previous?.[field])
     return {
       ...rest,
       ...(previous?.head.hash !== digest.head.hash && { recent, ...(heights && { heights }) }),
       ...(state && isNew('state') && { state }),
       ...(validators && isNew('validators') && { validators }),
+      ...(consensus && isNew('consensus') && { consensus }),
       ...(startedWith && previous?.startedAt !== digest.startedAt && { startedWith }),
     }
   }
@@ -251,6 +252,7 @@ function digestOf(status: NodeStatus): StatusDigest | null {
       reorgs,
       state,
       validators,
+      ...(status.consensus && { consensus: status.consensus }),
       startedWith: status.startedWith,
       ...((status.problem ?? status.storeFailure) !== undefined && { problem: status.problem ?? status.storeFailure }),
       clock: now,

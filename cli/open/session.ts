@@ -14,7 +14,7 @@ import {
   pageRequestSchema,
 } from '../../sdk/watch/page-messages.ts'
 import type { PageTransport } from '../../sdk/watch/page-transport.ts'
-import type { FeedEvent } from '../../sdk/watch/picture.ts'
+import { type FeedEvent, PAGE_BLOCKS } from '../../sdk/watch/picture.ts'
 import { logLine } from '../../tui/views/log.ts'
 import { explainError } from '../errors.ts'
 import { startUploaded } from './uploaded-experiment.ts'
@@ -77,10 +77,10 @@ export class PageSession {
     switch (request.kind) {
       case 'setFocus':
         this.#feed ??= place.feed(event => this.#forward(event))
-        this.#feed.setFocus({ testnet, node: request.node, blocks: true })
+        this.#feed.setFocus({ testnet, node: request.node, blocks: PAGE_BLOCKS })
         return null
       case 'library':
-        return this.#control().library()
+        return await this.#control().library(testnet)
       case 'genesis':
         return (await place.genesis(testnet, signal)) ?? null
       case 'peers': {
@@ -95,8 +95,8 @@ export class PageSession {
         return await place.read(this.#node(request.node), request.path, signal)
       case 'start': {
         const control = this.#control()
-        const entry = control.library().find(({ name }) => name === request.experiment)
-        if (!entry) throw new Error(`the library has no experiment ${request.experiment}`)
+        const entry = (await control.library(testnet)).find(({ name }) => name === request.experiment)
+        if (!entry) throw new Error(`the library has no experiment ${request.experiment} that fits this testnet`)
         return await control.start(testnet, entry.file)
       }
       case 'start-file':

@@ -2,6 +2,7 @@
 import { z } from 'zod'
 import { didYouMean, valueAt } from '../../api/explain.ts'
 import { MAX_HASH_CHARS } from '../../api/hash.ts'
+import { consensusRoundSchema } from '../../api/read-node.ts'
 import { fieldsAt } from '../../api/schema-walk.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { ContractError } from './contract-error.ts'
@@ -61,6 +62,8 @@ const answerSchema = z.strictObject({
   stateRoot: z.string().max(256).optional(),
   /** The weight of each validator of that block. */
   validators: z.record(validator, z.number().min(0)).optional(),
+  /** How far it has come with the next block. */
+  consensus: z.strictObject({ ...consensusRoundSchema.shape, height: height.optional() }).optional(),
   /** Names, identities or addresses; without them the connections count. */
   peers: z.array(z.string().max(256)).max(MAX_PEERS).optional(),
   /** The blocks of the main chain, lowest first. */

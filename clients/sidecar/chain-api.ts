@@ -1,7 +1,7 @@
 // The interface between the sidecar and a client: what the sidecar asks, whatever the protocol. Every call rejects when
 // the client does not answer in time or answers with an error, and with a ContractError when its answer cannot be right.
 import type { ChainParameters } from '../../api/access.ts'
-import type { BlockRef, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
+import type { BlockRef, ConsensusRound, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import type { Submission, TransactionView } from '../../runtime/http/view.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
@@ -65,6 +65,8 @@ export interface ChainApi {
   transactions(block: Pick<ClientBlock, 'hash' | 'height'>): Promise<readonly string[]>
   /** The validators of the newest block that was read; absent where the client does not say. */
   validators?(): ValidatorSet | undefined
+  /** What keeps the client from its next block. It is called only while the head stands still. */
+  consensus?(): Promise<ConsensusRound | undefined>
   /** Undefined when they are unknown. */
   peers(): Promise<readonly ClientPeer[] | undefined>
   pool(): Promise<{ readonly count: number; readonly bytes: number }>

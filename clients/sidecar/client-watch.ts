@@ -6,6 +6,7 @@ import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { Observer } from '../../runtime/observe/observer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
+import { ConsensusWatch } from './consensus-watch.ts'
 import { ContractError } from './contract-error.ts'
 import type { Production } from './production.ts'
 import { QUERY_WITHIN_MS } from './query-limit.ts'
@@ -44,6 +45,7 @@ export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
   /** Present where the sidecar asks the client for blocks. */
   readonly production?: Pick<Production, 'madeAt' | 'settled'> | undefined
   readonly now: () => number
+  readonly blockIntervalMs: number
   /** With `other`, a block is dated by when it is first seen, like one without a time. */
   readonly blockTimes?: 'other' | undefined
   /** The time until its first answer. */
@@ -75,6 +77,7 @@ async function firstWhere(from: number, end: number, holds: (at: number) => Prom
 
 export class ClientWatch {
   readonly #parts: ClientWatchParts
+  readonly #consensus: ConsensusWatch
   /** When the client was started; undefined before that. */
   #startedAt: number | undefined
   readonly #ended = new AbortController()
@@ -113,6 +116,7 @@ export class ClientWatch {
 
   constructor(parts: ClientWatchParts) {
     this.#parts = parts
+    this.#consensus = new ConsensusWatch(parts)
   }
 
   /** Resolves when the client is set up, and has answered or is slow to do so. */
@@ -145,6 +149,10 @@ export class ClientWatch {
 
   get recent(): readonly BlockRef[] {
     return this.#chain.slice(0, LISTED_BLOCKS).map(({ hash, height }) => ({ hash, height }))
+  }
+
+  get consensus(): NodeStatus['consensus'] {
+    return this.#consensus.roundAbove(this.head?.height ?? 0)
   }
 
   get reorgs(): Observer['reorgs'] {
@@ -206,6 +214,7 @@ export class ClientWatch {
         this.#answeredAt = this.#parts.now()
         this.#failedPolls = 0
         this.#mistake = undefined
+        void this.#consensus.poll(this.headSince)
       } catch (error) {
         this.#failedPolls++
         this.#mistake =

@@ -12,8 +12,10 @@ import { isTextCanary } from '../presets/exec.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 import { askDateHeader } from './client-clock.ts'
 import { BROADCAST_BATCH, broadcast, cometbftTransactionId, keyValueWrites } from './cometbft-load.ts'
+import { heightOfRound, roundOf } from './cometbft-round.ts'
 import { askCometbft, type CometbftMethod, failedTransactions, limits } from './cometbft-rpc.ts'
 import { nextTurn, type RankedValidator } from './cometbft-turns.ts'
+import { validatorName } from './consensus-watch.ts'
 import { apiTargetOf } from './json-request.ts'
 import { RpcError } from './json-rpc.ts'
 import type { LoadSender } from './load.ts'
@@ -53,14 +55,11 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   /** With keys that Trellis did not give them, it cannot tell which node a validator is. The weights of the file then count. */
   let areKeysOurs = false
   let hasAccepted = false
+  /** The names of the validators of the height at which the chain last stood still. */
+  let voters: { readonly height: number; readonly names: readonly string[] } | undefined
   let state: { readonly height: number; readonly root: string } | undefined
 
-  async function followValidators(height: number, hash: string): Promise<void> {
-    if (known && height <= known.upTo) return
-    if (known?.hash === hash) {
-      for (; known.upTo < height; known.upTo++) known.next = nextTurn(known.next.set)
-      return
-    }
+  async function readValidators(height: number): Promise<RankedValidator[]> {
     const ranked: RankedValidator[] = []
     for (let page = 1, isComplete = false; !isComplete; page++) {
       const params = { height: String(height), page: String(page), per_page: String(VALIDATORS_PER_REQUEST) }
@@ -69,6 +68,16 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
         ranked.push({ address, power, priority })
       isComplete = page * VALIDATORS_PER_REQUEST >= total
     }
+    return ranked
+  }
+
+  async function followValidators(height: number, hash: string): Promise<void> {
+    if (known && height <= known.upTo) return
+    if (known?.hash === hash) {
+      for (; known.upTo < height; known.upTo++) known.next = nextTurn(known.next.set)
+      return
+    }
+    const ranked = await readValidators(height)
     const members = ranked.map(({ address, power }) => ({ key: keyOf(address), weight: Number(power) }))
     areKeysOurs ||= ranked.some(({ address }) => byAddress.has(address))
     known = { set: { fromHeight: height, members }, hash, upTo: height, next: nextTurn(ranked) }
@@ -118,6 +127,15 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       return { hash, height, ...about, finalized: { hash, height }, ...(state && { state }) }
     },
     validators: () => (areKeysOurs ? known?.set : undefined),
+    async consensus() {
+      const { round_state: state } = await ask('consensus_state')
+      const height = heightOfRound(state)
+      if (voters?.height !== height) {
+        const keys = (await readValidators(height)).map(({ address }) => keyOf(address))
+        voters = { height, names: keys.map(key => validatorName(config, key)) }
+      }
+      return roundOf(state, voters.names)
+    },
     async blocks(from, to) {
       const blocks: ClientBlock[] = []
       for (let low = Math.max(oldest, from); low <= to; low += BLOCKS_PER_REQUEST) {

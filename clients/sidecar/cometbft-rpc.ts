@@ -81,6 +81,15 @@ const schemas = {
     total: count,
     validators: z.array(z.object({ address: z.string(), voting_power: integer, proposer_priority: integer })),
   }),
+  consensus_state: z.object({
+    round_state: z.object({
+      'height/round/step': z.string().regex(/^\d{1,15}\/\d{1,10}\/\d{1,3}$/),
+      height_vote_set: z.array(
+        z.object({ round: z.int(), prevotes: z.array(z.string()), precommits: z.array(z.string()) }),
+      ),
+      proposer: z.object({ index: z.int() }),
+    }),
+  }),
   net_info: z.object({
     peers: z.array(
       z.object({ node_info: z.object({ id: z.string() }), is_outbound: z.boolean(), remote_ip: z.string() }),
@@ -94,6 +103,8 @@ const schemas = {
 }
 export type CometbftMethod = keyof typeof schemas
 type Answer<M extends CometbftMethod> = z.infer<(typeof schemas)[M]>
+
+export type CometbftRoundState = Answer<'consensus_state'>['round_state']
 
 /** @throws RpcError, or Error when the node does not answer or answers something else */
 export async function askCometbft<M extends CometbftMethod>(

@@ -10,6 +10,7 @@ import type { TransactionView } from '../../runtime/http/view.ts'
 import { type ClientAnswer, parseAnswer } from './answer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock, ClientPeer } from './chain-api.ts'
 import { type ClientTime, stepOf } from './client-times.ts'
+import { validatorName } from './consensus-watch.ts'
 import { ContractError } from './contract-error.ts'
 import { commandRunner, lineRunner, MAX_SHOWN_CHARS } from './exec-commands.ts'
 
@@ -129,6 +130,11 @@ export function execApi(
       return { ...always, hash, ...(root && { state: { height, hash, root } }) }
     },
     validators: () => validators,
+    async consensus() {
+      const { height, consensus } = latest
+      const missing = consensus?.missing?.map(validator => validatorName(config, keyOf(validator)))
+      return consensus && { ...consensus, height: consensus.height ?? height + 1, missing }
+    },
     async blocks(from, to) {
       const isListed = latestFrom <= from && (latest.blocks.at(-1)?.height ?? 0) >= to
       const answer = isListed ? latest : await read(from, to)

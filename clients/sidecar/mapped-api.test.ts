@@ -84,6 +84,17 @@ test('converts between the notations of bytes, and keeps its connection', async 
   expect(ask.connections()).toBe(1)
 })
 
+test('reads a consensus round, whose list of one missing validator JSONata gives as a text', async () => {
+  const consensus = "{ 'round': view, 'step': phase, 'missing': voters[$not(voted)].name }"
+  const voters = [
+    { name: 'a-0', voted: true },
+    { name: 'a-1', voted: false },
+  ]
+  const tip = { slot: 4, view: '0x2', phase: 'prepare', voters }
+  const ask = await serve({ head: { get: '/tip', height: 'slot', consensus }, block }, tip)
+  expect((await ask()).consensus).toEqual({ round: 2, step: 'prepare', missing: ['a-1'] })
+})
+
 test('takes an answer that says "not ready" neither for height 0 nor for a mistake', async () => {
   const ask = await serve({ notReady: "status = 'BUSY'", block }, { status: 'BUSY', slot: 0 })
   const error = await ask().catch(error => error)

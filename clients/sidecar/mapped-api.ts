@@ -71,6 +71,12 @@ function weightsOf(value: unknown): unknown {
   return weights && Object.fromEntries(Object.entries(weights).map(([name, each]) => [name, numberOf(each) ?? each]))
 }
 
+function consensusOf(value: unknown): unknown {
+  const { height, round, step, missing, ...others } = objectOf(value) ?? {}
+  if (heightOf(round) === undefined) return undefined
+  return { ...others, height: heightOf(height), round: heightOf(round), step: textOf(step), missing: textsOf(missing) }
+}
+
 const text: Form = { expected: 'a text', read: textOf }
 const time: Form = { expected: 'a time since the epoch, or a date', read: millisecondsOf }
 const list: Form = { expected: 'a list of texts', read: textsOf, isList: true }
@@ -78,6 +84,7 @@ const forms: Readonly<Record<FieldName, Form>> = {
   height: { expected: 'a whole number', read: heightOf },
   finalized: { expected: 'a height, or an object with `height` and `hash`', read: refOf },
   validators: { expected: 'an object with weights', read: weightsOf },
+  consensus: { expected: 'an object with `round`', read: consensusOf },
   ...{ time, now: time },
   ...{ peers: list, transactions: list, signers: list, doubleSigners: list },
   ...{ hash: text, parent: text, producer: text, nextProposer: text },

@@ -132,6 +132,7 @@ export class Sidecar {
       production: this.#production,
       connections: () => this.#connections.connections,
       now: Date.now,
+      blockIntervalMs: config.genesis.blockIntervalMs,
       blockTimes: config.client.blockTimes,
       startTimeoutMs: config.client.startTimeoutMs,
       nameOf: peer => this.#nameOf(peer),

@@ -77,7 +77,7 @@ export class ClientView implements NodeReader {
     const head = this.#head()
     const orGenesis = (block: BlockRef | undefined): BlockRef => (block ? refOf(block) : { hash: genesis, height: 0 })
     const finalized = orGenesis(watch.finalized)
-    const { startedWith, parameters } = watch
+    const { startedWith, parameters, consensus } = watch
     const problem = this.#parts.problem.text
     const closedPorts = this.#parts.ports.closed
     const validators = this.#parts.api.validators?.()
@@ -110,6 +110,7 @@ export class ClientView implements NodeReader {
         startedWith: { head: orGenesis(startedWith.head), finalized: orGenesis(startedWith.finalized) },
       }),
       ...(validators && { validators }),
+      ...(consensus && { consensus }),
       ...(watch.ageMs > 0 && { ageMs: watch.ageMs }),
       ...(dialFailure !== undefined && { dialFailure }),
       ...(problem !== undefined && { problem }),

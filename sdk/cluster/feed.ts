@@ -32,7 +32,7 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
     if (!closed.signal.aborted) emitAll(event)
   }
   const operator = new ReadApiClient(cluster, env)
-  let focus: Focus = { testnet: undefined, node: undefined, blocks: false }
+  let focus: Focus = { testnet: undefined, node: undefined, blocks: 0 }
   let session: Session | undefined
   let detail = new AbortController()
   let timer: NodeJS.Timeout | undefined
@@ -71,7 +71,7 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
       return
     }
     emit({ kind: 'testnet', picture })
-    const blocks = focus.blocks ? testnet.blocks(picture.report.finalized) : []
+    const blocks = focus.blocks > 0 ? testnet.blocks(picture.report.finalized) : []
     if (blocks.length > 0) emit({ kind: 'blocks', at, testnet: key, blocks })
   }
 

@@ -2,12 +2,10 @@
 
 import type { NodeEvent } from '../../api/observation.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import type { HeadSummary, WatchedBlock } from '../watch/picture.ts'
+import { type HeadSummary, MAX_WATCHED_BLOCKS, type WatchedBlock } from '../watch/picture.ts'
 
 /** Older ones are dropped. */
 export const MAX_HEARD_BLOCKS = 2_048
-/** Blocks shown of each chain. */
-const SHOWN = 60
 
 type BlockEvent = Extract<NodeEvent, { readonly kind: 'block' }>
 
@@ -25,7 +23,7 @@ export class HeardBlocks {
     const shown = new Map<string, WatchedBlock>()
     for (const { hash: head } of heads) {
       let block = this.#blocks.get(head)
-      for (let count = 0; block !== undefined && count < SHOWN; count++) {
+      for (let count = 0; block !== undefined && count < MAX_WATCHED_BLOCKS; count++) {
         const { hash, height, parent, producer, at, delayMs, transactions } = block
         const heads = [...(shown.get(hash)?.heads ?? []), head]
         const timestamp = at - delayMs

@@ -14,7 +14,7 @@ import { fetchRecord } from './chaos-record.ts'
 import type { Cluster } from './connect.ts'
 import { clusterFeed } from './feed.ts'
 import type { ReadApiClient } from './read-api.ts'
-import { chooseClusterTestnet, listClusterTestnets } from './testnet-objects.ts'
+import { chooseClusterTestnet, clusterTestnetUnderTest, listClusterTestnets } from './testnet-objects.ts'
 import { fetchText } from './text.ts'
 
 /** How long the server may take to answer before the dashboard opens. */
@@ -35,7 +35,8 @@ export function clusterLiveDriver(cluster: Cluster, operator: ReadApiClient, env
     control: {
       abort: (_testnet, experiment) => requestAbort(cluster, experiment),
       start: (testnet, file) => startInCluster(cluster, testnetNameOf(testnet), file),
-      library,
+      library: async testnet =>
+        library(await clusterTestnetUnderTest(cluster, testnetNameOf(testnet), AbortSignal.timeout(FIRST_ANSWER_MS))),
     },
     finishedRun: async (testnet, experiment, signal) => {
       const found = await findExperiment(cluster, experiment, signal)

@@ -1,13 +1,16 @@
 // Follows one testnet in a cluster, by the operator's stream or, without an operator, by its pods.
 
 import type { Branch } from '../../api/branch.ts'
+import { testnetDocument } from '../../api/testnet.ts'
 import { BranchNames } from '../../chaos/branches.ts'
 import { exponentialDelayMs } from '../../foundation/backoff.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
+import { checkStored, testnets } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import { clusterReport } from '../model/cluster-report.ts'
 import { type NodeRow, podRows } from '../model/node-rows.ts'
+import { ChainFollower } from '../watch/chain-progress.ts'
 import type { OnFeed } from '../watch/feed.ts'
 import { fewest, type TestnetPicture, type WatchedBlock, type WatchedNode } from '../watch/picture.ts'
 import type { Cluster } from './connect.ts'
@@ -38,6 +41,7 @@ export class ClusterTestnet {
   readonly #names = new BranchNames()
   #streamed: StreamedTestnet = nothingStreamed
   #heads: readonly Branch[] | undefined
+  #followed: { readonly version: string; readonly follower: ChainFollower | undefined } | undefined
   #asking = false
   /** Used until the operator has answered. */
   #fromPods: PodsView | undefined
@@ -76,7 +80,7 @@ export class ClusterTestnet {
     const height = heights.length === 0 ? report.height : { min: Math.min(...heights), max: Math.max(...heights) }
     const finals = nodes.flatMap(({ finalized }) => finalized ?? [])
     const finalized = finals.length === 0 ? report.finalized : Math.max(...finals)
-    return {
+    const picture = {
       at: this.#heardAt ?? now,
       report: { ...report, height, finalized, restarts: nodes.reduce((sum, { restarts }) => sum + restarts, 0) },
       nodes,
@@ -85,11 +89,23 @@ export class ClusterTestnet {
         ? ''
         : `the operator ${this.#silent ?? 'has not answered yet'}; this view comes from ${this.#fromPods?.source}`,
     }
+    return this.#followerOf(stored)?.withProgress(picture) ?? picture
+  }
+
+  /** Returns a new one whenever the spec has changed. */
+  #followerOf(stored: StoredTestnet | undefined): ChainFollower | undefined {
+    const version = `${stored?.metadata.uid} ${stored?.metadata.generation}`
+    if (stored && version !== this.#followed?.version) {
+      const { valid } = checkStored(stored)
+      this.#followed = { version, follower: valid && ChainFollower.of(testnetDocument(valid)) }
+    }
+    return this.#followed?.follower
   }
 
   /** The blocks that events of nodes have announced. */
   blocks(finalized: number | null): WatchedBlock[] {
-    return this.#blocks.chains(this.#heads ?? [], finalized)
+    const blocks = this.#blocks.chains(this.#heads ?? [], finalized)
+    return this.#followed?.follower?.withProducerNames(blocks) ?? blocks
   }
 
   async #follow(): Promise<void> {
@@ -162,7 +178,6 @@ export class ClusterTestnet {
   async #askPods(): Promise<void> {
     const { cluster, name, namespace, signal } = this.#options
     try {
-      const { testnets } = await import('../../operator/testnet/stored-testnet.ts')
       const stored = await cluster.api.get(testnets, { namespace, name }, signal)
       this.#fromPods = await nodesFromPods(cluster, stored, signal, this.#names)
       this.#heads = this.#fromPods.heads

@@ -794,6 +794,10 @@ export interface TestnetDocument {
                        */
                       validators?: string
                       /**
+                       * An object with the `round` of the next block, and optionally its `height`, the `step`, and the validators whose votes are `missing`. At most 4096 characters.
+                       */
+                      consensus?: string
+                      /**
                        * The time by the client's clock. Default: the `Date` header of the answer. At most 4096 characters.
                        */
                       now?: string

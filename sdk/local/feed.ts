@@ -1,16 +1,18 @@
 // Feeds the dashboard from this machine: the records of supervisors, and the status of nodes.
 import { statSync } from 'node:fs'
 import { joinsText } from '../../api/join-time.ts'
+import type { Testnet } from '../../api/testnet.ts'
 import { BranchNames } from '../../chaos/branches.ts'
 import { pause } from '../../foundation/pause.ts'
 import { tailLog } from '../../local/log-file.ts'
-import { type NodeAddress, type NodeRecord, pendingJoins, type TestnetRecord } from '../../local/record.ts'
+import { type NodeRecord, pendingJoins, type TestnetRecord } from '../../local/record.ts'
 import { nodeLogFile, recordFile, testnetFolder } from '../../local/state-folder.ts'
 import { findTestnet, type LocalTestnet, listTestnets } from '../../local/testnets.ts'
 import { followEvents } from '../../operator/read-api/node-http.ts'
 import { localConditions, type Observation } from '../../testnet/convergence.ts'
 import { nodeRows } from '../model/node-rows.ts'
 import { summarize, type TestnetReport } from '../model/testnet-summary.ts'
+import { ChainFollower } from '../watch/chain-progress.ts'
 import { watchFaults } from '../watch/fault-changes.ts'
 import { type Feed, type OnFeed, repeat } from '../watch/feed.ts'
 import { peersOf, watchedBlocks } from '../watch/node-reads.ts'
@@ -38,7 +40,7 @@ export function localFeed(root: string, emit: OnFeed): Feed {
         ended.abort()
         ended = new AbortController()
         watched = next.testnet === undefined ? undefined : new WatchedTestnet(root, next.testnet)
-        follow(root, watched, () => focus?.blocks === true, emit, ended.signal)
+        follow(root, watched, () => focus?.blocks ?? 0, emit, ended.signal)
       }
       focus = next
       detailEnded.abort()
@@ -55,7 +57,7 @@ export function localFeed(root: string, emit: OnFeed): Feed {
 function follow(
   root: string,
   testnet: WatchedTestnet | undefined,
-  withBlocks: () => boolean,
+  blockCount: () => number,
   emitAll: OnFeed,
   signal: AbortSignal,
 ): void {
@@ -68,17 +70,18 @@ function follow(
   void repeat(
     ROUND_MS,
     signal,
-    () => round(testnet, withBlocks, emit, signal),
+    () => round(testnet, blockCount, emit, signal),
     error => {
       testnet.picture = undefined
       // It may come back with another genesis.
       testnet.names = new BranchNames()
+      testnet.follower = undefined
       lost(error)
     },
   )
   watchFaults(testnet.folder, signal, () => {
     const { picture, folder, name } = testnet
-    if (picture) emit({ kind: 'testnet', picture: { ...picture, experiments: localExperiments(folder, name) } })
+    if (picture) testnet.show({ ...picture, experiments: localExperiments(folder, name) }, emit)
   })
   void repeat(4 * LIST_MS, signal, () => list(root, emit, testnet))
 }
@@ -115,6 +118,9 @@ class WatchedTestnet {
   readonly name: string
   readonly followed = new Set<string>()
   names = new BranchNames()
+  follower: ChainFollower | undefined
+  /** What the last blocks were read for. */
+  blocksRead = ''
   /** The picture from the last round, unless that failed. */
   picture: TestnetPicture | undefined
   /** No node answered in the last round. */
@@ -128,6 +134,11 @@ class WatchedTestnet {
 
   get folder(): string {
     return testnetFolder(this.root, this.name)
+  }
+
+  show(picture: TestnetPicture, emit: OnFeed): void {
+    this.picture = this.follower?.withProgress(picture) ?? picture
+    emit({ kind: 'testnet', picture: this.picture })
   }
 
   /** Its record, which is read again only after a change. @throws Error with the reason when the testnet does not run */
@@ -151,7 +162,7 @@ const STANDING_ROUNDS = 4
 
 async function round(
   watched: WatchedTestnet,
-  withBlocks: () => boolean,
+  blockCount: () => number,
   emit: OnFeed,
   signal: AbortSignal,
 ): Promise<void> {
@@ -171,18 +182,22 @@ async function round(
     conditions: localConditions(now, record.chain, remark),
   }
   const experiments = localExperiments(watched.folder, watched.name)
-  watched.picture = { at: now.at, report, nodes: watchedNodes(record.nodes, now), experiments }
-  emit({ kind: 'testnet', picture: watched.picture })
+  // Written by `up` from a checked document.
+  watched.follower ??= ChainFollower.of(record.testnet as Testnet)
+  watched.show({ at: now.at, report, nodes: watchedNodes(record.nodes, now), experiments }, emit)
   followNodes(watched, record, emit, signal)
-  if (withBlocks()) {
-    const of = (name: string): NodeAddress | undefined => record.nodes.find(node => node.name === name)?.address
-    const heads = report.heads.flatMap(({ hash, members }) => {
-      const address = members[0] === undefined ? undefined : of(members[0])
-      return address ? [{ hash, address }] : []
-    })
-    const blocks = await watchedBlocks(heads, signal)
-    if (blocks.length > 0) emit({ kind: 'blocks', at: Date.now(), testnet: watched.name, blocks })
-  }
+  const count = blockCount()
+  const heads = report.heads.flatMap(({ hash, members }) => {
+    const address = record.nodes.find(({ name }) => name === members[0])?.address
+    return address ? [{ hash, address }] : []
+  })
+  const wanted = JSON.stringify([count, heads, report.finalized])
+  if (count === 0 || wanted === watched.blocksRead) return
+  const read = await watchedBlocks(heads, count, signal)
+  if (read.length === 0) return
+  watched.blocksRead = wanted
+  const blocks = watched.follower?.withProducerNames(read) ?? read
+  emit({ kind: 'blocks', at: Date.now(), testnet: watched.name, blocks })
 }
 
 function watchedNodes(records: readonly NodeRecord[], { nodes }: Observation): WatchedNode[] {

@@ -13,6 +13,7 @@ import { library } from '../watch/library.ts'
 import { startHere } from '../watch/start-experiment.ts'
 import { abortHere } from './abort.ts'
 import { localFeed } from './feed.ts'
+import { localTestnetUnderTest } from './run.ts'
 
 /** Twice the largest block in hex. */
 const MAX_RESPONSE_BYTES = 16 * 1024 * 1024
@@ -26,7 +27,7 @@ export function localLiveDriver(root: string, env: NodeJS.ProcessEnv): LiveDrive
     control: {
       abort: async testnet => `${(await abortHere(root, testnet)).name} is aborted, and its faults are lifted`,
       start: (testnet, file) => startHere(root, testnet, file, env),
-      library,
+      library: async testnet => library(localTestnetUnderTest(testnet, env)),
     },
     feed: emit => localFeed(root, emit),
     peers: (_testnet, { url }, signal) => fetchPeers(url, signal),

@@ -1,2 +1,3 @@
-// The part of chaos/branches.ts that the dashboard needs. It imports nothing below sdk/ but api/ and foundation/.
+// The part of chaos/ that the dashboard needs. It imports nothing below sdk/ but api/ and foundation/.
 export { branchByNode, branchLabel, chainsOf, forkText, TRUNK } from '../../chaos/branches.ts'
+export { roundText } from '../../chaos/consensus-rounds.ts'

@@ -3,14 +3,15 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { readExperimentFile } from '../documents.ts'
+import { planRuns, type TestnetUnderTest } from '../experiment-plan.ts'
 import { readInput } from '../input-file.ts'
 import type { LibraryEntry } from './picture.ts'
 
 const FOLDER = 'examples/chaos'
 const MAX_FILES = 200
 
-/** Sorted by file name. Files that cannot be read are left out. */
-export function library(): LibraryEntry[] {
+/** Returns the experiments that fit the testnet, sorted by file name. */
+export function library(place: TestnetUnderTest): LibraryEntry[] {
   const folder = join(packageFolder(), FOLDER)
   let files: string[]
   try {
@@ -21,12 +22,15 @@ export function library(): LibraryEntry[] {
   return files
     .sort()
     .slice(0, MAX_FILES)
-    .flatMap(file => entryOf(join(folder, file)) ?? [])
+    .flatMap(file => entryOf(join(folder, file), place) ?? [])
 }
 
-function entryOf(file: string): LibraryEntry | undefined {
+/** Undefined when the file cannot be read, or `trellis plan` would refuse it. */
+function entryOf(file: string, place: TestnetUnderTest): LibraryEntry | undefined {
   try {
-    const { metadata, spec } = readExperimentFile(file).parsed.value
+    const { parsed } = readExperimentFile(file)
+    planRuns(parsed, place, Date.now())
+    const { metadata, spec } = parsed.value
     const faults = spec.faults.map(({ name, duration }) => (duration ? `${name} ${duration}` : name)).join(', ')
     return { name: metadata.name, file, faults, summary: summaryOf(readInput(file)) }
   } catch {

@@ -3,12 +3,10 @@ import { z } from 'zod'
 import type { PeerStatus } from '../../api/observation.ts'
 import type { NodeAddress } from '../../local/record.ts'
 import { fetchPeers, NODE_DEADLINE_MS } from '../../operator/read-api/node-http.ts'
-import type { WatchedBlock } from './picture.ts'
+import { MAX_WATCHED_BLOCKS, type WatchedBlock } from './picture.ts'
 
 type HttpAddress = Pick<NodeAddress, 'host' | 'http'>
 
-/** Blocks of one chain that are shown. */
-const BLOCKS = 60
 /** Chains that are read. */
 const MAX_CHAINS = 4
 const MAX_BODY_CHARS = 256 * 1024
@@ -37,15 +35,16 @@ const block = z.object({
   transactionCount: z.number().optional(),
   finalized: z.boolean(),
 })
-const answer = z.object({ blocks: z.array(block).max(BLOCKS) })
+const answer = z.object({ blocks: z.array(block).max(MAX_WATCHED_BLOCKS) })
 
 /** The latest blocks of each head's chain, the highest first. Chains of silent nodes are left out. */
 export async function watchedBlocks(
   heads: readonly { readonly hash: string; readonly address: HttpAddress }[],
+  count: number,
   signal: AbortSignal,
 ): Promise<WatchedBlock[]> {
   const found = new Map<string, WatchedBlock>()
-  const chains = await Promise.all(heads.slice(0, MAX_CHAINS).map(head => chainOf(head.address, signal)))
+  const chains = await Promise.all(heads.slice(0, MAX_CHAINS).map(head => chainOf(head.address, count, signal)))
   for (const [index, chain] of chains.entries()) {
     const head = heads[index]!.hash
     for (const { parents, transactionCount, ...rest } of chain) {
@@ -58,10 +57,10 @@ export async function watchedBlocks(
   return [...found.values()].sort((a, b) => b.height - a.height || (a.hash < b.hash ? -1 : 1))
 }
 
-async function chainOf(address: HttpAddress, signal: AbortSignal): Promise<z.infer<typeof block>[]> {
+async function chainOf(address: HttpAddress, count: number, signal: AbortSignal): Promise<z.infer<typeof block>[]> {
   try {
     const limit = AbortSignal.any([signal, AbortSignal.timeout(NODE_DEADLINE_MS)])
-    const response = await fetch(`${urlOf(address)}/v1/blocks?limit=${BLOCKS}`, { signal: limit, redirect: 'error' })
+    const response = await fetch(`${urlOf(address)}/v1/blocks?limit=${count}`, { signal: limit, redirect: 'error' })
     const text = await response.text()
     if (!response.ok || text.length > MAX_BODY_CHARS) return []
     return answer.parse(JSON.parse(text)).blocks

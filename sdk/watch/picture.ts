@@ -52,15 +52,45 @@ export interface WatchedExperiment {
   readonly timeline: readonly TimelineEntry[]
 }
 
+/** A cut with more sides is shown without them, because they would leave no room for their nodes. */
+export const MAX_SHOWN_SIDES = 6
+
+export interface CutSide {
+  readonly members: readonly string[]
+  /** The share of the voting power that its answering nodes have, from 0 to 1. */
+  readonly power: number
+  /** Null on a chain without votes, and where the cut does not settle it. */
+  readonly hasQuorum: boolean | null
+  /** The age of its newest head; null without one. */
+  readonly blockAgeMs: number | null
+}
+
+/** Whether the chain advances (chain-progress.ts). */
+export interface ChainProgress {
+  /** The age of the newest head; null without one. */
+  readonly blockAgeMs: number | null
+  /** Why the chain counts as halted; undefined while it does not. */
+  readonly halt: string | undefined
+  /** The sides of the partition that is in force. */
+  readonly sides: readonly CutSide[]
+  /** What the nodes wait for, during a halt or a cut. Nodes that report the same share a line. */
+  readonly rounds: readonly string[]
+}
+
 /** One testnet at one moment. */
 export interface TestnetPicture {
   readonly at: number
   readonly report: TestnetReport
   readonly nodes: readonly WatchedNode[]
   readonly experiments: readonly WatchedExperiment[]
+  /** Absent when the document of the testnet cannot be read. */
+  readonly progress?: ChainProgress
   /** A problem with the source; empty without one. */
   readonly note?: string
 }
+
+export const faultsInForce = ({ experiments }: TestnetPicture): WatchedFault[] =>
+  experiments.flatMap(({ over, faults }) => (over ? [] : faults.filter(({ state }) => state === 'active')))
 
 /** An experiment that can be started. */
 export interface LibraryEntry {
@@ -78,6 +108,8 @@ export interface WatchedBlock {
   readonly parent: string
   /** Public key, hex. */
   readonly producer: string
+  /** The node with that key; absent when it is none of the testnet. */
+  readonly producerName?: string | undefined
   /** Producer's clock, milliseconds since the epoch. */
   readonly timestamp: number
   /** Null when only a light node reported the block. */
@@ -117,11 +149,17 @@ export type FeedEvent =
   /** The source does not answer; the screen keeps its last data. */
   | { readonly kind: 'lost'; readonly at: number; readonly reason: string }
 
+/** The most blocks of one chain that a view can ask for. */
+export const MAX_WATCHED_BLOCKS = 60
+/** The blocks that the page lists. */
+export const PAGE_BLOCKS = 8
+
 /** The data that the current view needs. */
 export interface Focus {
   readonly testnet: string | undefined
   readonly node: string | undefined
-  readonly blocks: boolean
+  /** How many of the latest blocks of each chain it shows. */
+  readonly blocks: number
 }
 
 /** Identifies a testnet: NAMESPACE/NAME, or NAME on this machine. */

@@ -14,7 +14,7 @@ import {
 export const MAX_LISTED_EVENTS = 500
 /** Samples of the height spread, one per picture. */
 export const MAX_SPREADS = 240
-/** Entries of `delays` and `producers`. */
+/** Entries of `delays`. */
 const MAX_ENTRIES = 2_048
 
 export interface WatchState {
@@ -30,7 +30,7 @@ export interface WatchState {
   /** Why there are no testnets. */
   readonly note: string
   readonly testnetsAt: number | null
-  /** Experiments that can be started; undefined before they were read. */
+  /** The experiments that fit the testnet; undefined before they were read. */
   readonly library: readonly LibraryEntry[] | undefined
   readonly picture: TestnetPicture | undefined
   /** The branches of the picture. */
@@ -43,8 +43,6 @@ export interface WatchState {
   readonly blockBranches: readonly HeadSummary[]
   /** Milliseconds each block took to the nodes that reported it, by hash. */
   readonly delays: ReadonlyMap<string, readonly number[]>
-  /** Node name by validator key, learned from blocks that nodes produced. */
-  readonly producers: ReadonlyMap<string, string>
   /** Newest first. */
   readonly events: readonly EventLine[]
   /** The time since when the source does not answer, and why; undefined while it does. */
@@ -60,7 +58,6 @@ export function emptyWatchState(place: string, readonly: boolean, testnet = ''):
     testnets: [],
     note: '',
     testnetsAt: null,
-    library: undefined,
     ...noTestnet,
     lost: undefined,
   }
@@ -68,6 +65,7 @@ export function emptyWatchState(place: string, readonly: boolean, testnet = ''):
 
 /** The part of the state that is reset when another testnet is opened. */
 const noTestnet = {
+  library: undefined,
   picture: undefined,
   branches: [],
   spreads: [],
@@ -75,7 +73,6 @@ const noTestnet = {
   blocks: [],
   blockBranches: [],
   delays: new Map(),
-  producers: new Map(),
   events: [],
 } satisfies Partial<WatchState>
 
@@ -127,9 +124,7 @@ function heard<S extends WatchState>(state: S, { node, event }: Extract<FeedEven
   const events = line ? newestFirst(line, state.events) : state.events
   if (event.kind !== 'block') return { ...state, events }
   const delays = bounded(state.delays).set(event.hash, [...(state.delays.get(event.hash) ?? []), event.delayMs])
-  const own = event.from === 'self' && event.producer !== '' && !state.producers.has(event.producer)
-  const producers = own ? bounded(state.producers).set(event.producer, node) : state.producers
-  return { ...state, events, delays, producers }
+  return { ...state, events, delays }
 }
 
 /** Inserts by time, as events of several nodes arrive mixed. */

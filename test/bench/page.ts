@@ -51,7 +51,7 @@ async function delays(chromium: Chromium, trials: number): Promise<Row[]> {
       applied.push(heard.event.at)
   })
   cleanup.defer(feed.close)
-  feed.setFocus({ testnet: 'shown', node: undefined, blocks: false })
+  feed.setFocus({ testnet: 'shown', node: undefined, blocks: 0 })
   const pictures: number[] = []
   const partitions: number[] = []
   for (let trial = 0; trial < trials; trial++) {

@@ -2,6 +2,7 @@
 // @module-tag full
 
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import type { RunHistory } from '../../chaos/verdict/history/history.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { servePage } from '../../cli/open/server.ts'
 import type { Driver } from '../../sdk/driver.ts'
@@ -9,14 +10,14 @@ import type { OnFeed } from '../../sdk/watch/feed.ts'
 import type { TestnetPicture, WatchedExperiment } from '../../sdk/watch/picture.ts'
 import { type Chromium, findChromium, type Page, startChromium } from '../support/chromium.ts'
 import { visitorOf } from '../web/visitor.ts'
-import { picturesOf, readRecord } from './replay.ts'
+import { followedPictures, picturesOf, readRecord } from './replay.ts'
 
 const path = findChromium()
 if (path === undefined) console.log('skipped: the page needs a Chromium in PATH, or CHROMIUM=/path/to/one')
 
 const run = readRecord('records/tie.json.gz')
-const { record, faults } = run
-const { sides } = record.windows[0]!
+const { faults } = run
+const { sides } = run.record.windows[0]!
 
 function experimentAt(at: number): WatchedExperiment {
   const state = at < faults!.from ? 'waiting' : at < faults!.to ? 'active' : 'over'
@@ -44,7 +45,8 @@ describe.skipIf(path === undefined)('the page', () => {
   })
   afterAll(() => chromium?.close())
 
-  test('shows the cut without links, finality that stands still, the winner, and the verdict with its report', async () => {
+  /** Opens the page of a recorded testnet, and returns the function that feeds it. */
+  async function open({ record }: RunHistory): Promise<OnFeed> {
     const listener = Promise.withResolvers<OnFeed>()
     const place = {
       place: 'a record',
@@ -53,10 +55,30 @@ describe.skipIf(path === undefined)('the page', () => {
       peers: async () => [],
       finishedRun: async () => ({ record, verdict: judge(record) }),
     } satisfies Partial<Driver> as unknown as Driver
-    const server = await servePage({ place, testnet: 'tie', readonly: true, transport: 'relay' }, 0)
+    const server = await servePage({ place, testnet: record.testnet.name, readonly: true, transport: 'relay' }, 0)
     onTestFinished(server.close)
     page = await chromium.open(server.url)
-    const emit = await listener.promise
+    return await listener.promise
+  }
+
+  test('shows a halt with its sides and missing votes, and no card of a light node that cannot run', async () => {
+    const halt = readRecord('records/halt.json.gz')
+    const emit = await open(halt)
+    const pictures = followedPictures(halt)
+    for (const picture of pictures) if (picture.at < halt.faults!.to) emit({ kind: 'testnet', picture })
+    await shows('#summary', /^Halted · a partition cuts 2 from 2 nodes$/)
+    await shows(
+      '#progress',
+      /halted at height \d+ .* SIDE 2 ✗ no quorum 50 % of the voting power.* no pre\w+ from validator-/,
+    )
+    await shows('#blocks', /Transactions/)
+    expect(await page.evaluate(`document.querySelector('#light')`)).toBeNull()
+    emit({ kind: 'testnet', picture: pictures.at(-1)! })
+    await shows('#summary', /^One chain$/)
+  })
+
+  test('shows the cut without links, finality that stands still, the winner, and the verdict with its report', async () => {
+    const emit = await open(run)
     const show = (pictures: readonly TestnetPicture[]): void => {
       for (const picture of pictures)
         emit({ kind: 'testnet', picture: { ...picture, experiments: [experimentAt(picture.at)] } })

@@ -4,12 +4,14 @@ import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import type { NodeStatus } from '../../api/observation.ts'
 import { BranchNames } from '../../chaos/branches.ts'
+import { lastRound } from '../../chaos/consensus-rounds.ts'
 import { parseRunRecord } from '../../chaos/record.ts'
 import { historyOf, type RunHistory } from '../../chaos/verdict/history/history.ts'
 import type { RunRound } from '../../chaos/verdict/history/rounds.ts'
 import type { TestnetRecord } from '../../local/record.ts'
 import { summarize } from '../../sdk/model/testnet-summary.ts'
-import type { TestnetPicture } from '../../sdk/watch/picture.ts'
+import { ChainFollower } from '../../sdk/watch/chain-progress.ts'
+import type { TestnetPicture, WatchedExperiment } from '../../sdk/watch/picture.ts'
 import { localConditions, type Observation } from '../../testnet/convergence.ts'
 import { node } from '../fixtures/watched-testnet.ts'
 
@@ -52,5 +54,33 @@ export function picturesOf(run: RunHistory, rounds: readonly RunRound[], window?
       return node(name, { region, role, head: head?.hash ?? null, ...heights })
     })
     return { at, nodes, experiments: [], report: { ...summary, conditions: localConditions(answers, record.chain) } }
+  })
+}
+
+/** Returns the pictures of all rounds with the run's first fault, the ages of the heads, the consensus rounds, and the `progress`. */
+export function followedPictures(run: RunHistory): TestnetPicture[] {
+  const { record, faults, rounds } = run
+  const { fault: name, sides: members, targets } = record.windows[0]!
+  const follower = new ChainFollower(record.testnet)
+  const samples = Map.groupBy(record.samples, ({ node }) => node)
+  const firstSeen = new Map<string | null, number>()
+  return picturesOf(run, rounds).map(picture => {
+    const { at } = picture
+    const state = at < faults!.from ? 'waiting' : at < faults!.to ? 'active' : 'over'
+    const fault = {
+      name,
+      state,
+      until: null,
+      targets: targets.length,
+      sides: members.map(side => side.length),
+      members,
+    }
+    const about = { name, testnet: record.testnet.name, phase: 'fault', message: '', startedAt: null, until: null }
+    const experiment: WatchedExperiment = { ...about, over: false, faults: [fault], verdict: [], timeline: [] }
+    const nodes = picture.nodes.map(node => {
+      const consensus = lastRound(samples.get(node.name)!.filter(sample => sample.at <= at))
+      return { ...node, headAgeMs: at - firstSeen.getOrInsert(node.head, at), ...(consensus && { consensus }) }
+    })
+    return follower.withProgress({ ...picture, nodes, experiments: [experiment] })
   })
 }

@@ -80,6 +80,7 @@ describe.skipIf(missing !== undefined)('the dashboard of a cluster', () => {
   test('shows nodes, a partition and the loss of the operator, and starts and aborts an experiment', async () => {
     const screen = await watch('net', '-n', namespace)
     await screen.shows(/ › net +● live[\s\S]*3\/3 ready[\s\S]*── one chain[\s\S]*❯ boot-0 +● ready +\d+/)
+    await screen.shows(/ · last block \w+ ago/)
     await screen.shows(/reorg of 3 blocks/)
     await screen.keys('Enter')
     await screen.shows(/› boot-0[\s\S]*last reorgs[\s\S]*── peers 1[\s\S]*miners-1 +→ outbound +1\.5 +12 ms/)

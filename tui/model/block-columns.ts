@@ -7,7 +7,7 @@ import type { ListColumn } from './columns.ts'
 import { numberColumn } from './columns.ts'
 import type { DashboardState } from './state.ts'
 
-export function blockColumns({ blockBranches, producers, delays }: DashboardState): ListColumn<WatchedBlock>[] {
+export function blockColumns({ blockBranches, delays }: DashboardState): ListColumn<WatchedBlock>[] {
   // A block that several branches share belongs to none of them.
   const branch = ({ heads }: WatchedBlock): string => {
     const [first, second] = blockBranches.filter(({ hash }) => heads.includes(hash))
@@ -19,7 +19,7 @@ export function blockColumns({ blockBranches, producers, delays }: DashboardStat
     { title: 'BRANCH', priority: 0, cell: row => branch(row) || '-' },
     { title: 'BLOCK', priority: 0, cell: row => shortHash(row.hash) },
     { title: 'PARENT', priority: 5, cell: row => row.parent.slice(0, 10) },
-    { title: 'PRODUCER', priority: 1, max: 32, cell: row => producers.get(row.producer) ?? row.producer.slice(0, 10) },
+    { title: 'PRODUCER', priority: 1, max: 32, cell: row => row.producerName ?? (row.producer.slice(0, 10) || '-') },
     numberColumn('DELAY', 2, delay, { cell: row => (delay(row) === null ? '-' : `${delay(row)} ms`) }),
     numberColumn('TXS', 3, row => row.transactions),
     {

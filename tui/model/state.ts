@@ -1,5 +1,5 @@
 // The state of the dashboard: the data of the feed, and the views that are open. Pure. Keys change it in press.ts.
-import type { Focus } from '../../sdk/watch/picture.ts'
+import { type Focus, MAX_WATCHED_BLOCKS } from '../../sdk/watch/picture.ts'
 import { emptyWatchState, type WatchState, withFocus } from '../../sdk/watch/state.ts'
 import { freshList, type ListState } from './rows.ts'
 
@@ -53,12 +53,15 @@ export function initialState(place: string, readonly: boolean, testnet: string |
 export const view = (kind: ViewKind, testnet = '', node = ''): OpenView => ({ kind, testnet, node, list: freshList })
 export const topOf = ({ views }: DashboardState): OpenView => views.at(-1)!
 
+/** The view of a testnet fills its free rows with at most so many blocks. Each may cost a client a request. */
+const OVERVIEW_BLOCKS = 20
+
 export function focusOf(state: DashboardState): Focus {
   const { kind, testnet, node } = topOf(state)
   return {
     testnet: kind === 'testnets' ? undefined : testnet,
     node: node === '' ? undefined : node,
-    blocks: kind === 'blocks',
+    blocks: kind === 'blocks' ? MAX_WATCHED_BLOCKS : kind === 'testnet' ? OVERVIEW_BLOCKS : 0,
   }
 }
 

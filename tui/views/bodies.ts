@@ -1,11 +1,16 @@
 // The content of each view, between the header and the last line.
 
+import { glyphs } from '../../foundation/theme.ts'
+import { wrapped } from '../../foundation/width.ts'
 import { condensed } from '../../sdk/watch/event-text.ts'
+import type { TestnetPicture, WatchedBlock } from '../../sdk/watch/picture.ts'
+import { blockColumns } from '../model/block-columns.ts'
 import { blockListing, nodeListing, testnetListing } from '../model/lists.ts'
 import { type DashboardState, topOf } from '../model/state.ts'
 import { eventLines } from './events.ts'
 import { line, rule, type ScreenLine } from './line.ts'
 import { branchBars, chainsTitle, faultLines, spreadLine, verdictLines } from './partition.ts'
+import { progressLines } from './progress.ts'
 import { countOf, tableLines } from './table.ts'
 
 export interface BodyArea {
@@ -19,6 +24,8 @@ export interface BodyArea {
 const MIN_TABLE = 7
 /** Rows that events keep beside a long table. */
 const MIN_EVENTS = 6
+/** Rows of the shortest list of blocks, with its title and header. */
+const MIN_BLOCKS = 4
 const MAX_BRANCH_LINES = 6
 const MAX_FAULT_LINES = 4
 
@@ -33,11 +40,9 @@ export function testnetsBody(state: DashboardState, { columns, height }: BodyAre
 }
 
 export function testnetBody(state: DashboardState, { columns, height, now }: BodyArea): ScreenLine[] {
-  const { picture, branches, spreads, events } = state
+  const { picture, branches, spreads } = state
   if (!picture) return []
-  const wrong = picture.report.conditions.find(({ holds }) => !holds)
-  const why = wrong ? [line(['warn', ` ▲ not ${wrong.name.toLowerCase()}: `], wrong.reason)] : []
-  if (picture.note) why.push(line(['warn', ` ▲ ${picture.note}`]))
+  const why = troubleLines(picture, columns)
   const faults = [
     ...faultLines(picture.experiments, now, columns, MAX_FAULT_LINES),
     ...verdictLines(picture.experiments, now, columns),
@@ -50,19 +55,50 @@ export function testnetBody(state: DashboardState, { columns, height, now }: Bod
     ...band,
     spreadLine(spreads, columns),
     ...faults,
+    ...progressLines(picture.progress, columns, room - band.length),
   ]
   const listing = nodeListing(state)
   const rows = listing.rows.length + 2
   const left = height - above.length
-  const eventRoom = Math.max(left - rows, Math.min(MIN_EVENTS, left - MIN_TABLE - 8))
-  const below = eventRoom >= 2 ? [rule('events', columns), ...eventLines(condensed(events), eventRoom - 1)] : []
-  while (below.length > 0 && below.length < eventRoom) below.push(line(''))
+  const below = recentLines(state, columns, Math.max(left - rows, Math.min(MIN_EVENTS, left - MIN_TABLE - 8)))
   return [
     ...above,
     rule(`nodes ${countOf(listing)}`, columns, filterText(state)),
     ...tableLines(listing, topOf(state).list, columns, left - 1 - below.length),
     ...below,
   ]
+}
+
+/** Returns what is wrong with the testnet or with the source of the picture. */
+function troubleLines({ report, progress, note }: TestnetPicture, columns: number): ScreenLine[] {
+  const halt = progress?.halt
+  // That condition only repeats the halt.
+  const wrong = report.conditions.find(({ holds, code }) => !holds && !(halt && code === 'HeightStill'))
+  return [
+    ...(halt ? wrapped(` ${glyphs.bad} ${halt}`, columns, '   ').map(text => line(['bad', text])) : []),
+    ...(wrong ? [line(['warn', ` ▲ not ${wrong.name.toLowerCase()}: `], wrong.reason)] : []),
+    ...(note ? [line(['warn', ` ▲ ${note}`])] : []),
+  ]
+}
+
+/** Returns `height` lines with the events and, where there is room for both, the latest blocks. */
+function recentLines(state: DashboardState, columns: number, height: number): ScreenLine[] {
+  if (height < 2) return []
+  const { blocks } = state
+  const hasBlocks = blocks.length > 0 && height >= 2 * MIN_BLOCKS
+  const eventRoom = hasBlocks ? Math.max(Math.floor(height / 2), height - blocks.length - 2) : height
+  const lines = [rule('events', columns, 'UTC'), ...eventLines(condensed(state.events), eventRoom - 1)]
+  if (hasBlocks) {
+    const listing = {
+      rows: blocks,
+      all: blocks.length,
+      columns: blockColumns(state),
+      id: ({ hash }: WatchedBlock) => hash,
+    }
+    lines.push(rule('latest blocks', columns), ...tableLines(listing, undefined, columns, height - lines.length - 1))
+  }
+  while (lines.length < height) lines.push(line(''))
+  return lines
 }
 
 export function blocksBody(state: DashboardState, { columns, height }: BodyArea): ScreenLine[] {

@@ -1,5 +1,6 @@
 // Recent events, the newest first.
 
+import { utcTimeText } from '../../foundation/format.ts'
 import { padEnd } from '../../foundation/width.ts'
 import type { EventLine } from '../../sdk/watch/event-text.ts'
 import { line, type ScreenLine } from './line.ts'
@@ -10,12 +11,6 @@ export function eventLines(events: readonly EventLine[], height: number): Screen
   const shown = events.slice(0, Math.max(0, height))
   const names = Math.min(24, Math.max(0, ...shown.map(({ node }) => node.length)))
   return shown.map(({ at, node, tone, text }) =>
-    line(['dim', ` ${timeOfDay(at)} `], [undefined, `${padEnd(node, names)} `], [tone, text]),
+    line(['dim', ` ${utcTimeText(at)} `], [undefined, `${padEnd(node, names)} `], [tone, text]),
   )
-}
-
-/** Local time of day. */
-export const timeOfDay = (at: number): string => {
-  const date = new Date(at)
-  return [date.getHours(), date.getMinutes(), date.getSeconds()].map(part => String(part).padStart(2, '0')).join(':')
 }

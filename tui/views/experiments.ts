@@ -1,6 +1,6 @@
 // The views of a testnet's experiments (progress, findings, timeline) and of the library.
 
-import { timeLeftText } from '../../foundation/format.ts'
+import { timeLeftText, utcTimeText } from '../../foundation/format.ts'
 import { glyphs } from '../../foundation/theme.ts'
 import { wrapped } from '../../foundation/width.ts'
 import type { TimelineEntry, WatchedExperiment } from '../../sdk/watch/picture.ts'
@@ -9,7 +9,6 @@ import { experimentListing, libraryListing } from '../model/lists.ts'
 import { cursorIndex } from '../model/rows.ts'
 import { type DashboardState, topOf } from '../model/state.ts'
 import { type BodyArea, filterText } from './bodies.ts'
-import { timeOfDay } from './events.ts'
 import { line, rule, type ScreenLine } from './line.ts'
 import { faultLines } from './partition.ts'
 import { countOf, tableLines } from './table.ts'
@@ -66,14 +65,15 @@ function sectionLines({ title: group, lines }: VerdictSection, columns: number):
 
 function timeLine({ at, text }: TimelineEntry, now: number): ScreenLine {
   const due = Math.ceil((at - now) / 1_000)
-  if (due > 0) return line(['dim', ` ${timeOfDay(at)} ${text}, in ${due} s`])
-  return line(['dim', ` ${timeOfDay(at)} `], text)
+  if (due > 0) return line(['dim', ` ${utcTimeText(at)} ${text}, in ${due} s`])
+  return line(['dim', ` ${utcTimeText(at)} `], text)
 }
 
 export function libraryBody(state: DashboardState, { columns, height }: BodyArea): ScreenLine[] {
   const listing = libraryListing(state)
   if (state.library === undefined) return [line(['dim', '  reading the library'])]
-  if (listing.all === 0) return [line(''), line('  the library is missing; `:run FILE` runs your own experiment')]
+  if (listing.all === 0)
+    return [line(''), line('  no experiment of the library fits this testnet; `:run FILE` runs your own')]
   const chosen = listing.rows[cursorIndex(listing.rows.map(listing.id), topOf(state).list)]
   // The full text of the selected one, which the table may cut.
   const about = chosen

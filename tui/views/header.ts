@@ -63,11 +63,15 @@ function summary({ picture }: DashboardState, columns: number): ScreenLine {
   const sum = conditions.filter(({ name }) => name === 'Ready')
   const causes = conditions.filter(({ name, holds }) => !holds && name !== 'Ready')
   const shown = [causes, sum, conditions].find(({ length }) => length > 0) ?? []
-  const flags = shown.flatMap(({ name, holds }): TextSpan[] => [[undefined, ' '], flag(holds, name)])
+  const { halt, blockAgeMs = null } = picture.progress ?? {}
+  const flags: TextSpan[] = halt
+    ? [['bad', ` ${glyphs.bad} Halted`]]
+    : shown.flatMap(({ name, holds }): TextSpan[] => [[undefined, ' '], flag(holds, name)])
   const facts = [
     `${ready}/${nodes} ready`,
     ...(height === null ? [] : [`height ${height.max}`]),
     ...(finalized === null ? [] : [`final ${finalized}`]),
+    ...(blockAgeMs === null ? [] : [`last block ${age(blockAgeMs)} ago`]),
     `up ${age(ageMs)}`,
   ]
   const lead: TextSpan[] = flags.length > 0 ? flags : [['warn', ` ${glyphs.warn} ${state}`]]

@@ -1,10 +1,9 @@
 // The log of a node: time, level, message and fields of each line.
 
 import { type LogLevel, readJsonLogLine } from '../../api/json-log.ts'
-import { plural } from '../../foundation/format.ts'
+import { plural, utcTimeText } from '../../foundation/format.ts'
 import type { Style } from '../../foundation/theme.ts'
 import type { DashboardState } from '../model/state.ts'
-import { timeOfDay } from './events.ts'
 import { line, type ScreenLine, type Text } from './line.ts'
 
 export function logText({ detail }: DashboardState): Text {
@@ -33,7 +32,7 @@ export function logLine(text: string): ScreenLine {
     value === '' ? [] : ` ${name}=${typeof value === 'string' ? shortened(value) : JSON.stringify(value, inner)}`,
   )
   return line(
-    ['dim', ` ${timeOfDay(read.at)} `],
+    ['dim', ` ${utcTimeText(read.at)} `],
     [tones[read.level] ?? 'dim', `${read.level.padEnd(5)} `],
     `${read.message} `,
     ['dim', more.join('')],

@@ -1,13 +1,14 @@
 // The view of one node: its status, peers, events and the end of its log.
 
-import { age } from '../../foundation/format.ts'
+import { age, utcTimeText } from '../../foundation/format.ts'
 import { glyphs } from '../../foundation/theme.ts'
 import { padEnd, padStart } from '../../foundation/width.ts'
 import { stateLabel } from '../../sdk/model/state-label.ts'
+import { roundText } from '../../sdk/watch/branches.ts'
 import { MARKED_LAG, nodeLines } from '../model/node-columns.ts'
 import { type DashboardState, topOf } from '../model/state.ts'
 import type { BodyArea } from './bodies.ts'
-import { eventLines, timeOfDay } from './events.ts'
+import { eventLines } from './events.ts'
 import { flow, line, rule, type ScreenLine, type TextSpan } from './line.ts'
 import { logLine } from './log.ts'
 
@@ -59,6 +60,7 @@ function factLines(state: DashboardState, columns: number, now: number): ScreenL
     line([tone, ` ${glyph} ${text}${up}`], ['dim', '  '], place),
     ...(reason === '' ? [] : [line(['warn', ` ${glyphs.warn} ${reason}`])]),
     ...flow(facts, columns),
+    ...(known.consensus ? [line(['dim', ' waits at '], roundText(known.consensus))] : []),
     ...lastReorgs(state, columns),
   ]
 }
@@ -80,7 +82,7 @@ function lastReorgs(state: DashboardState, columns: number): ScreenLine[] {
   if (seen.length === 0) return []
   const texts = seen
     .slice(0, SHOWN_REORGS)
-    .map(({ at, text }): TextSpan[] => [[undefined, `${timeOfDay(at)} ${text.replace(/^reorg of /, '')}`]])
+    .map(({ at, text }): TextSpan[] => [[undefined, `${utcTimeText(at)} ${text.replace(/^reorg of /, '')}`]])
   return flow([[['dim', 'last reorgs']], ...texts], columns).slice(0, 1)
 }
 const SHOWN_REORGS = 3

@@ -47,7 +47,7 @@ export function branchBars(branches: readonly HeadSummary[], columns: number, he
       [branchTone(branch), padEnd(fills[index % fills.length]!.repeat(bar), width)],
       head,
       ['warn', behind],
-      ['dim', `  ${shortNames(branch.members, columns - nameWidth - width - head.length - behind.length - 4)}`],
+      ['dim', `  ${namesWithin(branch.members, columns - nameWidth - width - head.length - behind.length - 4)}`],
     )
   })
   if (shown.length < branches.length)
@@ -58,7 +58,7 @@ export function branchBars(branches: readonly HeadSummary[], columns: number, he
 const blocks = (count: number): string => `${count} ${count === 1 ? 'block' : 'blocks'}`
 
 /** All names or, if they do not fit, ranges per group: `miner-0..3,5`. */
-function shortNames(names: readonly string[], columns: number): string {
+export function namesWithin(names: readonly string[], columns: number): string {
   const all = names.join(' ')
   if (widthOf(all) <= columns) return all
   const groups = Map.groupBy(names, name => /^(.*-)(?:0|[1-9]\d{0,8})$/.exec(name)?.[1] ?? name)

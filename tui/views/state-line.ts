@@ -9,8 +9,9 @@ import type { HeadSummary, TestnetPicture } from '../../sdk/watch/picture.ts'
 export function stateLine({
   report,
   experiments,
+  progress,
   at = 0,
-}: Pick<TestnetPicture, 'report' | 'experiments'> & { readonly at?: number }): {
+}: Pick<TestnetPicture, 'report' | 'experiments' | 'progress'> & { readonly at?: number }): {
   readonly key: string
   readonly text: string
 } {
@@ -19,7 +20,7 @@ export function stateLine({
   const running = experiments.find(({ over }) => !over)
   const faults = running?.faults.filter(fault => fault.state === 'active') ?? []
   const parts = [
-    `${name} ${state}, ${ready}/${nodes} ready`,
+    `${name} ${progress?.halt ? 'halted' : state}, ${ready}/${nodes} ready`,
     ...(height === null ? [] : [`height ${height.max}, final ${finalized}`]),
     ...(heads.length === 1 && heads[0]!.name !== TRUNK && heads[0]!.members.length > 0
       ? [`on ${branchLabel(heads[0]!.name)}`]
@@ -27,10 +28,12 @@ export function stateLine({
     ...(heads.length > 1 ? heads.map(branchText) : []),
     ...(running ? [`${running.name} ${running.phase}`] : []),
     ...faults.map(fault => `fault ${fault.name}${timeLeftText(fault.until, at)}`),
+    ...(progress?.halt ? [progress.halt, ...progress.rounds] : []),
     ...wrong.slice(0, 1).map(({ name, reason }) => `not ${name}: ${reason}`),
   ]
   const key = JSON.stringify([
     state,
+    Boolean(progress?.halt),
     ready,
     heads.map(({ name }) => name),
     wrong.map(({ code }) => code),

@@ -4,16 +4,21 @@ import type { ViewListing } from '../model/lists.ts'
 import { cursorIndex, type ListState, windowTop } from '../model/rows.ts'
 import { empty, line, type ScreenLine, type TextSpan } from './line.ts'
 
-/** A header and `height - 1` rows, with empty lines after the last. */
-export function tableLines<T>(listing: ViewListing<T>, list: ListState, columns: number, height: number): ScreenLine[] {
+/** A header and `height - 1` rows, with empty lines after the last. Without `list` it has no cursor. */
+export function tableLines<T>(
+  listing: ViewListing<T>,
+  list: ListState | undefined,
+  columns: number,
+  height: number,
+): ScreenLine[] {
   const { rows, id } = listing
   const fitted = fitColumns(listing.columns, rows, columns - MARK.length)
   const heads = fitted.columns.map((column, index) => {
-    const mark = column.title === list.sort ? (list.descending ? '↓' : '↑') : ''
+    const mark = column.title === list?.sort ? (list.descending ? '↓' : '↑') : ''
     return cellText(column, `${column.title}${mark}`, fitted.widths[index]!)
   })
   const body = Math.max(0, height - 1)
-  const cursor = cursorIndex(rows.map(id), list)
+  const cursor = list ? cursorIndex(rows.map(id), list) : -1
   const top = windowTop(rows.length, body, cursor)
   const shown = rows.slice(top, top + body).map((row, offset): ScreenLine => {
     const chosen = top + offset === cursor

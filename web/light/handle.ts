@@ -26,6 +26,7 @@ export class LightHandle {
       },
       report: status => onState({ kind: 'running', status }),
       failed: reason => this.stop(reason),
+      declined: () => this.#end({ kind: 'absent' }),
       connect: (node, chain) => this.#connections.connect(node, chain, this.#node!),
       request: (...request) => this.#connections.request(...request),
       disconnect: node => this.#connections.disconnect(node),
@@ -39,9 +40,13 @@ export class LightHandle {
   }
 
   stop(reason: string): void {
+    this.#end({ kind: 'stopped', reason })
+  }
+
+  #end(state: LightState): void {
     this.#worker.terminate()
     this.#connections.stop()
     this.#stopped.resolve(undefined)
-    this.#onState({ kind: 'stopped', reason })
+    this.#onState(state)
   }
 }

@@ -31,6 +31,8 @@ export interface ShownTestnet {
 
 export type LightState =
   | { readonly kind: 'starting' }
+  /** It cannot follow this kind of chain. */
+  | { readonly kind: 'absent' }
   | { readonly kind: 'running'; readonly status: LightStatus }
   | { readonly kind: 'stopped'; readonly reason: string }
 
@@ -47,6 +49,8 @@ export interface PageEnd {
   started(node: WorkerEnd): void
   report(status: LightStatus): void
   failed(reason: string): void
+  /** The chain is of a kind that the light node cannot follow. */
+  declined(): void
   connect(node: string, chain: FollowedChain): Promise<void>
   request(node: string, method: Method, bytes: Uint8Array, timeoutMs: number): Promise<WholeAnswer>
   disconnect(node: string): void

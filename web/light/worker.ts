@@ -10,9 +10,8 @@ const fail = (error: unknown): void => page.failed((error as Error).message)
 
 async function run(): Promise<void> {
   const genesis = await page.genesis()
-  if (!genesis) throw new Error('it cannot follow the chains of other projects')
-  // Nodes serve only the headers of the main chain, without those of the blocks that it merged.
-  if (genesis.consensus === 'dag') throw new Error('it cannot follow a testnet with `consensus: dag`')
+  // The chains of other projects have no such genesis. In a DAG, nodes do not serve the headers of merged blocks.
+  if (!genesis || genesis.consensus === 'dag') return page.declined()
   const node = await BrowserNode.open(genesis, page, fail)
   const isRelayed = await page.isRelayed()
   page.started(proxy(node))

@@ -2,7 +2,7 @@
 import type { Branch } from '../../api/branch.ts'
 import type { BranchSample } from '../../chaos/branch-history.ts'
 import { branchByNode } from '../../chaos/branches.ts'
-import type { TestnetPicture, WatchedFault, WatchedNode } from '../../sdk/watch/picture.ts'
+import { faultsInForce, type TestnetPicture, type WatchedNode } from '../../sdk/watch/picture.ts'
 import { finalityStillMs } from './finality.ts'
 
 export const HISTORY_MS = 300_000
@@ -16,9 +16,6 @@ export interface ChainSample extends BranchSample {
   readonly stillMs: number | undefined
   readonly hasFault: boolean
 }
-
-export const faultsInForce = ({ experiments }: TestnetPicture): WatchedFault[] =>
-  experiments.flatMap(({ over, faults }) => (over ? [] : faults.filter(({ state }) => state === 'active')))
 
 export const evenSelection = <T>(all: readonly T[], most: number): T[] =>
   Array.from(

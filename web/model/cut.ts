@@ -1,8 +1,5 @@
 // How the picture of the network shows the partitions that are in force, whether links still cross them or not. Pure.
-import type { WatchedFault } from '../../sdk/watch/picture.ts'
-
-/** More sides would leave no room for their nodes. */
-const MAX_SIDES = 6
+import { MAX_SHOWN_SIDES, type WatchedFault } from '../../sdk/watch/picture.ts'
 
 export interface CutInForce {
   /** Whether a partition has two nodes on different sides. Sides may overlap, and need not contain all nodes. */
@@ -23,7 +20,7 @@ export function cutInForce(faults: readonly Pick<WatchedFault, 'members'>[]): Cu
       partitions.some(
         all => [a, b].every(node => all.some(side => side.has(node))) && !all.some(side => side.has(a) && side.has(b)),
       ),
-    sides: !second && sides.size === entries.length && first.length <= MAX_SIDES ? sides : undefined,
+    sides: !second && sides.size === entries.length && first.length <= MAX_SHOWN_SIDES ? sides : undefined,
   }
 }
 

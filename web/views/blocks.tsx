@@ -1,5 +1,6 @@
 // The latest blocks of all chains, and which of their headers the light node has verified.
-import { type PageState, SHOWN_BLOCKS } from '../store.ts'
+import { PAGE_BLOCKS } from '../../sdk/watch/picture.ts'
+import type { PageState } from '../store.ts'
 import { BranchName, Card, grouped, HashLink, type OnLookUp, Table } from './elements.tsx'
 
 export function BlocksCard({ state: { dashboard, light }, onLookUp }: { state: PageState; onLookUp: OnLookUp }) {
@@ -10,8 +11,8 @@ export function BlocksCard({ state: { dashboard, light }, onLookUp }: { state: P
   }
   return (
     <Card id="blocks" title="Latest blocks">
-      <Table columns={['Height', 'Hash', 'Producer', 'Header']}>
-        {dashboard.blocks.slice(0, SHOWN_BLOCKS).map(({ hash, height, producer, heads }) => (
+      <Table columns={['Height', 'Hash', 'Producer', light.kind === 'absent' ? 'Transactions' : 'Header']}>
+        {dashboard.blocks.slice(0, PAGE_BLOCKS).map(({ hash, height, producer, producerName, transactions, heads }) => (
           <tr key={hash}>
             <td>
               {grouped(height)} {onlyChainOf(heads)}
@@ -19,8 +20,10 @@ export function BlocksCard({ state: { dashboard, light }, onLookUp }: { state: P
             <td>
               <HashLink hash={hash} onLookUp={onLookUp} />
             </td>
-            <td>{dashboard.producers.get(producer) ?? <span class="hash">{producer.slice(0, 8)}</span>}</td>
-            {verified.some(own => own.hash === hash && own.height === height && own.producer === producer) ? (
+            <td>{producerName ?? <span class="hash">{producer.slice(0, 8)}</span>}</td>
+            {light.kind === 'absent' ? (
+              <td>{grouped(transactions)}</td>
+            ) : verified.some(own => own.hash === hash && own.height === height && own.producer === producer) ? (
               <td class="verified">✓ verified</td>
             ) : (
               <td class="soft">reported</td>

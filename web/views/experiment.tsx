@@ -54,7 +54,9 @@ export function ExperimentCard({ socket, picture }: { socket: PageSocket; pictur
 
 function Controls({ ask, running }: { ask: AskCommand; running: string | undefined }) {
   const [library, setLibrary] = useState<readonly LibraryEntry[]>([])
-  const [chosen, setChosen] = useState('halves')
+  const [wanted, setChosen] = useState('halves')
+  const entry = library.find(({ name }) => name === wanted) ?? library[0]
+  const chosen = entry?.name ?? wanted
   const [isBusy, setBusy] = useState(false)
   const [failure, setFailure] = useState<string>()
   const picker = useRef<HTMLInputElement>(null)
@@ -102,7 +104,7 @@ function Controls({ ask, running }: { ask: AskCommand; running: string | undefin
           onChange={() => act(() => startFile(ask, picker.current!))}
         />
       </div>
-      {!running && <p class="note">{library.find(({ name }) => name === chosen)?.summary}</p>}
+      {!running && <p class="note">{entry?.summary}</p>}
       <p role="alert" class="banner">
         {failure}
       </p>

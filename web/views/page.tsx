@@ -2,9 +2,8 @@
 import { useState } from 'preact/hooks'
 import { FAR_APART_BLOCKS } from '../../chaos/branches.ts'
 import { age } from '../../foundation/format.ts'
-import type { TestnetPicture } from '../../sdk/watch/picture.ts'
+import { faultsInForce, type TestnetPicture } from '../../sdk/watch/picture.ts'
 import { testnetNameOf, type WatchState } from '../../sdk/watch/state.ts'
-import { faultsInForce } from '../model/chains.ts'
 import type { PageState, PageStore } from '../store.ts'
 import { BlocksCard } from './blocks.tsx'
 import { ChainsCard } from './chains.tsx'
@@ -15,6 +14,7 @@ import { LightCard } from './light.tsx'
 import { LookupDialog, LookupForm } from './lookup.tsx'
 import { NetworkCard } from './network.tsx'
 import { NodeCard } from './node.tsx'
+import { ProgressCard } from './progress.tsx'
 
 export function TestnetPage({ store, state }: { store: PageStore; state: PageState }) {
   const [query, setQuery] = useState('')
@@ -41,13 +41,16 @@ export function TestnetPage({ store, state }: { store: PageStore; state: PageSta
         <main class={lost ? 'stale' : ''}>
           <KeyFigures picture={picture} stillMs={history.at(-1)?.stillMs} />
           <div class="column">
+            {picture.progress && <ProgressCard progress={picture.progress} height={picture.report.height?.max} />}
             <NetworkCard store={store} state={state} picture={picture} />
             <NodeCard dashboard={dashboard} onSelect={node => store.select(node)} onLookUp={setQuery} />
             <ChainsCard history={history} nodes={picture.nodes.length} />
           </div>
           <div class="column side">
             <ExperimentCard socket={store.socket} picture={picture} />
-            <LightCard light={light} transport={store.socket.greeting.transport} onLookUp={setQuery} />
+            {light.kind !== 'absent' && (
+              <LightCard light={light} transport={store.socket.greeting.transport} onLookUp={setQuery} />
+            )}
             <BlocksCard state={state} onLookUp={setQuery} />
             <EventsCard events={dashboard.events} />
           </div>
@@ -70,11 +73,12 @@ function summaryOf({ picture, lost }: WatchState): readonly [tone: string, text:
   )
   const chains = ['No node answers', 'One chain'][headCount] ?? `Split into ${headCount} chains`
   const remarks = [...lag, ...faults]
+  if (picture.progress?.halt) return ['bad', ['Halted', ...(headCount > 1 ? [chains] : []), ...remarks].join(' · ')]
   return [headCount === 1 && remarks.length === 0 ? 'good' : 'warn', [chains, ...remarks].join(' · ')]
 }
 
 const KeyFigures = ({
-  picture: { report, nodes },
+  picture: { report, nodes, progress },
   stillMs,
 }: {
   picture: TestnetPicture
@@ -85,10 +89,12 @@ const KeyFigures = ({
       {grouped(report.ready)} <small>of {grouped(report.nodes)}</small>
     </Fact>
     <Fact name="Height">{grouped(report.height?.max)}</Fact>
+    <Fact name="Last block">
+      <BlockAge ms={progress?.blockAgeMs} isHalted={Boolean(progress?.halt)} />
+    </Fact>
     <Fact name="Finalized">
       {grouped(report.finalized)} {stillMs !== undefined && <small class="warn">▲ still for {age(stillMs)}</small>}
     </Fact>
-    <Fact name="Chains">{report.headCount}</Fact>
     <Fact name="Deepest reorg">
       <Largest values={nodes.map(node => node.deepestReorg)} unit="block" />
     </Fact>
@@ -97,6 +103,15 @@ const KeyFigures = ({
     </Fact>
   </dl>
 )
+
+function BlockAge({ ms = null, isHalted }: { ms: number | null | undefined; isHalted: boolean }) {
+  if (ms === null) return '–'
+  return (
+    <>
+      <span class={isHalted ? 'bad' : ''}>{age(ms)}</span> <small>ago</small>
+    </>
+  )
+}
 
 function Largest({ values, unit }: { values: readonly (number | null)[]; unit: string }) {
   const known = values.filter(value => value !== null)

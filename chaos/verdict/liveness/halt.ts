@@ -4,8 +4,10 @@ import { milliseconds } from '../../../api/units.ts'
 import { span } from '../../../foundation/format.ts'
 import { longestMeasuredMs } from '../../block-interval.ts'
 import type { TimeSpan } from '../../connectivity.ts'
+import { recordedRoundLines } from '../../consensus-rounds.ts'
 import { highestHead, MAX_LAG_BLOCKS } from '../../convergence.ts'
 import { sumOfWeights } from '../../quorum.ts'
+import type { RunRecord } from '../../record.ts'
 import { stateOf } from '../../report/network-state.ts'
 import { type Answer, type CheckResult, doubts, missedLimit, passes } from '../answer.ts'
 import { BLOCK_WITHIN_INTERVALS, BLOCK_WITHIN_MS, CHANCE_INTERVALS, SPELL_MS } from '../constants.ts'
@@ -53,7 +55,7 @@ const waitingMs = ({ record }: RunHistory): number =>
 
 /** Returns `promises.blockWithin` for these nodes. Each missing validator may cost a timeout, and blocks by chance come less often. */
 export function blockWithinMs(
-  { record: { testnet }, nodes, names }: RunHistory,
+  { record: { testnet }, nodes, names }: Pick<RunHistory, 'nodes' | 'names'> & { record: Pick<RunRecord, 'testnet'> },
   healthy: ReadonlySet<string> = new Set(names),
 ): number {
   const { blocks, finality, blockWithin, attackerWeight = 0 } = testnet
@@ -119,10 +121,12 @@ function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], o
     return to - from > suspectMs && window.to - from > Math.max(suspectMs, overcomeMs) && window.to < nextAt
   })
   if (to - from <= limitMs / 2 && !lifted) return []
+  // The last rounds of a pause that ended show the recovery, and not the cause.
+  const waits = recordedRoundLines(history.record, nextAt === Infinity ? to : (from + to) / 2)
   const said = {
     text: haltText(history, height, healthy),
     at: from,
-    evidence: [`it stood still for ${span(to - from)}, beginning ${moment(history, from)}`],
+    evidence: [`it stood still for ${span(to - from)}, beginning ${moment(history, from)}`, ...waits],
     limit: `\`promises.blockWithin\` allows ${span(limitMs)}`,
   }
   const miss = { from, to: nextAt === Infinity ? history.lastRoundAt : to, missedMs: to - from - limitMs }
@@ -153,7 +157,7 @@ function neverResumed(history: RunHistory): Answer[] {
   const said = {
     text: haltText(history, height, new Set(expected).difference(new Set(troubled))),
     nodes: troubled,
-    evidence: [`no node had a higher block ${moment(history, to)}`, ...evidence],
+    evidence: [`no node had a higher block ${moment(history, to)}`, ...evidence, ...recordedRoundLines(record, to)],
     limit,
   }
   if (to <= dueAt) return hasGrown ? [] : [doubts('too-short', said)]

@@ -1,0 +1,164 @@
+// Whether a chain advances, and if not, why: the age of its last block, the sides of a cut, and the rounds of its nodes. The feeds
+// put the result into their pictures, so that the dashboard and the page say the same. Pure. docs/watch.md states the rules.
+import { isFinalByVotes } from '../../api/promises.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import { LEAST_WAITS } from '../../chaos/block-interval.ts'
+import { roundLines } from '../../chaos/consensus-rounds.ts'
+import { votingPower } from '../../chaos/quorum.ts'
+import type { TestnetFacts } from '../../chaos/record.ts'
+import { blockWithinMs } from '../../chaos/verdict/liveness/halt.ts'
+import { age, percentText } from '../../foundation/format.ts'
+import { expand } from '../../testnet/expand.ts'
+import { testnetFacts } from '../../testnet/facts.ts'
+import {
+  type ChainProgress,
+  type CutSide,
+  faultsInForce,
+  MAX_SHOWN_SIDES,
+  type TestnetPicture,
+  type WatchedBlock,
+  type WatchedNode,
+} from './picture.ts'
+
+/** When a watcher first saw a height. */
+interface Arrival {
+  readonly height: number
+  readonly at: number
+}
+
+/** Follows the pictures of one testnet. */
+export class ChainFollower {
+  readonly #facts: TestnetFacts
+  readonly #names: ReadonlyMap<string | undefined, string>
+  /** The greatest height so far. */
+  #height: number | undefined
+  /** The first and the last time that it rose. */
+  #first: Arrival | undefined
+  #last: Arrival | undefined
+
+  /** `validators`: with the attackers, which the facts lack. */
+  constructor(
+    facts: TestnetFacts,
+    validators: readonly { name: string; validator?: string | undefined }[] = facts.nodes,
+  ) {
+    this.#facts = facts
+    this.#names = new Map(validators.map(({ name, validator }) => [validator, name]))
+  }
+
+  /** Returns undefined for a document that this version cannot read. The screens then show only what the nodes report. */
+  static of(testnet: Testnet): ChainFollower | undefined {
+    try {
+      const expanded = expand(testnet)
+      const validators = expanded.nodes.filter(({ twinOf }) => !twinOf)
+      return new ChainFollower(
+        testnetFacts(expanded, () => '', 0),
+        validators,
+      )
+    } catch {
+      return undefined
+    }
+  }
+
+  withProducerNames(blocks: readonly WatchedBlock[]): WatchedBlock[] {
+    return blocks.map(block => ({ ...block, producerName: this.#names.get(block.producer) }))
+  }
+
+  /** Returns the picture with its `progress`. Call it for each picture in turn. */
+  withProgress(picture: TestnetPicture): TestnetPicture {
+    const { at, nodes, report } = picture
+    this.#see(report.height?.max, at)
+    const answering = nodes.filter(({ head }) => head !== null)
+    const blockAgeMs = this.#blockAgeMs(answering, at)
+    const sides = this.#sides(picture, answering)
+    const limitMs = this.#limitMs(answering, sides)
+    const isHalted = blockAgeMs !== null && blockAgeMs > limitMs
+    const progress: ChainProgress = {
+      blockAgeMs,
+      halt: isHalted
+        ? `no block for ${age(blockAgeMs)} (the limit is ${age(limitMs)})${this.#cause(answering, sides)}`
+        : undefined,
+      sides,
+      // A healthy chain waits for a missing proposer again and again.
+      rounds: isHalted || sides.length > 0 ? roundLines(nodes) : [],
+    }
+    return { ...picture, progress }
+  }
+
+  #see(height: number | undefined, at: number): void {
+    if (height === undefined || height <= (this.#height ?? -1)) return
+    if (this.#height !== undefined) this.#last = { height, at }
+    this.#first ??= this.#last
+    this.#height = height
+  }
+
+  /** The time in a block may be wrong, so one that was seen to arrive is no older than that. */
+  #blockAgeMs(nodes: readonly WatchedNode[], now: number): number | null {
+    const last = this.#last
+    const ages = nodes.flatMap(({ height, headAgeMs }) =>
+      headAgeMs === undefined ? [] : last?.height === height ? Math.min(headAgeMs, now - last.at) : headAgeMs,
+    )
+    return ages.length === 0 ? null : Math.min(...ages)
+  }
+
+  /** Returns the longest time between two blocks that the verdict allows; infinite where no block is due. */
+  #limitMs(answering: readonly WatchedNode[], sides: readonly CutSide[]): number {
+    const { nodes, blockIntervalFrom, blockWithin, emptyBlocks } = this.#facts
+    const mustMeasure = blockIntervalFrom === 'measurement' && blockWithin === undefined
+    const blockIntervalMs = mustMeasure ? this.#measuredIntervalMs() : this.#facts.blockIntervalMs
+    if (!emptyBlocks || blockIntervalMs === undefined) return Number.POSITIVE_INFINITY
+    const names = nodes.map(({ name }) => name)
+    const able = this.#validators(answering, sides.find(({ hasQuorum }) => hasQuorum)?.members)
+    // Missing validators slow a chain. Where the others cannot make blocks at all, more time would not help.
+    const { weight, hasQuorum } = votingPower(able, this.#facts)
+    const canGrow = this.#needsQuorum ? hasQuorum : weight > 0
+    const testnet = { ...this.#facts, blockIntervalMs }
+    return blockWithinMs({ record: { testnet }, nodes, names }, canGrow ? able : new Set(names))
+  }
+
+  #measuredIntervalMs(): number | undefined {
+    const [first, last] = [this.#first, this.#last]
+    if (!first || !last || last.height - first.height < LEAST_WAITS) return undefined
+    return (last.at - first.at) / (last.height - first.height)
+  }
+
+  /** Whether no block can be made without the quorum. */
+  get #needsQuorum(): boolean {
+    return this.#facts.finality === 'instant' || this.#facts.blocks === 'leader'
+  }
+
+  /** Returns the validators for which these nodes vote, or those of them that are among `members`. */
+  #validators(answering: readonly WatchedNode[], members?: readonly string[]): Set<string> {
+    const all = new Set(answering.map(({ name }) => name))
+    const names = members ? all.intersection(new Set(members)) : all
+    const voting = this.#facts.nodes.filter(({ name, twin }) => names.has(name) || (twin && names.has(twin.name)))
+    return new Set(voting.map(({ name }) => name))
+  }
+
+  #sides(picture: TestnetPicture, answering: readonly WatchedNode[]): CutSide[] {
+    const [cut, other] = faultsInForce(picture).filter(({ members = [] }) => members.length > 1)
+    const sides = cut?.members ?? []
+    if (sides.length > MAX_SHOWN_SIDES) return []
+    const counts = Map.groupBy(sides.flat(), name => name)
+    // A node that is on no side or on several may pass votes on, and a second cut may divide a side.
+    const isClosed = answering.every(({ name }) => counts.get(name)?.length === 1)
+    const hasVotes = !other && (this.#needsQuorum || isFinalByVotes(this.#facts.finality))
+    return sides.map(members => {
+      const { weight, hasQuorum } = votingPower(this.#validators(answering, members), this.#facts)
+      const own = answering.filter(({ name }) => members.includes(name))
+      return {
+        members,
+        power: weight,
+        hasQuorum: hasVotes && (hasQuorum || isClosed) ? hasQuorum : null,
+        blockAgeMs: this.#blockAgeMs(own, picture.at),
+      }
+    })
+  }
+
+  /** Returns a clause to append; empty where the weights explain nothing. */
+  #cause(answering: readonly WatchedNode[], sides: readonly CutSide[]): string {
+    if (!this.#needsQuorum) return ''
+    const { weight, hasQuorum } = votingPower(this.#validators(answering), this.#facts)
+    if (!hasQuorum) return `; only ${percentText(weight)} of the voting power answers`
+    return sides.length > 0 && sides.every(side => side.hasQuorum === false) ? '; no side has the quorum' : ''
+  }
+}
