@@ -69,7 +69,7 @@ describe.skipIf(path === undefined)('the page', () => {
     await shows('#summary', /^Halted · a partition cuts 2 from 2 nodes$/)
     await shows(
       '#progress',
-      /halted at height \d+ .* SIDE 2 ✗ no quorum 50 % of the voting power.* no pre\w+ from validator-/,
+      /halted at height \d+ .* Side 2 ✗ no quorum 50 % of the voting power.* no pre\w+ from validator-/,
     )
     await shows('#blocks', /Transactions/)
     expect(await page.evaluate(`document.querySelector('#light')`)).toBeNull()
