@@ -77,7 +77,7 @@ export function timelineParts(
         'div',
         { class: 'live' },
         filters(history, all),
-        element('div', { id: 'entries', tabindex: 0, role: 'group', 'aria-label': 'The entries of the timeline' }),
+        element('div', { id: 'entries', role: 'log', 'aria-live': 'off', 'aria-label': 'The entries of the timeline' }),
         element(
           'p',
           { class: 'note' },
