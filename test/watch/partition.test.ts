@@ -48,7 +48,7 @@ test.skipIf(missing)('starts a partition of real nodes and shows it and its heal
     const result = readProgress(join(root, 'real'))?.outcome?.verdict
     expect(result).toBeOneOf(['passed', 'inconclusive'])
     await screen.keys('x')
-    await screen.shows(new RegExp(`halves +. ${result}.*── findings.*✔ .*── timeline`, 's'))
+    await screen.shows(new RegExp(`halves +. ${result}.*── findings.*Safety: ● No fork.*── timeline`, 's'))
     await screen.shows(/split begins[\s\S]*split ends[\s\S]*the faults are over/)
   } finally {
     await screen?.close()
