@@ -4,7 +4,7 @@
 import type { Branch } from '../api/branch.ts'
 import { shortHash } from '../api/hash.ts'
 import { dropOldest } from '../foundation/bounded-map.ts'
-import { headGroups, type NodeChain } from './convergence.ts'
+import { headGroups, highestOf, type NodeChain } from './convergence.ts'
 import { ForkTree, lineageOf, type Root } from './fork-tree.ts'
 
 /** The name of the blocks below all known forks. */
@@ -76,7 +76,7 @@ export class BranchNames {
     const related = relations([...groups.keys()].filter(root => root !== undefined))
     this.#colour(related)
     const branches = [...groups].map(([root, members]): Branch => {
-      const lead = members.reduce((a, b) => (a.height >= b.height ? a : b))
+      const lead = highestOf(members)
       const own = root && related.get(root)
       const lineage = tips.get(rootOf(lead)!)?.lineage ?? []
       return {

@@ -165,6 +165,10 @@ export function commonHeight({ views }: SampleRound): number {
   return -1
 }
 
+/** Returns the first of the highest chains, of which there must be one. */
+export const highestOf = <Chain extends NodeChain>(chains: readonly Chain[]): Chain =>
+  chains.reduce((a, b) => (b.height > a.height ? b : a))
+
 /** Returns the height of the highest head in a round; 0 without answers. */
 export const highestHead = (round: Pick<SampleRound, 'views'> | undefined): number =>
   Math.max(0, ...(round?.views ?? []).map(({ height }) => height))

@@ -104,6 +104,15 @@ function hang(simulation: Simulation, ms: number, times: number): void {
   const node = network.nodes.at(-1)!
   const isBroken = ms > 3_000
   const from = agenda.now
+  // A node that has not been seen with a block from after the faults may still recover, for which it has `heal.within`.
+  const hasRecovered = simulation.watcher.sightings.some(
+    seen => seen.node === node && seen.head.madeAt > simulation.healedAt + SEEN_MS,
+  )
+  const isOwed =
+    hasRecovered ||
+    !simulation.record.windows.some(({ targets }) => targets.includes(node.name)) ||
+    from < simulation.healedAt ||
+    times > 1
   const begin = (done: number): void => {
     if (node.process !== 'running' || simulation.isOver || done === times) return
     network.stop(node, 'frozen')
@@ -119,7 +128,7 @@ function hang(simulation: Simulation, ms: number, times: number): void {
       // Three spells are over the limit together, even if a poll of a second explains a part of each.
       if (!isBroken || simulation.isOver || (times > 1 && done < 2)) return
       const time = { from: times > 1 ? agenda.now - ms - 2 * HANG_PERIOD_MS : from, to: agenda.now }
-      const certainty = machine.doubtfulMs(time) > 0 || isNearIdleFault(simulation, time) ? 'maybe' : 'plain'
+      const certainty = !isOwed || machine.doubtfulMs(time) > 0 || isNearIdleFault(simulation, time) ? 'maybe' : 'plain'
       findings.push({ says: 'broken', certainty, why: `${node.name} hung ${done + 1} times` })
     })
   }

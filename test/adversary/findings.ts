@@ -254,8 +254,12 @@ function* finality(
   else if (stays)
     yield { says: 'broken', certainty: isLong ? 'plain' : 'true', why, lastsSince: Math.max(healedAt, disturbedAt) }
   else if (grownBy >= NEARLY_ENOUGH * enough) yield { says: 'broken', certainty: 'maybe', why }
-  // A sidecar answers with what its client said a moment ago.
-  const isUnseen = disturbedAt > last.at - CLOSE_MS
+  // A sidecar answers with what its client said a moment ago, and a node may finalize while the last round asks.
+  const isUnseen =
+    disturbedAt > last.at - CLOSE_MS ||
+    last.unfinalized.every(node =>
+      network.finalizations.some(it => it.node === node && it.at >= last.at && it.at <= enteredAt('done')),
+    )
   if (!stays && !isLate)
     yield { says: 'obstacle', certainty: isUnseen ? 'maybe' : 'true', why: 'too early for finality' }
 }

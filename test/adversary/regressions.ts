@@ -21,6 +21,12 @@ export const regressions: readonly Regression[] = [
   ['slows', 94, 'could not fail a slow chain whose baseline had only polled times', 'turns-none'],
   ['slows', 14534, 'passed a slow chain, because four polled times made its baseline look slow', 'unknown-reported'],
   ['slows', 16174, 'the same with turns', 'turns-none'],
+  ['slows', 47254, 'passed a slow chain by a baseline in which the timers had lost most of the time', 'turns-none'],
+  ['slows', 74974, 'the same under a leader', 'leader-instant'],
+  ['slows', 83054, 'ended the observation of a slow chain while the machine was still late', 'turns-none'],
+  ['parts-again', 48009, 'counted the time in which the runner was gone as observed', 'turns-instant'],
+  ['waits-for-proposer', 84712, 'took a time without samples for a pause that the chain had ended', 'turns-instant'],
+  ['finalizes-both-sides', 62456, 'blamed a partition for a block that had crossed the cut of another one'],
   ['cut-heals', 1401, 'added up the gaps of blocks whose estimated times went back and forth', 'turns-none'],
   ['breaks-a-limit', 2502, 'said that no fault had an effect on the recovery'],
   [

@@ -4,7 +4,7 @@ import { byteText, plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { CLOCK_MS } from '../../verdict/constants.ts'
 import { type BlockFacts, proposedAfter } from '../../verdict/history/blocks.ts'
-import type { RunHistory, Window } from '../../verdict/history/history.ts'
+import { connectivityUnder, type RunHistory, type Window } from '../../verdict/history/history.ts'
 import type { FaultEffect } from '../effect.ts'
 
 /** Nodes named as the connection between two sides. */
@@ -38,10 +38,10 @@ export function partitionEffect(history: RunHistory, window: Window): FaultEffec
 }
 
 /** Blocks made while the partition was in force that reached a node without a path from their makers. */
-function crossings(
-  { blocks, connectivity, rounds, full, record }: RunHistory,
-  { from, to }: Window,
-): { node: string; block: BlockFacts }[] {
+function crossings(history: RunHistory, window: Window): { node: string; block: BlockFacts }[] {
+  const [{ blocks, rounds, full, record }, { from, to }] = [history, window]
+  // A block that crosses the cut of another fault says nothing about this one.
+  const networks = [history.connectivity, connectivityUnder(history, [window])]
   const last = rounds.findLast(({ at }) => at > from && at < to - CLOCK_MS)
   const made = [...blocks.known.values()].filter(
     block => block.maker && proposedAfter({ blocks, record }, block) >= from + CLOCK_MS && block.madeAt < to - CLOCK_MS,
@@ -50,9 +50,8 @@ function crossings(
     full.flatMap(node => {
       const listed = last?.views.find(({ name }) => name === node)?.recent.includes(block.hash)
       const at = Math.min(block.arrivals.get(node) ?? to, listed ? last!.answeredAt.get(node)! : to)
-      if (at >= to - CLOCK_MS || connectivity.reaching(node, Math.min(block.notBefore, at), at).has(block.maker!))
-        return []
-      return [{ node, block }]
+      const hasPath = () => networks.some(it => it.reaching(node, Math.min(block.notBefore, at), at).has(block.maker!))
+      return at >= to - CLOCK_MS || hasPath() ? [] : [{ node, block }]
     }),
   )
 }

@@ -2,7 +2,7 @@
 
 import type { BlockRef } from '../../../api/observation.ts'
 import type { TimeSpan } from '../../connectivity.ts'
-import { heightAtDepth, highestHead, type NodeChain } from '../../convergence.ts'
+import { heightAtDepth, highestHead, highestOf, type NodeChain } from '../../convergence.ts'
 import type { RunNode } from '../../record.ts'
 import type { RunHistory } from './history.ts'
 import type { EventOf, RunRound } from './rounds.ts'
@@ -137,10 +137,10 @@ export const headOfChain = ({ height, recent: [hash = ''] }: NodeChain): BlockRe
 
 /** Returns the chain of the highest head in the last answers, by height. */
 export function lastChain(blocks: BlockHistory, rounds: readonly RunRound[]): ReadonlyMap<number, string> {
-  const views = rounds.findLast(round => round.views.length > 0)?.views ?? []
-  const lead = views.reduce<NodeChain | undefined>((a, b) => (a && a.height >= b.height ? a : b), undefined)
-  if (!lead) return new Map()
-  return new Map(ancestry({ blocks }, headOfChain(lead)).map(({ hash, height }) => [height, hash]))
+  const last = rounds.findLast(({ views }) => views.length > 0)
+  return new Map(
+    last && ancestry({ blocks }, headOfChain(highestOf(last.views))).map(({ hash, height }) => [height, hash]),
+  )
 }
 
 /** Returns a test of whether the chain is recorded at a height, which may be one of its gaps. */

@@ -1,7 +1,7 @@
 // When each node owes its work. A node is healthy from the steady state on, except while a fault touches it and until it has recovered.
 
 import type { TimeSpan } from '../../connectivity.ts'
-import { blocksAbove, highestHead, MAX_LAG_BLOCKS, type NodeChain, sameChain } from '../../convergence.ts'
+import { blocksAbove, highestHead, highestOf, MAX_LAG_BLOCKS, type NodeChain, sameChain } from '../../convergence.ts'
 import { drops } from '../../grudge.ts'
 import { isLasting, staggerOf } from '../../link-rules.ts'
 import { votingPower } from '../../quorum.ts'
@@ -109,7 +109,7 @@ function leadFinder({ rounds, connectivity }: RunHistory): (answer: NodeAnswer) 
     leads
       .getOrInsertComputed(round, () => new Map())
       .getOrInsertComputed(connectivity.at(at).heardBy(chain.name), heard =>
-        rounds[round]!.views.reduce<NodeChain>((a, b) => (heard.has(b.name) && b.height > a.height ? b : a), chain),
+        highestOf([chain, ...rounds[round]!.views.filter(({ name }) => heard.has(name))]),
       )
 }
 

@@ -2,7 +2,7 @@
 
 import type { AttackTally } from '../../../api/attack.ts'
 import { byteText, plural, span } from '../../../foundation/format.ts'
-import { MAX_LAG_BLOCKS } from '../../convergence.ts'
+import { highestOf, MAX_LAG_BLOCKS } from '../../convergence.ts'
 import { type AttackAction, tallied, talliesOf } from '../../faults/attack.ts'
 import { type Answer, type CheckResult, doubts, fails, missedLimit, orPasses, passes } from '../answer.ts'
 import { POLL_MS } from '../constants.ts'
@@ -88,8 +88,9 @@ function isOffChain({ views }: RunRound, node: string, witnesses: ReadonlySet<st
   const own = views.find(({ name }) => name === node)
   const others = views.filter(view => view !== own && witnesses.has(view.name))
   if (!own || others.length === 0) return undefined
-  const highest = others.reduce((a, b) => (b.height > a.height ? b : a))
-  return !highest.recent.slice(0, MAX_LAG_BLOCKS + 1).some(hash => own.recent.includes(hash))
+  return !highestOf(others)
+    .recent.slice(0, MAX_LAG_BLOCKS + 1)
+    .some(hash => own.recent.includes(hash))
 }
 
 /** It decides a verdict only when the attack has `dropWithin`. */

@@ -1,7 +1,7 @@
 // Finding: after the heal every node finalizes new blocks, and finality keeps up with the chain.
 
 import { listed } from '../../../foundation/listed.ts'
-import { blocksToFinalize, highestHead, MAX_LAG_BLOCKS } from '../../convergence.ts'
+import { blocksToFinalize, highestHead, highestOf, MAX_LAG_BLOCKS } from '../../convergence.ts'
 import { findLimit } from '../../experiment/limits.ts'
 import { votingPower } from '../../quorum.ts'
 import { type CheckResult, doubts, fails, missedCount, orPasses } from '../answer.ts'
@@ -34,7 +34,7 @@ export function checkFinalizing(history: RunHistory): CheckResult {
     highestFinalized(before) > highestFinalized(before.slice(0, 1))
   const running = votingPower(new Set(history.expected), { ...testnet, nodes: [...history.nodes] })
   const isHopeless = testnet.finality !== 'reported' && history.stopped.size > 0 && !running.hasQuorum
-  const lead = last.views.reduce((a, b) => (b.height > a.height ? b : a))
+  const lead = highestOf(last.views)
   const oldHeight = highestHead(after.find(({ views }) => views.length > 0))
   const problems = last.views.flatMap(view => {
     const { answers } = timelineOf(history, view.name)

@@ -10,7 +10,7 @@ import { sumOfWeights } from '../../quorum.ts'
 import type { RunRecord } from '../../record.ts'
 import { stateOf } from '../../report/network-state.ts'
 import { type Answer, type CheckResult, doubts, missedLimit, passes } from '../answer.ts'
-import { BLOCK_WITHIN_INTERVALS, BLOCK_WITHIN_MS, CHANCE_INTERVALS, SPELL_MS } from '../constants.ts'
+import { BLOCK_WITHIN_INTERVALS, BLOCK_WITHIN_MS, CHANCE_INTERVALS, POLL_MS, SPELL_MS } from '../constants.ts'
 import { healOf } from '../history/heal.ts'
 import { healthOf, holdsQuorum } from '../history/health.ts'
 import type { RunHistory } from '../history/history.ts'
@@ -35,7 +35,7 @@ export function checkHalt(history: RunHistory): CheckResult {
       ({ from, nextAt }) =>
         nextAt < history.faults!.to && history.windows.every(({ to }) => to <= from || to >= nextAt),
     )
-    .reduce((most, { from, nextAt }) => Math.max(most, nextAt - from), 0)
+    .reduce((most, { from, to, nextAt }) => Math.max(most, Math.min(nextAt, to + POLL_MS) - from), 0)
   const answers = [
     ...pauses.flatMap(pause => judgePause(history, pause, partsInside(cores, pause), overcomeMs)),
     ...neverResumed(history),
@@ -109,7 +109,7 @@ function pausesOf(history: RunHistory): Pause[] {
   return pauses
 }
 
-/** `overcomeMs`: the longest pause that the chain ended by itself during the faults. */
+/** `overcomeMs`: the longest pause that the chain was seen to end by itself during the faults. */
 function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], overcomeMs: number): Answer[] {
   const { from, to, nextAt, height } = pause
   const healthy = cores.map(core => core.healthy).reduce((a, b) => (b.size < a.size ? b : a))

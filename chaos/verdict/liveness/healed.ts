@@ -13,6 +13,7 @@ import { type Answer, type CheckResult, doubts, missedLimit, passes, proofsOf } 
 import { POLL_MS, SPELL_MS } from '../constants.ts'
 import { followsWithinMs, type Heal, healOf, roundsOfHeal } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
+import { lateTimersMs } from '../history/lateness.ts'
 import { deepestReorgs } from '../history/reorgs.ts'
 import { heightAt, problemTexts, type RunRound } from '../history/rounds.ts'
 import { mayAddUp, overruns } from '../history/spans.ts'
@@ -89,7 +90,8 @@ function stayed(history: RunHistory, heal: Heal, last: RunRound): Answer[] {
   // The runner counts in its own time, and the last answers may be older than that.
   if (watchedMs < owedMs - SPELL_MS)
     return [doubts('too-short', `the healed network was observed for only ${span(watchedMs)}`)]
-  const isOpen = watchedMs < owedMs || mayAddUp(heal.splits, followsWithinMs(record.testnet), lastRoundAt)
+  const lostMs = lateTimersMs(history, { from: lastRoundAt - watchedMs, to: lastRoundAt })
+  const isOpen = watchedMs - lostMs < owedMs || mayAddUp(heal.splits, followsWithinMs(record.testnet), lastRoundAt)
   return isOpen ? [{ ...inTime(history, heal), isOpen }] : []
 }
 

@@ -4,6 +4,7 @@ import { hasRotation } from '../../../api/promises.ts'
 import { percentText, span } from '../../../foundation/format.ts'
 import { meanOf, poissonAtMost, ratioTest, relativeError } from '../../../foundation/significance.ts'
 import { longestMeasuredMs } from '../../block-interval.ts'
+import type { TimeSpan } from '../../connectivity.ts'
 import { highestHead } from '../../convergence.ts'
 import { findLimit } from '../../experiment/limits.ts'
 import { intervalWith, sumOfWeights } from '../../quorum.ts'
@@ -20,99 +21,105 @@ import {
 import { blockGaps } from '../history/blocks.ts'
 import { healOf } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
-import { lateMs, latenessText } from '../history/lateness.ts'
+import { lateMs, latenessText, lateTimersMs } from '../history/lateness.ts'
 import { blockWithinMs } from './halt.ts'
 
+/** The blocks of the healed network in `time`: how many were `made`, and the times between them `before` the faults and `after` them. */
+interface Pace {
+  readonly time: TimeSpan
+  readonly made: number
+  readonly before: readonly number[]
+  readonly after: readonly number[]
+}
+
 export function checkPace(history: RunHistory): CheckResult {
-  const { record, began, injecting, lastRoundAt, deadline, nodes, expected, newcomers, blocksBetween, after } = history
-  const { testnet, experiment } = record
+  const { record, began, injecting, lastRoundAt, faults } = history
   const heal = healOf(history)
   // The user's own limit replaces the comparison.
-  if (!heal || findLimit(experiment, 'blockRate', 'recovery')) return { answers: [] }
-  const time = { from: heal.last.at, to: lastRoundAt }
-  const calm = blockGaps(history, { from: began, to: injecting })
-  const later = blockGaps(history, { from: Math.max(history.faults!.to, heal.at - POLL_MS), to: Infinity }, 'whole')
+  if (!heal || findLimit(record.experiment, 'blockRate', 'recovery')) return { answers: [] }
+  const [from, to] = [highestHead(heal.last), highestHead(history.after.findLast(({ views }) => views.length > 0))]
+  const pace = {
+    time: { from: heal.last.at, to: lastRoundAt },
+    made: Math.max(0, history.blocksBetween(from, to)),
+    before: blockGaps(history, { from: began, to: injecting }),
+    after: blockGaps(history, { from: Math.max(faults!.to, heal.at - POLL_MS), to: Infinity }, 'whole'),
+  }
+  const [watchedMs, { blockIntervalMs }] = [lastRoundAt - heal.last.at, record.testnet]
+  const afterMs = Math.round(meanOf(pace.after) || watchedMs / Math.max(1, pace.made))
+  const usual =
+    pace.before.length > 0
+      ? `every ${span(meanOf(pace.before))} before the faults`
+      : `\`chain.blockInterval\` is ${span(blockIntervalMs)}`
+  const usualMs = Math.round(usualIntervalMs(history, pace, blockIntervalMs, 1))
+  return {
+    answers: [judgePace(history, pace, `a block every ${span(afterMs)} from height ${from} to ${to}, and ${usual}`)],
+    limit: `at least ${percentText(USUAL_PACE)} of the rate before the faults, unless you set a limit on \`blockRate\``,
+    figures: { blocks: pace.made, watchedMs: Math.round(watchedMs), afterMs, usualMs },
+  }
+}
+
+/** A late machine counts against the chain for a pass, and in its favour for a failure. What lies between is unknown. */
+function judgePace(history: RunHistory, pace: Pace, text: string): Answer {
+  const { record, began, injecting, lastRoundAt, deadline } = history
+  const { time, before, after } = pace
+  const partOf = (time: TimeSpan, lostMs = lateMs): number =>
+    1 - lostMs(history, time) / Math.max(1, time.to - time.from)
+  const steady = { from: began, to: injecting }
+  // A baseline may look slow because the machine was late, and says nothing if that alone halved the rate.
+  const speedUp = partOf(steady, lateTimersMs) < RULED_OUT_PACE ? 0 : Math.min(1, partOf(steady) / partOf(time) || 0)
+  // It may also look slow because of a few uneven times. In a lottery all times are uneven.
+  const scale = speedUp * (record.testnet.blocks === 'lottery' ? 1 : 1 - relativeError(before))
+  const usualMs = usualIntervalMs(history, pace, longestMeasuredMs(record.testnet), scale)
+  const hasPace = (gaps: readonly number[]): boolean => meanOf(gaps) * USUAL_PACE <= usualMs
+  const isDoubted = (tests: readonly { readonly p: number }[]): boolean => tests.some(({ p }) => p < DOUBTED_BELOW)
+  // A chain that was slow at first and has its pace again has recovered.
+  const recent = after.slice(Math.floor(after.length / 2))
+  if (!isDoubted(testsOf(history, pace, 1, scale)) || (recent.length >= REPEATS && hasPace(recent))) {
+    // A few fast blocks between two slow ones are no recovery, so the runner waits for the later half of the time.
+    const isShown = [after, blockGaps(history, { from: (time.from + time.to) / 2, to: Infinity })].some(
+      gaps => hasPace(gaps) && ratioTest(usualMs / RULED_OUT_PACE / meanOf(gaps), gaps) < DOUBTED_BELOW,
+    )
+    return passes(text, !isShown)
+  }
+  // Lateness that was there before the faults explains no difference. One late timer can inflate it, so only the margin of the test counts.
+  const part = Math.min(1, partOf(time) / Math.max(partOf(steady), USUAL_PACE))
+  const tests = testsOf(history, pace, part, 1)
+  const failed = tests.find(({ p }) => p < FAILS_BELOW)
+  const slower = `the chain is slower since the heal: ${text}`
+  const evidence = [`that is no chance (${failed?.name}, p < ${FAILS_BELOW})`]
+  // A few blocks in a row may all be slow, as when a proposer still catches up, and their scatter is then too small.
+  const isOpen = lastRoundAt < deadline || after.length < SETTLED_BLOCKS
+  if (failed) return fails(failed.ground, { text: slower, at: time.from, evidence }, isOpen)
+  if (isDoubted(tests) || part * speedUp === 1) return doubts('too-short', `${slower}, which may be chance`)
+  const lateness = latenessText(history, lateMs(history, { ...time, from: began }))
+  return doubts('late-machine', `${slower}, but ${lateness}`, true)
+}
+
+/** Returns the longer of `intervalMs` and `scale` times the mean before the faults, for the validators that still work. */
+function usualIntervalMs(history: RunHistory, { time, before }: Pace, intervalMs: number, scale: number): number {
+  const { nodes, expected, newcomers, record } = history
   // Validators that are gone for good, or have only just joined, make no blocks.
   const working = nodes.filter(
     ({ name }) => expected.includes(name) && (newcomers.get(name)?.followsAt ?? 0) <= time.from,
   )
   const share = sumOfWeights(working) / Math.max(1, sumOfWeights(nodes))
   // Each of their turns may cost `blockWithin`. A chain that waits for transactions also gets fewer.
-  const hasTimeouts = ['turns', 'unknown'].includes(testnet.blocks) || !testnet.emptyBlocks
+  const hasTimeouts = ['turns', 'unknown'].includes(record.testnet.blocks) || !record.testnet.emptyBlocks
   const timeoutsMs = hasTimeouts ? (1 / share - 1) * blockWithinMs(history) : 0
-  const partOf = ({ from, to }: typeof time): number => 1 - lateMs(history, { from, to }) / Math.max(1, to - from)
-  // A chain that a late machine slowed before the faults must not pass with that rate. Only the measured one can fail it.
-  const calmPart = partOf({ from: began, to: injecting })
-  const speedUp = Math.min(1, calmPart / Math.max(Number.EPSILON, partOf(time)))
-  const usualMs = (intervalMs: number, scale: number): number =>
-    Math.max(timeoutsMs, intervalWith(share, Math.max(intervalMs, calm.length > 0 ? scale * meanOf(calm) : 0), testnet))
-  // Nor must a chain pass because a few uneven times made its baseline look slow. In a lottery all times are uneven.
-  const leastScale = speedUp * (testnet.blocks === 'lottery' ? 1 : 1 - relativeError(calm))
-  const promisedMs = usualMs(longestMeasuredMs(testnet), leastScale)
-  const height = highestHead(after.findLast(({ views }) => views.length > 0))
-  const made = Math.max(0, blocksBetween(highestHead(heal.last), height))
-  const isRegular = hasRotation(testnet) || testnet.blocks === 'leader'
-  const watchedMs = time.to - time.from
-  /** `part`: the share of the time that the nodes had for their work. */
-  const tests = (part: number, scale: number) => {
-    const [laterMs, owedMs] = [meanOf(later) * part * USUAL_PACE, usualMs(longestMeasuredMs(testnet), scale)]
-    return [
-      {
-        ground: 'comparison',
-        name: "Student's t-test",
-        p: ratioTest(laterMs / usualMs(testnet.blockIntervalMs, scale), calm, later),
-      },
-      {
-        ground: 'promise',
-        name: 'Poisson test against `chain.blockInterval`',
-        p: poissonAtMost(made, (watchedMs * part * USUAL_PACE) / owedMs),
-      },
-      // A short baseline may be too uncertain for the first test, and the second assumes the scatter of a lottery.
-      {
-        ground: 'promise',
-        name: "Student's t-test against `chain.blockInterval`",
-        p: isRegular ? ratioTest(laterMs / owedMs, later) : 1,
-      },
-    ] as const
-  }
-  // Lateness that was there before the faults explains no difference. One late timer can inflate it, so only the margin of the test counts.
-  const excessPart = Math.min(1, partOf(time) / Math.max(calmPart, USUAL_PACE))
-  const [seen, certain] = [tests(1, leastScale), tests(excessPart, 1)]
-  const recent = later.slice(Math.floor(later.length / 2))
-  // A few fast blocks between two slow ones are no recovery, so the runner waits for the later half of the time.
-  const lastHalf = blockGaps(history, { from: (time.from + time.to) / 2, to: Infinity })
-  const hasPace = (gaps: readonly number[]): boolean => meanOf(gaps) * USUAL_PACE <= promisedMs
-  const isShown = (gaps: readonly number[]): boolean =>
-    hasPace(gaps) && ratioTest(promisedMs / RULED_OUT_PACE / meanOf(gaps), gaps) < DOUBTED_BELOW
-  const afterMs = later.length > 0 ? meanOf(later) : watchedMs / Math.max(1, made)
-  const beforeText =
-    calm.length > 0
-      ? `every ${span(meanOf(calm))} before the faults`
-      : `\`chain.blockInterval\` is ${span(testnet.blockIntervalMs)}`
-  const text = `a block every ${span(afterMs)} from height ${highestHead(heal.last)} to ${height}, and ${beforeText}`
-  const result = (answer: Answer): CheckResult => ({
-    answers: [answer],
-    limit: `at least ${percentText(USUAL_PACE)} of the rate before the faults, unless you set a limit on \`blockRate\``,
-    figures: {
-      blocks: made,
-      watchedMs: Math.round(watchedMs),
-      afterMs: Math.round(afterMs),
-      usualMs: Math.round(usualMs(testnet.blockIntervalMs, 1)),
-    },
-  })
-  const isDoubted = (results: typeof seen): boolean => results.some(({ p }) => p < DOUBTED_BELOW)
-  // A chain that was slow at first and has its pace again has recovered.
-  if (!isDoubted(seen) || (recent.length >= REPEATS && hasPace(recent)))
-    return result(passes(text, !isShown(later) && !isShown(lastHalf)))
-  // A few blocks in a row may all be slow, as when a proposer still catches up, and their scatter is then too small.
-  const isOpen = lastRoundAt < deadline || later.length < SETTLED_BLOCKS
-  const slower = `the chain is slower since the heal: ${text}`
-  const failed = certain.find(({ p }) => p < FAILS_BELOW)
-  const evidence = [`that is no chance (${failed?.name}, p < ${FAILS_BELOW})`]
-  if (failed) return result(fails(failed.ground, { text: slower, at: time.from, evidence }, isOpen))
-  if (isDoubted(certain) || excessPart * speedUp === 1)
-    return result(doubts('too-short', `${slower}, which may be chance`))
-  return result(
-    doubts('late-machine', `${slower}, but ${latenessText(history, lateMs(history, { ...time, from: began }))}`, true),
-  )
+  return Math.max(timeoutsMs, intervalWith(share, Math.max(intervalMs, scale * meanOf(before) || 0), record.testnet))
+}
+
+/** Returns the tests of whether the chain is slower. `part`: the share of the time that the nodes had for their work. */
+function testsOf(history: RunHistory, pace: Pace, part: number, scale: number) {
+  const [{ testnet }, { time, made, before, after }] = [history.record, pace]
+  const usualMs = usualIntervalMs(history, pace, testnet.blockIntervalMs, scale)
+  const owedMs = usualIntervalMs(history, pace, longestMeasuredMs(testnet), scale)
+  const [afterMs, watchedMs] = [meanOf(after) * part * USUAL_PACE, (time.to - time.from) * part * USUAL_PACE]
+  // A short baseline may be too uncertain for the first test, and the second assumes the scatter of a lottery.
+  const regular = hasRotation(testnet) || testnet.blocks === 'leader' ? ratioTest(afterMs / owedMs, after) : 1
+  return [
+    { ground: 'comparison', name: "Student's t-test", p: ratioTest(afterMs / usualMs, before, after) },
+    { ground: 'promise', name: 'Poisson test of `chain.blockInterval`', p: poissonAtMost(made, watchedMs / owedMs) },
+    { ground: 'promise', name: "Student's t-test of `chain.blockInterval`", p: regular },
+  ] as const
 }
