@@ -4,13 +4,15 @@ import { shortHash } from '../../api/hash.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { highestHead, MAX_LAG_BLOCKS, nodesBehind } from '../convergence.ts'
+import type { TestnetChange } from '../record.ts'
 import { SPELL_MS } from '../verdict/constants.ts'
 import { chainGroups } from '../verdict/history/chains.ts'
 import { usualPeers } from '../verdict/history/heal.ts'
 import type { RunHistory } from '../verdict/history/history.ts'
 import { heightAt, problemTexts, type RunRound } from '../verdict/history/rounds.ts'
-import { timelineOf, whySilent } from '../verdict/history/timeline.ts'
+import { timelineOf } from '../verdict/history/timeline.ts'
 import { outsiders } from '../verdict/wording.ts'
+import { whySilent } from './process-lines.ts'
 
 /** Says which nodes are silent, on another branch or behind. The `troubled` ones are silent, or have lost most of their peers. */
 export function stateOf(history: RunHistory, round: RunRound) {
@@ -58,3 +60,20 @@ export function haltedHeight({ record, rounds, faults, windows }: RunHistory): n
   const height = heightAt(rounds, to)
   return record.testnet.finality === 'instant' && height === heightAt(rounds, since) ? height : undefined
 }
+
+const changeVerbs: Readonly<Record<TestnetChange['change'], string>> = {
+  joined: 'joined',
+  removed: 'was removed',
+  restarted: 'was restarted',
+  suspended: 'was suspended',
+  reconfigured: 'was changed',
+}
+
+/** Returns a text such as `miner-6, miner-7 joined`. */
+export const changesText = (changes: readonly TestnetChange[]): string =>
+  [...Map.groupBy(changes, ({ change }) => change)]
+    .map(([kind, own]) => {
+      const nodes = [...new Set(own.map(({ node }) => node))]
+      return `${listed(nodes)} ${nodes.length > 1 ? changeVerbs[kind].replace('was', 'were') : changeVerbs[kind]}`
+    })
+    .join('; ')

@@ -4,7 +4,7 @@ import type { FaultTargets, PhaseFigures, Verdict } from '../../api/verdict.ts'
 import { percentText, plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { figures } from '../experiment/limits.ts'
-import { type UsageFigure, usersOf } from '../verdict/limits/phase-figures.ts'
+import { type UsageFigure, usersOf } from '../usage-figures.ts'
 
 /** Nodes that are named of one fault, or of one side. */
 const MAX_NAMED = 12

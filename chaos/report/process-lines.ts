@@ -1,14 +1,15 @@
 // The starts and ends of processes during a run, as lines that a user can compare with the logs of the clients.
 
-import { isCrash } from '../../api/node-exit.ts'
+import { crashesOf, isCrash } from '../../api/node-exit.ts'
 import type { ClientStart } from '../../api/observation.ts'
 import { MAX_PROCESS_LINES } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { NodeExit } from '../record.ts'
+import { SPELL_MS } from '../verdict/constants.ts'
 import type { RunHistory } from '../verdict/history/history.ts'
-import { clientStarts } from '../verdict/history/timeline.ts'
-import { firstLines } from '../verdict/wording.ts'
+import { clientStarts, timelineOf } from '../verdict/history/timeline.ts'
+import { clockText, firstLines, moment } from '../verdict/wording.ts'
 
 const askers = { experiment: 'the experiment', user: 'the user', trellis: 'Trellis' }
 
@@ -16,7 +17,7 @@ const askers = { experiment: 'the experiment', user: 'the user', trellis: 'Trell
 export function processLines(history: RunHistory): readonly string[] {
   const lines = processEntries(history)
     .sort((a, b) => a.at - b.at)
-    .map(({ at, node, text }) => `${new Date(at).toISOString().slice(11, 23)} UTC ${node} ${text}`)
+    .map(({ at, node, text }) => `${clockText(at)} ${node} ${text}`)
   return firstLines(lines, MAX_PROCESS_LINES)
 }
 
@@ -47,4 +48,27 @@ export function clientStartText({ data, kept = [], heldMs, ranOut, nice }: Clien
   const hold = `; traffic with its peers was held for ${span(heldMs)}${ranOut ? ', which is the limit' : ''}`
   const began = { none: 'without data', kept: 'on its data', wiped: wipe }[data]
   return `has started ${began}${nice ? `, with nice ${nice}` : ''}${heldMs > 0 ? hold : ''}`
+}
+
+/** Returns a text such as `miner-0 crashed 1.2 s after its restart: it ended with exit code 2: panic: wrong app hash`. */
+export function crashText(history: RunHistory, { node, at, askedBy, reason, process }: NodeExit): string {
+  const how = `${process ? 'its' : 'it'} ${reason}`
+  if (askedBy) return `${node} failed to shut down cleanly: ${how}`
+  const swap = history.windows
+    .filter(({ compiled }) => compiled.traits.changesBuild)
+    .flatMap(({ record: { fault, hits = [] } }) => hits.map(hit => ({ fault, ...hit })))
+    .find(hit => hit.node === node && hit.at <= at && at <= (hit.until ?? at))
+  if (swap) return `${node} crashed ${span(at - swap.at)} after ${swap.fault} started the other build: ${how}`
+  const stop = timelineOf(history, node).stops.findLast(({ how, to }) => how !== 'pause' && to <= at)
+  return `${node} crashed ${stop ? `${span(at - stop.to)} after its restart` : moment(history, at)}: ${how}`
+}
+
+/** Quotes why the node has given no status since that time: how its process ended, or else its last error. */
+export function whySilent(history: RunHistory, node: string, since: number): string | undefined {
+  const { record } = history
+  // A sidecar answers for a moment after its client has ended.
+  const exit = crashesOf(record).find(exit => exit.node === node && exit.at >= since - SPELL_MS)
+  if (exit) return `${node} ${exit.reason} (${clockText(exit.at)})`
+  const error = record.statusErrors?.findLast(other => other.node === node && other.at >= since)
+  return error && `${node} reports "${error.message}"`
 }

@@ -1,15 +1,13 @@
 // The life of each node: its processes, what faults did to them, what it reported, and when it was silent. This is the only place
 // that decides whether a node was down, and whether that was allowed.
 
-import { crashesOf, isCrash } from '../../../api/node-exit.ts'
-import { span } from '../../../foundation/format.ts'
+import { isCrash } from '../../../api/node-exit.ts'
 import type { TimeSpan } from '../../connectivity.ts'
 import { chainOf, type NodeChain } from '../../convergence.ts'
 import type { FaultTraits } from '../../faults/traits.ts'
 import { type Halt, haltsOf } from '../../faults/upgrade-halts.ts'
 import type { FaultWindow, NodeExit, StatusDigest } from '../../record.ts'
 import { CLOCK_MS, ENDING_MS, POLL_MS, SPELL_MS } from '../constants.ts'
-import { clockText, moment } from '../wording.ts'
 import type { RunHistory } from './history.ts'
 import { oncePerHistory } from './once.ts'
 import { isWithin, partsOutside } from './spans.ts'
@@ -202,29 +200,6 @@ export function wasDown(history: RunHistory, node: string, spans: readonly TimeS
 /** Returns the crashes of all nodes, the earliest first. */
 export const crashesIn = (history: RunHistory): NodeExit[] =>
   [...timelinesOf(history).values()].flatMap(({ crashes }) => crashes).sort((a, b) => a.at - b.at)
-
-/** Returns a text such as `miner-0 crashed 1.2 s after its restart: it ended with exit code 2: panic: wrong app hash`. */
-export function crashText(history: RunHistory, { node, at, askedBy, reason, process }: NodeExit): string {
-  const how = `${process ? 'its' : 'it'} ${reason}`
-  if (askedBy) return `${node} failed to shut down cleanly: ${how}`
-  const swap = history.windows
-    .filter(({ compiled }) => compiled.traits.changesBuild)
-    .flatMap(({ record: { fault, hits = [] } }) => hits.map(hit => ({ fault, ...hit })))
-    .find(hit => hit.node === node && hit.at <= at && at <= (hit.until ?? at))
-  if (swap) return `${node} crashed ${span(at - swap.at)} after ${swap.fault} started the other build: ${how}`
-  const stop = timelineOf(history, node).stops.findLast(({ how, to }) => how !== 'pause' && to <= at)
-  return `${node} crashed ${stop ? `${span(at - stop.to)} after its restart` : moment(history, at)}: ${how}`
-}
-
-/** Quotes why the node has given no status since that time: how its process ended, or else its last error. */
-export function whySilent(history: RunHistory, node: string, since: number): string | undefined {
-  const { record } = history
-  // A sidecar answers for a moment after its client has ended.
-  const exit = crashesOf(record).find(exit => exit.node === node && exit.at >= since - SPELL_MS)
-  if (exit) return `${node} ${exit.reason} (${clockText(exit.at)})`
-  const error = record.statusErrors?.findLast(other => other.node === node && other.at >= since)
-  return error && `${node} reports "${error.message}"`
-}
 
 /** Returns the starts of clients during the run. */
 export const clientStarts = ({ events, began }: RunHistory) => events('start').filter(({ event }) => event.at >= began)

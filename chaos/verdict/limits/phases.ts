@@ -5,20 +5,14 @@ import type { PhaseFigures } from '../../../api/verdict.ts'
 import { meanOf } from '../../../foundation/significance.ts'
 import type { TimeSpan } from '../../connectivity.ts'
 import { highestHead, MAX_LAG_BLOCKS } from '../../convergence.ts'
+import { usageIn } from '../../usage-figures.ts'
 import { CLOCK_MS, SPELL_MS } from '../constants.ts'
 import { type BlockFacts, lastChain } from '../history/blocks.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import { heightAt, highestFinalized } from '../history/rounds.ts'
 import { isWithin, totalMs, unionOf } from '../history/spans.ts'
 import { lagIn } from './lag.ts'
-import {
-  emptySlotsIn,
-  finalityLagIn,
-  inclusionIn,
-  longestPauseIn,
-  transactionRateIn,
-  usageIn,
-} from './phase-figures.ts'
+import { emptySlotsIn, finalityLagIn, inclusionIn, longestPauseIn, transactionRateIn } from './phase-figures.ts'
 
 /** Returns for how long votes and blocks from before a moment may still arrive. */
 export const inFlightMs = (blockIntervalMs: number): number => Math.max(SPELL_MS, MAX_LAG_BLOCKS * blockIntervalMs)
@@ -78,7 +72,7 @@ export function phaseOf(
     missedSlots: emptySlotsIn(history, spans)?.length ?? null,
     transactionsPerSecond: transactionRateIn(history, spans),
     inclusion: inclusionIn(history, spans),
-    usage: usageIn(history, spans),
+    usage: usageIn(history.record, spans),
   }
 }
 

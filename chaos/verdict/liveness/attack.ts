@@ -88,9 +88,8 @@ function isOffChain({ views }: RunRound, node: string, witnesses: ReadonlySet<st
   const own = views.find(({ name }) => name === node)
   const others = views.filter(view => view !== own && witnesses.has(view.name))
   if (!own || others.length === 0) return undefined
-  return !highestOf(others)
-    .recent.slice(0, MAX_LAG_BLOCKS + 1)
-    .some(hash => own.recent.includes(hash))
+  const newest = highestOf(others).recent.slice(0, MAX_LAG_BLOCKS + 1)
+  return !newest.some(hash => own.recent.includes(hash))
 }
 
 /** It decides a verdict only when the attack has `dropWithin`. */

@@ -4,7 +4,7 @@ import { hasRotation } from '../../../api/promises.ts'
 import { span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { median } from '../../../foundation/statistics.ts'
-import type { TestnetChange } from '../../record.ts'
+import { changesText } from '../../report/network-state.ts'
 import { type Answer, type CheckResult, doubts, orPasses } from '../answer.ts'
 import { DEEP_BLOCKS, ENDING_MS, LAPSE_SLOWDOWN, POLL_MS } from '../constants.ts'
 import { blockGaps } from '../history/blocks.ts'
@@ -74,20 +74,3 @@ function laggingTimeLapse(history: RunHistory): Answer[] {
   const keptMs = to - from - lateTimersMs(history, { from, to })
   return to - from > LAPSE_SLOWDOWN * keptMs ? lagging('timers were late most of the time') : []
 }
-
-const changeVerbs: Readonly<Record<TestnetChange['change'], string>> = {
-  joined: 'joined',
-  removed: 'was removed',
-  restarted: 'was restarted',
-  suspended: 'was suspended',
-  reconfigured: 'was changed',
-}
-
-/** Returns a text such as `miner-6, miner-7 joined`. */
-export const changesText = (changes: readonly TestnetChange[]): string =>
-  [...Map.groupBy(changes, ({ change }) => change)]
-    .map(([kind, own]) => {
-      const nodes = [...new Set(own.map(({ node }) => node))]
-      return `${listed(nodes)} ${nodes.length > 1 ? changeVerbs[kind].replace('was', 'were') : changeVerbs[kind]}`
-    })
-    .join('; ')
