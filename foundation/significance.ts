@@ -30,6 +30,12 @@ export function studentAbove(t: number, degrees: number): number {
 export const meanOf = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length
 
+/** Returns the mean of each whole batch of so many successive values. Tests take these for values that repeat with that period. */
+export const batchMeans = (values: readonly number[], size: number): number[] =>
+  Array.from({ length: Math.floor(values.length / Math.max(1, size)) }, (_, batch) =>
+    meanOf(values.slice(batch * size, (batch + 1) * size)),
+  )
+
 /**
  * Student's t-test of a ratio between mean times, which is 1 under the null hypothesis. `samples` are the times that the ratio
  * was estimated from: one sample where the other mean is known, or two that are assumed to have the same relative scatter.

@@ -5,7 +5,15 @@ import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { median } from '../../foundation/statistics.ts'
 import { contradictionOf, isFarFrom, LEAST_WAITS, type MeasuredInterval, measureInterval } from '../block-interval.ts'
-import { blocksAbove, checkpointBlocks, firstStable, headGroups, isOneHead, nodesBehind } from '../convergence.ts'
+import {
+  blocksAbove,
+  checkpointBlocks,
+  firstStable,
+  headGroups,
+  highestHead,
+  isOneHead,
+  nodesBehind,
+} from '../convergence.ts'
 import type { TestnetFacts } from '../record.ts'
 import { baselineBlocks } from '../run-length.ts'
 import { historyOf } from '../verdict/history/history.ts'
@@ -136,11 +144,12 @@ function whyApart({ sampler, record }: Session): string | undefined {
   const [problem] = problemTexts(last)
   if (problem) return problem
   if (!isOneHead(last)) {
-    const heads = listed(headGroups(last.views).map(({ height, members }) => `${height} (${listed(members)})`))
+    const groups = headGroups(last.views).map(({ height, members }) => `${height} (${listed(members)})`)
+    const heads = groups.length > 1 ? `heads at ${listed(groups)}` : `the chain is at height ${highestHead(last)}`
     const behind = nodesBehind(last)
     const alone = [...last.digests].flatMap(([node, { peers }]) => (peers === 0 ? node : []))
     const clause = (label: string, nodes: readonly string[]) => (nodes.length > 0 ? `; ${label}: ${listed(nodes)}` : '')
-    return `heads at ${heads}${clause('behind', behind)}${clause('without peers', alone)}`
+    return `${heads}${clause('behind', behind)}${clause('without peers', alone)}`
   }
   return undefined
 }

@@ -73,7 +73,7 @@ const downBy = (history: RunHistory, window: Window, { node, at }: Hit): string 
   holding(history, window, node, at).find(({ traits }) => traits.killsProcess || window.compiled.traits.freezesProcess)
     ?.fault
 
-/** Time in which an answer sent before the hit may still arrive. */
+/** Time in which an answer sent before the hit may still arrive, and by which a node may run before the end of the hit is confirmed. */
 const IN_FLIGHT_MS = 1_000
 /** A process that has just started may need so long for its first answer. */
 const FIRST_ANSWER_MS = 2_000
@@ -101,7 +101,7 @@ function bySamples(kind: ProcessChange, history: RunHistory, window: Window, hit
     // The supervisor's report counts, unless the same process answered while it should have been down.
     const answered = inside.some(({ digests, answeredAt }) => {
       const at = answeredAt.get(node) ?? 0
-      return at > hit.at + IN_FLIGHT_MS && at < until && digests.get(node)?.pid === hit.pid
+      return at > hit.at + IN_FLIGHT_MS && at < Math.min(to, until - IN_FLIGHT_MS) && digests.get(node)?.pid === hit.pid
     })
     const what = { kill: 'ended', pause: 'stopped', restart: 'restarted', replace: 'ended' }[kind]
     const line = hit.pid === null ? 'its process had ended by itself' : `process ${hit.pid} ${what}`

@@ -22,6 +22,15 @@ const at = (share: number, { until = Infinity, end = 70_000, usualMs = 1_000 } =
 const ownLimit = limited({ figure: 'blockRate', during: 'recovery', atLeast: 0.5 })
 const stops = (end: number) => grows({ gapAfter: pausing(59_000, Infinity), end })
 
+/** From the end of the faults on, every fourth block takes so long. */
+const withSlowProposer = (ms: number): RecordChange => {
+  let count = 0
+  return grows({
+    end: 100_000,
+    gapAfter: made => (made > 39_000 && count++ % 4 === 0 ? ms : 1_000) + 20 * Math.sin(made),
+  })
+}
+
 describe('a regular chain', () =>
   testFinding('pace', [
     ['keeps its rate', 'passed', 'from height 40 to 70', at(1), turns],
@@ -31,6 +40,8 @@ describe('a regular chain', () =>
     ['does so although it promises no turns', 'comparison', '', at(0.55), testnet({ blocks: 'unknown' })],
     ['does so under a leader', 'comparison', '', at(0.55), testnet({ blocks: 'leader' })],
     ['does so for a few blocks', 'comparison', '', at(0.55, { end: 48_000 }), turns],
+    ['stays at 70 % because of one slow proposer', 'promise', "Student's t-test", withSlowProposer(2_700), turns],
+    ['stays at 85 % because of one', 'passed', '', withSlowProposer(1_700), turns],
     ['is slow at first and recovers', 'passed', '', at(0.4, { until: 58_000, end: 80_000 }), turns],
     ['is slow on a machine that lost as much time', 'late-machine', '', at(0.55), turns, lateBy(0.4, 40_000)],
     ['had its rate on a machine that was as late', 'comparison', '', at(0.55), turns, lateBy(0.4)],

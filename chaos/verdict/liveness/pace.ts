@@ -2,7 +2,7 @@
 
 import { hasRotation } from '../../../api/promises.ts'
 import { percentText, span } from '../../../foundation/format.ts'
-import { meanOf, poissonAtMost, ratioTest, relativeError } from '../../../foundation/significance.ts'
+import { batchMeans, meanOf, poissonAtMost, ratioTest, relativeError } from '../../../foundation/significance.ts'
 import { longestMeasuredMs } from '../../block-interval.ts'
 import type { TimeSpan } from '../../connectivity.ts'
 import { highestHead } from '../../convergence.ts'
@@ -116,7 +116,10 @@ function testsOf(history: RunHistory, pace: Pace, part: number, scale: number) {
   const owedMs = usualIntervalMs(history, pace, longestMeasuredMs(testnet), scale)
   const [afterMs, watchedMs] = [meanOf(after) * part * USUAL_PACE, (time.to - time.from) * part * USUAL_PACE]
   // A short baseline may be too uncertain for the first test, and the second assumes the scatter of a lottery.
-  const regular = hasRotation(testnet) || testnet.blocks === 'leader' ? ratioTest(afterMs / owedMs, after) : 1
+  const isRegular = hasRotation(testnet) || testnet.blocks === 'leader'
+  // One slow proposer makes the blocks uneven, but not the rounds of turns. The baseline must have seen a whole round too.
+  const turns = hasRotation(testnet) ? history.nodes.filter(({ weight }) => weight > 0).length : 1
+  const regular = isRegular ? ratioTest(afterMs / owedMs, before.length < turns ? after : batchMeans(after, turns)) : 1
   return [
     { ground: 'comparison', name: "Student's t-test", p: ratioTest(afterMs / usualMs, before, after) },
     { ground: 'promise', name: 'Poisson test of `chain.blockInterval`', p: poissonAtMost(made, watchedMs / owedMs) },

@@ -46,8 +46,9 @@ function judgeSpells(
   const { lastRoundAt } = history
   const limit = `\`promises.respondsWithin\` allows ${span(limitMs)}`
   const describe = (group: readonly Spell[], but = ''): Statement => {
-    const at = group[0]!.from
-    const times = group.length > 1 ? ` in ${group.length} spells within ${span(group.at(-1)!.to - at)}` : ''
+    // A spell is counted from the last good answer, which may be a poll older than the fault that caused it.
+    const at = Math.max(group[0]!.from, Math.min(history.faults!.from, group[0]!.from + POLL_MS))
+    const times = group.length > 1 ? ` in ${group.length} spells within ${span(group.at(-1)!.to - group[0]!.from)}` : ''
     const text = `${node} ${what} for ${span(totalMs(group))}${times}, beginning ${moment(history, at)}${but}`
     return { text, at, nodes: [node], limit, evidence: [whySilent(history, node, at) ?? []].flat() }
   }

@@ -25,6 +25,13 @@ testFinding('state', [
     /^b diverged 5.3 s after .* 2 state roots at height 35; state-m35 on a, c, d; other on b/,
     otherRoot(45_500, 46_500),
   ],
+  [
+    'only two nodes report the first block that differs',
+    'proof',
+    /^b diverged .* at height 35;/,
+    otherRoot(45_500, 48_500),
+    reporting(45_000, 46_500, ['c', 'd'], { state: undefined }),
+  ],
   ['another validator set', 'proof', /2 validator sets at height 35; one on a, c, d; one on b/, early],
   ['a new set that one node reports a block earlier', 'passed', '', early, weight(names, 47_000, 2)],
   [

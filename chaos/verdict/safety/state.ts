@@ -18,14 +18,15 @@ export function checkState(history: RunHistory): CheckResult {
   )
   const otherSets = findOtherValidatorSets(history)
   if (reports.length + otherSets.length === 0) return { answers: [], unmeasured: ['the clients report no state root'] }
-  const splits = compared.flatMap(ofBlock => {
-    const roots = [...Map.groupBy(ofBlock, ({ root }) => root)]
-    const [at, height] = [roots[1]?.[1][0]?.at, ofBlock[0]!.height]
-    if (at === undefined) return []
-    const sides = roots.map(([root, its]) => ({ name: shortHash(root), its }))
-    return divergence(history, 'state roots', height, at, sides)
-  })
-  const failures = proofsOf([...splits, ...otherSets])
+  const splits = compared
+    .map(ofBlock =>
+      [...Map.groupBy(ofBlock, ({ root }) => root)].map(([root, its]) => ({ name: shortHash(root), its })),
+    )
+    .filter(sides => sides.length > 1)
+  // Only two nodes may have been seen at the first such block. Later ones show which of the two is alone.
+  const [odd] = splits.map(sides => outsiders(sides.map(nodesOf))).sort((a, b) => a.length - b.length)
+  const roots = splits.map(sides => divergence(history, 'state roots', sides[1]!.its[0]!, sides, odd))
+  const failures = proofsOf([...roots, ...otherSets])
   const unseen = uncompared(history, reports, compared.flat())
   const text = `no state of ${listed(unseen, 3)} since the heal could be compared with that of another node`
   const open = unseen.length > 0 ? [doubts('too-short', text)] : []
@@ -38,13 +39,22 @@ export function checkState(history: RunHistory): CheckResult {
   }
 }
 
-type Sides = readonly { readonly name: string; readonly its: Reports }[]
+type Side = { readonly name: string; readonly its: Reports }
+type Place = { readonly height: number; readonly at: number }
 
-function divergence(history: RunHistory, what: string, height: number, at: number, sides: Sides): Violation {
-  const groups = sides.map(({ its }) => [...new Set(its.map(({ node }) => node))])
-  const nodes = outsiders(groups)
+const nodesOf = ({ its }: Side): string[] => [...new Set(its.map(({ node }) => node))]
+
+function divergence(
+  history: RunHistory,
+  what: string,
+  { height, at }: Place,
+  sides: Side[],
+  odd?: string[],
+): Violation {
+  const suspects = outsiders(sides.map(nodesOf))
+  const nodes = odd?.every(node => suspects.includes(node)) ? odd : suspects
   const text = `${listed(nodes, 3)} diverged ${moment(history, at)}: the nodes had ${sides.length} ${what} at height ${height}`
-  return { at, nodes, text, evidence: sides.map(({ name }, index) => `${name} on ${listed(groups[index]!)}`) }
+  return { at, nodes, text, evidence: sides.map(side => `${side.name} on ${listed(nodesOf(side))}`) }
 }
 
 /**
@@ -65,11 +75,10 @@ function findOtherValidatorSets(history: RunHistory): Violation[] {
   const found = new Set<Violation>()
   for (const onOneHead of Map.groupBy(reports, ({ round, hash }) => `${round} ${hash}`).values()) {
     if (onOneHead.length < 2) continue
-    const { at, hash, height } = onOneHead[0]!
     const holders = Map.groupBy(onOneHead, ({ set }) => set)
     const sides = [...holders.values()].map(its => ({ name: 'one', its }))
-    const here = divergence(history, 'validator sets', height, at, sides)
-    for (const { node, set } of onOneHead) {
+    const here = divergence(history, 'validator sets', onOneHead[0]!, sides)
+    for (const { node, set, hash } of onOneHead) {
       if (2 * holders.get(set)!.length > onOneHead.length) {
         streaks.delete(node)
         continue

@@ -204,6 +204,7 @@ describe('faults on processes', () => {
     ['killed too briefly for any sample', true, 'kill of b', kill, hit(101, 20_300), starts(20_300)],
     ['an answer arrives just after a kill', true, 'kill of b', killed, down(21_100)],
     ['one arrives later', false, 'process 101 kept answering', killed, down(21_600)],
+    ['a node answers before the end of its pause is confirmed', true, 'pause of b', paused, down(20_200, 39_400)],
     ['the next process starts a second early', true, 'kill of b', killed, down(20_200, 39_100), starts(39_100)],
     ['it starts earlier', false, 'a new one started after', killed, down(20_200, 39_000), starts(39_000)],
     ['it does so in a killed pod', true, 'kill of b', onB({ kind: 'kill', how: 'pod' }), hit(101), starts(21_000)],
