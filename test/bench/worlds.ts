@@ -63,7 +63,7 @@ export const worlds: Bench = async ({ long, say }) => {
       cli.file('run.json', '')
       const { stdout, stderr } = await cli.run('chaos', 'run', file, '--record', 'run.json', ...options(run))
       if (cli.read('run.json') === '') throw new Error(`${stdout}${stderr}`)
-      say(stdout.trim().split('\n').slice(-2).join('; '))
+      say(stdout.split('\n\n')[0]!)
       records.push(parseRunRecord(cli.read('run.json')))
     }
     return records

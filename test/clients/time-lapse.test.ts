@@ -33,6 +33,7 @@ const run = (testnet: string, factor: number, ...faults: string[]) => {
     cli.file('net.yaml', testnet),
     '--time-lapse',
     `${factor}`,
+    '-v',
     '--report-json',
     'verdict.json',
   )

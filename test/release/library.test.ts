@@ -103,8 +103,7 @@ export const height = (record: RunRecord): string => record.samples[0]!.round`,
 
 /** Repeats the test if each failure is the verdict of an overloaded machine. The examples print their verdicts as text only. */
 function expectNoFailure(failures: readonly string[]): void {
-  const isOverloaded = (text: string): boolean =>
-    /inconclusive/i.test(text) && /unknown \(the machine was late\)/.test(text)
+  const isOverloaded = (text: string): boolean => /Inconclusive: .*To do +run it again on a quieter machine/s.test(text)
   if (failures.length > 0 && failures.every(isOverloaded)) throw new Error(`${OVERLOADED_RUN}: ${failures[0]}`)
   expect(failures).toEqual([])
 }
