@@ -81,7 +81,7 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
     result === 'passed'
       ? linesOf([['Remarks', remarksOf(verdict), Math.min(2, left)]])
       : logLines(verdict, lead, options, left)
-  return [...head, ...middle, ...tail, ...hint]
+  return [...head, ...middle, ...tail, ...hint].filter((line, index, all) => line || all[index - 1])
 }
 
 const labelled = (label: string, lines: readonly string[]): string[] =>

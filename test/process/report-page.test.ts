@@ -172,6 +172,10 @@ describe.skipIf(path === undefined)('the report in a browser', () => {
     // A click waits until the script has read all entries.
     await page.click('#matches:has-text(" of ")')
     expect(await inView('.chosen')).toEqual([expect.stringMatching(/^00:00:45\.000 .* finding b .*exit code 2/)])
+    const bottom = `scrollY + document.querySelector('.chosen').getBoundingClientRect().bottom`
+    await page.look({ width: 1_280 })
+    expect(await page.evaluate(bottom), 'on the first screen').toBeLessThan(900)
+    expect(await page.evaluate(`document.querySelector('#entries').tabIndex`)).toBe(0)
 
     await page.click('a.entry')
     expect(await inView('.chosen')).toEqual([

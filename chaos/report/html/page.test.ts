@@ -126,11 +126,11 @@ test('both branches have a name from their first block on, and the one that won 
   }
 })
 
-test('opens with the sentence and the chart of heads, and folds only the evidence of findings that passed', () => {
+test('opens with the sentence and the timeline, and folds only the evidence of findings that passed', () => {
   const html = page(reorgsUpTo(2))
   expect([...html.matchAll(/<h2>(.*?)<\/h2>/g)].slice(0, 2).map(([, title]) => title)).toEqual([
-    'Heads by node',
     'Timeline',
+    'Heads by node',
   ])
   expect(html).toContain(`✘ Failed</span> ${judge(changed(reorgsUpTo(2))).reason}</h1>`)
   expect(html).toMatch(/id="finding-effect".*<details>/)

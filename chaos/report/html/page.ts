@@ -42,8 +42,9 @@ export function verdictHtml(record: RunRecord, verdict: Verdict, logs: readonly 
     verdict,
     patterns(),
     header(verdict, lead, history),
-    // The reader of a failure looks for its cause, and that of a pass for its figures.
-    ...(lead ? [newKinds, heads, timeline, findings, figures] : [figures, heads, timeline, newKinds, findings]),
+    // The reader of a failure looks for its cause, and that of a pass for its figures. The chart grows with the number of nodes,
+    // so it would push the bad moment off the first screen.
+    ...(lead ? [newKinds, timeline, heads, findings, figures] : [figures, heads, timeline, newKinds, findings]),
     phasesSection(verdict),
     replayFigure(history, branches, axis),
     heightsSection(history, branches, axis),

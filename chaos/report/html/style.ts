@@ -48,6 +48,7 @@ a{color:var(--good)}
 .entry .text{display:-webkit-box;-webkit-box-orient:vertical;-webkit-line-clamp:3;overflow:hidden;white-space:pre-line;tab-size:2}
 a.entry>:first-child{text-decoration:underline}
 .chosen .text,.excerpt .text{display:block;white-space:pre-wrap}
+[data-row] .text{-webkit-line-clamp:2}
 .entry mark{padding:0 4px;border-radius:3px;background:var(--good);color:var(--page);font-weight:700}
 .entry.is-warn{border-left-color:var(--fault)}
 .entry.is-error,.entry.is-fatal{border-left-color:var(--bad);color:var(--bad)}
@@ -57,14 +58,14 @@ a.entry>:first-child{text-decoration:underline}
 .entry.chosen{outline:2px solid var(--ink);outline-offset:-2px}
 .live,.scripted .excerpt{display:none}
 .scripted .live{display:block}
-#entries{position:relative;height:min(60vh,640px);min-height:260px;overflow:auto;overflow-anchor:none;resize:vertical;scroll-margin:40px;border:1px solid var(--rule);border-radius:4px}
+#entries{position:relative;height:min(45vh,640px);min-height:260px;overflow:auto;overflow-anchor:none;resize:vertical;scroll-margin:40px;border:1px solid var(--rule);border-radius:4px}
 #filters,#filters div{display:flex;flex-wrap:wrap;gap:4px 12px;font-size:13px}
 #filters{margin:0 0 6px}
 #filters div{width:100%}
-#filters>input{flex:1}
-#filters>input,#filters select{max-width:100%;padding:3px 6px;font:inherit}
+[type=search]{flex:1}
+[type=search],select{max-width:100%;padding:3px 6px;font:inherit}
 #heads{overflow-x:auto;cursor:crosshair}
-#heads svg{min-width:640px}
+#heads>*{min-width:640px}
 #cursor{stroke:var(--ink);stroke-width:1.5;pointer-events:none}
 .stall{fill:var(--page);stroke:var(--soft);stroke-width:.5}
 .key .stall{stroke-width:2}

@@ -22,7 +22,7 @@ const ROW_CHARS = 60
 /** So many rows on each side of the opening come first, so that the timeline opens before the browser has read all. */
 const NEAR_ROWS = 1_000
 /** The new kinds of lines that are shown, and those that are listed when the reader unfolds the rest. */
-const KINDS = { shown: 6, listed: 200 }
+const KINDS = { shown: 4, listed: 200 }
 /** The rows on paper and without scripts: the landmarks, and of the others mostly those before the opening, as a cause is. */
 const EXCERPT = { landmarks: 40, before: 20, after: 10 }
 const MAX_SHORT_TEXT_CHARS = 600
@@ -77,7 +77,7 @@ export function timelineParts(
         'div',
         { class: 'live' },
         filters(history, all),
-        element('div', { id: 'entries', role: 'log', 'aria-live': 'off', 'aria-label': 'The entries of the timeline' }),
+        element('div', { id: 'entries', role: 'log', tabindex: 0, 'aria-live': 'off', 'aria-label': 'Timeline' }),
         element(
           'p',
           { class: 'note' },
