@@ -139,7 +139,8 @@ export type NamedResult = CheckResult & Pick<Finding, 'id' | 'group' | 'title'>
 function findingOf({ id, group, title, answers, limit = '', figures = {}, evidence = [], output }: NamedResult) {
   const [worst] = [false, null, true].flatMap(holds => answers.find(answer => answer.holds === holds) ?? [])
   if (!worst) return undefined
-  const lineOf = ({ text, at }: Answer): string => (at === undefined ? text : `${text} (${clockText(at)})`)
+  const lineOf = ({ text, at, holds }: Answer): string =>
+    `${holds === null && worst.holds === false ? 'not certain: ' : ''}${text}${at === undefined ? '' : ` (${clockText(at)})`}`
   const deciding = answers.filter(({ holds }) => holds === worst.holds)
   const shown = worst.holds ? [...new Set(deciding.map(({ text }) => text))].slice(0, MAX_EVIDENCE) : [worst.text]
   const others = [...deciding, ...answers].filter(({ text }) => !shown.includes(text)).map(lineOf)

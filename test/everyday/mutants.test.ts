@@ -41,6 +41,11 @@ test.each([
   expect(expectFailure(withIdleFault(withLateMachine(recordOf(`${name}.json.gz`))), id)).toMatch(cause)
 })
 
+test.each(['keeps-reverted-state', 'state-reads-clock'])('the failure of %s names only the node with the bug', name => {
+  const [lead] = failedFindings(judge(recordOf(`${name}.isolate-miner.json.gz`)))
+  expect(lead!.nodes).toEqual(['miner-2'])
+})
+
 test('a halt is called a halt', () =>
   expect(judge(recordOf('votes-sent-once.halves.json.gz')).reason).toBe(
     'the chain halted at height 6 although 4 of 4 validators were connected',

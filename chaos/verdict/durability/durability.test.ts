@@ -29,7 +29,7 @@ describe('a node keeps its final blocks', () => {
   }
   const killed = (node: string, wipe = false) => stoppedBy({ kind: 'kill', ...(wipe && { wipe }) }, [node], 54_800)
   const ranOut = withEvent('b', { kind: 'start', at: 55_000, data: 'kept', heldMs: 2_000, ranOut: true })
-  const lost = 'b came back from a restart with the final height 12, after 36'
+  const lost = 'b came back from a restart with the final height 12 instead of 36'
   testFinding('durability', [
     ['one sample after a restart', 'proof', lost, lower(55_500)],
     ['after a kill', 'proof', lost, lower(), killed('b')],

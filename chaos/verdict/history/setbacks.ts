@@ -42,7 +42,7 @@ function* setbacksIn(history: RunHistory, { name, processes, damagedAt }: NodeTi
       if (best && (isLower || (best.wasOnChain && best.isOn(chain) === false))) {
         const { hash, height } = best.block
         const what = isLower
-          ? `${isRestart ? 'came back from a restart with' : 'went back to'} the final height ${finalized.height}, after ${height}`
+          ? `${isRestart ? 'came back from a restart with' : 'went back to'} the final height ${finalized.height} instead of ${height}`
           : `reverted its final block ${shortHash(hash)} at height ${height}, for a head at ${head.height}`
         const text = `${name} ${what}, ${moment(history, at)}`
         const setback = { at, nodes: [name], text, isRestart, isCertain: isRestart }

@@ -36,7 +36,7 @@ testFinding('fork', [
     finalizes('b', 50_000, 'other', 12),
   ],
   ['final blocks of two branches', 'proof', 'on another branch', finalizes('b', 50_000, 'r25', 25)],
-  ['a lower final block', 'proof', 'b went back to the final height 12, after 36, 14.8 s after', lower(56_000)],
+  ['a lower final block', 'proof', 'b went back to the final height 12 instead of 36, 14.8 s after', lower(56_000)],
   ['in one sample only', 'missing-data', 'in one sample', lower(55_500)],
   ['after an earlier wipe', 'proof', 'b went back', lower(57_000), wipe(45_000)],
   ['where nothing survives a crash', 'proof', 'b went back', lower(57_000), testnet({ survivesCrash: 'nothing' })],
@@ -57,6 +57,6 @@ testFinding('fork', [
 test('a certain setback is named, and a single sample is only evidence', () => {
   expect(finding('fork', finalizedAt(52_000, 52_500, ['a', 'b'], 'm12', 12), lower(56_000))).toMatchObject({
     value: expect.stringMatching(/^b went back[^;]*after the last fault$/),
-    evidence: expect.arrayContaining([expect.stringMatching(/^a went back.*in one sample/)]),
+    evidence: expect.arrayContaining([expect.stringMatching(/^not certain: a went back.*in one sample/)]),
   })
 })
