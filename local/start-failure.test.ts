@@ -18,7 +18,7 @@ const headline = 'a-0 crashed twice at its start: it ended with exit code 1'
 test('an error of one line is in the message, and a longer one below it, whole and once', () => {
   expect(shownFor(['no such flag'])).toEqual([`${headline}: no such flag; correct that and run it again`])
   const output = ['loading', `Error: ${'a long text '.repeat(50)}`, '    at main (client.js:3)']
-  expect(shownFor(output)).toEqual([`${headline}; correct that and run it again. It printed:`, ...output])
+  expect(shownFor(output)).toEqual([`${headline}; correct that and run it again. The node printed:`, ...output])
 })
 
 test('a very long output loses its middle, but not the panic in it', () => {

@@ -31,7 +31,7 @@ export function cannotRunError(testnet: string, node: StartingNode, output: read
   const hint = `(Clients run in namespaces, without the internet and the programs of this machine. ${OPT_OUT} in the spec turns that off.)`
   const mayMissNetwork = node.inside !== undefined && output.some(line => UNREACHABLE.test(line))
   const detail = mayMissNetwork ? [...shown, hint] : shown
-  return new LocalError('node-failed', message, shown.length > 0 ? `${fix}. It printed:` : fix, detail)
+  return new LocalError('node-failed', message, shown.length > 0 ? `${fix}. The node printed:` : fix, detail)
 }
 
 /** Returns the error for nodes that are still starting when the time is over. It blames the machine only if nothing else is known. */
