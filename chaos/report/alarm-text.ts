@@ -26,9 +26,17 @@ export function alarmLines({ text, lines }: Alarm): string[] {
   const joined = lines
     .join('\n')
     .replaceAll(/\n\s+(\S+\.go:\d+).*/g, ' $1')
+    .replaceAll(/(?<=\w)\(.{40,}\)(?= \S+\.go:\d+$)/gm, '(…)')
     .replaceAll('\t', '  ')
     .split('\n')
-  const cause = joined.slice(joined.findLastIndex(line => PANIC_FRAME.test(line)) + 1)
+  // Before its stack, the message of a panic may go on with a dump of many lines.
+  const stackAt = joined.findIndex(line => /^goroutine \d+ .*\[running/.test(line))
+  const cause = joined.slice(
+    Math.max(
+      stackAt,
+      joined.findLastIndex(line => PANIC_FRAME.test(line)),
+    ) + 1,
+  )
   return cause.filter(line => !text.includes(line.trim()))
 }
 

@@ -86,7 +86,7 @@ test('lists the kinds that no client wrote before the first fault, the worst fir
     ...linesOf(200, 'ERROR bad vote 2\nERROR bad vote 3\npanic: no parent'),
     { at: 300, node: 'a', source: 'trellis', text: 'client ended' } as const,
   ]
-  expect(entriesOfNewKinds(logEntriesOf(lines), 100).map(newKindOf)).toMatchObject([
+  expect(entriesOfNewKinds(logEntriesOf(lines), 100).map(alike => newKindOf(alike))).toMatchObject([
     { at: 202, text: 'panic: no parent', level: 'fatal', count: 1, nodes: ['a'] },
     { at: 103, node: 'b', text: 'ERROR bad vote 1', level: 'error', count: 3, nodes: ['b', 'a'] },
     { at: 102, text: 'round 2 begins', level: 'info' },

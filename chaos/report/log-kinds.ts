@@ -10,7 +10,7 @@ export interface LogEntry extends LogLine, Pick<LogMessage, 'level' | 'kind'> {
   readonly headline: string
 }
 
-/** The first entry of a kind. Its `text` is the headline. */
+/** One entry of a kind. Its `text` is the headline. */
 export interface NewKind extends LogLine {
   readonly level: Severity
   /** The entries of this kind, and the nodes that wrote them, the first one first. */
@@ -74,9 +74,9 @@ export function entriesOfNewKinds(entries: readonly LogEntry[], firstFaultAt: nu
     .sort((a, b) => rank(a) - rank(b))
 }
 
-/** Sums up the entries of one kind. */
-export function newKindOf(alike: readonly LogEntry[]): NewKind {
-  const { at, node, source, headline, level } = alike[0]!
+/** Sums up the entries of one kind, of which `example` is quoted. */
+export function newKindOf(alike: readonly LogEntry[], example = alike[0]!): NewKind {
+  const { at, node, source, headline, level } = example
   const nodes = [...new Set(alike.map(entry => entry.node))]
   return { at, node, source, text: headline, level, count: alike.length, nodes }
 }

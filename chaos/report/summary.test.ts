@@ -26,6 +26,15 @@ test('the new kinds of lines of the named node and near the bad moment are shown
   expect(text).not.toContain('ERROR')
 })
 
+test('a rare line of one node is shown among the errors that all nodes write, without its own time', () => {
+  const noise = ['one', 'two', 'three', 'four'].flatMap(word =>
+    [...'cd'].map(node => line(29_000, node, `ERROR ${word}`)),
+  )
+  const text = textOf(crashed(), [line(22_000, 'd', '1970-01-01T00:00:22.000Z INFO params file is empty'), ...noise])
+  expect(text).toContain('\n  00:00:22.000 d: INFO params file is empty\n')
+  expect(text.match(/d \(2x on 2 nodes\): ERROR/g)).toHaveLength(3)
+})
+
 test('what was not measured is one line, which says how to get it measured', () => {
   const record = runWith(({ samples }) => {
     for (const { status } of samples) delete status?.state

@@ -157,6 +157,8 @@ function unmeasuredText({ remarks }: Verdict, columns: number): string[] {
 
 /** The most entries of logs that are shown. Each may take two lines. */
 const MAX_LOG_ENTRIES = 4
+/** The date and time with which a client begins its line, also after the letter of a level. They would be shown twice. */
+const OWN_TIME = /(?<=^[A-Z]?)\[?\d{4}-\d\d-\d\d[T| ][\d:.,]+Z?\]?(?= )/
 
 function logLines(
   { cause }: Verdict,
@@ -168,12 +170,16 @@ function logLines(
   const count = Math.min(MAX_LOG_ENTRIES, Math.floor((room - 3) / 2))
   const isOfNodes = lead?.group !== 'validity' || cause?.kind === 'no-steady-state'
   if (!record || !logs?.length || count < 1 || !isOfNodes) return []
-  const kinds = tellingLines(logEntriesOf(logs), record, lead)
+  const kinds = tellingLines(logEntriesOf(logs), record, count, lead)
   if (kinds.length === 0) return labelled('Logs', ['no line of a kind that is new since the first fault'])
   const shown = kinds.slice(0, count).sort((a, b) => a.at - b.at)
-  const lines = shown.flatMap(({ at, node, text, count }) => {
-    const times = count > 1 ? ` (${count}x)` : ''
-    const [first, ...rest] = fitted([`${clockText(at).replace(' UTC', '')} ${node}${times}: ${text}`], columns - 4, 2)
+  const lines = shown.flatMap(({ at, node, nodes, text, count }) => {
+    const times = count > 1 ? ` (${count}x${nodes.length > 1 ? ` on ${nodes.length} nodes` : ''})` : ''
+    const [first, ...rest] = fitted(
+      [`${clockText(at).replace(' UTC', '')} ${node}${times}: ${text.replace(OWN_TIME, '')}`],
+      columns - 4,
+      2,
+    )
     return [`  ${first}`, ...rest.map(line => `    ${line}`)]
   })
   const which = shown.length < kinds.length ? `${shown.length} of ${kinds.length} kinds` : plural(kinds.length, 'kind')

@@ -110,6 +110,8 @@ for (const link of document.querySelectorAll<HTMLElement>('a[data-row]'))
 
 filters.addEventListener('input', applyFilters)
 filters.addEventListener('submit', event => event.preventDefault())
+// Not all browsers let the keyboard reach a list that scrolls.
+list.tabIndex = 0
 byId('timeline').classList.add('scripted')
 applyFilters()
 // The browser paints these rows before the others keep it busy. test/bench/report-page.ts reads the mark.

@@ -58,7 +58,7 @@ export function timelineParts(
   const opening = rowAt(at, ({ kind }) => kind === (lead?.at === undefined ? 'fault' : 'finding'))
   const data: TimelineData = { from, to, zero, opening, first: 0, rows: entries.map(rowOf) }
   const first = Math.max(0, opening - NEAR_ROWS)
-  const kinds = tellingLines(log, history.record, lead)
+  const kinds = tellingLines(log, history.record, KINDS.shown, lead)
   const rowOfKind = ({ at, node, text }: NewKind): number =>
     rowAt(at, entry => entry.node === node && text.startsWith(entry.text.split('\n', 1)[0]!))
   const moment = lead?.at !== undefined ? 'the first bad moment' : history.faults ? 'the first fault' : 'the end'
@@ -77,7 +77,7 @@ export function timelineParts(
         'div',
         { class: 'live' },
         filters(history, all),
-        element('div', { id: 'entries', role: 'log', tabindex: 0, 'aria-live': 'off', 'aria-label': 'Timeline' }),
+        element('div', { id: 'entries', role: 'log', 'aria-live': 'off', 'aria-label': 'Timeline' }),
         element(
           'p',
           { class: 'note' },

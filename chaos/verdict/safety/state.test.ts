@@ -32,7 +32,7 @@ testFinding('state', [
     otherRoot(45_500, 48_500),
     reporting(45_000, 46_500, ['c', 'd'], { state: undefined }),
   ],
-  ['another validator set', 'proof', /2 validator sets at height 35; one on a, c, d; one on b/, early],
+  ['another validator set', 'proof', /2 validator sets at height 35; set 1 on a, c, d; set 2 on b/, early],
   ['a new set that one node reports a block earlier', 'passed', '', early, weight(names, 47_000, 2)],
   [
     'other weights, which change with every block',

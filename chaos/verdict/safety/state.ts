@@ -76,7 +76,7 @@ function findOtherValidatorSets(history: RunHistory): Violation[] {
   for (const onOneHead of Map.groupBy(reports, ({ round, hash }) => `${round} ${hash}`).values()) {
     if (onOneHead.length < 2) continue
     const holders = Map.groupBy(onOneHead, ({ set }) => set)
-    const sides = [...holders.values()].map(its => ({ name: 'one', its }))
+    const sides = [...holders.values()].map((its, index) => ({ name: `set ${index + 1}`, its }))
     const here = divergence(history, 'validator sets', onOneHead[0]!, sides)
     for (const { node, set, hash } of onOneHead) {
       if (2 * holders.get(set)!.length > onOneHead.length) {
