@@ -27,6 +27,8 @@ export const alarmSchema = z.object({
   process: z.string().max(63).optional(),
   /** What happened, in one line. */
   text,
+  /** No run had reached the node by then, so no fault can have caused it. */
+  isUnprovoked: z.literal(true).optional(),
   /** The report. An alarm is sent again when that has grown. */
   lines: z.array(text).max(MAX_ALARM_LINES),
 })

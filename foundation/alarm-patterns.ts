@@ -11,11 +11,13 @@ export const alarmPatterns = {
     /\w:\d+:\d+: runtime error: /,
   ),
   panic: anyOf(
-    /(?:^|[\d\]] |\bERR(?:OR)? {1,8})panic: (?!true\b|false\b)/,
-    /\bthread '[^']{0,200}' (?:\(\d+\) )?panicked at /,
+    /^panic: (?!true\b|false\b)/,
+    // A panic of a contract in Solidity ends with its code, as in "[Revert] panic: division or modulo by zero (0x12)".
+    /(?:[\d\]] |\b(?:ERR|ERROR|CRIT|FATAL):? {1,8}|\b(?:msg|message)"?[=:] ?")panic: (?!true\b|false\b|.{0,80}\(0x\w\w\))/,
+    /\b[Tt]hread '[^']{0,200}' (?:\(\d+\) )?panicked at /,
     /\bhttp2?: panic serving /,
     /\bruntime error: (?:index out of range|slice bounds out of range|invalid memory address|integer divide by zero)/,
-    /\b[Rr]ecovered (?:from )?panic: /,
+    /\b(?:[Rr]ecovered (?:from )?(?:a )?panic|[Pp]anic recovered):(?: |$)/,
     /\b[Pp]anic in (?:RPC HTTP|WSJSONRPC) handler|\bMConnection panicked|CONSENSUS FAILURE!!!/,
   ),
 }

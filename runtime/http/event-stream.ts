@@ -45,7 +45,7 @@ export interface EventStreamOptions {
 /**
  * The handler. Query: `kinds` (comma-separated) and `after` (an event id, like the Last-Event-ID header; 0 is all that
  * is kept). Without an id the stream begins with the next event. Events that are no longer kept are announced by
- * an event `gap` with their number. The standing events of the kinds that the query names come first, without an id.
+ * an event `gap` with their number. If the query names `alarm`, the standing events of its kinds come first, without an id.
  */
 export function eventStream(options: EventStreamOptions): RequestHandler {
   const { events, startedAt, maxClients = MAX_EVENT_CLIENTS, heartbeatMs = HEARTBEAT_MS } = options
@@ -67,7 +67,7 @@ export function eventStream(options: EventStreamOptions): RequestHandler {
       'x-accel-buffering': 'no',
     })
     response.write(': events\n\n')
-    for (const event of events.standing())
+    for (const event of kinds?.has('alarm') ? events.standing() : [])
       if (kinds?.has(event.kind)) response.write(frame(event.kind, undefined, event))
 
     let next = Math.min(from, events.last) + 1

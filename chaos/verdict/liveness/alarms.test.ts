@@ -23,6 +23,13 @@ testFinding('alarms', [
   ['a race before the run', 'proof', 'before the run', runsSince(-9_000), raises('race', -5_000)],
   ['one of an earlier process', 'passed', 'had ended before the run', runsSince(-1_000), raises('race', -5_000)],
   ['a panic before the run', 'passed', 'b logged a panic before the run', runsSince(-9_000), raises('panic', -5_000)],
+  [
+    'a panic before the first run',
+    'proof',
+    'b logged a panic before the run',
+    runsSince(-9_000),
+    withEvent('b', { kind: 'alarm', at: -5_000, name: 'panic', text: 'boom', lines: ['boom'], isUnprovoked: true }),
+  ],
 ])
 
 test('the finding has the node, the moment and the lines of the report', () => {

@@ -1,7 +1,7 @@
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Alarm, AlarmSettings } from '../../../api/alarm.ts'
 import { Events } from '../../../runtime/observe/events.ts'
 import { Alarms } from './alarms.ts'
@@ -58,6 +58,12 @@ test.each([
     "thread 'db' (12) panicked at src/db.rs:7:5:\nno column",
     "panic | thread 'db' (12) panicked at src/db.rs:7:5: no column",
   ],
+  ...[
+    'level=error msg="panic: no block"',
+    'ERROR: panic: no block',
+    '[Recovery] panic recovered:',
+    "Thread 'main' panicked at 'no block', db.rs:7",
+  ].map(line => [line, `panic | ${line}`]),
 ])('finds the alarm in %j', (output, alarm) => {
   expect(alarmsIn(`12:00:40 started\n${output}\n12:00:42 imported /src/other.go:1`)).toEqual([alarm])
 })
@@ -71,6 +77,7 @@ test.each([
   '==9==WARNING: AddressSanitizer failed to allocate 0x10 bytes',
   'goroutine 1 [running]:\nruntime.Goexit()\n\truntime/panic.go:636 +0x5e',
   'VM runtime error: out of gas',
+  '    └─ ← [Revert] panic: arithmetic underflow or overflow (0x11)',
 ])('finds none in %j', output => {
   expect(alarmsIn(output)).toEqual([])
 })
@@ -96,6 +103,21 @@ test('in a shutdown a race counts, but a panic does not', () => {
   ending.abort()
   write(`panic: closed\n${STACK}\n${RACE}`)
   expect(end()).toEqual(['race | WARNING: DATA RACE (pool.go:31)'])
+})
+
+test('an alarm is unprovoked only until a run has asked for the alarms, and only in the first sidecar', () => {
+  const dataDir = folder()
+  const first = sidecar({}, dataDir)
+  first.write(`${RACE}\npanic: early`)
+  first.kept()
+  vi.setSystemTime(Date.now() + 1)
+  onTestFinished(() => void vi.useRealTimers())
+  first.write('panic: late')
+  first.end()
+  const next = sidecar({}, dataDir)
+  next.write('panic: after a restart')
+  next.end()
+  expect(next.kept().map(({ isUnprovoked }) => isUnprovoked)).toEqual([true, true, undefined, undefined])
 })
 
 const violation = (message: string): string =>

@@ -60,12 +60,17 @@ export class Alarms {
   readonly #assertions = new Map<string, AssertionEvent>()
   readonly #errors = new Set<string>()
   #hasReadEarlier = false
+  /** When a run first asked for the alarms; 0 if one may have done so with an earlier sidecar. */
+  #firstRunAt = Number.POSITIVE_INFINITY
 
   constructor(parts: AlarmsParts) {
     this.#parts = parts
     this.#folder = join(parts.dataDir, HOST_FOLDER, 'alarms')
     this.#rules = alarmRules(parts.settings)
-    parts.events.standing = () => [...[...this.#kept.values()].flat(), ...this.#assertions.values()]
+    parts.events.standing = () => {
+      this.#firstRunAt = Math.min(this.#firstRunAt, Date.now())
+      return [...[...this.#kept.values()].flat(), ...this.#assertions.values()]
+    }
   }
 
   /** Watches a process that is about to start. `ending` aborts when its shutdown begins. */
@@ -123,7 +128,8 @@ export class Alarms {
   /** Takes over the alarms of earlier sidecars, and the assertions that they could not read before they were killed. */
   #readEarlier(): void {
     this.#hasReadEarlier = true
-    mkdirSync(this.#folder, { recursive: true })
+    const created = mkdirSync(this.#folder, { recursive: true })
+    if (created === undefined) this.#firstRunAt = 0
     const names = readdirSync(this.#folder)
     const stored = names.includes(KEPT_FILE) && tryParseJson(readFileSync(join(this.#folder, KEPT_FILE), 'utf8'))
     for (const alarm of alarmSchema.array().safeParse(stored).data ?? []) this.#keep(alarm)
@@ -165,6 +171,7 @@ export class Alarms {
     const shown = lines.filter(line => line.trim() !== '').slice(0, MAX_ALARM_LINES)
     const report = { text: shortened(text), lines: shown.map(shortened) }
     const alarm: Alarm = { kind: 'alarm', at, name, ...(process && { process }), ...report }
+    if (at <= this.#firstRunAt) alarm.isUnprovoked = true
     const kept = this.#kept.get(name) ?? []
     const known = kept[placeOfAlarm(kept, alarm) ?? -1]
     const isUpdate = known?.at === at
