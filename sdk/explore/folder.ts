@@ -11,7 +11,7 @@ import { UsageError } from '../errors.ts'
 import { PROGRAM } from '../program-names.ts'
 import { runFiles, writeEvidence, writeRecording } from '../run-folder/files.ts'
 import { type Origins, withPaths } from '../run-folder/paths.ts'
-import { RunSecrets, secretSeedOf } from '../run-folder/secrets.ts'
+import { numberedSecrets, RunSecrets, secretSeedOf } from '../run-folder/secrets.ts'
 import { shellLine } from '../shell-line.ts'
 import type { CommonSettings } from './settings.ts'
 
@@ -39,6 +39,8 @@ const failuresIn = ({ finds, toConfirm, unconfirmed }: SearchState): string[] =>
 export class SearchFolder {
   readonly #path: string
   readonly #subject: SearchSubject
+  /** The stored state has no secrets. A search that resumes takes them from its files. */
+  readonly #secrets: ReturnType<typeof numberedSecrets>
   readonly #settings: CommonSettings
   readonly #origins: Origins
   /** The failures that have a folder. */
@@ -49,6 +51,7 @@ export class SearchFolder {
 
   constructor(path: string, subject: SearchSubject, settings: CommonSettings, origins: Origins) {
     this.#path = path
+    this.#secrets = numberedSecrets(subject)
     this.#subject = {
       ...subject,
       '--simulated': settings.simulated === true,
@@ -71,7 +74,7 @@ export class SearchFolder {
         anew,
       )
     }
-    const { state, subject } = stored
+    const { state, subject } = this.#secrets.restore(stored)
     if (!this.#settings.resume) {
       if (failuresIn(state).length === 0) return newSearch(seed)
       throw new UsageError(`${this.#path} has the failures of an earlier search`, `--resume continues it, or ${anew}`)
@@ -98,7 +101,8 @@ export class SearchFolder {
   save(state: SearchState): void {
     const inside: PlaceOfFailure = folder => ({ folder, command: this.#commandIn('.') })
     for (const find of state.finds) this.#write(join(find.name, 'summary.md'), findSummary(findOf(find, inside)))
-    const stored: StoredSearch = { version: STATE_VERSION, subject: this.#subject, checksum: hashOf(state), state }
+    const hidden = this.#secrets.hide({ subject: this.#subject, state })
+    const stored: StoredSearch = { version: STATE_VERSION, checksum: hashOf(hidden.state), ...hidden }
     this.#write(`${STATE_FILE}.new`, JSON.stringify(stored))
     renameSync(join(this.#path, `${STATE_FILE}.new`), join(this.#path, STATE_FILE))
     const names = failuresIn(state)

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import { REDACTED } from '../../foundation/redaction.ts'
-import { RunSecrets, secretSeedOf } from './secrets.ts'
+import { numberedSecrets, RunSecrets, secretSeedOf } from './secrets.ts'
 
 const redacted = <T>(value: T): T => new RunSecrets({} as Candidate).documents(value)
 
@@ -27,6 +27,21 @@ test.each([
 ])('the seed of %s is secret only if the name does not give it away', (name, seed, secret) =>
   expect(secretSeedOf({ metadata: { name }, spec: { seed } } as Candidate['testnet'])).toBe(secret),
 )
+
+test('copies of a short secret are replaced in lines and sentences, unless it is a word', () => {
+  const secrets = new RunSecrets({ testnet: { env: { A_TOKEN: 'hunter2', PASSWORD: 'password' } } } as never)
+  const [line] = secrets.logs([{ at: 0, node: 'a', source: 'client', text: 'password=hunter2' }])
+  expect(line!.text).toBe(`password=${REDACTED}`)
+  expect(secrets.texts(['it said hunter2', 'hunter2-0'])).toEqual([`it said ${REDACTED}`, 'hunter2-0'])
+})
+
+test('numbered secrets are gone from all texts, and come back', () => {
+  const files = { env: { A_TOKEN: 'hunter2+', B_TOKEN: 'hunter2+ and some more' } }
+  const state = [files, { args: ['say hunter2+'] }]
+  const { hide, restore } = numberedSecrets(files)
+  expect(JSON.stringify(hide(state))).not.toMatch(/hunter|more/)
+  expect(restore(hide(state))).toEqual(state)
+})
 
 test('a key in PEM is replaced although the lines of another node lie between its own', () => {
   const lines = [

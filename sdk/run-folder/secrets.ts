@@ -5,7 +5,7 @@ import { placeholdersIn } from '../../api/placeholders.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { RunRecord } from '../../chaos/record.ts'
-import { REDACTED, Redactor, replaceSecrets } from '../../foundation/redaction.ts'
+import { REDACTED, Redactor, replaceSecrets, secretsIn } from '../../foundation/redaction.ts'
 import { expand } from '../../testnet/expand.ts'
 import { clientKeys } from '../dump/client-keys.ts'
 import { isRelativeWord } from '../local/programs.ts'
@@ -31,6 +31,20 @@ export function secretSeedOf({ metadata, spec }: Candidate['testnet']): string {
   return metadata.name.startsWith(seed) ? '' : seed
 }
 
+/** Returns the functions that put numbers in place of the secrets of `files` in any plain data, and the secrets back. */
+export function numberedSecrets(files: unknown) {
+  const secrets = [...new Set(secretsIn(files))].filter(text => text.length >= 16 || SHORT_SECRET.test(text))
+  const longestFirst = secrets.toSorted((a, b) => b.length - a.length).map(text => RegExp.escape(text))
+  const replacing =
+    (pattern: RegExp, by: (found: string, number: string) => string) =>
+    <T>(value: T): T =>
+      JSON.parse(JSON.stringify(value), (_, each) => (typeof each === 'string' ? each.replace(pattern, by) : each))
+  return {
+    hide: replacing(new RegExp(longestFirst.join('|') || '(?!)', 'g'), found => `(secret ${secrets.indexOf(found)})`),
+    restore: replacing(/\(secret (\d+)\)/g, (found, number) => secrets[Number(number)] ?? found),
+  }
+}
+
 /** The name of a file with an extension, such as `jwt.hex`. */
 const FILE = /^[\w./-]+\.[a-z]{2,5}$/
 
@@ -38,8 +52,12 @@ const FILE = /^[\w./-]+\.[a-z]{2,5}$/
 const isHarmless = (text: string, field?: string): boolean =>
   field === 'seed' || isRelativeWord(text) || FILE.test(text) || placeholdersIn(text).length > 0
 
+/** A secret that is too short for the redactor, but neither a word nor a number, such as `hunter2`. */
+const SHORT_SECRET = /^(?=.*[a-z])(?=.*[^a-z])\S{6,15}$/i
+
 export class RunSecrets {
   readonly #redactor = new Redactor()
+  readonly #short = new Set<string>()
 
   /** Learns the secrets that are written in the files that were run, and the others. */
   constructor(documents: Candidate, others: readonly string[] = []) {
@@ -52,6 +70,7 @@ export class RunSecrets {
     const copy = replaceSecrets(value, (text, field) => {
       if (isHarmless(text, field)) return text
       this.#redactor.learn([text])
+      if (SHORT_SECRET.test(text)) this.#short.add(text)
       return REDACTED
     })
     return this.texts(copy as T)
@@ -59,7 +78,9 @@ export class RunSecrets {
 
   /** Returns a copy of plain data without secrets in any of its texts. */
   texts<T>(value: T): T {
-    return JSON.parse(JSON.stringify(value), (_, each) => (typeof each === 'string' ? this.#redactor.text(each) : each))
+    // In a single word a short secret may be a part of a name or a hash by chance.
+    const redacted = (text: string): string => (/\s/.test(text) ? this.#prose(text) : this.#redactor.text(text))
+    return JSON.parse(JSON.stringify(value), (_, each) => (typeof each === 'string' ? redacted(each) : each))
   }
 
   record(record: RunRecord): RunRecord {
@@ -74,7 +95,11 @@ export class RunSecrets {
       if (inKey.has(node) && /^\s*[A-Za-z0-9+/=]+$/.test(text)) return { ...line, text: REDACTED }
       if (/-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----\s*$/.test(text)) inKey.add(node)
       else if (line.source === 'client') inKey.delete(node)
-      return { ...line, text: this.#redactor.text(text) }
+      return { ...line, text: this.#prose(text) }
     })
+  }
+
+  #prose(text: string): string {
+    return this.#short.values().reduce((rest, secret) => rest.replaceAll(secret, REDACTED), this.#redactor.text(text))
   }
 }

@@ -1,6 +1,7 @@
 // The folder that a run leaves, and the commands that find it.
 import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { gunzipSync } from 'node:zlib'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import type { Comparison, Verdict } from '../../api/verdict.ts'
@@ -72,9 +73,15 @@ test('an interrupted run leaves the logs of its nodes, without the secrets that 
   const { adminToken = token } = readJson(nodeConfigFile(state, 'node-0')) as SidecarConfig
   for (const each of [token, adminToken]) expect(log).toContain(each)
   expect(printed.slice(-2)).toEqual([WRITTEN, INHERITED])
-  for (const path of globSync([join(folder!, '**/*.*'), join(cli.folder, 'copy.*')]))
-    for (const secret of [...printed, token, adminToken, SEED])
-      expect(readFileSync(path, 'utf8'), path).not.toContain(secret)
+  for (const path of globSync([join(folder!, '**/*.*'), join(cli.folder, 'copy.*')])) {
+    // The rows of a report's timeline are packed with gzip, whose base64 begins with these letters.
+    const text = readFileSync(path, 'utf8').replace(
+      /\bH4sI[\w+/=]+/g,
+      rows => `${gunzipSync(Buffer.from(rows, 'base64'))}`,
+    )
+    if (path.endsWith('.html')) expect(text).toContain('leak (redacted)')
+    for (const secret of [...printed, token, adminToken, SEED]) expect(text, path).not.toContain(secret)
+  }
 })
 
 test('of many seeds only failures leave a folder, whose files repeat the run', async () => {
