@@ -14,8 +14,9 @@ import { checkStored } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import type { LogRequest, OnLines } from '../driver.ts'
 import { UsageError } from '../errors.ts'
-import { byTime, MAX_MERGED_LINES, mergeLogs, noticeAt } from '../logs/merge.ts'
+import { byTime, MAX_MERGED_LINES, mergeLogs, noticeAt, withoutRuns } from '../logs/merge.ts'
 import { hasAllChosen, isFromSource, selectLines } from '../logs/select.ts'
+import { listExperiments } from './chaos-experiments.ts'
 import type { Cluster } from './connect.ts'
 import { listTestnetPods, type TestnetPod } from './pods.ts'
 import { chooseClusterTestnet } from './testnet-objects.ts'
@@ -94,9 +95,17 @@ export async function podLogsOfRun(cluster: Cluster, over: StoredExperiment, rec
   const [parse, limit] = [parserOf(testnet), linesPerPod(pods)]
   const endAt = Date.parse(over.status?.endedAt ?? '') || Date.now()
   const startAt = record?.phases[0]?.at ?? endAt
+  const earlier = (await listExperiments(cluster, cluster.namespace, signal).catch(() => []))
+    .filter(other => testnetOf(other) === testnet.metadata.name)
+    .map(({ status }) => [status?.startedAt, status?.endedAt].map(time => Date.parse(time ?? '')))
+    .filter(([, to]) => to! <= Date.parse(over.status?.startedAt ?? '') && to! < endAt)
   const logs = await pLimit(MAX_AT_ONCE).map(pods, async ({ node, pod }) => {
-    const { stamped, problem } = await fetchBoth(cluster, pod, limit, signal)
-    const lines = parse(node, stamped).filter(({ at }) => at <= endAt + AFTER_RUN_MS)
+    // One log that is too long or too slow must not cost the others.
+    const { stamped, problem } = await fetchBoth(cluster, pod, limit, signal).catch(
+      (error: Error): ServedLog => ({ stamped: [], problem: error.message }),
+    )
+    const upToEnd = parse(node, stamped).filter(({ at }) => at <= endAt + AFTER_RUN_MS)
+    const lines = withoutRuns(upToEnd, earlier)
     const gaps = [
       problem && `the pod has no log: ${problem}`,
       Date.parse(pod.metadata.creationTimestamp ?? '') > startAt &&

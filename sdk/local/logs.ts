@@ -8,7 +8,7 @@ import { followLogs } from '../../local/log-follow.ts'
 import type { TestnetRecord } from '../../local/record.ts'
 import { nodeLogFile, runTimesFile, supervisorLog } from '../../local/state-folder.ts'
 import type { LogRequest, OnLines } from '../driver.ts'
-import { byTime, keepLines, mergeLogs, noticeAt } from '../logs/merge.ts'
+import { byTime, mergeLogs, noticeAt, withoutRuns } from '../logs/merge.ts'
 import { hasAllChosen, isFromSource, selectLines } from '../logs/select.ts'
 
 /** The name by which the supervisor's own log is requested. */
@@ -52,10 +52,7 @@ export async function localLogs(
   })
 }
 
-/**
- * Notes that the run is over, and returns the function that reads its logs. They begin at the start of the nodes, but lack the
- * times of earlier runs, whose faults would make the lines of this one's look familiar.
- */
+/** Notes that the run is over, and returns the function that reads its logs from the start of the nodes, without earlier runs. */
 export function logsOfRun(folder: string, record: LoggingTestnet, run: RunRecord): () => Promise<LogLine[]> {
   const earlier = tailLog(runTimesFile(folder), MAX_EARLIER_RUNS).map(line => line.split(' ').map(Number))
   const now = toChainTime(record.timeLapse, Date.now())
@@ -64,11 +61,12 @@ export function logsOfRun(folder: string, record: LoggingTestnet, run: RunRecord
   } catch {
     // The disk is full, or the testnet was taken down. Neither may cost the verdict.
   }
-  const isKept = ({ at }: LogLine): boolean => !earlier.some(([from = 0, to = 0]) => from <= at && at <= to)
-  const read = (file: LogFile): LogLine[] => keepLines(readWhole(file), isKept, 'an earlier experiment ran')
   return async () =>
     mergeLogs(
-      nodeLogs(folder, record).map(file => ({ size: wholeSize(file), read: () => read(file) })),
+      nodeLogs(folder, record).map(file => ({
+        size: wholeSize(file),
+        read: () => withoutRuns(readWhole(file), earlier),
+      })),
       run,
     )
 }

@@ -44,8 +44,12 @@ export function mergeLogs(logs: readonly NodeLog[], run?: RunMoments, maxLines =
   return kept.flat().sort(byTime)
 }
 
+/** Leaves out the lines of earlier runs, each from its start to its end. Their faults would make the lines of this run look familiar. */
+export const withoutRuns = (lines: readonly LogLine[], runs: readonly (readonly number[])[]): LogLine[] =>
+  keepLines(lines, ({ at }) => !runs.some(([from = 0, to = 0]) => from <= at && at <= to), 'an earlier experiment ran')
+
 /** Returns the lines for which `isKept` holds, and one for each gap that says how many were left out, and why. */
-export function keepLines(
+function keepLines(
   lines: readonly LogLine[],
   isKept: (line: LogLine, index: number) => boolean,
   why: string,

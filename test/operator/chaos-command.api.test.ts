@@ -1,7 +1,7 @@
 // `trellis chaos` against a cluster: a real API server with its service proxy, a real operator with its Jobs, and runners
 // that the test plays.
 import { execFile } from 'node:child_process'
-import { symlinkSync } from 'node:fs'
+import { globSync, readFileSync, symlinkSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
@@ -22,6 +22,7 @@ import { never } from '../support/api-server.ts'
 import { clusterEgress, operatorService } from '../support/cluster-egress.ts'
 import { reportAddress } from '../support/page-server.ts'
 import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
+import { SimulatedKubeletLogs } from '../support/simulated-kubelet-logs.ts'
 import { ExperimentHandle } from '../support/simulated-runner.ts'
 import { startTestOperator, type TestOperator, testConfig, testRunner } from '../support/test-operator.ts'
 import { TestnetHandle } from '../support/testnet-handle.ts'
@@ -34,6 +35,7 @@ let operator: TestOperator
 let cli: CommandLine
 let namespace: string
 let net: TestnetHandle
+let logs: SimulatedKubeletLogs
 const closers: (() => unknown)[] = []
 
 beforeAll(async () => {
@@ -51,6 +53,9 @@ beforeAll(async () => {
   closers.push(() => operator.stop())
   const connectTo = await operatorService(cluster, egress, system)
   connectTo(operator)
+  logs = await SimulatedKubeletLogs.start()
+  closers.push(() => logs.close())
+  await logs.serve(cluster, egress)
   cli = commandLine({ KUBECONFIG: cluster.tier.kubeconfig })
   closers.push(() => cli.remove())
   net = new TestnetHandle(cluster, namespace, 'net', () => operator.tail())
@@ -229,7 +234,14 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     const run = start('run', fileOf('sizes', spec), '--record', 'sizes.json', '--junit', 'sizes.xml')
     const [first, second] = [handle('sizes-1'), handle('sizes-2')]
     await first.runner()
-    await end(first, passed, recordOf('sizes-1'))
+    const startedAt = '2026-01-02T00:00:00.000Z'
+    for (const [text, afterMs] of Object.entries({
+      started: -1_000,
+      'in the first run': 1_000,
+      'Bearer abcd1234': 9_000,
+    }))
+      logs.say('net-miners-0', text, Date.parse(startedAt) + afterMs)
+    await end(first, { ...passed, startedAt, endedAt: '2026-01-02T00:00:05.000Z' }, recordOf('sizes-1'))
     await second.runner()
     expect((await second.stored())?.spec).toMatchObject({ seed: 'sizes', faults: [{ duration: '20s' }] })
     await end(second, { ...passed, phase: 'Failed', reason: 'ExpectationsNotMet', message: 'two heads' })
@@ -242,6 +254,10 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     expect(runRecordSchema.parse(JSON.parse(cli.read('sizes-1.json'))).experiment.name).toBe('sizes-1')
     const listed = await callCommand(cli, 'chaos', 'list', 'sizes')
     expect(listed.stdout).toMatch(/^NAME .*\n\S+-sizes-2 +net +Failed .*two heads\n\S+-sizes-1 +net +Passed /)
+    const kept = globSync(join(cli.home, '.runs/*-sizes-*/logs/miners-0.log')).map(file => readFileSync(file, 'utf8'))
+    expect(kept).toEqual([
+      expect.stringMatching(/Z client started\n.* an earlier experiment ran\n.*Z client Bearer \(redacted\)\n$/),
+    ])
     expect(cli.read('sizes.xml').match(/<testsuite /g)).toHaveLength(2)
     expect(await inCluster('judge', 'sizes')).toMatchObject({ code: 1, stdout })
   })

@@ -11,13 +11,12 @@ import { until } from '../cluster/until.ts'
 import { callCommand } from '../local/call-command.ts'
 import { type CommandLine, commandLine, type Outcome, type Started, testnetYaml } from '../local/command-line.ts'
 import { never } from '../support/api-server.ts'
-import { clusterEgress, MACHINE_ADDRESS, operatorService } from '../support/cluster-egress.ts'
+import { clusterEgress, operatorService } from '../support/cluster-egress.ts'
 import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
 import { SimulatedKubeletLogs } from '../support/simulated-kubelet-logs.ts'
 import { startTestOperator, type TestOperator, testConfig } from '../support/test-operator.ts'
 
 const tier = inject('apiTier')
-const KUBELET_PORT = 10250
 const SYSTEM = 'trellis-system'
 
 let cluster: SimulatedCluster
@@ -55,18 +54,7 @@ beforeAll(async () => {
 
   logs = await SimulatedKubeletLogs.start()
   closers.push(() => logs.close())
-  egress.routes.set(`${MACHINE_ADDRESS}:${KUBELET_PORT}`, logs.port)
-  for (const machine of ['sim-0', 'sim-1'])
-    await cluster.patch(
-      { ...resources.nodes, plural: 'nodes' },
-      { name: `${machine}/status` },
-      {
-        status: {
-          addresses: [{ type: 'InternalIP', address: MACHINE_ADDRESS }],
-          daemonEndpoints: { kubeletEndpoint: { Port: KUBELET_PORT } },
-        },
-      },
-    )
+  await logs.serve(cluster, egress)
   cli = commandLine({ KUBECONFIG: server.kubeconfig })
   closers.push(() => cli.remove())
 })

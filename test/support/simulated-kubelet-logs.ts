@@ -6,6 +6,11 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { $ } from 'zx'
+import { resources } from '../../operator/runtime/resource.ts'
+import { type clusterEgress, MACHINE_ADDRESS } from './cluster-egress.ts'
+import type { SimulatedCluster } from './simulated-cluster.ts'
+
+const KUBELET_PORT = 10250
 
 interface Line {
   /** As kubelets write it: nine digits of the second. */
@@ -51,9 +56,20 @@ export class SimulatedKubeletLogs {
     }
   }
 
+  /** Makes the API server ask this kubelet for the logs of all simulated machines. */
+  async serve(cluster: SimulatedCluster, { routes }: Awaited<ReturnType<typeof clusterEgress>>): Promise<void> {
+    routes.set(`${MACHINE_ADDRESS}:${KUBELET_PORT}`, this.port)
+    const status = {
+      addresses: [{ type: 'InternalIP', address: MACHINE_ADDRESS }],
+      daemonEndpoints: { kubeletEndpoint: { Port: KUBELET_PORT } },
+    }
+    for (const machine of ['sim-0', 'sim-1'])
+      await cluster.patch(resources.nodes, { name: `${machine}/status` }, { status })
+  }
+
   /** A line of that pod's container. */
-  say(pod: string, text: string): void {
-    const line = { at: new Date(this.#clock++).toISOString().replace('Z', '000000Z'), text }
+  say(pod: string, text: string, at = this.#clock++): void {
+    const line = { at: new Date(at).toISOString().replace('Z', '000000Z'), text }
     const lines = this.#lines.get(pod)
     if (lines) lines.push(line)
     else this.#lines.set(pod, [line])
