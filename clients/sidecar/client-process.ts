@@ -140,7 +140,7 @@ export class ClientProcess {
   /** Resolves when the program has ended; undefined when the sidecar ended it. */
   async #run({ name, command, env }: Program, signal: AbortSignal): Promise<ClientEnd | undefined> {
     const { config, node, alarms, onPrograms } = this.#parts
-    const watch = this.#isPreparing ? undefined : alarms?.watch(name, signal)
+    const watch = this.#isPreparing ? undefined : alarms?.watch(name, node.remote?.signal)
     const child = node.spawn(command, {
       cwd: config.dataDir,
       env: { ...clientEnvironment(config.dataDir, config.client), ...env, ...watch?.env },

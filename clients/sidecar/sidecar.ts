@@ -104,7 +104,8 @@ export class Sidecar {
         settings: config.client.alarms,
         events: this.#observer.events,
         log,
-        crashIn: line => this.#problem.read(line),
+        // What fails in a client that is being stopped is no problem of the node.
+        crashIn: line => (this.#stopped.signal.aborted ? undefined : this.#problem.read(line)),
       }),
     })
     this.#connections = config.client.direct ? new DirectConnections(config, node) : this.#createRelays()

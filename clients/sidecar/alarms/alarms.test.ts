@@ -13,14 +13,14 @@ function folder(): string {
 }
 
 function sidecar(settings: AlarmSettings = {}, dataDir = folder()) {
-  const [events, ending] = [new Events(), new AbortController()]
-  const watch = new Alarms({ dataDir, settings, events, log: { warn() {} } }).watch(undefined, ending.signal)
+  const [events, killed] = [new Events(), new AbortController()]
+  const watch = new Alarms({ dataDir, settings, events, log: { warn() {} } }).watch(undefined, killed.signal)
   onTestFinished(() => watch.close())
   const read = watch.stream()
   const kept = () => events.standing().filter((event): event is Alarm => event.kind === 'alarm')
   return {
     events,
-    ending,
+    killed,
     kept,
     write: (output: string) => output.split('\n').forEach(read),
     asserts: (text: string) => appendFileSync(watch.env.ANTITHESIS_SDK_LOCAL_OUTPUT!, text),
@@ -98,9 +98,9 @@ test('a pattern that would backtrack without end is matched, and a flood leaves 
   expect(alarmsIn(Array.from({ length: 2_000 }, (_, index) => `panic: ${index}`).join('\n')).length).toBeLessThan(17)
 })
 
-test('in a shutdown a race counts, but a panic does not', () => {
-  const { ending, write, end } = sidecar()
-  ending.abort()
+test('after a kill of the node a race counts, but a panic does not', () => {
+  const { killed, write, end } = sidecar()
+  killed.abort()
   write(`panic: closed\n${STACK}\n${RACE}`)
   expect(end()).toEqual(['race | WARNING: DATA RACE (pool.go:31)'])
 })

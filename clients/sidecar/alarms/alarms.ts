@@ -37,7 +37,7 @@ export interface AlarmsParts {
   readonly settings: AlarmSettings | undefined
   readonly events: Pick<Events, 'emit' | 'standing'>
   readonly log: Pick<Log, 'warn'>
-  /** Returns the cause if the client gives up with this line. It is not called during a shutdown. */
+  /** Returns the cause if the client gives up with this line. */
   readonly crashIn?: (line: string) => string | undefined
 }
 
@@ -73,8 +73,8 @@ export class Alarms {
     }
   }
 
-  /** Watches a process that is about to start. `ending` aborts when its shutdown begins. */
-  watch(process: string | undefined, ending: AbortSignal): ProcessWatch {
+  /** Watches a process that is about to start. `killed` aborts when the node is killed and this sidecar lives on. */
+  watch(process: string | undefined, killed?: AbortSignal): ProcessWatch {
     if (!this.#hasReadEarlier) this.#tolerate(() => this.#readEarlier())
     const readers: ReportReader[] = []
     const file = this.#rules.has(ASSERTION_ALARM) ? this.#follow(process) : undefined
@@ -82,7 +82,7 @@ export class Alarms {
       // With the second variable, Go without cgo would write elsewhere.
       env: file ? { ANTITHESIS_SDK_LOCAL_OUTPUT: file.path, ANTITHESIS_OUTPUT_DIR: undefined } : {},
       stream: () => {
-        const reader = this.#reader(process, ending)
+        const reader = this.#reader(process, killed)
         readers.push(reader)
         return line => reader.read(line)
       },
@@ -93,11 +93,11 @@ export class Alarms {
     }
   }
 
-  #reader(process: string | undefined, ending: AbortSignal): ReportReader {
+  #reader(process: string | undefined, killed?: AbortSignal): ReportReader {
     return new ReportReader({
       rules: this.#rules,
       crashIn: line => this.#parts.crashIn?.(line),
-      isEnding: () => ending.aborted,
+      isKilled: () => killed?.aborted === true,
       onReport: (report, isWhole) => {
         // The line that `except` matches may be yet to come.
         if (isWhole || !this.#rules.get(report.name)!.except) this.#raise(report, process)

@@ -28,8 +28,8 @@ export interface ReportReaderParts {
   readonly rules: ReadonlyMap<string, AlarmRule>
   /** Returns the cause if the client's API knows this line as one with which the client gives up. */
   readonly crashIn: (line: string) => string | undefined
-  /** Whether the process has been asked to shut down. */
-  readonly isEnding: () => boolean
+  /** Whether the node has been killed. */
+  readonly isKilled: () => boolean
   /** Called as soon as a report has begun, because the node may be killed at any moment, and again when it is whole. */
   readonly onReport: (report: DefectReport, isWhole: boolean) => void
 }
@@ -46,10 +46,10 @@ export class ReportReader {
   }
 
   read(whole: string): void {
-    const { rules, crashIn, isEnding } = this.#parts
+    const { rules, crashIn } = this.#parts
     const line = whole.slice(0, MAX_LINE_CHARS)
     const isNewEntry = LOG_ENTRY.test(line)
-    const cause = isEnding() ? undefined : crashIn(line)
+    const cause = crashIn(line)
     const [matched] = rules.entries().find(([, { patterns }]) => patterns.some(pattern => pattern.test(line))) ?? []
     const name = cause !== undefined && rules.has(PANIC_ALARM) ? PANIC_ALARM : matched
     if (isNewEntry) this.#entry = []
@@ -78,8 +78,8 @@ export class ReportReader {
 
   #begin(name: string, cause: string | undefined, lines: string[]): void {
     this.#entry = []
-    // Requests may find a closed store in the shutdown of a sound client, which is judged by its exit code.
-    if (name === PANIC_ALARM && this.#parts.isEnding()) return
+    // A process may see the end of another one just before its own.
+    if (name === PANIC_ALARM && this.#parts.isKilled()) return
     // Loggers write a stack as one line with escapes.
     const unescaped = lines.flatMap(line => line.replaceAll('\\t', '\t').split('\\n'))
     this.#open = { name, at: Date.now(), cause, lines: unescaped }
