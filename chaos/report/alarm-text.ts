@@ -7,6 +7,9 @@ import { listed } from '../../foundation/listed.ts'
 import type { RunHistory } from '../verdict/history/history.ts'
 import { moment } from '../verdict/wording.ts'
 
+/** An exit gets the time of the sidecar's end, which is about so much later. */
+const EXIT_SEEN_MS = 250
+
 const deeds = new Map([
   ['race', 'reported a race'],
   ['sanitizer', 'wrote the report of a sanitizer'],
@@ -17,7 +20,15 @@ const deeds = new Map([
 /** Returns a sentence such as `miner-0 reported a race 1.2 s after the last fault: WARNING: DATA RACE (pool.go:31)`. */
 export function alarmText(history: RunHistory, node: string, { name, process, at, text }: Alarm): string {
   const deed = deeds.get(name) ?? `raised the alarm \`${name}\``
-  const when = at < history.began ? 'before the run' : moment(history, at)
+  const { exits = [], timeLapse = 1 } = history.record
+  const isInShutdown = exits.some(
+    ({ sent, tookMs = 0, ...exit }) =>
+      exit.node === node &&
+      sent?.some(signal => signal !== 'SIGKILL') &&
+      at <= exit.at &&
+      exit.at - at <= (tookMs + EXIT_SEEN_MS) * timeLapse,
+  )
+  const when = at < history.began ? 'before the run' : isInShutdown ? 'during its shutdown' : moment(history, at)
   return `${node} ${deed}${process ? ` in its process ${process}` : ''} ${when}: ${text}`
 }
 
