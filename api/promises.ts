@@ -58,7 +58,7 @@ export const promiseFields = {
   survivesCrash: z
     .enum(['blocks', 'finalized', 'nothing'])
     .describe(
-      'What a node still has after its process was killed: all `blocks` that it had reported, those that it had `finalized`, or possibly `nothing`. Default: `nothing` with `api: ethereum`, `bitcoin` and `beacon`, otherwise `blocks`.',
+      'What survives a kill. `blocks`: each node keeps its final blocks, and the nodes together keep all that they had agreed on. `finalized`: only the final blocks. `nothing`: a node may start without any, even after a clean shutdown. Default: `nothing` with `api: ethereum`, `bitcoin` and `beacon`, otherwise `blocks`.',
     ),
   blockTimes: z
     .enum(['production', 'other'])

@@ -43,6 +43,18 @@ describe('a node keeps its final blocks', () => {
   ])
 })
 
+describe('without finality, a node keeps its chain over a clean shutdown', () => {
+  const unfinal = all(testnet({ finality: 'none' }), finalizedAt(0, Infinity, names, 'm0', 0), restarted(['b'], 55_000))
+  const backAt = (height: number) => all(unfinal, headAt(55_000, 55_600, ['b'], `m${height}`, height))
+  const [shutDown, killed] = [stoppedBy({ kind: 'restart' }, ['b'], 54_800), stoppedBy({ kind: 'kill' }, ['b'], 54_800)]
+  testFinding('durability', [
+    ['it has none of it', 'proof', 'b came back from a clean shutdown with the height 0', backAt(0), shutDown],
+    ['it lacks the newest blocks', 'passed', '', backAt(42), shutDown],
+    ['it was killed', 'passed', '', backAt(0), killed],
+    ['it promises nothing', 'unmeasured', '', backAt(0), shutDown, forgetful],
+  ])
+})
+
 describe('the chain keeps its blocks', () => {
   const neverFinal = finalizedAt(0, Infinity, names, 'm0', 0)
   /** From 50 s on, all nodes have other blocks above height 30. The chain had reached 40. */

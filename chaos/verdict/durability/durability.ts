@@ -2,14 +2,14 @@
 
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
-import { commonHeight, heightBelow } from '../../convergence.ts'
+import { blocksAbove, commonHeight, heightBelow } from '../../convergence.ts'
 import { unseenWrites } from '../../faults/unseen-writes.ts'
-import { type CheckResult, passes, proofsOf } from '../answer.ts'
+import { type CheckResult, passes, proofsOf, type Violation } from '../answer.ts'
 import { DEEP_BLOCKS, POLL_MS } from '../constants.ts'
 import type { RunHistory } from '../history/history.ts'
 import { highestFinalized } from '../history/rounds.ts'
 import { setbacksOf } from '../history/setbacks.ts'
-import { clientStarts, timelineOf } from '../history/timeline.ts'
+import { clientStarts, timelineOf, timelinesOf } from '../history/timeline.ts'
 import { moment } from '../wording.ts'
 import { hasEndedProcess, type LostStretch, losesDataAfter, lostStretches } from './lost-blocks.ts'
 
@@ -42,7 +42,8 @@ export function checkDurability(history: RunHistory): CheckResult {
     count > 0 && lostBlocks > allowed ? 'broken' : 'kept',
   )
   const mayForget = survivesCrash === 'nothing'
-  const failures = [...(mayForget ? [] : proofsOf(setbacks)), ...proofsOf(broken)]
+  const forgetting = hasFinal ? setbacks : lostInShutdowns(history)
+  const failures = [...(mayForget ? [] : proofsOf(forgetting)), ...proofsOf(broken)]
   const unseen = clientStarts(history).flatMap(({ node, event }) =>
     hasFinal && event.data === 'kept' && event.ranOut ? node : [],
   )
@@ -63,6 +64,22 @@ export function checkDurability(history: RunHistory): CheckResult {
       ...forgotten.map(({ text }) => `${text}, which \`promises.survivesCrash: nothing\` allows`),
     ],
   }
+}
+
+/** Where no block is final, a node owes its chain after a clean shutdown, apart from the newest blocks. */
+function lostInShutdowns(history: RunHistory): Violation[] {
+  if (history.record.testnet.survivesCrash !== 'blocks') return []
+  return [...timelinesOf(history).values()].flatMap(({ name, processes, stops, mayHaveLostWrites }) =>
+    processes.slice(1).flatMap(({ answers: [first], mayHaveLostData }, before) => {
+      const [{ at, chain }, last] = [first!, processes[before]!.answers.at(-1)!]
+      const ends = new Set(stops.flatMap(({ how, from, to }) => (from <= at && to >= last.at - POLL_MS ? how : [])))
+      const isClean = ends.has('restart') && !ends.has('kill') && !mayHaveLostData && !mayHaveLostWrites
+      if (!isClean || blocksAbove(last.chain, chain.height) < DEEP_BLOCKS) return []
+      const text = `${name} came back from a clean shutdown with the height ${chain.height}, after ${last.chain.height}, ${moment(history, at)}`
+      const limit = 'if it rebuilds its chain after a start, set `promises.survivesCrash: nothing`'
+      return { at, nodes: [name], text, limit }
+    }),
+  )
 }
 
 /** A client need not sync a block before it is final. But a node that was only killed still has what it wrote. */

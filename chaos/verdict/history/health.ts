@@ -74,15 +74,18 @@ function touches(history: RunHistory): (Disturbance & { readonly node: string })
  * Protocols that do not relay their messages promise nothing then. Without the quorum there is no leader, who may be needed for an answer.
  */
 function cutOffSpans(history: RunHistory, run: TimeSpan): Map<string, TimeSpan[]> {
+  const { blocks, finality } = history.record.testnet
   const spans = new Map<string, TimeSpan[]>()
   for (const { from, to, network } of history.connectivity.between(run)) {
     const cuts = partitionsOf(history).flatMap(window =>
       isWithin([window], from) ? (window.compiled.grudge ?? []) : [],
     )
     const sides = network.sides()
+    // Miners that need no votes go on when no side has the quorum. They are disturbed only by the end of the cut.
+    const goOn = blocks === 'lottery' && finality === 'none' && !sides.some(side => holdsQuorum(history, new Set(side)))
     for (const side of sides) {
       const members = new Set(side)
-      const isWeak = !holdsQuorum(history, members) && (sides.length > 1 || history.record.testnet.blocks === 'leader')
+      const isWeak = !holdsQuorum(history, members) && (sides.length > 1 || blocks === 'leader')
       const partly = cuts.flatMap(grudge =>
         [...grudge].flatMap(([node, deaf]) =>
           [...deaf].flatMap(other => {
@@ -91,7 +94,8 @@ function cutOffSpans(history: RunHistory, run: TimeSpan): Map<string, TimeSpan[]
           }),
         ),
       )
-      for (const node of isWeak ? members : new Set(partly)) spans.getOrInsert(node, []).push({ from, to })
+      const since = goOn && members.size > 1 && partly.length === 0 ? to - 1 : from
+      for (const node of isWeak ? members : new Set(partly)) spans.getOrInsert(node, []).push({ from: since, to })
     }
   }
   return spans

@@ -189,7 +189,10 @@ function faultTime(record: RunRecord, windows: readonly Window[], withoutFaultsA
     if (!window) return Math.min(recorded.plannedEnd, healingAt)
     return isLasting(window.compiled) ? recorded.injectedAt! : window.gone
   })
-  return { from: Math.min(...windows.map(({ from }) => from)), to: Math.max(...ends) }
+  // A restart is confirmed only when the shutdown is over.
+  const signals = (record.exits ?? []).flatMap(({ askedBy, at, tookMs }) => (askedBy === 'experiment' && tookMs ? at - tookMs : []))
+  const planned = Math.min(...windows.map(({ record }) => record.plannedStart))
+  return { from: Math.min(...windows.map(({ from }) => from), ...signals.filter(at => at >= planned)), to: Math.max(...ends) }
 }
 
 /** A block with an id proves only one of the canaries that have it. An earlier one may have been lost before the last was sent. */

@@ -24,6 +24,7 @@ import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 const bft = testnet({ blocks: 'turns', finality: 'instant', checkpointInterval: 1 })
 const raft = all(bft, testnet({ blocks: 'leader', quorum: { numerator: 1, denominator: 2, isMajority: true } }))
 const lottery = testnet({ finality: 'none' })
+const fastLottery = all(lottery, testnet({ blockIntervalMs: 500 }))
 const seven = [...names, 'e', 'f', 'g']
 /** No block comes between these seconds. */
 const stands = (from: number, to: number, nodes = names, end = 70_000): RecordChange =>
@@ -57,6 +58,8 @@ describe('during a fault', () =>
     ['a short wait ends with the fault', 'passed', '', stands(35, 41), bft, paused(['d'])],
     ['two of four lack the quorum', 'passed', '', allAlong, bft, paused(['c', 'd'])],
     ['so do halves', 'passed', '', allAlong, bft, cut('halves', names)],
+    ['miners need no quorum', 'promise', 'on all sides of the cut', allAlong, fastLottery, cut('halves', names)],
+    ['they go on mining', 'passed', '', grows(), fastLottery, cut('halves', names)],
     ['exactly two thirds lack it too', 'passed', '', stands(20, 41, ['a', 'b', 'c']), bft, paused(['c'])],
     ['impaired nodes owe nothing', 'passed', '', allAlong, bft],
     [

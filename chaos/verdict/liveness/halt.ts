@@ -123,8 +123,12 @@ function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], o
   if (to - from <= limitMs / 2 && !lifted) return []
   // The last rounds of a pause that ended show the recovery, and not the cause.
   const waits = recordedRoundLines(history.record, nextAt === Infinity ? to : (from + to) / 2)
+  const isCut = !history.connectivity
+    .at((from + to) / 2)
+    .sides()
+    .some(side => healthy.isSubsetOf(new Set(side)))
   const said = {
-    text: haltText(history, height, healthy),
+    text: isCut ? `the chain halted at height ${height} on all sides of the cut` : haltText(history, height, healthy),
     at: from,
     evidence: [`it stood still for ${span(to - from)}, beginning ${moment(history, from)}`, ...waits],
     limit: `\`promises.blockWithin\` allows ${span(limitMs)}`,

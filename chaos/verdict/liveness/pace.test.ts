@@ -31,6 +31,8 @@ const withSlowProposer = (ms: number): RecordChange => {
   })
 }
 
+const stalling = grows({ end: 150_000, gapAfter: made => (made > 39_000 && made % 26_000 === 0 ? 9_000 : 1_000) })
+
 describe('a regular chain', () =>
   testFinding('pace', [
     ['keeps its rate', 'passed', 'from height 40 to 70', at(1), turns],
@@ -42,6 +44,7 @@ describe('a regular chain', () =>
     ['does so for a few blocks', 'comparison', '', at(0.55, { end: 48_000 }), turns],
     ['stays at 70 % because of one slow proposer', 'promise', "Student's t-test", withSlowProposer(2_700), turns],
     ['stays at 85 % because of one', 'passed', '', withSlowProposer(1_700), turns],
+    ['stays at 70 % in stalls that chance could explain', 'too-short', 'may be chance', stalling, turns],
     ['is slow at first and recovers', 'passed', '', at(0.4, { until: 58_000, end: 80_000 }), turns],
     ['is slow on a machine that lost as much time', 'late-machine', '', at(0.55), turns, lateBy(0.4, 40_000)],
     ['had its rate on a machine that was as late', 'comparison', '', at(0.55), turns, lateBy(0.4)],

@@ -72,20 +72,20 @@ function judgePace(history: RunHistory, pace: Pace, text: string): Answer {
   const usualMs = usualIntervalMs(history, pace, longestMeasuredMs(record.testnet), scale)
   const hasPace = (gaps: readonly number[]): boolean => meanOf(gaps) * USUAL_PACE <= usualMs
   const isDoubted = (tests: readonly { readonly p: number }[]): boolean => tests.some(({ p }) => p < DOUBTED_BELOW)
+  const slower = `the chain is slower since the heal: ${text}`
   // A chain that was slow at first and has its pace again has recovered.
   const recent = after.slice(Math.floor(after.length / 2))
   if (!isDoubted(testsOf(history, pace, 1, scale)) || (recent.length >= REPEATS && hasPace(recent))) {
     // A few fast blocks between two slow ones are no recovery, so the runner waits for the later half of the time.
-    const isShown = [after, blockGaps(history, { from: (time.from + time.to) / 2, to: Infinity })].some(
-      gaps => hasPace(gaps) && ratioTest(usualMs / RULED_OUT_PACE / meanOf(gaps), gaps) < DOUBTED_BELOW,
-    )
-    return passes(text, !isShown)
+    const good = [after, blockGaps(history, { from: (time.from + time.to) / 2, to: Infinity })].filter(hasPace)
+    if (good.length === 0 && after.length >= SETTLED_BLOCKS)
+      return doubts('too-short', `${slower}, which may be chance`)
+    return passes(text, !good.some(gaps => ratioTest(usualMs / RULED_OUT_PACE / meanOf(gaps), gaps) < DOUBTED_BELOW))
   }
   // Lateness that was there before the faults explains no difference. One late timer can inflate it, so only the margin of the test counts.
   const part = Math.min(1, partOf(time) / Math.max(partOf(steady), USUAL_PACE))
   const tests = testsOf(history, pace, part, 1)
   const failed = tests.find(({ p }) => p < FAILS_BELOW)
-  const slower = `the chain is slower since the heal: ${text}`
   const evidence = [`that is no chance (${failed?.name}, p < ${FAILS_BELOW})`]
   // A few blocks in a row may all be slow, as when a proposer still catches up, and their scatter is then too small.
   const isOpen = lastRoundAt < deadline || after.length < SETTLED_BLOCKS

@@ -282,7 +282,7 @@ spec:
                             - blocks
                             - finalized
                             - nothing
-                          description: "What a node still has after its process was killed: all `blocks` that it had reported, those that it had `finalized`, or possibly `nothing`. Default: `nothing` with `api: ethereum`, `bitcoin` and `beacon`, otherwise `blocks`."
+                          description: "What survives a kill. `blocks`: each node keeps its final blocks, and the nodes together keep all that they had agreed on. `finalized`: only the final blocks. `nothing`: a node may start without any, even after a clean shutdown. Default: `nothing` with `api: ethereum`, `bitcoin` and `beacon`, otherwise `blocks`."
                         blockTimes:
                           description: "What the time of a block means. `production`: the moment at which it was produced. `other`: anything else, such as the time of a template or of an earlier vote; Trellis then dates a block by when it first sees it. Default: `other` with `api: ethereum`, and with `api: bitcoin` unless `produce` marks the blocks; otherwise `production`."
                           type: string
