@@ -3,8 +3,8 @@
 import type { SearchReport } from '../../api/search.ts'
 import type { ComparedRun, Finding, Verdict } from '../../api/verdict.ts'
 import { failedFindings } from '../verdict/judge.ts'
-import { clockText, sentenceOf } from '../verdict/wording.ts'
 import { causeSuffix, remarkTexts } from './outcome.ts'
+import { clockText, sentenceOf } from './wording.ts'
 
 type ReportedVerdict = Omit<Verdict, 'fidelity'> & Partial<Verdict>
 type JudgedRun = Pick<ComparedRun, 'seconds'> &

@@ -11,8 +11,8 @@ import { usualPeers } from '../verdict/history/heal.ts'
 import type { RunHistory } from '../verdict/history/history.ts'
 import { heightAt, problemTexts, type RunRound } from '../verdict/history/rounds.ts'
 import { timelineOf } from '../verdict/history/timeline.ts'
-import { outsiders } from '../verdict/wording.ts'
 import { whySilent } from './process-lines.ts'
+import { outsiders } from './wording.ts'
 
 /** Says which nodes are silent, on another branch or behind. The `troubled` ones are silent, or have lost most of their peers. */
 export function stateOf(history: RunHistory, round: RunRound) {

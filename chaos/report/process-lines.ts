@@ -9,7 +9,7 @@ import type { NodeExit } from '../record.ts'
 import { SPELL_MS } from '../verdict/constants.ts'
 import type { RunHistory } from '../verdict/history/history.ts'
 import { clientStarts, timelineOf } from '../verdict/history/timeline.ts'
-import { clockText, firstLines, moment } from '../verdict/wording.ts'
+import { clockText, firstLines, moment } from './wording.ts'
 
 const askers = { experiment: 'the experiment', user: 'the user', trellis: 'Trellis' }
 

@@ -4,10 +4,10 @@ import { reorgsUpTo } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { parseRunRecord, type RunRecord } from '../record.ts'
 import { judge } from '../verdict/judge.ts'
-import { unlike } from '../verdict/wording.ts'
 import { runJson, verdictJson } from './json.ts'
 import { verdictJunit } from './junit.ts'
 import { verdictText } from './text.ts'
+import { unlike } from './wording.ts'
 
 const judged = (change: (run: RunRecord) => void = () => {}) => {
   const run = healthyRun()

@@ -8,13 +8,13 @@ import { listed } from '../../foundation/listed.ts'
 import { cut, wrap } from '../../foundation/width.ts'
 import type { RunRecord } from '../record.ts'
 import { failedFindings } from '../verdict/judge.ts'
-import { clockText, sentenceOf } from '../verdict/wording.ts'
 import { fidelityDetails } from './fidelity.ts'
 import { type LineOptions, page, resultTones } from './lines.ts'
 import { logEntriesOf } from './log-kinds.ts'
 import { groupedFindings, resultWords } from './outcome.ts'
 import { targetTexts } from './phase-table.ts'
 import { tellingLines } from './telling-lines.ts'
+import { clockText, sentenceOf } from './wording.ts'
 
 export interface SummaryOptions extends LineOptions {
   /** With both, a run that did not pass shows the lines of the logs that may tell why. */

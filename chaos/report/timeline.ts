@@ -7,7 +7,6 @@ import { listed } from '../../foundation/listed.ts'
 import { commandEndText, commandRunOf } from '../command-runs.ts'
 import type { FaultWindow, PhaseName } from '../record.ts'
 import type { RunHistory } from '../verdict/history/history.ts'
-import { sentenceOf } from '../verdict/wording.ts'
 import { eventTexts } from './event-text.ts'
 import { healSteps } from './heal-steps.ts'
 import { entriesOfNewKinds, type LogEntry } from './log-kinds.ts'
@@ -15,6 +14,7 @@ import type { Severity } from './log-message.ts'
 import { changesText } from './network-state.ts'
 import { figureOf } from './outcome.ts'
 import { processEntries } from './process-lines.ts'
+import { sentenceOf } from './wording.ts'
 
 /** The kinds that `chaos replay` can choose. The other events of nodes have their own kinds too. */
 export const runEntryKinds = [

@@ -12,6 +12,7 @@ import {
 import type { RunRecord } from '../record.ts'
 import { assertionsOf } from '../report/alarm-text.ts'
 import { processLines } from '../report/process-lines.ts'
+import { clockText, firstLines, sentenceOf, unlike } from '../report/wording.ts'
 import { type Answer, type CheckResult, doubts } from './answer.ts'
 import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
@@ -34,7 +35,6 @@ import { checkSigning } from './safety/signing.ts'
 import { checkState } from './safety/state.ts'
 import { checkConditions } from './validity/conditions.ts'
 import { checkEffect } from './validity/effect.ts'
-import { clockText, firstLines, sentenceOf, unlike } from './wording.ts'
 
 interface CheckEntry {
   readonly group: FindingGroup

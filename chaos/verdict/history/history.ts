@@ -190,9 +190,14 @@ function faultTime(record: RunRecord, windows: readonly Window[], withoutFaultsA
     return isLasting(window.compiled) ? recorded.injectedAt! : window.gone
   })
   // A restart is confirmed only when the shutdown is over.
-  const signals = (record.exits ?? []).flatMap(({ askedBy, at, tookMs }) => (askedBy === 'experiment' && tookMs ? at - tookMs : []))
+  const signals = (record.exits ?? []).flatMap(({ askedBy, at, tookMs }) =>
+    askedBy === 'experiment' && tookMs ? at - tookMs : [],
+  )
   const planned = Math.min(...windows.map(({ record }) => record.plannedStart))
-  return { from: Math.min(...windows.map(({ from }) => from), ...signals.filter(at => at >= planned)), to: Math.max(...ends) }
+  return {
+    from: Math.min(...windows.map(({ from }) => from), ...signals.filter(at => at >= planned)),
+    to: Math.max(...ends),
+  }
 }
 
 /** A block with an id proves only one of the canaries that have it. An earlier one may have been lost before the last was sent. */

@@ -3,8 +3,8 @@
 
 import { shortHash } from '../../../api/hash.ts'
 import type { BlockRef } from '../../../api/observation.ts'
+import { moment } from '../../report/wording.ts'
 import type { Violation } from '../answer.ts'
-import { moment } from '../wording.ts'
 import { containing } from './chains.ts'
 import type { RunHistory } from './history.ts'
 import { oncePerHistory } from './once.ts'

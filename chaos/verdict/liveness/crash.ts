@@ -3,10 +3,10 @@
 import type { NodeExit } from '../../record.ts'
 import { alarmLines } from '../../report/alarm-text.ts'
 import { crashText } from '../../report/process-lines.ts'
+import { moment } from '../../report/wording.ts'
 import { type Answer, type CheckResult, fails, missedLimit, orPasses, proofsOf, type Violation } from '../answer.ts'
 import type { RunHistory } from '../history/history.ts'
 import { crashesIn, type NodeTimeline, timelinesOf } from '../history/timeline.ts'
-import { moment } from '../wording.ts'
 import { hasEndedWith } from './alarms.ts'
 
 export function checkCrash(history: RunHistory): CheckResult {

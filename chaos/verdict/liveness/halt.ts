@@ -9,6 +9,7 @@ import { highestHead, MAX_LAG_BLOCKS } from '../../convergence.ts'
 import { sumOfWeights } from '../../quorum.ts'
 import type { RunRecord } from '../../record.ts'
 import { stateOf } from '../../report/network-state.ts'
+import { moment } from '../../report/wording.ts'
 import { type Answer, type CheckResult, doubts, missedLimit, passes } from '../answer.ts'
 import { BLOCK_WITHIN_INTERVALS, BLOCK_WITHIN_MS, CHANCE_INTERVALS, POLL_MS, SPELL_MS } from '../constants.ts'
 import { healOf } from '../history/heal.ts'
@@ -16,7 +17,6 @@ import { healthOf, holdsQuorum } from '../history/health.ts'
 import type { RunHistory } from '../history/history.ts'
 import { heightAt } from '../history/rounds.ts'
 import { isWithin, partsInside, unionOf } from '../history/spans.ts'
-import { moment } from '../wording.ts'
 
 /** A time in which healthy nodes answered, and none of them had a new head. `nextAt` is when one had; Infinity when none did. */
 interface Pause extends TimeSpan {

@@ -8,6 +8,7 @@ import { twinnedSince } from '../../faults/twins/reactions.ts'
 import { JOIN_MS } from '../../newcomers.ts'
 import { healSteps } from '../../report/heal-steps.ts'
 import { haltedHeight, stateOf } from '../../report/network-state.ts'
+import { moment } from '../../report/wording.ts'
 import { observeMs } from '../../run-length.ts'
 import { type Answer, type CheckResult, doubts, missedLimit, passes, proofsOf } from '../answer.ts'
 import { POLL_MS, SPELL_MS } from '../constants.ts'
@@ -17,7 +18,6 @@ import { lateTimersMs } from '../history/lateness.ts'
 import { deepestReorgs } from '../history/reorgs.ts'
 import { heightAt, problemTexts, type RunRound } from '../history/rounds.ts'
 import { mayAddUp, overruns } from '../history/spans.ts'
-import { moment } from '../wording.ts'
 
 export function checkHealed(history: RunHistory): CheckResult {
   const { faults, record, after } = history

@@ -9,6 +9,7 @@ import { twinnedSince } from '../../faults/twins/reactions.ts'
 import { aimedAt } from '../../link-rules.ts'
 import { sumOfWeights } from '../../quorum.ts'
 import type { RunNode } from '../../record.ts'
+import { moment } from '../../report/wording.ts'
 import { settleMs } from '../../run-length.ts'
 import { type Answer, type CheckResult, doubts, fails, missedCount, orPasses, passes } from '../answer.ts'
 import {
@@ -26,7 +27,6 @@ import { missedHarm } from '../history/effects.ts'
 import { healOf } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
 import { emptySlots } from '../history/slots.ts'
-import { moment } from '../wording.ts'
 import { doingDuties } from './duties.ts'
 
 type SetRules = NonNullable<Experiment['heal']['validators']>

@@ -5,6 +5,7 @@ import type { BlockRef } from '../../../api/observation.ts'
 import { isFinalByVotes } from '../../../api/promises.ts'
 import { plural } from '../../../foundation/format.ts'
 import { hasQuorum } from '../../quorum.ts'
+import { moment } from '../../report/wording.ts'
 import { type CheckResult, doubts, orPasses, proofsOf, type Violation } from '../answer.ts'
 import { CLOCK_MS, SPELL_MS } from '../constants.ts'
 import { type BlockFacts, proposedAfter } from '../history/blocks.ts'
@@ -13,7 +14,6 @@ import { unprovenBarriers } from '../history/effects.ts'
 import { connectivityUnder, type RunHistory } from '../history/history.ts'
 import { setbacksOf } from '../history/setbacks.ts'
 import type { Weights } from '../history/validator-sets.ts'
-import { moment } from '../wording.ts'
 
 /** A node's report of a finalized block, which other nodes may have finalized long before. */
 export interface FinalityReport {
