@@ -5,9 +5,10 @@ import type { AttackOrder, AttackTally, StrategyName, Tactic } from '../../api/a
 import { attackStrategies, floodRate, isHonest, strategyOfTactic, tacticSchema } from '../../api/attack.ts'
 import { isProducer } from '../../api/roles.ts'
 import { duration, milliseconds, percent, percentage } from '../../api/units.ts'
-import { plural } from '../../foundation/format.ts'
+import { byteText, plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { faultOn } from '../explore/choices.ts'
+import type { CheckResult } from '../verdict/answer.ts'
 import type { RunHistory, Window } from '../verdict/history/history.ts'
 import type { FaultEffect } from './effect.ts'
 import type { FaultType } from './fault-type.ts'
@@ -149,8 +150,17 @@ export const attackFault: FaultType<typeof schema, AttackAction> = {
 
 export const talliesOf = ({ record }: Window): AttackTally[] =>
   (record.attacks ?? []).flatMap(({ identities }) => identities)
-export const tallied = (tallies: readonly AttackTally[], field: 'acts' | 'sentBytes' | 'servedBytes'): number =>
+const tallied = (tallies: readonly AttackTally[], field: 'acts' | 'sentBytes' | 'servedBytes'): number =>
   tallies.reduce((sum, tally) => sum + tally[field], 0)
+
+/** Returns the bytes that the attackers sent and were served, as a part of the finding `attack` that decides nothing. */
+export function attackCost(tallies: readonly AttackTally[]): CheckResult {
+  if (tallies.length === 0) return { answers: [] }
+  const [sentBytes, servedBytes] = [tallied(tallies, 'sentBytes'), tallied(tallies, 'servedBytes')]
+  const identities = `${tallies.length} ${tallies.length === 1 ? 'identity' : 'identities'}`
+  const text = `${identities} sent ${byteText(sentBytes)}, victims served ${byteText(servedBytes)}`
+  return { answers: [], figures: { sentBytes, servedBytes }, remarks: [text] }
+}
 
 function attackEffect({ record }: RunHistory, window: Window): FaultEffect {
   const tallies = talliesOf(window)

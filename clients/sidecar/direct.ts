@@ -15,6 +15,7 @@ export class DirectConnections implements ClientConnections {
   readonly #node: NodeProcess
   readonly #peerIds: ReadonlyMap<string, string>
   readonly #read = new Map<string, { readonly at: number; readonly sockets: readonly SocketEntry[] }>()
+  #leftovers: ReadonlySet<string> | undefined
 
   constructor(
     config: Pick<SidecarConfig, 'name' | 'client' | 'nodes'> & { listen: { p2p: number } },
@@ -34,8 +35,13 @@ export class DirectConnections implements ClientConnections {
     socket.send('', this.#config.listen.p2p, this.#config.client.host, () => socket.close())
   }
 
+  /** The hold also keeps a connection from opening or closing, so a socket in any state counts, unless the last process left it. */
   get hasTraffic(): boolean {
-    return this.connections?.length !== 0
+    const withPeers = this.#sockets('tcp')
+      .filter(({ remoteHost }) => this.#peerIds.has(remoteHost))
+      .map(({ localPort, remoteHost, remotePort }) => `${localPort} ${remoteHost}:${remotePort}`)
+    this.#leftovers ??= new Set(withPeers)
+    return this.connections?.length !== 0 || !this.#leftovers.isSupersetOf(new Set(withPeers))
   }
 
   peerAt(address: string): string | undefined {

@@ -7,22 +7,24 @@ export interface SocketEntry {
   /** Both are IPv4, also where an IPv6 socket has mapped them. */
   readonly localHost: string
   readonly remoteHost: string
+  readonly remotePort: number
   readonly state: 'established' | 'listening' | 'other'
 }
 
 const states: Readonly<Record<string, SocketEntry['state']>> = { '01': 'established', '0A': 'listening' }
 /** Addresses are in the byte order of the processor, which is little-endian wherever Trellis runs. */
-const ENTRY = /^\s*\d+: (\w+):(\w{4}) (\w+):\w{4} (\w\w) /gm
+const ENTRY = /^\s*\d+: (\w+):(\w{4}) (\w+):(\w{4}) (\w\w) /gm
 const IPV6_LOOPBACK = '01000000'.padStart(32, '0')
 
 const hostOf = (hex: string): string =>
   hex === IPV6_LOOPBACK ? '[::1]' : Buffer.from(hex.slice(-8), 'hex').reverse().join('.')
 
 const parseSockets = (table: string): SocketEntry[] =>
-  [...table.matchAll(ENTRY)].map(([, local = '', port = '', remote = '', state = '']) => ({
+  [...table.matchAll(ENTRY)].map(([, local = '', port = '', remote = '', remotePort = '', state = '']) => ({
     localPort: Number.parseInt(port, 16),
     localHost: hostOf(local),
     remoteHost: hostOf(remote),
+    remotePort: Number.parseInt(remotePort, 16),
     state: states[state] ?? 'other',
   }))
 

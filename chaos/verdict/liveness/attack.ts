@@ -1,9 +1,9 @@
 // Finding: the honest nodes kept the limits that the fault `attack` sets. A run has at most one attack.
 
 import type { AttackTally } from '../../../api/attack.ts'
-import { byteText, plural, span } from '../../../foundation/format.ts'
+import { plural, span } from '../../../foundation/format.ts'
 import { highestOf, MAX_LAG_BLOCKS } from '../../convergence.ts'
-import { type AttackAction, tallied, talliesOf } from '../../faults/attack.ts'
+import { type AttackAction, attackCost, talliesOf } from '../../faults/attack.ts'
 import { type Answer, type CheckResult, doubts, fails, missedLimit, orPasses, passes } from '../answer.ts'
 import { POLL_MS } from '../constants.ts'
 import type { RunHistory, Window } from '../history/history.ts'
@@ -21,8 +21,8 @@ export function checkAttack(history: RunHistory): CheckResult {
   const window = history.windows.find(({ compiled }) => compiled.traits.attack)
   if (!window) return { answers: [] }
   const attack = { ...window, action: window.compiled.traits.attack!, tallies: talliesOf(window) }
-  const checks = [victimsView, honestDelivery, droppedAttackers, joiningNodes, doubleSigningProofs, attackCost]
-  const parts = checks.map(check => check(history, attack))
+  const checks = [victimsView, honestDelivery, droppedAttackers, joiningNodes, doubleSigningProofs]
+  const parts = [...checks.map(check => check(history, attack)), attackCost(attack.tallies)]
   return {
     answers: parts.flatMap(({ answers }) => answers),
     limit: parts.flatMap(({ limit }) => limit ?? []).join('; '),
@@ -160,12 +160,4 @@ function doubleSigningProofs(history: RunHistory, attack: AttackWindow): CheckRe
         : fails('promise', `${node} found no proof that the attacker signed twice`),
     )
   return { answers: orPasses(answers, `nodes found ${plural(proofs.length, 'proof')}`), limit }
-}
-
-function attackCost(_: RunHistory, { tallies }: AttackWindow): CheckResult {
-  if (tallies.length === 0) return { answers: [] }
-  const [sentBytes, servedBytes] = [tallied(tallies, 'sentBytes'), tallied(tallies, 'servedBytes')]
-  const identities = `${tallies.length} ${tallies.length === 1 ? 'identity' : 'identities'}`
-  const text = `${identities} sent ${byteText(sentBytes)}, victims served ${byteText(servedBytes)}`
-  return { answers: [], figures: { sentBytes, servedBytes }, remarks: [text] }
 }

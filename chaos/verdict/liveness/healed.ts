@@ -59,7 +59,8 @@ function inTime(history: RunHistory, { first, last, at, splits }: Heal): Answer 
   if (!before || before.at + POLL_MS <= deadline)
     return doubts('missing-data', `${text} at the latest: there are no samples from the end of \`heal.within\``)
   const miss = { from: faults!.to, to: last.at, missedMs: Math.min(at, before.at + POLL_MS) - deadline }
-  const state = stateOf(history, before)
+  const apart = after.findLast(round => round.at > deadline && round.at < last.at && !isOneHead(round))
+  const state = stateOf(history, apart ?? before)
   const late = `the network healed only ${moment(history, at)}: until then ${state.text}`
   if (last === first) return missedLimit(history, miss, { ...state, text: late })
   const { from } = overruns(splits, followsWithinMs(record.testnet), 'ms')[0]![0]!
