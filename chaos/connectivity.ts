@@ -161,6 +161,12 @@ export class Connectivity {
     this.#starts = [...new Set([Number.NEGATIVE_INFINITY, ...changes])].sort((a, b) => a - b)
   }
 
+  /** Returns the reachability of the same run if this had been its only fault of links. */
+  only({ fault }: CompiledFault): Connectivity {
+    const own = this.#faults.filter(span => span.fault.fault === fault)
+    return new Connectivity(this.#nodes, own, this.#outages)
+  }
+
   at(time: number): Reachability {
     return this.#network(this.#stretchAt(time))
   }

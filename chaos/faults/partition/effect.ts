@@ -4,7 +4,7 @@ import { byteText, plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { CLOCK_MS } from '../../verdict/constants.ts'
 import { type BlockFacts, proposedAfter } from '../../verdict/history/blocks.ts'
-import { connectivityUnder, type RunHistory, type Window } from '../../verdict/history/history.ts'
+import type { RunHistory, Window } from '../../verdict/history/history.ts'
 import type { FaultEffect } from '../effect.ts'
 
 /** Nodes named as the connection between two sides. */
@@ -41,7 +41,7 @@ export function partitionEffect(history: RunHistory, window: Window): FaultEffec
 function crossings(history: RunHistory, window: Window): { node: string; block: BlockFacts }[] {
   const [{ blocks, rounds, full, record }, { from, to }] = [history, window]
   // A block that crosses the cut of another fault says nothing about this one.
-  const networks = [history.connectivity, connectivityUnder(history, [window])]
+  const networks = [history.connectivity, history.connectivity.only(window.compiled)]
   const last = rounds.findLast(({ at }) => at > from && at < to - CLOCK_MS)
   const made = [...blocks.known.values()].filter(
     block => block.maker && proposedAfter({ blocks, record }, block) >= from + CLOCK_MS && block.madeAt < to - CLOCK_MS,
