@@ -4,7 +4,6 @@ import { isHonest } from '../api/attack.ts'
 import type { TestnetCondition } from '../api/conditions.ts'
 import type { NodeStatus } from '../api/observation.ts'
 import { blocksAbove, chainInStatus, MAX_LAG_BLOCKS, type NodeChain } from '../chaos/convergence.ts'
-import { BLOCK_WITHIN_MS } from '../chaos/verdict/constants.ts'
 import { plural, pluralIs } from '../foundation/format.ts'
 import { listed } from '../foundation/listed.ts'
 import { followers, type HeadStatus, statusHeadGroups } from './head-groups.ts'
@@ -70,6 +69,7 @@ const FINALITY_CHECKPOINTS = 3
 const LAG_SLACK = 4 / 3
 /** A chain without a new block for so long stands still. A lottery has long waits: 20 mean intervals are 1 in 5e8. */
 const STILL_BLOCKS = 20
+const STILL_MS = 30_000
 /** Clocks of healthy machines differ by less. The age of a head from further in the future is not known. */
 const CLOCK_TOLERANCE_MS = 5_000
 
@@ -221,7 +221,7 @@ function convergence(
     const agreedBefore = earlier.length === 0 || oneChain(earlier, maxLag).holds
     return held && agreedBefore ? growing : agreed
   }
-  const isYoung = height > 0 && headAgeMs < Math.max(BLOCK_WITHIN_MS, STILL_BLOCKS * blockIntervalMs)
+  const isYoung = height > 0 && headAgeMs < Math.max(STILL_MS, STILL_BLOCKS * blockIntervalMs)
   return isYoung || hasGrown(latest, earlier) || (!emptyBlocks && height > 0)
     ? growing
     : { holds: false, code: 'HeightStill', reason: `one head at height ${height}, waiting for it to advance` }

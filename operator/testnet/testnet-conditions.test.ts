@@ -141,7 +141,7 @@ describe('conditions', () => {
     },
     {
       name: 'a chain that stands still',
-      latest: both('abc', { headAgeMs: 21_000 }),
+      latest: both('abc', { headAgeMs: 31_000 }),
       earlier: both('abc', { headAgeMs: 31_000 }),
       was: 'True',
       expected: { ...well, Converged: 'HeightStill', Ready: 'HeightStill' },
