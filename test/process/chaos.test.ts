@@ -194,7 +194,7 @@ await import(${JSON.stringify(own)})
   const missing = cli.file('missing.yaml', experiment('missing', fault.replace('other-build', 'no-build')))
   expect(await cli.run('chaos', 'run', missing)).toMatchObject({
     code: 3,
-    stderr: expect.stringContaining('no-build does not exist'),
+    stderr: expect.stringContaining('no-build.mjs does not exist'),
   })
 })
 
