@@ -26,6 +26,7 @@ import { warnIfUnconnected } from './connection-warning.ts'
 import { observeNodes } from './node-status.ts'
 import { programsOf } from './programs.ts'
 
+const REPEAT_LINE_MS = 1_000
 const CONVERGE_TIMEOUT_MS = 90_000
 const CONVERGE_POLL_MS = 500
 
@@ -104,9 +105,11 @@ function startSupervisor(
   }
   return {
     ready: async () => {
-      const ready = await Promise.race([supervisor.ready, supervisor.ended.then(() => undefined)]).then(
-        now => now ?? ended().then(() => Promise.reject(interrupted)),
-      )
+      // Outside a terminal a line that follows another too soon is left out, and no change may come after it.
+      const repeat = setInterval(() => signal.aborted || onChange(latest), REPEAT_LINE_MS)
+      const ready = await Promise.race([supervisor.ready, supervisor.ended.then(() => undefined)])
+        .finally(() => clearInterval(repeat))
+        .then(now => now ?? ended().then(() => Promise.reject(interrupted)))
       wasReady = true
       onChange = troubleReporter(name, ready.nodes, line => progress.line(line))
       if (lifetime !== 'foreground') signal.removeEventListener('abort', stop)
