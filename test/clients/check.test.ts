@@ -67,6 +67,8 @@ describe.concurrent('trellis check', () => {
     expect(failed).toEqual({
       stop: expect.stringContaining('exit code 7'),
       loading: expect.stringMatching(/reports height 0 after a start.*let `exec.status` fail/),
+      // A run takes that answer at its word too.
+      crash: expect.stringContaining('came back from a clean shutdown with the height 0'),
     })
     expect(code).toBe(1)
   })
