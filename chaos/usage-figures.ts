@@ -1,6 +1,7 @@
 // What the nodes used of their machines in a part of a run.
 
 import type { NodeUsageFigures, PhaseFigures } from '../api/verdict.ts'
+import { largest } from '../foundation/statistics.ts'
 import type { TimeSpan } from './connectivity.ts'
 import type { RunRecord } from './record.ts'
 import { isWithin } from './verdict/history/spans.ts'
@@ -20,8 +21,8 @@ export function usageIn(record: RunRecord, spans: readonly TimeSpan[]): NodeUsag
     const ms = steps.reduce((sum, step) => sum + step.ms, 0)
     return {
       node,
-      memoryBytes: inside.reduce((most, { memoryBytes }) => Math.max(most, memoryBytes), 0),
-      diskBytes: inside.reduce((most, { diskBytes }) => Math.max(most, diskBytes), 0),
+      memoryBytes: largest(inside.map(({ memoryBytes }) => memoryBytes))!,
+      diskBytes: largest(inside.map(({ diskBytes }) => diskBytes))!,
       cpuShare: ms > 0 ? steps.reduce((sum, { cpuMs }) => sum + cpuMs, 0) / ms : null,
     }
   })

@@ -12,3 +12,7 @@ export function nearestRank(values: readonly number[], part: number): number | u
 
 /** The middle value; undefined without values. */
 export const median = (values: readonly number[]): number | undefined => quantile(values, 0.5)
+
+/** Returns the largest of any number of values; null when there is none. */
+export const largest = (values: readonly number[]): number | null =>
+  values.length > 0 ? values.reduce((a, b) => Math.max(a, b)) : null

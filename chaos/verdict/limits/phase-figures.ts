@@ -1,15 +1,12 @@
 // Further figures of a phase: pauses, the distance of finality, and transactions.
 
 import type { PhaseFigures } from '../../../api/verdict.ts'
-import { nearestRank } from '../../../foundation/statistics.ts'
+import { largest, nearestRank } from '../../../foundation/statistics.ts'
 import type { TimeSpan } from '../../connectivity.ts'
 import { keptBlocks } from '../history/blocks.ts'
 import type { RunHistory } from '../history/history.ts'
 import { distance, type EmptySlot, emptySlots } from '../history/slots.ts'
 import { isWithin, totalMs } from '../history/spans.ts'
-
-const largest = (values: readonly number[]): number | null =>
-  values.length > 0 ? values.reduce((a, b) => Math.max(a, b)) : null
 
 /** Returns the times inside the spans in which no node produced a block; none when no block is recorded. */
 export function pausesIn({ blocks }: RunHistory, spans: readonly TimeSpan[]): TimeSpan[] {
