@@ -80,6 +80,12 @@ export function describeExit({ output, words = output, limit, sent = [], tookMs 
   return { ...facts, reason, ...(last !== '' && { output: last.toWellFormed() }) }
 }
 
+/** Returns the time from the first signal until the end of a process, which is empty without a signal. `timeLapse`: that of `at`. */
+export const shutdownOf = ({ at, tookMs = 0 }: Pick<ProcessExit, 'at' | 'tookMs'>, timeLapse = 1) => ({
+  from: at - tookMs * timeLapse,
+  to: at,
+})
+
 /** A request to end a node. `at` is the time of its first signal. */
 export interface EndRequest extends Pick<ProcessExit, 'at' | 'sent'> {
   readonly askedBy: NonNullable<ProcessExit['askedBy']>

@@ -81,7 +81,7 @@ export const promiseFields = {
   blockWithin: duration({ min: '100ms' })
     .optional()
     .describe(
-      'Longest time that connected, healthy validators with the quorum may need for the next block, during faults and after them. With votes or turns and no leader, it counts once for each validator that is missing. Where blocks come by chance, they get at least 18 times their mean interval. Default: `15s`, or 10 block intervals if that is longer.',
+      'Longest time that connected, healthy validators with the quorum may need for the next block, during faults and after them. With votes or turns and no leader, it counts once for each validator that is missing. In a rotation, the delays between two turns of missing validators add up. Where blocks come by chance, they get at least 18 times their mean interval. Default: `15s`, or 10 block intervals if that is longer.',
     ),
   respondsWithin: duration({ min: '100ms' })
     .optional()
@@ -147,3 +147,7 @@ export const hasSlots = ({ blocks }: Pick<ChainPromises, 'blocks'>): boolean =>
 /** Whether validators produce in a rotation, so that a missing block is certain and not chance. */
 export const hasRotation = ({ blocks }: Pick<ChainPromises, 'blocks'>): boolean =>
   blocks === 'turns' || blocks === 'slots'
+
+/** Whether one validator may lead the others, so that their answers can depend on it. */
+export const mayHaveLeader = ({ blocks }: Pick<ChainPromises, 'blocks'>): boolean =>
+  blocks === 'leader' || blocks === 'unknown'

@@ -1,6 +1,7 @@
 // The alarms and assertions of clients, as a verdict lists them.
 
 import type { Alarm } from '../../api/alarm.ts'
+import { shutdownOf } from '../../api/node-exit.ts'
 import type { AssertionState } from '../../api/verdict.ts'
 import { PANIC_FRAME } from '../../foundation/alarm-patterns.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -22,11 +23,11 @@ export function alarmText(history: RunHistory, node: string, { name, process, at
   const deed = deeds.get(name) ?? `raised the alarm \`${name}\``
   const { exits = [], timeLapse = 1 } = history.record
   const isInShutdown = exits.some(
-    ({ sent, tookMs = 0, ...exit }) =>
+    exit =>
       exit.node === node &&
-      sent?.some(signal => signal !== 'SIGKILL') &&
+      exit.sent?.some(signal => signal !== 'SIGKILL') &&
       at <= exit.at &&
-      exit.at - at <= (tookMs + EXIT_SEEN_MS) * timeLapse,
+      at >= shutdownOf(exit, timeLapse).from - EXIT_SEEN_MS * timeLapse,
   )
   const when = at < history.began ? 'before the run' : isInShutdown ? 'during its shutdown' : moment(history, at)
   return `${node} ${deed}${process ? ` in its process ${process}` : ''} ${when}: ${text}`

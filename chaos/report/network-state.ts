@@ -3,10 +3,18 @@
 import { shortHash } from '../../api/hash.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import { highestHead, MAX_LAG_BLOCKS, nodesBehind } from '../convergence.ts'
+import {
+  chainOf,
+  type HeadGroup,
+  headGroups,
+  highestHead,
+  MAX_LAG_BLOCKS,
+  type NodeChain,
+  nodesBehind,
+} from '../convergence.ts'
 import type { TestnetChange } from '../record.ts'
 import { SPELL_MS } from '../verdict/constants.ts'
-import { chainGroups } from '../verdict/history/chains.ts'
+import { ancestry, headOfChain } from '../verdict/history/blocks.ts'
 import { usualPeers } from '../verdict/history/heal.ts'
 import type { RunHistory } from '../verdict/history/history.ts'
 import { heightAt, problemTexts, type RunRound } from '../verdict/history/rounds.ts'
@@ -77,3 +85,20 @@ export const changesText = (changes: readonly TestnetChange[]): string =>
       return `${listed(nodes)} ${nodes.length > 1 ? changeVerbs[kind].replace('was', 'were') : changeVerbs[kind]}`
     })
     .join('; ')
+
+/** Groups nodes by their chain. A node that is far behind on the chain of the others is in their group. */
+function chainGroups(history: RunHistory, { views }: RunRound): HeadGroup[] {
+  const lowest = Math.min(...views.map(({ height }) => height)) - 1
+  const deepened = new Map<string, NodeChain>()
+  // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
+  const empty = views.some(({ height }) => height > 0) ? views.filter(({ height }) => height === 0) : []
+  const deepen = (view: NodeChain): NodeChain => {
+    const head = headOfChain(view)
+    const chain = deepened.getOrInsertComputed(head.hash, () => chainOf('', ancestry(history, head, lowest)))
+    return chain.recent.length > view.recent.length ? { ...chain, name: view.name } : view
+  }
+  const groups = headGroups(views.filter(view => !empty.includes(view)).map(deepen))
+  return groups.map((group, index) =>
+    index === 0 ? { ...group, members: [...group.members, ...empty.map(({ name }) => name)] } : group,
+  )
+}

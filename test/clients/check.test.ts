@@ -68,7 +68,7 @@ describe.concurrent('trellis check', () => {
       stop: expect.stringContaining('exit code 7'),
       loading: expect.stringMatching(/reports height 0 after a start.*let `exec.status` fail/),
       // A run takes that answer at its word too.
-      crash: expect.stringContaining('came back from a clean shutdown with the height 0'),
+      crash: expect.stringContaining('came back from a shutdown with the height 0'),
     })
     expect(code).toBe(1)
   })

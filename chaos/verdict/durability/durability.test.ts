@@ -48,7 +48,7 @@ describe('without finality, a node keeps its chain over a clean shutdown', () =>
   const backAt = (height: number) => all(unfinal, headAt(55_000, 55_600, ['b'], `m${height}`, height))
   const [shutDown, killed] = [stoppedBy({ kind: 'restart' }, ['b'], 54_800), stoppedBy({ kind: 'kill' }, ['b'], 54_800)]
   testFinding('durability', [
-    ['it has none of it', 'proof', 'b came back from a clean shutdown with the height 0', backAt(0), shutDown],
+    ['it has none of it', 'proof', 'b came back from a shutdown with the height 0', backAt(0), shutDown],
     ['it lacks the newest blocks', 'passed', '', backAt(42), shutDown],
     ['it was killed', 'passed', '', backAt(0), killed],
     ['it promises nothing', 'unmeasured', '', backAt(0), shutDown, forgetful],

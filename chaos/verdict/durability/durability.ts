@@ -75,7 +75,7 @@ function lostInShutdowns(history: RunHistory): Violation[] {
       const ends = new Set(stops.flatMap(({ how, from, to }) => (from <= at && to >= last.at - POLL_MS ? how : [])))
       const isClean = ends.has('restart') && !ends.has('kill') && !mayHaveLostData && !mayHaveLostWrites
       if (!isClean || blocksAbove(last.chain, chain.height) < DEEP_BLOCKS) return []
-      const text = `${name} came back from a clean shutdown with the height ${chain.height}, after ${last.chain.height}, ${moment(history, at)}`
+      const text = `${name} came back from a shutdown with the height ${chain.height}, after ${last.chain.height}, ${moment(history, at)}`
       const limit = 'if it rebuilds its chain after a start, set `promises.survivesCrash: nothing`'
       return { at, nodes: [name], text, limit }
     }),

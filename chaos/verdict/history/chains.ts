@@ -1,16 +1,8 @@
 // Chains that reach further back than the 64 blocks of a sample, from all parents that the record contains.
 
 import type { BlockRef } from '../../../api/observation.ts'
-import {
-  blocksAbove,
-  chainOf,
-  type HeadGroup,
-  hashAt,
-  headGroups,
-  type NodeChain,
-  type SampleRound,
-} from '../../convergence.ts'
-import { ancestorAt, ancestry, headOfChain } from './blocks.ts'
+import { blocksAbove, hashAt, type NodeChain } from '../../convergence.ts'
+import { ancestorAt, headOfChain } from './blocks.ts'
 import type { RunHistory } from './history.ts'
 
 type Parents = Pick<RunHistory, 'blocks'>
@@ -20,23 +12,6 @@ export function chainContains(history: Parents, chain: NodeChain, { hash, height
   if (height > chain.height) return false
   const own = hashAt(chain, height) ?? ancestorAt(history, headOfChain(chain), height)
   return own === undefined ? undefined : own === hash
-}
-
-/** Groups nodes by their chain. A node that is far behind on the chain of the others is in their group. */
-export function chainGroups(history: Parents, { views }: SampleRound): HeadGroup[] {
-  const lowest = Math.min(...views.map(({ height }) => height)) - 1
-  const deepened = new Map<string, NodeChain>()
-  // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
-  const empty = views.some(({ height }) => height > 0) ? views.filter(({ height }) => height === 0) : []
-  const deepen = (view: NodeChain): NodeChain => {
-    const head = headOfChain(view)
-    const chain = deepened.getOrInsertComputed(head.hash, () => chainOf('', ancestry(history, head, lowest)))
-    return chain.recent.length > view.recent.length ? { ...chain, name: view.name } : view
-  }
-  const groups = headGroups(views.filter(view => !empty.includes(view)).map(deepen))
-  return groups.map((group, index) =>
-    index === 0 ? { ...group, members: [...group.members, ...empty.map(({ name }) => name)] } : group,
-  )
 }
 
 /** Returns `chainContains` for many chains that grow from each other: it walks back only to a head that it has seen. */

@@ -1,5 +1,6 @@
 // When each node owes its work. A node is healthy from the steady state on, except while a fault touches it and until it has recovered.
 
+import { mayHaveLeader } from '../../../api/promises.ts'
 import type { TimeSpan } from '../../connectivity.ts'
 import { blocksAbove, highestHead, highestOf, MAX_LAG_BLOCKS, type NodeChain, sameChain } from '../../convergence.ts'
 import { drops } from '../../grudge.ts'
@@ -19,7 +20,17 @@ interface Disturbance extends TimeSpan {
 }
 
 /** Returns for each node the times in which it was healthy. */
-export const healthOf = oncePerHistory((history): ReadonlyMap<string, readonly TimeSpan[]> => {
+export const healthOf = oncePerHistory(history => undisturbed(history, unionOf))
+
+/** Returns when each node owes answers. Unless these may need a leader, it does so in a cut too, and only its end disturbs it. */
+export const answersOwed = oncePerHistory(history =>
+  mayHaveLeader(history.record.testnet)
+    ? healthOf(history)
+    : undisturbed(history, cuts => cuts.map(({ to }) => ({ from: to - 1, to }))),
+)
+
+/** `disturbing`: returns the disturbances of a node that is cut off in these times. */
+function undisturbed(history: RunHistory, disturbing: (cuts: TimeSpan[]) => TimeSpan[]): Map<string, TimeSpan[]> {
   const run = { from: history.injecting, to: history.lastRoundAt }
   const cutOff = cutOffSpans(history, run)
   const touched = Map.groupBy(touches(history), ({ node }) => node)
@@ -33,7 +44,7 @@ export const healthOf = oncePerHistory((history): ReadonlyMap<string, readonly T
         ...timeline.stops,
         ...timeline.mayEnd,
         ...[...timeline.crashes.map(({ at }) => at), ...restarts].map(at => ({ from: at, to: at })),
-        ...unionOf(cutOff.get(name) ?? []),
+        ...disturbing(cutOff.get(name) ?? []),
         ...(history.newcomers.has(name) ? [{ from: run.from, to: timeline.answers[0]?.at ?? Infinity }] : []),
       ]
       const spans = disturbances.map(it => ({
@@ -43,7 +54,7 @@ export const healthOf = oncePerHistory((history): ReadonlyMap<string, readonly T
       return [name, partsOutside(spans, run)]
     }),
   )
-})
+}
 
 /** Every fault touches its targets, unless it found nothing to act on. Of a plain cut, `cutOffSpans` knows whom it touches. */
 function touches(history: RunHistory): (Disturbance & { readonly node: string })[] {

@@ -1,6 +1,7 @@
 // The record, turned once into the form that every check asks. It contains no judgement. timeline.ts adds the life of each node.
 
 import { hashKey } from '../../../api/hash.ts'
+import { shutdownOf } from '../../../api/node-exit.ts'
 import type { NodeEventKind } from '../../../api/observation.ts'
 import { compile } from '../../compile.ts'
 import { Connectivity, type TimeSpan } from '../../connectivity.ts'
@@ -190,14 +191,10 @@ function faultTime(record: RunRecord, windows: readonly Window[], withoutFaultsA
     return isLasting(window.compiled) ? recorded.injectedAt! : window.gone
   })
   // A restart is confirmed only when the shutdown is over.
-  const signals = (record.exits ?? []).flatMap(({ askedBy, at, tookMs }) =>
-    askedBy === 'experiment' && tookMs ? at - tookMs : [],
-  )
+  const shutdowns = (record.exits ?? []).filter(({ askedBy, tookMs }) => askedBy === 'experiment' && tookMs)
   const planned = Math.min(...windows.map(({ record }) => record.plannedStart))
-  return {
-    from: Math.min(...windows.map(({ from }) => from), ...signals.filter(at => at >= planned)),
-    to: Math.max(...ends),
-  }
+  const begun = shutdowns.map(exit => shutdownOf(exit, record.timeLapse).from).filter(at => at >= planned)
+  return { from: Math.min(...windows.map(({ from }) => from), ...begun), to: Math.max(...ends) }
 }
 
 /** A block with an id proves only one of the canaries that have it. An earlier one may have been lost before the last was sent. */

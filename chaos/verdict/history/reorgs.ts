@@ -6,30 +6,23 @@ import type { NodeChain } from '../../convergence.ts'
 import { headOfChain, parentOf } from './blocks.ts'
 import { chainContains } from './chains.ts'
 import type { RunHistory } from './history.ts'
+import { isWithin } from './spans.ts'
+import { timelinesOf } from './timeline.ts'
 
 /** Returns by node the most blocks that it reverted at once in the time. Samples count too, because events may be missing. */
 export function deepestReorgs(history: RunHistory, span: TimeSpan): Map<string, number> {
-  const deepest = reorgsBetweenSamples(history, span)
-  for (const { node, event } of history.events('reorg'))
-    if (event.at >= span.from && event.at < span.to) deepest.set(node, Math.max(deepest.get(node) ?? 0, event.depth))
-  return deepest
-}
-
-function reorgsBetweenSamples(history: RunHistory, { from, to }: TimeSpan): Map<string, number> {
-  const deepest = new Map<string, number>()
-  const last = new Map<string, { readonly view: NodeChain; readonly startedAt: number }>()
-  for (const { at, views, digests } of history.rounds) {
-    for (const view of views) {
-      const before = last.get(view.name)
-      const startedAt = digests.get(view.name)!.startedAt
-      last.set(view.name, { view, startedAt })
+  const sampled = [...timelinesOf(history).values()].flatMap(({ name: node, answers }) =>
+    answers.slice(1).flatMap(({ round, chain, status }, index) => {
+      const before = answers[index]!
       // A new process may have lost its data, which reverts nothing. It reports reorganisations as events.
-      if (before?.startedAt !== startedAt || at < from || at >= to || before.view.recent === view.recent) continue
-      const depth = revertedBlocks(history, before.view, view)
-      if (depth > (deepest.get(view.name) ?? 0)) deepest.set(view.name, depth)
-    }
-  }
-  return deepest
+      const hasMoved = before.status.startedAt === status.startedAt && before.chain.recent !== chain.recent
+      const isCounted = hasMoved && isWithin([span], history.rounds[round]!.at)
+      return isCounted ? { node, depth: revertedBlocks(history, before.chain, chain) } : []
+    }),
+  )
+  const reported = history.events('reorg').filter(({ event }) => isWithin([span], event.at))
+  const all = [...sampled, ...reported.map(({ node, event: { depth } }) => ({ node, depth }))]
+  return new Map(all.sort((a, b) => a.depth - b.depth).flatMap(({ node, depth }) => (depth > 0 ? [[node, depth]] : [])))
 }
 
 /** Counts the blocks of a chain that a later one is known not to contain. A client that prunes lists too few to show that by itself. */

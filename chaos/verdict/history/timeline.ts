@@ -1,7 +1,7 @@
 // The life of each node: its processes, what faults did to them, what it reported, and when it was silent. This is the only place
 // that decides whether a node was down, and whether that was allowed.
 
-import { isCrash } from '../../../api/node-exit.ts'
+import { isCrash, shutdownOf } from '../../../api/node-exit.ts'
 import type { TimeSpan } from '../../connectivity.ts'
 import { chainOf, type NodeChain } from '../../convergence.ts'
 import type { FaultTraits } from '../../faults/traits.ts'
@@ -94,8 +94,7 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[], halt
   )
   const processes = processesOf(answers, stops, allowed, mayEnd)
   // A node gives no answers from the beginning of its shutdown.
-  const shutdowns = exits.map(({ at, tookMs = 0 }) => ({ from: at - tookMs * (record.timeLapse ?? 1), to: at }))
-  const away = [...stops, ...shutdowns]
+  const away = [...stops, ...exits.map(exit => shutdownOf(exit, record.timeLapse))]
   // A new process starts a new stream of events, and so does a node that joins.
   const reconnects = [...away, ...mayEnd].map(({ from, to }) => ({
     from,

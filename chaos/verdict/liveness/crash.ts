@@ -1,5 +1,6 @@
 // Finding: no process crashed. A shutdown that ends with an error or has to be killed is a crash too.
 
+import { shutdownOf } from '../../../api/node-exit.ts'
 import type { NodeExit } from '../../record.ts'
 import { alarmLines } from '../../report/alarm-text.ts'
 import { crashText } from '../../report/process-lines.ts'
@@ -36,8 +37,8 @@ function crashAnswer(history: RunHistory, crashes: readonly NodeExit[]): Answer 
   const limit = 'if that is by design, set `client.exec.stopSignal` or `client.exec.cleanExitCodes`'
   if (!wasKilled(exit)) return fails('proof', { ...said, limit })
   // Nobody knows how much longer it needed. A process that lost most of its time had no fair chance.
-  const tookMs = (exit.tookMs ?? 0) * (history.record.timeLapse ?? 1)
-  return missedLimit(history, { from: exit.at - tookMs, to: exit.at, node: exit.node, missedMs: tookMs / 2 }, said)
+  const { from, to } = shutdownOf(exit, history.record.timeLapse)
+  return missedLimit(history, { from, to, node: exit.node, missedMs: (to - from) / 2 }, said)
 }
 
 /** Where the supervisor reports no ends, a new process shows that the one before it has crashed. */

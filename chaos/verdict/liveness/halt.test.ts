@@ -30,7 +30,8 @@ const seven = [...names, 'e', 'f', 'g']
 const stands = (from: number, to: number, nodes = names, end = 70_000): RecordChange =>
   grows({ gapAfter: pausing(from * 1_000, to * 1_000), nodes, end })
 const allAlong = stands(20, 41)
-const timesOut = grows({ gapAfter: at => (at === 21_000 || at === 31_000 ? 9_000 + (at - 21_000) / 10 : 1_000) })
+const timesOut = grows({ gapAfter: at => ({ 20000: 9_000, 31000: 10_000 })[at] ?? 1_000 })
+const crawls = grows({ gapAfter: at => (at >= 20_000 && at < 35_000 ? 9_500 : 1_000) })
 const cut = (shape: 'isolate' | 'halves' | 'bridge', targets: string[], direction: 'both' | 'in' = 'both') =>
   faultOn({ kind: 'partition', shape, direction }, targets)
 const withoutD = all(cut('isolate', ['d']), keepHead(times.injected, times.gone, ['d']))
@@ -55,6 +56,9 @@ describe('during a fault', () =>
     ['they need 14 s and recover by themselves', 'passed', '13.5 s', stands(21, 35), bft, paused(['d'])],
     ['only the end of the fault frees them', 'too-short', 'until cut ended', stands(30, 41), bft, paused(['d'])],
     ['they have overcome such a wait before', 'passed', '', timesOut, bft, paused(['d'])],
+    ['they take 9.5 s for each block', 'promise', 'waited 18.5 s for 3 blocks', crawls, bft, paused(['d'])],
+    ['on a late machine', 'late-machine', 'crawled', crawls, bft, paused(['d']), lateBy(0.4)],
+    ['a leader may be that slow', 'passed', '', crawls, raft, paused(['d'])],
     ['a short wait ends with the fault', 'passed', '', stands(35, 41), bft, paused(['d'])],
     ['two of four lack the quorum', 'passed', '', allAlong, bft, paused(['c', 'd'])],
     ['so do halves', 'passed', '', allAlong, bft, cut('halves', names)],

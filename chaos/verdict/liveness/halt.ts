@@ -1,22 +1,24 @@
 // Finding: the chain did not halt. Healthy nodes that hold the quorum owe blocks, during the faults and after them.
 
+import { hasRotation } from '../../../api/promises.ts'
 import { milliseconds } from '../../../api/units.ts'
 import { span } from '../../../foundation/format.ts'
 import { longestMeasuredMs } from '../../block-interval.ts'
 import type { TimeSpan } from '../../connectivity.ts'
 import { recordedRoundLines } from '../../consensus-rounds.ts'
-import { highestHead, MAX_LAG_BLOCKS } from '../../convergence.ts'
+import { highestHead } from '../../convergence.ts'
 import { sumOfWeights } from '../../quorum.ts'
 import type { RunRecord } from '../../record.ts'
 import { stateOf } from '../../report/network-state.ts'
 import { moment } from '../../report/wording.ts'
 import { type Answer, type CheckResult, doubts, missedLimit, passes } from '../answer.ts'
-import { BLOCK_WITHIN_INTERVALS, BLOCK_WITHIN_MS, CHANCE_INTERVALS, POLL_MS, SPELL_MS } from '../constants.ts'
+import { BLOCK_WITHIN_INTERVALS, BLOCK_WITHIN_MS, CHANCE_INTERVALS, POLL_MS } from '../constants.ts'
 import { healOf } from '../history/heal.ts'
 import { healthOf, holdsQuorum } from '../history/health.ts'
 import type { RunHistory } from '../history/history.ts'
 import { heightAt } from '../history/rounds.ts'
-import { isWithin, partsInside, unionOf } from '../history/spans.ts'
+import { isWithin, partsInside, totalMs, unionOf } from '../history/spans.ts'
+import { inFlightMs } from '../limits/phases.ts'
 
 /** A time in which healthy nodes answered, and none of them had a new head. `nextAt` is when one had; Infinity when none did. */
 interface Pause extends TimeSpan {
@@ -38,10 +40,12 @@ export function checkHalt(history: RunHistory): CheckResult {
     .reduce((most, { from, to, nextAt }) => Math.max(most, Math.min(nextAt, to + POLL_MS) - from), 0)
   const answers = [
     ...pauses.flatMap(pause => judgePause(history, pause, partsInside(cores, pause), overcomeMs)),
+    ...cores.flatMap(core => crawl(history, core, partsInside(all, core))),
     ...neverResumed(history),
   ]
   // The chain may just have stopped.
-  const isWaiting = pauses.some(({ from, to, nextAt }) => nextAt === Infinity && to - from > waitingMs(history))
+  const usualMs = inFlightMs(history.record.testnet.blockIntervalMs)
+  const isWaiting = pauses.some(({ from, to, nextAt }) => nextAt === Infinity && to - from > usualMs)
   return {
     answers:
       answers.length > 0 ? answers : [passes(`healthy nodes waited at most ${span(longestMs)} for a block`, isWaiting)],
@@ -49,9 +53,6 @@ export function checkHalt(history: RunHistory): CheckResult {
     figures: { longestMs },
   }
 }
-
-const waitingMs = ({ record }: RunHistory): number =>
-  Math.max(SPELL_MS, MAX_LAG_BLOCKS * record.testnet.blockIntervalMs)
 
 /** Returns `promises.blockWithin` for these nodes. Each missing validator may cost a timeout, and blocks by chance come less often. */
 export function blockWithinMs(
@@ -139,6 +140,24 @@ function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], o
   if (!lifted) return []
   const limit = `make the fault longer than ${span(limitMs)}, or write a shorter \`promises.blockWithin\``
   return [doubts('too-short', { ...said, text: `${said.text}, until ${lifted.record.fault} ended`, limit }, false)]
+}
+
+/** In a rotation only a missing validator costs a timeout, so the waits between two such turns add up. `pace` judges after the faults. */
+function crawl(history: RunHistory, { to, healthy }: Core, pauses: readonly Pause[]): Answer[] {
+  const { testnet } = history.record
+  if (!hasRotation(testnet) || to > history.faults!.to || history.eras.length > 1) return []
+  const present = history.nodes.filter(({ name, weight }) => weight > 0 && healthy.has(name))
+  const missingWeight = sumOfWeights(history.nodes) - sumOfWeights(present) + (testnet.attackerWeight ?? 0)
+  const turns = Math.min(present.length, Math.floor(sumOfWeights(present) / missingWeight))
+  const limitMs = blockWithinMs(history, healthy)
+  const overMs = (waits: readonly Pause[]) => totalMs(waits) - waits.length * longestMeasuredMs(testnet) - limitMs
+  const waits = pauses.map((_, first) => pauses.slice(first, first + turns)).find(some => overMs(some) > 0)
+  if (!waits) return []
+  const miss = { from: waits[0]!.from, to: waits.at(-1)!.to, missedMs: overMs(waits) }
+  const text = `the chain crawled from height ${waits[0]!.height}: ${present.length} healthy validators waited ${span(totalMs(waits))} for ${waits.length} blocks, beginning ${moment(history, miss.from)}`
+  return [
+    missedLimit(history, miss, { text, limit: `\`promises.blockWithin\` allows ${span(limitMs)} more than usual` }),
+  ]
 }
 
 function haltText(history: RunHistory, height: number, connected: ReadonlySet<string>): string {

@@ -24,6 +24,9 @@ import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
 /** b hangs between these seconds. */
 const hangs = (from: number, to: number): RecordChange => hung(from * 1_000, to * 1_000, ['b'])
 const spells = (seconds: number, ...starts: number[]) => all(...starts.map(from => hangs(from, from + seconds)))
+const bft = testnet({ blocks: 'turns', finality: 'instant', checkpointInterval: 1 })
+const halves = faultOn({ kind: 'partition', shape: 'halves', direction: 'both' }, names)
+const isolated = faultOn({ kind: 'partition', shape: 'isolate', direction: 'both' }, ['b'])
 const allHang = hung(45_000, 53_000, names)
 const sidecarsReport: RecordChange = run => {
   run.statusErrors = names.map(node => ({ node, at: 48_000, message: 'no answer in 3 s' }))
@@ -86,6 +89,11 @@ describe('a node that gives no answer', () =>
       paused(['c', 'd']),
       hangs(25, 35),
     ],
+    ['in a cut, while its side answers', 'promise', 'b hung', bft, halves, hangs(25, 35)],
+    ['in a cut, with all of its side', 'passed', '', bft, halves, hung(25_000, 35_000, names)],
+    ['alone behind a cut', 'passed', '', bft, isolated, hangs(25, 35)],
+    ['in a cut, where answers may need a leader', 'passed', '', testnet({ blocks: 'leader' }), halves, hangs(25, 35)],
+    ['while it catches up after a cut', 'passed', '', bft, halves, hangs(39, 48)],
     ['until it has recovered from a fault, for which it has `heal.within`', 'passed', '', paused(['b']), hangs(20, 48)],
     ['but whose events go on', 'passed', '', silent(45_000, 55_000, ['b'])],
     [

@@ -1,6 +1,6 @@
 // Finding: no healthy node hangs, even if it recovers. It must answer, and take the blocks that its peers have.
 
-import { hasRotation } from '../../../api/promises.ts'
+import { hasRotation, mayHaveLeader } from '../../../api/promises.ts'
 import { span } from '../../../foundation/format.ts'
 import { median } from '../../../foundation/statistics.ts'
 import type { TimeSpan } from '../../connectivity.ts'
@@ -11,7 +11,7 @@ import { type Answer, type CheckResult, doubts, fails, orPasses, passes, type St
 import { POLL_MS, SPELL_MS } from '../constants.ts'
 import { keptBlocks } from '../history/blocks.ts'
 import { followsWithinMs, healOf, respondsWithinMs, usualPeers } from '../history/heal.ts'
-import { healthOf, holdsQuorum } from '../history/health.ts'
+import { answersOwed, healthOf, holdsQuorum } from '../history/health.ts'
 import type { RunHistory } from '../history/history.ts'
 import { lateMs } from '../history/lateness.ts'
 import { type RunRound, usualRoundMs } from '../history/rounds.ts'
@@ -74,10 +74,10 @@ function hangsOf(history: RunHistory, { name, silences }: NodeTimeline): Spell[]
     const times = [from, ...signs.filter(at => !isOpen && at > from && at < to), to]
     return times.slice(1).map((end, before) => ({ from: times[before]!, to: end }))
   })
-  return healthOf(history)
+  return answersOwed(history)
     .get(name)!
-    .flatMap(healthy => partsInside(parts, healthy))
-    .filter(time => time.to - time.from > SPELL_MS && !isElection(history, time))
+    .flatMap(owed => partsInside(parts, owed))
+    .filter(time => time.to - time.from > SPELL_MS && !isSharedSilence(history, name, time))
     .map(time => {
       const ms = time.to - time.from - usualMs
       const lostMs = lateMs(history, time, name)
@@ -87,18 +87,21 @@ function hangsOf(history: RunHistory, { name, silences }: NodeTimeline): Spell[]
     })
 }
 
-/** Where answers may need a leader, all validators fall silent together when a fault hits one. The next leader has `blockWithin`. */
-function isElection(history: RunHistory, { from, to }: TimeSpan): boolean {
-  const { blocks } = history.record.testnet
+/**
+ * Whether the node is silent with all others that are in its place, as a client may be by design. That holds for a side of a cut, and
+ * where answers may need a leader, for the healthy validators when a fault hits one. The next leader has `blockWithin`.
+ */
+function isSharedSilence(history: RunHistory, node: string, { from, to }: TimeSpan): boolean {
   const middle = (from + to) / 2
+  const isHealthy = (name: string): boolean => isWithin(healthOf(history).get(name)!, middle)
+  const isSilent = (name: string): boolean => isWithin(timelinesOf(history).get(name)!.silences, middle)
+  const sides = history.connectivity.at(middle).sides()
+  if (!isHealthy(node)) return sides.every(side => !side.includes(node) || side.every(isSilent))
   const validators = history.nodes.flatMap(({ name, weight }) => (weight > 0 ? name : []))
-  const healthy = new Set(validators.filter(name => isWithin(healthOf(history).get(name)!, middle)))
-  return (
-    (blocks === 'leader' || blocks === 'unknown') &&
-    healthy.size < validators.length &&
-    healthy.values().every(name => isWithin(timelinesOf(history).get(name)!.silences, middle)) &&
-    (!holdsQuorum(history, healthy) || to - from <= blockWithinMs(history, healthy))
-  )
+  const healthy = new Set(validators.filter(isHealthy))
+  const isElection = mayHaveLeader(history.record.testnet) && healthy.size < validators.length
+  const isInTime = !holdsQuorum(history, healthy) || to - from <= blockWithinMs(history, healthy)
+  return isElection && isInTime && healthy.values().every(isSilent)
 }
 
 /** Returns the median of the other nodes' times between the two answers around the middle of this time. */
