@@ -165,7 +165,7 @@ function asWritten(
       ...planned[index]!,
       name: writtenName(fault),
       toMs: planned[index + times - 1]!.toMs,
-      ...(fault.when && { when: triggerText(fault, nodes) }),
+      ...((fault.when || fault.stage) && { when: triggerText(fault, nodes) }),
       ...(pick && { pick, targets: candidates.map(({ name }) => name), sides: [] }),
       ...(fault.repetition && { repeat: { times, hasSameTargets } }),
     }
@@ -206,7 +206,8 @@ function clocksOf(all: readonly CompiledFault[]): ReadonlyMap<string, string> {
         (before && (height || staggerOf(before) > 0 || before.traits.step))
       )
         return `fault ${fault.name}`
-      return before ? clockOf(before) : height ? `height ${height}` : START
+      if (before) return clockOf(before)
+      return fault.stage ? `stage ${fault.stage.number} ${height}` : height ? `height ${height}` : START
     })
   all.forEach(clockOf)
   return clocks

@@ -2,7 +2,8 @@
 
 import { hasRotation } from '../api/promises.ts'
 import { blocksToFinalize, checkpointBlocks } from './convergence.ts'
-import type { Experiment } from './experiment/values.ts'
+import { stagesOf } from './experiment/stages.ts'
+import { type Experiment, timeInStage } from './experiment/values.ts'
 import { type CompiledFault, endOf, lengthOf } from './link-rules.ts'
 import type { TestnetFacts } from './record.ts'
 
@@ -87,24 +88,30 @@ export function longestWaitMs({ fault }: CompiledFault, all: readonly CompiledFa
     return withinMs ?? Math.min(MAX_FAULT_MS, height * pace.blockIntervalMs * LATE_HEIGHT_FACTOR)
   if (event === undefined) return 0
   // Other faults may have to cause the event.
-  const timed = after ? [] : all.filter(other => !other.fault.when)
-  return withinMs ?? usualWaitMs(pace) + endOf(timed)
+  const timed = after ? [] : all.filter(other => !other.fault.when && other.fault.stage?.number === fault.stage?.number)
+  return withinMs ?? usualWaitMs(pace) + Math.max(0, endOf(timed) - (fault.stage?.atMs ?? 0))
 }
 
 /** Returns when each fault begins at the latest, by its name: milliseconds after the start of the injection phase. */
-export function latestStarts(all: readonly CompiledFault[], pace: Pace): ReadonlyMap<string, number> {
+export function latestStarts(
+  experiment: Pick<Experiment, 'heal'>,
+  all: readonly CompiledFault[],
+  pace: Pace,
+): ReadonlyMap<string, number> {
   const starts = new Map<string, number>()
+  let stageAtMs = 0
+  const endMs = (compiled: CompiledFault): number => startOf(compiled) + lengthOf(compiled) + ALLOWANCE_MS
   const startOf = (compiled: CompiledFault): number => {
-    const { name, atMs, when, select } = compiled.fault
+    const { name, when, select } = compiled.fault
     if (starts.has(name)) return starts.get(name)!
     const before = all.find(({ fault }) => fault.name === when?.after?.fault)
-    const since = before ? startOf(before) + Math.max(lengthOf(before) + ALLOWANCE_MS, when?.after?.periodMs ?? 0) : 0
-    const awaited = when ? since + longestWaitMs(compiled, all, pace) + when.delayMs : atMs
+    const since = before ? Math.max(endMs(before), startOf(before) + (when?.after?.periodMs ?? 0)) : stageAtMs
+    const awaited = since + (when ? longestWaitMs(compiled, all, pace) + when.delayMs : timeInStage(compiled.fault))
     const due = awaited + (compiled.traits.extraMs ?? 0)
     starts.set(name, Math.min(MAX_FAULT_MS, due + (select.pick === 'next-proposer' ? usualWaitMs(pace) : 0)))
     return starts.get(name)!
   }
-  all.forEach(startOf)
+  for (const stage of stagesOf(all)) stageAtMs = Math.max(...stage.map(endMs)) + healLimitMs(experiment, pace)
   return starts
 }
 
@@ -119,7 +126,7 @@ export function runLength(
   compiled: readonly CompiledFault[],
   pace: Pace,
 ): RunLength {
-  const latest = latestStarts(compiled, pace)
+  const latest = latestStarts(experiment, compiled, pace)
   const waits = Math.max(0, ...compiled.map(({ fault }) => latest.get(fault.name)! - fault.atMs))
   return {
     steadyMs: experiment.steadyState.withinMs,

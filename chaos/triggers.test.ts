@@ -49,6 +49,8 @@ test.each([
   [[kill('a', 'when: { after: dwn }'), kill('down')], 'did you mean `down`'],
   [[kill('a', 'when: { after: b }'), 'name: b, kill: {}'], 'lasts until the end of the run'],
   [[kill('a', 'when: { delay: 1s }')], 'does not say what to wait for'],
+  [[kill('a', 'at: 1s'), kill('b', 'stage: 2, when: { after: a }')], '`a` is in another stage'],
+  [['{ name: a, kill: {} }', kill('b', 'stage: 2')], 'so the stage of `b` could never begin'],
   [[kill('a', 'select: { pick: event-node }')], 'needs an event'],
   [[kill('a', 'select: { pick: next-proposer, count: 2 }')], 'is one node'],
 ])('refuses %s', (faults, text) => {
@@ -77,7 +79,7 @@ test('a fault that follows a repeated one waits for the last repetition, and eac
     ['a-1', 0, undefined],
     ['a-2', 5_000, 'a-1'],
   ])
-  const latest = latestStarts(compile(experiment, net.nodes), net)
+  const latest = latestStarts(experiment, compile(experiment, net.nodes), net)
   expect(Object.fromEntries(latest)).toEqual({ 'a-1': 20_000, 'a-2': 49_000, b: 59_000 })
 })
 

@@ -4,7 +4,7 @@ import type { NodeEvent } from '../api/observation.ts'
 import { span } from '../foundation/format.ts'
 import { listed } from '../foundation/listed.ts'
 import type { TriggerEvent } from './experiment/schema.ts'
-import type { ExperimentFault } from './experiment/values.ts'
+import { type ExperimentFault, type Trigger, timeInStage } from './experiment/values.ts'
 import type { RunNode, TestnetFacts } from './record.ts'
 import { matchingNodes } from './select.ts'
 
@@ -95,10 +95,14 @@ export function whyNeverBegins(fault: ExperimentFault, testnet: TestnetFacts): s
   return why ? `the next proposer cannot be picked: ${why}` : undefined
 }
 
-/** Returns `200 ms after miner-0 restarted, once down has ended`, or the like; empty for a fault that begins at a time. */
+/** Returns `200 ms after miner-0 restarted, once down has ended`, or the like; empty for a fault that begins at a time of the first stage. */
 export function triggerText(fault: ExperimentFault, nodes: readonly RunNode[]): string {
-  if (!fault.when) return ''
-  const { after, height, event, delayMs } = fault.when
+  const { when, stage } = fault
+  if (when) return `${stage ? `in stage ${stage.number}, ` : ''}${whenText(fault, when, nodes)}`
+  return stage ? `${timeInStage(fault) > 0 ? `${span(timeInStage(fault))} into` : 'at the start of'} stage ${stage.number}` : ''
+}
+
+function whenText(fault: ExperimentFault, { after, height, event, delayMs }: Trigger, nodes: readonly RunNode[]): string {
   const first = delayMs > 0 ? `${span(delayMs)} after` : 'when'
   const ended = after && `${after.fault} has ended`
   const awaited = event

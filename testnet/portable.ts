@@ -87,11 +87,12 @@ export function whyUnfit(experiment: Experiment, testnet: Testnet): string | und
 }
 
 function stretched(fault: ExperimentFault, stretch: (ms: number) => number): ExperimentFault {
-  const { atMs, durationMs, when, action } = fault
+  const { atMs, stage, durationMs, when, action } = fault
   const { after, withinMs, delayMs = 0 } = when ?? {}
   return {
     ...fault,
     atMs: stretch(atMs),
+    ...(stage && { stage: { ...stage, atMs: stretch(stage.atMs) } }),
     durationMs: durationMs && stretch(durationMs),
     action: 'staggerMs' in action && action.staggerMs ? { ...action, staggerMs: stretch(action.staggerMs) } : action,
     ...(when && {

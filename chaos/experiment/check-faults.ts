@@ -23,7 +23,7 @@ export const brokenRules = (rules: readonly FaultRule[], index: number): RuleVio
 export function checkFaults({ spec }: ChaosExperiment): RuleViolation[] {
   const { faults } = spec
   const violations = faults.flatMap((fault, index) =>
-    brokenRules([...actionRules(fault), ...commonRules(fault, spec), ...timeRules(fault, faults)], index),
+    brokenRules([...actionRules(fault), ...commonRules(fault, spec), ...timeRules(fault, spec)], index),
   )
   const count = faults.reduce((sum, { repeat }) => sum + (repeat?.times ?? 1), 0)
   if (count > MAX_RUN_FAULTS)

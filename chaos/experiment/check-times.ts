@@ -2,15 +2,37 @@ import { didYouMean } from '../../api/explain.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { FaultRule } from '../faults/fault-type.ts'
 import { writtenTraits } from '../faults/table.ts'
-import { durationOf, type FaultSpec, MAX_FAULT_NAME } from './schema.ts'
+import { type ChaosExperiment, durationOf, type FaultSpec, MAX_FAULT_NAME } from './schema.ts'
 import { repetitionName } from './values.ts'
 
-export const timeRules = (fault: FaultSpec, faults: readonly FaultSpec[]): FaultRule[] => [
+export const timeRules = (fault: FaultSpec, { faults, expect }: ChaosExperiment['spec']): FaultRule[] => [
+  ...stageRules(fault, faults, expect),
   ...whenRules(fault),
   ...afterRules(fault, faults),
   ...repeatRules(fault, faults),
   ...pickRules(fault),
 ]
+
+function stageRules(fault: FaultSpec, faults: readonly FaultSpec[], expect: string): FaultRule[] {
+  const { name, stage = 1, when } = fault
+  const later = faults.find(other => (other.stage ?? 1) > stage)
+  const awaited = faults.find(other => other.name === when?.after)
+  return [
+    [
+      later && durationOf(fault) === undefined,
+      '',
+      `\`${name}\` lasts until the end of the run, so the stage of \`${later?.name}\` could never begin`,
+      'give it a `duration`, or move it to the last stage',
+    ],
+    [
+      awaited && (awaited.stage ?? 1) !== stage,
+      'when.after',
+      `\`${awaited?.name}\` is in another stage`,
+      'name a fault of the same stage; a stage waits for the earlier ones by itself',
+    ],
+    [stage > 1 && expect === 'apart', 'stage', 'needs a network that heals, and `expect` is `apart`', 'remove it'],
+  ]
+}
 
 function whenRules({ at, when }: FaultSpec): FaultRule[] {
   if (!when) return []

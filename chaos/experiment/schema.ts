@@ -110,10 +110,18 @@ const fault = z.strictObject({
   name: name.describe(
     "Name of the fault, unique in the experiment. The fault's random choices derive from it and the seed.",
   ),
+  stage: z
+    .int()
+    .min(1)
+    .max(MAX_FAULTS)
+    .optional()
+    .describe(
+      'A stage begins when the faults of the one before are over and the network has healed. After a failure no further stage begins (docs/timing.md). Default: `1`.',
+    ),
   at: duration({ max: '24h' })
     .optional()
     .describe(
-      'When the fault begins, counted from the end of the wait for a steady state. Not with `when`. Default: `0s`.',
+      'When the fault begins, counted from the start of its stage. The first one starts with the steady state. Not with `when`. Default: `0s`.',
     ),
   when: when
     .optional()
@@ -214,7 +222,7 @@ export const experimentSpecSchema = z.strictObject({
       within: duration({ min: '1s', max: '2h' })
         .optional()
         .describe(
-          `Time limit from the end of the last fault until all nodes have the same head. Default: \`${USUAL_HEAL_MS / 1_000}s\`, or longer if clients of other projects need more time to reconnect after these faults.`,
+          `Time limit from the end of the last fault, and of each stage, until all nodes have the same head. Default: \`${USUAL_HEAL_MS / 1_000}s\`, or longer if clients of other projects need more time to reconnect after these faults.`,
         ),
       samples: z
         .int()

@@ -13,6 +13,10 @@ import {
   type TriggerEvent,
   USUAL_HEAL_MS,
 } from './schema.ts'
+import { writtenStages } from './stages.ts'
+
+/** Two samples are the fewest that show a heal. */
+const LEAST_HEAL_MS = 500
 
 export interface Select extends Criteria {
   /** 0..1 */
@@ -50,8 +54,10 @@ export interface Repetition {
 
 export interface ExperimentFault<Action = FaultAction> {
   readonly name: string
-  /** The time after the start of the injection phase. With `when`, the earliest start. */
+  /** The time after the start of the injection phase. With `when` or in a later stage, the earliest start. */
   readonly atMs: number
+  /** Absent in the first stage. `atMs`: the earliest start of the stage. */
+  readonly stage?: { readonly number: number; readonly atMs: number } | undefined
   readonly when?: Trigger | undefined
   readonly repetition?: Repetition | undefined
   /** null: until the end of the run. Of a step, its timeout. */
@@ -103,7 +109,7 @@ export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes
     testnet: spec.testnet,
     seed: spec.seed ?? metadata.name,
     steadyState: { withinMs: milliseconds(steadyWithin), samples: steadySamples, finalizing },
-    faults: withEarliestStarts(spec.faults.flatMap(fault => repetitionsOf(fault, spec.faults))),
+    faults: resolveFaults(spec.faults),
     ...(spec.limits && { limits: spec.limits.map(resolveLimit) }),
     ...(spec.expect === 'apart' && { expect: spec.expect }),
     heal: {
@@ -133,6 +139,22 @@ export const writtenName = ({ name, repetition }: ExperimentFault): string => re
 
 /** False for the second and later repetitions. The others correspond to `spec.faults`, in its order. */
 export const isFirst = ({ repetition }: ExperimentFault): boolean => (repetition?.number ?? 1) === 1
+
+/** Returns the time of a fault as its file has it, which counts from the start of its stage. */
+export const timeInStage = ({ atMs, stage }: ExperimentFault): number => atMs - (stage?.atMs ?? 0)
+
+/** Returns the faults with their repetitions in the order of the file, each stage after the end of the one before. */
+function resolveFaults(all: readonly FaultSpec[]): ExperimentFault[] {
+  const placed: ExperimentFault[] = []
+  for (const specs of writtenStages(all)) {
+    const own = withEarliestStarts(specs.flatMap(spec => repetitionsOf(spec, all)))
+    const atMs = LEAST_HEAL_MS + Math.max(...placed.map(fault => fault.atMs + (fault.durationMs ?? 0)))
+    const stage = placed.length > 0 && { number: specs[0]!.stage!, atMs }
+    placed.push(...own.map(fault => (stage ? { ...fault, stage, atMs: atMs + fault.atMs } : fault)))
+  }
+  const byName = Map.groupBy(placed, writtenName)
+  return all.flatMap(({ name }) => byName.get(name)!)
+}
 
 function repetitionsOf(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFault[] {
   const fault = resolveFault(spec, all)

@@ -1,12 +1,14 @@
 // The injection phase: runs every fault at its time and sends canary transactions.
 
 import type { Connectivity } from '../connectivity.ts'
+import { stagesOf } from '../experiment/stages.ts'
 import { type CompiledFault, endOf, isLasting, lengthOf, rowId, staggerOf, untilHealOf } from '../link-rules.ts'
 import type { FaultWindow } from '../record.ts'
 import { runLength } from '../run-length.ts'
 import { plannedConnectivity } from '../timeline.ts'
 import { type CanaryPlan, sendCanaries } from './canaries.ts'
 import { type FaultContext, runFault } from './fault.ts'
+import { healBeforeStage } from './recovery.ts'
 import { IMPATIENT_MS } from './sampler.ts'
 import type { Session } from './session.ts'
 import { waitForStart } from './start.ts'
@@ -15,21 +17,34 @@ import { waitForStart } from './start.ts'
 const SCRIPTED_FAULTS_WITH_CANARIES = 3
 const SCRIPTED_CANARIES_MS = 4_000
 
-/** Resolves when every fault is over and lifted, early when the signal aborts. Continues from the state in the record. */
+/**
+ * Resolves when every fault is over and lifted, early when the signal aborts or a stage has failed. Continues from the state in the
+ * record.
+ */
 export async function injectFaults(session: Session): Promise<void> {
   const { compiled } = session
-  const startedAt = startOfSchedule(session)
+  const stages = stagesOf(compiled)
+  const firstStart = startOfSchedule(session, stages[0] ?? [], session.enteredAt('inject'))
+  const isTimed = compiled.every(({ fault }) => !fault.when && !fault.stage && fault.select.pick !== 'next-proposer')
+  await whileInjecting(session, 'the end of the last fault', isTimed ? firstStart + endOf(compiled) : null, async () => {
+    for (const [index, faults] of stages.entries()) {
+      // An earlier runner may have begun the stage.
+      const hasBegun = stages.slice(index).some(later => later.some(each => windowOf(session, each)))
+      if (index > 0 && !hasBegun && !(await healBeforeStage(session, faults[0]!.fault.stage!.number))) return
+      await injectStage(session, faults, index > 0 ? startOfSchedule(session, faults, startOfStage(session, faults)) : firstStart)
+    }
+  })
+}
+
+async function injectStage(session: Session, faults: readonly CompiledFault[], startedAt: number): Promise<void> {
   const runs = new Map<string, Promise<void>>()
   const run = (each: CompiledFault): Promise<void> =>
     runs.getOrInsertComputed(each.fault.name, async () => {
-      const before = compiled.find(({ fault }) => fault.name === each.fault.when?.after?.fault)
+      const before = faults.find(({ fault }) => fault.name === each.fault.when?.after?.fault)
       if (before) await run(before)
       await injectFault(session, each, startedAt)
     })
-  const isTimed = compiled.every(({ fault }) => !fault.when && fault.select.pick !== 'next-proposer')
-  await whileInjecting(session, 'the end of the last fault', isTimed ? startedAt + endOf(compiled) : null, () =>
-    Promise.all(compiled.map(run)),
-  )
+  await Promise.all(faults.map(run))
 }
 
 /** Enters the injection phase and runs `work` in it. */
@@ -48,17 +63,23 @@ export async function whileInjecting(
   sampler.answerWithinMs = patient
 }
 
-/** The time from which `at` counts. After a slow takeover it moves, so that overdue faults and turns keep their distances. */
-function startOfSchedule(session: Session): number {
+/** Returns the time from which `atMs` counts in a later stage, so that it begins now, or goes on as an earlier runner began it. */
+function startOfStage(session: Session, faults: readonly CompiledFault[]): number {
+  const begun = faults.find(each => !each.fault.when && !each.fault.select.pick && windowOf(session, each))
+  return begun ? windowOf(session, begun)!.plannedStart - begun.fault.atMs : session.now() - faults[0]!.fault.stage!.atMs
+}
+
+/** The time from which `atMs` counts. After a slow takeover it moves, so that overdue faults and turns keep their distances. */
+function startOfSchedule(session: Session, faults: readonly CompiledFault[], planned: number | undefined): number {
   const now = session.now()
-  const due = session.compiled.flatMap(compiled => {
+  const due = faults.flatMap(compiled => {
     const { fault, targets } = compiled
     const window = windowOf(session, compiled)
     const turns = window?.hits?.length ?? 0
     const isPending = !window || (staggerOf(compiled) > 0 && window.endedAt === null && turns < targets.length)
     return isPending && !fault.when ? [fault.atMs + turns * staggerOf(compiled)] : []
   })
-  return Math.max(session.enteredAt('inject') ?? now, now - Math.min(...due))
+  return Math.max(planned ?? now, now - Math.min(...due))
 }
 
 const windowOf = ({ record }: Session, { fault }: CompiledFault): FaultWindow | undefined =>
@@ -141,7 +162,7 @@ async function sendCanariesOf(
       to: from + Math.min(untilHealOf(compiled), lastsMs, lifted ? SCRIPTED_CANARIES_MS : Number.POSITIVE_INFINITY),
     },
     lifted,
-    sidesAt: sidesByTime(session, startedAt),
+    sidesAt: sidesByTime(session, compiled, startedAt),
   }
   await sendCanaries(plan, { source: target.canaries, clients, recorder, now }, signal)
 }
@@ -152,13 +173,14 @@ function beginningOf(session: Session, compiled: CompiledFault): number | undefi
   return staggerOf(compiled) > 0 ? window?.plannedStart : (window?.injectedAt ?? undefined)
 }
 
-/** Which nodes reach each other at a time, by the faults that have begun and the plan of the others. */
-function sidesByTime(session: Session, startedAt: number): CanaryPlan['sidesAt'] {
+/** Which nodes reach each other at a time, by the faults of this one's stage that have begun and the plan of the others. */
+function sidesByTime(session: Session, { fault: { stage } }: CompiledFault, startedAt: number): CanaryPlan['sidesAt'] {
   // Kept while the times stay the same, because it takes seconds for thousands of nodes.
   let known: { readonly times: string; readonly network: Connectivity } | undefined
   return at => {
     const faults = session.compiled.flatMap(compiled => {
       const { fault } = compiled
+      if (fault.stage?.number !== stage?.number) return []
       const atMs =
         beginningOf(session, compiled) ?? (fault.when || compiled.isTentative ? undefined : startedAt + fault.atMs)
       return atMs === undefined ? [] : [{ ...compiled, fault: { ...fault, atMs } }]

@@ -1,10 +1,11 @@
 // The phases after the faults: observes the network until the judge has the evidence that it needs.
 
 import type { FindingId } from '../../api/verdict.ts'
+import { firstStable, type SampleRound } from '../convergence.ts'
 import { observeMs, settleMs } from '../run-length.ts'
-import { healOf } from '../verdict/history/heal.ts'
+import { followsWithinMs, healOf } from '../verdict/history/heal.ts'
 import { historyOf } from '../verdict/history/history.ts'
-import { openFindings } from '../verdict/judge.ts'
+import { hasFailed, openFindings } from '../verdict/judge.ts'
 import { type CanarySearch, findFates, noteDuringFault, sendLastCanaries } from './canaries.ts'
 import { readHistory, targetsFirst } from './history.ts'
 import { firstCanaryHeight } from './seen-blocks.ts'
@@ -18,6 +19,33 @@ const ROUNDS_PER_LOOK = 2
 
 /** These findings need what the runner reads at the end, which takes many requests. */
 const readAtTheEnd: readonly FindingId[] = ['transactions', 'history']
+
+/** What a stage can break for good. The other findings need the end of the run. */
+const judgedAfterStage: readonly FindingId[] = ['crash', 'alarms', 'fork', 'state', 'signing', 'durability', 'halt', 'responsive']
+/** Between two stages the judge looks when the nodes have one head, and otherwise this often, because a long record takes time. */
+const UNHEALED_LOOK_MS = 5_000
+
+/** Waits for the heal after the stages so far. Returns whether the next one may begin: it came in time, and nothing has failed. */
+export async function healBeforeStage(session: Session, stage: number): Promise<boolean> {
+  const { record, sampler, signal, now } = session
+  const since = now()
+  const isStable = (rounds: readonly SampleRound[]) => firstStable(rounds, session.experiment.heal.samples, followsWithinMs(session.testnet))
+  // An earlier runner may have given up.
+  while (!signal.aborted && session.enteredAt('heal') === undefined) {
+    const lookAt = now() + UNHEALED_LOOK_MS
+    await elapse(sampler.intervalMs, signal)
+    const together = sampler.until(rounds => isStable(rounds.filter(({ at }) => at > since)), lookAt, signal)
+    await session.showWait(`the heal, to begin stage ${stage}`, since + session.experiment.heal.withinMs, together)
+    session.noteExits()
+    const history = historyOf(record)
+    const heal = healOf(history)
+    if (hasFailed(history, heal ? judgedAfterStage : ['crash'])) break
+    // No fault may have begun so far.
+    if (heal || !history.faults) return (heal?.at ?? 0) <= history.deadline && !signal.aborted
+    if (history.lastRoundAt > history.deadline) break
+  }
+  return false
+}
 
 export async function recover(session: Session): Promise<void> {
   const { experiment, testnet, record, sampler, signal, now } = session

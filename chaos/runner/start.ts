@@ -52,7 +52,8 @@ export async function waitForStart(session: Session, compiled: CompiledFault, st
       // From the start of the lifting, because the first nodes are back before the last.
       const since = before
         ? Math.max(before.liftedAt!, before.plannedStart + (when.after?.periodMs ?? 0))
-        : session.enteredAt('inject')!
+        : fault.stage
+ ? startedAt + fault.stage.atMs : session.enteredAt('inject')!
       await elapse(since - now(), signal)
       const cause = await waitForCause(session, compiled, when, since)
       if (typeof cause === 'string') return giveUp(cause)

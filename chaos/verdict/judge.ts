@@ -81,6 +81,10 @@ function resultOf(history: RunHistory, id: FindingId): CheckResult {
 
 const isFinalFailure = ({ holds, isOpen }: Answer): boolean => holds === false && !isOpen
 
+/** Returns whether one of these findings is false, whatever a longer observation shows. */
+export const hasFailed = (history: RunHistory, ids: readonly FindingId[]): boolean =>
+  ids.some(id => resultOf(history, id).answers.some(isFinalFailure))
+
 /**
  * Returns the findings that a longer observation can change. With none, the evidence suffices and the run can end. A failure
  * that cannot change ends it too: a crash, an alarm or a fork immediately, and any other once the network has healed or its time is over.

@@ -75,7 +75,7 @@ export function planOf(experiment: ValidExperiment, testnet: ValidTestnet, now: 
   const healMs = healLimitMs(values, slowest)
   const length = longestRun(values, compiled, slowest)
   const { restMs } = runLength(values, compiled, pace)
-  const latest = latestStarts(compiled, pace)
+  const latest = latestStarts(values, compiled, pace)
   const spec = JSON.stringify(testnet.spec)
   return {
     seed: values.seed,

@@ -162,12 +162,13 @@ const modelTime = (index: number, isOver: boolean): Pick<FaultSpec, 'at' | 'dura
     ? { at: `${index}m`, duration: '1s' }
     : { at: `${MAX_FAULTS + index}m`, duration: `${2 * (MAX_FAULTS - index) + 1}m` }
 
-function assertUntimed({ name, at, when, repeat, duration, ...action }: WrittenFault): void {
+function assertUntimed({ name, stage, at, when, repeat, duration, ...action }: WrittenFault): void {
   const refuse = (message: string, fix: string): never => {
     throw new UsageError(`fault ${name} ${message}`, fix, 'invalid-input')
   }
   if (at !== undefined || when !== undefined)
     refuse('has `at` or `when`, but begins when it is injected', 'wait in the script, for example with `net.until`')
+  if (stage !== undefined) refuse('has `stage`, but begins when it is injected', 'wait in the script')
   if (repeat !== undefined) refuse('has `repeat`, but is injected once', 'inject it in a loop')
   const traits = writtenTraits(action)
   if (traits.step && duration !== undefined) refuse('has `duration`, but ends with its command', 'set `run.timeout`')

@@ -20,7 +20,7 @@ export type ExperimentInput =
     })
 
 /** A fault as in a file. It begins when it is injected, and without a `duration` it lasts until it is lifted. */
-export type FaultInput = Partial<Omit<WrittenSpec['faults'][number], 'at' | 'when' | 'repeat'>>
+export type FaultInput = Partial<Omit<WrittenSpec['faults'][number], 'stage' | 'at' | 'when' | 'repeat'>>
 
 export interface AbortOptions {
   /** Ends the call: it lifts its faults or removes the nodes that it started, and then rejects with the signal's reason. */

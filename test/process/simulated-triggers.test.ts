@@ -2,6 +2,8 @@
 // @module-tag full
 // @module-tag untimed
 
+import { healOf } from '../../chaos/verdict/history/heal.ts'
+import { historyOf } from '../../chaos/verdict/history/history.ts'
 import { describe, expect, test } from 'vitest'
 import type { RunRecord } from '../../chaos/record.ts'
 import { verdictText } from '../../chaos/report/text.ts'
@@ -46,6 +48,27 @@ test.each([
       ),
     ).toBe(true)
     expect(plannedStart - (record.windows[index - 1]?.plannedStart ?? 0)).toBeGreaterThanOrEqual(5_000)
+  }
+})
+
+test('a stage begins after the heal from the one before, and its times count from then', async () => {
+  const { record } = await run(
+    '{ name: again, stage: 5, when: { event: signed }, duration: 2s, select: { pick: event-node }, kill: {} }',
+    '{ name: cut, duration: 8s, partition: { shape: halves } }',
+    '{ name: down, stage: 2, duration: 5s, select: { names: [miner-3] }, kill: {} }',
+    '{ name: slow, stage: 2, at: 4s, duration: 6s, latency: { delay: 50ms } }',
+  )
+  const [cut, down, slow, again] = record.windows
+  expect(record.windows.map(({ fault }) => fault)).toEqual(['cut', 'down', 'slow', 'again'])
+  expect(slow!.plannedStart - down!.plannedStart).toBe(4_000)
+  for (const [before, next] of [[cut!, down!], [slow!, again!]] as const) {
+    const soFar = {
+      ...record,
+      phases: record.phases.filter(({ at }) => at <= next.plannedStart),
+      windows: record.windows.slice(0, record.windows.indexOf(next)),
+      samples: record.samples.filter(({ at }) => at <= next.plannedStart),
+    }
+    expect(healOf(historyOf(soFar))?.at).toBeGreaterThanOrEqual(before.endedAt!)
   }
 })
 
