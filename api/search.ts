@@ -15,7 +15,7 @@ export interface ReportedFailure {
   readonly verdict: Verdict
 }
 
-/** A confirmed failure. */
+/** A failure that rests on proof, is a halt, or has been confirmed. */
 export interface Find extends ReportedFailure {
   /** One line for each fault of the experiment. */
   readonly faults: readonly string[]
@@ -26,6 +26,8 @@ export interface Find extends ReportedFailure {
   /** How many runs of this experiment failed, and how many there were. Simulated runs have different seeds. */
   readonly fails: number
   readonly of: number
+  /** True when it did not fail again, in no form. It is not shrunk then, and `of` counts the runs of all forms. */
+  readonly isRare: boolean
   /** False when the search ended before every smaller experiment was tried. */
   readonly isShrunk: boolean
   /** The drawn experiments that failed in this way. */
@@ -34,14 +36,21 @@ export interface Find extends ReportedFailure {
 
 export interface SearchReport {
   readonly testnet: string
-  /** `failed` with a find. `passed`: nothing was found, and most runs passed. */
+  /** `failed` with a find. `passed`: nothing was found, enough faults took effect, and most runs passed. */
   readonly result: Result
   readonly reason: string
+  /** What the drawn experiments had: the faults that took effect by their kind, and the number of `sometimes` assertions that were reached. */
+  readonly tried: {
+    readonly faults: Readonly<Record<SearchKind, number>>
+    readonly restarts: number
+    readonly blocks: number
+    readonly assertions: number
+  }
   /** With this seed and the same options, the search draws the same experiments. */
   readonly seed: string
   /** The duration of the search, including earlier calls if it was resumed. */
   readonly seconds: number
-  /** The drawn experiments by their results. */
+  /** The drawn experiments by their results. One counts as passed although some of its faults had no effect. */
   readonly runs: Readonly<Record<Result, number>>
   /** The drawn experiments that were simulated with fewer nodes or less load than the testnet has. */
   readonly reducedRuns: number
@@ -57,3 +66,7 @@ export interface SearchReport {
   /** The kinds of faults that were left out. */
   readonly notDrawn: readonly { readonly kind: SearchKind; readonly why: string }[]
 }
+
+/** Returns the number of faults that took effect. */
+export const faultsTried = ({ faults }: Pick<SearchReport['tried'], 'faults'>): number =>
+  Object.values(faults).reduce((sum, count) => sum + count, 0)

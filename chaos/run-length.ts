@@ -2,8 +2,8 @@
 
 import { hasRotation } from '../api/promises.ts'
 import { blocksToFinalize, checkpointBlocks } from './convergence.ts'
-import { stagesOf } from './experiment/stages.ts'
-import { type Experiment, timeInStage } from './experiment/values.ts'
+import { stagesOf, timeInStage } from './experiment/stages.ts'
+import type { Experiment } from './experiment/values.ts'
 import { type CompiledFault, endOf, lengthOf } from './link-rules.ts'
 import type { TestnetFacts } from './record.ts'
 

@@ -50,7 +50,7 @@ test.each([
   [[kill('a', 'when: { after: b }'), 'name: b, kill: {}'], 'lasts until the end of the run'],
   [[kill('a', 'when: { delay: 1s }')], 'does not say what to wait for'],
   [[kill('a', 'at: 1s'), kill('b', 'stage: 2, when: { after: a }')], '`a` is in another stage'],
-  [['{ name: a, kill: {} }', kill('b', 'stage: 2')], 'so the stage of `b` could never begin'],
+  [['name: a, kill: {}', kill('b', 'stage: 2')], 'so the stage of `b` could never begin'],
   [[kill('a', 'select: { pick: event-node }')], 'needs an event'],
   [[kill('a', 'select: { pick: next-proposer, count: 2 }')], 'is one node'],
 ])('refuses %s', (faults, text) => {

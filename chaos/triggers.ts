@@ -4,7 +4,8 @@ import type { NodeEvent } from '../api/observation.ts'
 import { span } from '../foundation/format.ts'
 import { listed } from '../foundation/listed.ts'
 import type { TriggerEvent } from './experiment/schema.ts'
-import { type ExperimentFault, type Trigger, timeInStage } from './experiment/values.ts'
+import { timeInStage } from './experiment/stages.ts'
+import type { ExperimentFault, Trigger } from './experiment/values.ts'
 import type { RunNode, TestnetFacts } from './record.ts'
 import { matchingNodes } from './select.ts'
 
@@ -99,10 +100,16 @@ export function whyNeverBegins(fault: ExperimentFault, testnet: TestnetFacts): s
 export function triggerText(fault: ExperimentFault, nodes: readonly RunNode[]): string {
   const { when, stage } = fault
   if (when) return `${stage ? `in stage ${stage.number}, ` : ''}${whenText(fault, when, nodes)}`
-  return stage ? `${timeInStage(fault) > 0 ? `${span(timeInStage(fault))} into` : 'at the start of'} stage ${stage.number}` : ''
+  return stage
+    ? `${timeInStage(fault) > 0 ? `${span(timeInStage(fault))} into` : 'at the start of'} stage ${stage.number}`
+    : ''
 }
 
-function whenText(fault: ExperimentFault, { after, height, event, delayMs }: Trigger, nodes: readonly RunNode[]): string {
+function whenText(
+  fault: ExperimentFault,
+  { after, height, event, delayMs }: Trigger,
+  nodes: readonly RunNode[],
+): string {
   const first = delayMs > 0 ? `${span(delayMs)} after` : 'when'
   const ended = after && `${after.fault} has ended`
   const awaited = event

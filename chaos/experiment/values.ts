@@ -140,9 +140,6 @@ export const writtenName = ({ name, repetition }: ExperimentFault): string => re
 /** False for the second and later repetitions. The others correspond to `spec.faults`, in its order. */
 export const isFirst = ({ repetition }: ExperimentFault): boolean => (repetition?.number ?? 1) === 1
 
-/** Returns the time of a fault as its file has it, which counts from the start of its stage. */
-export const timeInStage = ({ atMs, stage }: ExperimentFault): number => atMs - (stage?.atMs ?? 0)
-
 /** Returns the faults with their repetitions in the order of the file, each stage after the end of the one before. */
 function resolveFaults(all: readonly FaultSpec[]): ExperimentFault[] {
   const placed: ExperimentFault[] = []

@@ -5,8 +5,9 @@ import type { testnetSchema } from '../../api/testnet.ts'
 import { secondsText } from '../../foundation/format.ts'
 import { limitsFor } from '../experiment/limits.ts'
 import type { experimentSchema } from '../experiment/schema.ts'
+import { writtenStages } from '../experiment/stages.ts'
 import type { CompiledFault } from '../link-rules.ts'
-import type { TestnetFacts } from '../record.ts'
+import type { RunRecord, TestnetFacts } from '../record.ts'
 
 export type WrittenTestnet = z.input<typeof testnetSchema>
 export type WrittenExperiment = z.input<typeof experimentSchema>
@@ -29,12 +30,66 @@ export interface CheckedCandidate {
 /** Checks a candidate, and may adjust its limits to its faults. Returns the reason when it must not run. */
 export type CandidateCheck = (candidate: Candidate) => CheckedCandidate | string
 
+/** Checks a candidate that has passed the check before. */
+export function checkedOf({ check }: { readonly check: CandidateCheck }, candidate: Candidate): CheckedCandidate {
+  const checked = check(candidate)
+  if (typeof checked === 'string') throw new Error(`an experiment that has run is refused: ${checked}`)
+  return checked
+}
+
 /** Replaces the faults. The limits on a fault that is gone go with it. */
 export function withFaults({ testnet, experiment }: Candidate, faults: readonly WrittenFault[]): Candidate {
   const { spec } = experiment
   const limits = spec.limits && { limits: limitsFor(spec.limits, faults) }
   return { testnet, experiment: { ...experiment, spec: { ...spec, faults: [...faults], ...limits } } }
 }
+
+export const stagesIn = ({ experiment }: Candidate): WrittenFault[][] => writtenStages(experiment.spec.faults)
+
+/** Returns the faults of these stages as one list. A fault whose name an earlier one has gets another number. */
+export function inStages(stages: readonly (readonly WrittenFault[])[]): WrittenFault[] {
+  const taken = new Set<string>()
+  const unique = (name: string): string => {
+    let free = name
+    for (let number = taken.size + 1; taken.has(free); number++) free = `${name.replace(/-\d+$/, '')}-${number}`
+    taken.add(free)
+    return free
+  }
+  return stages.flatMap((faults, index) => {
+    const names = new Map(faults.map(({ name }) => [name, unique(name)]))
+    return faults.map(({ name, stage: _, ...fault }) => ({
+      name: names.get(name)!,
+      ...(index > 0 && { stage: index + 1 }),
+      ...fault,
+      ...(fault.when?.after !== undefined && { when: { ...fault.when, after: names.get(fault.when.after)! } }),
+    }))
+  })
+}
+
+export const withStages = (candidate: Candidate, stages: readonly (readonly WrittenFault[])[]): Candidate =>
+  withFaults(candidate, inStages(stages))
+
+/** Returns the candidate with only its last stage; itself if it has no other. */
+export function lastStage(candidate: Candidate): Candidate {
+  const stages = stagesIn(candidate)
+  return stages.length > 1 ? withStages(candidate, stages.slice(-1)) : candidate
+}
+
+/** Returns the run with a candidate that lacks the stages after its end. */
+export function withBegunStages<Run extends { readonly candidate: Candidate; readonly record?: RunRecord }>(
+  run: Run,
+): Run {
+  const { candidate, record } = run
+  const begun = record?.experiment.faults.filter(({ name }) => record.windows.some(({ fault }) => fault === name))
+  const last = Math.max(1, ...(begun ?? []).map(({ stage }) => stage?.number ?? 1))
+  const stages = stagesIn(candidate).filter(([first], index) => index === 0 || first!.stage! <= last)
+  return record && stages.length < stagesIn(candidate).length
+    ? { ...run, candidate: withStages(candidate, stages) }
+    : run
+}
+
+/** Gives a fault that lasts until the end of the run a duration, in which the chain notices it. */
+export const withEnd = (fault: WrittenFault): WrittenFault => ({ ...fault, duration: fault.duration ?? '10s' })
 
 /** In a simulated run every random choice follows from the seed of the testnet. */
 export const withSeed = ({ testnet, experiment }: Candidate, seed: string): Candidate => ({

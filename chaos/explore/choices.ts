@@ -13,6 +13,8 @@ export interface SearchSpace extends StoragePromises {
   readonly testnet: TestnetFacts
   /** Times after which the nodes behave differently, in milliseconds. */
   readonly timersMs: readonly number[]
+  /** Whether faults last only a few blocks. Most bugs of recovery need a certain moment and not a long wait, so many tries find more. */
+  readonly isBrief?: boolean
 }
 
 /** A fault without its name and its start. */
@@ -46,6 +48,8 @@ type Size = 'one' | 'spare' | 'blocking' | 'half' | 'most' | 'all'
 /** Shorter faults are hardly seen in the samples. */
 export const SHORTEST_MS = 2_000
 const AROUND_TIMER_SHARE = 0.2
+/** A fault of links must last so many block intervals to be seen. */
+const BRIEF_BLOCKS = 3
 
 /** The random choices that variants share. */
 export class FaultChoices {
@@ -103,9 +107,14 @@ export class FaultChoices {
     return this.chance.pick(this.#validators).name
   }
 
-  /** Returns a duration between so many block intervals, or one just below or above a timer of the nodes. */
+  /** Returns a duration between so many block intervals, or one just below or above a timer of the nodes. A brief one is at most the fewest. */
   duration(fewest: number, most: number): number {
     const { chance, space } = this
+    if (space.isBrief)
+      return chance.logarithmic(
+        Math.max(SHORTEST_MS, this.blocks(Math.min(fewest, BRIEF_BLOCKS))),
+        this.blocks(Math.max(fewest, BRIEF_BLOCKS + 1)),
+      )
     const timers = space.timersMs.filter(ms => ms >= this.blocks(fewest))
     if (timers.length > 0 && chance.is(AROUND_TIMER_SHARE)) return chance.pick(timers) * chance.pick([0.9, 1.1, 1.3])
     return chance.logarithmic(Math.max(SHORTEST_MS, this.blocks(fewest)), this.blocks(most))

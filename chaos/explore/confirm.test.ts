@@ -3,8 +3,14 @@ import { type PlannedCandidate, planCandidate } from '../../sdk/explore/check.ts
 import { miners, searchOf } from '../../test/fixtures/search.ts'
 import { resolveExperiment } from '../experiment/values.ts'
 import { endOf } from '../link-rules.ts'
+import type { CheckedCandidate } from './candidate.ts'
 import { confirm } from './confirm.ts'
 import type { SearchExecutor, TrialRun } from './trial.ts'
+
+function confirmed(run: SearchExecutor['run'], { candidate }: CheckedCandidate, finding: string) {
+  const { check } = searchOf(miners(4))
+  return confirm({ run, check, isSimulated: false } as SearchExecutor, { candidate, finding })
+}
 
 test.each([
   ['is healthy', true, { fails: 2, of: 2 }],
@@ -19,12 +25,12 @@ test.each([
     return { candidate, record: {}, verdict } as unknown as TrialRun
   }
   const drawn = searchOf(miners(4), { faults: ['partition'] }).plan.draw(0)!
-  expect(await confirm({ run, isSimulated: false } as SearchExecutor, drawn, 'healed')).toMatchObject(expected)
+  expect(await confirmed(run, drawn, 'healed')).toMatchObject(expected)
   expect(resolveExperiment(controls[0]!.documents.experiment).heal.observeMs).toBeGreaterThan(endOf(drawn.faults))
 })
 
 test.each([
-  ['the finding', { id: 'halt', group: 'liveness' }, { failsAnyway: false }],
+  ['the finding', { id: 'pace', group: 'liveness' }, { failsAnyway: false }],
   ['the validity of the test', { id: 'conditions', group: 'validity' }, { failsAnyway: false }],
   ['another finding', { id: 'state', group: 'safety' }, { fails: 2 }],
 ])('a control run that leaves %s unknown', async (_, unknown, expected) => {
@@ -35,9 +41,9 @@ test.each([
       { ...unknown, passed: null },
     ],
   }
-  const failed = { result: 'failed', findings: [{ id: 'halt', passed: false }] }
+  const failed = { result: 'failed', findings: [{ id: 'pace', passed: false }] }
   const run: SearchExecutor['run'] = async candidate =>
     ({ candidate, verdict: candidate.experiment.spec.faults.length > 0 ? failed : control }) as unknown as TrialRun
   const drawn = searchOf(miners(4), { faults: ['partition'] }).plan.draw(0)!
-  expect(await confirm({ run, isSimulated: false } as SearchExecutor, drawn, 'halt')).toMatchObject(expected)
+  expect(await confirmed(run, drawn, 'pace')).toMatchObject(expected)
 })

@@ -1,4 +1,4 @@
-// Decides whether a failure is a find: it must happen again, and not happen without the faults.
+// Decides whether a failure is a find. Proof and a halt are one at once; any other must happen again, and not happen without the faults.
 
 import { isFinalByVotes } from '../../api/promises.ts'
 import { milliseconds } from '../../api/units.ts'
@@ -6,10 +6,20 @@ import type { Verdict } from '../../api/verdict.ts'
 import { endOf } from '../link-rules.ts'
 import { usualObserveMs } from '../run-length.ts'
 import { failedFindings } from '../verdict/judge.ts'
-import { type Candidate, type CheckedCandidate, tenthsText, withFaults } from './candidate.ts'
+import {
+  type Candidate,
+  type CheckedCandidate,
+  checkedOf,
+  lastStage,
+  tenthsText,
+  withEnd,
+  withFaults,
+  withStages,
+} from './candidate.ts'
 import { failsAt, type SearchExecutor, type TrialRun } from './trial.ts'
 
-const MAX_REPETITIONS = 3
+/** The copies of a stage on one testnet. A failure that it causes one time in four then shows in 4 of 5 runs. */
+const DENSE_COPIES = 6
 const MAX_CONTROL_RUNS = 3
 /** The maximum of `heal.observe`. */
 const MAX_OBSERVE_MS = 3_600_000
@@ -17,30 +27,47 @@ const MAX_OBSERVE_MS = 3_600_000
 const CONTROL_FAILURES = 2
 
 export type Confirmation =
-  /** `run` has failed again. The counts include the first failure. */
+  /** `run` has failed again. The counts are those of its form, with the first failure. */
   | { readonly run: TrialRun; readonly fails: number; readonly of: number }
   | { readonly why: string; readonly failsAnyway: boolean }
 
-export async function confirm(
-  executor: SearchExecutor,
-  checked: CheckedCandidate,
-  finding: string,
-): Promise<Confirmation> {
-  // Nothing but the seed decides a simulated run, so neither the machine nor chance can have caused its failure.
-  const [repeated, doubt] = await Promise.all([
-    repeat(executor, checked.candidate, finding),
-    executor.isSimulated ? undefined : doubtFromControl(executor, checked, finding),
-  ])
-  return doubt ?? repeated
+/** Whether this run alone shows a bug. The judge fails no halt that a late machine explains, but a time lapse may cause one. */
+export const isCertain = ({ verdict }: Pick<TrialRun, 'verdict'>, finding: string): boolean =>
+  failedFindings(verdict).some(
+    ({ id, cause }) => id === finding && (cause === 'proof' || (id === 'halt' && !verdict.timeLapse)),
+  )
+
+/** Returns the forms in which a failure is tried again: the stage in which it showed, that stage many times, and the whole. */
+export function formsOf({ check, isSimulated }: SearchExecutor, candidate: Candidate): Candidate[] {
+  // Nothing but the seed decides a simulated run, so another form only has other luck.
+  if (isSimulated) return [candidate, candidate, candidate]
+  const last = lastStage(candidate)
+  const { faults } = last.experiment.spec
+  const dense = withStages(last, [...Array(DENSE_COPIES - 1).fill(faults.map(withEnd)), faults])
+  return [last, dense, candidate].map(form => {
+    const checked = form === candidate ? '' : check(form)
+    return typeof checked === 'string' ? candidate : checked.candidate
+  })
 }
 
-async function repeat(executor: SearchExecutor, candidate: Candidate, finding: string): Promise<Confirmation> {
-  for (let count = 1; count <= MAX_REPETITIONS; count++) {
-    const run = await executor.run(candidate)
-    // The repetition of a simulated run is the same run.
-    if (failsAt(run, finding)) return executor.isSimulated ? { run, fails: 1, of: 1 } : { run, fails: 2, of: count + 1 }
+/** Runs the forms of a candidate that has failed once, until one fails the same finding. */
+export async function confirm(
+  executor: SearchExecutor,
+  { candidate, finding }: { readonly candidate: Candidate; readonly finding: string },
+  forms: readonly Candidate[] = [candidate, candidate, candidate],
+): Promise<Confirmation> {
+  for (const [index, form] of forms.entries()) {
+    const run = await executor.run(form)
+    if (!failsAt(run, finding)) continue
+    // The repetition of a simulated run is the same run, and neither the machine nor chance can have caused its failure.
+    if (executor.isSimulated) return { run, fails: 1, of: 1 }
+    const doubt = isCertain(run, finding)
+      ? undefined
+      : await doubtFromControl(executor, checkedOf(executor, form), finding)
+    const before = [candidate, ...forms.slice(0, index)].filter(other => other === form).length
+    return doubt ?? { run, fails: form === candidate ? 2 : 1, of: before + 1 }
   }
-  return { why: `it failed only 1 of ${MAX_REPETITIONS + 1} runs`, failsAnyway: false }
+  return { why: `it failed only 1 of ${forms.length + 1} runs`, failsAnyway: false }
 }
 
 async function doubtFromControl(

@@ -1,4 +1,4 @@
-// Draws the faults of one experiment. Each experiment uses only a random part of the kinds, because some faults hide the bugs that
+// Draws the faults of one stage. Each stage uses only a random part of the kinds, because some faults hide the bugs that
 // others show: a restart clears what a reorg has left behind. Source: Groce et al., "Swarm Testing" (ISSTA 2012).
 
 import { isFinalByVotes } from '../../api/promises.ts'
@@ -27,7 +27,7 @@ const deckOf = (kinds: readonly SearchKind[]): Variant[] =>
 const faultsIn = (chosen: readonly Variant[]): number => chosen.length + chosen.filter(({ second }) => second).length
 
 /**
- * Returns the faults of the experiment with this number. The last faults of successive experiments are dealt from a shuffled deck, so
+ * Returns the faults of the stage with this number. The last faults of successive stages are dealt from a shuffled deck, so
  * that even a short search tries every variant. Another `attempt` draws everything else anew.
  */
 export function drawFaults(

@@ -2,6 +2,7 @@
 
 import { listed } from '../../foundation/listed.ts'
 import type { TimeSpan } from '../connectivity.ts'
+import { stagesOf } from '../experiment/stages.ts'
 import { actsOnLinks, type CompiledFault, isLasting } from '../link-rules.ts'
 import { isSafeWith, votingPower } from '../quorum.ts'
 import type { TestnetFacts } from '../record.ts'
@@ -31,8 +32,18 @@ export function canSpare(names: Iterable<string>, testnet: TestnetFacts): boolea
 }
 
 /** Returns why the chain does not have to survive the faults; undefined when it does. */
-export function whyBeyondFaultModel(
+export const whyBeyondFaultModel = (
   { testnet, faults }: Pick<CheckedCandidate, 'testnet' | 'faults'>,
+  storage: StoragePromises,
+): string | undefined =>
+  // The network heals between two stages, so that all nodes are correct again.
+  stagesOf(faults)
+    .map(stage => whyBeyond(stage, testnet, storage))
+    .find(Boolean)
+
+function whyBeyond(
+  faults: readonly CompiledFault[],
+  testnet: TestnetFacts,
   storage: StoragePromises,
 ): string | undefined {
   const faulty = new Set(faults.flatMap(fault => (makesFaulty(fault, testnet) ? [...fault.selected] : [])))

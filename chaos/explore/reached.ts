@@ -1,9 +1,15 @@
-// States in which bugs hide. A search lists those that no run has reached, so that "nothing found" has a meaning.
+// What a search has tried, and the states in which bugs hide. It lists those that no run has reached, so that "nothing found" has a meaning.
 
 import { isFinalByVotes } from '../../api/promises.ts'
-import type { TestnetFacts } from '../record.ts'
+import type { Verdict } from '../../api/verdict.ts'
+import { highestHead } from '../convergence.ts'
+import type { RunRecord, TestnetFacts } from '../record.ts'
 import { isSynced } from '../triggers.ts'
-import type { RunHistory } from '../verdict/history/history.ts'
+import { effectsOf } from '../verdict/history/effects.ts'
+import { historyOf, type RunHistory } from '../verdict/history/history.ts'
+import { timelinesOf } from '../verdict/history/timeline.ts'
+import { searchKindOf } from './candidate.ts'
+import type { SearchState } from './state.ts'
 
 interface NotableState {
   /** Whether the chain can have it. Default: any can. */
@@ -12,6 +18,8 @@ interface NotableState {
 }
 
 const DEEP_BLOCKS = 5
+/** Further assertions of a client are not counted. */
+const MAX_ASSERTIONS = 256
 const BEHIND_BLOCKS = 20
 /** Checkpoints that a stall of finality lasts at least. */
 const STALLED_CHECKPOINTS = 4
@@ -78,8 +86,22 @@ const states: Readonly<Record<string, NotableState>> = {
   },
 }
 
-export const statesIn = (history: RunHistory): string[] =>
-  Object.keys(states).filter(name => states[name]!.isIn(history))
+/** Adds what a drawn run has tried to the state. Returns the number of its faults that took effect. */
+export function noteTried(state: SearchState, record: RunRecord, { assertions = [] }: Verdict): number {
+  const [history, { tried }] = [historyOf(record), state]
+  state.reached = Object.keys(states).filter(name => state.reached.includes(name) || states[name]!.isIn(history))
+  const kinds = effectsOf(history).flatMap(({ holds, window }) => (holds ? searchKindOf(window.compiled) : []))
+  for (const kind of kinds) tried.faults[kind] = (tried.faults[kind] ?? 0) + 1
+  for (const { processes } of timelinesOf(history).values()) tried.restarts += Math.max(0, processes.length - 1)
+  const heights = history.rounds.flatMap(round => (round.views.length > 0 ? highestHead(round) : []))
+  tried.blocks += Math.max(0, history.blocksBetween(heights[0] ?? 0, heights.at(-1) ?? 0))
+  for (const { message, isReached } of assertions) {
+    const known = tried.assertions.find(other => other.message === message)
+    if (known) known.isReached ||= isReached
+    else if (tried.assertions.length < MAX_ASSERTIONS) tried.assertions.push({ message, isReached })
+  }
+  return kinds.length
+}
 
 export const possibleStates = (testnet: TestnetFacts): string[] =>
   Object.keys(states).filter(name => states[name]!.canHave?.(testnet) ?? true)

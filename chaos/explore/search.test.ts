@@ -3,7 +3,8 @@ import { expect, test } from 'vitest'
 import type { Doubt, Finding, Result } from '../../api/verdict.ts'
 import { planCandidate } from '../../sdk/explore/check.ts'
 import { miners, searchOf } from '../../test/fixtures/search.ts'
-import { type CheckedCandidate, kindsOf } from './candidate.ts'
+import { stagesOf } from '../experiment/stages.ts'
+import { type CheckedCandidate, kindsOf, stagesIn } from './candidate.ts'
 import { search } from './search.ts'
 import { simplifications } from './simplify.ts'
 import type { SearchState } from './state.ts'
@@ -25,15 +26,19 @@ async function explore(
     from = undefined as SearchState | undefined,
     stopAt = Number.POSITIVE_INFINITY,
     timeLapse = 0,
+    leftMs = 0,
+    finds = 10,
   } = {},
 ) {
   const {
     check,
     plan,
     state: fresh,
-  } = searchOf(miners(6), { runs, faults: ['partition', 'kill', 'powerLoss', 'pause'] })
+  } = searchOf(miners(6), { runs, finds, faults: ['partition', 'kill', 'powerLoss', 'pause'] }, leftMs)
   const state = from ?? fresh
   let count = 0
+  /** Whether each run was a drawn one. */
+  const order: boolean[] = []
   const executor: SearchExecutor = {
     jobs: () => jobs,
     isSimulated: false,
@@ -41,16 +46,19 @@ async function explore(
     hasTimeFor: () => true,
     run: async (candidate, allowsTimeLapse = false) => {
       if (++count >= stopAt) throw new Error('interrupted')
+      order.push(allowsTimeLapse)
       const [id, doubt] = [
         bug(planCandidate(candidate, { cluster: true }) as CheckedCandidate, count, allowsTimeLapse),
       ].flat() as [string | false, Doubt?]
+      const ground = id === 'pace' || id === 'halt' ? 'promise' : 'proof'
       const findings = [...new Set(['conditions', 'healed', id || 'healed'])].map(each =>
-        each === id ? { id, passed: doubt ? null : false, cause: doubt ?? 'proof' } : { id: each, passed: true },
+        each === id ? { id, passed: doubt ? null : false, cause: doubt ?? ground } : { id: each, passed: true },
       )
       const result = doubt ? 'inconclusive' : id ? 'failed' : 'passed'
-      const cause = id && { finding: id, kind: doubt ?? 'proof' }
+      const cause = id && { finding: id, kind: doubt ?? ground }
       return {
         candidate,
+        tookMs: 1_000,
         verdict: { result, reason: `${id}`, cause, findings, timeLapse: allowsTimeLapse ? timeLapse : 0 } as never,
       }
     },
@@ -67,12 +75,18 @@ async function explore(
   const placeOf = (folder: string) => ({ folder, command: '' })
   return {
     state,
-    ...reportOf(state, { testnet: 'net', goals: { states: [], kinds: [] }, cutShort: undefined, placeOf }),
+    order,
+    ...reportOf(state, {
+      testnet: 'net',
+      goals: { states: [], kinds: [], leastFaults: 0 },
+      cutShort: undefined,
+      placeOf,
+    }),
   }
 }
 
 const longCut: Bug = ({ faults }) =>
-  faults.some(({ fault }) => fault.action.kind === 'partition' && fault.durationMs! >= 9_000) && 'state'
+  faults.some(({ fault }) => fault.action.kind === 'partition' && fault.durationMs! >= 5_000) && 'state'
 const anyCrash: Bug = ({ faults }) => faults.some(({ traits }) => traits.killsProcess) && 'durability'
 
 test('a limit goes with its fault, and follows it to a new name', () => {
@@ -99,7 +113,7 @@ test('a failure shrinks to one fault on one node of a smaller testnet, with a ro
   expect(experiment.spec.faults).toEqual([
     {
       name: expect.any(String),
-      duration: expect.stringMatching(/^(10|15)s$/),
+      duration: expect.stringMatching(/^(5|8)s$/),
       select: { names: [expect.any(String)] },
       partition: { shape: 'isolate' },
     },
@@ -145,12 +159,49 @@ test('runs that are lost do not count against a find', async () => {
   expect(finds).toMatchObject([{ faults: { length: 1 }, fails: 10, of: 10 }])
 })
 
-test('a run is repeated in which a late machine may have hidden a failure', async () => {
+test.each(['state', 'halt'] as const)(
+  'one run that fails `%s` is a find, also if it never fails again',
+  async finding => {
+    const { result, finds, furtherRuns } = await explore((_, runs) => runs === 3 && finding)
+    expect({ result, furtherRuns }).toEqual({ result: 'failed', furtherRuns: 3 })
+    expect(finds).toMatchObject([{ finding, fails: 1, of: 4, isRare: true }])
+  },
+)
+
+test('proof is a find before any further run has ended', async () => {
+  const { finds } = await explore(() => 'fork', { jobs: 1, stopAt: 2 })
+  expect(finds).toMatchObject([{ finding: 'fork', fails: 1, of: 1 }])
+})
+
+test('a race that needs many tries is kept in a form that has them', async () => {
+  const { state } = await explore(({ faults }, runs) => (runs === 1 || stagesOf(faults).length >= 3) && 'crash', {
+    runs: 1,
+    jobs: 1,
+  })
+  expect(state.finds).toMatchObject([{ fails: 10, of: 10, isShrunk: true }])
+  expect(stagesIn(state.finds[0]!.candidate).map(stage => stage.length)).toEqual([1, 1, 1])
+})
+
+test('a run of many stages shrinks to the two that matter', async () => {
+  const hasKind = (kind: string) => (stage: CheckedCandidate['faults']) =>
+    stage.some(({ fault }) => fault.action.kind === kind)
   const { finds } = await explore(
-    ({ faults }, runs) => (runs === 1 ? ['halt', 'late-machine'] : faults.length > 0 && 'halt'),
-    { runs: 1 },
+    ({ faults }) => {
+      const stages = stagesOf(faults)
+      const paused = stages.findIndex(hasKind('pause'))
+      return paused >= 0 && stages.findLastIndex(hasKind('partition')) > paused && 'state'
+    },
+    { leftMs: 3_600_000, finds: 1, jobs: 1 },
   )
-  expect(finds).toMatchObject([{ finding: 'halt' }])
+  expect(finds.map(({ faults }) => faults)).toEqual([
+    [expect.stringMatching(/^pause/), expect.stringMatching(/^partition.* in stage 2/)],
+  ])
+})
+
+test('failures get a third of the time while there is something to draw', async () => {
+  const { order } = await explore(longCut, { runs: 30, jobs: 1 })
+  const meanwhile = order.slice(0, order.lastIndexOf(true) + 1)
+  expect(meanwhile.filter(isDrawn => !isDrawn)).toHaveLength(15)
 })
 
 test('shrinking does not slip to another finding', async () => {
@@ -161,25 +212,23 @@ test('shrinking does not slip to another finding', async () => {
 })
 
 test.each<[string, Bug, Result, RegExp]>([
-  ['nothing fails', () => false, 'passed', /nothing found in 24 runs/],
+  ['nothing fails', () => false, 'passed', /nothing found with 0 faults in 24 runs/],
   ['the machine is always late', () => ['halt', 'late-machine'], 'inconclusive', /24 of 24 runs were inconclusive/],
-  ['one run fails by chance', (_, runs) => runs === 3 && 'state', 'inconclusive', /it failed only 1 of 4 runs/],
-  ['it also fails without faults', () => 'state', 'inconclusive', /a run without faults fails too/],
+  ['one run fails by chance', (_, runs) => runs === 3 && 'pace', 'inconclusive', /it failed only 1 of 4 runs/],
+  ['it also fails without faults', () => 'pace', 'inconclusive', /a run without faults fails too/],
 ])('there is no find when %s', async (_, bug, expected, text) => {
   const { finds, result, reason, unconfirmed } = await explore(bug)
   expect({ finds, result }).toEqual({ finds: [], result: expected })
   expect(unconfirmed[0]?.why ?? reason).toMatch(text)
 })
 
-test('a failure that only the time lapse shows is listed, and is no find', async () => {
-  const { finds, result, unconfirmed } = await explore((_, __, isInTimeLapse) => isInTimeLapse && 'state', {
+test('a halt that only the time lapse shows is listed, and is no find', async () => {
+  const { finds, result, unconfirmed } = await explore((_, __, isInTimeLapse) => isInTimeLapse && 'halt', {
     runs: 1,
     timeLapse: 5,
   })
   expect({ finds, result }).toEqual({ finds: [], result: 'inconclusive' })
-  expect(unconfirmed).toMatchObject([
-    { why: 'it failed in the time lapse, and its run in true time passed', verdict: { timeLapse: 5 } },
-  ])
+  expect(unconfirmed).toMatchObject([{ why: 'it failed only 1 of 4 runs', verdict: { timeLapse: 5 } }])
 })
 
 test.each([2, 5, 9, 14, 25])('a search that is interrupted at run %i continues to the same end', async stopAt => {

@@ -1,19 +1,22 @@
-// The search: it draws experiments while nothing has failed, and confirms, shrinks and repeats each new failure before it goes on.
+// The search: it draws experiments, and beside them confirms, shrinks and repeats what has failed.
 
-import { writtenName } from '../experiment/values.ts'
-import { historyOf } from '../verdict/history/history.ts'
-import { effectiveFaults } from '../verdict/validity/effect.ts'
-import { type CheckedCandidate, kindsOf, searchKindOf } from './candidate.ts'
-import { confirm } from './confirm.ts'
-import { statesIn } from './reached.ts'
-import { checkedOf, isUnfinished, REPETITIONS, repeatFind, shrink } from './shrink.ts'
+import { type Candidate, type CheckedCandidate, checkedOf, kindsOf, lastStage, withBegunStages } from './candidate.ts'
+import { confirm, formsOf, isCertain } from './confirm.ts'
+import { noteTried } from './reached.ts'
+import { REPETITIONS, repeatFind, shrinkOnce } from './shrink.ts'
 import { type Confirmed, countRun, type SearchState, type UnconfirmedFailure } from './state.ts'
-import { failsAt, failuresOf, type SearchExecutor, type TrialRun, wasDisturbed, wasLate } from './trial.ts'
+import { failsAt, failuresOf, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
 
 /** Runs of one candidate until one is not disturbed. */
 const MAX_DISTURBED = 3
 /** Further ones are counted as runs, but get no folder. */
 const MAX_UNCONFIRMED = 20
+/** Only shrinking shows whether two failures of one finding are the same. While so many wait for that, a further one counts as the same. */
+const MAX_ALIKE = 3
+/** The share of the time that failures get while there is something new to draw. */
+const FURTHER_SHARE = 1 / 3
+/** Runs, one after the other, that are kept in reserve to repeat the result of shrinking. */
+const RESERVED_RUNS = 2
 
 export interface SearchPlan {
   /** Returns the experiment with this number; undefined when none was found that can run. */
@@ -28,7 +31,7 @@ export interface SearchPlan {
 /** Keeps what a search finds. Each call follows a change of the state. */
 export interface SearchListener {
   onChange(): void
-  /** A finding of a drawn experiment has failed in a new way. */
+  /** A drawn experiment has failed in a new way, which one run does not prove. */
   onFailure(failure: UnconfirmedFailure, run: TrialRun): void
   /** `run` is the first that failed in the present form of the find. */
   onFind(find: Confirmed, run: TrialRun, isOriginal: boolean): void
@@ -36,46 +39,66 @@ export interface SearchListener {
   onDuplicate(find: Confirmed, of: Confirmed): void
 }
 
-/** Continues the search of the state, and changes the state. Rejects when the executor does, and other runs may then still go on. */
+/** Continues the search of the state, and changes the state. Other runs may still go on when it ends, or when it rejects because the executor does. */
 export async function search(
   state: SearchState,
   plan: SearchPlan,
   executor: SearchExecutor,
   listener: SearchListener,
 ): Promise<void> {
+  const resumed = [...state.unfinished]
+  const running = { drawn: 0, further: 0, steps: 0 }
+  const errors: unknown[] = []
+  let change = Promise.withResolvers<void>()
+  /** Counts the work while it goes on. Its end wakes all that wait for their turn. */
+  const counted = <T>(kind: keyof typeof running, work: Promise<T>): Promise<T> => {
+    running[kind]++
+    work.catch(error => errors.push(error))
+    return work.finally(() => {
+      running[kind]--
+      change.resolve()
+      change = Promise.withResolvers()
+    })
+  }
+  const mayDraw = (): boolean => state.finds.length < plan.finds && (resumed.length > 0 || state.next < plan.runs)
+  const furtherJobs = (): number => {
+    if (!mayDraw()) return executor.jobs()
+    const isDue = state.furtherMs <= FURTHER_SHARE * (state.drawnMs + state.furtherMs)
+    return isDue ? Math.ceil(FURTHER_SHARE * executor.jobs()) : 0
+  }
+  const runFurther = async (candidate: Candidate): Promise<TrialRun> => {
+    const run = await executor.run(candidate)
+    state.furtherRuns++
+    state.furtherMs += run.tookMs
+    return run
+  }
   const further: SearchExecutor = {
     ...executor,
+    jobs: () => Math.max(1, furtherJobs()),
     run: async candidate => {
       for (let count = 1; ; count++) {
-        const run = await executor.run(candidate)
-        state.furtherRuns++
+        while (running.further >= furtherJobs()) await change.promise
+        const run = await counted('further', runFurther(candidate))
         if (count === MAX_DISTURBED || executor.isSimulated || !wasDisturbed(run.verdict)) return run
       }
     },
   }
-  const resumed = [...state.unfinished]
-  const drawn = new Set<Promise<void>>()
-  for (;;) {
-    const open = state.finds.find(isUnfinished)
-    if (open) {
-      await refine(state, open, further, listener)
-      if (!open.isShrunk) return
-    } else if (state.finds.length >= plan.finds) return
-    else if (state.toConfirm.length > 0) await confirmNext(state, further, listener)
-    else if (drawn.size < executor.jobs() && (resumed.length > 0 || state.next < plan.runs)) {
-      const number = resumed.shift() ?? state.next++
-      state.unfinished = [...new Set([...state.unfinished, number])]
-      const trial = tryDrawn(state, number, plan, executor, further, listener).then(() => {
-        state.unfinished = state.unfinished.filter(other => other !== number)
-        drawn.delete(trial)
-        listener.onChange()
-      })
-      // A rejected one stays in the set, where the next wait finds it.
-      trial.catch(() => {})
-      drawn.add(trial)
-    } else if (drawn.size > 0) await Promise.race(drawn)
-    else return
+  const draw = async (number: number): Promise<void> => {
+    state.unfinished = [...new Set([...state.unfinished, number])]
+    await tryDrawn(state, number, plan, executor, listener)
+    state.unfinished = state.unfinished.filter(other => other !== number)
+    listener.onChange()
   }
+  while (errors.length === 0) {
+    const step = running.steps === 0 ? nextStep(state, further, listener) : undefined
+    const taken = running.drawn + Math.max(running.further, running.steps > 0 ? furtherJobs() : 0)
+    if (step) counted('steps', step).catch(() => {})
+    else if (mayDraw() && taken < executor.jobs())
+      counted('drawn', draw(resumed.shift() ?? state.next++)).catch(() => {})
+    else if (running.steps === 0 && (running.drawn === 0 || state.finds.length >= plan.finds)) return
+    else await change.promise
+  }
+  throw errors[0]
 }
 
 async function tryDrawn(
@@ -83,59 +106,40 @@ async function tryDrawn(
   number: number,
   plan: SearchPlan,
   executor: SearchExecutor,
-  further: SearchExecutor,
   listener: SearchListener,
 ): Promise<void> {
   const drawn = plan.draw(number)
   if (!drawn) return
-  const first = await executor.run(drawn.candidate, true)
-  // A late machine may hide a failure, and a time lapse may cause one.
-  const { result, timeLapse } = first.verdict
-  const isRepeated = result === 'failed' ? timeLapse : wasLate(first.verdict) && !executor.isSimulated
-  const run = isRepeated ? await further.run(drawn.candidate) : first
-  countRun(state, run.verdict)
+  const run = withBegunStages(await executor.run(drawn.candidate, true))
+  const { candidate, verdict, record, tookMs } = run
+  state.drawnMs += tookMs
   if (drawn.isReduced) state.reducedRuns++
-  // An inconclusive run has tested nothing.
-  if (run.record && run.verdict.result !== 'inconclusive') {
-    const history = historyOf(run.record)
-    const effective = effectiveFaults(history)
-    const kinds = drawn.faults.flatMap(each => (effective.includes(writtenName(each.fault)) ? searchKindOf(each) : []))
-    state.reached = [...new Set([...state.reached, ...statesIn(history), ...kinds])]
-  }
-  const found = failureIn(run, first)
-  if (!found) return
-  const { finding, doubt, run: failed } = found
-  const { candidate, verdict } = failed
+  countRun(state, verdict, record ? noteTried(state, record, verdict) : 0)
+  const [finding] = failuresOf(verdict)
+  if (finding === undefined) return
   const failure = { name: `unconfirmed/${finding}-${number + 1}`, candidate, values: drawn.values, finding, verdict }
-  if (isKnown(state, failure, executor) || (doubt && state.unconfirmed.length >= MAX_UNCONFIRMED)) return
-  if (doubt) state.unconfirmed.push({ ...failure, why: doubt, failsAnyway: false })
-  else state.toConfirm.push(failure)
-  listener.onFailure(failure, failed)
+  if (isKnown(state, failure, executor)) return
+  if (isCertain(run, finding)) return addFind(state, failure, { run, fails: 1, of: 1 }, executor, listener)
+  if (state.toConfirm.filter(other => other.finding === finding).length >= MAX_ALIKE) return
+  state.toConfirm.push(failure)
+  listener.onFailure(failure, run)
 }
 
-/** Returns what failed in the last or the first run of a drawn experiment. A failure with a `doubt` is listed, and not followed. */
-function failureIn(last: TrialRun, first: TrialRun): { run: TrialRun; finding: string; doubt?: string } | undefined {
-  const [[plain], [inTimeLapse]] = [failuresOf(last.verdict), failuresOf(first.verdict)]
-  if (plain) return { run: last, finding: plain }
-  if (inTimeLapse)
-    return {
-      run: first,
-      finding: inTimeLapse,
-      doubt: `it failed in the time lapse, and its run in true time ${last.verdict.result === 'passed' ? 'passed' : 'was inconclusive'}`,
-    }
-}
-
-/** Whether each fails the finding of the other, and the failure has all kinds of faults that the find needs. */
+/** Whether each fails the finding of the other, and the last stage of the failure has all kinds of faults that the find needs. */
 function explains(find: Confirmed, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {
   const isAlike = find.finding === failure.finding || (failsAt(failure, find.finding) && failsAt(find, failure.finding))
   if (!isAlike) return false
-  const kinds = kindsOf(checkedOf(executor, failure))
+  const [all, last] = [failure.candidate, lastStage(failure.candidate)].map(each => kindsOf(checkedOf(executor, each)))
+  // A find that needs several stages is not in the last one alone.
+  const kinds = find.candidate.experiment.spec.faults.some(({ stage }) => stage) ? all! : last!
   return find.triggers.some(trigger => trigger.every(kind => kinds.includes(kind)))
 }
 
-/** Counts a failure that a find explains. */
+/** Counts a failure that a find explains. One that is like a rare find is followed, because it may repeat better. */
 function isKnown(state: SearchState, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {
-  const known = state.finds.find(find => explains(find, failure, executor))
+  const alike = state.finds.filter(({ finding, isShrunk }) => finding === failure.finding && !isShrunk)
+  const known =
+    state.finds.find(find => find.isRepeatable !== false && explains(find, failure, executor)) ?? alike[MAX_ALIKE - 1]
   if (known) known.seen++
   return (
     known !== undefined ||
@@ -143,57 +147,89 @@ function isKnown(state: SearchState, failure: UnconfirmedFailure, executor: Sear
   )
 }
 
+function addFind(
+  state: SearchState,
+  failure: UnconfirmedFailure,
+  { run, ...counts }: Pick<Confirmed, 'fails' | 'of' | 'isRepeatable'> & { readonly run: TrialRun },
+  executor: SearchExecutor,
+  listener: SearchListener,
+): void {
+  const number = 1 + Math.max(0, ...state.finds.map(({ name }) => Number.parseInt(name, 10)))
+  const find: Confirmed = {
+    ...failure,
+    ...counts,
+    name: `${number}-${failure.finding}`,
+    candidate: run.candidate,
+    verdict: run.verdict,
+    triggers: [kindsOf(checkedOf(executor, run.candidate))],
+    refusedSteps: [],
+    isShrunk: false,
+    seen: 1,
+  }
+  state.finds.push(find)
+  listener.onFind(find, run, true)
+}
+
+/** Begins the most urgent work on the failures so far; undefined when there is none. */
+function nextStep(state: SearchState, executor: SearchExecutor, listener: SearchListener): Promise<void> | undefined {
+  const refined = async (find: Confirmed, work: Promise<TrialRun | undefined>): Promise<void> => {
+    const run = await work
+    if (run) listener.onFind(find, run, false)
+    dropDuplicates(state, executor, listener)
+    listener.onChange()
+  }
+  if (state.toConfirm.length > 0) return confirmNext(state, executor, listener)
+  for (const find of state.finds) {
+    if (find.isRepeatable === undefined) return refined(find, tryAgain(executor, find))
+    if (find.isRepeatable && !find.isShrunk && executor.hasTimeFor(RESERVED_RUNS))
+      return refined(find, shrinkOnce(executor, find))
+  }
+  const unrated = state.finds.find(({ isRepeatable, of }) => isRepeatable && of < REPETITIONS)
+  return unrated && repeatFind(executor, unrated).then(listener.onChange)
+}
+
+/** Looks for a form in which a certain find fails again. It stays a find without one. */
+async function tryAgain(executor: SearchExecutor, find: Confirmed): Promise<TrialRun | undefined> {
+  const forms = formsOf(executor, find.candidate)
+  const outcome = await confirm(executor, find, forms)
+  find.isRepeatable = 'run' in outcome
+  if (!('run' in outcome)) {
+    find.of += forms.length
+    return undefined
+  }
+  const { run, fails, of } = outcome
+  Object.assign(find, { candidate: run.candidate, verdict: run.verdict, fails, of })
+  find.triggers.push(kindsOf(checkedOf(executor, run.candidate)))
+  return run
+}
+
 /** Makes the first failure a find, or notes why it is none. */
 async function confirmNext(state: SearchState, executor: SearchExecutor, listener: SearchListener): Promise<void> {
   const failure = state.toConfirm[0]!
-  const checked = checkedOf(executor, failure)
-  const outcome = isKnown(state, failure, executor) ? undefined : await confirm(executor, checked, failure.finding)
+  const isNew = !isKnown(state, failure, executor)
+  const outcome = isNew ? await confirm(executor, failure, formsOf(executor, failure.candidate)) : undefined
   state.toConfirm.shift()
-  if (outcome && 'why' in outcome) {
-    if (outcome.failsAnyway || state.unconfirmed.length < MAX_UNCONFIRMED)
-      state.unconfirmed.push({ ...failure, ...outcome })
-  } else if (outcome) {
-    const { run, fails, of } = outcome
-    const find: Confirmed = {
-      ...failure,
-      name: `${state.finds.length + 1}-${failure.finding}`,
-      verdict: run.verdict,
-      triggers: [kindsOf(checked)],
-      refusedSteps: [],
-      isShrunk: false,
-      fails,
-      of,
-      seen: 1,
-    }
-    state.finds.push(find)
-    listener.onFind(find, run, true)
-  }
+  if (outcome && 'run' in outcome) addFind(state, failure, { ...outcome, isRepeatable: true }, executor, listener)
+  else if (outcome && (outcome.failsAnyway || state.unconfirmed.length < MAX_UNCONFIRMED))
+    state.unconfirmed.push({ ...failure, ...outcome })
   listener.onChange()
 }
 
-async function refine(
-  state: SearchState,
-  find: Confirmed,
-  executor: SearchExecutor,
-  listener: SearchListener,
-): Promise<void> {
-  const onChange = (run?: TrialRun): void => {
-    if (run) listener.onFind(find, run, false)
-    // More shrinking is of no use once it has the form of an earlier find.
-    const same = state.finds.slice(0, state.finds.indexOf(find)).find(other => explains(other, find, executor))
-    if (same) {
-      same.seen += find.seen
-      same.triggers.push(...find.triggers)
-      Object.assign(find, { isShrunk: true, of: REPETITIONS })
-      state.finds.splice(state.finds.indexOf(find), 1)
-      listener.onDuplicate(find, same)
+/** Removes the finds and the failures that an earlier find explains, as its smaller form has shown. A rare find makes way for one that repeats. */
+function dropDuplicates(state: SearchState, executor: SearchExecutor, listener: SearchListener): void {
+  const kept: Confirmed[] = []
+  const isRare = ({ isRepeatable }: Confirmed): number => Number(isRepeatable === false)
+  for (const find of state.finds.toSorted((a, b) => isRare(a) - isRare(b))) {
+    const same = kept.find(other => explains(other, find, executor))
+    if (!same) {
+      kept.push(find)
+      continue
     }
-    for (const failure of state.toConfirm.splice(0))
-      if (!isKnown(state, failure, executor)) state.toConfirm.push(failure)
-    for (const failure of state.unconfirmed.splice(0))
-      if (!state.finds.some(each => explains(each, failure, executor))) state.unconfirmed.push(failure)
-    listener.onChange()
+    same.seen += find.seen
+    same.triggers.push(...find.triggers)
+    state.finds.splice(state.finds.indexOf(find), 1)
+    listener.onDuplicate(find, same)
   }
-  await shrink(executor, find, onChange)
-  await repeatFind(executor, find, listener.onChange)
+  for (const failure of state.unconfirmed.splice(0))
+    if (!kept.some(find => explains(find, failure, executor))) state.unconfirmed.push(failure)
 }

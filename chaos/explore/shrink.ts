@@ -1,5 +1,5 @@
 // Makes a find smaller while the same finding fails, and then measures how often it does.
-import { type Candidate, type CheckedCandidate, kindsOf, withSeed } from './candidate.ts'
+import { type Candidate, checkedOf, kindsOf, withSeed } from './candidate.ts'
 import { confirm } from './confirm.ts'
 import { type Simplification, simplifications } from './simplify.ts'
 import type { Confirmed } from './state.ts'
@@ -10,52 +10,34 @@ export const REPETITIONS = 10
 const MAX_REFUSED_STEPS = 500
 /** Any change shifts all later chance in a simulated run, so a step gets its own seed and two others. */
 const SEEDS = 3
-/** Runs, one after the other, that are kept in reserve to repeat the result. */
-const RESERVED_RUNS = 2
 
-export const isUnfinished = ({ isShrunk, of }: Confirmed): boolean => !isShrunk || of < REPETITIONS
-
-/** Called after each change of the find, with the run that failed if its candidate is new. */
-type OnChange = (run?: TrialRun) => void
-
-/** Takes simplifications until none is left or the time is short, as many at a time as the executor runs. */
-export async function shrink(executor: SearchExecutor, find: Confirmed, onChange: OnChange): Promise<void> {
-  while (!find.isShrunk && executor.hasTimeFor(RESERVED_RUNS)) {
-    const steps = nextSteps(executor, find)
-    const runs = await Promise.all(steps.map(step => attempt(executor, find, step)))
-    find.refusedSteps.push(...steps.flatMap(({ step }, index) => (runs[index] ? [] : step)))
-    find.isShrunk = steps.length === 0 || find.refusedSteps.length >= MAX_REFUSED_STEPS
-    const index = runs.findIndex(Boolean)
-    const run = runs[index]
-    // A real run may have failed by chance, and a smaller testnet may fail without any fault.
-    const outcome =
-      run &&
-      (executor.isSimulated
-        ? { run, fails: 1, of: 1 }
-        : await confirm(executor, checkedOf(executor, run), find.finding))
-    if (outcome && 'run' in outcome) {
-      const { candidate, verdict } = outcome.run
-      Object.assign(find, { candidate, verdict, fails: outcome.fails, of: outcome.of })
-      const kinds = kindsOf(checkedOf(executor, find))
-      if (`${find.triggers.at(-1)}` !== `${kinds}`) find.triggers.push(kinds)
-      onChange(outcome.run)
-    } else {
-      if (outcome) find.refusedSteps.push(steps[index]!.step)
-      onChange()
-    }
+/** Tries as many simplifications as the executor runs at a time, and takes the first that fails twice. Returns its run. */
+export async function shrinkOnce(executor: SearchExecutor, find: Confirmed): Promise<TrialRun | undefined> {
+  const steps = nextSteps(executor, find)
+  const runs = await Promise.all(steps.map(step => attempt(executor, find, step)))
+  find.refusedSteps.push(...steps.flatMap(({ step }, index) => (runs[index] ? [] : step)))
+  find.isShrunk = steps.length === 0 || find.refusedSteps.length >= MAX_REFUSED_STEPS
+  const index = runs.findIndex(Boolean)
+  const run = runs[index]
+  if (!run) return undefined
+  // A real run may have failed by chance, and a smaller testnet may fail without any fault.
+  const outcome = executor.isSimulated
+    ? { run, fails: 1, of: 1 }
+    : await confirm(executor, { candidate: run.candidate, finding: find.finding })
+  if (!('run' in outcome)) {
+    find.refusedSteps.push(steps[index]!.step)
+    return undefined
   }
-}
-
-/** The candidate of a find has passed the check before. */
-export function checkedOf(executor: SearchExecutor, { candidate }: Pick<Confirmed, 'candidate'>): CheckedCandidate {
-  const checked = executor.check(candidate)
-  if (typeof checked === 'string') throw new Error(`an experiment that has run is refused: ${checked}`)
-  return checked
+  const { candidate, verdict } = outcome.run
+  Object.assign(find, { candidate, verdict, fails: outcome.fails, of: outcome.of })
+  const kinds = kindsOf(checkedOf(executor, candidate))
+  if (`${find.triggers.at(-1)}` !== `${kinds}`) find.triggers.push(kinds)
+  return outcome.run
 }
 
 function nextSteps(executor: SearchExecutor, find: Confirmed): Simplification[] {
   const steps = new Map<string, Simplification>()
-  for (const simpler of simplifications(checkedOf(executor, find))) {
+  for (const simpler of simplifications(checkedOf(executor, find.candidate))) {
     const checked = find.refusedSteps.includes(simpler.step) ? '' : executor.check(simpler.candidate)
     if (typeof checked === 'string') continue
     const text = JSON.stringify(checked.candidate)
@@ -87,13 +69,12 @@ function another(executor: SearchExecutor, candidate: Candidate, suffix: string)
   return typeof checked === 'string' ? candidate : checked.candidate
 }
 
-/** Runs the find until it has had REPETITIONS runs. */
-export async function repeatFind(executor: SearchExecutor, find: Confirmed, onChange: OnChange): Promise<void> {
-  const runs = Array.from({ length: REPETITIONS - find.of }, async (_, index) => {
+/** Runs the find as often as the executor runs at a time, and at most until it has had REPETITIONS runs. */
+export async function repeatFind(executor: SearchExecutor, find: Confirmed): Promise<void> {
+  const runs = Array.from({ length: Math.min(executor.jobs(), REPETITIONS - find.of) }, async (_, index) => {
     const run = await executor.run(another(executor, find.candidate, `${find.of + index}`))
     find.of++
     if (failsAt(run, find.finding)) find.fails++
-    onChange()
   })
   await Promise.all(runs)
 }

@@ -2,7 +2,8 @@
 
 import { isProducer } from '../../api/roles.ts'
 import { milliseconds } from '../../api/units.ts'
-import { isFirst } from '../experiment/values.ts'
+import { timeInStage } from '../experiment/stages.ts'
+import { isFirst, writtenName } from '../experiment/values.ts'
 import { faultTypeOf, typesIn } from '../faults/table.ts'
 import { stopsNodes } from '../faults/traits.ts'
 import type { CompiledFault } from '../link-rules.ts'
@@ -11,9 +12,11 @@ import {
   type CheckedCandidate,
   nameOfKind,
   searchKindOf,
+  stagesIn,
   tenthsText,
   type WrittenFault,
-  withFaults,
+  withEnd,
+  withStages,
 } from './candidate.ts'
 import { SHORTEST_MS } from './choices.ts'
 
@@ -44,6 +47,15 @@ export function* simplifications(checked: CheckedCandidate): Generator<Simplific
           isOfTime,
         }
   }
+  const stages = new Map(stagesIn(candidate).map(stage => [stage[0]!.name, stage]))
+  for (const kept of smallerLists([...stages.keys()].reverse(), stages.size))
+    yield {
+      step: `only the stages of ${kept}`,
+      candidate: withStages(
+        candidate,
+        kept.toReversed().map(name => stages.get(name)!),
+      ),
+    }
   for (const kept of smallerLists(faults.map(({ name }) => name).reverse(), faults.length))
     yield { step: `only ${kept}`, candidate: withOnly(checked, kept) }
   yield* ofEachFault(simplerForms)
@@ -64,17 +76,22 @@ function smallerLists(items: readonly string[], most: number): string[][] {
 
 /** Returns the experiment with only these faults. One that waited for another begins at the time that was planned for it. */
 function withOnly({ candidate, faults }: CheckedCandidate, names: readonly string[]): Candidate {
-  const planned = faults.filter(({ fault }) => isFirst(fault)).map(({ fault }) => fault.atMs)
-  const kept = candidate.experiment.spec.faults.flatMap((fault, index): WrittenFault[] => {
-    if (!names.includes(fault.name)) return []
-    const after = fault.when?.after
-    return [after === undefined || names.includes(after) ? fault : startingAt(fault, planned[index]!)]
+  const planned = new Map(
+    faults.filter(({ fault }) => isFirst(fault)).map(({ fault }) => [writtenName(fault), timeInStage(fault)]),
+  )
+  const stages = stagesIn(candidate).map(stage => {
+    const kept = stage.flatMap((fault): WrittenFault[] => {
+      if (!names.includes(fault.name)) return []
+      const after = fault.when?.after
+      return [after === undefined || names.includes(after) ? fault : startingAt(fault, planned.get(fault.name)!)]
+    })
+    // Nothing needs the wait before the first fault.
+    const earliestMs = Math.min(...kept.flatMap(({ at = '0s', when }) => (when?.after ? [] : milliseconds(at))))
+    return kept.map(fault => (fault.at ? startingAt(fault, milliseconds(fault.at) - earliestMs) : fault))
   })
-  // Nothing needs the wait before the first fault.
-  const earliestMs = Math.min(...kept.flatMap(({ at = '0s', when }) => (when?.after ? [] : milliseconds(at))))
-  return withFaults(
+  return withStages(
     candidate,
-    kept.map(fault => (fault.at ? startingAt(fault, milliseconds(fault.at) - earliestMs) : fault)),
+    stages.filter(stage => stage.length > 0),
   )
 }
 
@@ -103,7 +120,7 @@ function without<T extends object>(fields: T, ...names: readonly string[]): T {
 type Change = readonly [step: string, simpler: WrittenFault]
 
 function* simplerForms(fault: WrittenFault, compiled: CompiledFault): Generator<Change> {
-  const { action, atMs } = compiled.fault
+  const { action } = compiled.fault
   const { simpler, extras = [] } = faultTypeOf(action)
   if (fault.repeat) yield ['once', without(fault, 'repeat')]
   if (fault.repeat && fault.repeat.times > 2)
@@ -114,8 +131,11 @@ function* simplerForms(fault: WrittenFault, compiled: CompiledFault): Generator<
     yield [step, { ...without(fault, action.kind), name, ...fields }]
   }
   if (fault.when)
-    yield ['at a time', startingAt({ ...fault, ...(fault.select?.pick && named(compiled.selected)) }, atMs)]
-  if (fault.duration === undefined && stopsNodes(compiled.traits)) yield ['with an end', { ...fault, duration: '10s' }]
+    yield [
+      'at a time',
+      startingAt({ ...fault, ...(fault.select?.pick && named(compiled.selected)) }, timeInStage(compiled.fault)),
+    ]
+  if (fault.duration === undefined && stopsNodes(compiled.traits)) yield ['with an end', withEnd(fault)]
   const fields = fault[action.kind]!
   for (const extra of extras)
     if (extra in fields) yield [`no ${extra}`, { ...fault, [action.kind]: without(fields, extra) }]

@@ -15,7 +15,7 @@ export interface UnconfirmedFailure {
   readonly verdict: Verdict
 }
 
-/** A failure that is confirmed. Its candidate gets smaller. */
+/** A failure that is certain or confirmed. Its candidate gets smaller. */
 export interface Confirmed extends UnconfirmedFailure {
   candidate: Candidate
   verdict: Verdict
@@ -23,6 +23,8 @@ export interface Confirmed extends UnconfirmedFailure {
   readonly triggers: string[][]
   /** The simplifications after which it did not fail. */
   refusedSteps: string[]
+  /** Whether it has failed again in some form, without which it is not shrunk. Absent until that was tried. */
+  isRepeatable?: boolean
   isShrunk: boolean
   fails: number
   of: number
@@ -38,9 +40,19 @@ export interface SearchState {
   readonly runs: Record<Result, number>
   reducedRuns: number
   furtherRuns: number
+  /** The time of all drawn runs, and of all further ones. */
+  drawnMs: number
+  furtherMs: number
+  /** Of the drawn runs. `assertions`: whether each was reached. */
+  readonly tried: {
+    readonly faults: Record<SearchKind, number>
+    restarts: number
+    blocks: number
+    readonly assertions: { readonly message: string; isReached: boolean }[]
+  }
   /** Runs by their reason, without its numbers. */
   readonly inconclusive: Record<string, { readonly reason: string; runs: number }>
-  /** Notable states, and kinds of faults that took effect. */
+  /** Notable states. */
   reached: string[]
   /** With the reason. */
   readonly notDrawn: Record<SearchKind, string>
@@ -58,6 +70,9 @@ export const newSearch = (seed: string): SearchState => ({
   runs: { passed: 0, failed: 0, inconclusive: 0 },
   reducedRuns: 0,
   furtherRuns: 0,
+  drawnMs: 0,
+  furtherMs: 0,
+  tried: { faults: {}, restarts: 0, blocks: 0, assertions: [] },
   inconclusive: {},
   reached: [],
   notDrawn: {},
@@ -69,7 +84,12 @@ export const newSearch = (seed: string): SearchState => ({
 /** Further reasons are counted, but not listed. */
 const MAX_REASONS = 64
 
-export function countRun(state: SearchState, { result, reason }: Verdict): void {
+/** `effective`: the faults of the run that took effect. One that did not has tested nothing, and casts no doubt on the others. */
+export function countRun(state: SearchState, verdict: Verdict, effective: number): void {
+  const doubt = verdict.findings.find(({ id, passed }) => passed === null && id !== 'effect')
+  const isTested = verdict.result === 'inconclusive' && effective > 0
+  const result = isTested && !doubt ? 'passed' : verdict.result
+  const reason = isTested && doubt ? doubt.value : verdict.reason
   state.runs[result]++
   if (result !== 'inconclusive') return
   const key = reason.replace(/\d+(\.\d+)?/g, '#').slice(0, 80)

@@ -1,6 +1,7 @@
 // Turns the state of a search into its report.
 import { stringify } from 'yaml'
-import type { Find, ReportedFailure, SearchKind, SearchReport } from '../../api/search.ts'
+import { type Find, faultsTried, type ReportedFailure, type SearchKind, type SearchReport } from '../../api/search.ts'
+import type { Verdict } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { WrittenFault } from './candidate.ts'
@@ -9,16 +10,17 @@ import type { Confirmed, SearchState, UnconfirmedFailure } from './state.ts'
 const LISTED_REASONS = 3
 
 /** Returns the folder of a failure and the command that repeats it. */
-export type PlaceOfFailure = (name: string) => Pick<ReportedFailure, 'folder' | 'command'>
+export type PlaceOfFailure = (name: string, verdict: Verdict) => Pick<ReportedFailure, 'folder' | 'command'>
 
 /** Returns `pause-2: on miner-0 for 5s at 3s`, or the like. */
-function faultText({ name, at, when, duration, repeat, select, ...action }: WrittenFault): string {
+function faultText({ name, stage, at, when, duration, repeat, select, ...action }: WrittenFault): string {
   const inline = (value: unknown): string => stringify(value, { collectionStyle: 'flow', lineWidth: 0 }).trim()
   const [[kind, fields] = []] = Object.entries(action)
   return [
     `${name}: ${name.startsWith(`${kind}-`) ? '' : `${kind} `}${Object.keys(fields ?? {}).length > 0 ? `${inline(fields)} ` : ''}`,
     `on ${select ? (select.names?.join(', ') ?? inline(select)) : 'all nodes'}`,
     duration ? ` for ${duration}` : '',
+    stage ? ` in stage ${stage}` : '',
     at ? ` at ${at}` : '',
     when ? ` when ${inline(when)}` : '',
     repeat ? `, ${repeat.times} times` : '',
@@ -26,16 +28,30 @@ function faultText({ name, at, when, duration, repeat, select, ...action }: Writ
 }
 
 export function findOf(find: Confirmed, placeOf: PlaceOfFailure): Find {
-  const { name, finding, candidate, values, fails, of, isShrunk, seen, verdict } = find
+  const { name, finding, candidate, values, fails, of, isRepeatable, isShrunk, seen, verdict } = find
   const faults = candidate.experiment.spec.faults.map(faultText)
   const nodes = candidate.testnet.spec.groups.reduce((sum, { count = 1 }) => sum + count, 0)
-  return { ...placeOf(name), finding, faults, nodes, values, fails, of, isShrunk, seen, verdict }
+  return {
+    ...placeOf(name, verdict),
+    finding,
+    faults,
+    nodes,
+    values,
+    fails,
+    of,
+    isRare: isRepeatable === false,
+    isShrunk,
+    seen,
+    verdict,
+  }
 }
 
 /** The notable states that the chain can have, and the kinds of faults that the search was asked to draw. */
 export interface SearchGoals {
   readonly states: readonly string[]
   readonly kinds: readonly SearchKind[]
+  /** With fewer faults that took effect, a search that finds nothing is inconclusive. */
+  readonly leastFaults: number
 }
 
 interface Circumstances {
@@ -47,21 +63,23 @@ interface Circumstances {
 }
 
 export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf }: Circumstances): SearchReport {
-  const { seed, seconds, runs, reducedRuns, furtherRuns } = state
+  const { seed, seconds, runs, reducedRuns, furtherRuns, tried } = state
+  const missed = tried.assertions.filter(({ isReached }) => !isReached)
   const doubted = ({ name, finding, verdict }: UnconfirmedFailure, why: string) => ({
-    ...placeOf(name),
+    ...placeOf(name, verdict),
     finding,
     why,
     verdict,
   })
   const unconfirmed = [
     ...state.unconfirmed.map(failure => doubted(failure, failure.why)),
-    ...state.toConfirm.map(failure => doubted(failure, 'the search ended before it was repeated')),
+    ...state.toConfirm.map(failure => doubted(failure, 'the search ended before it had failed again')),
   ]
-  const idle = goals.kinds.filter(kind => !state.reached.includes(kind) && !(kind in state.notDrawn))
+  const idle = goals.kinds.filter(kind => !(kind in tried.faults) && !(kind in state.notDrawn))
   return {
     testnet,
-    ...conclude(state, unconfirmed.length, cutShort),
+    ...conclude(state, goals, unconfirmed.length, cutShort),
+    tried: { ...tried, assertions: tried.assertions.length - missed.length },
     seed,
     seconds,
     runs,
@@ -74,6 +92,7 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
       .slice(0, LISTED_REASONS),
     unreached: [
       ...goals.states.filter(name => !state.reached.includes(name)),
+      ...missed.map(({ message }) => `the assertion "${message}"`),
       ...(idle.length > 0 ? [`an effect of these faults: ${idle.join(', ')}`] : []),
     ],
     notDrawn: Object.entries(state.notDrawn).map(([kind, why]) => ({ kind, why })),
@@ -81,11 +100,14 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
 }
 
 function conclude(
-  { runs: { passed, failed, inconclusive }, finds }: SearchState,
+  { runs: { passed, failed, inconclusive }, finds, tried }: SearchState,
+  { leastFaults }: SearchGoals,
   unconfirmed: number,
   cutShort: string | undefined,
 ): Pick<SearchReport, 'result' | 'reason'> {
   const runs = plural(passed + failed + inconclusive, 'run')
+  const effective = faultsTried(tried)
+  const nothing = `nothing found with ${plural(effective, 'fault')} in ${runs}`
   if (finds.length > 0)
     return {
       result: 'failed',
@@ -95,6 +117,7 @@ function conclude(
     cutShort ||
     (unconfirmed > 0 && `${plural(unconfirmed, 'failure')} could not be confirmed`) ||
     (passed + failed + inconclusive === 0 && 'no run ended in time') ||
-    (inconclusive > passed && `${inconclusive} of ${runs} were inconclusive`)
-  return why ? { result: 'inconclusive', reason: why } : { result: 'passed', reason: `nothing found in ${runs}` }
+    (inconclusive > passed && `${inconclusive} of ${runs} were inconclusive`) ||
+    (effective < leastFaults && `${nothing}, and a pass needs ${leastFaults}; \`--resume\` continues the search`)
+  return why ? { result: 'inconclusive', reason: why } : { result: 'passed', reason: nothing }
 }

@@ -10,6 +10,8 @@ import type { Candidate, CandidateCheck } from './candidate.ts'
 export interface TrialRun {
   readonly candidate: Candidate
   readonly verdict: Verdict
+  /** From the start of its testnet until that was gone. */
+  readonly tookMs: number
   /** Absent when the run did not begin, was lost, or a node ended the simulation. */
   readonly record?: RunRecord
   /** Returns the lines of all nodes of a run that failed. A simulation runs again for them. Never rejects. */

@@ -1,14 +1,14 @@
 // The result of a search as lines for a terminal, and a find as the summary in its folder.
-import type { Find, SearchReport } from '../../api/search.ts'
+import { type Find, faultsTried, type SearchReport } from '../../api/search.ts'
 import { age, plural } from '../../foundation/format.ts'
 import { wrap } from '../../foundation/width.ts'
 import { valuesText } from './comparison.ts'
 import { type LineOptions, page, resultLines } from './lines.ts'
 
 /** `fails 9 of 10 runs` */
-function rateOf({ fails, of, verdict }: Find): string {
-  const rate = `fails ${fails} of ${plural(of, 'run')}`
-  if (verdict.fidelity !== 'simulated') return rate
+function rateOf({ fails, of, isRare, verdict }: Find): string {
+  const rate = `${fails > 1 ? 'fails' : 'failed'} ${fails} of ${plural(of, 'run')}`
+  if (verdict.fidelity !== 'simulated' || isRare) return rate
   return of === 1
     ? 'fails with its seed, and has not run with others'
     : `${rate} with different seeds, and always with its own`
@@ -18,8 +18,31 @@ const settingsOf = ({ nodes, values }: Find): string[] => [
   `a testnet of ${plural(nodes, 'node')}${Object.keys(values).length > 0 ? `, drawn with ${valuesText(values)}` : ''}`,
 ]
 
-const UNFINISHED =
-  'The search ended before every smaller form was tried; the same command with `--resume` continues it.'
+/** A terminal shows the last faults of a find that has more. */
+const SHOWN_FAULTS = 8
+
+function whyNotShrunk({ isRare, isShrunk }: Find): string[] {
+  if (isRare) return ['It did not fail again, so it is not shrunk. The folder has the evidence of that run.']
+  return isShrunk
+    ? []
+    : ['The search ended before every smaller form was tried; the same command with `--resume` continues it.']
+}
+
+const lastFaults = ({ faults }: Find): readonly string[] =>
+  faults.length > SHOWN_FAULTS
+    ? [`${faults.length - SHOWN_FAULTS + 1} faults, and then:`, ...faults.slice(1 - SHOWN_FAULTS)]
+    : faults
+
+/** Returns `41 faults that took effect: 20 kill, 21 partition`, and what else was tried. */
+function triedTexts({ faults, restarts, blocks, assertions }: SearchReport['tried']): string[] {
+  const counts = Object.entries(faults).sort(([, a], [, b]) => b - a)
+  const kinds = counts.map(([kind, count]) => `${count} ${kind}`).join(', ')
+  const reached = assertions > 0 ? `, ${plural(assertions, 'assertion')} reached` : ''
+  return [
+    `${plural(faultsTried({ faults }), 'fault')} that took effect${kinds && `: ${kinds}`}`,
+    `${plural(restarts, 'restart')}, ${plural(blocks, 'block')}${reached}`,
+  ]
+}
 
 /** `verb`: the name of the command. Ends with a newline. */
 export function searchText(report: SearchReport, verb: string, options: LineOptions): string {
@@ -33,11 +56,10 @@ export function searchText(report: SearchReport, verb: string, options: LineOpti
   const further = furtherRuns > 0 ? `, and ${plural(furtherRuns, 'further run')} to confirm and shrink` : ''
   const reduced = reducedRuns > 0 ? ` (${reducedRuns} with fewer nodes or less load)` : ''
   const lines = [
+    ...section('Tried:', verb === 'explore' ? triedTexts(report.tried) : []),
     ...report.finds.flatMap(find => [
       `${paint('bad', '✘')} ${find.folder}: ${rateOf(find)}`,
-      ...[...find.faults, ...settingsOf(find), find.verdict.reason, ...(find.isShrunk ? [] : [UNFINISHED])].flatMap(
-        indented,
-      ),
+      ...[...lastFaults(find), ...settingsOf(find), find.verdict.reason, ...whyNotShrunk(find)].flatMap(indented),
       // Not wrapped, so that it can be copied.
       `  ${find.command}`,
       '',
@@ -72,5 +94,5 @@ export const findSummary = (find: Find): string =>
     'To repeat it, in this folder:',
     `    ${find.command}`,
     'verdict.txt and report.html show one run that failed. original/ has the experiment as it first failed.',
-    ...(find.isShrunk ? [] : [UNFINISHED]),
+    ...whyNotShrunk(find),
   ].join('\n\n')}\n`

@@ -26,14 +26,23 @@ export async function injectFaults(session: Session): Promise<void> {
   const stages = stagesOf(compiled)
   const firstStart = startOfSchedule(session, stages[0] ?? [], session.enteredAt('inject'))
   const isTimed = compiled.every(({ fault }) => !fault.when && !fault.stage && fault.select.pick !== 'next-proposer')
-  await whileInjecting(session, 'the end of the last fault', isTimed ? firstStart + endOf(compiled) : null, async () => {
-    for (const [index, faults] of stages.entries()) {
-      // An earlier runner may have begun the stage.
-      const hasBegun = stages.slice(index).some(later => later.some(each => windowOf(session, each)))
-      if (index > 0 && !hasBegun && !(await healBeforeStage(session, faults[0]!.fault.stage!.number))) return
-      await injectStage(session, faults, index > 0 ? startOfSchedule(session, faults, startOfStage(session, faults)) : firstStart)
-    }
-  })
+  await whileInjecting(
+    session,
+    'the end of the last fault',
+    isTimed ? firstStart + endOf(compiled) : null,
+    async () => {
+      for (const [index, faults] of stages.entries()) {
+        // An earlier runner may have begun the stage.
+        const hasBegun = stages.slice(index).some(later => later.some(each => windowOf(session, each)))
+        if (index > 0 && !hasBegun && !(await healBeforeStage(session, faults[0]!.fault.stage!.number))) return
+        await injectStage(
+          session,
+          faults,
+          index > 0 ? startOfSchedule(session, faults, startOfStage(session, faults)) : firstStart,
+        )
+      }
+    },
+  )
 }
 
 async function injectStage(session: Session, faults: readonly CompiledFault[], startedAt: number): Promise<void> {
@@ -66,7 +75,9 @@ export async function whileInjecting(
 /** Returns the time from which `atMs` counts in a later stage, so that it begins now, or goes on as an earlier runner began it. */
 function startOfStage(session: Session, faults: readonly CompiledFault[]): number {
   const begun = faults.find(each => !each.fault.when && !each.fault.select.pick && windowOf(session, each))
-  return begun ? windowOf(session, begun)!.plannedStart - begun.fault.atMs : session.now() - faults[0]!.fault.stage!.atMs
+  return begun
+    ? windowOf(session, begun)!.plannedStart - begun.fault.atMs
+    : session.now() - faults[0]!.fault.stage!.atMs
 }
 
 /** The time from which `atMs` counts. After a slow takeover it moves, so that overdue faults and turns keep their distances. */

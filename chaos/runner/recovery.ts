@@ -21,7 +21,16 @@ const ROUNDS_PER_LOOK = 2
 const readAtTheEnd: readonly FindingId[] = ['transactions', 'history']
 
 /** What a stage can break for good. The other findings need the end of the run. */
-const judgedAfterStage: readonly FindingId[] = ['crash', 'alarms', 'fork', 'state', 'signing', 'durability', 'halt', 'responsive']
+const judgedAfterStage: readonly FindingId[] = [
+  'crash',
+  'alarms',
+  'fork',
+  'state',
+  'signing',
+  'durability',
+  'halt',
+  'responsive',
+]
 /** Between two stages the judge looks when the nodes have one head, and otherwise this often, because a long record takes time. */
 const UNHEALED_LOOK_MS = 5_000
 
@@ -29,7 +38,8 @@ const UNHEALED_LOOK_MS = 5_000
 export async function healBeforeStage(session: Session, stage: number): Promise<boolean> {
   const { record, sampler, signal, now } = session
   const since = now()
-  const isStable = (rounds: readonly SampleRound[]) => firstStable(rounds, session.experiment.heal.samples, followsWithinMs(session.testnet))
+  const isStable = (rounds: readonly SampleRound[]) =>
+    firstStable(rounds, session.experiment.heal.samples, followsWithinMs(session.testnet))
   // An earlier runner may have given up.
   while (!signal.aborted && session.enteredAt('heal') === undefined) {
     const lookAt = now() + UNHEALED_LOOK_MS

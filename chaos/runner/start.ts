@@ -53,7 +53,8 @@ export async function waitForStart(session: Session, compiled: CompiledFault, st
       const since = before
         ? Math.max(before.liftedAt!, before.plannedStart + (when.after?.periodMs ?? 0))
         : fault.stage
- ? startedAt + fault.stage.atMs : session.enteredAt('inject')!
+          ? startedAt + fault.stage.atMs
+          : session.enteredAt('inject')!
       await elapse(since - now(), signal)
       const cause = await waitForCause(session, compiled, when, since)
       if (typeof cause === 'string') return giveUp(cause)

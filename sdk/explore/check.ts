@@ -10,6 +10,7 @@ import { checkAgainst, checkForMachine, checkWithoutKernel } from '../../chaos/c
 import { compile, whyOnlyKernel } from '../../chaos/compile.ts'
 import { experimentKind } from '../../chaos/experiment/document.ts'
 import { type ChaosExperiment, USUAL_HEAL_MS } from '../../chaos/experiment/schema.ts'
+import { stagesOf } from '../../chaos/experiment/stages.ts'
 import {
   type Candidate,
   type CheckedCandidate,
@@ -112,7 +113,8 @@ export const whyNotExpectedToPass = (planned: PlannedCandidate): string | undefi
 /** Returns the candidate with time limits in which a healthy network recovers from its faults. `given`: the user's, which win. */
 export function withPromisedLimits(planned: PlannedCandidate, given: Partial<WrittenExperiment['spec']>): Candidate {
   const { candidate, documents, faults, testnet: facts } = planned
-  const spanMs = endOf(faults)
+  const stages = stagesOf(faults)
+  const spanMs = Math.max(0, ...stages.map(stage => endOf(stage) - (stage[0]!.fault.stage?.atMs ?? 0)))
   const neededMs = (changes: Partial<ChaosExperiment['spec']>): number => {
     const { spec } = documents.experiment
     const unlimited = { ...spec, heal: { ...spec.heal, within: undefined }, ...changes }
@@ -120,7 +122,10 @@ export function withPromisedLimits(planned: PlannedCandidate, given: Partial<Wri
   }
   // A node may not have reached its peers between the faults either, and its backoff has then grown all the time.
   const silence = { name: 'all', duration: tenthsText(spanMs), pause: { stagger: '0s' } }
-  const skewMs = faults.reduce((sum, { traits }) => sum + Math.abs(traits.clockOffsetMs ?? 0), 0)
+  const skewMs = Math.max(
+    0,
+    ...stages.map(stage => stage.reduce((sum, { traits }) => sum + Math.abs(traits.clockOffsetMs ?? 0), 0)),
+  )
   const healMs = Math.max(
     neededMs({}),
     neededMs({ faults: [silence] }),

@@ -2,7 +2,7 @@
 import { availableParallelism, cpus } from 'node:os'
 
 /** Nodes of all testnets together for each core, until a run has shown what they need. */
-const NODES_PER_CORE = 4
+const NODES_PER_CORE = 6
 /** The rest is for the moments at which testnets start. */
 const BUSY_SHARE = 0.75
 const MAX_JOBS_PER_CORE = 3

@@ -1,9 +1,10 @@
 // @module-tag gate
 import { describe, expect, test } from 'vitest'
+import { MAX_FAULTS } from '../../api/status.ts'
 import type { WrittenFault } from '../../chaos/explore/candidate.ts'
-import { searchKindOf } from '../../chaos/explore/candidate.ts'
+import { searchKindOf, stagesIn } from '../../chaos/explore/candidate.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
-import { type CompiledFault, isLasting } from '../../chaos/link-rules.ts'
+import { type CompiledFault, endOf, isLasting } from '../../chaos/link-rules.ts'
 import { plannedSpan } from '../../chaos/timeline.ts'
 import { cometbft, miners, searchOf } from '../../test/fixtures/search.ts'
 
@@ -47,6 +48,13 @@ test('no fault waits for an event that the chain does not promise to report', ()
   expect(events.filter(event => event === 'signed' || event === 'finalized')).toEqual([])
 })
 
+test('real runs get more and more stages, as far as half of the time that is left has room', () => {
+  const [long, short] = [3_600_000, 200_000].map(leftMs => searchOf(cometbft(4), {}, leftMs).plan)
+  expect([0, 1, 2].map(number => stagesIn(long!.draw(number)!.candidate).length)).toEqual([3, 6, 9])
+  expect(long!.draw(20)!.candidate.experiment.spec.faults.length).toBeGreaterThan(MAX_FAULTS - 8)
+  expect(endOf(short!.draw(20)!.faults)).toBeLessThan(100_000)
+})
+
 test('only the kinds that the user names are drawn', () => {
   expect(kindsIn(drawn(cometbft(4), { faults: ['kill', 'partition'] }))).toEqual(new Set(['kill', 'partition']))
 })
@@ -59,7 +67,8 @@ test('partitions cut off just under a third, just over it, and half of the weigh
 })
 
 test('some faults end just before and after the timers of the client and of the user', () => {
-  const all = drawn(cometbft(4), { faults: ['partition'], timers: ['200s'] })
+  const { plan } = searchOf(cometbft(4), { faults: ['partition'], timers: ['200s'] }, 36_000_000)
+  const all = Array.from({ length: 12 }, (_, number) => plan.draw(number)!)
   const durations = all.flatMap(({ faults }) => faults.map(({ fault }) => fault.durationMs))
   expect(durations).toEqual(expect.arrayContaining([40_500, 49_500, 180_000, 220_000]))
 })

@@ -3,12 +3,15 @@ import { testnetKind } from '../../api/check/testnet.ts'
 import { formatPath } from '../../api/errors.ts'
 import { type Assignment, assignmentsText, TESTNET, valuesOf } from '../../api/experiment-matrix.ts'
 import type { SearchKind } from '../../api/search.ts'
+import { MAX_FAULTS } from '../../api/status.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { vary, withValues } from '../../api/vary.ts'
 import {
   type Candidate,
   type CandidateCheck,
+  type CheckedCandidate,
+  inStages,
   nameOfKind,
   type WrittenFault,
   type WrittenTestnet,
@@ -19,8 +22,8 @@ import { drawFaults, drawOne } from '../../chaos/explore/draw.ts'
 import { possibleStates } from '../../chaos/explore/reached.ts'
 import { reducedValues } from '../../chaos/explore/reduce.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
-import type { SearchState } from '../../chaos/explore/state.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
+import { endOf, isLasting } from '../../chaos/link-rules.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import { UsageError } from '../errors.ts'
@@ -40,6 +43,12 @@ const OWN_TIMERS_MS = [5_000, 15_000, 30_000, 60_000]
 const LONGEST_FAULT_SHARE = 0.1
 /** One of so many simulated runs has the whole testnet, and the others a reduced one. */
 const WHOLE_EVERY = 5
+/** The share of the stages of a real run whose faults are brief. */
+const BRIEF_SHARE = 0.8
+/** Block intervals that the heal between two stages usually takes. */
+const HEAL_BLOCKS = 6
+/** A bug that 3 in 100 faults show stays hidden in fewer than 1 in 20 searches with so many. */
+const LEAST_FAULTS = 100
 
 type Drawing = Pick<SearchRequest, 'origins' | 'subject' | 'check' | 'goals' | 'planOf' | 'onRefusal'>
 
@@ -82,7 +91,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   /** Returns why no fault of the kind can be drawn; undefined when one can. */
   const whyNotDrawn = (kind: SearchKind): string | undefined => {
     let why: string | undefined
-    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+    for (const attempt of attempts()) {
       const { variant } = settingsOf(new Chance(`${attempt}`))
       const space = spaceOf(variant)
       if (!space) continue
@@ -100,25 +109,61 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       wanted ? 'leave it out of --faults, or change the testnet' : 'change the testnet or the limits',
     )
 
-  const planOf = (state: SearchState): SearchPlan => {
+  const planOf: Drawing['planOf'] = (state, leftMs) => {
     Object.assign(state.notDrawn, Object.fromEntries(notDrawn))
     const { seed } = state
+    const kindsLeft = (): SearchKind[] => kinds.filter(kind => !(kind in state.notDrawn))
+    const drawStage = (variant: WrittenTestnet, number: number, attempt: number): CheckedCandidate | undefined => {
+      const space = spaceOf(variant)
+      const isBrief = !settings.simulated && new Chance(`${seed}/${number}/brief/${attempt}`).is(BRIEF_SHARE)
+      const checked =
+        space && check(candidateOf(variant, drawFaults({ ...space, isBrief }, kindsLeft(), { seed, number, attempt })))
+      return typeof checked === 'object' ? checked : undefined
+    }
+    /** Puts the stages with these numbers before the last one, as far as an experiment holds them and they take half of the time that is left. */
+    const withEarlierStages = (last: CheckedCandidate, numbers: readonly number[]): CheckedCandidate => {
+      const { testnet: variant } = last.candidate
+      const needsTrueTime = ({ faults }: CheckedCandidate): boolean => faults.some(({ traits }) => traits.needsTrueTime)
+      // One such fault would take the time lapse from the whole run.
+      const fits = (stage: CheckedCandidate): boolean =>
+        !stage.faults.some(isLasting) && !(settings.timeLapse && needsTrueTime(stage) && !needsTrueTime(last))
+      const stages = [last]
+      const faultsOf = (some: readonly CheckedCandidate[]) =>
+        inStages(some.map(({ candidate }) => candidate.experiment.spec.faults))
+      for (const number of numbers) {
+        const stage = attempts()
+          .map(attempt => drawStage(variant, number, attempt))
+          .find(each => each && fits(each))
+        if (!stage) continue
+        const more = [...stages, stage]
+        const healMs = HEAL_BLOCKS * last.testnet.blockIntervalMs
+        const ms = more.reduce((sum, { faults }) => sum + endOf(faults) + healMs, 0)
+        if (faultsOf(more).length > MAX_FAULTS || ms > leftMs() / 2) break
+        stages.splice(-1, 0, stage)
+      }
+      // Some rules are about the whole experiment, such as that it has only one attack.
+      for (let count = stages.length; count > 1; count = Math.floor(count / 2)) {
+        const checked = check(candidateOf(variant, faultsOf(stages.slice(-count))))
+        if (typeof checked !== 'string') return checked
+      }
+      return last
+    }
     let empty = 0
     const draw: SearchPlan['draw'] = number => {
-      const left = kinds.filter(kind => !(kind in state.notDrawn))
-      if (left.length === 0) throw new UsageError(Object.values(state.notDrawn).join('; '), 'choose other faults')
-      for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      if (kindsLeft().length === 0)
+        throw new UsageError(Object.values(state.notDrawn).join('; '), 'choose other faults')
+      const [last, ...earlier] = settings.simulated ? [number] : stageNumbers(number)
+      for (const attempt of attempts()) {
         // Not every combination of the settings is a valid testnet, or can have the fault that is due.
         const { variant, values, isReduced } = settingsOf(
           new Chance(`${seed}/${number}/settings/${Math.floor(attempt / SETTING_ATTEMPTS)}`),
           mayReduce && number % WHOLE_EVERY !== 0 && attempt < SETTING_ATTEMPTS,
         )
         const own = settings.simulated ? withSeed(candidateOf(variant, []), `${seed}-${number + 1}`).testnet : variant
-        const space = spaceOf(own)
-        const checked = space && check(candidateOf(own, drawFaults(space, left, { seed, number, attempt })))
-        if (typeof checked !== 'object') continue
+        const checked = drawStage(own, last!, attempt)
+        if (!checked) continue
         empty = 0
-        return { ...checked, values, isReduced }
+        return { ...withEarlierStages(checked, earlier), values, isReduced }
       }
       if (++empty < MAX_ATTEMPTS) return undefined
       throw new UsageError(
@@ -139,7 +184,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       '--limits': settings.limits && limits.spec,
     },
     check,
-    goals: { states: possibleStates(spaceOf(written)!.testnet), kinds },
+    goals: { states: possibleStates(spaceOf(written)!.testnet), kinds, leastFaults: LEAST_FAULTS },
     planOf,
     onRefusal: (state, reason) => {
       // Only the nodes know what their kernel allows.
@@ -150,6 +195,19 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
         }
     },
   }
+}
+
+const attempts = () => Array(MAX_ATTEMPTS).keys()
+
+/**
+ * Returns the numbers of the stages of a real run. The first runs have 3, 6 and 9, so that a plain bug is soon reported, and the search
+ * learns how many runs the machine carries. A simulated run costs no start, and has one.
+ */
+function stageNumbers(run: number): number[] {
+  const countOf = (number: number): number => Math.min(MAX_FAULTS / 2, 3 * (number + 1))
+  let first = 0
+  for (let before = 0; before < run; before++) first += countOf(before)
+  return Array.from({ length: countOf(run) }, (_, index) => first + index)
 }
 
 function timersOf(testnet: Testnet): number[] {

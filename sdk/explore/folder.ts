@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
+import type { Verdict } from '../../api/verdict.ts'
 import { newSearch, type SearchState } from '../../chaos/explore/state.ts'
 import { findOf, type PlaceOfFailure } from '../../chaos/explore/summary.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
@@ -16,7 +17,7 @@ import { shellLine } from '../shell-line.ts'
 import type { CommonSettings } from './settings.ts'
 
 const STATE_FILE = 'search.json'
-const STATE_VERSION = 2
+const STATE_VERSION = 3
 
 /** The names that a search gives to files and folders. */
 const OWN_NAME = /^(\d+-.+|unconfirmed|search\.json)$/
@@ -99,7 +100,7 @@ export class SearchFolder {
 
   /** Writes the state in one step, and removes the folders of failures that it no longer has. */
   save(state: SearchState): void {
-    const inside: PlaceOfFailure = folder => ({ folder, command: this.#commandIn('.') })
+    const inside: PlaceOfFailure = (folder, verdict) => ({ folder, command: this.#commandIn('.', verdict) })
     for (const find of state.finds) this.#write(join(find.name, 'summary.md'), findSummary(findOf(find, inside)))
     const hidden = this.#secrets.hide({ subject: this.#subject, state })
     const stored: StoredSearch = { version: STATE_VERSION, checksum: hashOf(hidden.state), ...hidden }
@@ -140,16 +141,17 @@ export class SearchFolder {
     return this.#writing
   }
 
-  readonly placeOf: PlaceOfFailure = name => ({
+  readonly placeOf: PlaceOfFailure = (name, verdict) => ({
     folder: join(this.#path, name),
-    command: this.#commandIn(join(this.#path, name)),
+    command: this.#commandIn(join(this.#path, name), verdict),
   })
 
-  #commandIn(folder: string): string {
+  #commandIn(folder: string, { timeLapse }: Verdict): string {
     const [testnet, experiment] = [join(folder, runFiles.testnet), join(folder, runFiles.experiment)]
     const { cluster, simulated, from } = this.#settings
     const start = simulated ? ['--simulated'] : from ? ['--from', resolve(from)] : []
-    if (!cluster) return shellLine(PROGRAM, 'chaos', 'run', experiment, '--on', testnet, ...start)
+    const lapse = timeLapse ? ['--time-lapse', `${timeLapse}`] : []
+    if (!cluster) return shellLine(PROGRAM, 'chaos', 'run', experiment, '--on', testnet, ...start, ...lapse)
     const chosen = Object.entries(cluster).flatMap(([flag, value]) => (value ? [`--${flag}`, value] : []))
     const flags = chosen.length > 0 ? chosen : ['--context']
     return `${shellLine(PROGRAM, 'up', testnet, ...flags)} && ${shellLine(PROGRAM, 'chaos', 'run', experiment, ...flags)}`

@@ -4,11 +4,11 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import pLimit from 'p-limit'
 import { isTwin } from '../../api/roles.ts'
-import type { SearchReport } from '../../api/search.ts'
+import { faultsTried, type SearchReport } from '../../api/search.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import type { Candidate, CandidateCheck } from '../../chaos/explore/candidate.ts'
 import { type SearchPlan, search } from '../../chaos/explore/search.ts'
-import { isUnfinished } from '../../chaos/explore/shrink.ts'
+import { REPETITIONS } from '../../chaos/explore/shrink.ts'
 import type { SearchState } from '../../chaos/explore/state.ts'
 import { reportOf, type SearchGoals } from '../../chaos/explore/summary.ts'
 import { type TrialRun, wasLate } from '../../chaos/explore/trial.ts'
@@ -45,7 +45,8 @@ export interface SearchRequest {
   readonly seed: string
   readonly check: CandidateCheck
   readonly goals: SearchGoals
-  planOf(state: SearchState): SearchPlan
+  /** `leftMs`: returns the time until the search ends. */
+  planOf(state: SearchState, leftMs: () => number): SearchPlan
   /** Called with the reason of each run that has no record. */
   onRefusal?(state: SearchState, reason: string): void
 }
@@ -79,7 +80,6 @@ async function searchInFolder(
   const trials = settings.simulated ? simulatedTrials() : realTrials(settings, origins)
   const folder = new SearchFolder(settings.out, request.subject, settings, origins)
   const state = folder.open(request.seed)
-  const plan = request.planOf(state)
   const fixedJobs = settings.jobs ?? (settings.cluster ? CLUSTER_JOBS : settings.simulated && availableParallelism())
   const concurrency = new Concurrency(
     placements(request.testnet).filter(node => !isTwin(node)).length,
@@ -88,6 +88,7 @@ async function searchInFolder(
   const jobs = (): number => fixedJobs || concurrency.jobs
   const [began, secondsBefore] = [performance.now(), state.seconds]
   const leftMs = (): number => limitMs - (performance.now() - began)
+  const plan = request.planOf(state, leftMs)
   const save = (): void => {
     state.seconds = Math.round(secondsBefore + (limitMs - leftMs()) / 1_000)
     folder.save(state)
@@ -98,7 +99,7 @@ async function searchInFolder(
   const running = new Set<Promise<unknown>>()
   let [lastFailureMs, unsteady] = [0, 0]
   let cutShort: string | undefined
-  const noteRun = ({ record, verdict }: TrialRun, tookMs: number): void => {
+  const noteRun = ({ record, verdict, tookMs }: TrialRun): void => {
     if (verdict.result === 'failed') lastFailureMs = tookMs
     if (!record) request.onRefusal?.(state, verdict.reason)
     unsteady = record?.steady || verdict.result === 'failed' ? 0 : unsteady + 1
@@ -113,11 +114,14 @@ async function searchInFolder(
       if (typeof planned === 'string') throw new Error(`a checked experiment is refused: ${planned}`)
       const start = readMachine()
       const end = concurrency.begin(start)
-      const result = await trials.run(planned, signal, allowsTimeLapse)
+      const result = {
+        ...(await trials.run(planned, signal, allowsTimeLapse)),
+        tookMs: Math.round(performance.now() - start.atMs),
+      }
       // An overloaded machine also keeps a testnet from its steady state.
       end(readMachine(), wasLate(result.verdict) || result.verdict.cause?.kind === 'no-steady-state')
       limit.concurrency = jobs()
-      noteRun(result, performance.now() - start.atMs)
+      noteRun(result)
       return result
     })
     const settled: Promise<unknown> = trial.catch(() => {}).then(() => running.delete(settled))
@@ -148,7 +152,7 @@ async function searchInFolder(
           folder.saveRun(find.name, failed)
           if (!isOriginal) return
           folder.saveRun(join(find.name, 'original'), failed)
-          progress.line(`confirmed: ${folder.placeOf(find.name).folder}`)
+          progress.line(truncated(`found ${join(settings.out, find.name)}: ${find.verdict.reason}`, MAX_LINE_CHARS))
         },
         onDuplicate: (find, of) => progress.line(`${find.name} is the same failure as ${of.name}`),
       },
@@ -190,14 +194,15 @@ async function withSavedChain(
   }
 }
 
-/** `12 runs, 1 find, 7m left | shrinking 1-end: 2 faults` */
-function progressText({ runs, furtherRuns, finds, toConfirm }: SearchState, leftMs: number): string {
-  const open = finds.find(isUnfinished)
-  const doing = !open
-    ? toConfirm.length > 0 && 'confirming a failure'
-    : open.isShrunk
-      ? `repeating ${open.name}: ${open.fails} of ${open.of} failed`
-      : `shrinking ${open.name}: ${plural(open.candidate.experiment.spec.faults.length, 'fault')}`
+/** `12 runs done, 80 faults, 1 find, 7m left | shrinking 1-end: 2 faults` */
+function progressText({ runs, furtherRuns, tried, finds, toConfirm }: SearchState, leftMs: number): string {
+  const open = finds.filter(({ isRepeatable }) => isRepeatable !== false)
+  const [large, unrated] = [open.find(({ isShrunk }) => !isShrunk), open.find(({ of }) => of < REPETITIONS)]
+  const doing =
+    (toConfirm.length > 0 && 'confirming a failure') ||
+    (large && `shrinking ${large.name}: ${plural(large.candidate.experiment.spec.faults.length, 'fault')}`) ||
+    (unrated && `repeating ${unrated.name}: ${unrated.fails} of ${unrated.of} failed`)
   const done = runs.passed + runs.failed + runs.inconclusive + furtherRuns
-  return `${plural(done, 'run')} done, ${plural(finds.length, 'find')}, ${age(leftMs)} left${doing ? ` | ${doing}` : ''}`
+  const faults = plural(faultsTried(tried), 'fault')
+  return `${plural(done, 'run')} done, ${faults}, ${plural(finds.length, 'find')}, ${age(leftMs)} left${doing ? ` | ${doing}` : ''}`
 }

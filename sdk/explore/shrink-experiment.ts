@@ -62,7 +62,7 @@ export async function shrinkExperiment(
       subject: { 'the testnet': original.candidate.testnet, 'the experiment': original.candidate.experiment },
       seed,
       check,
-      goals: { states: [], kinds: [] },
+      goals: { states: [], kinds: [], leastFaults: 0 },
       planOf: () => ({ draw: () => ({ ...original, values: {} }), runs: simulated ? 1 : REAL_RUNS, finds: 1 }),
     },
     progress,
@@ -70,9 +70,11 @@ export async function shrinkExperiment(
   )
   const reasons = {
     passed: 'it does not fail, so there is nothing to shrink',
-    failed: report.finds[0]?.isShrunk
-      ? 'it fails, and no smaller form of the result does'
-      : 'it fails, and may shrink further',
+    failed: report.finds[0]?.isRare
+      ? 'it failed once and not again, so it is not shrunk'
+      : report.finds[0]?.isShrunk
+        ? 'it fails, and no smaller form of the result does'
+        : 'it fails, and may shrink further',
   }
   return report.result === 'inconclusive' ? report : { ...report, reason: reasons[report.result] }
 }

@@ -19,9 +19,11 @@ const MAX_REASON_CHARS = 1_000
 /** Removes a testnet from a cluster if the machine of the search is lost. */
 const BACKSTOP_TTL = '6h'
 
+type UntimedRun = Omit<TrialRun, 'tookMs'>
+
 export interface Trials {
   /** A run that cannot begin or is lost is inconclusive. Rejects with the signal's reason, or when no run can work. */
-  run(planned: PlannedCandidate, signal: AbortSignal, allowsTimeLapse: boolean): Promise<TrialRun>
+  run(planned: PlannedCandidate, signal: AbortSignal, allowsTimeLapse: boolean): Promise<UntimedRun>
   close(): void
 }
 
@@ -44,7 +46,7 @@ export function simulatedTrials(): Trials {
   }
 }
 
-function lostRun(candidate: Candidate, { message }: Error, fidelity: Verdict['fidelity']): TrialRun {
+function lostRun(candidate: Candidate, { message }: Error, fidelity: Verdict['fidelity']): UntimedRun {
   const reason = truncated(message, MAX_REASON_CHARS)
   return {
     candidate,

@@ -174,7 +174,7 @@ export interface TestnetDocument {
          */
         repeatsTransactions?: boolean
         /**
-         * Longest time that connected, healthy validators with the quorum may need for the next block, during faults and after them. With votes or turns and no leader, it counts once for each validator that is missing. Where blocks come by chance, they get at least 18 times their mean interval. Default: `15s`, or 10 block intervals if that is longer. A duration, from `100ms` to `168h`.
+         * Longest time that connected, healthy validators with the quorum may need for the next block, during faults and after them. With votes or turns and no leader, it counts once for each validator that is missing. In a rotation, the delays between two turns of missing validators add up. Where blocks come by chance, they get at least 18 times their mean interval. Default: `15s`, or 10 block intervals if that is longer. A duration, from `100ms` to `168h`.
          */
         blockWithin?: string
         /**
@@ -1591,7 +1591,11 @@ export interface ExperimentDocument {
        */
       name: string
       /**
-       * When the fault begins, counted from the end of the wait for a steady state. Not with `when`. Default: `0s`. A duration, at most `24h`.
+       * A stage begins when the faults of the one before are over and the network has healed. After a failure no further stage begins (docs/timing.md). Default: `1`. From 1 to 64.
+       */
+      stage?: number
+      /**
+       * When the fault begins, counted from the start of its stage. The first one starts with the steady state. Not with `when`. Default: `0s`. A duration, at most `24h`.
        */
       at?: string
       /**
@@ -2020,7 +2024,7 @@ export interface ExperimentDocument {
      */
     heal?: {
       /**
-       * Time limit from the end of the last fault until all nodes have the same head. Default: `30s`, or longer if clients of other projects need more time to reconnect after these faults. A duration, from `1s` to `2h`.
+       * Time limit from the end of the last fault, and of each stage, until all nodes have the same head. Default: `30s`, or longer if clients of other projects need more time to reconnect after these faults. A duration, from `1s` to `2h`.
        */
       within?: string
       /**

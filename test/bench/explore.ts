@@ -67,7 +67,7 @@ async function search(
   try {
     const { child, ended } = cli.start(['explore', ...args, '--seed', name, '--out', out, '-o', 'json'])
     child.stderr!.on('data', text => {
-      if (foundAfterSeconds !== undefined || !/^confirmed: /m.test(String(text))) return
+      if (foundAfterSeconds !== undefined || !/^found /m.test(String(text))) return
       foundAfterSeconds = (performance.now() - began) / 1_000
       if (shrinkMs !== undefined) setTimeout(() => child.kill('SIGINT'), shrinkMs).unref()
     })

@@ -15,16 +15,17 @@ const canRun = ('program' in tracer || skipped(tracer.problem)) && (await hasNam
 const cli = commandLine(realNodes)
 afterAll(() => cli.remove())
 
-test.skipIf(!canRun)('finds a bug in a time lapse, and confirms it in true time', { timeout: 600_000 }, async () => {
+test.skipIf(!canRun)('reports proof at once, also from a time lapse', { timeout: 600_000 }, async () => {
   const chain = join(import.meta.dirname, '../mutants/chain')
   symlinkSync(chain, join(cli.folder, 'chain'))
   const testnet = JSON.stringify(testnetOf({ style: 'turns', bug: 'replays-twice' })).replaceAll(chain, './chain')
   const options = ['--faults', 'restart', '--seed', 'one', '--time-lapse', '2', '-o', 'json']
   const { child, ended } = cli.start(['explore', cli.file('net.yaml', testnet), ...options])
   // The find is not shrunk.
-  child.stderr!.on('data', text => /^confirmed/m.test(String(text)) && child.kill('SIGINT'))
-  const { finds } = JSON.parse((await ended).stdout) as SearchReport
-  expect(finds.map(({ finding, verdict }) => [finding, verdict.timeLapse])).toEqual([['state', undefined]])
+  child.stderr!.on('data', text => /^found /m.test(String(text)) && child.kill('SIGINT'))
+  const { finds, furtherRuns } = JSON.parse((await ended).stdout) as SearchReport
+  expect(finds[0]).toMatchObject({ finding: 'state', of: 1, command: expect.stringMatching(/ --time-lapse 2$/) })
+  expect(furtherRuns).toBe(0)
   expect(globSync('found/1-state/logs/*.log', { cwd: cli.folder })).toHaveLength(4)
   expect(cli.read('found/1-state/testnet.yaml')).toContain('../../chain/main.ts')
   expect(JSON.parse((await cli.run('status', '-o', 'json')).stdout)).toEqual([])

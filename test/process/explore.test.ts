@@ -22,15 +22,16 @@ const strict = (...faults: string[]): string =>
   )
 const explore = (...more: string[]) => ['explore', testnet, '--simulated', '--seed', 'one', '--jobs', '1', ...more]
 
-test('a search that finds nothing passes, and says what it has not tested', async () => {
+test('a short search that finds nothing is no pass, and says what it has tried and what not', async () => {
   const { code, stdout, stderr } = await cli.run(...explore('--faults', 'wipe', '--runs', '1', '--junit', 'none.xml'))
-  expect(code, stdout).toBe(0)
+  expect(code, stdout).toBe(2)
+  expect(stdout).toMatch(/^Tried:\n {2}\d faults? that took effect: \d wipe\n {2}[1-9] restarts?, \d\d+ blocks\n/)
   expect(stdout).toMatch(
-    /No run reached:.*a\s+write\s+that\s+failed.*✔ Passed: explore on net: nothing found in 1 run/s,
+    /No run reached:.*a\s+write\s+that\s+failed.*Inconclusive: explore on net: nothing found with \d faults? in 1 run,\s+and\s+a\s+pass\s+needs\s+100/s,
   )
   expect(stdout).not.toMatch(/a\s+sync\s+from\s+scratch/)
-  expect(stderr).toMatch(/\d runs? done, 0 finds, \w+ left/)
-  expect(cli.read('none.xml')).toContain('<testsuites tests="1" failures="0" errors="0"')
+  expect(stderr).toMatch(/\d runs? done, \d faults?, 0 finds, \w+ left/)
+  expect(cli.read('none.xml')).toContain('<testsuites tests="1" failures="0" errors="1"')
 })
 
 test('a simulation that crashes once is a failure, which its repetition does not confirm', {
@@ -65,7 +66,7 @@ test('a search that is killed continues, and the command of its find repeats the
   )
   const options = explore('--faults', 'partition,pause', '--limits', limits, '--finds', '1', '--out', 'a b')
   const first = cli.start(options)
-  await vi.waitFor(() => expect(first.output().stderr).toContain('confirmed: a b/1-limits'), 600_000)
+  await vi.waitFor(() => expect(first.output().stderr).toContain('found a b/1-limits'), 600_000)
   expect(await cli.run(...options, '--resume')).toMatchObject({
     code: 3,
     stderr: expect.stringContaining('another search uses a b'),

@@ -2,11 +2,11 @@
 // @module-tag full
 // @module-tag untimed
 
-import { healOf } from '../../chaos/verdict/history/heal.ts'
-import { historyOf } from '../../chaos/verdict/history/history.ts'
 import { describe, expect, test } from 'vitest'
 import type { RunRecord } from '../../chaos/record.ts'
 import { verdictText } from '../../chaos/report/text.ts'
+import { healOf } from '../../chaos/verdict/history/heal.ts'
+import { historyOf } from '../../chaos/verdict/history/history.ts'
 import { experimentYaml } from '../local/command-line.ts'
 import { findingIn } from '../support/findings.ts'
 import { passingRun, simulate } from '../support/simulated-run.ts'
@@ -61,7 +61,10 @@ test('a stage begins after the heal from the one before, and its times count fro
   const [cut, down, slow, again] = record.windows
   expect(record.windows.map(({ fault }) => fault)).toEqual(['cut', 'down', 'slow', 'again'])
   expect(slow!.plannedStart - down!.plannedStart).toBe(4_000)
-  for (const [before, next] of [[cut!, down!], [slow!, again!]] as const) {
+  for (const [before, next] of [
+    [cut!, down!],
+    [slow!, again!],
+  ] as const) {
     const soFar = {
       ...record,
       phases: record.phases.filter(({ at }) => at <= next.plannedStart),

@@ -95,7 +95,12 @@ function testnetRules(compiled: CompiledFault, { nodes, earlier }: FaultSetting)
   const group = nodes.find(isProducer)?.group
   const { from, to } = plannedSpan(compiled)
   const other = earlier.find(
-    each => each.twinNodes && !each.fault.when && each.fault.stage?.number === fault.stage?.number && plannedSpan(each).from < to && from < plannedSpan(each).to,
+    each =>
+      each.twinNodes &&
+      !each.fault.when &&
+      each.fault.stage?.number === fault.stage?.number &&
+      plannedSpan(each).from < to &&
+      from < plannedSpan(each).to,
   )
   return [
     [

@@ -48,10 +48,6 @@ export function checkEffect(history: RunHistory): CheckResult {
 const byFault = (history: RunHistory) =>
   Map.groupBy(effectsOf(history), ({ window }) => writtenName(window.compiled.fault))
 
-/** Returns the faults that the record shows to have taken effect, by their names in the file. */
-export const effectiveFaults = (history: RunHistory): string[] =>
-  [...byFault(history)].flatMap(([name, own]) => (unproven(own).length === 0 ? name : []))
-
 function judgeFault(history: RunHistory, name: string, repetitions: readonly WindowEffect[]): Answer {
   const [doubt] = unproven(repetitions).sort((a, b) => Number(b.holds === false) - Number(a.holds === false))
   if (doubt) {

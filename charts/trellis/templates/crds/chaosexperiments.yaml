@@ -150,8 +150,13 @@ spec:
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         description: Name of the fault, unique in the experiment. The fault's random choices derive from it and the seed. For example `halves`. At most 63 characters.
+                      stage:
+                        description: "A stage begins when the faults of the one before are over and the network has healed. After a failure no further stage begins (docs/timing.md). Default: `1`. From 1 to 64."
+                        type: integer
+                        minimum: 1
+                        maximum: 64
                       at:
-                        description: "When the fault begins, counted from the end of the wait for a steady state. Not with `when`. Default: `0s`. A duration, at most `24h`."
+                        description: "When the fault begins, counted from the start of its stage. The first one starts with the steady state. Not with `when`. Default: `0s`. A duration, at most `24h`."
                         type: string
                         maxLength: 32
                         pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -1051,7 +1056,7 @@ spec:
                   type: object
                   properties:
                     within:
-                      description: "Time limit from the end of the last fault until all nodes have the same head. Default: `30s`, or longer if clients of other projects need more time to reconnect after these faults. A duration, from `1s` to `2h`."
+                      description: "Time limit from the end of the last fault, and of each stage, until all nodes have the same head. Default: `30s`, or longer if clients of other projects need more time to reconnect after these faults. A duration, from `1s` to `2h`."
                       type: string
                       maxLength: 32
                       pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
