@@ -35,6 +35,7 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
     .description('search for the smallest experiments that break a Testnet')
     .option('--faults <kinds>', `draw only these, separated by commas: ${searchKinds.join(', ')}`, parseKinds)
     .option('--vary <field=values>', 'vary a field of the Testnet, such as network.stack=gossipsub,casper', addVaried)
+    .option('--as-written', 'do not draw the size, the load and other settings of the Testnet')
     .option('--limits <file>', 'apply the limits and checks of this ChaosExperiment to every run')
     .option('--timers <times>', 'timeouts of your client, such as 20s,2m; some faults end around them', text =>
       text.split(',').map(parseTime),

@@ -122,6 +122,8 @@ export interface Client<Port extends string = never> {
   healMs(cutMs: number, hasSeeds: boolean): number
   /** Times of silence after which it treats a peer differently, in milliseconds. A search draws faults that end around them. */
   readonly timersMs?: readonly number[]
+  /** Further arguments that a search may draw, by what they turn on. Only with this does it vary the size, the weights, the load and late nodes too. */
+  readonly variations?: Readonly<Record<string, readonly string[]>>
   /**
    * The transaction of an index for the chaos runner; absent where none can be sent. `runAt`: when the run began, milliseconds
    * since the epoch.

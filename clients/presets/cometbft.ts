@@ -53,7 +53,7 @@ export const cometbft: GoPreset<'metrics'> = {
   api: 'cometbft',
   hasOtherApplication: settings =>
     Boolean(settings.command ?? settings.exec?.command ?? settings.exec?.processes) &&
-    /proxy[_-]app/.test(JSON.stringify(settings)),
+    /proxy[_-]app(?!\W+(persistent_)?kvstore\b)/.test(JSON.stringify(settings)),
   program: 'cometbft',
   module: { path: 'github.com/cometbft/cometbft/cmd/cometbft', version: VERSION, takes: '1 minute' },
   image: `cometbft/cometbft:${VERSION}`,
@@ -67,6 +67,7 @@ export const cometbft: GoPreset<'metrics'> = {
   peerId: publicKey => bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ID_BYTES)),
   canary: textCanary,
   timersMs: [SILENT_MS, PING_MS + SILENT_MS],
+  variations: { 'a stored application': ['--proxy_app', 'persistent_kvstore'] },
   healMs: (cutMs, hasSeeds) =>
     CATCH_UP_MS +
     (hasSeeds ? CRAWL_MS : 0) +

@@ -24,7 +24,7 @@ export const TRANSFERS_PER_REQUEST = 64
 const LAST_SIGNATURE = 'config/priv_validator_state.json'
 
 // Every application knows bank transfers, and its state changes in each block, so it has empty blocks whatever its settings say.
-const { hasOtherApplication: _, promises: __, image: ___, ...consensus } = cometbft
+const { hasOtherApplication: _, promises: __, image: ___, variations: ____, ...consensus } = cometbft
 
 export const cosmos: GoPreset<Port> = {
   ...consensus,

@@ -22,6 +22,8 @@ import { drawFaults, drawOne } from '../../chaos/explore/draw.ts'
 import { possibleStates } from '../../chaos/explore/reached.ts'
 import { reducedValues } from '../../chaos/explore/reduce.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
+import { drawTestnet } from '../../chaos/explore/variations.ts'
+import type { Client } from '../../clients/presets/client.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
 import { endOf, isLasting } from '../../chaos/link-rules.ts'
 import { Chance } from '../../foundation/chance.ts'
@@ -63,7 +65,9 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     finds = USUAL_FINDS,
   } = settings
   const limits = readLimits(settings.limits, searched, settings)
-  const settingsOf = variations(varied, searched)
+  // A saved chain has its validators, and the user's limits may hold only for the testnet as it is written.
+  const mayVary = !settings.asWritten && settings.limits === undefined && settings.from === undefined
+  const settingsOf = variations(varied, searched, mayVary ? variationsOf(testnet) : undefined)
   // The user's limits, and the scripts of a real client, may hold only for the testnet as it is written.
   const mayReduce = settings.simulated === true && settings.limits === undefined
   const timersMs = [
@@ -179,6 +183,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       'the testnet': written,
       '--faults': wanted,
       '--vary': settings.vary,
+      '--as-written': settings.asWritten,
       '--timers': settings.timers,
       '--time-lapse': settings.timeLapse,
       '--limits': settings.limits && limits.spec,
@@ -216,11 +221,17 @@ function timersOf(testnet: Testnet): number[] {
   return [...new Set(spec.groups.flatMap(group => clientOf(testnet, group)?.client.timersMs ?? []))]
 }
 
+/** Returns what the preset of all groups lets a search draw; undefined when the testnet must stay as it is, because the user's scripts may depend on it. */
+function variationsOf(testnet: Testnet): Client['variations'] {
+  const all = testnet.spec.groups.map(group => (group.client?.exec ? undefined : clientOf(testnet, group)?.client.variations))
+  return new Set(all).size === 1 ? all[0] : undefined
+}
+
 /**
- * Returns a function that draws one value for each field. With `reduce` it also makes the testnet small, in the fields that are not varied.
+ * Returns a function that draws the testnet if its preset has `variations`, and then one value for each field. With `reduce` it also makes the testnet small, in the fields that are not varied.
  * @throws UsageError when a field or a value is not valid
  */
-function variations(varied: Readonly<Record<string, readonly (string | number)[]>>, { written }: SearchedTestnet) {
+function variations(varied: Readonly<Record<string, readonly (string | number)[]>>, { written }: SearchedTestnet, ofPreset: Client['variations']) {
   const fields = Object.entries(varied).map(([field, values]) =>
     values.map((value): Assignment => ({ field: field.replace(new RegExp(`^${TESTNET}`), ''), value, path: [] })),
   )
@@ -248,7 +259,8 @@ function variations(varied: Readonly<Record<string, readonly (string | number)[]
   return (chance: Chance, reduce = false) => {
     const isReduced = reduce && reduction.length > 0
     const assignments = [...drawAll(chance), ...(isReduced ? reduction : [])]
-    const result = withValues(testnetKind, written, assignments)
-    return { variant: 'value' in result ? result.value : written, values: valuesOf(assignments), isReduced }
+    const { testnet, values } = ofPreset ? drawTestnet(written, ofPreset, chance) : { testnet: written, values: {} }
+    const result = withValues(testnetKind, testnet, assignments)
+    return { variant: 'value' in result ? result.value : written, values: { ...values, ...valuesOf(assignments) }, isReduced }
   }
 }

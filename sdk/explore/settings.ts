@@ -38,6 +38,7 @@ export const exploreSettingsSchema = shrinkSettingsSchema.extend({
     )
     .refine(fields => Object.keys(fields).length <= MAX_VARIED, `expected at most ${MAX_VARIED} fields`)
     .optional(),
+  asWritten: z.boolean().optional(),
   limits: z.union([z.string(), z.looseObject({})]).optional(),
   timers: z
     .array(duration({ min: '1s', max: '1h' }))

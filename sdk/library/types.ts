@@ -80,11 +80,13 @@ export interface ExploreOptions extends SearchOptions {
   readonly faults?: readonly SearchKind[]
   /** Settings of the testnet to vary, by their paths below `spec`, such as `{ 'network.stack': ['gossipsub', 'casper'] }`. */
   readonly vary?: Readonly<Record<string, readonly (string | number)[]>>
+  /** Leaves the testnet as it is, apart from `vary`. Otherwise its preset may let the search draw its size, its load and more. */
+  readonly asWritten?: boolean
   /** Limits and checks for every run, or the file of an experiment that has them. Its faults are not used. */
   readonly limits?: string | URL | Pick<WrittenSpec, 'steadyState' | 'limits' | 'heal' | 'injector'>
   /** Timeouts of your client, such as `90s`. Some faults end just before or after them. */
   readonly timers?: readonly string[]
-  /** Searches in a time lapse of this factor, and repeats each failure in true time. */
+  /** Searches in a time lapse of this factor. It repeats and shrinks failures in true time. */
   readonly timeLapse?: number
   /** Ends after so many drawn experiments. Default: no limit. */
   readonly runs?: number
