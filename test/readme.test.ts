@@ -38,7 +38,9 @@ test.each(trellis)('%s', async command => {
   const { code, stdout, stderr } = await cli.shell(repeatable(command)).ended
   if (code === exitCodes.inconclusive && command.includes('--record run.json'))
     throwIfOverloaded(judge(parseRunRecord(cli.read('run.json'))))
-  expect(code, stdout + stderr).toBe(0)
+  // One run has too few faults for a pass.
+  if (command !== repeatable(command)) expect(stdout).toMatch(/nothing found with [1-9]\d* faults? in 1 run/)
+  expect(code, stdout + stderr).toBe(command === repeatable(command) ? 0 : exitCodes.inconclusive)
 })
 
 test('README leaves nothing running', async () => {

@@ -26,7 +26,10 @@ const variations: Readonly<Record<string, Variation>> = {
     const { count = 1 } = validators
     if (count >= MOST_VALIDATORS) return undefined
     const value = chance.whole(count + 1, MOST_VALIDATORS)
-    return { value, spec: { ...spec, groups: spec.groups.map(it => (it === validators ? { ...it, count: value } : it)) } }
+    return {
+      value,
+      spec: { ...spec, groups: spec.groups.map(it => (it === validators ? { ...it, count: value } : it)) },
+    }
   },
   // It has from a fifth to two fifths of the weight, so that the chain can spare it in some runs and not in others.
   'a heavy validator': (spec, validators, chance) => {

@@ -62,7 +62,8 @@ test('a preset with variations gets other testnets, unless the file is to stay a
   const own = { args: ['--proxy_app', 'kvstore'] }
   const chosen = drawn({ ...cometbft(4), groups: [{ ...cometbft(4).groups[0], client: own }] })
   expect(chosen.filter(({ values }) => 'a stored application' in values)).toEqual([])
-  for (const { candidate } of drawn(cometbft(4), { asWritten: true })) expect(candidate.testnet.spec).toEqual(cometbft(4))
+  for (const { candidate } of drawn(cometbft(4), { asWritten: true }))
+    expect(candidate.testnet.spec).toEqual(cometbft(4))
 })
 
 test('only the kinds that the user names are drawn', () => {

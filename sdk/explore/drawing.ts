@@ -23,9 +23,9 @@ import { possibleStates } from '../../chaos/explore/reached.ts'
 import { reducedValues } from '../../chaos/explore/reduce.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
 import { drawTestnet } from '../../chaos/explore/variations.ts'
-import type { Client } from '../../clients/presets/client.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
 import { endOf, isLasting } from '../../chaos/link-rules.ts'
+import type { Client } from '../../clients/presets/client.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import { UsageError } from '../errors.ts'
@@ -223,7 +223,9 @@ function timersOf(testnet: Testnet): number[] {
 
 /** Returns what the preset of all groups lets a search draw; undefined when the testnet must stay as it is, because the user's scripts may depend on it. */
 function variationsOf(testnet: Testnet): Client['variations'] {
-  const all = testnet.spec.groups.map(group => (group.client?.exec ? undefined : clientOf(testnet, group)?.client.variations))
+  const all = testnet.spec.groups.map(group =>
+    group.client?.exec ? undefined : clientOf(testnet, group)?.client.variations,
+  )
   return new Set(all).size === 1 ? all[0] : undefined
 }
 
@@ -231,7 +233,11 @@ function variationsOf(testnet: Testnet): Client['variations'] {
  * Returns a function that draws the testnet if its preset has `variations`, and then one value for each field. With `reduce` it also makes the testnet small, in the fields that are not varied.
  * @throws UsageError when a field or a value is not valid
  */
-function variations(varied: Readonly<Record<string, readonly (string | number)[]>>, { written }: SearchedTestnet, ofPreset: Client['variations']) {
+function variations(
+  varied: Readonly<Record<string, readonly (string | number)[]>>,
+  { written }: SearchedTestnet,
+  ofPreset: Client['variations'],
+) {
   const fields = Object.entries(varied).map(([field, values]) =>
     values.map((value): Assignment => ({ field: field.replace(new RegExp(`^${TESTNET}`), ''), value, path: [] })),
   )
@@ -261,6 +267,10 @@ function variations(varied: Readonly<Record<string, readonly (string | number)[]
     const assignments = [...drawAll(chance), ...(isReduced ? reduction : [])]
     const { testnet, values } = ofPreset ? drawTestnet(written, ofPreset, chance) : { testnet: written, values: {} }
     const result = withValues(testnetKind, testnet, assignments)
-    return { variant: 'value' in result ? result.value : written, values: { ...values, ...valuesOf(assignments) }, isReduced }
+    return {
+      variant: 'value' in result ? result.value : written,
+      values: { ...values, ...valuesOf(assignments) },
+      isReduced,
+    }
   }
 }

@@ -1,7 +1,7 @@
 // How many planted bugs `trellis explore` finds, how small it makes them, and whether it finds any in healthy builds.
-// `--only` selects among `node-BUG`, `chain-BUG`, `healthy-node`, `healthy-cometbft` and `speed`. Each bug gets one search, five with
+// `--only` selects among `node-BUG`, `chain-BUG`, `healthy-node`, `healthy-cometbft`, `speed` and `density`. Each bug gets one search, five with
 // `--long`, or `--trials`. A search takes up to ten minutes, or SEARCH_FOR. With FOUND=FOLDER the finds stay there.
-// Without `--long`, only the first search for a bug goes on after its find is confirmed, and only for SHRINK_FOR, to shrink it.
+// Without `--long`, only the first search for a bug goes on after its first find, and only for SHRINK_FOR, to shrink it.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { $ } from 'zx'
@@ -14,6 +14,7 @@ import { bugs } from '../mutants/bugs.ts'
 import { type NodeBug, nodeBugs } from '../mutants/node-bugs.ts'
 import { testnetOf } from '../mutants/trial.ts'
 import { type Bench, type BenchOptions, median, type Row } from './row.ts'
+import { density } from './search-density.ts'
 import { checkoutOf } from './versus/builds.ts'
 
 const root = join(import.meta.dirname, '../..')
@@ -23,11 +24,12 @@ const SPEED_RUNS = 40
 /** Shrinking drops faults first, so this is enough to show how many are left. */
 const SHRINK_FOR = { simulated: '15s', real: '150s' }
 const ownNode = [example('explore.yaml'), '--simulated', '--vary', `network.stack=${stacks}`]
-const oneFind = ['--finds', '1', '--for', process.env.SEARCH_FOR ?? '10m']
+const searchFor = process.env.SEARCH_FOR ?? '10m'
+const oneFind = ['--finds', '1', '--for', searchFor]
 
 interface Searched {
   readonly report: SearchReport
-  /** Until the first find was confirmed. */
+  /** Until the first find was reported. */
   readonly foundAfterSeconds: number | undefined
   /** The numbers of faults of the finds, if it had time to shrink them. */
   readonly sizes: readonly number[]
@@ -51,6 +53,7 @@ export const explore: Bench = async options => {
   if (only.test('healthy-cometbft'))
     rows.push(await healthy('healthy-cometbft', [example('clients/cometbft-twins.yaml')], long ? 200 : 10, options))
   if (only.test('speed')) rows.push(await speed(options))
+  if (only.test('density')) rows.push(...(await density(searchFor, options)))
   return rows
 }
 
