@@ -81,7 +81,7 @@ export const promiseFields = {
   blockWithin: duration({ min: '100ms' })
     .optional()
     .describe(
-      'Longest time that connected, healthy validators with the quorum may need for the next block, during faults and after them. With votes or turns and no leader, it counts once for each validator that is missing. In a rotation, the delays between two turns of missing validators add up. Where blocks come by chance, they get at least 18 times their mean interval. Default: `15s`, or 10 block intervals if that is longer.',
+      'Longest time that connected, healthy validators with the quorum may need for the next block, during faults and after them. With votes or turns and no leader, it counts once for each validator that is missing. In a rotation, the delays between two turns of a missing validator add up. Where blocks come by chance, they get at least 18 times their mean interval. Default: `15s`, or 10 block intervals if that is longer.',
     ),
   respondsWithin: duration({ min: '100ms' })
     .optional()

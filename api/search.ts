@@ -46,7 +46,7 @@ export interface SearchReport {
     readonly blocks: number
     readonly assertions: number
   }
-  /** With this seed and the same options, the search draws the same experiments. */
+  /** With this seed and the same options, the search draws the same stages. How many of them a real run gets depends on the time that is left. */
   readonly seed: string
   /** The duration of the search, including earlier calls if it was resumed. */
   readonly seconds: number

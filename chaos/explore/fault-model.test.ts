@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { type PlannedCandidate, planCandidate } from '../../sdk/explore/check.ts'
-import { searchOf } from '../../test/fixtures/search.ts'
+import { cometbft, searchOf } from '../../test/fixtures/search.ts'
 import { whyBeyondFaultModel } from './fault-model.ts'
 
 /** Returns why a chain with this quorum need not survive a wipe of so many. */
@@ -22,6 +22,26 @@ test.each(['instant', 'reported'])('a majority with `finality: %s` must survive 
   expect(whyNotWiped('1/2', finality, 2)).toBeUndefined()
   expect(whyNotWiped('1/2', finality, 3)).toContain('quorum')
   expect(whyNotWiped('1/2', finality, 2, 4)).toContain('quorum')
+})
+
+test('stages may hit one validator each, unless an earlier one may have been removed', () => {
+  const spec = cometbft(4)
+  const { candidateWith } = searchOf({
+    ...spec,
+    groups: [...spec.groups, { name: 'twin', role: 'twin', twinOf: 'miner', count: 4 }],
+  })
+  const whyNot = (action: object) => {
+    const faults = [0, 1].map(index => ({
+      stage: index + 1,
+      duration: '10s',
+      select: { names: [`miner-${index}`] },
+      ...action,
+    }))
+    const planned = planCandidate(candidateWith(faults), { cluster: true }) as PlannedCandidate
+    return whyBeyondFaultModel(planned, planned.storage)
+  }
+  expect(whyNot({ kill: { wipe: true } })).toBeUndefined()
+  expect(whyNot({ twins: {} })).toMatch(/without miner-0/)
 })
 
 test('two thirds need not survive as much', () => expect(whyNotWiped('2/3', 'instant', 2)).toContain('quorum'))

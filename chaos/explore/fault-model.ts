@@ -32,21 +32,28 @@ export function canSpare(names: Iterable<string>, testnet: TestnetFacts): boolea
 }
 
 /** Returns why the chain does not have to survive the faults; undefined when it does. */
-export const whyBeyondFaultModel = (
+export function whyBeyondFaultModel(
   { testnet, faults }: Pick<CheckedCandidate, 'testnet' | 'faults'>,
   storage: StoragePromises,
-): string | undefined =>
-  // The network heals between two stages, so that all nodes are correct again.
-  stagesOf(faults)
-    .map(stage => whyBeyond(stage, testnet, storage))
-    .find(Boolean)
+): string | undefined {
+  // The network heals between two stages. But a chain may remove a validator that has signed twice for good.
+  const gone = new Set<string>()
+  for (const stage of stagesOf(faults)) {
+    const why = whyBeyond(stage, gone, testnet, storage)
+    if (why) return why
+    for (const { traits, selected } of stage)
+      if (traits.signsTwice && testnet.validators === 'changing') for (const name of selected) gone.add(name)
+  }
+  return undefined
+}
 
 function whyBeyond(
   faults: readonly CompiledFault[],
+  gone: ReadonlySet<string>,
   testnet: TestnetFacts,
   storage: StoragePromises,
 ): string | undefined {
-  const faulty = new Set(faults.flatMap(fault => (makesFaulty(fault, testnet) ? [...fault.selected] : [])))
+  const faulty = gone.union(new Set(faults.flatMap(fault => (makesFaulty(fault, testnet) ? [...fault.selected] : []))))
   if (testnet.finality !== 'none' && !isSafeWith(new Set(), testnet))
     return 'with a quorum of a half or less, any delay may let two sides finalize different blocks'
   if (storage.repairs.length === 0 && faults.some(({ traits }) => traits.damagesFiles))

@@ -137,7 +137,9 @@ function explains(find: Confirmed, failure: UnconfirmedFailure, executor: Search
 
 /** Counts a failure that a find explains. One that is like a rare find is followed, because it may repeat better. */
 function isKnown(state: SearchState, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {
-  const alike = state.finds.filter(({ finding, isShrunk }) => finding === failure.finding && !isShrunk)
+  const alike = state.finds.filter(
+    find => find.finding === failure.finding && find.isRepeatable !== false && !find.isShrunk,
+  )
   const known =
     state.finds.find(find => find.isRepeatable !== false && explains(find, failure, executor)) ?? alike[MAX_ALIKE - 1]
   if (known) known.seen++

@@ -1,12 +1,14 @@
 // Draws the testnet of a run, as the generator of CometBFT's end-to-end tests does: many bugs need a certain size, load or setting.
 
 import type { MatrixValue } from '../../api/experiment-matrix.ts'
+import type { ClientSettings } from '../../api/protocols.ts'
 import { isProducer } from '../../api/roles.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { WrittenTestnet } from './candidate.ts'
 
-type Spec = WrittenTestnet['spec']
-type Group = Spec['groups'][number]
+type WrittenSpec = WrittenTestnet['spec']
+type Group = Omit<WrittenSpec['groups'][number], 'client'> & { readonly client?: Partial<ClientSettings> }
+type Spec = Omit<WrittenSpec, 'groups'> & { readonly groups: Group[] }
 
 /** A change of the testnet, and the value by which a report names it. */
 type Change = { readonly value: MatrixValue; readonly spec: Spec } | undefined
@@ -34,7 +36,9 @@ const variations: Readonly<Record<string, Variation>> = {
   // It has from a fifth to two fifths of the weight, so that the chain can spare it in some runs and not in others.
   'a heavy validator': (spec, validators, chance) => {
     if (spec.groups.some(({ weight }) => weight !== undefined)) return undefined
-    const weight = Math.round(USUAL_WEIGHT * (validators.count ?? 1) * chance.between(1 / 4, 2 / 3))
+    const weight = Math.ceil(
+      (spec.defaults?.weight ?? USUAL_WEIGHT) * (validators.count ?? 1) * chance.between(1 / 4, 2 / 3),
+    )
     return { value: weight, spec: withGroup(spec, { ...validators, name: 'heavy', count: 1, weight }) }
   },
   load: (spec, _, chance) => {
@@ -59,7 +63,7 @@ export function drawTestnet(
   chance: Chance,
 ): { readonly testnet: WrittenTestnet; readonly values: Record<string, MatrixValue> } {
   const ofClients = Object.entries(argumentsByName).map(([name, args]) => [name, withArguments(args)] as const)
-  let { spec } = written
+  let spec = written.spec as Spec
   const values: Record<string, MatrixValue> = {}
   for (const [name, variation] of [...Object.entries(variations), ...ofClients]) {
     const change = chance.is(DRAWN_SHARE) ? variation(spec, spec.groups.find(isProducer)!, chance) : undefined

@@ -46,6 +46,7 @@ export async function injectFaults(session: Session): Promise<void> {
 }
 
 async function injectStage(session: Session, faults: readonly CompiledFault[], startedAt: number): Promise<void> {
+  session.sampler.answerWithinMs = IMPATIENT_MS
   const runs = new Map<string, Promise<void>>()
   const run = (each: CompiledFault): Promise<void> =>
     runs.getOrInsertComputed(each.fault.name, async () => {

@@ -8,6 +8,7 @@ import { historyOf } from '../verdict/history/history.ts'
 import { hasFailed, openFindings } from '../verdict/judge.ts'
 import { type CanarySearch, findFates, noteDuringFault, sendLastCanaries } from './canaries.ts'
 import { readHistory, targetsFirst } from './history.ts'
+import { PATIENT_MS } from './sampler.ts'
 import { firstCanaryHeight } from './seen-blocks.ts'
 import type { Session } from './session.ts'
 import { elapse } from './time.ts'
@@ -40,6 +41,7 @@ export async function healBeforeStage(session: Session, stage: number): Promise<
   const since = now()
   const isStable = (rounds: readonly SampleRound[]) =>
     firstStable(rounds, session.experiment.heal.samples, followsWithinMs(session.testnet))
+  sampler.answerWithinMs = PATIENT_MS
   // An earlier runner may have given up.
   while (!signal.aborted && session.enteredAt('heal') === undefined) {
     const lookAt = now() + UNHEALED_LOOK_MS

@@ -6,7 +6,7 @@ import type { Recorder } from './recorder.ts'
 import { asTrueMs, elapse } from './time.ts'
 
 /** A node that does not answer in this time counts as silent in the round: longer than a busy machine needs. */
-const PATIENT_MS = 2_000
+export const PATIENT_MS = 2_000
 /** Shorter during faults, so that nodes which are expected to be silent do not delay the rounds. */
 export const IMPATIENT_MS = 800
 

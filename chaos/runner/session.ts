@@ -243,7 +243,8 @@ export class Session {
 
   /** Nodes that a fault keeps down until the end of the run. */
   stoppedForGood(): ReadonlySet<string> {
-    return new Set(this.compiled.filter(stopsForGood).flatMap(({ fault }) => this.fault(fault.name).targets))
+    const begun = this.compiled.filter(({ fault }) => this.record.windows.some(window => window.fault === fault.name))
+    return new Set(begun.filter(stopsForGood).flatMap(({ fault }) => this.fault(fault.name).targets))
   }
 
   /** Handles a new round. A node that restarted or was silent may have lost its rows and gets them again. */

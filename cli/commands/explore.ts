@@ -43,7 +43,7 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
     .addOption(timeLapseOption('search so many times as fast, and repeat failures in true time'))
     .option('--runs <count>', 'end after drawing this many experiments', numberFrom(1))
     .option('--finds <count>', 'end with this many finds; 10 by default', numberFrom(1))
-    .option('--seed <seed>', 'the same seed and options draw the same experiments; a new one by default')
+    .option('--seed <seed>', 'the same seed and options draw the same faults; a new one by default')
   addSearchOptions(explore, '10m', 'found').action(async (file: string, flags: SearchFlags) => {
     const { explore } = await import('../../sdk/explore/explore.ts')
     await runShown('explore', (...rest) => explore(file, ...rest), flags)

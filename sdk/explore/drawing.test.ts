@@ -78,8 +78,8 @@ test('partitions cut off just under a third, just over it, and half of the weigh
 })
 
 test('some faults end just before and after the timers of the client and of the user', () => {
-  const { plan } = searchOf(cometbft(4), { faults: ['partition'], timers: ['200s'] }, 36_000_000)
-  const all = Array.from({ length: 12 }, (_, number) => plan.draw(number)!)
+  const { plan } = searchOf(cometbft(4), { faults: ['partition'], timers: ['200s'], asWritten: true }, 36_000_000)
+  const all = Array.from({ length: 30 }, (_, number) => plan.draw(number)!)
   const durations = all.flatMap(({ faults }) => faults.map(({ fault }) => fault.durationMs))
   expect(durations).toEqual(expect.arrayContaining([40_500, 49_500, 180_000, 220_000]))
 })

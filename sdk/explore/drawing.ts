@@ -88,7 +88,9 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   const check: CandidateCheck = candidate => {
     const planned = planCandidate(candidate, settings)
     if (typeof planned === 'string') return planned
-    return whyNotExpectedToPass(planned) ?? planCandidate(withPromisedLimits(planned, limits.spec), settings)
+    const limited = whyNotExpectedToPass(planned) ?? planCandidate(withPromisedLimits(planned, limits.spec), settings)
+    // With longer limits the run may outlast the testnet's `ttl`.
+    return typeof limited === 'string' ? limited : (limited.warnings[0]?.text ?? limited)
   }
   const kinds = [...new Set(wanted ?? searchKinds)]
 

@@ -31,7 +31,10 @@ const stands = (from: number, to: number, nodes = names, end = 70_000): RecordCh
   grows({ gapAfter: pausing(from * 1_000, to * 1_000), nodes, end })
 const allAlong = stands(20, 41)
 const timesOut = grows({ gapAfter: at => ({ 20000: 9_000, 31000: 10_000 })[at] ?? 1_000 })
-const crawls = grows({ gapAfter: at => (at >= 20_000 && at < 35_000 ? 9_500 : 1_000) })
+const crawlsOf = (nodes: string[]) => grows({ gapAfter: at => (at >= 20_000 && at < 35_000 ? 9_500 : 1_000), nodes })
+const crawls = crawlsOf(names)
+/** Each timeout is followed by the blocks of the three other validators within a moment. */
+const inBursts = grows({ gapAfter: at => ({ 20000: 9_300, 29300: 10, 29310: 10, 29320: 9_680 })[at] ?? 1_000 })
 const cut = (shape: 'isolate' | 'halves' | 'bridge', targets: string[], direction: 'both' | 'in' = 'both') =>
   faultOn({ kind: 'partition', shape, direction }, targets)
 const withoutD = all(cut('isolate', ['d']), keepHead(times.injected, times.gone, ['d']))
@@ -56,8 +59,18 @@ describe('during a fault', () =>
     ['they need 14 s and recover by themselves', 'passed', '13.5 s', stands(21, 35), bft, paused(['d'])],
     ['only the end of the fault frees them', 'too-short', 'until cut ended', stands(30, 41), bft, paused(['d'])],
     ['they have overcome such a wait before', 'passed', '', timesOut, bft, paused(['d'])],
-    ['they take 9.5 s for each block', 'promise', 'waited 18.5 s for 3 blocks', crawls, bft, paused(['d'])],
+    ['they take 9.5 s for each block', 'promise', 'waited 18.0 s for 2 blocks', crawls, bft, paused(['d'])],
     ['on a late machine', 'late-machine', 'crawled', crawls, bft, paused(['d']), lateBy(0.4)],
+    [
+      'two missing ones may cost timeouts in a row',
+      'passed',
+      '',
+      crawlsOf(seven),
+      bft,
+      paused(['f', 'g']),
+      within('5s'),
+    ],
+    ['the others are faster than the samples', 'passed', '', inBursts, bft, paused(['d'])],
     ['a leader may be that slow', 'passed', '', crawls, raft, paused(['d'])],
     ['a short wait ends with the fault', 'passed', '', stands(35, 41), bft, paused(['d'])],
     ['two of four lack the quorum', 'passed', '', allAlong, bft, paused(['c', 'd'])],

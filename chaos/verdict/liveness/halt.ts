@@ -142,16 +142,22 @@ function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], o
   return [doubts('too-short', { ...said, text: `${said.text}, until ${lifted.record.fault} ended`, limit }, false)]
 }
 
-/** In a rotation only a missing validator costs a timeout, so the waits between two such turns add up. `pace` judges after the faults. */
+/**
+ * In a rotation only a missing validator costs a timeout, so the waits between two of its turns add up. It may also take the block before
+ * its own with it, as in HotStuff. Several missing ones can cost timeouts in consecutive blocks. `pace` judges after the faults.
+ */
 function crawl(history: RunHistory, { to, healthy }: Core, pauses: readonly Pause[]): Answer[] {
   const { testnet } = history.record
-  if (!hasRotation(testnet) || to > history.faults!.to || history.eras.length > 1) return []
   const present = history.nodes.filter(({ name, weight }) => weight > 0 && healthy.has(name))
-  const missingWeight = sumOfWeights(history.nodes) - sumOfWeights(present) + (testnet.attackerWeight ?? 0)
-  const turns = Math.min(present.length, Math.floor(sumOfWeights(present) / missingWeight))
+  const missing = history.nodes.filter(node => node.weight > 0 && !present.includes(node))
+  const isKnown = hasRotation(testnet) && missing.length <= 1 && history.eras.length <= 1 && !testnet.attackerWeight
+  if (!isKnown || to > history.faults!.to) return []
+  const blocks = Math.min(present.length, Math.floor(sumOfWeights(present) / sumOfWeights(missing))) - 1
   const limitMs = blockWithinMs(history, healthy)
   const overMs = (waits: readonly Pause[]) => totalMs(waits) - waits.length * longestMeasuredMs(testnet) - limitMs
-  const waits = pauses.map((_, first) => pauses.slice(first, first + turns)).find(some => overMs(some) > 0)
+  const waits = pauses
+    .map(({ height }, first) => pauses.slice(first, first + blocks).filter(pause => pause.height < height + blocks))
+    .find(some => some.length > 1 && overMs(some) > 0)
   if (!waits) return []
   const miss = { from: waits[0]!.from, to: waits.at(-1)!.to, missedMs: overMs(waits) }
   const text = `the chain crawled from height ${waits[0]!.height}: ${present.length} healthy validators waited ${span(totalMs(waits))} for ${waits.length} blocks, beginning ${moment(history, miss.from)}`

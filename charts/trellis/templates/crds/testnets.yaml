@@ -296,7 +296,7 @@ spec:
                           description: "With `true` a transaction may be in two blocks of one chain, because only its execution rejects the second copy. Default: `true` for cometbft and cosmos, otherwise `false`."
                           type: boolean
                         blockWithin:
-                          description: "Longest time that connected, healthy validators with the quorum may need for the next block, during faults and after them. With votes or turns and no leader, it counts once for each validator that is missing. In a rotation, the delays between two turns of missing validators add up. Where blocks come by chance, they get at least 18 times their mean interval. Default: `15s`, or 10 block intervals if that is longer. A duration, from `100ms` to `168h`."
+                          description: "Longest time that connected, healthy validators with the quorum may need for the next block, during faults and after them. With votes or turns and no leader, it counts once for each validator that is missing. In a rotation, the delays between two turns of a missing validator add up. Where blocks come by chance, they get at least 18 times their mean interval. Default: `15s`, or 10 block intervals if that is longer. A duration, from `100ms` to `168h`."
                           type: string
                           maxLength: 32
                           pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
