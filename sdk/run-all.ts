@@ -1,14 +1,18 @@
 // The loop above `up` and `run`: the runs of a matrix or of many seeds, or a single one.
 
 import pLimit from 'p-limit'
+import type { Testnet } from '../api/testnet.ts'
+import { fellBehind, firstFactor, loweredText, lowerFactor } from './chosen-lapse.ts'
 import type { RunDriver, RunRequest, StartedTestnet, StepListener, UpRequest } from './driver.ts'
 import { UsageError } from './errors.ts'
 import { describeFailure } from './failure.ts'
 import { type RunResult, run, verdictWithoutRecord } from './run.ts'
 
 export interface RunAllOptions<Request> {
-  /** When it is given, each testnet of the runs is started for them, and deleted afterwards. */
-  readonly start?: Omit<UpRequest, 'testnet' | 'lifetime'> | undefined
+  /** When it is given, each testnet of the runs is started for them, and deleted afterwards. With `timeLapse: true` it is started again with a lower factor when the machine falls behind. */
+  readonly start?:
+    | (Omit<UpRequest, 'testnet' | 'lifetime' | 'timeLapse'> & { readonly timeLapse?: number | true | undefined })
+    | undefined
   /** How many runs go on at a time. */
   readonly jobs: number
   readonly onResult: (request: Request, result: RunResult) => void
@@ -37,20 +41,28 @@ export async function runAll<Request extends RunRequest>(
     const verdict = verdictWithoutRecord(request.experiment, { result: 'inconclusive', reason, fidelity })
     onResult(request, { verdict, seconds: 0 })
   }
-  const runOne = async (request: Request): Promise<void> => {
-    if (signal.aborted) return
-    try {
-      onResult(request, await run(driver, request, progress, signal))
-      hasResult = true
-    } catch (error) {
-      fail(request, error)
+  /** Returns the runs that are left, because the machine fell behind a factor that Trellis had chosen. */
+  const runOn = async (
+    testnet: Testnet | undefined,
+    its: readonly Request[],
+    timeLapse?: number,
+  ): Promise<Request[]> => {
+    const left: Request[] = []
+    const runOne = async (request: Request): Promise<unknown> => {
+      if (signal.aborted) return
+      if (left.length > 0) return left.push(request)
+      try {
+        const result = await run(driver, request, progress, signal)
+        if (start?.timeLapse === true && fellBehind(result.verdict) && !signal.aborted) return left.push(request)
+        hasResult = true
+        return onResult(request, result)
+      } catch (error) {
+        return fail(request, error)
+      }
     }
-  }
-  for (const [testnet, its] of Map.groupBy(requests, ({ testnet }) => start && testnet)) {
-    if (signal.aborted) break
     let started: StartedTestnet | undefined
     try {
-      started = testnet && (await driver.up({ ...start!, testnet, lifetime: 'private' }, progress, signal))
+      started = testnet && (await driver.up({ ...start!, testnet, timeLapse, lifetime: 'private' }, progress, signal))
       await started?.ready()
       await started?.converged?.(its.every(({ experiment }) => experiment.spec.steadyState.finalizing !== false))
       await pLimit(jobs).map(its, runOne)
@@ -59,6 +71,15 @@ export async function runAll<Request extends RunRequest>(
     }
     if (started) progress.update(`taking ${testnet?.metadata.name} down`)
     await started?.stop().catch(error => progress.line(describeFailure(error).problems.join('; ')))
+    return left
+  }
+  for (const [testnet, its] of Map.groupBy(requests, ({ testnet }) => start && testnet)) {
+    let [left, factor] = [its, testnet && firstFactor(start?.timeLapse, testnet)]
+    while (left.length > 0 && !signal.aborted) {
+      left = await runOn(testnet, left, factor)
+      factor = lowerFactor(factor)
+      if (left.length > 0) progress.line(loweredText(factor))
+    }
   }
   if (errors.length > 0 && !hasResult) throw errors[0]
 }

@@ -38,7 +38,7 @@ export interface RunOptions extends PlaceOptions, ReportOptions {
   /** A file, or the name of a testnet; the one that the experiment names when absent. */
   readonly on?: string
   readonly from?: string
-  readonly timeLapse?: number
+  readonly timeLapse?: number | true
   readonly simulated?: boolean
   readonly seed?: string
   readonly seeds?: number

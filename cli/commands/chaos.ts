@@ -19,7 +19,7 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
     .description('run a ChaosExperiment on the testnet it names, or all those in a folder')
   addReportOptions(addPlaceOptions(run))
     .option('--on <testnet>', 'use this testnet: a file, which is started for the run, or the name of one that runs')
-    .addOption(timeLapseOption("run other projects' clients so many times as fast; needs --on with a file"))
+    .addOption(timeLapseOption("run other projects' clients faster; needs --on with a file"))
     .addOption(
       new Option('--from <saved>', 'begin with the chain that `trellis save` wrote; needs --on with a file').conflicts(
         'simulated',

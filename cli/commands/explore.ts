@@ -40,7 +40,7 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
     .option('--timers <times>', 'timeouts of your client, such as 20s,2m; some faults end around them', text =>
       text.split(',').map(parseTime),
     )
-    .addOption(timeLapseOption('search so many times as fast, and repeat failures in true time'))
+    .addOption(timeLapseOption('let the clients run faster, and repeat failures in true time'))
     .option('--runs <count>', 'end after drawing this many experiments', numberFrom(1))
     .option('--finds <count>', 'end with this many finds; 10 by default', numberFrom(1))
     .option('--seed <seed>', 'the same seed and options draw the same faults; a new one by default')

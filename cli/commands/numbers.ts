@@ -22,6 +22,9 @@ export const numberFrom =
   }
 
 export const timeLapseOption = (description: string): Option =>
-  new Option('--time-lapse <factor>', description)
+  new Option(
+    '--time-lapse [factor]',
+    `${description}. Without a factor, Trellis chooses one and lowers it if necessary`,
+  )
     .argParser(numberFrom(2, 'whole number', MAX_TIME_LAPSE))
     .conflicts('simulated')

@@ -28,6 +28,7 @@ import { endOf, isLasting } from '../../chaos/link-rules.ts'
 import type { Client } from '../../clients/presets/client.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { clientOf } from '../../testnet/expand.ts'
+import { firstFactor } from '../chosen-lapse.ts'
 import { UsageError } from '../errors.ts'
 import { expandWritten, planCandidate, whyNotExpectedToPass, withPromisedLimits } from './check.ts'
 import { readLimits } from './limits.ts'
@@ -73,7 +74,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   const timersMs = [
     ...timers.map(milliseconds),
     ...timersOf(testnet).filter(
-      ms => settings.simulated || ms <= LONGEST_FAULT_SHARE * limitMs * (settings.timeLapse ?? 1),
+      ms => settings.simulated || ms <= LONGEST_FAULT_SHARE * limitMs * (firstFactor(settings.timeLapse, testnet) ?? 1),
     ),
   ]
   const spaceOf = (variant: WrittenTestnet): SearchSpace | undefined => {

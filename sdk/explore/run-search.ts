@@ -17,6 +17,7 @@ import { age, plural, span } from '../../foundation/format.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { whyOtherChain } from '../../local/saved/manifest.ts'
 import { placements } from '../../testnet/expand.ts'
+import { fellBehind, firstFactor, loweredText, lowerFactor } from '../chosen-lapse.ts'
 import type { StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { openSavedIfNamed } from '../local/saved.ts'
@@ -81,10 +82,8 @@ async function searchInFolder(
   const folder = new SearchFolder(settings.out, request.subject, settings, origins)
   const state = folder.open(request.seed)
   const fixedJobs = settings.jobs ?? (settings.cluster ? CLUSTER_JOBS : settings.simulated && availableParallelism())
-  const concurrency = new Concurrency(
-    placements(request.testnet).filter(node => !isTwin(node)).length,
-    settings.timeLapse,
-  )
+  let factor = firstFactor(settings.timeLapse, request.testnet)
+  const concurrency = new Concurrency(placements(request.testnet).filter(node => !isTwin(node)).length, factor)
   const jobs = (): number => fixedJobs || concurrency.jobs
   const [began, secondsBefore] = [performance.now(), state.seconds]
   const leftMs = (): number => limitMs - (performance.now() - began)
@@ -101,6 +100,11 @@ async function searchInFolder(
   let cutShort: string | undefined
   const noteRun = ({ record, verdict, tookMs }: TrialRun): void => {
     if (verdict.result === 'failed') lastFailureMs = tookMs
+    // Runs that fell behind together count once.
+    if (settings.timeLapse === true && fellBehind(verdict) && verdict.timeLapse === factor) {
+      factor = lowerFactor(factor)
+      progress.line(loweredText(factor))
+    }
     if (!record) request.onRefusal?.(state, verdict.reason)
     unsteady = record?.steady || verdict.result === 'failed' ? 0 : unsteady + 1
     if (unsteady < Math.max(jobs(), MAX_UNSTEADY[state.runs.passed + state.runs.failed > 0 ? 'later' : 'first'])) return
@@ -115,7 +119,7 @@ async function searchInFolder(
       const start = readMachine()
       const end = concurrency.begin(start)
       const result = {
-        ...(await trials.run(planned, signal, allowsTimeLapse)),
+        ...(await trials.run(planned, signal, allowsTimeLapse ? factor : undefined)),
         tookMs: Math.round(performance.now() - start.atMs),
       }
       // An overloaded machine also keeps a testnet from its steady state.

@@ -44,7 +44,7 @@ export const exploreSettingsSchema = shrinkSettingsSchema.extend({
     .array(duration({ min: '1s', max: '1h' }))
     .max(16)
     .optional(),
-  timeLapse: hostSettingsSchema.shape.timeLapse,
+  timeLapse: hostSettingsSchema.shape.timeLapse.or(z.literal(true)),
   runs: z.int().min(1).optional(),
   finds: z.int().min(1).max(MAX_FINDS).optional(),
 })

@@ -23,7 +23,7 @@ type UntimedRun = Omit<TrialRun, 'tookMs'>
 
 export interface Trials {
   /** A run that cannot begin or is lost is inconclusive. Rejects with the signal's reason, or when no run can work. */
-  run(planned: PlannedCandidate, signal: AbortSignal, allowsTimeLapse: boolean): Promise<UntimedRun>
+  run(planned: PlannedCandidate, signal: AbortSignal, timeLapse: number | undefined): Promise<UntimedRun>
   close(): void
 }
 
@@ -55,11 +55,11 @@ function lostRun(candidate: Candidate, { message }: Error, fidelity: Verdict['fi
 }
 
 /** Each run has its own host process, which removes the testnet even when this process is killed. */
-export function realTrials({ cluster, from, timeLapse: factor }: CommonSettings, origins: Origins): Trials {
+export function realTrials({ cluster, from }: CommonSettings, origins: Origins): Trials {
   let hasStarted = false
   return {
-    async run({ candidate, faults }, signal, allowsTimeLapse) {
-      const timeLapse = allowsTimeLapse && !faults.some(({ traits }) => traits.needsTrueTime) ? factor : undefined
+    async run({ candidate, faults }, signal, factor) {
+      const timeLapse = faults.some(({ traits }) => traits.needsTrueTime) ? undefined : factor
       const { testnet, experiment } = cluster ? candidate : withPaths(candidate, origins, path => path)
       const host = new HostProcess()
       try {

@@ -25,7 +25,12 @@ export const hostSettingsSchema = z.strictObject({
 })
 
 /** @throws UsageError when settings that need processes of this machine meet a cluster or a simulation */
-export function checkLocalSettings({ cluster, simulated, from, timeLapse }: z.infer<typeof hostSettingsSchema>): void {
+export function checkLocalSettings({
+  cluster,
+  simulated,
+  from,
+  timeLapse,
+}: Partial<Record<'cluster' | 'simulated' | 'from' | 'timeLapse', unknown>>): void {
   const what = (from !== undefined && 'a saved testnet') || (timeLapse && 'a time lapse')
   if (what && (cluster || simulated))
     throw new UsageError(

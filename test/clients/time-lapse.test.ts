@@ -7,6 +7,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { Verdict } from '../../api/verdict.ts'
 import { buildNativeTracer } from '../../foundation/native-build.ts'
 import { timeLapseEnvironment, toTrueTime } from '../../foundation/time-lapse.ts'
+import { fellBehind, firstFactor, lowerFactor } from '../../sdk/chosen-lapse.ts'
+import { readTestnetFile } from '../../sdk/documents.ts'
 import { commandLine, experimentYaml, realNodes, testnetYaml } from '../local/command-line.ts'
 import { expectResult } from '../support/overload.ts'
 import { clientYaml, hasClient, hasNamespaces, settingsOf, skipped } from './testnet.ts'
@@ -67,6 +69,17 @@ describe('a time lapse', { skip: !canRun }, () => {
     expect(
       dates.map(date => toTrueTime(lapse, Number(date))).filter(at => at >= before && at <= Date.now() + 1),
     ).toHaveLength(2)
+  })
+
+  test('chooses its factor, and lowers it until the run has a result', { timeout: 600_000 }, async () => {
+    const file = cli.file('cut.yaml', experimentYaml('net', halves.replace('30s', '10s')))
+    const on = cli.file('net.yaml', two('cometbft'))
+    const { stdout, stderr } = await cli.run('chaos', 'run', file, '--on', on, '--time-lapse', '-o', 'json')
+    const verdict = JSON.parse(stdout) as Verdict
+    const lowered = stderr.match(/the machine fell behind/g) ?? []
+    const first = firstFactor(true, readTestnetFile(join(cli.folder, on), undefined).testnet)
+    expect(verdict.timeLapse).toBe(lowered.reduce<number | undefined>(factor => lowerFactor(factor), first))
+    expect(fellBehind(verdict)).toBe(false)
   })
 
   test("cuts and pauses CometBFT, and reports in the chain's time", async () => {
