@@ -38,7 +38,7 @@ export const isCertain = ({ verdict }: Pick<TrialRun, 'verdict'>, finding: strin
   )
 
 /** Returns the forms in which a failure is tried again: the stage in which it showed, that stage many times, and the whole. */
-export function formsOf({ check, isSimulated }: SearchExecutor, candidate: Candidate): Candidate[] {
+export function formsToTry({ check, isSimulated }: SearchExecutor, candidate: Candidate): Candidate[] {
   // Nothing but the seed decides a simulated run, so another form only has other luck.
   if (isSimulated) return [candidate, candidate, candidate]
   const last = lastStage(candidate)

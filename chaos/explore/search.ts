@@ -1,7 +1,7 @@
 // The search: it draws experiments, and beside them confirms, shrinks and repeats what has failed.
 
 import { type Candidate, type CheckedCandidate, checkedOf, kindsOf, lastStage, withBegunStages } from './candidate.ts'
-import { confirm, formsOf, isCertain } from './confirm.ts'
+import { confirm, formsToTry, isCertain } from './confirm.ts'
 import { noteTried } from './reached.ts'
 import { REPETITIONS, repeatFind, shrinkOnce } from './shrink.ts'
 import { type Confirmed, countRun, type SearchState, type UnconfirmedFailure } from './state.ts'
@@ -192,7 +192,7 @@ function nextStep(state: SearchState, executor: SearchExecutor, listener: Search
 
 /** Looks for a form in which a certain find fails again. It stays a find without one. */
 async function tryAgain(executor: SearchExecutor, find: Confirmed): Promise<TrialRun | undefined> {
-  const forms = formsOf(executor, find.candidate)
+  const forms = formsToTry(executor, find.candidate)
   const outcome = await confirm(executor, find, forms)
   find.isRepeatable = 'run' in outcome
   if (!('run' in outcome)) {
@@ -209,7 +209,7 @@ async function tryAgain(executor: SearchExecutor, find: Confirmed): Promise<Tria
 async function confirmNext(state: SearchState, executor: SearchExecutor, listener: SearchListener): Promise<void> {
   const failure = state.toConfirm[0]!
   const isNew = !isKnown(state, failure, executor)
-  const outcome = isNew ? await confirm(executor, failure, formsOf(executor, failure.candidate)) : undefined
+  const outcome = isNew ? await confirm(executor, failure, formsToTry(executor, failure.candidate)) : undefined
   state.toConfirm.shift()
   if (outcome && 'run' in outcome) addFind(state, failure, { ...outcome, isRepeatable: true }, executor, listener)
   else if (outcome && (outcome.failsAnyway || state.unconfirmed.length < MAX_UNCONFIRMED))
