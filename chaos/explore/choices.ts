@@ -107,13 +107,13 @@ export class FaultChoices {
     return this.chance.pick(this.#validators).name
   }
 
-  /** Returns a duration between so many block intervals, or one just below or above a timer of the nodes. A brief one is at most the fewest. */
+  /** Returns a duration between so many block intervals, or one just below or above a timer of the nodes. A brief one takes only a few. */
   duration(fewest: number, most: number): number {
     const { chance, space } = this
     if (space.isBrief)
-      return chance.logarithmic(
+      return chance.between(
         Math.max(SHORTEST_MS, this.blocks(Math.min(fewest, BRIEF_BLOCKS))),
-        this.blocks(Math.max(fewest, BRIEF_BLOCKS + 1)),
+        this.blocks(BRIEF_BLOCKS + 1),
       )
     const timers = space.timersMs.filter(ms => ms >= this.blocks(fewest))
     if (timers.length > 0 && chance.is(AROUND_TIMER_SHARE)) return chance.pick(timers) * chance.pick([0.9, 1.1, 1.3])

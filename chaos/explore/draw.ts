@@ -73,7 +73,11 @@ function schedule(chosen: readonly Variant[], space: SearchSpace, chance: Chance
   let latest: Placed | undefined
   const add = (kind: SearchKind, draft: FaultDraft, start: Start, mayFlap = true): void => {
     const traits = writtenTraits(draft.action)
-    const flaps = mayFlap && (traits.splitsNetwork || actsOnProcesses(traits)) && !traits.standsAlone && chance.is(0.12)
+    const flaps =
+      mayFlap &&
+      (traits.splitsNetwork || actsOnProcesses(traits)) &&
+      !traits.standsAlone &&
+      chance.is(space.isBrief ? 0.4 : 0.12)
     const placed = place(`${nameOfKind(kind)}-${faults.length + 1}`, traits, { ...draft, flaps }, start, space, chance)
     faults.push(placed.fault)
     const [own, other] = [placed.span, latest?.span]
@@ -152,7 +156,7 @@ function place(
   traits: FaultTraits,
   { action, nodes, durationMs, flaps }: FaultDraft & { readonly flaps: boolean },
   start: Start,
-  { testnet }: SearchSpace,
+  { testnet, isBrief }: SearchSpace,
   chance: Chance,
 ): Placed {
   const { after, event, withinMs } = start
@@ -160,8 +164,8 @@ function place(
   const isAll = nodes === undefined || nodes.length === testnet.nodes.length
   const turnsMs = (traits.staggerMs ?? 0) * ((nodes?.length ?? 1) - 1)
   const times = durationMs && !event && turnsMs === 0 && flaps ? chance.whole(2, 5) : 1
-  const onceMs = durationMs && Math.max(SHORTEST_MS, durationMs / Math.sqrt(times))
-  const everyMs = (onceMs ?? 0) + chance.between(1_500, 4_000)
+  const onceMs = durationMs && Math.max(SHORTEST_MS, durationMs / (isBrief ? 1 : Math.sqrt(times)))
+  const everyMs = (onceMs ?? 0) + (isBrief ? chance.between(500, 2_000) : chance.between(1_500, 4_000))
   const watched = start.nodes ?? (event === 'signed' && !isAll ? nodes : undefined)
   const when = {
     ...(after !== undefined && { after }),

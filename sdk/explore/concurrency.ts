@@ -54,7 +54,7 @@ export class Concurrency {
     return (end, wasOverloaded) => {
       const coresPerRun = (end.busyMs - start.busyMs) / (this.#advance(end, -1) - runMsBefore)
       // Other programs count as busy time too, so only an overloaded run leads below the usual number.
-      const fitting = Math.max(this.#usual, Math.floor((BUSY_SHARE * this.#cores) / coresPerRun) || 0)
+      const fitting = Math.max(this.#usual, Math.round((BUSY_SHARE * this.#cores) / coresPerRun) || 0)
       // Runs that were overloaded together count once.
       if (wasOverloaded) this.#tooMany = Math.min(this.#tooMany, Math.max(2, jobsBefore, this.#jobs))
       this.#calmRuns = wasOverloaded ? 0 : this.#calmRuns + 1

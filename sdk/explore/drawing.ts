@@ -47,7 +47,7 @@ const LONGEST_FAULT_SHARE = 0.1
 /** One of so many simulated runs has the whole testnet, and the others a reduced one. */
 const WHOLE_EVERY = 5
 /** The share of the stages of a real run whose faults are brief. */
-const BRIEF_SHARE = 0.8
+const BRIEF_SHARE = 0.85
 /** Block intervals that the heal between two stages usually takes. */
 const HEAL_BLOCKS = 6
 /** A bug that 3 in 100 faults show stays hidden in fewer than 1 in 20 searches with so many. */
