@@ -19,6 +19,9 @@ const RETRY_MS = 1_000
 /** Nodes that are tried for one canary, one after the other, until one answers. */
 const MAX_ASKED = 3
 const NO_ANSWER = 'no answer'
+/** Only a request without a connection has certainly not arrived. */
+const NOT_CONNECTED = /\bconnect E/
+const DISPLACED_BY_COPY = 'a node that did not answer may have taken a copy, which spends the same funds'
 /** The HTTP status of a sidecar that cannot create a transaction for its client, or cannot read those of its blocks. */
 const NOT_IMPLEMENTED = 501
 /** The HTTP status of a sidecar whose transaction was displaced by another one of Trellis. */
@@ -74,7 +77,11 @@ export async function sendCanaries(
     let canary: Canary | undefined
     // If a node does not answer, another one of its side is tried.
     for (const node of [...members.slice(first), ...members.slice(0, first)].slice(0, MAX_ASKED)) {
-      canary = await send(index, side, clients.get(node)!, source, now, signal)
+      const mayHaveCopy = canary !== undefined && (canary.mayHaveCopy || !NOT_CONNECTED.test(canary.refused!))
+      canary = {
+        ...(await send(index, side, clients.get(node)!, source, now, signal)),
+        ...(mayHaveCopy && { mayHaveCopy }),
+      }
       if (canary.id !== null || canary.refused?.startsWith(NO_ANSWER) !== true) break
     }
     if (canary) recorder.canary(canary)
@@ -183,6 +190,9 @@ export async function findFates(search: CanarySearch, signal: AbortSignal): Prom
       if (blocks.length > 0) return Object.assign(canary, { fate: blocks.length > 1 ? 'doubled' : 'included', blocks })
       const found = await fateInPools(canary.id!, chain.hashes, nodes, signal)
       if (found.fate !== 'lost' && found.fate !== 'missing') return Object.assign(canary, { blocks }, found)
+      // A sidecar signs each copy anew, so it may have another id.
+      if (canary.mayHaveCopy && !canary.account)
+        return Object.assign(canary, { blocks, fate: 'refused', refused: DISPLACED_BY_COPY })
       const isUsed = await isNonceUsed(canary, nodes, signal)
       const isAbsent = canary.account ? isUsed === false : chain.isWhole
       return Object.assign(canary, { blocks, fate: isUsed ? 'included' : isAbsent ? found.fate : 'unknown' })

@@ -100,7 +100,7 @@ export function canarySender(bytes: Uint8Array): Uint8Array | undefined {
   return index === undefined ? undefined : canaryKey(Number(index))
 }
 
-/** A signed transaction to the account itself that contains the bytes. */
+/** Returns a signed transaction to the account itself that contains the bytes. The signature has no randomness, so all nodes give it the same id. */
 export const signToSelf = (bytes: Uint8Array, key: Uint8Array, nonce: number): string =>
   Transaction.prepare({
     chainId: BigInt(CHAIN_ID),
@@ -111,5 +111,5 @@ export const signToSelf = (bytes: Uint8Array, key: Uint8Array, nonce: number): s
     gasLimit: BigInt(TRANSFER_GAS + GAS_PER_BYTE * bytes.length),
     data: `0x${bytesToHex(bytes)}`,
   })
-    .signBy(key)
+    .signBy(key, false)
     .toHex()
