@@ -86,7 +86,7 @@ async function explore(
 }
 
 const longCut: Bug = ({ faults }) =>
-  faults.some(({ fault }) => fault.action.kind === 'partition' && fault.durationMs! >= 5_000) && 'state'
+  faults.some(({ fault }) => fault.action.kind === 'partition' && fault.durationMs! >= 3_500) && 'state'
 const anyCrash: Bug = ({ faults }) => faults.some(({ traits }) => traits.killsProcess) && 'durability'
 
 test('a limit goes with its fault, and follows it to a new name', () => {
@@ -113,7 +113,7 @@ test('a failure shrinks to one fault on one node of a smaller testnet, with a ro
   expect(experiment.spec.faults).toEqual([
     {
       name: expect.any(String),
-      duration: expect.stringMatching(/^(5|8)s$/),
+      duration: expect.stringMatching(/^(4|5)s$/),
       select: { names: [expect.any(String)] },
       partition: { shape: 'isolate' },
     },
