@@ -43,6 +43,15 @@ const STACK =
   'goroutine 7 [running]:\nmain.rescue()\n\t/src/main.go:5 +0x1\npanic({0x6f, 0x7c})\n\truntime/panic.go:860 +0x1\nmain.get()\n\t/src/db.go:9 +0x2'
 
 test.each([
+  ['rejected msg on chID 0x40 from b089: unsolicited BlockResponse from peer b089', 0],
+  ['assignment to entry in nil map', 2],
+])('a connection of CometBFT that panics with "%s" raises %i alarms', (words, count) => {
+  const panicked = `E[2026-12-31|01:51:16.905] MConnection panicked module=p2p err="${words}" stack=${JSON.stringify(STACK)}`
+  const stopped = `E[2026-12-31|01:51:16.905] Stopping peer for error module=p2p err="recovered from panic: ${words}"`
+  expect(alarmsIn(`${panicked}\n${stopped}`)).toHaveLength(count)
+})
+
+test.each([
   [RACE, 'race | WARNING: DATA RACE (pool.go:31)'],
   ['WARNING: ThreadSanitizer: data race (pid=9)', 'race | WARNING: ThreadSanitizer: data race (pid=9)'],
   ['==9==ERROR: LeakSanitizer: detected memory leaks', 'sanitizer | ==9==ERROR: LeakSanitizer: detected memory leaks'],
