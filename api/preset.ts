@@ -5,19 +5,25 @@ import { valueAt } from './explain.ts'
 import { documentHeader, objectName } from './metadata.ts'
 import type { Kind, Resolution } from './parse.ts'
 import { isPresetFile } from './protocols.ts'
+import { type Variations, withPresetVariations } from './variations.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** The fields of both parts are checked in the Testnet, which may complete them. */
+/** The fields of its parts are checked in the Testnet, which may complete them. */
 const presetSchema = z.strictObject({
   ...documentHeader('Preset', objectName(63, 'besu')),
-  spec: z.strictObject({ chain: z.looseObject({}).default({}), client: z.looseObject({}) }),
+  spec: z.strictObject({
+    chain: z.looseObject({}).default({}),
+    client: z.looseObject({}),
+    variations: z.looseObject({}).default({}),
+  }),
 })
 export const presetKind: Kind<z.infer<typeof presetSchema>> = { kind: 'Preset', schema: presetSchema }
 
 export interface PresetLayer {
   readonly chain: Fields
   readonly client: Fields
+  readonly variations: Fields
   /** Returns the violation with its place in the preset's file. */
   problem(violation: RuleViolation): Problem
 }
@@ -46,7 +52,9 @@ export function resolvePresets(testnet: object, read: PresetReader): Resolution 
     if ('from' in own.rest || (own.field[0] === 'from' && 'preset' in own.rest))
       violations.push({ path, message: 'a client has either `preset` or `from`', fix: 'remove one of them' })
     if (!Array.isArray(layers)) violations.push({ path, ...layers })
-    return Array.isArray(layers) ? [{ index, path, layers, client: own.rest, chain: chainOf(layers) }] : []
+    return Array.isArray(layers)
+      ? [{ index, path, layers, from: own.from, client: own.rest, chain: chainOf(layers) }]
+      : []
   })
   if (uses.length === 0) return { ...unchanged, violations }
 
@@ -59,16 +67,26 @@ export function resolvePresets(testnet: object, read: PresetReader): Resolution 
       : group
   })
   const { chain: _, ...spec } = valueAt(testnet, ['spec']) as Fields
+  const { variations: ownVariations = {} } = spec
+  // The settings of one client mean nothing to another.
+  const isOneClient = uses.length === groups.length && uses.every(({ from }) => from === uses[0]!.from)
+  const offered = uses.flatMap(use => use.layers.map(layer => layer.variations))
+  const ofPreset = Object.entries(Object.assign({}, ...offered)).filter(
+    ([name, entry]) => entry !== false && (isOneClient || valueAt(ownVariations, [name]) === false),
+  )
+  const variations = isFields(ownVariations)
+    ? withPresetVariations(ownVariations as Variations, Object.fromEntries(ofPreset) as Variations, groups)
+    : ownVariations
   return {
-    plain: { ...testnet, spec: { chain, ...spec, groups: resolved } },
+    plain: { ...testnet, spec: { chain, ...spec, groups: resolved, ...(ofPreset.length > 0 && { variations }) } },
     violations,
     problem(violation) {
       const [, part, index, field] = violation.path
-      if (part === 'chain')
+      if (part === 'chain' || part === 'variations')
         return inPreset(
           violation,
           1,
-          { chain: ownChain },
+          { chain: ownChain, variations: ownVariations },
           uses.flatMap(use => use.layers),
         )
       const use = part === 'groups' && field === 'client' ? uses.find(each => each.index === index) : undefined
@@ -91,7 +109,7 @@ function overrideWith(below: Fields, above: Fields): Fields {
 }
 
 /** `args` and `exec.keep` name what is added to a preset. A testnet must not drop the signing state of its preset by keeping a log. */
-function overrideClient(below: Fields, above: Fields): Fields {
+export function overrideClient(below: Fields, above: Fields): Fields {
   const [args, keep] = [['args'], ['exec', 'keep']].map(path => {
     const lists = [below, above].map(layer => valueAt(layer, path))
     return lists.every(Array.isArray) ? lists.flat() : undefined

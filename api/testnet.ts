@@ -15,6 +15,7 @@ import { roleNames } from './roles.ts'
 import { discovery, gossipsub, limitsSchema, nodeNetwork, nodeSettings } from './settings.ts'
 import { casper, kademlia, type StackName, stacks } from './stacks.ts'
 import { bytes, duration, fraction, milliseconds, percent, rate } from './units.ts'
+import { variationsSchema } from './variations.ts'
 
 export const MAX_GROUPS = 64
 export const MAX_NODES = 5_000
@@ -361,6 +362,7 @@ export const testnetSpecSchema = z.strictObject({
     })
     .optional()
     .describe('How experiments may inject faults into this testnet.'),
+  variations: variationsSchema.optional(),
   suspend: z
     .boolean()
     .default(false)

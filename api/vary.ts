@@ -8,7 +8,7 @@ import { fieldsAt, schemaAt } from './schema-walk.ts'
 /** Names listed in a message at most. */
 const MAX_LISTED = 16
 
-export type Variation<T> = { readonly value: T } | { readonly violations: readonly RuleViolation[] }
+export type Varied<T> = { readonly value: T } | { readonly violations: readonly RuleViolation[] }
 
 /**
  * The document with the values, checked. Violations name their place in the document, or in the matrix where the matrix
@@ -19,7 +19,7 @@ export function vary<T extends object>(
   document: T,
   assignments: readonly Assignment[],
   prefix = '',
-): Variation<T> {
+): Varied<T> {
   const varied = withValues(kind, document, assignments, prefix)
   return 'value' in varied ? checkPlain(kind, varied.value) : varied
 }
@@ -30,7 +30,7 @@ export function withValues<Written>(
   document: Written,
   assignments: readonly Assignment[],
   prefix = '',
-): Variation<Written> {
+): Varied<Written> {
   const violations: RuleViolation[] = []
   let varied: unknown = document
   for (const { field, value, path } of assignments) {

@@ -186,7 +186,10 @@ function usable(root: string, testnet: Testnet): LocalTestnet | undefined {
       `${downAdvice(name)}; --name NAME starts this one under another name`,
     )
   }
-  if (record && !isDeepStrictEqual(record.testnet, JSON.parse(JSON.stringify(testnet)))) {
+  // Only a search reads the variations.
+  const plain = ({ spec: { variations: _, ...spec }, ...rest }: Testnet) =>
+    JSON.parse(JSON.stringify({ ...rest, spec }))
+  if (record && !isDeepStrictEqual(plain(record.testnet as Testnet), plain(testnet))) {
     throw new LocalError(
       'other-spec',
       `${found.folder} keeps the data of another chain: a different Testnet with the name ${name}, from ${record.file}`,

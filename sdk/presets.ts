@@ -49,7 +49,8 @@ function readPreset(from: string, base: string, home: string, depth: number): Re
   const { value, problem } = document!
   const next = splitClient(value.spec.client)
   const client = withPathsFrom(next?.rest ?? value.spec.client, dirname(file), home) as PresetLayer['client']
-  const layer = { chain: value.spec.chain, client, problem }
+  const variations = withClientPaths(value.spec.variations, dirname(file), home) as PresetLayer['variations']
+  const layer = { chain: value.spec.chain, client, variations, problem }
   if (!next) return [layer]
   const below = readPreset(next.from, dirname(file), home, depth + 1)
   if (Array.isArray(below)) return [...below, layer]
@@ -92,4 +93,15 @@ function withPathsFrom(part: unknown, folder: string, home: string): unknown {
   if (typeof part !== 'string' || !/^\.\.?\//.test(part)) return part
   const path = relative(home, resolve(folder, part))
   return path.startsWith('../') ? path : `./${path}`
+}
+
+/** Does the same for each `client` in the variations. */
+function withClientPaths(part: unknown, folder: string, home: string): unknown {
+  if (typeof part !== 'object' || part === null || Array.isArray(part)) return part
+  return Object.fromEntries(
+    Object.entries(part).map(([field, each]) => [
+      field,
+      (field === 'client' ? withPathsFrom : withClientPaths)(each, folder, home),
+    ]),
+  )
 }

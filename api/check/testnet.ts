@@ -20,6 +20,7 @@ import { checkResolved } from './resolved.ts'
 import { checkStack } from './stack.ts'
 import { checkSync } from './sync.ts'
 import { checkTwins } from './twins.ts'
+import { checkVariations } from './variations.ts'
 
 /** All violations of a Testnet that matches the schema. */
 export function checkTestnet(testnet: Testnet): RuleViolation[] {
@@ -42,6 +43,7 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkExec(testnet),
     ...checkExecution(testnet),
     ...checkPlatform(testnet),
+    ...checkVariations(testnet),
   ]
 }
 
@@ -67,6 +69,7 @@ const hints: readonly (readonly [pattern: string, fix: string])[] = [
   ['spec.groups.*.client.exec.ask', 'the command that prints the state of the client is `status`'],
   ['spec.groups.*.load', WHOLE_TESTNET],
   ['spec.groups.*.config', 'write the settings themselves: `logLevel`, `websocket`, `network`'],
+  ['spec.groups.*.client.variations', 'write them in `spec.variations`'],
   ['spec.resources', IN_LAYERS],
   ['spec.storage', IN_LAYERS],
   ['spec.pod', IN_LAYERS],

@@ -15,7 +15,7 @@ import {
 } from '../../api/experiment-matrix.ts'
 import type { Kind } from '../../api/parse.ts'
 import type { Testnet } from '../../api/testnet.ts'
-import { atItsValue, type Variation, vary } from '../../api/vary.ts'
+import { atItsValue, type Varied, vary } from '../../api/vary.ts'
 import { typesIn, writtenTraits } from '../faults/table.ts'
 import { checkFaults } from './check-faults.ts'
 import { checkLimits } from './check-limits.ts'
@@ -150,7 +150,7 @@ export const checkShared = ({ spec }: ChaosExperiment): RuleViolation[] =>
   )
 
 /** The testnet of a run: the given one with the values that the matrix has for it. */
-export function testnetOfRun(testnet: Testnet, { assignments }: Pick<MatrixRun, 'assignments'>): Variation<Testnet> {
+export function testnetOfRun(testnet: Testnet, { assignments }: Pick<MatrixRun, 'assignments'>): Varied<Testnet> {
   const its = assignments.filter(isOfTestnet)
   const [first] = its
   if (!first) return { value: testnet }
@@ -219,7 +219,7 @@ function runWith(
   { spec, metadata, ...rest }: ChaosExperiment,
   assignments: readonly Assignment[],
   number: number,
-): Variation<ChaosExperiment> {
+): Varied<ChaosExperiment> {
   const { matrix: _matrix, schedule: _schedule, suspend: _suspend, repeat: _repeat, ...own } = spec
   const document: ChaosExperiment = {
     ...rest,

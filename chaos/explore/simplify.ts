@@ -189,10 +189,20 @@ function* smallerTestnets({
     const names = Array.from({ length: count }, (_, number) => `${name}-${number}`)
     const used = names.filter(node => text.includes(`"${node}"`))
     const spare = isProducer(group) ? Math.max(0, validators - FEWEST_VALIDATORS) : count
+    const overridesBelow = (end: number) =>
+      group.overrides && { overrides: group.overrides.filter(own => own.index < end) }
+    if (group.overrides)
+      yield withSpec(`no overrides in ${name}`, {
+        ...spec,
+        groups: spec.groups.with(index, without(group, 'overrides')),
+      })
     const fewest = Math.max(used.length, count - spare)
     for (const left of new Set([fewest, Math.ceil((fewest + count) / 2), count - 1])) {
       if (left < fewest || left >= count) continue
-      const groups = left === 0 ? spec.groups.toSpliced(index, 1) : spec.groups.with(index, { ...group, count: left })
+      const groups =
+        left === 0
+          ? spec.groups.toSpliced(index, 1)
+          : spec.groups.with(index, { ...group, count: left, ...overridesBelow(left) })
       // Named nodes with a number that no longer exists take that of an unnamed one.
       const free = names.slice(0, left).filter(node => !used.includes(node))
       const moved = used.filter(node => names.indexOf(node) >= left)

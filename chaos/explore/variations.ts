@@ -1,85 +1,151 @@
 // Draws the testnet of a run, as the generator of CometBFT's end-to-end tests does: many bugs need a certain size, load or setting.
 
 import type { MatrixValue } from '../../api/experiment-matrix.ts'
-import type { ClientSettings } from '../../api/protocols.ts'
+import { valueAt } from '../../api/explain.ts'
+import { overrideClient } from '../../api/preset.ts'
 import { isProducer } from '../../api/roles.ts'
+import { builtInSettings } from '../../api/settings.ts'
+import { fractionParts, percentage } from '../../api/units.ts'
+import type { Alternative, BuiltInVariation, Variation, Variations } from '../../api/variations.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { WrittenTestnet } from './candidate.ts'
 
-type WrittenSpec = WrittenTestnet['spec']
-type Group = Omit<WrittenSpec['groups'][number], 'client'> & { readonly client?: Partial<ClientSettings> }
-type Spec = Omit<WrittenSpec, 'groups'> & { readonly groups: Group[] }
+type Spec = WrittenTestnet['spec']
+type Group = Spec['groups'][number]
 
 /** A change of the testnet, and the value by which a report names it. */
 type Change = { readonly value: MatrixValue; readonly spec: Spec } | undefined
-type Variation = (spec: Spec, validators: Group, chance: Chance) => Change
 
-/** Each variation is drawn for this share of the runs, so that any two meet soon and some runs have none. */
-const DRAWN_SHARE = 0.4
 /** With more, few runs fit on a machine. Seven validators can spare two. */
 const MOST_VALIDATORS = 7
-const USUAL_WEIGHT = 100
+/** The longest name of a group, less the suffix of a part. */
+const PART_NAME_CHARS = 18
 
-const withGroup = (spec: Spec, group: Group): Spec => ({ ...spec, groups: [...spec.groups, group] })
+/** The share of the runs that get each. Any two meet soon, and a chain without transactions hides many bugs. */
+const shares: Readonly<Record<BuiltInVariation, number>> = { size: 0.4, weights: 0.35, load: 0.75, lateNode: 0.4 }
+
+const countOf = (groups: readonly Group[]): number => groups.reduce((sum, { count = 1 }) => sum + count, 0)
 
 /** Each leaves alone what the file has chosen already, apart from the size. */
-const variations: Readonly<Record<string, Variation>> = {
-  validators: (spec, validators, chance) => {
-    const { count = 1 } = validators
-    if (count >= MOST_VALIDATORS) return undefined
-    const value = chance.whole(count + 1, MOST_VALIDATORS)
-    return {
-      value,
-      spec: { ...spec, groups: spec.groups.map(it => (it === validators ? { ...it, count: value } : it)) },
-    }
+const builtIns: Readonly<Record<BuiltInVariation, (spec: Spec, chance: Chance) => Change>> = {
+  size(spec, chance) {
+    const [first, ...others] = spec.groups.filter(isProducer)
+    const most = MOST_VALIDATORS - countOf(others)
+    if (most < 1) return undefined
+    const count = chance.whole(1, most)
+    const groups = spec.groups.map(group => (group === first ? { ...group, count } : group))
+    return { value: count + countOf(others), spec: { ...spec, groups } }
   },
-  // It has from a fifth to two fifths of the weight, so that the chain can spare it in some runs and not in others.
-  'a heavy validator': (spec, validators, chance) => {
-    if (spec.groups.some(({ weight }) => weight !== undefined)) return undefined
-    const weight = Math.ceil(
-      (spec.defaults?.weight ?? USUAL_WEIGHT) * (validators.count ?? 1) * chance.between(1 / 4, 2 / 3),
-    )
-    return { value: weight, spec: withGroup(spec, { ...validators, name: 'heavy', count: 1, weight }) }
-  },
-  load: (spec, _, chance) => {
-    const rate = Math.round(chance.logarithmic(2, 50))
-    return spec.load ? undefined : { value: rate, spec: { ...spec, load: { rate } } }
-  },
-  'a node that joins at height': (spec, { client }, chance) => {
+  lateNode(spec, chance) {
     if (spec.groups.some(({ joins }) => joins)) return undefined
     const height = chance.whole(10, 40)
-    const late = { name: 'late', role: 'full', joins: { height }, ...(client && { client }) } as const
-    return { value: height, spec: withGroup(spec, late) }
+    const { client, image } = spec.groups.find(isProducer)!
+    const late: Group = { name: 'late', role: 'full', joins: { height }, ...(image && { image }) }
+    if (client !== undefined) late.client = client
+    return { value: `at height ${height}`, spec: { ...spec, groups: [...spec.groups, late] } }
+  },
+  load(spec, chance) {
+    const rate = Math.round(chance.logarithmic(2, 50))
+    return spec.load ? undefined : { value: `${rate}/s`, spec: { ...spec, load: { rate } } }
+  },
+  weights(spec, chance) {
+    const count = countOf(spec.groups.filter(isProducer))
+    const layers = spec.groups.flatMap(group => [group, ...(group.overrides ?? [])])
+    if (count < 2 || layers.some(({ weight }) => weight !== undefined)) return undefined
+    const usual = spec.defaults?.weight ?? builtInSettings.weight
+    const { numerator, denominator } = fractionParts(spec.chain?.finality?.quorum ?? '2/3')
+    const quorum = numerator / denominator
+    const heavy = (share: number): number[] => [Math.ceil((usual * (count - 1) * share) / (1 - share))]
+    const drawn = chance.pick([
+      () => Array.from({ length: count }, () => Math.ceil(usual * chance.logarithmic(1 / 4, 2))),
+      // The first validator alone blocks the quorum, or alone has it.
+      () => heavy(1 - quorum + chance.between(0, 0.1)),
+      () => heavy(Math.min(0.99, quorum + chance.between(0.01, 0.1))),
+    ])()
+    const left = [...drawn]
+    const groups = spec.groups.map(group => {
+      const own = isProducer(group) ? left.splice(0, group.count ?? 1) : []
+      if (own.length === 0) return group
+      const { overrides = [] } = group
+      const weighted = own.map((weight, index) => ({ ...overrides.find(it => it.index === index), index, weight }))
+      return { ...group, overrides: [...weighted, ...overrides.filter(({ index }) => index >= own.length)] }
+    })
+    return { value: Array.from({ length: count }, (_, at) => drawn[at] ?? usual).join(':'), spec: { ...spec, groups } }
   },
 }
 
-/**
- * Returns the testnet with some of the variations, and their values by their names. `argumentsByName`: the further arguments of the
- * clients that may be drawn too. The result may not be valid.
- */
+/** Returns the testnet with some of the variations, and their values by their names. It leaves out a change that is not valid. */
 export function drawTestnet(
   written: WrittenTestnet,
-  argumentsByName: Readonly<Record<string, readonly string[]>>,
+  variations: Variations,
   chance: Chance,
+  isValid: (testnet: WrittenTestnet) => boolean,
 ): { readonly testnet: WrittenTestnet; readonly values: Record<string, MatrixValue> } {
-  const ofClients = Object.entries(argumentsByName).map(([name, args]) => [name, withArguments(args)] as const)
-  let spec = written.spec as Spec
+  let { spec } = written
   const values: Record<string, MatrixValue> = {}
-  for (const [name, variation] of [...Object.entries(variations), ...ofClients]) {
-    const change = chance.is(DRAWN_SHARE) ? variation(spec, spec.groups.find(isProducer)!, chance) : undefined
-    if (change) [spec, values[name]] = [change.spec, change.value]
+  const apply = (name: string, share: number, draw: () => Change): void => {
+    const change = chance.is(share) ? draw() : undefined
+    if (change && isValid({ ...written, spec: change.spec })) [spec, values[name]] = [change.spec, change.value]
   }
+  const applyBuiltIn = (name: BuiltInVariation): void =>
+    apply(name, variations[name] ? shares[name] : 0, () => builtIns[name](spec, chance))
+  for (const name of ['size', 'lateNode', 'load'] as const) applyBuiltIn(name)
+  for (const [name, variation] of Object.entries(variations))
+    if (typeof variation === 'object')
+      apply(name, percentage(variation.share ?? '50%'), () => drawAlternative(spec, variation, chance))
+  // It names single nodes, which a split of their group would renumber.
+  applyBuiltIn('weights')
   return { testnet: { ...written, spec }, values }
 }
 
-/** The first of `args` is an option. A file that sets it keeps its value. */
-const withArguments =
-  (args: readonly string[]): Variation =>
-  spec => {
-    if (JSON.stringify(spec.groups).includes(args[0]!.replace(/^-+/, ''))) return undefined
-    const groups = spec.groups.map(group => ({
-      ...group,
-      client: { ...group.client, args: [...(group.client?.args ?? []), ...args] },
-    }))
-    return { value: args.join(' '), spec: { ...spec, groups } }
+function drawAlternative(spec: Spec, { oneOf, nodes, since }: Variation, chance: Chance): Change {
+  if (since && spec.groups.some(group => isOlder(valueAt(group, ['client', 'version']), since))) return undefined
+  const [name, alternative] = chance.pick(Object.entries(oneOf))
+  if (nodes !== 'some') return { value: name, spec: withAlternative(spec, alternative) }
+  // A client that refuses the setting then stops the start of the testnet, and does not look like a late node that crashes.
+  const surely = chance.pick(spec.groups.filter(({ joins, role }) => !joins && role !== 'twin'))
+  const taken = new Set(spec.groups.map(group => group.name))
+  let changed = 0
+  const groups = spec.groups.flatMap(group => {
+    const { count = 1 } = group
+    const least = group === surely ? 1 : 0
+    const most = spec.groups.length === 1 ? Math.max(1, count - 1) : count
+    const part = canSplit(group, spec) ? chance.whole(least, most) : count * chance.whole(least, 1)
+    changed += part
+    if (part === 0 || part === count) return part === 0 ? group : changedGroup(group, alternative)
+    const names = [...'bcdefghijklmnopqrstuvwxyz'].map(letter => `${group.name.slice(0, PART_NAME_CHARS)}-${letter}`)
+    const free = names.find(each => !taken.has(each)) ?? group.name
+    taken.add(free)
+    return [{ ...group, count: count - part }, changedGroup({ ...group, name: free, count: part }, alternative)]
+  })
+  return { value: `${name} on ${changed} of ${countOf(groups)} nodes`, spec: { ...spec, groups } }
+}
+
+export const withAlternative = (spec: Spec, alternative: Alternative): Spec => ({
+  ...spec,
+  groups: spec.groups.map(group => changedGroup(group, alternative)),
+})
+
+function changedGroup(group: Group, { client, ...fields }: Alternative): Group {
+  const settings = (written: unknown = {}) => (typeof written === 'string' ? { preset: written } : { ...written! })
+  return {
+    ...group,
+    ...fields,
+    ...(client !== undefined && { client: overrideClient(settings(group.client), settings(client)) }),
   }
+}
+
+/** A group stays whole if the file names it or its nodes, as in `peers`, `twinOf`, `overrides` or a placeholder. */
+const canSplit = ({ name, overrides, role }: Group, { groups }: Spec): boolean =>
+  !overrides &&
+  role !== 'twin' &&
+  !groups.some(
+    ({ peers, twinOf, client }) =>
+      peers?.includes(name) || twinOf === name || JSON.stringify(client ?? '').includes(`.${name}}`),
+  )
+
+/** A version that is no release, such as a commit, counts as new. */
+function isOlder(version: unknown, since: string): boolean {
+  const [own, first] = [version, since].map(text => /^v?(\d+(\.\d+)*)(-|$)/.exec(String(text))?.[1])
+  return own !== undefined && own.localeCompare(first!, 'en', { numeric: true }) < 0
+}

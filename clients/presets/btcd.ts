@@ -58,6 +58,7 @@ export const btcd: GoPreset = {
     const { canaryTransaction } = await import('./bitcoin-blocks.ts')
     return canaryTransaction(runAt, index)
   },
+  variations: {},
   timersMs: [STALL_MS],
   healMs: cutMs => CATCH_UP_MS + backoff(cutMs - STALL_MS),
   launch: node => ({

@@ -4,6 +4,7 @@ import type { ApplicationAccount, ChainParameters, Endpoints } from '../../api/a
 import type { CosmosSettings } from '../../api/cosmos.ts'
 import type { ChainPromises } from '../../api/promises.ts'
 import type { ClientName, ClientSettings } from '../../api/protocols.ts'
+import type { Variations } from '../../api/variations.ts'
 
 /** A document that becomes a file: JSON, TOML or `name=value` lines (`.conf`), by the end of its name. */
 export type Fields = Readonly<Record<string, unknown>>
@@ -122,8 +123,6 @@ export interface Client<Port extends string = never> {
   healMs(cutMs: number, hasSeeds: boolean): number
   /** Times of silence after which it treats a peer differently, in milliseconds. A search draws faults that end around them. */
   readonly timersMs?: readonly number[]
-  /** Further arguments that a search may draw, by what they turn on. Only with this does it vary the size, the weights, the load and late nodes too. */
-  readonly variations?: Readonly<Record<string, readonly string[]>>
   /**
    * The transaction of an index for the chaos runner; absent where none can be sent. `runAt`: when the run began, milliseconds
    * since the epoch.
@@ -136,6 +135,8 @@ export interface GoPreset<Port extends string = never> extends Client<Port> {
   readonly name: ClientName
   /** Returns the promises that these settings change, compared with those of the protocol. */
   readonly promises?: (settings: ClientSettings) => Partial<ChainPromises>
+  /** What a search may draw. No combination may make a sound client fail. */
+  readonly variations: Variations
   readonly canary: NonNullable<Client['canary']>
   readonly module: { readonly path: string; readonly version: string; readonly takes: string }
 }

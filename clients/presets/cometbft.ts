@@ -67,7 +67,13 @@ export const cometbft: GoPreset<'metrics'> = {
   peerId: publicKey => bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ID_BYTES)),
   canary: textCanary,
   timersMs: [SILENT_MS, PING_MS + SILENT_MS],
-  variations: { 'a stored application': ['--proxy_app', 'persistent_kvstore'] },
+  variations: {
+    size: true,
+    weights: true,
+    load: true,
+    lateNode: true,
+    application: { share: '75%', oneOf: { stored: { client: { args: ['--proxy_app', 'persistent_kvstore'] } } } },
+  },
   healMs: (cutMs, hasSeeds) =>
     CATCH_UP_MS +
     (hasSeeds ? CRAWL_MS : 0) +

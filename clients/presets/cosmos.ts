@@ -24,7 +24,7 @@ export const TRANSFERS_PER_REQUEST = 64
 const LAST_SIGNATURE = 'config/priv_validator_state.json'
 
 // Every application knows bank transfers, and its state changes in each block, so it has empty blocks whatever its settings say.
-const { hasOtherApplication: _, promises: __, image: ___, variations: ____, ...consensus } = cometbft
+const { hasOtherApplication: _, promises: __, image: ___, ...consensus } = cometbft
 
 export const cosmos: GoPreset<Port> = {
   ...consensus,
@@ -39,6 +39,7 @@ export const cosmos: GoPreset<Port> = {
   accounts: async ({ prefix }) => (prefix ? (await import('./cosmos-accounts.ts')).userAccounts(prefix) : []),
   // The sidecar signs a transfer for it, because only a node knows the sequence and the fee.
   canary: textCanary,
+  variations: {},
   launch(node) {
     const input = setupInput(node.chain)
     const { 'config/genesis.json': _, ...files } = cometbft.launch(node).files

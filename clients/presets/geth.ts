@@ -45,6 +45,7 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
   peerId: enodeId,
   canary: async (runAt, index) => new TextEncoder().encode(canaryText(runAt, index)),
   peersOverUdp: (_, hasSeeds) => hasSeeds,
+  variations: {},
   timersMs: [SILENT_MS, SILENT_MS + REDIAL_MS],
   healMs: cutMs => CATCH_UP_MS + (cutMs < SILENT_MS ? 0 : REDIAL_MS),
   launch: node => {

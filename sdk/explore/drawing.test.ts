@@ -55,17 +55,6 @@ test('real runs get more and more stages, as far as half of the time that is lef
   expect(endOf(short!.draw(20)!.faults)).toBeLessThan(100_000)
 })
 
-test('a preset with variations gets other testnets, unless the file is to stay as it is', () => {
-  const all = drawn(cometbft(4))
-  const names = ['validators', 'a heavy validator', 'load', 'a node that joins at height', 'a stored application']
-  expect(new Set(all.flatMap(({ values }) => Object.keys(values)))).toEqual(new Set(names))
-  const own = { args: ['--proxy_app', 'kvstore'] }
-  const chosen = drawn({ ...cometbft(4), groups: [{ ...cometbft(4).groups[0], client: own }] })
-  expect(chosen.filter(({ values }) => 'a stored application' in values)).toEqual([])
-  for (const { candidate } of drawn(cometbft(4), { asWritten: true }))
-    expect(candidate.testnet.spec).toEqual(cometbft(4))
-})
-
 test('only the kinds that the user names are drawn', () => {
   expect(kindsIn(drawn(cometbft(4), { faults: ['kill', 'partition'] }))).toEqual(new Set(['kill', 'partition']))
 })

@@ -1,12 +1,8 @@
 // What a search of one testnet draws: its kinds of faults, its settings and its limits.
-import { testnetKind } from '../../api/check/testnet.ts'
-import { formatPath } from '../../api/errors.ts'
-import { type Assignment, assignmentsText, TESTNET, valuesOf } from '../../api/experiment-matrix.ts'
 import type { SearchKind } from '../../api/search.ts'
 import { MAX_FAULTS } from '../../api/status.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
-import { vary, withValues } from '../../api/vary.ts'
 import {
   type Candidate,
   type CandidateCheck,
@@ -20,12 +16,9 @@ import {
 import type { SearchSpace } from '../../chaos/explore/choices.ts'
 import { drawFaults, drawOne } from '../../chaos/explore/draw.ts'
 import { possibleStates } from '../../chaos/explore/reached.ts'
-import { reducedValues } from '../../chaos/explore/reduce.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
-import { drawTestnet } from '../../chaos/explore/variations.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
 import { endOf, isLasting } from '../../chaos/link-rules.ts'
-import type { Client } from '../../clients/presets/client.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import { firstFactor } from '../chosen-lapse.ts'
@@ -34,6 +27,7 @@ import { expandWritten, planCandidate, whyNotExpectedToPass, withPromisedLimits 
 import { readLimits } from './limits.ts'
 import type { SearchRequest } from './run-search.ts'
 import type { ExploreSettings, SearchedTestnet } from './settings.ts'
+import { testnetsFor } from './testnets.ts'
 
 const USUAL_FINDS = 10
 /** Draws of one experiment, and of one kind of fault, before it is given up. */
@@ -58,17 +52,9 @@ type Drawing = Pick<SearchRequest, 'origins' | 'subject' | 'check' | 'goals' | '
 /** `limitMs`: the time limit of the search. @throws InputError or UsageError when it cannot draw what the settings ask for */
 export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings, limitMs: number): Drawing {
   const { testnet, written, folder } = searched
-  const {
-    faults: wanted,
-    vary: varied = {},
-    timers = [],
-    runs = Number.POSITIVE_INFINITY,
-    finds = USUAL_FINDS,
-  } = settings
+  const { faults: wanted, timers = [], runs = Number.POSITIVE_INFINITY, finds = USUAL_FINDS } = settings
   const limits = readLimits(settings.limits, searched, settings)
-  // A saved chain has its validators, and the user's limits may hold only for the testnet as it is written.
-  const mayVary = !settings.asWritten && settings.limits === undefined && settings.from === undefined
-  const settingsOf = variations(varied, searched, mayVary ? variationsOf(testnet) : undefined)
+  const settingsOf = testnetsFor(searched, settings)
   // The user's limits, and the scripts of a real client, may hold only for the testnet as it is written.
   const mayReduce = settings.simulated === true && settings.limits === undefined
   const timersMs = [
@@ -184,6 +170,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     origins: { testnet: folder, experiment: limits.folder },
     subject: {
       'the testnet': written,
+      'spec.variations': Object.keys(searched.variations).length > 0 ? searched.variations : undefined,
       '--faults': wanted,
       '--vary': settings.vary,
       '--as-written': settings.asWritten,
@@ -222,58 +209,4 @@ function timersOf(testnet: Testnet): number[] {
   const { spec } = testnet
   if (!runsClients(spec)) return OWN_TIMERS_MS
   return [...new Set(spec.groups.flatMap(group => clientOf(testnet, group)?.client.timersMs ?? []))]
-}
-
-/** Returns what the preset of all groups lets a search draw; undefined when the testnet must stay as it is, because the user's scripts may depend on it. */
-function variationsOf(testnet: Testnet): Client['variations'] {
-  const all = testnet.spec.groups.map(group =>
-    group.client?.exec ? undefined : clientOf(testnet, group)?.client.variations,
-  )
-  return new Set(all).size === 1 ? all[0] : undefined
-}
-
-/**
- * Returns a function that draws the testnet if its preset has `variations`, and then one value for each field. With `reduce` it also makes the testnet small, in the fields that are not varied.
- * @throws UsageError when a field or a value is not valid
- */
-function variations(
-  varied: Readonly<Record<string, readonly (string | number)[]>>,
-  { written }: SearchedTestnet,
-  ofPreset: Client['variations'],
-) {
-  const fields = Object.entries(varied).map(([field, values]) =>
-    values.map((value): Assignment => ({ field: field.replace(new RegExp(`^${TESTNET}`), ''), value, path: [] })),
-  )
-  const drawAll = (chance: Chance): Assignment[] => fields.map(values => chance.pick(values))
-  for (const [index, values] of fields.entries())
-    for (const assignment of values) {
-      const alone = vary<object>(testnetKind, written, [assignment])
-      if ('value' in alone) continue
-      // It may be valid only with certain values of the other fields.
-      const combinations = Array.from({ length: MAX_ATTEMPTS }, (_, attempt) =>
-        drawAll(new Chance(`${attempt}`)).with(index, assignment),
-      )
-      if (combinations.some(each => 'value' in vary<object>(testnetKind, written, each))) continue
-      const violation = alone.violations[0]!
-      const place = violation.path[0] === 'spec' ? `${formatPath(violation.path)}: ` : ''
-      throw new UsageError(
-        `--vary ${assignmentsText([assignment])}: ${place}${violation.message}`,
-        violation.fix,
-        'invalid-input',
-      )
-    }
-  const reduction = Object.entries(reducedValues(written))
-    .filter(([name]) => !fields.flat().some(({ field }) => field === name))
-    .map(([field, value]): Assignment => ({ field, value, path: [] }))
-  return (chance: Chance, reduce = false) => {
-    const isReduced = reduce && reduction.length > 0
-    const assignments = [...drawAll(chance), ...(isReduced ? reduction : [])]
-    const { testnet, values } = ofPreset ? drawTestnet(written, ofPreset, chance) : { testnet: written, values: {} }
-    const result = withValues(testnetKind, testnet, assignments)
-    return {
-      variant: 'value' in result ? result.value : written,
-      values: { ...values, ...valuesOf(assignments) },
-      isReduced,
-    }
-  }
 }

@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { MAX_COMBINATIONS } from '../../api/experiment-matrix.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { duration } from '../../api/units.ts'
+import type { Variations } from '../../api/variations.ts'
 import type { WrittenTestnet } from '../../chaos/explore/candidate.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
 import { checkTimeLapse } from '../../local/time-lapse.ts'
@@ -54,7 +55,9 @@ export type CommonSettings = z.infer<typeof shrinkSettingsSchema> & Pick<Explore
 
 export interface SearchedTestnet {
   readonly testnet: Testnet
+  /** It lacks `spec.variations`, so that the files of a find do too. */
   readonly written: WrittenTestnet
+  readonly variations: Variations
   /** Paths in it are relative to this folder. */
   readonly folder: string
   /** Whether its file also has an experiment. */
@@ -77,10 +80,12 @@ export function readSearch<Settings extends CommonSettings>(
   if (settings.simulated) assertSimulated(testnet)
   if (!settings.cluster) assertNoNamespace(testnet)
   const { apiVersion, kind } = testnet
+  const { variations = {}, ...spec } = written.spec as WrittenTestnet['spec']
   return {
     settings,
     testnet,
-    written: { apiVersion, kind, ...written } as WrittenTestnet,
+    written: { apiVersion, kind, ...written, spec } as WrittenTestnet,
+    variations: variations as Variations,
     folder: dirname(file),
     hasExperiment: documents.length > 1,
   }

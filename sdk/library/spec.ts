@@ -683,11 +683,11 @@ export interface TestnetDocument {
                   | false
                   | {
                       /**
-                       * A regular expression for the first line of a report.
+                       * A regular expression for the first line of a report. At most 512 characters.
                        */
                       match?: string
                       /**
-                       * A regular expression. A report is ignored if one of its lines matches.
+                       * A regular expression. A report is ignored if one of its lines matches. At most 512 characters.
                        */
                       except?: string
                     }
@@ -1301,6 +1301,35 @@ export interface TestnetDocument {
          */
         priorityClassName?: string
       }
+    }
+    /**
+     * What `trellis explore` may draw of this testnet, by name; nothing else reads it (docs/explore.md). `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. Any other name has alternatives. An entry replaces that of the preset with the same name, and `false` turns it off. Default: those of the preset.
+     */
+    variations?: {
+      [k: string]:
+        | boolean
+        | {
+            /**
+             * The alternatives, by the names that a report shows. Each has fields of a group, such as `client`, which replace those of the groups. Within `client`, objects are merged and `args` are added.
+             */
+            oneOf: {
+              [k: string]: {
+                [k: string]: unknown
+              }
+            }
+            /**
+             * Share of the runs that get one of the alternatives. Default: `50%`. A percentage, at most `100%`.
+             */
+            share?: string
+            /**
+             * `some` gives it to a random part of the nodes, as for a mix of versions. A group may be split for that. Default: `all`.
+             */
+            nodes?: 'all' | 'some'
+            /**
+             * The first release that has these settings. They are not drawn when a `client.version` is older. A release, such as `v0.38.0`. At most 32 characters.
+             */
+            since?: string
+          }
     }
     /**
      * On Kubernetes: `true` stops all nodes and keeps their volumes, and `false` continues the same chain. `trellis up` on one machine refuses `true`; use `trellis down --keep-data` there. Default: `false`.

@@ -38,11 +38,12 @@ export function toDocumentedSchema(schema: z.ZodType, name: string, target: 'ope
   return documented
 
   function documentChildren(node: FieldSchema, path: string): FieldSchema {
-    const { properties, items, anyOf } = node
+    const { properties, additionalProperties: values, items, anyOf } = node
     const fields = Object.entries(properties ?? {}).map(([key, field]) => [key, documentField(field, `${path}.${key}`)])
     return {
       ...node,
       ...(properties && { properties: Object.fromEntries(fields) }),
+      ...(typeof values === 'object' && { additionalProperties: documentChildren(values, `${path}.NAME`) }),
       ...(items && { items: documentChildren(items, `${path}[]`) }),
       ...(anyOf && { anyOf: anyOf.map(choice => documentChildren(choice, path)) }),
     }

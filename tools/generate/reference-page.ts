@@ -77,6 +77,8 @@ function table(schema: FieldSchema, path: string): string {
       if (field.items?.properties) return [row(), ...rows(field.items, `${at}[]`)]
       const longForm = field.anyOf?.find(choice => choice.properties)
       if (longForm) return [row(), ...rows(longForm, at)]
+      const entry = (field.additionalProperties as FieldSchema | undefined)?.anyOf?.find(choice => choice.properties)
+      if (entry) return [row(), ...rows(entry, `${at}.NAME`)]
       if (!field.properties) return [row()]
       // Settings that several layers or phases share are listed once.
       const fields = JSON.stringify(field.properties)

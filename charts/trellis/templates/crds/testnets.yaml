@@ -1764,6 +1764,10 @@ spec:
                           minLength: 1
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                variations:
+                  type: object
+                  description: "What `trellis explore` may draw of this testnet, by name; nothing else reads it (docs/explore.md). `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. Any other name has alternatives. An entry replaces that of the preset with the same name, and `false` turns it off. Default: those of the preset."
+                  x-kubernetes-preserve-unknown-fields: true
                 suspend:
                   default: false
                   description: "On Kubernetes: `true` stops all nodes and keeps their volumes, and `false` continues the same chain. `trellis up` on one machine refuses `true`; use `trellis down --keep-data` there. Default: `false`."

@@ -1,0 +1,37 @@
+// Rules of `spec.variations`. Whether an alternative fits the rest of the testnet is checked when a search begins.
+import type { Path, RuleViolation } from '../errors.ts'
+import { didYouMean } from '../explain.ts'
+import { checkPlain } from '../parse.ts'
+import { type Testnet, testnetSpecSchema } from '../testnet.ts'
+import { builtInVariations, isBuiltInVariation } from '../variations.ts'
+
+const alternativeKind = {
+  kind: 'an alternative',
+  schema: testnetSpecSchema.shape.groups.element.omit({ name: true, role: true, count: true }),
+}
+
+export function checkVariations({ spec: { variations = {} } }: Testnet): RuleViolation[] {
+  return Object.entries(variations).flatMap(([name, entry]): RuleViolation | RuleViolation[] => {
+    const path: Path = ['spec', 'variations', name]
+    if (typeof entry === 'object' && isBuiltInVariation(name))
+      return { path, message: 'is built in', fix: 'write `true` or `false`, or give your variation another name' }
+    if (entry === true && !isBuiltInVariation(name))
+      return {
+        path,
+        atKey: true,
+        message: `is not one of the built-in variations, ${builtInVariations.join(', ')}`,
+        fix: didYouMean(name, builtInVariations) ?? 'write its alternatives in `oneOf`',
+      }
+    if (typeof entry === 'boolean') return []
+    const example = 'for example `oneOf: { small: { client: { args: [--cache=16] } } }`'
+    if (Object.keys(entry.oneOf).length === 0) return { path: [...path, 'oneOf'], message: 'is empty', fix: example }
+    return Object.entries(entry.oneOf).flatMap(([key, alternative]) => {
+      const checked = checkPlain(alternativeKind, alternative)
+      return ('violations' in checked ? checked.violations : []).map(violation => ({
+        ...violation,
+        path: [...path, 'oneOf', key, ...violation.path],
+        message: violation.message.replace(/^the document/, alternativeKind.kind),
+      }))
+    })
+  })
+}

@@ -1,0 +1,97 @@
+// What a search may draw of a testnet: `spec.variations` of a Testnet or of a preset (docs/explore.md). chaos/explore/variations.ts draws it.
+import { z } from 'zod'
+import { valueAt } from './explain.ts'
+import { ANY_VALUE } from './protocols.ts'
+import { percent } from './units.ts'
+
+export const builtInVariations = ['size', 'weights', 'load', 'lateNode'] as const
+export type BuiltInVariation = (typeof builtInVariations)[number]
+export const isBuiltInVariation = (name: string): name is BuiltInVariation =>
+  builtInVariations.includes(name as BuiltInVariation)
+
+const MAX_ENTRIES = 32
+
+const named = <Value extends z.ZodType>(value: Value) =>
+  z
+    .record(z.string().min(1).max(63), value)
+    .refine(entries => Object.keys(entries).length <= MAX_ENTRIES, `has more than ${MAX_ENTRIES} entries`)
+
+const variation = z.strictObject({
+  oneOf: named(z.record(z.string().max(63), z.unknown())).describe(
+    'The alternatives, by the names that a report shows. Each has fields of a group, such as `client`, which replace those of the groups. Within `client`, objects are merged and `args` are added.',
+  ),
+  share: percent().default('50%').describe('Share of the runs that get one of the alternatives.'),
+  nodes: z
+    .enum(['all', 'some'])
+    .default('all')
+    .describe(
+      '`some` gives it to a random part of the nodes, as for a mix of versions. A group may be split for that.',
+    ),
+  since: z
+    .string()
+    .max(32)
+    .regex(/^v?\d+(\.\d+){0,2}$/, 'expected the numbers of a release')
+    .meta({ title: 'a release', examples: ['v0.38.0'] })
+    .optional()
+    .describe('The first release that has these settings. They are not drawn when a `client.version` is older.'),
+})
+
+export const variationsSchema = named(z.union([z.boolean(), variation])).meta({
+  description:
+    'What `trellis explore` may draw of this testnet, by name; nothing else reads it (docs/explore.md). `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. Any other name has alternatives. An entry replaces that of the preset with the same name, and `false` turns it off. Default: those of the preset.',
+  [ANY_VALUE]: true,
+})
+
+/** As a file or a preset writes them, without defaults. */
+export type Variations = Readonly<Record<string, boolean | Variation>>
+export type Variation = z.input<typeof variation>
+export type Alternative = Variation['oneOf'][string]
+
+/** With one of these a file runs scripts of its own, which may depend on the nodes and on the preset's command line. */
+const ownCommands = ['command', 'processes', 'setup', 'prepare', 'status', 'watch']
+
+/**
+ * Returns the file's variations, followed by those of its preset that the file leaves open. `groups`: as the file writes them.
+ * A `false` remains only if the preset has no such entry.
+ */
+export function withPresetVariations(own: Variations, ofPreset: Variations, groups: readonly unknown[]): Variations {
+  const hasScripts = groups.some(group => ownCommands.some(field => valueAt(group, ['client', 'exec', field])))
+  const isOpen = ([name, entry]: [string, Variations[string]]): boolean =>
+    !Object.hasOwn(own, name) &&
+    !hasScripts &&
+    !Object.values(valueAt(entry, ['oneOf']) ?? {}).some(each => groups.some(group => hasChosen(group, each)))
+  return Object.fromEntries([
+    ...Object.entries(own).filter(([name, entry]) => entry !== false || !Object.hasOwn(ofPreset, name)),
+    ...Object.entries(ofPreset).filter(isOpen),
+  ])
+}
+
+/** Whether the group sets something that the alternative sets. Many options can be given both as an argument and in a file. */
+function hasChosen(group: unknown, change: unknown): boolean {
+  const [own, changed] = [group, change].map(each => optionsOf(valueAt(each, ['client'])))
+  return !own!.isDisjointFrom(changed!) || overlaps(group, change)
+}
+
+function overlaps(own: unknown, change: unknown): boolean {
+  if (own === undefined || Array.isArray(change)) return false
+  if (typeof change !== 'object' || change === null || typeof own !== 'object') return true
+  return Object.entries(change).some(([field, each]) => {
+    const mine = valueAt(own, [field])
+    // The name of a preset sets none of its fields.
+    return !(field === 'client' && typeof mine === 'string') && overlaps(mine, each)
+  })
+}
+
+/** Returns the names of the options in the arguments and the files of a client: `p2p.pex` for `--p2p.pex=false`. */
+function optionsOf(settings: unknown): Set<string> {
+  const fieldsIn = (value: unknown, path: readonly string[]): string[] =>
+    typeof value === 'object' && value !== null && !Array.isArray(value)
+      ? Object.entries(value).flatMap(([field, each]) => fieldsIn(each, [...path, field]))
+      : [path.join('.')]
+  const [args, files] = ['args', 'files'].map(field => Object.values(valueAt(settings, [field]) ?? {}))
+  const names = [
+    ...args!.flatMap(word => /^--?([a-z][^=]*)/i.exec(String(word))?.[1] ?? []),
+    ...files!.flatMap(file => fieldsIn(file, [])),
+  ]
+  return new Set(names.filter(Boolean).map(name => name.replaceAll('-', '_')))
+}

@@ -1,0 +1,102 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { API_VERSION } from '../../api/metadata.ts'
+import { Chance } from '../../foundation/chance.ts'
+import { cometbft } from '../../test/fixtures/search.ts'
+import type { HostInput, SearchSettings } from '../library/protocol.ts'
+import { exploreSettingsSchema, readSearch } from './settings.ts'
+import { testnetsFor } from './testnets.ts'
+
+function drawnFrom(input: HostInput, options: SearchSettings = {}) {
+  const { settings, ...searched } = readSearch(exploreSettingsSchema, options, input)
+  const draw = testnetsFor(searched, settings)
+  return Array.from({ length: 150 }, (_, number) => draw(new Chance(`${number}`)))
+}
+const drawn = (spec: object, options?: SearchSettings) => drawnFrom({ metadata: { name: 'net' }, spec }, options)
+const namesIn = (all: ReturnType<typeof drawn>) => new Set(all.flatMap(({ values }) => Object.keys(values)))
+const withClient = (client: unknown, variations = {}) => ({
+  ...cometbft(4),
+  groups: [{ ...cometbft(4).groups[0], client }],
+  variations,
+})
+const ownProgram = { exec: { command: ['mychaind'], status: ['mystatus'] } }
+const own = (variations: object) => ({ ...withClient(ownProgram, variations), chain: { protocol: 'exec' } })
+const cache = { oneOf: { small: { client: { args: ['--cache=1'] } } } }
+
+test('most runs of CometBFT have load and a stored application, and one to seven validators', () => {
+  const all = drawn(withClient('cometbft'))
+  for (const name of ['load', 'application'])
+    expect(all.filter(({ values }) => name in values).length).toBeGreaterThan(all.length / 2)
+  expect(new Set(all.flatMap(({ values }) => values.size ?? []))).toEqual(new Set([1, 2, 3, 4, 5, 6, 7]))
+  expect(all.filter(({ variant }) => 'variations' in variant.spec)).toEqual([])
+})
+
+test('one validator may block the quorum or have it, or all weights differ', () => {
+  const kinds = drawn(own({ weights: true })).map(({ variant }) => {
+    const [first, second] = variant.spec.groups[0]!.overrides ?? []
+    if (!first || second) return second ? 'uneven' : 'even'
+    return first.weight! > 600 ? 'has it' : first.weight! >= 150 ? 'blocks it' : 'too light'
+  })
+  expect(new Set(kinds)).toEqual(new Set(['even', 'uneven', 'has it', 'blocks it']))
+})
+
+test.each([
+  ['application', withClient({ args: ['--proxy_app=kvstore'] }), {}],
+  ['application', withClient({ files: { 'config/config.toml': { proxy_app: 'kvstore' } } }), {}],
+  ['application', withClient(undefined, { application: false }), {}],
+  ['size', withClient(undefined, { size: false }), {}],
+  ['size', cometbft(4), { vary: { 'groups.miner.count': [4, 5] } }],
+  ['load', { ...cometbft(4), load: { rate: 1 } }, {}],
+])('%s is not drawn when the user has chosen it: %j %j', (name, spec, options) => {
+  expect(namesIn(drawn(spec, options))).toContain('lateNode')
+  expect(namesIn(drawn(spec, options))).not.toContain(name)
+})
+
+test.each([
+  [own({}), {}],
+  [withClient({ exec: { command: ['./mine'] } }), {}],
+  [own({ cache }), { asWritten: true }],
+])('nothing is drawn of %j with %j', (spec, options) => {
+  expect(namesIn(drawn(spec, options)).size).toBe(0)
+})
+
+test('a mix splits a group, and always changes a node that starts with the testnet', () => {
+  const all = drawn(own({ lateNode: true, cache: { ...cache, nodes: 'some', share: '100%' } }))
+  const counts = all.map(({ variant }) =>
+    variant.spec.groups
+      .filter(({ client, joins }) => !joins && JSON.stringify(client).includes('--cache=1'))
+      .reduce((sum, { count = 1 }) => sum + count, 0),
+  )
+  expect(new Set(counts)).toEqual(new Set([1, 2, 3, 4]))
+  expect(all.map(({ variant }) => variant.spec.groups.map(({ name }) => name))).toContainEqual(['miner', 'miner-b'])
+})
+
+test("a preset in a file has variations, which the testnet's file adds to, turns off or has chosen", () => {
+  const folder = mkdtempSync(join(tmpdir(), 'trellis-variations-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const write = (name: string, kind: string, spec: object): string => {
+    writeFileSync(join(folder, name), JSON.stringify({ apiVersion: API_VERSION, kind, metadata: { name: 'it' }, spec }))
+    return join(folder, name)
+  }
+  const option = (arg: string) => ({ oneOf: { on: { client: { args: [arg] } } } })
+  const variations = { size: true, cache, store: option('--store=b'), pruning: option('--prune') }
+  write('preset.yaml', 'Preset', { client: ownProgram, variations })
+  const file = write('testnet.yaml', 'Testnet', {
+    groups: [{ name: 'miner', role: 'miner', count: 4, client: { from: './preset.yaml', args: ['--store', 'a'] } }],
+    variations: { pruning: false, weights: true },
+  })
+  expect(namesIn(drawnFrom(file))).toEqual(new Set(['size', 'cache', 'weights']))
+})
+
+test.each([
+  [{ sise: true }, /spec.variations.sise: is not one of the built-in.*`size`/s],
+  [{ size: cache }, /spec.variations.size: is built in/],
+  [{ aplication: false }, /spec.variations.aplication: the preset has no such variation/],
+  [{ cache: { oneOf: {} } }, /spec.variations.cache.oneOf: is empty/],
+  [{ cache: { oneOf: { a: { client: { arg: [] } } } } }, /spec.variations.cache.oneOf.a.client.arg: .*`args`/s],
+  [{ cache: { oneOf: { a: { client: { args: ['{hoem}'] } } } } }, /spec.variations.cache.oneOf.a: .*hoem/],
+])('refuses %j', (variations, message) => {
+  expect(() => drawn(withClient(undefined, variations))).toThrow(message)
+})

@@ -1,0 +1,107 @@
+// The testnets of a search: the variations of the file and of its preset, `--vary`, and the smaller copy of simulated runs.
+import { testnetKind } from '../../api/check/testnet.ts'
+import { formatPath } from '../../api/errors.ts'
+import { type Assignment, assignmentsText, type MatrixValue, TESTNET, valuesOf } from '../../api/experiment-matrix.ts'
+import { didYouMean } from '../../api/explain.ts'
+import { checkPlain } from '../../api/parse.ts'
+import { clientNameOf } from '../../api/protocols.ts'
+import { isBuiltInVariation, type Variations, withPresetVariations } from '../../api/variations.ts'
+import { withValues } from '../../api/vary.ts'
+import type { WrittenTestnet } from '../../chaos/explore/candidate.ts'
+import { reducedValues } from '../../chaos/explore/reduce.ts'
+import { drawTestnet, withAlternative } from '../../chaos/explore/variations.ts'
+import { clients } from '../../clients/presets/index.ts'
+import { Chance } from '../../foundation/chance.ts'
+import { UsageError } from '../errors.ts'
+import type { ExploreSettings, SearchedTestnet } from './settings.ts'
+
+/** A value may be valid only with certain others, so it is refused after so many draws. */
+const ATTEMPTS = 30
+
+interface DrawnTestnet {
+  readonly variant: WrittenTestnet
+  readonly values: Record<string, MatrixValue>
+  readonly isReduced: boolean
+}
+
+/**
+ * Returns a function that draws one value for each field of `--vary`, and then the variations. With `reduce` it makes the testnet
+ * small instead of drawing its size, in the fields that are not varied.
+ * @throws UsageError when a field, a value or a variation of the file is not valid
+ */
+export function testnetsFor(
+  searched: SearchedTestnet,
+  { vary = {}, asWritten, limits, from }: ExploreSettings,
+): (chance: Chance, reduce?: boolean) => DrawnTestnet {
+  const { written } = searched
+  // A saved chain has its validators, and the user's limits may hold only for the testnet as it is written.
+  const variations = asWritten || limits !== undefined || from !== undefined ? {} : variationsOf(searched)
+  const fields = Object.entries(vary).map(([field, values]) =>
+    values.map((value): Assignment => ({ field: field.replace(new RegExp(`^${TESTNET}`), ''), value, path: [] })),
+  )
+  const drawAll = (chance: Chance): Assignment[] => fields.map(values => chance.pick(values))
+  for (const [index, values] of fields.entries())
+    for (const assignment of values)
+      assertSometimesValid(`--vary ${assignmentsText([assignment])}`, (chance, isFirst) =>
+        withValues(testnetKind, written, isFirst ? [assignment] : drawAll(chance).with(index, assignment)),
+      )
+  const reduction = Object.entries(reducedValues(written))
+    .filter(([name]) => !fields.flat().some(({ field }) => field === name))
+    .map(([field, value]): Assignment => ({ field, value, path: [] }))
+  return (chance, reduce = false) => {
+    const isReduced = reduce && reduction.length > 0
+    const assignments = [...drawAll(chance), ...(isReduced ? reduction : [])]
+    const varied = withValues(testnetKind, written, assignments)
+    const hasSize = assignments.some(({ field }) => field.endsWith('.count'))
+    const { testnet, values } = drawTestnet(
+      'value' in varied ? varied.value : written,
+      { ...variations, ...(hasSize && { size: false }) },
+      chance,
+      isValid,
+    )
+    return { variant: testnet, values: { ...values, ...valuesOf(assignments) }, isReduced }
+  }
+}
+
+const isValid = (testnet: WrittenTestnet): boolean => 'value' in checkPlain(testnetKind, testnet)
+
+/** A preset that is a file has put its variations into the testnet already. */
+function variationsOf({ testnet: { spec }, written, variations: own }: SearchedTestnet): Variations {
+  const name = clientNameOf(spec.chain, spec.groups[0]!.client)
+  const ofPreset = name && name !== 'exec' ? clients[name].variations : {}
+  const variations = withPresetVariations(own, ofPreset, written.spec.groups)
+  for (const [name, entry] of Object.entries(variations)) {
+    const place = `spec.variations.${name}`
+    if (entry === false && !isBuiltInVariation(name))
+      throw new UsageError(
+        `${place}: the preset has no such variation`,
+        didYouMean(
+          name,
+          Object.keys({ ...ofPreset, ...variations }).filter(each => each !== name),
+        ) ?? 'remove it',
+        'invalid-input',
+      )
+    if (!Object.hasOwn(own, name) || typeof entry !== 'object') continue
+    for (const [key, alternative] of Object.entries(entry.oneOf))
+      assertSometimesValid(`${place}.oneOf.${key}`, (chance, isFirst) => {
+        const others = drawTestnet(written, isFirst ? {} : { ...variations, [name]: false }, chance, isValid).testnet
+        return { value: { ...others, spec: withAlternative(others.spec, alternative) } }
+      })
+  }
+  return variations
+}
+
+/** `draw` returns a testnet with the value: first with that alone, and then with others. @throws UsageError */
+function assertSometimesValid(
+  what: string,
+  draw: (chance: Chance, isFirst: boolean) => ReturnType<typeof withValues<WrittenTestnet>>,
+): void {
+  const violationAt = (attempt: number) => {
+    const drawn = draw(new Chance(`${attempt}`), attempt === 0)
+    const checked = 'value' in drawn ? checkPlain(testnetKind, drawn.value) : drawn
+    return 'violations' in checked ? checked.violations[0] : undefined
+  }
+  if (!Array(ATTEMPTS).keys().every(violationAt)) return
+  const { path, message, fix } = violationAt(0)!
+  throw new UsageError(`${what}: ${path[0] === 'spec' ? `${formatPath(path)}: ` : ''}${message}`, fix, 'invalid-input')
+}
