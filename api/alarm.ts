@@ -67,3 +67,13 @@ export const alarmSettings = z
   )
   .refine(rules => Object.keys(rules).length <= MAX_RULES, `has more than ${MAX_RULES} alarms; join some with \`|\``)
 export type AlarmSettings = z.infer<typeof alarmSettings>
+
+/** Returns the settings with one more exception of the alarm `panic`. */
+export function exceptPanic(settings: AlarmSettings | undefined, exception: string): AlarmSettings {
+  const written = settings?.[PANIC_ALARM] ?? {}
+  const own = typeof written === 'string' ? { match: written } : written
+  return {
+    ...settings,
+    [PANIC_ALARM]: own && { ...own, except: own.except ? `${own.except}|${exception}` : exception },
+  }
+}

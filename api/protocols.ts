@@ -20,6 +20,12 @@ export const isPresetFile = (name: unknown): name is PresetFile => presetFiles.i
 export const clientNames = ['cometbft', 'cosmos', 'btcd', 'geth'] as const
 export type ClientName = (typeof clientNames)[number]
 export const presetNames = [...clientNames, ...presetFiles] as const
+/** The programs of which Trellis can build any release. */
+export const releasedPrograms = ['cometbft', 'btcd', 'geth', 'etcd'] as const
+export type ReleasedProgram = (typeof releasedPrograms)[number]
+export const isReleased = (name: unknown): name is ReleasedProgram => releasedPrograms.includes(name as ReleasedProgram)
+/** A version as Go writes it. */
+export const RELEASE = /^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$/
 /** The clients that execute the blocks of Trellis' own chain: see `chain.execution`. */
 export const executionClients = ['geth'] as const satisfies readonly ClientName[]
 /** The protocol of each client's testnets; `exec` is a program that the testnet describes. */
@@ -85,6 +91,14 @@ const clientSettings = z.strictObject({
     .optional()
     .describe(
       'Another build of the program of the preset or of `exec.command`: a name in PATH, or a path relative to this file. Default: that program.',
+    ),
+  version: z
+    .string()
+    .max(64)
+    .regex(RELEASE, 'expected a version such as v1.2.3')
+    .optional()
+    .describe(
+      'Another release of the presets `cometbft`, `btcd`, `geth` and `etcd`, such as `v0.37.18`. On one machine Trellis builds it once, with Go. On Kubernetes it replaces the tag of the image. Not with `command`.',
     ),
   image: image.optional().describe("On Kubernetes: the container image with the client. Default: the group's `image`."),
   args: z

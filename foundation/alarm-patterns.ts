@@ -22,9 +22,6 @@ export const alarmPatterns = {
   ),
 }
 
-/** CometBFT drops a peer whose message it rejects by a panic that it recovers (p2p/peer.go), as for the late answer to an old request. */
-export const INTENDED_PANIC = /(?:\berr="|recovered from panic: )(?:rejected msg on chID|Unknown channel) /
-
 /**
  * The frame in the stack of a goroutine that panics, whatever words are logged with it. The Cosmos SDK logs "panic recovered" for
  * each transaction that runs out of gas, but a stack only for a defect.

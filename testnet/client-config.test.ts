@@ -172,7 +172,10 @@ test('`up` waits as long as the commands of `prepare` may take', () => {
 
 test('the patterns of alarms reach the sidecar as they are written', () => {
   const alarms = { own: 'bad \\{host} {{x}}', race: false }
-  expect(clientsOf(cometbft, validator({ exec: { alarms } }))[0]!.alarms).toEqual(alarms)
+  expect(clientsOf(cometbft, validator({ exec: { alarms } }))[0]!.alarms).toEqual({
+    ...alarms,
+    panic: { except: expect.stringContaining('rejected') },
+  })
 })
 
 test.each([

@@ -1,5 +1,6 @@
 // What a sidecar runs and writes for one node: the launch of its preset, with the changes of the testnet's file. Pure.
 
+import { exceptPanic } from '../api/alarm.ts'
 import { apiSettingsOf, requestVariables } from '../api/client-api.ts'
 import { mergeLayers } from '../api/config-layers.ts'
 import { timeoutsOf } from '../api/exec.ts'
@@ -40,7 +41,8 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
   const { node, place, launch } = placed
   const { client, settings } = node.client!
   const { peer, member } = formsOf(node.client!)
-  const { setup: _, processes = [], alarms, ...written } = settings.exec ?? {}
+  const { setup: _, processes = [], alarms: ownAlarms, ...written } = settings.exec ?? {}
+  const alarms = client.intendedPanic ? exceptPanic(ownAlarms, client.intendedPanic) : ownAlarms
   const values = parts.placeholders.of(place, peer, member)
   const { exec, args, env, files: changes } = fill({ ...settings, exec: written }, values)
   const absolute = (command: readonly string[]): string[] => parts.commandOf(node, withBuild(node, command))

@@ -5,7 +5,7 @@ import type { Path, RuleViolation } from '../errors.ts'
 import { type ExecSettings, hasOwnQuery, parsePort, sendsTransactions } from '../exec.ts'
 import { MAX_CLIENT_PORTS } from '../observation.ts'
 import { listPlaceholders, nodePlaceholders, peerPlaceholders, setupPlaceholders } from '../placeholders.ts'
-import { type ClientSettings, clientNameOf, usualPorts } from '../protocols.ts'
+import { type ClientSettings, clientNameOf, isReleased, releasedPrograms, usualPorts } from '../protocols.ts'
 import type { Testnet } from '../testnet.ts'
 import { checkAlarmSettings } from './alarms.ts'
 import { checkClientApi } from './client-api.ts'
@@ -23,11 +23,13 @@ export function checkExec({ spec }: Testnet): RuleViolation[] {
   return spec.groups.flatMap(({ client, role }, index) => {
     const path: Path = ['spec', 'groups', index, 'client']
     const placed = (violation: RuleViolation): RuleViolation => ({ ...violation, path: [...path, ...violation.path] })
-    if (!client?.exec) return client ? checkPlaceholders(client, spec).map(placed) : []
+    if (!client) return []
+    if (!client.exec) return [...checkVersion(client, spec), ...checkPlaceholders(client, spec)].map(placed)
     const { exec } = client
     const isOtherSetup = exec.setup && JSON.stringify(exec.setup) !== JSON.stringify(firstSetup?.client?.exec?.setup)
     const violations: RuleViolation[] = [
       ...checkCommand(client, spec),
+      ...checkVersion(client, spec),
       ...checkQuery(exec, spec),
       ...checkLoad(exec, role, spec),
       ...checkPorts(client, spec),
@@ -62,6 +64,17 @@ const checkCommand = ({ exec }: ClientSettings, { chain }: Spec): RuleViolation[
     message: 'is missing',
     fix: 'write the program and its arguments',
   })
+
+function checkVersion(client: ClientSettings, { chain }: Spec): RuleViolation[] {
+  if (!client.version) return []
+  if (client.command) return [refused(['version'], 'command', 'remove one of them')]
+  return when(!isReleased(client.exec?.command?.[0] ?? clientNameOf(chain, client)), {
+    path: ['version'],
+    atKey: true,
+    message: `applies only to the programs ${releasedPrograms.join(', ')}`,
+    fix: 'build that release yourself, and write its path into `command`',
+  })
+}
 
 function checkQuery(exec: ExecSettings, { chain }: Spec): RuleViolation[] {
   const given = (...fields: (keyof ExecSettings)[]) => fields.filter(field => exec[field])

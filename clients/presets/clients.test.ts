@@ -3,6 +3,7 @@ import { clientNames } from '../../api/protocols.ts'
 import type { ClientNode } from './client.ts'
 import { cometbft } from './cometbft.ts'
 import { clients } from './index.ts'
+import { releaseOf } from './releases.ts'
 
 const key = (digit: string) => ({ seed: digit.repeat(64), publicKey: digit.repeat(64) })
 const node = (
@@ -57,4 +58,14 @@ test.each([
   ['oi2cjrT+UYz/H8svG6kRLcyw6klinA6GKWag7pLEGxc=', 'f34c8235ed09dadc5dcc00374ea95ba665d068b4'],
 ])('CometBFT names the key %s %s', (publicKey, id) => {
   expect(cometbft.peerId(Buffer.from(publicKey, 'base64').toString('hex'))).toBe(id)
+})
+
+test.each([
+  ['v0.34.24', 'tendermint'],
+  ['v0.34.27', 'cometbft'],
+  ['v0.35.9', 'tendermint'],
+  ['v0.37.0-rc4', 'cometbft'],
+  ['v1.0.1', 'cometbft'],
+])('the release %s is one of %s', (version, project) => {
+  expect(releaseOf('cometbft', version).path).toContain(`github.com/${project}/`)
 })

@@ -66,6 +66,8 @@ export const cometbft: GoPreset<'metrics'> = {
   },
   peerId: publicKey => bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ID_BYTES)),
   canary: textCanary,
+  // It drops a peer whose message it rejects, such as a late answer, by a panic that the connection recovers (p2p/peer.go).
+  intendedPanic: 'rejected msg on chID ',
   timersMs: [SILENT_MS, PING_MS + SILENT_MS],
   variations: {
     size: true,
@@ -147,7 +149,8 @@ const genesis = ({ chain }: ClientNode) => ({
   })),
   app_hash: '',
   consensus_params: {
-    block: { max_bytes: String(chain.maxBlockBytes), max_gas: '-1' },
+    // v0.34 demands `time_iota_ms`. Each release ignores the fields that it does not know.
+    block: { max_bytes: String(chain.maxBlockBytes), max_gas: '-1', time_iota_ms: '1' },
     // The client's own values. Evidence is part of a block.
     evidence: {
       max_age_num_blocks: '100000',

@@ -142,6 +142,14 @@ describe('the objects of a testnet', () => {
     const image = (settings: string) => statefulSets(yaml.replace('role: full', `role: full, ${settings}`))[1]!
     expect(image('image: mine:1').spec!.template.spec!.containers[0]!.image).toBe('mine:1')
     expect(image('client: { image: mine:2 }').spec!.template.spec!.containers[0]!.image).toBe('mine:2')
+    for (const [given, tagged] of [
+      ['', 'cometbft/cometbft'],
+      ['image: "host:5000/mine", ', 'host:5000/mine'],
+      ['image: "host:5000/mine:1", ', 'host:5000/mine'],
+    ]) {
+      const { containers } = image(`${given}client: { version: v0.37.18 }`).spec!.template.spec!
+      expect(containers[0]!.image).toBe(`${tagged}:v0.37.18`)
+    }
     expect(JSON.stringify(image('client: { args: [--x] }').spec!.template)).not.toBe(
       JSON.stringify(statefulSets(yaml)[1]!.spec!.template),
     )

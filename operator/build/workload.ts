@@ -19,10 +19,16 @@ export interface Workload {
 }
 
 export const workloadOf = (spec: Testnet['spec'], group: TestnetGroup, { nodes }: OperatorConfig): Workload => ({
-  image: group.client?.image ?? group.image ?? spec.image ?? clientOf({ spec }, group)?.client.image ?? nodes.image,
+  image: withTag(
+    group.client?.image ?? group.image ?? spec.image ?? clientOf({ spec }, group)?.client.image ?? nodes.image,
+    group.client?.version,
+  ),
   resources: completeResources(mergeResources(spec.defaults, group), nodes.resources),
   storage: storageOf(spec, group),
 })
+
+const withTag = (image: string, tag: string | undefined): string =>
+  tag ? `${image.replace(/(:[^/:@]+)?(@.*)?$/, '')}:${tag}` : image
 
 export const storageOf = ({ defaults }: Testnet['spec'], group: TestnetGroup): Storage | undefined =>
   mergeStorage(defaults, group)

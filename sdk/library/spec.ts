@@ -1027,6 +1027,10 @@ export interface TestnetDocument {
              */
             command?: string
             /**
+             * Another release of the presets `cometbft`, `btcd`, `geth` and `etcd`, such as `v0.37.18`. On one machine Trellis builds it once, with Go. On Kubernetes it replaces the tag of the image. Not with `command`. At most 64 characters.
+             */
+            version?: string
+            /**
              * On Kubernetes: the container image with the client. Default: the group's `image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
              */
             image?: string

@@ -3,15 +3,18 @@ import { existsSync, statSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { placeholdersOf } from '../../api/check/exec.ts'
 import { placeholdersIn } from '../../api/placeholders.ts'
-import { presetAlone } from '../../api/protocols.ts'
+import { isReleased, presetAlone } from '../../api/protocols.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import type { ProgramFinder } from '../../chaos/faults/fault-type.ts'
 import { typesIn } from '../../chaos/faults/table.ts'
 import { clients } from '../../clients/presets/index.ts'
+import { releaseOf } from '../../clients/presets/releases.ts'
 import { builtProgram } from '../../foundation/cache-folder.ts'
+import type { GoModule } from '../../foundation/go-tool.ts'
 import { nodeProgram } from '../../local/program.ts'
 import type { ProvisionOptions } from '../../local/provision.ts'
+import { clientOf } from '../../testnet/expand.ts'
 import { UsageError } from '../errors.ts'
 import { findInPath, isExecutable } from '../shell-line.ts'
 
@@ -96,6 +99,24 @@ export const isRelativeWord = (word: string): boolean => /^\.\.?\//.test(word)
 const absoluteWord = (word: string, file: string): string =>
   isRelativeWord(word) ? resolve(dirname(file), word) : word
 
+/** Returns the path of a program, which is built unless this machine has it. @throws UsageError */
+export async function buildProgram(name: string, module: GoModule, log: (line: string) => void): Promise<string> {
+  const { goProgram } = await import('../../foundation/go-tool.ts')
+  const found = await goProgram(name, module, log)
+  if ('program' in found) return found.program
+  throw new UsageError(found.missing, `${found.fix}; or build it yourself, and write its path into \`client.command\``)
+}
+
+/** Builds the releases that groups name in `client.version`, unless this machine has them. @throws UsageError */
+export async function buildReleases(testnet: Testnet, log: (line: string) => void): Promise<void> {
+  for (const group of testnet.spec.groups) {
+    const version = group.client?.version
+    const program = version && clientOf(testnet, group)?.client.program
+    if (version && isReleased(program) && !builtProgram(program, version))
+      await buildProgram(program, releaseOf(program, version), log)
+  }
+}
+
 /** `file`: that of the testnet, to which paths in it are relative. */
 export const programsOf = (
   { spec }: Testnet,
@@ -121,7 +142,7 @@ export const programsOf = (
   }
   return {
     program: nodeProgram(env, spec),
-    clientCommand: ({ group }, command) => {
+    clientCommand: ({ group, client }, command) => {
       const [program = '', ...words] = command
       const script = missingScript(command, file)
       if (script)
@@ -129,7 +150,9 @@ export const programsOf = (
           `group ${group}: ${script} does not exist`,
           `correct the path, which is relative to ${basename(file)}`,
         )
-      return [find(program, group), ...words.map(word => absoluteWord(word, file))]
+      const version = program === client?.client.program ? client.settings.version : undefined
+      const release = version && builtProgram(program, version)
+      return [release || find(program, group), ...words.map(word => absoluteWord(word, file))]
     },
   }
 }

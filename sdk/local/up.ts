@@ -24,7 +24,7 @@ import { startLine } from '../model/start-line.ts'
 import { shownPath } from '../shown-path.ts'
 import { warnIfUnconnected } from './connection-warning.ts'
 import { observeNodes } from './node-status.ts'
-import { programsOf } from './programs.ts'
+import { buildReleases, programsOf } from './programs.ts'
 
 const REPEAT_LINE_MS = 1_000
 const CONVERGE_TIMEOUT_MS = 90_000
@@ -40,6 +40,7 @@ export async function upHere(
   const { testnet, file, from, timeLapse, lifetime } = request
   const { name } = testnet.metadata
   assertNoNamespace(testnet)
+  await buildReleases(testnet, text => progress.line(text))
   const options = { testnet, file: resolve(file), ...programsOf(testnet, file, env), from, timeLapse, signal }
   const root = lifetime === 'private' ? mkdtempSync(resolve(tmpdir(), 'trellis-own-')) : rootOfStateFolders(env)
   const removeRoot = (): void => void (lifetime === 'private' && rmSync(root, removalOptions))

@@ -25,13 +25,13 @@ test.skipIf(!hasCometbft)('`fetch` prints the path of the pinned version', async
 
 test('`fetch` says what to do when the build fails, and leaves no program', async () => {
   const { code, stderr } = await cli.start(['fetch', 'cometbft', 'v0.0.1'], { GOPROXY: 'off' }).ended
-  expect(stderr).toMatch(/cometbft v0\.0\.1.*check the version/s)
+  expect(stderr).toMatch(/cometbft v0\.0\.1.*GOPROXY=off.*check the version/s)
   expect(code).toBe(3)
   expect(builtProgram('cometbft', 'v0.0.1')).toBeUndefined()
 })
 
 test.skipIf(!hasCometbft || !newest)('two lines of CometBFT commit blocks that need the votes of both', async () => {
-  const groups = `    - { name: old, role: miner, count: 2 }\n    - { name: new, role: miner, client: { command: ${newest} } }`
+  const groups = `    - { name: old, role: miner, count: 2 }\n    - { name: new, role: miner, client: { version: ${NEWEST_COMETBFT} } }`
   await cli.up(clientYaml('cometbft', 'mixed', groups))
   const { nodes } = readRecord(join(cli.home, 'mixed'))!
   // v0.40.1 calls itself 0.39.0.

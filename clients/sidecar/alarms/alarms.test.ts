@@ -2,8 +2,9 @@ import { appendFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import type { Alarm, AlarmSettings } from '../../../api/alarm.ts'
+import { type Alarm, type AlarmSettings, exceptPanic } from '../../../api/alarm.ts'
 import { Events } from '../../../runtime/observe/events.ts'
+import { cometbft } from '../../presets/cometbft.ts'
 import { Alarms } from './alarms.ts'
 
 function folder(): string {
@@ -48,7 +49,9 @@ test.each([
 ])('a connection of CometBFT that panics with "%s" raises %i alarms', (words, count) => {
   const panicked = `E[2026-12-31|01:51:16.905] MConnection panicked module=p2p err="${words}" stack=${JSON.stringify(STACK)}`
   const stopped = `E[2026-12-31|01:51:16.905] Stopping peer for error module=p2p err="recovered from panic: ${words}"`
-  expect(alarmsIn(`${panicked}\n${stopped}`)).toHaveLength(count)
+  for (const own of [undefined, { panic: 'gives up' }, { panic: { except: 'harmless' } }])
+    expect(alarmsIn(`${panicked}\n${stopped}`, exceptPanic(own, cometbft.intendedPanic!))).toHaveLength(count)
+  expect(alarmsIn(`${panicked}\n${stopped}`), 'with another client').toHaveLength(2)
 })
 
 test.each([

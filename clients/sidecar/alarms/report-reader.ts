@@ -1,6 +1,6 @@
 // Finds the reports of defects in one output stream of a process, and gathers the lines of each.
 import { PANIC_ALARM } from '../../../api/alarm.ts'
-import { headlineOf, INTENDED_PANIC, LOG_ENTRY, PANIC_FRAME } from '../../../foundation/alarm-patterns.ts'
+import { headlineOf, LOG_ENTRY, PANIC_FRAME } from '../../../foundation/alarm-patterns.ts'
 import { workLimitMs } from '../../../foundation/time-lapse.ts'
 import type { AlarmRule } from './rules.ts'
 
@@ -80,7 +80,6 @@ export class ReportReader {
     this.#entry = []
     // A process may see the end of another one just before its own.
     if (name === PANIC_ALARM && this.#parts.isKilled()) return
-    if (name === PANIC_ALARM && INTENDED_PANIC.test(lines[0]!)) return
     // Loggers write a stack as one line with escapes.
     const unescaped = lines.flatMap(line => line.replaceAll('\\t', '\t').split('\\n'))
     this.#open = { name, at: Date.now(), cause, lines: unescaped }
