@@ -23,6 +23,7 @@ function run(sender: LoadSender, rate: number): () => Promise<Record<string, num
   const log = { warn: () => {} } as unknown as Log
   void runLoad({ load, sender, isReady: () => true, recent, metrics, log }, ended.signal)
   return async () => {
+    await metrics.scrape()
     const { values } = await metrics.get('trellis_node_load_transactions_total').get()
     return Object.fromEntries(values.map(({ labels, value }) => [labels.result, value]))
   }

@@ -10,7 +10,8 @@ import type { Submission } from '../../runtime/http/view.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import type { Metrics } from '../../runtime/observe/metrics.ts'
 
-const TICK_MS = 50
+/** The sender wakes when a whole batch is due, within these limits: a request costs both ends more than a transaction. */
+const TICK_MS = { least: 50, most: 500 }
 /** Transactions that could not be sent for this long are skipped, so that no burst follows a stall. */
 const MAX_BACKLOG_MS = 1_000
 /** Leaves most connections to the client for the questions on which the verdict rests (json-request.ts). */
@@ -45,7 +46,7 @@ export interface ClientLoadParts {
   readonly isReady: () => boolean
   /** The newest blocks of the main chain. */
   readonly recent: () => readonly BlockRef[]
-  readonly metrics: Pick<Metrics, 'get'>
+  readonly metrics: Pick<Metrics, 'get' | 'onScrape'>
   readonly log: Log
 }
 
@@ -77,6 +78,7 @@ async function keepSending(parts: ClientLoadParts, awaited: Set<string>, signal:
   const { accounts = load.accounts.length, batch = 1 } = sender
   const idle = Array.from({ length: accounts }, (_, index) => index)
   const maxDue = 1 + (load.rate * MAX_BACKLOG_MS) / 1_000
+  const tickMs = Math.min(TICK_MS.most, Math.max(TICK_MS.least, (1_000 * Math.min(batch, accounts)) / load.rate))
   let [due, requests, warnedAt] = [0, 0, 0]
 
   function count(answer: Submission): void {
@@ -108,7 +110,7 @@ async function keepSending(parts: ClientLoadParts, awaited: Set<string>, signal:
     }
   }
 
-  for (let last = performance.now(); !signal.aborted; await pause(TICK_MS, signal)) {
+  for (let last = performance.now(); !signal.aborted; await pause(tickMs, signal)) {
     const now = performance.now()
     due = isReady() ? due + ((now - last) * load.rate) / 1_000 : 0
     last = now
@@ -119,8 +121,12 @@ async function keepSending(parts: ClientLoadParts, awaited: Set<string>, signal:
   }
 }
 
-/** A transaction counts once, with the first block that contains it. */
+/** A transaction counts once, with the first block that contains it. Blocks are read from the first scrape on, because that is costly. */
 async function keepCounting({ sender, recent, metrics }: ClientLoadParts, awaited: Set<string>, signal: AbortSignal) {
+  await new Promise<void>(resolve => {
+    metrics.onScrape(resolve)
+    signal.addEventListener('abort', () => resolve(), { once: true })
+  })
   for (let read = new Set<string>(); !signal.aborted; await pause(READ_BLOCKS_EVERY_MS, signal)) {
     const blocks = recent()
     read = read.intersection(new Set(blocks.map(({ hash }) => hash)))
