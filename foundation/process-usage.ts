@@ -61,6 +61,10 @@ export function readCpuTime(pid: number): { readonly ownMs: number; readonly chi
 
 const isThrottle = (pid: number): boolean => readProcFile(pid, 'comm') === `${THROTTLE_NAME}\n`
 
+/** Returns the processes and those of their descendants that count for their usage. */
+export const countedProcesses = (roots: readonly number[]): number[] =>
+  processTree(roots).filter(pid => !isThrottle(pid))
+
 function readBytes(pid: number, path: string, field: string): number | undefined {
   const kiB = new RegExp(`^${field}:\\s+(\\d+)`, 'm').exec(readProcFile(pid, path))?.[1]
   return kiB === undefined ? undefined : 1_024 * Number(kiB)
@@ -71,19 +75,17 @@ function readBytes(pid: number, path: string, field: string): number | undefined
  * after a fork counts once, except before Linux 5.3 and for the processes of another user.
  */
 export const readAnonymousBytes = (root: number): number =>
-  processTree([root])
-    .filter(pid => !isThrottle(pid))
-    .reduce(
-      (sum, pid) => sum + (readBytes(pid, 'smaps_rollup', 'Pss_Anon') ?? readBytes(pid, 'status', 'RssAnon') ?? 0),
-      0,
-    )
+  countedProcesses([root]).reduce(
+    (sum, pid) => sum + (readBytes(pid, 'smaps_rollup', 'Pss_Anon') ?? readBytes(pid, 'status', 'RssAnon') ?? 0),
+    0,
+  )
 
-/** Returns the usage of the processes and their descendants together; undefined when all have ended, or without /proc. */
-export function readProcessUsage(roots: readonly number[]): ProcessUsage | undefined {
+/** Returns the usage of the processes together; undefined when all have ended, or without /proc. */
+export function readProcessUsage(pids: readonly number[]): ProcessUsage | undefined {
   let total: ProcessUsage | undefined
-  for (const pid of processTree(roots)) {
+  for (const pid of pids) {
     const time = readCpuTime(pid)
-    if (!time || isThrottle(pid)) continue
+    if (!time) continue
     total = {
       memoryBytes: (total?.memoryBytes ?? 0) + (readBytes(pid, 'status', 'VmRSS') ?? 0),
       cpuMs: (total?.cpuMs ?? 0) + time.ownMs + time.childrenMs,
@@ -107,11 +109,9 @@ export class CpuWaits {
   readonly #seen = new Map<string, number>()
   #totalNs: number | undefined
 
-  /** Returns the milliseconds of the processes and their descendants, and of all earlier ones; undefined where the kernel counts none. */
-  read(roots: readonly number[]): number | undefined {
-    const threads = processTree(roots)
-      .filter(pid => !isThrottle(pid))
-      .flatMap(pid => threadsOf(pid).map(thread => ({ pid, thread })))
+  /** Returns the milliseconds of the processes, and of all earlier ones; undefined where the kernel counts none. */
+  read(pids: readonly number[]): number | undefined {
+    const threads = pids.flatMap(pid => threadsOf(pid).map(thread => ({ pid, thread })))
     for (const { pid, thread } of threads.slice(0, MAX_THREADS)) {
       const [, waitedNs = 0, turns] = readProcFile(pid, `task/${thread}/schedstat`).split(' ').map(Number)
       // A kernel that does not count prints zeros, or has no such file.

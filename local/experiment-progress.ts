@@ -81,6 +81,7 @@ export class ProgressWriter {
   #endsBy: number
   #writtenAt = 0
   #key = ''
+  #written = ''
   #last: RunProgress | undefined
   readonly #timeline: { at: number; text: string }[] = []
 
@@ -138,8 +139,11 @@ export class ProgressWriter {
     }))
     const own = { experiment: this.#experiment, pid: process.pid, startedAt: this.#startedAt, fidelity: this.#fidelity }
     const now = { phase, message, until, endsBy: this.#endsBy, faults, verdict, outcome, timeline: this.#timeline }
+    const text = JSON.stringify({ ...own, ...now, previous: this.#previous })
+    if (text === this.#written) return
     try {
-      writeFileWhole(progressFile(this.#folder), JSON.stringify({ ...own, ...now, previous: this.#previous }))
+      writeFileWhole(progressFile(this.#folder), text)
+      this.#written = text
     } catch {
       // The testnet's folder was deleted, or the disk is full.
     }

@@ -97,18 +97,25 @@ export class Agent {
 
   /** @throws LeaseRefused, Unsupported, Busy, KernelRefused, ForeignScheduler; then nothing has changed */
   async put(claim: TokenClaim, request: LeaseRequest): Promise<Report> {
+    await this.hold(claim, request)
+    return await this.report(claim)
+  }
+
+  /** Works like `put`, but reads no counters, which takes a process. */
+  async hold(claim: TokenClaim, request: LeaseRequest): Promise<void> {
     for (const [index, { classes }] of request.rows.entries()) {
       for (const [position, { direction, link }] of classes.entries()) {
         const missing = missingFor(link, direction, this.#primitives)
         if (missing.length > 0) throw new Unsupported(`rows.${index}.classes.${position}.link`, link, missing)
       }
     }
-    return await this.#change(claim, leases => leases.put(claim, request, now()))
+    await this.#change(claim, leases => leases.put(claim, request, now()))
   }
 
   /** @throws LeaseRefused, Busy, KernelRefused */
   async renew(claim: TokenClaim, until: number): Promise<Report> {
-    return await this.#change(claim, leases => leases.renew(claim, until, now()))
+    await this.#change(claim, leases => leases.renew(claim, until, now()))
+    return await this.report(claim)
   }
 
   /** Ends the experiment for good; no error if it has no rows. @throws Busy, KernelRefused; the agent then retries */
@@ -137,8 +144,8 @@ export class Agent {
     })
   }
 
-  async #change(claim: TokenClaim, change: (leases: Leases) => void): Promise<Report> {
-    return await this.#exclusively(async () => {
+  async #change(claim: TokenClaim, change: (leases: Leases) => void): Promise<void> {
+    await this.#exclusively(async () => {
       const before = this.#leases.state()
       const renews = this.#leases.until(claim.experiment) !== undefined
       change(this.#leases)
@@ -152,7 +159,6 @@ export class Agent {
         await this.#sync().catch(() => this.#sweepAfter(SWEEP_AGAIN_MS))
         throw error
       }
-      return await this.#report(claim.experiment)
     })
   }
 

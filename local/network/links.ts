@@ -119,7 +119,7 @@ export class Links implements LinkCalls {
     const { endsAt } = row
     const classes = row.classes.map(each => (this.#line ? { ...each, link: split(each.link).kernel } : each))
     const agent = await this.#agentOf(node)
-    await agent.put(claimOf(name), { until: endsAt, startsAt, rows: [{ ...row, classes }] })
+    await agent.hold(claimOf(name), { until: endsAt, startsAt, rows: [{ ...row, classes }] })
     const from = this.#testnet.nodes.find(({ name }) => name === node)!.inside!.host
     const links = row.classes.flatMap(({ direction, link, peers }) => {
       const { line } = split(link)

@@ -1,12 +1,14 @@
 // What a node or a client uses of its machine, for GET /v1/usage.
-import { readdir, stat } from 'node:fs/promises'
+import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { HOST_FOLDER } from '../../api/host-faults.ts'
 import type { NodeUsage } from '../../api/observation.ts'
-import { CpuWaits, readProcessUsage } from '../../foundation/process-usage.ts'
+import { CpuWaits, countedProcesses, readProcessUsage } from '../../foundation/process-usage.ts'
 
 /** A database has some hundred files. Those beyond this number are not counted. */
 const MAX_FILES = 20_000
+/** Other work gets its turn after so many files. The thread pool would take several times the CPU time for each. */
+const FILES_AT_ONCE = 200
 
 /**
  * Returns a function that measures the usage of the processes with their descendants, and the size of their data. Its result is
@@ -20,8 +22,9 @@ export function createUsageMeter(
   return async () => {
     // This takes longest, so it comes first: the times are then those of the moment of the answer.
     const diskBytes = await bytesBelow(dataDir)
-    const used = readProcessUsage(pidsOf())
-    const waitMs = waits.read(pidsOf())
+    const pids = countedProcesses(pidsOf())
+    const used = readProcessUsage(pids)
+    const waitMs = waits.read(pids)
     return used && { ...used, ...(waitMs !== undefined && { waitMs }), diskBytes }
   }
 }
@@ -29,14 +32,18 @@ export function createUsageMeter(
 async function bytesBelow(root: string): Promise<number> {
   const paths = [root]
   let bytes = 0
-  // Files come and go meanwhile.
-  for (const path of paths) {
-    const entry = await stat(path).catch(() => undefined)
-    if (!entry?.isDirectory()) bytes += entry?.size ?? 0
-    // The shadows of files for a power loss are not the node's data.
-    else
-      for (const name of (await readdir(path).catch(() => [])).slice(0, MAX_FILES - paths.length))
-        if (name !== HOST_FOLDER) paths.push(join(path, name))
+  for (const [index, path] of paths.entries()) {
+    if (index % FILES_AT_ONCE === FILES_AT_ONCE - 1) await new Promise(resolve => setImmediate(resolve))
+    try {
+      const entry = statSync(path)
+      if (!entry.isDirectory()) bytes += entry.size
+      // The shadows of files for a power loss are not the node's data.
+      else
+        for (const name of readdirSync(path).slice(0, MAX_FILES - paths.length))
+          if (name !== HOST_FOLDER) paths.push(join(path, name))
+    } catch {
+      // Files come and go meanwhile.
+    }
   }
   return bytes
 }
