@@ -3,6 +3,8 @@
 import { z } from 'zod'
 import { USUAL_STOP_TIMEOUT_MS } from '../api/exec.ts'
 import type { ProcessAct } from '../chaos/runner/target.ts'
+import { requestText } from '../foundation/http-request.ts'
+import { tryParseJson } from '../foundation/json.ts'
 import { LocalError } from './errors.ts'
 import type { LinkCalls } from './network/protocol.ts'
 import { readRecord, stopGraceMs, type TestnetRecord } from './record.ts'
@@ -10,6 +12,8 @@ import { controlFile, readJson } from './state-folder.ts'
 import type { ActionOptions, NodeAction } from './supervised-node.ts'
 
 const REQUEST_TIMEOUT_MS = 15_000
+/** As for the file of the record. */
+const MAX_ANSWER_BYTES = 64 * 1_024 * 1_024
 const control = z.object({ url: z.url(), token: z.string() })
 
 /**
@@ -65,19 +69,17 @@ export async function askNetwork<Call extends keyof LinkCalls>(
 async function ask(folder: string, method: string, path: string, content?: object, workMs = 0): Promise<unknown> {
   const parsed = control.safeParse(readJson(controlFile(folder)))
   if (!parsed.success) throw gone(folder, 'it has no control endpoint')
-  let answer: Response
-  try {
-    answer = await fetch(parsed.data.url + path, {
-      method,
-      headers: { authorization: `Bearer ${parsed.data.token}` },
-      ...(content && { body: JSON.stringify(content) }),
-      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS + workMs),
-    })
-  } catch (error) {
-    throw gone(folder, `${(error as Error).message} (${method} ${path})`)
-  }
-  const body = (await answer.json().catch(() => ({}))) as { error?: string; fix?: string }
-  if (answer.ok) return body
+  const answer = await requestText(parsed.data.url + path, {
+    method,
+    headers: { authorization: `Bearer ${parsed.data.token}` },
+    body: content && JSON.stringify(content),
+    withinMs: REQUEST_TIMEOUT_MS + workMs,
+    maxBytes: MAX_ANSWER_BYTES,
+  }).catch((error: Error) => {
+    throw gone(folder, `${error.message} (${method} ${path})`)
+  })
+  const body = (tryParseJson(answer.text) ?? {}) as { error?: string; fix?: string }
+  if (answer.status < 300) return body
   const { error = `the supervisor answered ${answer.status}`, fix = 'see `trellis logs supervisor`' } = body
   throw new LocalError('refused', error, fix)
 }

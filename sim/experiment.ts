@@ -14,6 +14,7 @@ import { pause } from '../foundation/pause.ts'
 import { canarySigner } from '../testnet/canary.ts'
 import { testnetFacts } from '../testnet/facts.ts'
 import { experimentOn } from '../testnet/heal-time.ts'
+import { simulatedRequest } from './stubs/http-listener.ts'
 import type { World } from './world.ts'
 
 const HASH_DIGITS = 16
@@ -63,6 +64,7 @@ function targetOf(world: World): ChaosTarget {
     name,
     statusUrl: `http://${host}:${http}`,
     adminUrl: `http://${host}:${admin}`,
+    request: simulatedRequest,
   }))
   return {
     testnet: testnetFacts(testnet, name => addresses.get(name)!, Date.now()),
@@ -86,9 +88,10 @@ const lifecycleOf = (world: World): Lifecycle => ({
 })
 
 async function ready({ name, statusUrl }: NodeEndpoint): Promise<void> {
+  const limits = { withinMs: READY_WITHIN_MS, maxBytes: 65_536 }
   for (const deadline = Date.now() + READY_WITHIN_MS; Date.now() < deadline; ) {
-    const answer = await fetch(`${statusUrl}/readyz`).catch(() => undefined)
-    if (answer?.ok) return
+    const answer = await simulatedRequest(`${statusUrl}/readyz`, limits).catch(() => undefined)
+    if (answer?.status === 200) return
     await pause(POLL_EVERY_MS)
   }
   throw new NodeNotReady(`${name} was not ready within ${READY_WITHIN_MS / 1_000} s`)

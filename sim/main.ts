@@ -16,7 +16,6 @@ import { NodeNotReady, runInWorld } from './experiment.ts'
 import { guardAgainstRealWorld } from './guard.ts'
 import { clearRunMaps } from './run-map.ts'
 import { setHostMap } from './sockets.ts'
-import { fetch } from './stubs/http-listener.ts'
 import { attachWire } from './wire.ts'
 import { World } from './world.ts'
 import { writeFully } from './write-fully.ts'
@@ -106,6 +105,5 @@ function fail(error: unknown, code = 1): never {
 process.on('uncaughtException', error => fail(error))
 process.on('unhandledRejection', error => fail(error))
 process.on('disconnect', () => process.exit(0))
-Object.assign(globalThis, { fetch })
 guardAgainstRealWorld(error => fail(error, OWN_FAILURE_CODE))
 for await (const [job] of on(process, 'message')) await simulate(job)

@@ -12,7 +12,7 @@ import {
 import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus, NodeStatus, NodeUsage } from '../../api/observation.ts'
 import { faultStatusSchema, readNodeStatus, usageSchema } from '../../api/read-node.ts'
-import { boundedText } from '../../foundation/bounded-text.ts'
+import { type BoundedRequest, requestText, type TextAnswer } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import type { OldBlock } from '../record.ts'
 
@@ -23,6 +23,8 @@ export interface NodeEndpoint {
   /** Base of the administration port. */
   readonly adminUrl: string
   readonly adminToken?: string | undefined
+  /** Takes the place of `requestText` for a node that is not on a real network. */
+  readonly request?: ((url: string, options: BoundedRequest) => Promise<Omit<TextAnswer, 'headers'>>) | undefined
 }
 
 const MAX_ANSWER_BYTES = 16 * 1_024 * 1_024
@@ -179,16 +181,17 @@ export class NodeClient {
   }
 
   #admin(method: string, path: string, options: NodeCallOptions, body?: object): Promise<string> {
-    const { adminUrl: base, adminToken: token } = this.endpoint
-    return callNode({ base, token, method, path, body }, options)
+    const { adminUrl: base, adminToken: token, request } = this.endpoint
+    return callNode({ base, request, token, method, path, body }, options)
   }
 
   #public(method: string, path: string, options: NodeCallOptions, body?: Uint8Array): Promise<string> {
-    return callNode({ base: this.endpoint.statusUrl, method, path, body }, options)
+    const { statusUrl: base, request } = this.endpoint
+    return callNode({ base, request, method, path, body }, options)
   }
 }
 
-interface NodeCall {
+interface NodeCall extends Pick<NodeEndpoint, 'request'> {
   readonly base: string
   readonly token?: string | undefined
   readonly method: string
@@ -200,23 +203,24 @@ interface NodeCall {
 
 /** Returns the answer of a node or of its net agent. @throws NodeRefused, or a network error when it does not answer in time */
 export async function callNode(
-  { base, token, method, path, body, maxBytes = MAX_ANSWER_BYTES }: NodeCall,
+  { base, request = requestText, token, method, path, body, maxBytes = MAX_ANSWER_BYTES }: NodeCall,
   { signal, timeoutMs = CALL_TIMEOUT_MS }: NodeCallOptions,
 ): Promise<string> {
   const bytes = body instanceof Uint8Array
-  const response = await fetch(new URL(path, base), {
+  const { status, text } = await request(new URL(path, base).href, {
     method,
-    signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
+    signal,
+    withinMs: timeoutMs,
+    maxBytes,
     headers: {
       ...(body !== undefined && { 'content-type': bytes ? 'application/octet-stream' : 'application/json' }),
       ...(token !== undefined && { authorization: `Bearer ${token}` }),
     },
-    ...(body !== undefined && { body: bytes ? new Uint8Array(body) : JSON.stringify(body) }),
+    body: bytes ? body : body && JSON.stringify(body),
   })
-  const text = await boundedText(response, maxBytes)
-  if (response.ok) return text
+  if (status >= 200 && status < 300) return text
   const refusal = tryParseJson(text) as { error?: { message?: string } } | undefined
-  throw new NodeRefused(response.status, refusal?.error?.message ?? `${method} ${path} answered ${response.status}`)
+  throw new NodeRefused(status, refusal?.error?.message ?? `${method} ${path} answered ${status}`)
 }
 
 /** The JSON of the answer; undefined when the node answers 404. */

@@ -1,4 +1,4 @@
-/** The error in one line, with its cause: that is where fetch puts the system's error. */
+/** The error in one line, with its cause. */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
   const cause = error.cause instanceof Error ? error.cause : undefined

@@ -1,7 +1,8 @@
 // In the place of foundation/http-listener.ts: the same HTTP servers, reached through connections in memory.
-import { createServer, type RequestListener, request } from 'node:http'
+import { createServer, type RequestListener } from 'node:http'
 import { Duplex } from 'node:stream'
 import type { ListenOptions, RunningServer } from '../../foundation/http-listener.ts'
+import { type BoundedRequest, requestText, type TextAnswer, timeoutError } from '../../foundation/http-request.ts'
 import { connectSocket, openPort, type SimulatedSocket } from '../sockets.ts'
 
 export async function listen(handler: RequestListener, { host = '', port }: ListenOptions): Promise<RunningServer> {
@@ -68,58 +69,43 @@ class SocketStream extends Duplex {
   }
 }
 
-/** What the runner uses of a `Response`, whose web streams cost more than the request. */
-interface Answer {
-  readonly ok: boolean
-  readonly status: number
-  readonly body: readonly Uint8Array[] | (AsyncIterable<Uint8Array> & { cancel(): Promise<void> })
-}
+type Answer = Omit<TextAnswer, 'headers'>
 
-/** Replaces the global `fetch`. */
-export async function fetch(input: string | URL, init: RequestInit = {}): Promise<Answer> {
-  const url = new URL(input)
-  const { signal, method = 'GET', headers, body } = init
-  signal?.throwIfAborted()
-  if (url.pathname === '/status') return await fetchStatus(url, signal)
+/** Works like `requestText`, for the runner. */
+export async function simulatedRequest(target: string, options: BoundedRequest): Promise<Answer> {
+  const url = new URL(target)
+  options.signal?.throwIfAborted()
+  if (url.pathname === '/status') return await requestStatus(url, options)
   const near = new SocketStream(connectSocket(url.hostname, Number(url.port)))
-  const answered = Promise.withResolvers<Answer>()
-  const sent = request(url, {
-    method,
-    headers: { ...(headers as Record<string, string>), connection: 'close' },
+  return await requestText(target, {
+    ...options,
+    headers: { ...options.headers, connection: 'close' },
+    agent: undefined,
     createConnection: () => near as never,
   })
-  sent.on('error', error => answered.reject(new TypeError('fetch failed', { cause: error })))
-  sent.on('response', response => {
-    const status = response.statusCode ?? 0
-    const cancel = async (): Promise<void> => void near.destroy()
-    answered.resolve({ ok: status >= 200 && status < 300, status, body: Object.assign(response, { cancel }) })
-  })
-  const onAbort = (): void => {
-    answered.reject(signal?.reason)
-    near.destroy()
-  }
-  signal?.addEventListener('abort', onAbort)
-  near.once('close', () => signal?.removeEventListener('abort', onAbort))
-  sent.end(body ?? undefined)
-  return await answered.promise
 }
 
 /** Where a node sends its status on every connection (public-server.ts). No other port is negative. */
 export const statusPortOf = (httpPort: number): number => -httpPort
 
-function fetchStatus({ hostname, port }: URL, signal: RequestInit['signal']): Promise<Answer> {
+function requestStatus({ hostname, port }: URL, { signal, withinMs }: BoundedRequest): Promise<Answer> {
   const { promise, resolve, reject } = Promise.withResolvers<Answer>()
   const socket = connectSocket(hostname, statusPortOf(Number(port)))
   const body: Uint8Array[] = []
-  const onAbort = (): void => {
+  const fail = (error: unknown): void => {
     socket.close('reset')
-    reject(signal?.reason)
+    reject(error)
   }
+  const onAbort = (): void => fail(signal?.reason)
+  const timer = setTimeout(() => fail(timeoutError(withinMs)), withinMs)
   socket.onSegment = segment => {
     if (segment.kind === 'data') body.push(segment.bytes)
-    else if (segment.kind === 'closed') resolve({ ok: true, status: 200, body })
-    else reject(new TypeError('fetch failed', { cause: new Error('the connection was reset') }))
+    else if (segment.kind === 'closed') resolve({ status: 200, text: Buffer.concat(body).toString() })
+    else reject(new Error('the connection was reset'))
   }
   signal?.addEventListener('abort', onAbort)
-  return promise.finally(() => signal?.removeEventListener('abort', onAbort))
+  return promise.finally(() => {
+    clearTimeout(timer)
+    signal?.removeEventListener('abort', onAbort)
+  })
 }

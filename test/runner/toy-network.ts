@@ -1,4 +1,4 @@
-// A network in miniature for the runner's tests, in virtual time: the HTTP API of a node in the place of `fetch`, over a toy chain
+// A network in miniature for the runner's tests, in virtual time: the HTTP API of a node in the place of the network, over a toy chain
 // that obeys link rows. Longest chain wins; one block per turn; held messages arrive when the row ends.
 
 import { createHash } from 'node:crypto'
@@ -12,6 +12,7 @@ import type { TestnetFacts } from '../../chaos/record.ts'
 import type { NodeEndpoint } from '../../chaos/runner/node-client.ts'
 import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
 import type { ChaosTarget, ProcessAct } from '../../chaos/runner/target.ts'
+import type { BoundedRequest } from '../../foundation/http-request.ts'
 import { setTimeout as virtualDelay } from '../../sim/stubs/timers.ts'
 
 const TURN_MS = 100
@@ -259,20 +260,13 @@ function startVirtualTime(): void {
     syncBuiltinESMExports()
     vi.setTimerTickMode('manual')
     vi.useRealTimers()
-    vi.unstubAllGlobals()
   })
 }
 
 /** Starts four nodes, and virtual time. The test file must put sim/stubs/timers.ts in the place of node:timers/promises. */
 export function startToyNetwork(): ToyNetwork {
   startVirtualTime()
-  const network = new ToyNetwork(['a', 'b', 'c', 'd'])
-  vi.stubGlobal('fetch', async (url: URL, init: RequestInit) => {
-    const node = network.nodes.find(({ name }) => url.hostname === `${name}.toy`)
-    if (!node) throw new TypeError('fetch failed', { cause: new Error('connect ECONNREFUSED') })
-    return await node.serve(network, url, init)
-  })
-  return network
+  return new ToyNetwork(['a', 'b', 'c', 'd'])
 }
 
 export class ToyNetwork {
@@ -288,6 +282,7 @@ export class ToyNetwork {
       name,
       statusUrl: `http://${name}.toy`,
       adminUrl: `http://${name}.toy:${ADMIN_PORT}`,
+      request: (url, options) => this.#request(new URL(url), options),
     }))
     setInterval(() => this.#make(this.nodes[this.#turn++ % this.nodes.length]!), TURN_MS)
     this.facts = {
@@ -308,6 +303,22 @@ export class ToyNetwork {
         host: '127.0.0.1',
       })),
     }
+  }
+
+  async #request(url: URL, { method = 'GET', body, headers, signal, withinMs, stream }: BoundedRequest) {
+    const node = this.nodes.find(({ name }) => url.hostname === `${name}.toy`)
+    if (!node) throw new Error('connect ECONNREFUSED')
+    const limits = [signal ?? [], stream ? [] : AbortSignal.timeout(withinMs)].flat()
+    const response = await node.serve(this, url, {
+      method,
+      body,
+      headers,
+      signal: AbortSignal.any(limits),
+    } as RequestInit)
+    if (!stream) return { status: response.status, text: await response.text() }
+    stream.onOpen()
+    for await (const chunk of response.body!) stream.onText(Buffer.from(chunk).toString())
+    return { status: response.status, text: '' }
   }
 
   /** The network as a target; every call on its processes is noted in `calls`. */
