@@ -26,6 +26,13 @@ export type ReleasedProgram = (typeof releasedPrograms)[number]
 export const isReleased = (name: unknown): name is ReleasedProgram => releasedPrograms.includes(name as ReleasedProgram)
 /** A version as Go writes it. */
 export const RELEASE = /^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$/
+
+/** A version that is no release, such as a commit, counts as new. */
+export function isOlder(version: unknown, since: string): boolean {
+  const [own, first] = [version, since].map(text => /^v?(\d+(\.\d+)*)(-|$)/.exec(String(text))?.[1])
+  return own !== undefined && own.localeCompare(first!, 'en', { numeric: true }) < 0
+}
+
 /** The clients that execute the blocks of Trellis' own chain: see `chain.execution`. */
 export const executionClients = ['geth'] as const satisfies readonly ClientName[]
 /** The protocol of each client's testnets; `exec` is a program that the testnet describes. */

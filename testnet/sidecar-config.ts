@@ -168,6 +168,7 @@ export function sidecarConfigs(
     const isOverUdp = udpPortsOf(node.client!, seeds.length > 0).includes('p2p')
     const place: ClientNode = {
       name,
+      version: node.client!.settings.version,
       password: apiPassword(expanded.seed),
       home: dataDirOf(name),
       chain,

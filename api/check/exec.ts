@@ -5,7 +5,7 @@ import type { Path, RuleViolation } from '../errors.ts'
 import { type ExecSettings, hasOwnQuery, parsePort, sendsTransactions } from '../exec.ts'
 import { MAX_CLIENT_PORTS } from '../observation.ts'
 import { listPlaceholders, nodePlaceholders, peerPlaceholders, setupPlaceholders } from '../placeholders.ts'
-import { type ClientSettings, clientNameOf, isReleased, releasedPrograms, usualPorts } from '../protocols.ts'
+import { type ClientSettings, clientNameOf, isOlder, isReleased, releasedPrograms, usualPorts } from '../protocols.ts'
 import type { Testnet } from '../testnet.ts'
 import { checkAlarmSettings } from './alarms.ts'
 import { checkClientApi } from './client-api.ts'
@@ -65,10 +65,21 @@ const checkCommand = ({ exec }: ClientSettings, { chain }: Spec): RuleViolation[
     fix: 'write the program and its arguments',
   })
 
+const OLDEST_GETH = 'v1.17.1'
+
 function checkVersion(client: ClientSettings, { chain }: Spec): RuleViolation[] {
   if (!client.version) return []
   if (client.command) return [refused(['version'], 'command', 'remove one of them')]
-  return when(!isReleased(client.exec?.command?.[0] ?? clientNameOf(chain, client)), {
+  const program = client.exec?.command?.[0] ?? clientNameOf(chain, client)
+  if (chain.execution && isOlder(client.version, OLDEST_GETH))
+    return [
+      {
+        path: ['version'],
+        message: 'this release lacks `testing_buildBlockV1`, with which Trellis builds blocks',
+        fix: `write ${OLDEST_GETH} or later`,
+      },
+    ]
+  return when(!isReleased(program), {
     path: ['version'],
     atKey: true,
     message: `applies only to the programs ${releasedPrograms.join(', ')}`,

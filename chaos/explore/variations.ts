@@ -1,5 +1,6 @@
 // Draws the testnet of a run, as the generator of CometBFT's end-to-end tests does: many bugs need a certain size, load or setting.
 
+import { isOlder } from '../../api/protocols.ts'
 import type { MatrixValue } from '../../api/experiment-matrix.ts'
 import { valueAt } from '../../api/explain.ts'
 import { overrideClient } from '../../api/preset.ts'
@@ -143,9 +144,3 @@ const canSplit = ({ name, overrides, role }: Group, { groups }: Spec): boolean =
     ({ peers, twinOf, client }) =>
       peers?.includes(name) || twinOf === name || JSON.stringify(client ?? '').includes(`.${name}}`),
   )
-
-/** A version that is no release, such as a commit, counts as new. */
-function isOlder(version: unknown, since: string): boolean {
-  const [own, first] = [version, since].map(text => /^v?(\d+(\.\d+)*)(-|$)/.exec(String(text))?.[1])
-  return own !== undefined && own.localeCompare(first!, 'en', { numeric: true }) < 0
-}

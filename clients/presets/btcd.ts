@@ -1,6 +1,6 @@
 // btcd (github.com/btcsuite/btcd): full nodes of Bitcoin on a simnet chain. On regtest btcd forgets its chain at every start.
 import { MAX_ROSTER } from '../../api/node-config.ts'
-import { usualPorts } from '../../api/protocols.ts'
+import { isOlder, usualPorts } from '../../api/protocols.ts'
 import type { ClientNode, GoPreset } from './client.ts'
 import { SIMNET_GENESIS } from './simnet.ts'
 
@@ -74,7 +74,7 @@ export const btcd: GoPreset = {
 }
 
 /** Returns only what differs from btcd's defaults. */
-const config = ({ home, listen: { host, p2p, api }, peers, chain, password }: ClientNode) => ({
+const config = ({ home, listen: { host, p2p, api }, peers, chain, password, version }: ClientNode) => ({
   simnet: 1,
   datadir: `${home}/data`,
   logdir: `${home}/logs`,
@@ -90,7 +90,7 @@ const config = ({ home, listen: { host, p2p, api }, peers, chain, password }: Cl
   blockmaxsize: Math.min(BLOCK_BYTES.most, Math.max(BLOCK_BYTES.least, chain.maxBlockBytes)),
   txindex: 1,
   // It reserves all of this at its start: 250 MiB unless told otherwise.
-  utxocachemaxsize: 16,
+  ...(!isOlder(version, 'v0.24.0') && { utxocachemaxsize: 16 }),
   rpclisten: `${host}:${api}`,
   rpcuser: 'trellis',
   rpcpass: password,

@@ -12,6 +12,8 @@ export type Fields = Readonly<Record<string, unknown>>
 /** All that a client's launch depends on. Keys are ed25519, 64 lowercase hex digits; hosts are IP addresses or names. */
 export interface ClientNode<Port extends string = never> {
   readonly name: string
+  /** Its `client.version`. Use it only where no command line or file suits all releases: another `command` has none. */
+  readonly version?: string | undefined
   /** Absolute path of the folder in which the client keeps everything. */
   readonly home: string
   /** The password of its API, where the client demands one. */

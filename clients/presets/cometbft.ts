@@ -2,7 +2,7 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../api/node-config.ts'
-import { usualPorts } from '../../api/protocols.ts'
+import { isOlder, usualPorts } from '../../api/protocols.ts'
 import type { ClientNode, Fields, GoPreset, KeyPair } from './client.ts'
 import { textCanary } from './exec.ts'
 
@@ -90,7 +90,7 @@ export const cometbft: GoPreset<'metrics'> = {
     return /create_empty_blocks"?\s*[=:]\s*false/.test(settings) ? { emptyBlocks: false } : {}
   },
   launch: node => ({
-    args: ['start', '--home', node.home],
+    args: [isOlder(node.version, 'v0.34.1') ? 'node' : 'start', '--home', node.home],
     files: {
       'config/config.toml': config(node),
       'config/genesis.json': genesis(node),
@@ -98,7 +98,7 @@ export const cometbft: GoPreset<'metrics'> = {
       ...(node.keys.validator && { 'config/priv_validator_key.json': validatorKey(node.keys.validator) }),
     },
     genesis: 'config/genesis.json',
-    initial: { ...(node.keys.validator && { [LAST_SIGNATURE]: { height: '0', round: 0, step: 0 } }) },
+    initial: { ...(node.keys.validator && { [LAST_SIGNATURE]: { height: '0' } }) },
     keep: [LAST_SIGNATURE],
   }),
 }

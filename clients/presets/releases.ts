@@ -1,15 +1,12 @@
 // The Go modules of the programs that Trellis can build in any release.
-import type { ReleasedProgram } from '../../api/protocols.ts'
+import { isOlder, type ReleasedProgram } from '../../api/protocols.ts'
 import { btcd } from './btcd.ts'
 import type { GoPreset } from './client.ts'
 import { cometbft } from './cometbft.ts'
 import { geth } from './geth.ts'
 
 /** CometBFT continues the numbers of Tendermint Core from v0.34.27 on, and left out v0.35 and v0.36. */
-function isTendermint(version: string): boolean {
-  const [major, minor = 0, patch = 0] = version.match(/\d+/g)!.map(Number)
-  return major === 0 && minor < 37 && (minor !== 34 || patch < 27)
-}
+const isTendermint = (version: string): boolean => isOlder(version, version.startsWith('v0.34.') ? 'v0.34.27' : 'v0.37.0')
 
 const modules = {
   cometbft: version =>
@@ -18,7 +15,6 @@ const modules = {
       : cometbft.module,
   btcd: () => btcd.module,
   geth: () => geth.module,
-  // It is a Go module from v3.5.0 on.
   etcd: () => ({ path: 'go.etcd.io/etcd/server/v3', takes: '2 minutes' }),
 } satisfies Record<ReleasedProgram, (version: string) => Omit<GoPreset['module'], 'version'>>
 

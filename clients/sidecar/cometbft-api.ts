@@ -32,8 +32,8 @@ const RECONNECT_MS = 1_000
 const SIGNED = 2
 /** Validators that `validators` returns at most. */
 const VALIDATORS_PER_REQUEST = 100
-/** The hash of an empty list. */
-const NO_EVIDENCE = createHash('sha256').digest('hex')
+/** The hash of an empty list, before and since v0.34. */
+const NO_EVIDENCE = ['', createHash('sha256').digest('hex')]
 
 export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   const { genesis, genesisHash } = config
@@ -152,7 +152,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
             headerTime: header.time,
             ...(areKeysOurs && known?.upTo === header.height && { nextProposer: keyOf(known.next.proposer) }),
             ...(next ? { timestamp: next.time } : await readCommit(header.height)),
-            ...(header.evidence_hash !== NO_EVIDENCE && { equivocations: await readEquivocations(header.height) }),
+            ...(!NO_EVIDENCE.includes(header.evidence_hash) && { equivocations: await readEquivocations(header.height) }),
             producer: byAddress.get(header.proposer_address) ?? '',
             transactionCount: num_txs,
           })

@@ -10,6 +10,8 @@ const count = z
   .string()
   .regex(/^\d{1,15}$/)
   .transform(Number)
+/** Since v0.34 some are numbers. */
+const small = z.union([z.int(), count])
 const hash = z
   .string()
   .regex(/^([0-9A-F]{64})?$/)
@@ -85,9 +87,9 @@ const schemas = {
     round_state: z.object({
       'height/round/step': z.string().regex(/^\d{1,15}\/\d{1,10}\/\d{1,3}$/),
       height_vote_set: z.array(
-        z.object({ round: z.int(), prevotes: z.array(z.string()), precommits: z.array(z.string()) }),
+        z.object({ round: small, prevotes: z.array(z.string()), precommits: z.array(z.string()) }),
       ),
-      proposer: z.object({ index: z.int() }),
+      proposer: z.object({ index: small }),
     }),
   }),
   net_info: z.object({

@@ -1,18 +1,22 @@
 // How many planted bugs `trellis explore` finds, how small it makes them, and whether it finds any in healthy builds.
-// `--only` selects among `node-BUG`, `chain-BUG`, `healthy-node`, `healthy-cometbft`, `speed` and `density`. Each bug gets one search, five with
-// `--long`, or `--trials`. A search takes up to ten minutes, or SEARCH_FOR. With FOUND=FOLDER the finds stay there.
+// `--only` selects among `node-BUG`, `chain-BUG`, `real-BUG-broken`, `real-BUG-fixed`, `healthy-node`, `healthy-cometbft`, `speed` and `density`. Each bug gets one search, five with
+// `--long`, or `--trials`. A search takes up to ten minutes, that of a real release 20, or SEARCH_FOR. SEARCH_JOBS sets its `--jobs`. With FOUND=FOLDER the finds stay there.
 // Without `--long`, only the first search for a bug goes on after its first find, and only for SHRINK_FOR, to shrink it.
+import { randomUUID } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { $ } from 'zx'
-import type { SearchReport } from '../../api/search.ts'
+import { faultsTried, type SearchReport } from '../../api/search.ts'
 import { stacks } from '../../api/stacks.ts'
 import { milliseconds } from '../../api/units.ts'
+import { releaseOf } from '../../clients/presets/releases.ts'
+import { buildProgram } from '../../sdk/local/programs.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import { bugs } from '../mutants/bugs.ts'
 import { type NodeBug, nodeBugs } from '../mutants/node-bugs.ts'
 import { testnetOf } from '../mutants/trial.ts'
+import { exampleWith, realBugs } from './real-bugs.ts'
 import { type Bench, type BenchOptions, median, type Row } from './row.ts'
 import { density } from './search-density.ts'
 import { checkoutOf } from './versus/builds.ts'
@@ -49,6 +53,7 @@ export const explore: Bench = async options => {
     searches.chain.set(name, await repeated(`chain-${name}`, [join(folder, 'net.json')], options).finally(remove))
   }
   const rows = [...bugRows('node', searches.node, '>= 90 %'), ...bugRows('chain', searches.chain, '>= 80 %')]
+  rows.push(...(await realRows(options)))
   if (only.test('healthy-node')) rows.push(await healthy('healthy-node', ownNode, long ? 10_000 : 200, options))
   if (only.test('healthy-cometbft'))
     rows.push(await healthy('healthy-cometbft', [example('clients/cometbft-twins.yaml')], long ? 200 : 10, options))
@@ -150,6 +155,28 @@ function bugRows(family: string, searches: ReadonlyMap<string, readonly Searched
     },
     { name: `${family}: median size of a shrunk experiment`, value: median(sizesOf(all)), unit: 'faults', aim: '<= 2' },
   ]
+}
+
+/** Any find counts here. Only the logs of the nodes tell whether it is the bug of that issue. */
+async function realRows(options: BenchOptions): Promise<Row[]> {
+  const { SEARCH_FOR = '20m', SEARCH_JOBS } = process.env
+  const limits = ['--finds', '1', '--for', SEARCH_FOR, ...(SEARCH_JOBS ? ['--jobs', SEARCH_JOBS] : [])]
+  const rows: Row[] = []
+  for (const [bug, [preset, broken, fixed]] of Object.entries(realBugs))
+    for (const [column, version] of Object.entries({ broken, fixed })) {
+      if (!options.only.test(`real-${bug}-${column}`)) continue
+      await buildProgram(preset, releaseOf(preset, version), options.say)
+      const { root: folder, remove } = temporaryRoot()
+      const testnet = join(folder, 'net.json')
+      writeFileSync(testnet, exampleWith(preset, version))
+      // The name is the seed.
+      const name = `real-${bug}-${column}-${randomUUID().slice(0, 8)}`
+      const { report, foundAfterSeconds } = await search(name, [testnet, ...limits], options, { shrinkMs: 0 }).finally(remove)
+      const value = Math.round(foundAfterSeconds ?? report.seconds)
+      const text = `${version}: ${report.finds[0]?.finding ?? 'nothing'} after ${value} s and ${faultsTried(report.tried)} faults`
+      rows.push({ name: `real-${bug}`, unit: 's', column, value, text })
+    }
+  return rows
 }
 
 async function healthy(name: string, args: readonly string[], count: number, options: BenchOptions): Promise<Row> {

@@ -33,7 +33,7 @@ const taken: Readonly<Record<string, string>> = {
       'a client of another project for our own chain',
       'an unknown client',
       'a client of another protocol',
-      ...namesLike(/^a preset whose exec\./),
+      ...namesLike(/^a preset whose exec\.|^a version that cannot run/),
       'two different setups',
       'a file outside the data of a node',
     ].map(name => [

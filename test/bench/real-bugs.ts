@@ -1,0 +1,25 @@
+// Public bugs of other projects, each with the last release that has it and the first that does not. Nothing here says how to reach one.
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { parse } from 'yaml'
+import type { ReleasedProgram } from '../../api/protocols.ts'
+import { packageFolder } from '../../foundation/package-folder.ts'
+
+/** By the project and the number of its issue or pull request. */
+export const realBugs: Readonly<Record<string, readonly [preset: ReleasedProgram, broken: string, fixed: string]>> = {
+  'tendermint-4682': ['cometbft', 'v0.33.9', 'v0.34.0'],
+  'tendermint-6748': ['cometbft', 'v0.34.11', 'v0.34.12'],
+  'tendermint-8079': ['cometbft', 'v0.34.16', 'v0.34.17'],
+  'cometbft-1879': ['cometbft', 'v0.38.2', 'v0.38.3'],
+  'cometbft-3406': ['cometbft', 'v0.38.9', 'v0.38.10'],
+  'btcd-2123': ['btcd', 'v0.24.0', 'v0.24.2'],
+  'etcd-13766': ['etcd', 'v3.5.2', 'v3.5.3'],
+  'etcd-14370': ['etcd', 'v3.5.4', 'v3.5.5'],
+}
+
+/** Returns the example testnet of the preset as JSON, with this release on all nodes. */
+export function exampleWith(preset: ReleasedProgram, version: string): string {
+  const testnet = parse(readFileSync(join(packageFolder(), 'examples/clients', `${preset}.yaml`), 'utf8'))
+  for (const group of testnet.spec.groups) group.client = { preset, version }
+  return JSON.stringify(testnet)
+}
