@@ -1,9 +1,9 @@
 // Draws the testnet of a run, as the generator of CometBFT's end-to-end tests does: many bugs need a certain size, load or setting.
 
-import { isOlder } from '../../api/protocols.ts'
 import type { MatrixValue } from '../../api/experiment-matrix.ts'
 import { valueAt } from '../../api/explain.ts'
 import { overrideClient } from '../../api/preset.ts'
+import { isOlder } from '../../api/protocols.ts'
 import { isProducer } from '../../api/roles.ts'
 import { builtInSettings } from '../../api/settings.ts'
 import { fractionParts, percentage } from '../../api/units.ts'

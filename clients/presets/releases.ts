@@ -6,7 +6,8 @@ import { cometbft } from './cometbft.ts'
 import { geth } from './geth.ts'
 
 /** CometBFT continues the numbers of Tendermint Core from v0.34.27 on, and left out v0.35 and v0.36. */
-const isTendermint = (version: string): boolean => isOlder(version, version.startsWith('v0.34.') ? 'v0.34.27' : 'v0.37.0')
+const isTendermint = (version: string): boolean =>
+  isOlder(version, version.startsWith('v0.34.') ? 'v0.34.27' : 'v0.37.0')
 
 const modules = {
   cometbft: version =>

@@ -152,7 +152,9 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
             headerTime: header.time,
             ...(areKeysOurs && known?.upTo === header.height && { nextProposer: keyOf(known.next.proposer) }),
             ...(next ? { timestamp: next.time } : await readCommit(header.height)),
-            ...(!NO_EVIDENCE.includes(header.evidence_hash) && { equivocations: await readEquivocations(header.height) }),
+            ...(!NO_EVIDENCE.includes(header.evidence_hash) && {
+              equivocations: await readEquivocations(header.height),
+            }),
             producer: byAddress.get(header.proposer_address) ?? '',
             transactionCount: num_txs,
           })

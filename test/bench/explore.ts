@@ -171,7 +171,9 @@ async function realRows(options: BenchOptions): Promise<Row[]> {
       writeFileSync(testnet, exampleWith(preset, version))
       // The name is the seed.
       const name = `real-${bug}-${column}-${randomUUID().slice(0, 8)}`
-      const { report, foundAfterSeconds } = await search(name, [testnet, ...limits], options, { shrinkMs: 0 }).finally(remove)
+      const { report, foundAfterSeconds } = await search(name, [testnet, ...limits], options, { shrinkMs: 0 }).finally(
+        remove,
+      )
       const value = Math.round(foundAfterSeconds ?? report.seconds)
       const text = `${version}: ${report.finds[0]?.finding ?? 'nothing'} after ${value} s and ${faultsTried(report.tried)} faults`
       rows.push({ name: `real-${bug}`, unit: 's', column, value, text })
