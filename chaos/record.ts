@@ -207,8 +207,6 @@ const canarySchema = z.object({
   submittedAt: millis,
   /** Its sender and nonce; absent on a chain whose accounts Trellis cannot read. */
   account: z.object({ address: text, nonce: z.int().min(0) }).optional(),
-  /** It was first sent to another node, which did not answer. */
-  mayHaveCopy: z.boolean().optional(),
   /** Why the node refused it. */
   refused: message.optional(),
   /** The refusal says that Trellis cannot create a transaction for this node, for example because no account is funded. */

@@ -11,14 +11,13 @@ const nodeWith = (status: number) =>
     transaction: async () => (status === 404 ? undefined : Promise.reject(new NodeRefused(status, 'why'))),
   }) as unknown as NodeClient
 
-test.each<[string, number[], Partial<Canary>, Partial<Canary>?]>([
-  ['a copy may have taken its place', [404, 404], { fate: 'refused' }, { mayHaveCopy: true }],
+test.each<[string, number[], Partial<Canary>]>([
   ['no node knows it', [404, 404], { fate: 'lost' }],
   ['another one of Trellis has displaced it', [404, 410], { fate: 'refused', refused: 'why', isUnsendable: true }],
   ['no node has ever read a transaction', [501, 501], { fate: 'unknown', doubt: 'why' }],
   ['one has, and cannot read its pool', [501, 503], { fate: 'missing' }],
-])('the fate of a canary in no block when %s', async (_, statuses, expected, sent = {}) => {
-  const canary = { id: 'aa', blocks: [] as Canary['blocks'], ...sent } as Canary
+])('the fate of a canary in no block when %s', async (_, statuses, expected) => {
+  const canary = { id: 'aa', blocks: [] as Canary['blocks'] } as Canary
   const clients = new Map(statuses.map((status, index) => [`n-${index}`, nodeWith(status)]))
   const recorder = { record: { canaries: [canary] } } as Recorder
   const round = { views: [{ name: 'n-0', height: 0, recent: [], seenAt: 0 }] }

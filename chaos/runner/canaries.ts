@@ -16,12 +16,6 @@ const CANARIES_IN_FAULTS = 12
 const CANARIES_AFTER_HEAL = 4
 /** The wait for the next canary of a node that has refused one. It doubles with each further one. */
 const RETRY_MS = 1_000
-/** Nodes that are tried for one canary, one after the other, until one answers. */
-const MAX_ASKED = 3
-const NO_ANSWER = 'no answer'
-/** Only a request without a connection has certainly not arrived. */
-const NOT_CONNECTED = /\bconnect E/
-const DISPLACED_BY_COPY = 'a node that did not answer may have taken a copy, which spends the same funds'
 /** The HTTP status of a sidecar that cannot create a transaction for its client, or cannot read those of its blocks. */
 const NOT_IMPLEMENTED = 501
 /** The HTTP status of a sidecar whose transaction was displaced by another one of Trellis. */
@@ -51,11 +45,16 @@ export interface CanaryPlan {
   readonly lifted?: AbortSignal | undefined
   /** Groups of nodes that can reach each other at a time. */
   readonly sidesAt: (at: number) => readonly (readonly string[])[]
+  /** Whether a node is likely to answer now. */
+  readonly isUp: (node: string) => boolean
 }
 
-/** Sends the remaining canaries of a fault, spread over its time, to the sides in turn. Resolves early when the signal aborts. */
+/**
+ * Sends the remaining canaries of a fault, spread over its time, to the sides in turn. Resolves early when the signal aborts. None is
+ * sent twice: a node that gave no answer may have taken it, and a second copy would compete for the same funds.
+ */
 export async function sendCanaries(
-  { position, faults, span, lifted, sidesAt }: CanaryPlan,
+  { position, faults, span, lifted, sidesAt, isUp }: CanaryPlan,
   { source, clients, recorder, now }: CanaryOptions,
   signal: AbortSignal,
 ): Promise<void> {
@@ -72,19 +71,9 @@ export async function sendCanaries(
       .map(side => side.filter(name => clients.has(name)))
       .filter(side => side.length > 0)
     const side = index % Math.max(1, sides.length)
-    const members = sides[side] ?? []
-    const first = Math.floor(index / sides.length) % (members.length || 1)
-    let canary: Canary | undefined
-    // If a node does not answer, another one of its side is tried.
-    for (const node of [...members.slice(first), ...members.slice(0, first)].slice(0, MAX_ASKED)) {
-      const mayHaveCopy = canary !== undefined && (canary.mayHaveCopy || !NOT_CONNECTED.test(canary.refused!))
-      canary = {
-        ...(await send(index, side, clients.get(node)!, source, now, signal)),
-        ...(mayHaveCopy && { mayHaveCopy }),
-      }
-      if (canary.id !== null || canary.refused?.startsWith(NO_ANSWER) !== true) break
-    }
-    if (canary) recorder.canary(canary)
+    const members = (sides[side] ?? []).filter(isUp)
+    const node = members[Math.floor(index / sides.length) % members.length]
+    if (node) recorder.canary(await send(index, side, clients.get(node)!, source, now, signal))
   }
 }
 
@@ -146,7 +135,7 @@ async function send(
     const refused = error instanceof NodeRefused
     if (refused && error.status === NOT_IMPLEMENTED)
       return { ...canary, fate: 'refused', refused: error.message, isUnsendable: true }
-    return { ...canary, fate: 'refused', refused: refused ? error.message : `${NO_ANSWER}: ${reasonOf(error)}` }
+    return { ...canary, fate: 'refused', refused: refused ? error.message : `no answer: ${reasonOf(error)}` }
   }
 }
 
@@ -190,9 +179,6 @@ export async function findFates(search: CanarySearch, signal: AbortSignal): Prom
       if (blocks.length > 0) return Object.assign(canary, { fate: blocks.length > 1 ? 'doubled' : 'included', blocks })
       const found = await fateInPools(canary.id!, chain.hashes, nodes, signal)
       if (found.fate !== 'lost' && found.fate !== 'missing') return Object.assign(canary, { blocks }, found)
-      // A sidecar signs each copy anew, so it may have another id.
-      if (canary.mayHaveCopy && !canary.account)
-        return Object.assign(canary, { blocks, fate: 'refused', refused: DISPLACED_BY_COPY })
       const isUsed = await isNonceUsed(canary, nodes, signal)
       const isAbsent = canary.account ? isUsed === false : chain.isWhole
       return Object.assign(canary, { blocks, fate: isUsed ? 'included' : isAbsent ? found.fate : 'unknown' })

@@ -5,6 +5,7 @@ import { HISTORY_PAGE_BLOCKS, MAX_HISTORY_NODES, type OldBlock, pageStarts, type
 import { type NodeClient, NodeRefused } from './node-client.ts'
 import { reasonOf } from './reason.ts'
 import type { Session } from './session.ts'
+import { asChainMs, elapse } from './time.ts'
 
 /** Blocks below the common head that are left out, because an ordinary fork may still replace them. */
 const TIP_BLOCKS = 4
@@ -17,24 +18,37 @@ const MAX_BODIES = 16
 const PART = { blocks: 8, timeoutMs: 10_000 }
 /** An error that comes later may be a sidecar's time limit for its query, which says nothing about the blocks. */
 const PROMPT_MS = 2_500
+const LAST_READING_MS = 60_000
+
+/** Runs a reading of the chain with a signal that aborts a minute after the time limit of its phase. What it has not read by then is unknown. */
+export async function withinPhase<T>(
+  { signal, now }: Session,
+  limitAt: number,
+  read: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const over = new AbortController()
+  const leftMs = Math.max(0, limitAt - now()) + asChainMs(LAST_READING_MS)
+  void elapse(leftMs, over.signal).then(() => over.abort(new Error('the time for reading the chain was over')))
+  return await read(AbortSignal.any([signal, over.signal])).finally(() => over.abort())
+}
 
 /** Records what one node serves before the faults, which shows a change that all nodes make alike. */
-export async function readHistoryBefore(session: Session): Promise<void> {
+export async function readHistoryBefore(session: Session, signal: AbortSignal): Promise<void> {
   // A young chain has few blocks, and no fork replaces final ones.
   const tipBlocks = session.testnet.finality === 'instant' ? 1 : TIP_BLOCKS
-  const [reading] = await readCommonChain(session, targetsFirst(session).slice(0, 1), tipBlocks)
+  const [reading] = await readCommonChain(session, targetsFirst(session).slice(0, 1), signal, tipBlocks)
   if (reading) session.record.historyBefore = reading
 }
 
 /** Records what the nodes serve now. A reading is work for a client, so after errors only the nodes that had one are read again. */
-export async function readHistory(session: Session): Promise<void> {
+export async function readHistory(session: Session, signal: AbortSignal): Promise<void> {
   const { record } = session
   const { good = [], bad = [] } = Object.groupBy(record.history, ({ problem }) =>
     problem === undefined ? 'good' : 'bad',
   )
   const kept = bad.length > 0 ? good : []
   const clients = targetsFirst(session).filter(({ name }) => kept.every(({ node }) => node !== name))
-  const readings = await readCommonChain(session, clients.slice(0, MAX_HISTORY_NODES - kept.length))
+  const readings = await readCommonChain(session, clients.slice(0, MAX_HISTORY_NODES - kept.length), signal)
   record.history = [...kept, ...countRefusals(readings, bad)]
 }
 
@@ -49,9 +63,10 @@ export const countRefusals = (readings: RunRecord['history'], previous: RunRecor
 async function readCommonChain(
   session: Session,
   clients: readonly NodeClient[],
+  signal: AbortSignal,
   tipBlocks = TIP_BLOCKS,
 ): Promise<RunRecord['history']> {
-  const { sampler, signal, now } = session
+  const { sampler, now } = session
   const last = sampler.lastAnswered
   const top = last?.views[0] ? heightBelow(last.views[0], commonHeight(last), tipBlocks) : 0
   const readings = (top < 1 ? [] : clients).map(async client => {

@@ -9,7 +9,6 @@ import { plannedConnectivity } from '../timeline.ts'
 import { type CanaryPlan, sendCanaries } from './canaries.ts'
 import { type FaultContext, runFault } from './fault.ts'
 import { healBeforeStage } from './recovery.ts'
-import { IMPATIENT_MS } from './sampler.ts'
 import type { Session } from './session.ts'
 import { waitForStart } from './start.ts'
 
@@ -46,7 +45,6 @@ export async function injectFaults(session: Session): Promise<void> {
 }
 
 async function injectStage(session: Session, faults: readonly CompiledFault[], startedAt: number): Promise<void> {
-  session.sampler.answerWithinMs = IMPATIENT_MS
   const runs = new Map<string, Promise<void>>()
   const run = (each: CompiledFault): Promise<void> =>
     runs.getOrInsertComputed(each.fault.name, async () => {
@@ -64,13 +62,9 @@ export async function whileInjecting(
   until: number | null,
   work: () => Promise<unknown>,
 ): Promise<void> {
-  const { sampler } = session
   session.enter('inject', awaited, until)
   await session.save()
-  const patient = sampler.answerWithinMs
-  sampler.answerWithinMs = IMPATIENT_MS
   await work()
-  sampler.answerWithinMs = patient
 }
 
 /** Returns the time from which `atMs` counts in a later stage, so that it begins now, or goes on as an earlier runner began it. */
@@ -175,6 +169,7 @@ async function sendCanariesOf(
     },
     lifted,
     sidesAt: sidesByTime(session, compiled, startedAt),
+    isUp: node => !session.isStopped(node) && !session.sampler.rounds.at(-1)?.silent.includes(node),
   }
   await sendCanaries(plan, { source: target.canaries, clients, recorder, now }, signal)
 }

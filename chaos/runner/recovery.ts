@@ -7,8 +7,7 @@ import { followsWithinMs, healOf } from '../verdict/history/heal.ts'
 import { historyOf } from '../verdict/history/history.ts'
 import { hasFailed, openFindings } from '../verdict/judge.ts'
 import { type CanarySearch, findFates, noteDuringFault, sendLastCanaries } from './canaries.ts'
-import { readHistory, targetsFirst } from './history.ts'
-import { PATIENT_MS } from './sampler.ts'
+import { readHistory, targetsFirst, withinPhase } from './history.ts'
 import { firstCanaryHeight } from './seen-blocks.ts'
 import type { Session } from './session.ts'
 import { elapse } from './time.ts'
@@ -41,7 +40,6 @@ export async function healBeforeStage(session: Session, stage: number): Promise<
   const since = now()
   const isStable = (rounds: readonly SampleRound[]) =>
     firstStable(rounds, session.experiment.heal.samples, followsWithinMs(session.testnet))
-  sampler.answerWithinMs = PATIENT_MS
   // An earlier runner may have given up.
   while (!signal.aborted && session.enteredAt('heal') === undefined) {
     const lookAt = now() + UNHEALED_LOOK_MS
@@ -86,21 +84,22 @@ export async function recover(session: Session): Promise<void> {
     const isLate = now() >= latest
     if (heal) await sendCanariesAfterHeal(session, deadline)
     const isNearlyOver = isLate || openFindings(history).every(id => readAtTheEnd.includes(id))
-    if (isNearlyOver && (staysApart || (await readTheEnd(session, heal !== undefined, isLate)))) return
+    const read = (signal: AbortSignal) => readTheEnd(session, heal !== undefined, isLate, signal)
+    if (isNearlyOver && (staysApart || (await withinPhase(session, latest, read)))) return
     await elapse(heal && now() + lookMs >= enough ? lookMs : 2 * lookMs, signal)
   }
 }
 
 /** Looks up the canaries, and then reads the old blocks. Returns whether the run can end. */
-async function readTheEnd(session: Session, isHealed: boolean, isLate: boolean): Promise<boolean> {
-  const { record, signal } = session
+async function readTheEnd(session: Session, isHealed: boolean, isLate: boolean, signal: AbortSignal): Promise<boolean> {
+  const { record } = session
   await findFates(searchOf(session), signal)
   const open = isLate ? [] : openFindings(historyOf(record))
-  if (open.some(id => id !== 'history')) return false
+  if (open.some(id => id !== 'history')) return signal.aborted
   // A reading takes seconds, in which a network can become unsettled again by chance. So a good one is not repeated.
   if (!isHealed || (record.history.length > 0 && open.length === 0 && !isLate)) return true
-  await readHistory(session)
-  return isLate || openFindings(historyOf(record)).length === 0
+  await readHistory(session, signal)
+  return isLate || signal.aborted || openFindings(historyOf(record)).length === 0
 }
 
 function searchOf(session: Session): CanarySearch {

@@ -6,15 +6,14 @@ import type { Recorder } from './recorder.ts'
 import { asTrueMs, elapse } from './time.ts'
 
 /** A node that does not answer in this time counts as silent in the round: longer than a busy machine needs. */
-export const PATIENT_MS = 2_000
+const PATIENT_MS = 2_000
 /** Shorter during faults, so that nodes which are expected to be silent do not delay the rounds. */
-export const IMPATIENT_MS = 800
+const IMPATIENT_MS = 800
 
 export class Sampler {
   readonly rounds: RunRound[] = []
   /** Milliseconds from the start of one round to the next. */
   intervalMs: number
-  answerWithinMs = PATIENT_MS
   /** Nodes that should not answer. A round waits for them for one interval only: a paused one would delay every round. */
   stopped: ReadonlySet<string> = new Set()
   readonly #clients: readonly NodeClient[]
@@ -40,7 +39,9 @@ export class Sampler {
 
   /** In a time lapse an answer takes much of the chain's time, so a busy node would look silent. */
   get #patienceMs(): number {
-    return this.#recorder.record.timeLapse ? PATIENT_MS : this.answerWithinMs
+    const { timeLapse, windows, phases } = this.#recorder.record
+    const isInFault = phases.at(-1)?.phase === 'inject' && windows.some(({ endedAt }) => endedAt === null)
+    return isInFault && !timeLapse ? IMPATIENT_MS : PATIENT_MS
   }
 
   /** The last round in which a node answered. */

@@ -18,7 +18,7 @@ import type { TestnetFacts } from '../record.ts'
 import { baselineBlocks } from '../run-length.ts'
 import { historyOf } from '../verdict/history/history.ts'
 import { problemTexts, type RunRound } from '../verdict/history/rounds.ts'
-import { readHistoryBefore } from './history.ts'
+import { readHistoryBefore, withinPhase } from './history.ts'
 import { PreflightFailed } from './preflight.ts'
 import type { Session } from './session.ts'
 
@@ -60,7 +60,7 @@ export async function reachSteadyState(session: Session): Promise<boolean> {
   if (!steady && !session.signal.aborted) session.recorder.note(whyUnsteady(session))
   const idle = steady ? withoutBlock(session) : []
   if (idle.length > 0) session.recorder.note(`no block so far by ${listed(idle)}`)
-  if (steady) await readHistoryBefore(session)
+  if (steady) await withinPhase(session, begun + withinMs, signal => readHistoryBefore(session, signal))
   return steady === true
 }
 
