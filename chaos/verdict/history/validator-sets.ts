@@ -14,11 +14,10 @@ export interface ValidatorEra {
   readonly weights: Weights
 }
 
-/** Returns the sets that nodes reported, by height. Empty when the chain promises fixed validators, and no report contradicts that. */
+/** Returns the sets that nodes reported, by height; one if all are equal. Empty when the chain promises fixed validators, and no report contradicts that. */
 export function validatorEras({ testnet, samples }: RunRecord): ValidatorEra[] {
   const names = new Map(testnet.nodes.map(({ name, validator }) => [validator, name]))
-  const eras = new Map<string, ValidatorEra>()
-  const current = new Map<string, ValidatorEra>()
+  const [eras, current] = [new Map<string, ValidatorEra>(), new Map<string, ValidatorEra>()]
   for (const { node, at, status } of samples) {
     if (status?.validators) {
       const { fromHeight, members } = status.validators
@@ -30,6 +29,7 @@ export function validatorEras({ testnet, samples }: RunRecord): ValidatorEra[] {
     if (era && status) era.toHeight = Math.max(era.toHeight, status.head.height)
   }
   const all = [...eras.values()].sort((a, b) => a.fromHeight - b.fromHeight)
-  const isConstant = new Set(all.map(({ weights }) => `${[...weights].sort()}`)).size < 2
-  return testnet.validators === 'fixed' && isConstant ? [] : all
+  if (new Set(all.map(({ weights }) => `${[...weights].sort()}`)).size > 1) return all
+  const toHeight = Math.max(...all.map(era => era.toHeight))
+  return testnet.validators === 'fixed' || !all[0] ? [] : [{ ...all[0], toHeight }]
 }
