@@ -2,7 +2,7 @@
 import { z } from 'zod'
 
 /** Largest offset of one clock fault, ahead or behind. */
-const MAX_SKEW_MS = 3_600_000
+const MAX_SKEW_MS = 24 * 3_600_000
 /** The most files that a report names among those that a kill changed. */
 export const MAX_NAMED_FILES = 8
 /** The folder in a node's data with the faults in force and the files of the tracer. No fault acts on it, and a wipe keeps it. */

@@ -189,13 +189,16 @@ function withoutRepeats(compiled: readonly CompiledFault[], warnings: readonly W
 
 const START = 'start'
 
+const knownClocks = new WeakMap<readonly CompiledFault[], Map<string, string>>()
+
 /**
  * Names the moment from which the planned times of each fault count, by its name. Only the run shows when a height is reached or an
  * event comes.
  */
 function clocksOf(all: readonly CompiledFault[]): ReadonlyMap<string, string> {
+  const clocks = knownClocks.getOrInsert(all, new Map())
+  if (clocks.size > 0) return clocks
   const byName = new Map(all.map(compiled => [compiled.fault.name, compiled]))
-  const clocks = new Map<string, string>()
   const clockOf = ({ fault }: CompiledFault): string =>
     clocks.getOrInsertComputed(fault.name, () => {
       const { after, height, event } = fault.when ?? {}
@@ -288,7 +291,8 @@ const FEWEST_ROUNDS = 4
 
 function briefWarnings(fault: CompiledFault, { blockIntervalMs }: TestnetFacts): Warning[] {
   const { durationMs, name } = fault.fault
-  if (durationMs === null || fault.traits.isMomentary) return []
+  // The supervisor reports a kill, however short it is.
+  if (durationMs === null || fault.traits.isMomentary || fault.traits.killsProcess) return []
   const blocks = stopsNodes(fault.traits) ? 0 : 3 * blockIntervalMs
   const least = Math.max(FEWEST_ROUNDS * SAMPLE_MS, blocks)
   if (durationMs >= least) return []

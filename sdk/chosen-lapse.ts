@@ -3,6 +3,7 @@
 import { availableParallelism } from 'node:os'
 import type { Testnet } from '../api/testnet.ts'
 import type { Verdict } from '../api/verdict.ts'
+import { wasOverloaded } from '../chaos/explore/trial.ts'
 import { placements } from '../testnet/expand.ts'
 
 /** An idle node of CometBFT with its sidecar needs about a twentieth of a core in true time, and a heal needs twice that. */
@@ -19,10 +20,8 @@ export function firstFactor(wanted: number | true | undefined, testnet: Testnet)
 }
 
 /** Whether a run in a time lapse has no result because the machine did not keep up. */
-export const fellBehind = ({ result, timeLapse, findings }: Verdict): boolean =>
-  result === 'inconclusive' &&
-  timeLapse !== undefined &&
-  findings.some(({ cause }) => cause === 'late-machine' || cause === 'no-steady-state')
+export const fellBehind = (verdict: Verdict): boolean =>
+  verdict.result === 'inconclusive' && verdict.timeLapse !== undefined && wasOverloaded(verdict)
 
 /** Returns the factor to try after one at which the machine fell behind; undefined for true time. */
 export const lowerFactor = (factor = 1): number | undefined =>

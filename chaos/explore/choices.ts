@@ -15,6 +15,8 @@ export interface SearchSpace extends StoragePromises {
   readonly timersMs: readonly number[]
   /** Whether faults last only a few blocks. Most bugs of recovery need a certain moment and not a long wait, so many tries find more. */
   readonly isBrief?: boolean
+  /** A height that the chain has most likely passed when the stage begins. */
+  readonly height?: number
 }
 
 /** A fault without its name and its start. */
@@ -47,6 +49,8 @@ type Size = 'one' | 'spare' | 'blocking' | 'half' | 'most' | 'all'
 
 /** Shorter faults are hardly seen in the samples. */
 export const SHORTEST_MS = 2_000
+/** Only the supervisor has to see that a process has ended. */
+const QUICKEST_MS = 200
 const AROUND_TIMER_SHARE = 0.2
 /** A fault of links must last so many block intervals to be seen. */
 const BRIEF_BLOCKS = 3
@@ -64,9 +68,10 @@ export class FaultChoices {
     this.#before = before
   }
 
-  /** The nodes that run from the start. */
+  /** The nodes that run from the start, or have joined. */
   get present(): RunNode[] {
-    return this.space.testnet.nodes.filter(({ joins }) => !joins)
+    const { testnet, height = 0 } = this.space
+    return testnet.nodes.filter(({ joins }) => !joins || (joins.height ?? Number.POSITIVE_INFINITY) < height)
   }
 
   /** Returns nodes of one of these sizes. Often they are those of the fault before, because recovery is where the bugs are. */
@@ -120,6 +125,14 @@ export class FaultChoices {
     return chance.logarithmic(Math.max(SHORTEST_MS, this.blocks(fewest)), this.blocks(most))
   }
 
+  /** Returns for how long a process is down. A brief time may be so short that its peers are still in the same round, as under a service manager. */
+  downtime(fewest: number, most: number): number {
+    const { chance, space } = this
+    return space.isBrief && fewest <= BRIEF_BLOCKS
+      ? chance.logarithmic(QUICKEST_MS, this.blocks(BRIEF_BLOCKS))
+      : this.duration(fewest, most)
+  }
+
   /** Returns the time of so many blocks. Timeouts do not shrink with the block interval, so a fast chain counts as a slower one. */
   blocks(count: number): number {
     return count * Math.max(750, this.space.testnet.blockIntervalMs)
@@ -140,6 +153,15 @@ export const faultOn =
     action: action(choose),
     nodes: choose.nodes(...sizes),
     durationMs: choose.duration(fewest, most),
+  })
+
+/** The same for a fault that ends processes. */
+export const downOn =
+  (sizes: Size[], [fewest, most]: [number, number], action: (choose: FaultChoices) => Partial<WrittenFault>) =>
+  (choose: FaultChoices): FaultDraft => ({
+    action: action(choose),
+    nodes: choose.nodes(...sizes),
+    durationMs: choose.downtime(fewest, most),
   })
 
 /** Sometimes gives a `stagger`. */

@@ -18,6 +18,17 @@ const FAULT_COUNTS = [1, 2, 2, 2, 3, 3, 3, 4, 5]
 /** A variant that is refused so often does not suit the testnet, and another takes its place. */
 const DEALT_ATTEMPTS = 10
 
+/** How closely the faults of a stage follow each other. `longestGap` and `eventWithin` are block intervals, and `pauseMs` is the time between repetitions. */
+const paces = {
+  usual: { overlapShare: 0.4, flapShare: 0.12, longestGap: 6, eventWithin: 20, pauseMs: [1_500, 4_000] },
+  brief: { overlapShare: 0.7, flapShare: 0.3, longestGap: 1.5, eventWithin: 6, pauseMs: [200, 2_000] },
+} as const
+const paceOf = ({ isBrief }: SearchSpace) => paces[isBrief ? 'brief' : 'usual']
+
+/** A race shows in few of the crashes that could show it, so they come in series. */
+const seriesActions = { kill: { kill: {} }, powerLoss: { powerLoss: {} }, restart: { restart: {} } } as const
+const MAX_SERIES = 16
+
 /** The variants of these kinds, each as often as its weight says. */
 const deckOf = (kinds: readonly SearchKind[]): Variant[] =>
   allVariants
@@ -39,17 +50,46 @@ export function drawFaults(
   const dealt = shuffled(deck, new Chance(`${seed}/deck/${Math.floor(number / deck.length)}`).rng)
   const chance = new Chance(`${seed}/${number}/${attempt}`)
   const last = attempt < DEALT_ATTEMPTS ? dealt[number % deck.length]! : chance.pick(deck)
-  const swarm = deckOf(kinds.filter(kind => kind === last.kind || chance.is(0.5)))
+  const swarmKinds = kinds.filter(kind => kind === last.kind || chance.is(0.5))
+  const swarm = deckOf(swarmKinds)
   const chosen = [last]
   for (const count = chance.pick(FAULT_COUNTS); faultsIn(chosen) < count; )
     chosen.unshift(chance.pick(swarm.filter(variant => faultsIn([variant, ...chosen]) <= count)))
-  return schedule(chosen, space, chance)
+  const placed = schedule(chosen, space, chance)
+  const series = space.isBrief ? drawSeries(placed, swarmKinds, new FaultChoices(chance, space)) : []
+  return [...placed.map(({ fault }) => fault), ...series]
+}
+
+/** Returns a fault that ends processes again and again beside the others of its stage, each time on nodes that those leave running. */
+function drawSeries(others: readonly Placed[], kinds: readonly SearchKind[], choose: FaultChoices): WrittenFault[] {
+  const { chance, present } = choose
+  const [kind, action] = chance.pick(Object.entries(seriesActions).filter(([kind]) => kinds.includes(kind))) ?? []
+  const taken = others.filter(({ traits }) => actsOnProcesses(traits) || traits.clockOffsetMs || traits.failsWrites)
+  const names = present.flatMap(({ name }) => (taken.some(({ nodes }) => nodes?.includes(name) ?? true) ? [] : name))
+  if (!kind || names.length === 0 || others.some(({ traits, fault }) => traits.standsAlone || !fault.duration))
+    return []
+  const count = chance.is(0.6) ? 1 : chance.whole(1, names.length)
+  const downMs = choose.downtime(1, 1) / 2
+  // Several nodes need time to come back, or the chain would never move.
+  const everyMs = downMs + choose.blocks(count === 1 ? chance.between(0.4, 1.4) : chance.between(1.5, 3))
+  const stageMs = Math.max(choose.blocks(6), ...others.map(({ span }) => (span ? endOfSpan(span) : 0)))
+  const times = Math.max(2, Math.min(MAX_SERIES, Math.floor(stageMs / everyMs)))
+  return [
+    {
+      name: `${nameOfKind(kind)}-${others.length + 1}`,
+      at: tenthsText(chance.between(100, everyMs)),
+      duration: tenthsText(downMs),
+      repeat: { times, every: tenthsText(everyMs) },
+      select: { names, count },
+      ...action,
+    },
+  ]
 }
 
 /** Returns one fault of this kind, to find out whether the testnet can have any. */
 export function drawOne(space: SearchSpace, kind: SearchKind, attempt: number): WrittenFault[] {
   const chance = new Chance(`${kind}/${attempt}`)
-  return schedule([chance.pick(deckOf([kind]))], space, chance)
+  return schedule([chance.pick(deckOf([kind]))], space, chance).map(({ fault }) => fault)
 }
 
 /** A time: after the end of a fault, or without one after the start of the injection. */
@@ -67,8 +107,8 @@ interface Placed {
 }
 
 /** Puts each fault after the one before, into it, or at an event of the recovery from it. */
-function schedule(chosen: readonly Variant[], space: SearchSpace, chance: Chance): WrittenFault[] {
-  const faults: WrittenFault[] = []
+function schedule(chosen: readonly Variant[], space: SearchSpace, chance: Chance): Placed[] {
+  const faults: Placed[] = []
   /** The fault that ends last among those so far. */
   let latest: Placed | undefined
   const add = (kind: SearchKind, draft: FaultDraft, start: Start, mayFlap = true): void => {
@@ -77,9 +117,9 @@ function schedule(chosen: readonly Variant[], space: SearchSpace, chance: Chance
       mayFlap &&
       (traits.splitsNetwork || actsOnProcesses(traits)) &&
       !traits.standsAlone &&
-      chance.is(space.isBrief ? 0.4 : 0.12)
+      chance.is(paceOf(space).flapShare)
     const placed = place(`${nameOfKind(kind)}-${faults.length + 1}`, traits, { ...draft, flaps }, start, space, chance)
-    faults.push(placed.fault)
+    faults.push(placed)
     const [own, other] = [placed.span, latest?.span]
     const endsSooner = own && other && own.from.after === other.from.after && endOfSpan(own) < endOfSpan(other)
     if (!endsSooner) latest = placed
@@ -119,11 +159,13 @@ function afterEnd(before: Placed | undefined, gapMs: number): Moment {
 
 function drawStart(traits: FaultTraits, before: Placed | undefined, choose: FaultChoices, mayWait: boolean): Start {
   const { chance } = choose
+  const { overlapShare, longestGap, eventWithin } = paceOf(choose.space)
   if (traits.standsAlone || (before?.traits.standsAlone && !before.traits.killsProcess))
     return afterEnd(before, choose.blocks(chance.between(4, 8)))
-  if (before?.span && !before.traits.standsAlone && chance.is(0.4))
+  if (before?.span && !before.traits.standsAlone && chance.is(overlapShare))
     return { after: before.span.from.after, ms: before.span.from.ms + chance.between(0.1, 1) * before.span.ms }
-  if (!mayWait || chance.is(before ? 0.65 : 0.8)) return afterEnd(before, chance.logarithmic(300, choose.blocks(6)))
+  if (!mayWait || chance.is(before ? 0.65 : 0.8))
+    return afterEnd(before, chance.logarithmic(300, choose.blocks(longestGap)))
   const recovery = before ? recoveryEvents(before, choose) : []
   const after = before?.fault.name
   const ms = chance.pick([0, 0, 100, 500])
@@ -132,7 +174,7 @@ function drawStart(traits: FaultTraits, before: Placed | undefined, choose: Faul
     return event ? { after, ms, event } : afterEnd(before, choose.blocks(1))
   }
   // Such an event may not come, and the run should not wait long for it.
-  return { after, ms, event: chance.pick(recovery), nodes: before!.nodes, withinMs: choose.blocks(20) }
+  return { after, ms, event: chance.pick(recovery), nodes: before!.nodes, withinMs: choose.blocks(eventWithin) }
 }
 
 /** A client that promises less may never report who signed or what is final, and a run would wait for that in vain. */
@@ -156,16 +198,18 @@ function place(
   traits: FaultTraits,
   { action, nodes, durationMs, flaps }: FaultDraft & { readonly flaps: boolean },
   start: Start,
-  { testnet, isBrief }: SearchSpace,
+  space: SearchSpace,
   chance: Chance,
 ): Placed {
+  const { testnet, isBrief } = space
   const { after, event, withinMs } = start
   const ms = Math.round(start.ms / 100) * 100
   const isAll = nodes === undefined || nodes.length === testnet.nodes.length
   const turnsMs = (traits.staggerMs ?? 0) * ((nodes?.length ?? 1) - 1)
   const times = durationMs && !event && turnsMs === 0 && flaps ? chance.whole(2, 5) : 1
-  const onceMs = durationMs && Math.max(SHORTEST_MS, durationMs / (isBrief ? 1 : Math.sqrt(times)))
-  const everyMs = (onceMs ?? 0) + (isBrief ? chance.between(500, 2_000) : chance.between(1_500, 4_000))
+  const onceMs = durationMs && (isBrief ? durationMs : Math.max(SHORTEST_MS, durationMs / Math.sqrt(times)))
+  const [shortestPauseMs, longestPauseMs] = paceOf(space).pauseMs
+  const everyMs = (onceMs ?? 0) + chance.between(shortestPauseMs, longestPauseMs)
   const watched = start.nodes ?? (event === 'signed' && !isAll ? nodes : undefined)
   const when = {
     ...(after !== undefined && { after }),

@@ -26,6 +26,10 @@ export interface StoragePromises {
 const BEFORE_WIPE_BLOCKS = 4
 const AFTER_WIPE_BLOCKS = 10
 
+/** Whether its clocks are off by more than a run can wait for: over a minute, and 30 block intervals. */
+export const isFarOff = ({ traits }: CompiledFault, { blockIntervalMs }: TestnetFacts): boolean =>
+  Math.abs(traits.clockOffsetMs ?? 0) > Math.max(60_000, 30 * blockIntervalMs)
+
 /** Whether the other validators have the quorum without these nodes. */
 export function canSpare(names: Iterable<string>, testnet: TestnetFacts): boolean {
   return votingPower(new Set(testnet.nodes.map(({ name }) => name)).difference(new Set(names)), testnet).hasQuorum
@@ -73,6 +77,10 @@ function whyBeyond(
     const others = faults.filter(other => other !== compiled)
     if (traits.standsAlone && others.some(other => overlap(plannedSpan(other), plannedSpan(compiled))))
       return `\`${searchKindOf(compiled)}\` must not overlap with another fault`
+    if (isFarOff(compiled, testnet) && traits.clockOffsetMs! > 0 && !['turns', 'leader'].includes(testnet.blocks))
+      return 'where the time decides who makes a block, a validator may have to wait for a time at which it has signed'
+    if (isFarOff(compiled, testnet) && others.some(other => mayStartIn(other, compiled)))
+      return 'a node may refuse to start, or wait for its genesis, while its clock is far off'
     if (forgets(compiled) && others.some(other => isNearWipe(other, compiled, testnet)))
       return 'a validator without its data may sign twice, unless the chain moves on and it can catch up'
     if (
@@ -127,6 +135,11 @@ function isNearWipe(other: CompiledFault, wipe: CompiledFault, { blockIntervalMs
   const afterMs = actsOnLinks(other) ? AFTER_WIPE_BLOCKS * blockIntervalMs : 0
   return overlap(plannedSpan(other), { from: from - BEFORE_WIPE_BLOCKS * blockIntervalMs, to: to + afterMs })
 }
+
+/** The plan is not exact, so any start of its nodes in the same stage counts. */
+const mayStartIn = (restart: CompiledFault, skew: CompiledFault): boolean =>
+  Boolean(restart.traits.endsProcess || restart.traits.signsTwice) &&
+  (restart.isTentative || !restart.selected.isDisjointFrom(skew.selected))
 
 const restartsAfter = (restart: CompiledFault, failure: CompiledFault): boolean =>
   Boolean(restart.traits.endsProcess) &&

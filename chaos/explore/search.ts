@@ -1,9 +1,17 @@
 // The search: it draws experiments, and beside them confirms, shrinks and repeats what has failed.
 
-import { type Candidate, type CheckedCandidate, checkedOf, kindsOf, lastStage, withBegunStages } from './candidate.ts'
+import {
+  type Candidate,
+  type CheckedCandidate,
+  checkedOf,
+  kindsOf,
+  lastStage,
+  stagesIn,
+  withBegunStages,
+} from './candidate.ts'
 import { confirm, formsToTry, isCertain } from './confirm.ts'
 import { noteTried } from './reached.ts'
-import { REPETITIONS, repeatFind, shrinkOnce } from './shrink.ts'
+import { adoptForm, REPETITIONS, repeatFind, shrinkOnce } from './shrink.ts'
 import { type Confirmed, countRun, type SearchState, type UnconfirmedFailure } from './state.ts'
 import { failsAt, failuresOf, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
 
@@ -50,14 +58,18 @@ export async function search(
   const running = { drawn: 0, further: 0, steps: 0 }
   const errors: unknown[] = []
   let change = Promise.withResolvers<void>()
+  const wake = (): void => {
+    change.resolve()
+    change = Promise.withResolvers()
+  }
+  executor.watch?.(wake)
   /** Counts the work while it goes on. Its end wakes all that wait for their turn. */
   const counted = <T>(kind: keyof typeof running, work: Promise<T>): Promise<T> => {
     running[kind]++
     work.catch(error => errors.push(error))
     return work.finally(() => {
       running[kind]--
-      change.resolve()
-      change = Promise.withResolvers()
+      wake()
     })
   }
   const mayDraw = (): boolean => state.finds.length < plan.finds && (resumed.length > 0 || state.next < plan.runs)
@@ -90,6 +102,11 @@ export async function search(
     listener.onChange()
   }
   while (errors.length === 0) {
+    if (!executor.hasTimeFor(0)) {
+      if (running.drawn === 0) return
+      await change.promise
+      continue
+    }
     const step = running.steps === 0 ? nextStep(state, further, listener) : undefined
     const taken = running.drawn + Math.max(running.further, running.steps > 0 ? furtherJobs() : 0)
     if (step) counted('steps', step).catch(() => {})
@@ -113,8 +130,10 @@ async function tryDrawn(
   const run = withBegunStages(await executor.run(drawn.candidate, true))
   const { candidate, verdict, record, tookMs } = run
   state.drawnMs += tookMs
+  const effective = record ? noteTried(state, record, verdict) : 0
+  if (run.isCut) return
   if (drawn.isReduced) state.reducedRuns++
-  countRun(state, verdict, record ? noteTried(state, record, verdict) : 0)
+  countRun(state, verdict, effective)
   const [finding] = failuresOf(verdict)
   if (finding === undefined) return
   const failure = { name: `unconfirmed/${finding}-${number + 1}`, candidate, values: drawn.values, finding, verdict }
@@ -129,9 +148,9 @@ async function tryDrawn(
 function explains(find: Confirmed, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {
   const isAlike = find.finding === failure.finding || (failsAt(failure, find.finding) && failsAt(find, failure.finding))
   if (!isAlike) return false
-  const [all, last] = [failure.candidate, lastStage(failure.candidate)].map(each => kindsOf(checkedOf(executor, each)))
   // A find that needs several stages is not in the last one alone.
-  const kinds = find.candidate.experiment.spec.faults.some(({ stage }) => stage) ? all! : last!
+  const form = stagesIn(find.candidate).length > 1 ? failure.candidate : lastStage(failure.candidate)
+  const kinds = kindsOf(checkedOf(executor, form))
   return find.triggers.some(trigger => trigger.every(kind => kinds.includes(kind)))
 }
 
@@ -195,14 +214,9 @@ async function tryAgain(executor: SearchExecutor, find: Confirmed): Promise<Tria
   const forms = formsToTry(executor, find.candidate)
   const outcome = await confirm(executor, find, forms)
   find.isRepeatable = 'run' in outcome
-  if (!('run' in outcome)) {
-    find.of += forms.length
-    return undefined
-  }
-  const { run, fails, of } = outcome
-  Object.assign(find, { candidate: run.candidate, verdict: run.verdict, fails, of })
-  find.triggers.push(kindsOf(checkedOf(executor, run.candidate)))
-  return run
+  if ('run' in outcome) return adoptForm(executor, find, outcome)
+  find.of += forms.length
+  return undefined
 }
 
 /** Makes the first failure a find, or notes why it is none. */

@@ -24,15 +24,21 @@ export async function shrinkOnce(executor: SearchExecutor, find: Confirmed): Pro
   const outcome = executor.isSimulated
     ? { run, fails: 1, of: 1 }
     : await confirm(executor, { candidate: run.candidate, finding: find.finding })
-  if (!('run' in outcome)) {
-    find.refusedSteps.push(steps[index]!.step)
-    return undefined
-  }
-  const { candidate, verdict } = outcome.run
-  Object.assign(find, { candidate, verdict, fails: outcome.fails, of: outcome.of })
-  const kinds = kindsOf(checkedOf(executor, candidate))
+  if ('run' in outcome) return adoptForm(executor, find, outcome)
+  find.refusedSteps.push(steps[index]!.step)
+  return undefined
+}
+
+/** Gives the find the form in which a run has failed, with the counts of that form. Returns the run. */
+export function adoptForm(
+  executor: SearchExecutor,
+  find: Confirmed,
+  { run, fails, of }: Pick<Confirmed, 'fails' | 'of'> & { readonly run: TrialRun },
+): TrialRun {
+  Object.assign(find, { candidate: run.candidate, verdict: run.verdict, fails, of })
+  const kinds = kindsOf(checkedOf(executor, run.candidate))
   if (`${find.triggers.at(-1)}` !== `${kinds}`) find.triggers.push(kinds)
-  return outcome.run
+  return run
 }
 
 function nextSteps(executor: SearchExecutor, find: Confirmed): Simplification[] {

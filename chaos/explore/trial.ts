@@ -12,6 +12,8 @@ export interface TrialRun {
   readonly verdict: Verdict
   /** From the start of its testnet until that was gone. */
   readonly tookMs: number
+  /** True when the time limit of the search ended it before it had a result. */
+  readonly isCut?: boolean
   /** Absent when the run did not begin, was lost, or a node ended the simulation. */
   readonly record?: RunRecord
   /** Returns the lines of all nodes of a run that failed. A simulation runs again for them. Never rejects. */
@@ -21,11 +23,13 @@ export interface TrialRun {
 export interface SearchExecutor {
   /** Returns how many runs go on at a time now. Further calls of `run` wait. */
   jobs(): number
+  /** Calls the listener whenever `jobs` or `hasTimeFor` may have changed. */
+  watch?(listener: () => void): void
   /** Whether a run follows from its seed alone. */
   readonly isSimulated: boolean
   readonly check: CandidateCheck
-  /** Rejects only when the search must end. With `allowsTimeLapse` it may use a time lapse. */
-  run(candidate: Candidate, allowsTimeLapse?: boolean): Promise<TrialRun>
+  /** Rejects only when the search must end. A drawn run may use a time lapse, and is cut at the time limit. */
+  run(candidate: Candidate, isDrawn?: boolean): Promise<TrialRun>
   /** Whether so many runs like the last one, one after the other, still fit into the time limit. */
   hasTimeFor(runs: number): boolean
 }
@@ -36,12 +40,14 @@ export function failuresOf(verdict: Verdict): string[] {
   return verdict.findings.length > 0 ? failedFindings(verdict).map(({ id }) => id) : [verdict.cause?.finding ?? 'crash']
 }
 
-/** Whether a late machine has left a finding unknown. */
-export const wasLate = ({ findings }: Verdict): boolean => findings.some(({ cause }) => cause === 'late-machine')
+/** Whether the machine may have been too slow for the run. That also keeps a testnet from its steady state. */
+export const wasOverloaded = ({ findings }: Verdict): boolean =>
+  findings.some(({ cause }) => cause === 'late-machine' || cause === 'no-steady-state')
 
 /** Whether the run says nothing about its faults, because it was lost, had no valid conditions, or the machine was late. */
 export const wasDisturbed = (verdict: Verdict): boolean =>
-  verdict.result === 'inconclusive' && (!verdict.cause || verdict.cause.finding === 'conditions' || wasLate(verdict))
+  verdict.result === 'inconclusive' &&
+  (!verdict.cause || verdict.cause.finding === 'conditions' || wasOverloaded(verdict))
 
 export const failsAt = ({ verdict }: Pick<TrialRun, 'verdict'>, finding: string): boolean =>
   failuresOf(verdict).includes(finding)

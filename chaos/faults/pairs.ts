@@ -1,5 +1,5 @@
 // Two faults that must meet on the same nodes at the right moment. Independent draws seldom give such a pair.
-import { type FaultChoices, type FaultDraft, faultOn, type Variant } from '../explore/choices.ts'
+import { downOn, type FaultChoices, type FaultDraft, faultOn, type Variant } from '../explore/choices.ts'
 import { drawDamage } from './disk.ts'
 import { isolation } from './partition/partition.ts'
 
@@ -10,7 +10,7 @@ type Crash = (typeof crashes)[number]
 const crashDuring = (crash: Crash, choose: FaultChoices, first: FaultDraft, nodes: readonly string[]) => ({
   action: { [crash]: {} },
   nodes,
-  durationMs: choose.blocks(choose.chance.between(2, 4)),
+  durationMs: choose.downtime(2, 4),
   offsetMs: choose.chance.between(0.4, 0.7) * first.durationMs!,
 })
 
@@ -44,7 +44,7 @@ export const pairs: readonly Variant[] = [
   // Nodes come back without the peers that could remind them of what they have signed.
   {
     kind: 'powerLoss',
-    draw: faultOn(['one', 'blocking', 'most', 'most'], [2, 4], () => ({ powerLoss: {} })),
+    draw: downOn(['one', 'blocking', 'most', 'most'], [2, 4], () => ({ powerLoss: {} })),
     second: cutAtReturn,
   },
   { kind: 'wipe', draw: faultOn(['half'], [3, 5], () => ({ kill: { wipe: true } })), second: cutAtReturn },
@@ -63,6 +63,22 @@ export const pairs: readonly Variant[] = [
       }),
     },
   },
+  // A node ends again while it catches up, also from nothing.
+  ...(['kill', 'wipe'] as const).map(
+    (kind): Variant => ({
+      kind,
+      draw: faultOn(['one'], [8, 20], () => ({ kill: kind === 'wipe' ? { wipe: true } : {} })),
+      second: {
+        kind: kind === 'wipe' ? 'kill' : 'restart',
+        draw: (choose, { nodes, durationMs }) => ({
+          action: kind === 'wipe' ? { kill: {} } : { restart: {} },
+          nodes: nodes!,
+          offsetMs: durationMs! + choose.chance.between(300, 3_000),
+          durationMs: choose.downtime(2, 4),
+        }),
+      },
+    }),
+  ),
   // A validator that only seems to have recovered shows once the quorum depends on it.
   {
     kind: 'partition',

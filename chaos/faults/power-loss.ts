@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { faultOn } from '../explore/choices.ts'
+import { downOn } from '../explore/choices.ts'
 import type { Stagger } from './families/processes.ts'
 import { holdDown, lostDataEffect, plainKill, stagger, staggered } from './families/processes.ts'
 import type { FaultType } from './fault-type.ts'
@@ -30,7 +30,7 @@ export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind:
       : effect
   },
   variants: [
-    { kind: 'powerLoss', draw: faultOn(['one', 'blocking', 'most', 'all', 'all'], [2, 6], () => ({ powerLoss: {} })) },
+    { kind: 'powerLoss', draw: downOn(['one', 'blocking', 'most', 'all', 'all'], [2, 6], () => ({ powerLoss: {} })) },
   ],
   extras: ['stagger'],
   simpler: () => [plainKill],

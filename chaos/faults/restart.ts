@@ -21,10 +21,11 @@ export const restartFault: FaultType<typeof schema, Stagger & { readonly kind: '
   variants: [
     {
       kind: 'restart',
+      weight: 2,
       draw: choose => ({
         action: { restart: inTurn(choose) },
         nodes: choose.nodes('one', 'half', 'all'),
-        durationMs: SHORTEST_MS,
+        durationMs: choose.space.isBrief ? choose.downtime(1, 1) : SHORTEST_MS,
       }),
     },
   ],

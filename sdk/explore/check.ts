@@ -18,7 +18,7 @@ import {
   type WrittenExperiment,
   type WrittenTestnet,
 } from '../../chaos/explore/candidate.ts'
-import { type StoragePromises, whyBeyondFaultModel } from '../../chaos/explore/fault-model.ts'
+import { isFarOff, type StoragePromises, whyBeyondFaultModel } from '../../chaos/explore/fault-model.ts'
 import { endOf } from '../../chaos/link-rules.ts'
 import { planExperiment, type Warning } from '../../chaos/plan.ts'
 import type { TestnetFacts } from '../../chaos/record.ts'
@@ -124,7 +124,9 @@ export function withPromisedLimits(planned: PlannedCandidate, given: Partial<Wri
   const silence = { name: 'all', duration: tenthsText(spanMs), pause: { stagger: '0s' } }
   const skewMs = Math.max(
     0,
-    ...stages.map(stage => stage.reduce((sum, { traits }) => sum + Math.abs(traits.clockOffsetMs ?? 0), 0)),
+    ...stages.map(stage =>
+      stage.reduce((sum, each) => sum + (isFarOff(each, facts) ? 0 : Math.abs(each.traits.clockOffsetMs ?? 0)), 0),
+    ),
   )
   const healMs = Math.max(
     neededMs({}),

@@ -4,8 +4,12 @@ import { availableParallelism, cpus } from 'node:os'
 /** Nodes of all testnets together for each core, until a run has shown what they need. */
 const NODES_PER_CORE = 6
 /** The rest is for the moments at which testnets start. */
-const BUSY_SHARE = 0.75
-const MAX_JOBS_PER_CORE = 3
+const BUSY_SHARE = 0.8
+const MAX_JOBS_PER_CORE = 4
+/** The time between two changes of the number, so that testnets do not start together. */
+const ADJUST_MS = 4_000
+/** What is left of the measurement so far after each of these intervals. It then spans about a minute, and so several stages. */
+const KEPT_SHARE = 0.93
 /** Runs without an overload after which one more at a time is tried again: another program may have caused the last. */
 const CALM_RUNS = 12
 /** What a further node may need with its sidecar. */
@@ -28,11 +32,14 @@ export class Concurrency {
   #jobs: number
   /** The fewest jobs at which a run was overloaded. */
   #tooMany = Number.POSITIVE_INFINITY
+  #loweredAtMs = 0
   #calmRuns = 0
   #running = 0
-  /** The time of all runs together, up to the last reading. */
+  /** The recent time of all runs together, up to `#countedAtMs`, and the CPU time of the machine meanwhile. */
   #runMs = 0
-  #readAtMs = 0
+  #busyMs = 0
+  #countedAtMs = 0
+  #reading: MachineReading | undefined
   readonly #nodes: number
   readonly #cores: number
   readonly #usual: number
@@ -48,27 +55,42 @@ export class Concurrency {
     return this.#jobs
   }
 
-  /** Notes the start of a run. Returns the function to call at its end, which changes `jobs` by one at most. */
-  begin(start: MachineReading): (end: MachineReading, wasOverloaded: boolean) => void {
-    const [runMsBefore, jobsBefore] = [this.#advance(start, 1), this.#jobs]
-    return (end, wasOverloaded) => {
-      const coresPerRun = (end.busyMs - start.busyMs) / (this.#advance(end, -1) - runMsBefore)
-      // Other programs count as busy time too, so only an overloaded run leads below the usual number.
-      const fitting = Math.max(this.#usual, Math.round((BUSY_SHARE * this.#cores) / coresPerRun) || 0)
+  /** Notes the start of a run. Returns the function to call at its end, which lowers `jobs` if the machine was overloaded. */
+  begin(atMs: number): (atMs: number, wasOverloaded: boolean) => void {
+    this.#count(atMs, 1)
+    return (endMs, wasOverloaded) => {
+      this.#count(endMs, -1)
       // Runs that were overloaded together count once.
-      if (wasOverloaded) this.#tooMany = Math.min(this.#tooMany, Math.max(2, jobsBefore, this.#jobs))
+      if (wasOverloaded && atMs >= this.#loweredAtMs)
+        [this.#tooMany, this.#loweredAtMs] = [Math.max(2, this.#jobs), endMs]
       this.#calmRuns = wasOverloaded ? 0 : this.#calmRuns + 1
       if (this.#calmRuns > 0 && this.#calmRuns % CALM_RUNS === 0) this.#tooMany++
-      const step = Math.sign(Math.min(fitting, this.#cores * MAX_JOBS_PER_CORE, this.#tooMany - 1) - this.#jobs)
-      // The next run takes the memory of this one.
-      if (step < 0 || end.freeBytes >= 2 * this.#nodes * NODE_BYTES) this.#jobs += step
+      this.#jobs = Math.min(this.#jobs, this.#tooMany - 1)
     }
   }
 
-  #advance({ atMs }: MachineReading, change: number): number {
-    this.#runMs += this.#running * (atMs - this.#readAtMs)
-    this.#readAtMs = atMs
+  /** Moves `jobs` by one at most towards the number of runs for which the CPU time suffices. Call it about once a second. */
+  adjust(reading: MachineReading): void {
+    this.#reading ??= reading
+    const before = this.#reading
+    if (reading.atMs - before.atMs < ADJUST_MS) return
+    this.#reading = reading
+    this.#count(reading.atMs, 0)
+    this.#busyMs += reading.busyMs - before.busyMs
+    const coresPerRun = this.#busyMs / this.#runMs
+    this.#busyMs *= KEPT_SHARE
+    this.#runMs *= KEPT_SHARE
+    // Other programs count as busy time too, so only an overloaded run leads below the usual number.
+    const fitting = Math.max(this.#usual, Math.round((BUSY_SHARE * this.#cores) / coresPerRun) || 0)
+    const step = Math.sign(Math.min(fitting, this.#cores * MAX_JOBS_PER_CORE, this.#tooMany - 1) - this.#jobs)
+    // A number that is not in use has not been tested.
+    const hasRoom = this.#running >= this.#jobs && reading.freeBytes >= 2 * this.#nodes * NODE_BYTES
+    if (step < 0 || hasRoom) this.#jobs += step
+  }
+
+  #count(atMs: number, change: number): void {
+    this.#runMs += this.#running * (atMs - this.#countedAtMs)
+    this.#countedAtMs = atMs
     this.#running += change
-    return this.#runMs
   }
 }

@@ -1,6 +1,8 @@
 // @module-tag gate
 import { describe, expect, test } from 'vitest'
 import { MAX_FAULTS } from '../../api/status.ts'
+import { milliseconds } from '../../api/units.ts'
+import { stagesOf } from '../../chaos/experiment/stages.ts'
 import type { WrittenFault } from '../../chaos/explore/candidate.ts'
 import { searchKindOf, stagesIn } from '../../chaos/explore/candidate.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
@@ -48,11 +50,34 @@ test('no fault waits for an event that the chain does not promise to report', ()
   expect(events.filter(event => event === 'signed' || event === 'finalized')).toEqual([])
 })
 
-test('real runs get more and more stages, as far as half of the time that is left has room', () => {
-  const [long, short] = [3_600_000, 200_000].map(leftMs => searchOf(cometbft(4), {}, leftMs).plan)
+test('real runs get more and more stages, as far as the time that is left has room', () => {
+  const [long, short] = [3_600_000, 130_000].map(leftMs => searchOf(cometbft(4), {}, leftMs).plan)
   expect([0, 1, 2].map(number => stagesIn(long!.draw(number)!.candidate).length)).toEqual([3, 6, 9])
   expect(long!.draw(20)!.candidate.experiment.spec.faults.length).toBeGreaterThan(MAX_FAULTS - 8)
   expect(endOf(short!.draw(20)!.faults)).toBeLessThan(100_000)
+})
+
+test('processes end in series beside other faults, on changing nodes, and a node that has joined is hit too', () => {
+  const late = { name: 'late', role: 'full', joins: { height: 10 } }
+  const { plan } = searchOf({ ...miners(4), groups: [...miners(4).groups, late] }, {}, 3_600_000)
+  const stages = stagesOf(plan.draw(6)!.faults)
+  const hasSeries = (stage: readonly CompiledFault[]): boolean => {
+    const crashes = stage.filter(({ traits, fault }) => traits.endsProcess && fault.repetition)
+    return new Set(crashes.map(({ targets }) => `${targets}`)).size > 2 && stage.some(({ traits }) => traits.link)
+  }
+  expect(stages.some(hasSeries)).toBe(true)
+  const hitsLate = stages.map(stage =>
+    stage.some(({ traits, targets }) => traits.endsProcess && targets.includes('late-0')),
+  )
+  expect(hitsLate.indexOf(true)).toBeGreaterThanOrEqual(3)
+})
+
+test('a clock may be hours off, and the heal does not get that time', () => {
+  const far = drawn(cometbft(4), { faults: ['clock'], asWritten: true }).filter(({ faults }) =>
+    faults.some(({ traits }) => Math.abs(traits.clockOffsetMs!) > 3_600_000),
+  )
+  expect(far.length).toBeGreaterThan(0)
+  for (const { candidate } of far) expect(milliseconds(candidate.experiment.spec.heal!.within!)).toBeLessThan(600_000)
 })
 
 test('only the kinds that the user names are drawn', () => {
@@ -87,10 +112,12 @@ test('each run gets one of the listed settings', () => {
 test('a deck has a crash on a slow disk, a return behind a cut, and a quorum that needs a recovered validator', () => {
   const all = drawn(miners(4))
   const has = (first: string, second: string, holds: (a: CompiledFault, b: CompiledFault) => boolean) =>
-    all.some(({ faults }) => {
-      const [a, b] = faults.slice(-2)
-      return a && b && searchKindOf(a) === first && searchKindOf(b) === second && holds(a, b)
-    })
+    all.some(({ faults }) =>
+      faults.some((b, index) => {
+        const a = faults[index - 1]
+        return a && searchKindOf(a) === first && searchKindOf(b) === second && holds(a, b)
+      }),
+    )
   const meets = (a: CompiledFault, b: CompiledFault) =>
     b.selected.isSubsetOf(a.selected) && plannedSpan(b).from < plannedSpan(a).to
   expect(has('disk', 'powerLoss', meets)).toBe(true)
@@ -213,6 +240,17 @@ describe('what a chain must survive', () => {
     ['three, which have the quorum', miners(4), wipedBehindCut(0, 1, 2), /quorum/],
     ['three of a ring, one of which has all its peers', ring, wipedBehindCut(0, 1, 2), /quorum/],
     ['a client wiped behind a cut', cometbft(4), wipedBehindCut(0), /overlap/],
+    ['a clock hours ahead where validators take turns', cometbft(4), [{ ...on(0), clock: { ahead: '3h' } }], undefined],
+    ['the same in a lottery', miners(4), [{ ...on(0), clock: { ahead: '3h' } }], /a time at which it has signed/],
+    [
+      'a start with a clock before the genesis',
+      cometbft(4),
+      [
+        { ...on(0), clock: { behind: '3h' } },
+        { ...on(0), at: '2s', restart: {} },
+      ],
+      /may refuse to start/,
+    ],
     ['twins of a third', withTwins(miners(3)), [{ ...on(0), twins: {} }], /a third of the weight or more/],
     ['twins of a quarter', withTwins(miners(4)), [{ ...on(0), twins: {} }], undefined],
     ['a full disk of our node', miners(4), [{ ...on(0), disk: { full: true } }], undefined],

@@ -3,6 +3,7 @@ import type { SearchKind } from '../../api/search.ts'
 import { MAX_FAULTS } from '../../api/status.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
+import { MAX_RUN_FAULTS } from '../../chaos/experiment/schema.ts'
 import {
   type Candidate,
   type CandidateCheck,
@@ -36,14 +37,20 @@ const MAX_ATTEMPTS = 30
 const SETTING_ATTEMPTS = 5
 /** Timeouts of dials, the backoff after a prune, the idle time of a sync, and the longest backoff of a dial. */
 const OWN_TIMERS_MS = [5_000, 15_000, 30_000, 60_000]
+/** Many clients drop a silent peer after about this time. */
+const USUAL_TIMER_MS = 30_000
 /** A real fault around a timer may take this share of the time limit. */
 const LONGEST_FAULT_SHARE = 0.1
 /** One of so many simulated runs has the whole testnet, and the others a reduced one. */
 const WHOLE_EVERY = 5
-/** The share of the stages of a real run whose faults are brief. */
-const BRIEF_SHARE = 0.85
+/** The share of the stages of a real run whose faults are brief. The others then take about two fifths of the time. */
+const BRIEF_SHARE = 0.9
 /** Block intervals that the heal between two stages usually takes. */
 const HEAL_BLOCKS = 6
+/** Nearly every stage adds so many blocks to the chain. */
+const STAGE_BLOCKS = 4
+/** Block intervals that the start and the end of a run usually take. */
+const START_AND_END_BLOCKS = 30
 /** A bug that 3 in 100 faults show stays hidden in fewer than 1 in 20 searches with so many. */
 const LEAST_FAULTS = 100
 
@@ -106,14 +113,26 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     Object.assign(state.notDrawn, Object.fromEntries(notDrawn))
     const { seed } = state
     const kindsLeft = (): SearchKind[] => kinds.filter(kind => !(kind in state.notDrawn))
-    const drawStage = (variant: WrittenTestnet, number: number, attempt: number): CheckedCandidate | undefined => {
+    /** `position`: the number of stages before it in its run. */
+    const drawStage = (
+      variant: WrittenTestnet,
+      number: number,
+      attempt: number,
+      position = 0,
+    ): CheckedCandidate | undefined => {
       const space = spaceOf(variant)
-      const isBrief = !settings.simulated && new Chance(`${seed}/${number}/brief/${attempt}`).is(BRIEF_SHARE)
+      const isBrief = !settings.simulated && new Chance(`${seed}/${number}/brief`).is(BRIEF_SHARE)
       const checked =
-        space && check(candidateOf(variant, drawFaults({ ...space, isBrief }, kindsLeft(), { seed, number, attempt })))
+        space &&
+        check(
+          candidateOf(
+            variant,
+            drawFaults({ ...space, isBrief, height: STAGE_BLOCKS * position }, kindsLeft(), { seed, number, attempt }),
+          ),
+        )
       return typeof checked === 'object' ? checked : undefined
     }
-    /** Puts the stages with these numbers before the last one, as far as an experiment holds them and they take half of the time that is left. */
+    /** Puts the stages with these numbers before the last one, as far as an experiment holds them and the time that is left has room. */
     const withEarlierStages = (last: CheckedCandidate, numbers: readonly number[]): CheckedCandidate => {
       const { testnet: variant } = last.candidate
       const needsTrueTime = ({ faults }: CheckedCandidate): boolean => faults.some(({ traits }) => traits.needsTrueTime)
@@ -125,13 +144,14 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
         inStages(some.map(({ candidate }) => candidate.experiment.spec.faults))
       for (const number of numbers) {
         const stage = attempts()
-          .map(attempt => drawStage(variant, number, attempt))
+          .map(attempt => drawStage(variant, number, attempt, stages.length - 1))
           .find(each => each && fits(each))
         if (!stage) continue
         const more = [...stages, stage]
-        const healMs = HEAL_BLOCKS * last.testnet.blockIntervalMs
-        const ms = more.reduce((sum, { faults }) => sum + endOf(faults) + healMs, 0)
-        if (faultsOf(more).length > MAX_FAULTS || ms > leftMs() / 2) break
+        const otherMs = (START_AND_END_BLOCKS + HEAL_BLOCKS * more.length) * last.testnet.blockIntervalMs
+        const faults = more.flatMap(({ faults }) => faults)
+        const ms = more.reduce((sum, { faults }) => sum + endOf(faults), otherMs)
+        if (faultsOf(more).length > MAX_FAULTS || faults.length > MAX_RUN_FAULTS || ms > leftMs()) break
         stages.splice(-1, 0, stage)
       }
       // Some rules are about the whole experiment, such as that it has only one attack.
@@ -208,5 +228,5 @@ function stageNumbers(run: number): number[] {
 function timersOf(testnet: Testnet): number[] {
   const { spec } = testnet
   if (!runsClients(spec)) return OWN_TIMERS_MS
-  return [...new Set(spec.groups.flatMap(group => clientOf(testnet, group)?.client.timersMs ?? []))]
+  return [...new Set(spec.groups.flatMap(group => clientOf(testnet, group)?.client.timersMs ?? [USUAL_TIMER_MS]))]
 }

@@ -11,7 +11,7 @@ import { type SearchPlan, search } from '../../chaos/explore/search.ts'
 import { REPETITIONS } from '../../chaos/explore/shrink.ts'
 import type { SearchState } from '../../chaos/explore/state.ts'
 import { reportOf, type SearchGoals } from '../../chaos/explore/summary.ts'
-import { type TrialRun, wasLate } from '../../chaos/explore/trial.ts'
+import { type TrialRun, wasOverloaded } from '../../chaos/explore/trial.ts'
 import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
 import { age, plural, span } from '../../foundation/format.ts'
 import { truncated } from '../../foundation/truncated.ts'
@@ -32,6 +32,8 @@ const CLUSTER_JOBS = 2
 /** Runs in a row without a steady state after which the search gives up: at its beginning, and once a run has had one. */
 const MAX_UNSTEADY = { first: 3, later: 20 }
 const PROGRESS_MS = 1_000
+/** The time after the limit in which the real runs that it has cut are judged. */
+const JUDGING_MS = 10_000
 const MAX_LINE_CHARS = 240
 const TRUE_TIME_RUNS =
   'runs with a CPU limit, a power loss, or a slow, failing or full disk use true time, as do those that confirm and shrink a failure'
@@ -111,28 +113,35 @@ async function searchInFolder(
     cutShort = `${unsteady} runs in a row could not begin: ${verdict.reason}`
     ended.abort()
   }
-  const run = (candidate: Candidate, allowsTimeLapse = false): Promise<TrialRun> => {
+  const run = (candidate: Candidate, isDrawn = false): Promise<TrialRun> => {
     const trial = limit(async () => {
       signal.throwIfAborted()
       const planned = planCandidate(candidate, settings)
       if (typeof planned === 'string') throw new Error(`a checked experiment is refused: ${planned}`)
-      const start = readMachine()
-      const end = concurrency.begin(start)
-      const result = {
-        ...(await trials.run(planned, signal, allowsTimeLapse ? factor : undefined)),
-        tookMs: Math.round(performance.now() - start.atMs),
-      }
-      // An overloaded machine also keeps a testnet from its steady state.
-      end(readMachine(), wasLate(result.verdict) || result.verdict.cause?.kind === 'no-steady-state')
+      const [startedAt, end] = [performance.now(), concurrency.begin(performance.now())]
+      const untimed = await trials.run(planned, signal, isDrawn ? { timeLapse: factor, leftMs } : {})
+      const isCut = leftMs() <= 0 && untimed.verdict.result === 'inconclusive'
+      const result = { ...untimed, isCut, tookMs: Math.round(performance.now() - startedAt) }
+      end(performance.now(), wasOverloaded(result.verdict))
       limit.concurrency = jobs()
-      noteRun(result)
+      if (!isCut) noteRun(result)
       return result
     })
     const settled: Promise<unknown> = trial.catch(() => {}).then(() => running.delete(settled))
     running.add(settled)
     return trial
   }
-  const tick = (): void => (leftMs() > 0 ? progress.update(progressText(state, leftMs())) : ended.abort())
+  let onTick = (): void => {}
+  const tick = (): void => {
+    if (leftMs() <= (settings.simulated ? 0 : -JUDGING_MS)) ended.abort()
+    concurrency.adjust(readMachine())
+    limit.concurrency = jobs()
+    progress.update(progressText(state, Math.max(0, leftMs())))
+    onTick()
+  }
+  const watch = (listener: () => void): void => {
+    onTick = listener
+  }
   const timer = setInterval(tick, PROGRESS_MS)
   const which = state.next > 0 ? `continuing the search in ${settings.out}` : `a new search in ${settings.out}`
   progress.line(
@@ -145,7 +154,7 @@ async function searchInFolder(
     await search(
       state,
       plan,
-      { jobs, isSimulated: settings.simulated === true, check, run, hasTimeFor },
+      { jobs, watch, isSimulated: settings.simulated === true, check, run, hasTimeFor },
       {
         onChange: save,
         onFailure: (failure, failed) => {

@@ -16,14 +16,21 @@ import type { PlannedCandidate } from './check.ts'
 import type { CommonSettings } from './settings.ts'
 
 const MAX_REASON_CHARS = 1_000
+const MAX_TIMER_MS = 2 ** 31 - 1
 /** Removes a testnet from a cluster if the machine of the search is lost. */
 const BACKSTOP_TTL = '6h'
 
 type UntimedRun = Omit<TrialRun, 'tookMs'>
 
+interface TrialTerms {
+  readonly timeLapse?: number | undefined
+  /** Returns the time after which a real run is aborted, and judged by what it has recorded. */
+  readonly leftMs?: () => number
+}
+
 export interface Trials {
   /** A run that cannot begin or is lost is inconclusive. Rejects with the signal's reason, or when no run can work. */
-  run(planned: PlannedCandidate, signal: AbortSignal, timeLapse: number | undefined): Promise<UntimedRun>
+  run(planned: PlannedCandidate, signal: AbortSignal, terms: TrialTerms): Promise<UntimedRun>
   close(): void
 }
 
@@ -58,7 +65,7 @@ function lostRun(candidate: Candidate, { message }: Error, fidelity: Verdict['fi
 export function realTrials({ cluster, from }: CommonSettings, origins: Origins): Trials {
   let hasStarted = false
   return {
-    async run({ candidate, faults }, signal, factor) {
+    async run({ candidate, faults }, signal, { timeLapse: factor, leftMs }) {
       const timeLapse = faults.some(({ traits }) => traits.needsTrueTime) ? undefined : factor
       const { testnet, experiment } = cluster ? candidate : withPaths(candidate, origins, path => path)
       const host = new HostProcess()
@@ -68,7 +75,8 @@ export function realTrials({ cluster, from }: CommonSettings, origins: Origins):
           : { testnet, options: { from, timeLapse } }
         await host.call('start', request, signal)
         hasStarted = true
-        const { record, verdict, logs } = await host.call('trial', { experiment }, signal)
+        const cutInMs = leftMs && Math.min(MAX_TIMER_MS, Math.max(0, Math.ceil(leftMs())))
+        const { record, verdict, logs } = await host.call('trial', { experiment, cutInMs }, signal)
         return { candidate, verdict, ...(record && { record }), readLogs: async () => logs }
       } catch (error) {
         signal.throwIfAborted()

@@ -135,7 +135,11 @@ export class LibraryHost implements Handlers {
     return this.#judged(await this.#run(request, signal), signal, request.experiment)
   }
 
-  async trial({ experiment: input }: Request<'trial'>, signal: AbortSignal): Promise<ReturnType<HostCalls['trial']>> {
+  async trial(
+    { experiment: input, cutInMs }: Request<'trial'>,
+    stop: AbortSignal,
+  ): Promise<ReturnType<HostCalls['trial']>> {
+    const signal = cutInMs === undefined ? stop : AbortSignal.any([stop, AbortSignal.timeout(cutInMs)])
     const request = { ...readSingleRun(input, this.#writtenName), needsFolder: () => false }
     const { record, verdict, readLogs } = await this.#run(request, signal)
     return { record, verdict, logs: verdict.result === 'failed' ? await readLogs() : [] }

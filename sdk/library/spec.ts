@@ -1822,11 +1822,11 @@ export interface ExperimentDocument {
        */
       clock?: {
         /**
-         * How far the clock is ahead. A duration, from `100ms` to `1h`.
+         * How far the clock is ahead. A duration, from `100ms` to `24h`.
          */
         ahead?: string
         /**
-         * How far the clock is behind. A duration, from `100ms` to `1h`.
+         * How far the clock is behind. A duration, from `100ms` to `24h`.
          */
         behind?: string
       }

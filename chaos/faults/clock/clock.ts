@@ -9,7 +9,7 @@ import { faultOn } from '../../explore/choices.ts'
 import type { FaultType } from '../fault-type.ts'
 import { clockEffect } from './effect.ts'
 
-const skew = duration({ min: '100ms', max: '1h' })
+const skew = duration({ min: '100ms', max: '24h' })
 const schema = z.strictObject({
   ahead: skew.optional().describe('How far the clock is ahead.'),
   behind: skew.optional().describe('How far the clock is behind.'),
@@ -57,5 +57,12 @@ export const clockFault: FaultType<typeof schema, { readonly kind: 'clock'; read
         })),
       }),
     ),
+    {
+      // A wrong time zone, or a clock that starts from an old value.
+      kind: 'clock',
+      draw: faultOn(['one', 'one', 'spare'], [5, 20], ({ chance }) => ({
+        clock: { [chance.pick(['ahead', 'behind'])]: `${Math.round(chance.logarithmic(2, 720))}m` },
+      })),
+    },
   ],
 }

@@ -545,25 +545,25 @@ spec:
                         type: object
                         properties:
                           ahead:
-                            description: How far the clock is ahead. A duration, from `100ms` to `1h`.
+                            description: How far the clock is ahead. A duration, from `100ms` to `24h`.
                             type: string
                             maxLength: 32
                             pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
                             x-kubernetes-validations:
                               - rule: duration(self) >= duration('100ms')
                                 message: must be at least 100ms
-                              - rule: duration(self) <= duration('1h')
-                                message: must be at most 1h
+                              - rule: duration(self) <= duration('24h')
+                                message: must be at most 24h
                           behind:
-                            description: How far the clock is behind. A duration, from `100ms` to `1h`.
+                            description: How far the clock is behind. A duration, from `100ms` to `24h`.
                             type: string
                             maxLength: 32
                             pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
                             x-kubernetes-validations:
                               - rule: duration(self) >= duration('100ms')
                                 message: must be at least 100ms
-                              - rule: duration(self) <= duration('1h')
-                                message: must be at most 1h
+                              - rule: duration(self) <= duration('24h')
+                                message: must be at most 24h
                         x-kubernetes-validations:
                           - rule: has(self.ahead) != has(self.behind)
                             message: "a clock is either ahead or behind: give one of the two"
