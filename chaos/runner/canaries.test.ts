@@ -24,3 +24,22 @@ test.each<[string, number[], Partial<Canary>]>([
   await findFates({ clients, recorder, fromHeight: 1, round, seen: new Map() }, new AbortController().signal)
   expect(canary).toMatchObject(expected)
 })
+
+test('a block that was seen with only other transactions is not read again, but one that seemed empty is', async () => {
+  const chain = [['aa'], ['bb'], ['cc']].map((transactions, index) => ({
+    hash: `h${index + 1}`,
+    height: index + 1,
+    parents: [`h${index}`],
+    transactions,
+  }))
+  const asked: number[] = []
+  const block = async (height: number) => asked.push(height) && chain[height - 1]
+  const clients = new Map([['n-0', { status: async () => ({ head: chain[2] }), block } as unknown as NodeClient]])
+  const canaries = ['aa', 'cc'].map(id => ({ id, blocks: [] as Canary['blocks'] }) as Canary)
+  const seen = new Map(chain.map(each => [each.hash, each.height === 1 ? { ...each, transactions: [] } : each]))
+  const round = { views: [{ name: 'n-0', height: 3, recent: [], seenAt: 0 }] }
+  const recorder = { record: { canaries } } as Recorder
+  await findFates({ clients, recorder, fromHeight: 1, round, seen }, new AbortController().signal)
+  expect(asked).toEqual([3, 1])
+  expect(canaries.map(({ fate }) => fate)).toEqual(['included', 'included'])
+})

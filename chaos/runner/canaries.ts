@@ -232,9 +232,13 @@ async function readChain(
   const hashes = new Map<number, string>()
   let isPruned = false
   for (let { hash, height } = head; height >= Math.max(1, fromHeight); height--) {
-    const served: ServedBlock | undefined = isPruned ? undefined : await blockUpTo({ hash, height }, client, signal)
-    isPruned = served === undefined
-    const block = served ?? seen.get(hash)
+    const known = seen.get(hash)
+    // A block that is known to have only other transactions needs no request. One that seemed empty may have lacked its body.
+    const isOfOthers = known?.transactions.length && !known.transactions.some(id => wanted.has(hashKey(id)))
+    const served: ServedBlock | undefined =
+      isPruned || isOfOthers ? undefined : await blockUpTo({ hash, height }, client, signal)
+    isPruned ||= !isOfOthers && served === undefined
+    const block = served ?? known
     if (!block || hashes.size === MAX_BLOCKS_READ) return { found, hashes, isWhole: false }
     if (block.hash !== hash) return undefined
     height = block.height
