@@ -27,7 +27,8 @@ export class HostProcess {
     // In a session of its own, so that it outlives a signal to the process group of the tests, and cleans up.
     this.#child = fork(hostScript(), [], {
       execPath: nodeProgram(),
-      execArgv: [],
+      // As in bin/trellis, so that less time goes to collecting garbage while it loads.
+      execArgv: ['--min-semi-space-size=16'],
       env,
       detached: true,
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],

@@ -80,7 +80,11 @@ export class RunSecrets {
   texts<T>(value: T): T {
     // In a single word a short secret may be a part of a name or a hash by chance.
     const redacted = (text: string): string => (/\s/.test(text) ? this.#prose(text) : this.#redactor.text(text))
-    return JSON.parse(JSON.stringify(value), (_, each) => (typeof each === 'string' ? redacted(each) : each))
+    // A record repeats each hash hundreds of times.
+    const known = new Map<string, string>()
+    return JSON.parse(
+      JSON.stringify(value, (_, each) => (typeof each === 'string' ? known.getOrInsertComputed(each, redacted) : each)),
+    )
   }
 
   record(record: RunRecord): RunRecord {
