@@ -81,6 +81,8 @@ const loadRows: Bench = ({ long }) => {
       succeeded: await countLoad(`http://${sender!.address.host}:${sender!.address.http}`),
       sender: await cpuSeconds(sidecarPid(record, sender!)),
     })
+    // The first scrape starts the count.
+    await read()
     await delay(WARM_UP_MS)
     const before = await read()
     await delay(long ? 120_000 : 30_000)
