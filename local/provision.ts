@@ -10,6 +10,7 @@ import { isFinalByVotes } from '../api/promises.ts'
 import { milliCores } from '../api/quantity.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
+import { checkpointBlocks } from '../chaos/convergence.ts'
 import { exclusively, LockBusy } from '../foundation/exclusively.ts'
 import { expand } from '../testnet/expand.ts'
 import { CHAIN_ID_ANNOTATION } from '../testnet/genesis.ts'
@@ -223,7 +224,9 @@ function recordOf(
     genesisTime: genesis.time,
     chain: {
       blockIntervalMs: genesis.blockIntervalMs,
-      checkpointInterval: isFinalByVotes(expanded.promises.finality) ? genesis.checkpointInterval : null,
+      checkpointInterval: isFinalByVotes(expanded.promises.finality)
+        ? checkpointBlocks({ ...genesis, ...expanded.promises })
+        : null,
       ...(!expanded.promises.emptyBlocks && { emptyBlocks: false }),
     },
     phase: 'starting',

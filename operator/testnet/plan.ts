@@ -5,6 +5,7 @@ import { joinsText } from '../../api/join-time.ts'
 import type { NodeView } from '../../api/read-api.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
+import { checkpointBlocks } from '../../chaos/convergence.ts'
 import { chainPromises } from '../../testnet/promises.ts'
 import type { OperatorConfig } from '../config.ts'
 import { withConditions } from '../runtime/conditions.ts'
@@ -158,7 +159,7 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
     answers: seen.answers,
     terms: {
       blockIntervalMs: seen.blockIntervalMs,
-      checkpointInterval: spec.chain.finality.checkpointInterval,
+      checkpointInterval: checkpointBlocks({ ...spec.chain.finality, ...chainPromises({ spec }) }),
       emptyBlocks: chainPromises({ spec }).emptyBlocks,
     },
     previous: status?.conditions ?? [],
