@@ -30,7 +30,9 @@ export class Slots extends Replica {
   }
 
   propose(now: number): void {
-    if (this.slotAt(now) <= Math.floor(this.head.time / this.genesis.blockIntervalMs)) return
+    // A head from the future has a wrong time, and must not stop the chain until then.
+    const { time } = this.head
+    if (time <= now && this.slotAt(now) <= Math.floor(time / this.genesis.blockIntervalMs)) return
     const included = this.chain.flatMap(({ attestations = [] }) => attestations)
     const attestations = [...this.#heard.values()].filter(
       ({ validator, target }) => !included.some(other => other.validator === validator && other.target === target),

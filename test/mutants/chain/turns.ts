@@ -48,6 +48,8 @@ export class Turns extends Replica {
   }
 
   tick(now: number): void {
+    // The clock may have been set back.
+    this.#roundAt = Math.min(this.#roundAt, now)
     const height = this.chain.length
     if (this.ballot.height < height) this.#enter({ height, round: 0, signed: this.ballot.vote?.block.hash }, now)
     // A node that lost its blocks takes no part until it is back at the height of its last vote.
