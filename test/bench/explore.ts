@@ -1,5 +1,5 @@
 // How many planted bugs `trellis explore` finds, how small it makes them, and whether it finds any in healthy builds.
-// `--only` selects among `node-BUG`, `chain-BUG`, `real-BUG-broken`, `real-BUG-fixed`, `healthy-node`, `healthy-cometbft`, `speed` and `density`. Each bug gets one search, five with
+// `--only` selects among `node-BUG`, `chain-BUG`, `race-BUG`, `real-BUG-broken`, `real-BUG-fixed`, `healthy-node`, `healthy-cometbft`, `speed` and `density`. Each bug gets one search, five with
 // `--long`, or `--trials`. A search takes up to ten minutes, that of a real release 20, or SEARCH_FOR. SEARCH_JOBS sets its `--jobs`. With FOUND=FOLDER the finds stay there.
 // Without `--long`, only the first search for a bug goes on after its first find, and only for SHRINK_FOR, to shrink it.
 import { randomUUID } from 'node:crypto'
@@ -15,6 +15,7 @@ import { commandLine, realNodes } from '../local/command-line.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import { bugs } from '../mutants/bugs.ts'
 import { type NodeBug, nodeBugs } from '../mutants/node-bugs.ts'
+import { races } from '../mutants/races.ts'
 import { testnetOf } from '../mutants/trial.ts'
 import { exampleWith, realBugs } from './real-bugs.ts'
 import { type Bench, type BenchOptions, median, type Row } from './row.ts'
@@ -42,17 +43,32 @@ interface Searched {
 export const explore: Bench = async options => {
   const { only, long } = options
   const own = Object.entries(nodeBugs).filter(([name]) => only.test(`node-${name}`))
-  const chain = Object.entries(bugs).filter(([name]) => only.test(`chain-${name}`))
-  const searches = { node: new Map<string, Searched[]>(), chain: new Map<string, Searched[]>() }
+  const searches = {
+    node: new Map<string, Searched[]>(),
+    chain: new Map<string, Searched[]>(),
+    race: new Map<string, Searched[]>(),
+  }
   for (const [name, bug] of own)
     searches.node.set(name, await withPlanted(bug, launcher => repeated(`node-${name}`, ownNode, options, launcher)))
-  for (const [name, { style }] of chain) {
-    const { root: folder, remove } = temporaryRoot()
-    const testnet = testnetOf({ style, bug: name, experiment: 'twins', isDirect: true })
-    writeFileSync(join(folder, 'net.json'), JSON.stringify(testnet))
-    searches.chain.set(name, await repeated(`chain-${name}`, [join(folder, 'net.json')], options).finally(remove))
-  }
-  const rows = [...bugRows('node', searches.node, '>= 90 %'), ...bugRows('chain', searches.chain, '>= 80 %')]
+  for (const family of ['chain', 'race'] as const)
+    for (const [name, { style }] of Object.entries(family === 'chain' ? bugs : races)) {
+      if (!only.test(`${family}-${name}`)) continue
+      const { root: folder, remove } = temporaryRoot()
+      const file = join(folder, 'net.json')
+      const testnet = testnetOf({
+        style,
+        bug: name,
+        isDirect: true,
+        ...(family === 'chain' && { experiment: 'twins' }),
+      })
+      writeFileSync(file, JSON.stringify(testnet))
+      searches[family].set(name, await repeated(`${family}-${name}`, [file], options).finally(remove))
+    }
+  const rows = [
+    ...bugRows('node', searches.node, '>= 90 %'),
+    ...bugRows('chain', searches.chain, '>= 80 %'),
+    ...bugRows('race', searches.race, '>= 80 %: 8 of 10'),
+  ]
   rows.push(...(await realRows(options)))
   if (only.test('healthy-node')) rows.push(await healthy('healthy-node', ownNode, long ? 10_000 : 200, options))
   if (only.test('healthy-cometbft'))
@@ -148,7 +164,7 @@ function bugRows(family: string, searches: ReadonlyMap<string, readonly Searched
   return [
     ...cells,
     {
-      name: `${family}: searches that found their bug`,
+      name: `${family}: searches that found their bug within ${searchFor}`,
       value: (100 * timesOf(all).length) / all.length,
       unit: '%',
       aim,

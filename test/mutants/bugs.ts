@@ -2,9 +2,7 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { type Block, hashOf, seal } from './chain/block.ts'
 import type { Replica, View } from './chain/replica.ts'
-import type { Bug } from './planting.ts'
-
-const hang = (ms: number): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
+import { type Bug, hang } from './planting.ts'
 
 /** Whether a restarted node is in the second half of six seconds of its life. */
 const isInSpell = ({ isRestart }: Replica): boolean => isRestart && process.uptime() % 6 >= 3

@@ -19,13 +19,16 @@ export const EFFECT_MARK = 'PLANTED BUG'
 /** A healthy network has no reorg of this depth. */
 const DEEP_BLOCKS = 3
 /** A node that imports so many blocks in one step had fallen behind. */
-const BEHIND_BLOCKS = 5
+export const BEHIND_BLOCKS = 5
+
+/** Blocks the process, as slow work does, but without CPU time. */
+export const hang = (ms: number): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
 
 type Method<Value> = Value extends (...args: infer Args) => infer Result
   ? (sound: Value, ...args: Args) => Result
   : never
 
-interface Site<Node> {
+export interface Site<Node> {
   readonly node: Node
   /** Replaces a method. The replacement gets the sound one before its arguments. */
   patch<Name extends keyof Node>(name: Name, replacement: Method<Node[Name]>): void
@@ -38,21 +41,24 @@ interface Site<Node> {
   hasCaughtUp(): boolean
 }
 
-interface BugOf<S extends Style> {
+interface PlantedIn<S extends Style> {
   readonly style: S
   /** The kind of incident. */
   readonly what: string
+  plant(site: Site<Replicas[S]>): void
+}
+export type Planted = { [S in Style]: PlantedIn<S> }[Style]
+
+export type Bug = Planted & {
   /** The file in examples/chaos/ that catches it, and the finding that fails. */
   readonly caught: readonly [experiment: string, finding: Finding['id']]
   /** How long the faults must last to show it, where the usual few seconds are too short. */
   readonly faultSeconds?: number
   /** The limits on transactions that a user must set to see it. Its testnet then has a load. */
   readonly limits?: readonly unknown[]
-  plant(site: Site<Replicas[S]>): void
 }
-export type Bug = { [S in Style]: BugOf<S> }[Style]
 
-export function plant(name: string, bug: Bug, node: Replica): void {
+export function plant(name: string, bug: Planted, node: Replica): void {
   let [hasFired, hasCaughtUp] = [false, false]
   let reverted: readonly Block[] | undefined
   let reorged = (_before: readonly Block[]): void => {}

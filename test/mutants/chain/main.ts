@@ -5,6 +5,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { bugs } from '../bugs.ts'
 import { plant, type Style } from '../planting.ts'
+import { races } from '../races.ts'
 import { type Block, hashOf } from './block.ts'
 import { Lottery } from './lottery.ts'
 import { joinNetwork } from './network.ts'
@@ -18,7 +19,8 @@ const [name = '', genesisFile = '', host = '', p2pPort, apiPort, peers = ''] = p
 const { STYLE, BUG = '', KEEP = 'Infinity', START = '.' } = process.env
 const styles = { lottery: Lottery, slots: Slots, turns: Turns }
 const replica = new styles[STYLE as Style](name, JSON.parse(readFileSync(genesisFile, 'utf8')))
-if (bugs[BUG]) plant(BUG, bugs[BUG], replica)
+const bug = bugs[BUG] ?? races[BUG]
+if (bug) plant(BUG, bug, replica)
 replica.start()
 
 /** The answer to `status` (docs/any-program.md). */
