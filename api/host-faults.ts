@@ -69,8 +69,8 @@ export type HostFaultStatus = z.infer<typeof hostFaultStatusSchema>
 
 /** What is done to the files of a killed node. */
 export const fileLossSchema = z.discriminatedUnion('kind', [
-  /** What it wrote and did not sync is lost. */
-  z.strictObject({ kind: z.literal('powerLoss') }),
+  /** What it wrote and did not sync is lost. With `torn`, the start of what it has appended stays. */
+  z.strictObject({ kind: z.literal('powerLoss'), torn: z.literal(true).optional() }),
   z.strictObject({
     kind: z.literal('damage'),
     /** A glob below the node's data folder. Every regular file that matches and is not empty is damaged. */

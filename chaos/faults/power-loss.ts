@@ -5,13 +5,21 @@ import { holdDown, lostDataEffect, plainKill, stagger, staggered } from './famil
 import type { FaultType } from './fault-type.ts'
 import { whyNothingDropped } from './unseen-writes.ts'
 
-const schema = z.strictObject({ stagger })
+const schema = z.strictObject({
+  stagger,
+  torn: z
+    .boolean()
+    .optional()
+    .describe(
+      'A file that has only grown since its last sync keeps a random part of that, so its last record may be incomplete. The simulator tears records without it.',
+    ),
+})
 
-export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind: 'powerLoss' }> = {
+export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind: 'powerLoss'; readonly torn?: true }> = {
   meaning:
     'Kills the processes of the selected nodes, and drops what they wrote to their files and did not sync. They start again when the fault ends.',
   schema,
-  resolve: fields => ({ kind: 'powerLoss', ...staggered(fields) }),
+  resolve: fields => ({ kind: 'powerLoss', ...staggered(fields), ...(fields.torn && { torn: true }) }),
   traits: ({ staggerMs }) => ({
     endsProcess: true,
     killsProcess: true,
@@ -20,7 +28,7 @@ export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind:
     needsTrueTime: true,
     staggerMs,
   }),
-  act: (compiled, run) => holdDown(compiled, run, { loss: { kind: 'powerLoss' } }),
+  act: (compiled, run) => holdDown(compiled, run, { loss: { kind: 'powerLoss', ...(compiled.fault.action.torn && { torn: true }) } }),
   tookEffectWhen: 'it killed the process of each target. The finding says how many bytes were dropped, which may be 0',
   effect: (history, window) => {
     const effect = lostDataEffect(history, window, { name: 'power loss', how: 'dropped', figure: 'droppedBytes' })
@@ -32,6 +40,6 @@ export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind:
   variants: [
     { kind: 'powerLoss', draw: downOn(['one', 'blocking', 'most', 'all', 'all'], [2, 6], () => ({ powerLoss: {} })) },
   ],
-  extras: ['stagger'],
+  extras: ['stagger', 'torn'],
   simpler: () => [plainKill],
 }

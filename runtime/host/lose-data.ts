@@ -16,7 +16,7 @@ import { join, matchesGlob } from 'node:path'
 import { damagedOffset, type FileLoss, HOST_FOLDER, type LostData, MAX_NAMED_FILES } from '../../api/host-faults.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { STANDBY_FILE } from '../lifecycle/standby-file.ts'
-import { forgetUnsynced, readWatch, settleWatch, shadowOf, writeBack } from './shadows.ts'
+import { forgetUnsynced, readWatch, settleWatch, shadowOf, torn, writeBack } from './shadows.ts'
 
 /**
  * Returns what was lost; undefined for a power loss of a node whose writes were not watched.
@@ -32,7 +32,7 @@ export function applyFileLoss(dataDir: string, loss: FileLoss, now: number): Los
     if (loss.kind === 'damage')
       bytes = mayDamage(file, stats) && matchesGlob(path, loss.file) ? damage(file, Number(stats.size), loss) : 0
     // A tracer that has gone blind may have been killed before it had deleted all shadows.
-    else if (lost.blind === undefined) bytes = dropUnsynced(dataDir, file, stats)
+    else if (lost.blind === undefined) bytes = dropUnsynced(dataDir, file, stats, loss.torn === true)
     lost.bytes += bytes
     if (bytes > 0 && lost.files.length < MAX_NAMED_FILES) lost.files.push(path)
   }
@@ -64,13 +64,13 @@ function allows(path: string, mode: number): boolean {
 }
 
 /** Returns the number of written bytes that it dropped. */
-function dropUnsynced(dataDir: string, file: string, stats: BigIntStats): number {
+function dropUnsynced(dataDir: string, file: string, stats: BigIntStats, isTorn: boolean): number {
   const shadow = shadowOf(dataDir, stats)
   if (!shadow) return 0
   const isReadOnly = !mayChange(file)
   if (isReadOnly) chmodSync(file, 0o600)
   try {
-    return withFile(file, descriptor => writeBack(descriptor, stats, shadow))
+    return withFile(file, descriptor => writeBack(descriptor, stats, isTorn ? torn(shadow, stats) : shadow))
   } finally {
     if (isReadOnly) chmodSync(file, Number(stats.mode))
   }

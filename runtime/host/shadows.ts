@@ -1,4 +1,5 @@
 // Reads the folder in which the tracer keeps what the disk has of each file with unsynced changes. native/shadow.c defines its files.
+import { randomInt } from 'node:crypto'
 import {
   type BigIntStats,
   closeSync,
@@ -80,6 +81,13 @@ export function shadowOf(dataDir: string, { dev, ino, birthtimeMs }: BigIntStats
   if (size < 0 || birthtimeMs > openedAt) return undefined
   const marks = index.subarray(HEADER_BYTES, HEADER_BYTES + Math.ceil(size / PAGE_BYTES))
   return { image: `${path}.pages`, size, isMapped, marks }
+}
+
+/** Returns the shadow as if a part of what was appended had reached the disk. A file with other changes is not torn. */
+export function torn(shadow: Shadow, stats: BigIntStats): Shadow {
+  const appended = Number(stats.size) - shadow.size
+  if (appended < 2 || shadow.isMapped || shadow.marks.some(mark => mark !== UNSAVED)) return shadow
+  return { ...shadow, size: shadow.size + randomInt(1, appended) }
 }
 
 /** Gives the open file the content that it has on the disk. Returns the number of written bytes that this drops. */

@@ -1782,7 +1782,16 @@ export interface ExperimentDocument {
       /**
        * Kills the processes of the selected nodes, and drops what they wrote to their files and did not sync. They start again when the fault ends.
        */
-      powerLoss?: SpecFaultsRestart
+      powerLoss?: {
+        /**
+         * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
+         */
+        stagger?: string
+        /**
+         * A file that has only grown since its last sync keeps a random part of that, so its last record may be incomplete. The simulator tears records without it.
+         */
+        torn?: boolean
+      }
       /**
        * Makes the disks of the selected nodes full, slow or failing, or damages their files. Needs `damage`, or any of `full`, `delay` and `errors`.
        */

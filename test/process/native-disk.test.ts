@@ -32,8 +32,8 @@ async function run(script: string, mode = 'above') {
   return {
     result: JSON.parse(output),
     counters: new NativeTracer(folder, true).counters(),
-    losePower: (laterMs = 0) => {
-      const { watchedSince, ...lost } = applyFileLoss(folder, { kind: 'powerLoss' }, Date.now() + laterMs) ?? {}
+    losePower: (laterMs = 0, how: { torn?: true } = {}) => {
+      const { watchedSince, ...lost } = applyFileLoss(folder, { kind: 'powerLoss', ...how }, Date.now() + laterMs) ?? {}
       return watchedSince === undefined ? undefined : lost
     },
     read: (file: string) => readFileSync(join(folder, file), 'utf8'),
@@ -106,6 +106,15 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
     expect(losePower()).toEqual({ bytes: 16, files: ['f0', 'f1', 'f10', 'f5', 'f6', 'f7'] })
     expect(all.map(({ name, f }) => [name, read(f)])).toEqual(all.map(({ name, kept }) => [name, kept]))
     expect(losePower()).toEqual({ bytes: 0, files: [] })
+  })
+
+  test('that tears keeps the start of an append, and nothing of another change', async () => {
+    const files = ['log', 'synced', 'rewritten']
+    const { losePower, read } = await run(`for (const f of ${JSON.stringify(files)}) fs.writeFileSync(f, 'old')
+      ${WATCH}
+      fs.appendFileSync('log', '123'); fs.appendFileSync('synced', '123', { flush: true }); fs.writeFileSync('rewritten', 'new text')`)
+    expect(losePower(0, { torn: true })).toMatchObject({ files: ['log', 'rewritten'] })
+    expect(files.map(read)).toEqual([expect.stringMatching(/^old12?$/), 'old123', 'old'])
   })
 
   test('leaves each file as it was at its last sync, whatever was done to it', async () => {

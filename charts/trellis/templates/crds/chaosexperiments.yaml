@@ -483,6 +483,9 @@ spec:
                             x-kubernetes-validations:
                               - rule: duration(self) <= duration('1h')
                                 message: must be at most 1h
+                          torn:
+                            description: A file that has only grown since its last sync keeps a random part of that, so its last record may be incomplete. The simulator tears records without it.
+                            type: boolean
                       disk:
                         description: Makes the disks of the selected nodes full, slow or failing, or damages their files. Needs `damage`, or any of `full`, `delay` and `errors`.
                         type: object
