@@ -25,7 +25,7 @@ export const releasedPrograms = ['cometbft', 'btcd', 'geth', 'etcd'] as const
 export type ReleasedProgram = (typeof releasedPrograms)[number]
 export const isReleased = (name: unknown): name is ReleasedProgram => releasedPrograms.includes(name as ReleasedProgram)
 /** A version as Go writes it. */
-export const RELEASE = /^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$/
+export const RELEASE_PATTERN = /^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$/
 
 /** A version that is no release, such as a commit, counts as new. */
 export function isOlder(version: unknown, since: string): boolean {
@@ -102,7 +102,7 @@ const clientSettings = z.strictObject({
   version: z
     .string()
     .max(64)
-    .regex(RELEASE, 'expected a version such as v1.2.3')
+    .regex(RELEASE_PATTERN, 'expected a version such as v1.2.3')
     .optional()
     .describe(
       'Another release of the presets `cometbft`, `btcd`, `geth` and `etcd`, such as `v0.37.18`. On one machine Trellis builds it once, with Go. On Kubernetes it replaces the tag of the image. Not with `command`.',

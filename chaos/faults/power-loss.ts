@@ -15,31 +15,34 @@ const schema = z.strictObject({
     ),
 })
 
-export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind: 'powerLoss'; readonly torn?: true }> = {
-  meaning:
-    'Kills the processes of the selected nodes, and drops what they wrote to their files and did not sync. They start again when the fault ends.',
-  schema,
-  resolve: fields => ({ kind: 'powerLoss', ...staggered(fields), ...(fields.torn && { torn: true }) }),
-  traits: ({ staggerMs }) => ({
-    endsProcess: true,
-    killsProcess: true,
-    dropsUnsyncedWrites: true,
-    needs: 'powerLoss',
-    needsTrueTime: true,
-    staggerMs,
-  }),
-  act: (compiled, run) => holdDown(compiled, run, { loss: { kind: 'powerLoss', ...(compiled.fault.action.torn && { torn: true }) } }),
-  tookEffectWhen: 'it killed the process of each target. The finding says how many bytes were dropped, which may be 0',
-  effect: (history, window) => {
-    const effect = lostDataEffect(history, window, { name: 'power loss', how: 'dropped', figure: 'droppedBytes' })
-    const blind = window.record.hits?.map(whyNothingDropped).find(Boolean)
-    return blind && effect.holds !== false
-      ? { ...effect, holds: null, text: `durability was not measured: ${blind}` }
-      : effect
-  },
-  variants: [
-    { kind: 'powerLoss', draw: downOn(['one', 'blocking', 'most', 'all', 'all'], [2, 6], () => ({ powerLoss: {} })) },
-  ],
-  extras: ['stagger', 'torn'],
-  simpler: () => [plainKill],
-}
+export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind: 'powerLoss'; readonly torn?: true }> =
+  {
+    meaning:
+      'Kills the processes of the selected nodes, and drops what they wrote to their files and did not sync. They start again when the fault ends.',
+    schema,
+    resolve: fields => ({ kind: 'powerLoss', ...staggered(fields), ...(fields.torn && { torn: true }) }),
+    traits: ({ staggerMs }) => ({
+      endsProcess: true,
+      killsProcess: true,
+      dropsUnsyncedWrites: true,
+      needs: 'powerLoss',
+      needsTrueTime: true,
+      staggerMs,
+    }),
+    act: (compiled, run) =>
+      holdDown(compiled, run, { loss: { kind: 'powerLoss', ...(compiled.fault.action.torn && { torn: true }) } }),
+    tookEffectWhen:
+      'it killed the process of each target. The finding says how many bytes were dropped, which may be 0',
+    effect: (history, window) => {
+      const effect = lostDataEffect(history, window, { name: 'power loss', how: 'dropped', figure: 'droppedBytes' })
+      const blind = window.record.hits?.map(whyNothingDropped).find(Boolean)
+      return blind && effect.holds !== false
+        ? { ...effect, holds: null, text: `durability was not measured: ${blind}` }
+        : effect
+    },
+    variants: [
+      { kind: 'powerLoss', draw: downOn(['one', 'blocking', 'most', 'all', 'all'], [2, 6], () => ({ powerLoss: {} })) },
+    ],
+    extras: ['stagger', 'torn'],
+    simpler: () => [plainKill],
+  }

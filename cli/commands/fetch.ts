@@ -4,7 +4,7 @@ import {
   type ClientName,
   clientNames,
   isReleased,
-  RELEASE,
+  RELEASE_PATTERN,
   type ReleasedProgram,
   releasedPrograms,
 } from '../../api/protocols.ts'
@@ -35,7 +35,7 @@ export function addFetch(program: Command, terminal: Terminal): void {
 
 /** Returns the version as Go writes versions. */
 function versionOf(text: string): string {
-  if (RELEASE.test(text)) return text
+  if (RELEASE_PATTERN.test(text)) return text
   throw new InvalidArgumentError('Write it like v1.2.3.')
 }
 
