@@ -181,6 +181,8 @@ export interface ClientStart {
   readonly data: 'none' | 'kept' | 'wiped'
   /** The paths that the wipe has kept. */
   readonly kept?: readonly string[]
+  /** The block that it was told to trust for a state sync. */
+  readonly trusted?: BlockRef
   /** How long traffic with its peers had to wait. */
   readonly heldMs: number
   /** The hold ended at its limit, so the client may have synced before its first answer. */

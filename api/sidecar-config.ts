@@ -31,6 +31,8 @@ const roster = {
         peerId: z.string().max(128),
         host: z.string(),
         p2p: port,
+        /** The port of its client's RPC, where a state sync may need it. */
+        api: port.optional(),
         validator: publicKey.optional(),
         /** Where sidecars make the blocks: the peers that it has from the start of the testnet. */
         firstPeers: z.int().min(0).optional(),
@@ -73,6 +75,8 @@ const clientSchema = z.strictObject({
       changes: z.record(z.string(), z.union([z.string(), z.record(z.string(), z.unknown())])),
     })
     .optional(),
+  /** Without data it starts from a snapshot, once the chain has this height. `isLate`: it joins the running testnet. */
+  stateSync: z.strictObject({ firstHeight: z.int().positive(), isLate: z.boolean() }).optional(),
   /** The time limit for the client's first answer. */
   startTimeoutMs: z.number().positive(),
   /** The time from `stopSignal` until the processes that still run are killed. */

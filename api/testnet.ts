@@ -266,7 +266,7 @@ const group = z.strictObject({
     .enum(['full', 'snapshot'])
     .optional()
     .describe(
-      "How one of Trellis' own nodes catches up when it has no chain. `full`: it executes every block. `snapshot`: it downloads the state of a finalized checkpoint and executes the blocks above it (docs/snapshots.md). Default: `full`.",
+      'How a node of Trellis, CometBFT or Cosmos catches up when it has no chain. `full`: it executes every block. `snapshot`: it downloads the state at a final block and executes the blocks above it (docs/snapshots.md). Default: `full`.',
     ),
   reachable: z
     .boolean()

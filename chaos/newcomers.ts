@@ -88,7 +88,9 @@ function progressAfter(
   { at, digests }: AnsweredRound,
   others: readonly NodeChain[],
 ): Partial<Newcomer> {
-  const follows = others.some(other => blocksAbove(other, view.height) <= MAX_LAG_BLOCKS && sameChain(view, other))
+  // Another node without a block may be waiting for a snapshot too.
+  const leaders = others.some(({ height }) => height > 0) ? others.filter(({ height }) => height > 0) : others
+  const follows = leaders.some(other => blocksAbove(other, view.height) <= MAX_LAG_BLOCKS && sameChain(view, other))
   const process = digests.get(view.name)!.startedAt
   const isNew = process !== restartedAt
   return {

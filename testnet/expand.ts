@@ -6,6 +6,7 @@ import { clientNameOf, presetAlone } from '../api/protocols.ts'
 import { regionLink } from '../api/regions.ts'
 import { isProducer, isTwin, type Role } from '../api/roles.ts'
 import { builtInSettingsOf, mergeSettings, type Settings } from '../api/settings.ts'
+import { firstSnapshotHeight } from '../api/state-sync.ts'
 import {
   blockIntervalOf,
   builtInLoad,
@@ -107,6 +108,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     return { seed: key, address: publicKey }
   })
   const blockIntervalFrom = blockIntervalSource(testnet)
+  const snapshotHeight = firstSnapshotHeight(spec)
   const ownGenesis = (): Genesis => {
     const validators = nodes.flatMap(({ validator, weight }) =>
       validator && weight > 0 ? [{ publicKey: validator, weight }] : [],
@@ -122,6 +124,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     protocol: protocolOf(spec),
     promises: chainPromises(testnet),
     ...(blockIntervalFrom && { blockIntervalFrom }),
+    ...(snapshotHeight && { firstSnapshotHeight: snapshotHeight }),
     genesis: given ?? ownGenesis(),
     ...(spec.chain.cosmos && { cosmos: spec.chain.cosmos }),
     ...(spec.network.defences && { defences: spec.network.defences }),

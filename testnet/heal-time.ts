@@ -1,6 +1,7 @@
 // The time that a healthy network may need to become one chain again.
 
 import { isFinalByVotes } from '../api/promises.ts'
+import { firstSnapshotHeight } from '../api/state-sync.ts'
 import { blockIntervalOf, type Testnet } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
@@ -42,12 +43,16 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
   const hasSeeds = testnet.spec.groups.some(({ role }) => role === 'bootstrap')
   const { checkpointInterval } = testnet.spec.chain.finality
   const votingMs = blocks === 'duties' ? UNDECIDED_EPOCHS * checkpointInterval * blockIntervalOf(testnet.spec) : 0
+  // A node without data may have to wait for the next snapshot.
+  const snapshotMs = (firstSnapshotHeight(testnet.spec) ?? 0) * blockIntervalOf(testnet.spec)
   const leastMs = Math.max(
     milliseconds(healsWithin),
     milliseconds(blockWithin),
     HEAL_BLOCKS * blockIntervalOf(testnet.spec),
   )
-  const needs = clients.map(client => Math.max(client.healMs(silentMs, hasSeeds), leastMs) + retransmitMs + votingMs)
+  const needs = clients.map(
+    client => Math.max(client.healMs(silentMs, hasSeeds), leastMs) + retransmitMs + votingMs + snapshotMs,
+  )
   const measured = blockIntervalSource(testnet) === 'measurement' && { withinBlocks: HEAL_BLOCKS }
   return { ...values, heal: { ...measured, ...values.heal, withinMs: Math.max(values.heal.withinMs, ...needs) } }
 }

@@ -1,6 +1,7 @@
 // Fits an experiment with `portable: true` to the chain on which it runs, or says why it does not fit (ADR 69).
 
 import { isFinalByVotes } from '../api/promises.ts'
+import { blockKeepers, hasStateSync } from '../api/state-sync.ts'
 import { runsClients, type Testnet } from '../api/testnet.ts'
 import { expectedPeers, MISSING_PEERS_MS } from '../api/wipe.ts'
 import { longestIntervalMs } from '../chaos/block-interval.ts'
@@ -24,7 +25,14 @@ const WRITTEN_INTERVAL_MS = 1_000
 
 /** Returns what the nodes promise about their data. Trellis' own node survives its disk (ADR 53), and no other client says so. */
 export function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedTestnet): StoragePromises {
-  if (runsClients(spec)) return { recoversFromFailedWrites: false, repairs: [], signsSafelyAfterWipe: false }
+  if (runsClients(spec))
+    return {
+      recoversFromFailedWrites: false,
+      repairs: [],
+      signsSafelyAfterWipe: false,
+      needsPower: hasStateSync(spec),
+      keepers: blockKeepers(spec),
+    }
   const fewest = Math.min(
     ...nodes.flatMap(({ network, weight }) => (weight > 0 ? expectedPeers(network, genesis) : [])),
   )

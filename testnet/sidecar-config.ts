@@ -106,7 +106,7 @@ export function sidecarConfigs(
   expanded: ExpandedTestnet,
   { addresses, dataDirOf, commandOf, direct = false, inPods = false }: SidecarPlaces,
 ): SidecarConfig[] {
-  const { name: testnet, genesis, nodes } = expanded
+  const { name: testnet, genesis, nodes, firstSnapshotHeight: firstHeight } = expanded
   const addressOf = (name: string): SidecarAddresses => addresses.get(name)!
   const byKey = new Map(nodes.map(({ name, validator, twinOf }) => [validator, twinOf ?? name]))
   const late = new Set(nodes.flatMap(({ name, joins }) => (joins ? [name] : [])))
@@ -114,10 +114,18 @@ export function sidecarConfigs(
     testnet,
     genesis,
     nodes: nodes.map(({ name, peerId, validator, client, network }) => {
-      const { host, p2p } = addressOf(name)
+      const { host, p2p, client: ports } = addressOf(name)
       const firstPeers = network.static.filter(peer => !late.has(peer)).length
       const waits = client?.client.isTriggered
-      return { name, peerId, host, p2p, ...(validator !== undefined && { validator }), ...(waits && { firstPeers }) }
+      return {
+        name,
+        peerId,
+        host,
+        p2p,
+        ...(firstHeight && { api: ports!.api }),
+        ...(validator !== undefined && { validator }),
+        ...(waits && { firstPeers }),
+      }
     }),
     ...rosterOf(expanded, name => addressOf(name).host),
   }
@@ -172,6 +180,7 @@ export function sidecarConfigs(
       password: apiPassword(expanded.seed),
       home: dataDirOf(name),
       chain,
+      ...(firstHeight && { firstSnapshotHeight: firstHeight }),
       keys: {
         network: { seed: keys.network, publicKey },
         ...(keys.validator && validator && { validator: { seed: keys.validator, publicKey: validator } }),
@@ -215,6 +224,7 @@ export function sidecarConfigs(
         ...config,
         finality: expanded.promises.finality,
         ...(expanded.promises.blockTimes === 'other' && { blockTimes: 'other' }),
+        ...(node.sync && firstHeight && { stateSync: { firstHeight, isLate: late.has(name) } }),
         ...(direct ? { direct, dials: [] } : { dials }),
         ...(node.load && { load: { ...node.load, index: senders.indexOf(node) } }),
       },

@@ -77,6 +77,8 @@ export interface ExpandedTestnet {
   readonly protocol: Protocol
   readonly promises: ChainPromises
   readonly blockIntervalFrom?: TestnetFacts['blockIntervalFrom']
+  /** Present where clients start from snapshots. */
+  readonly firstSnapshotHeight?: number
   readonly genesis: Genesis
   readonly cosmos?: CosmosSettings
   readonly defences?: Defences

@@ -1,18 +1,42 @@
 // Rules of groups that start from a snapshot.
 import type { RuleViolation } from '../errors.ts'
-import { runsClients, type Testnet, type TestnetGroup } from '../testnet.ts'
-import { isForeignInCel } from './protocol.ts'
+import { firstSnapshotHeight, hasStateSync, settingIn, snapshotInterval, stateSyncProtocols } from '../state-sync.ts'
+import { protocolOf, runsClients, type Testnet, type TestnetGroup } from '../testnet.ts'
 import type { Rule } from './rules.ts'
 
-const OF_CLIENTS = 'a snapshot does not contain the state of a client of another project'
+const OF_CLIENTS = 'of the clients of other projects, only CometBFT and Cosmos nodes can start from a snapshot'
 const OF_LIGHT_NODES = 'a light node keeps no state, so it cannot start from a snapshot'
 
 export function checkSync({ spec }: Testnet): RuleViolation[] {
+  if (hasStateSync(spec)) return checkStateSync(spec)
   const obstacle = ({ role }: TestnetGroup): string | false =>
     runsClients(spec) ? OF_CLIENTS : role === 'light' && OF_LIGHT_NODES
   return spec.groups.flatMap((group, index) => {
     const message = group.sync === 'snapshot' && obstacle(group)
     return message ? [{ path: ['spec', 'groups', index, 'sync'], message, fix: 'remove `sync`' }] : []
+  })
+}
+
+function checkStateSync(spec: Testnet['spec']): RuleViolation[] {
+  const [protocol, first] = [protocolOf(spec), firstSnapshotHeight(spec)]
+  return spec.groups.flatMap(({ sync, client, joins }, index): RuleViolation[] => {
+    const path = ['spec', 'groups', index]
+    if (protocol === 'cometbft' && snapshotInterval(protocol, client) === 0) {
+      const message = `its application ${settingIn(client, 'proxy-app')} has no snapshots, which \`sync: snapshot\` needs`
+      return [{ path: [...path, 'client'], message, fix: 'remove `proxy_app`, so that all nodes run the built-in e2e' }]
+    }
+    if (sync !== 'snapshot') return []
+    if (first === undefined)
+      return [
+        {
+          path: [...path, 'sync'],
+          message: 'no node takes snapshots',
+          fix: 'remove `snapshot-interval: 0` or `pruning: everything`',
+        },
+      ]
+    if (joins?.height === undefined || joins.height >= first) return []
+    const message = `is below the first snapshot, at height ${first}`
+    return [{ path: [...path, 'joins', 'height'], message, fix: `write ${first} or more, or remove \`sync\`` }]
   })
 }
 
@@ -22,7 +46,7 @@ const fromSnapshot = "has(g.sync) && g.sync == 'snapshot'"
 export const syncRules: readonly Rule[] = [
   {
     path: 'spec',
-    rule: `!(${isForeignInCel}) || !self.groups.exists(g, ${fromSnapshot})`,
+    rule: `self.chain.?protocol.orValue('trellis') in ['trellis', '${stateSyncProtocols.join("', '")}'] || !self.groups.exists(g, ${fromSnapshot})`,
     message: `${OF_CLIENTS}: remove sync`,
     fieldPath: '.groups',
   },

@@ -45,3 +45,28 @@ test('stages may hit one validator each, unless an earlier one may have been rem
 })
 
 test('two thirds need not survive as much', () => expect(whyNotWiped('2/3', 'instant', 2)).toContain('quorum'))
+
+const pruning = { client: { args: ['--min-retain-blocks', '30'] } }
+const snapshot = { sync: 'snapshot' }
+const wipe = { kill: { wipe: true } }
+
+test.each([
+  ['a wipe beside a node with all blocks', 'cosmos', pruning, {}, wipe, 'many-0', undefined],
+  ['a wipe of the only node with all blocks', 'cosmos', pruning, {}, wipe, 'one-0', 'blocks that it needs'],
+  ['a wipe of the only node with the first block', 'cosmos', snapshot, {}, wipe, 'one-0', 'blocks that it needs'],
+  ['a wipe where all start from snapshots', 'cosmos', snapshot, snapshot, wipe, 'one-0', undefined],
+  ['a power loss of a node that prunes', 'cosmos', pruning, {}, { powerLoss: {} }, 'many-0', undefined],
+  ['a power loss of a node with snapshots', 'cometbft', snapshot, {}, { powerLoss: {} }, 'one-0', 'do not sync'],
+])('%s', (_, protocol, many, one, action, target, why) => {
+  const { candidateWith } = searchOf({
+    image: 'chain',
+    chain: { protocol },
+    groups: [
+      { name: 'many', role: 'validator', count: 3, ...many },
+      { name: 'one', role: 'validator', ...one },
+    ],
+  })
+  const candidate = candidateWith([{ duration: '5s', select: { names: [target] }, ...action }])
+  const planned = planCandidate(candidate, {}) as PlannedCandidate
+  expect(whyBeyondFaultModel(planned, planned.storage)).toEqual(why && expect.stringContaining(why))
+})

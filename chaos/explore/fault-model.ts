@@ -18,6 +18,10 @@ export interface StoragePromises {
   readonly repairs: readonly string[]
   /** Whether a validator that has lost its data still never signs twice. */
   readonly signsSafelyAfterWipe: boolean
+  /** The nodes serve snapshots, whose files they do not sync. */
+  readonly needsPower?: boolean
+  /** Where some nodes lack old blocks: those from which any other can catch up. */
+  readonly keepers?: readonly string[] | undefined
   /** So many nodes that have lost their data and reach only each other wait so long for the rest, before they begin another chain. */
   readonly waitTogether?: { readonly nodes: number; readonly ms: number }
 }
@@ -62,6 +66,13 @@ function whyBeyond(
     return 'with a quorum of a half or less, any delay may let two sides finalize different blocks'
   if (storage.repairs.length === 0 && faults.some(({ traits }) => traits.damagesFiles))
     return 'the clients do not promise to start with damaged files'
+  if (storage.needsPower && faults.some(({ traits }) => traits.dropsUnsyncedWrites))
+    return 'the nodes do not sync the files of the snapshots that they serve'
+  const wiped = new Set(faults.flatMap(({ traits, selected }) => (traits.wipesData ? [...selected] : [])))
+  if (wiped.size > 0 && storage.keepers?.every(name => wiped.has(name)))
+    return 'no peer of a wiped node is sure to have the blocks that it needs'
+  if (storage.keepers && faults.some(({ traits }) => traits.signsTwice))
+    return 'a node that lacks old blocks cannot check a proof of double signing in them'
   if (isLossBehindCut(faults, testnet, storage)) return undefined
   if (!canSpare(faulty, testnet)) return whyNotSpared(faulty, faults, testnet)
   const forgets = ({ traits: { wipesData = false } }: CompiledFault): boolean =>

@@ -6,6 +6,7 @@ import { overrideClient } from '../../api/preset.ts'
 import { isOlder } from '../../api/protocols.ts'
 import { isProducer } from '../../api/roles.ts'
 import { builtInSettings } from '../../api/settings.ts'
+import { firstSnapshotHeight } from '../../api/state-sync.ts'
 import { fractionParts, percentage } from '../../api/units.ts'
 import type { Alternative, BuiltInVariation, Variation, Variations } from '../../api/variations.ts'
 import type { Chance } from '../../foundation/chance.ts'
@@ -86,7 +87,8 @@ export function drawTestnet(
   const values: Record<string, MatrixValue> = {}
   const apply = (name: string, share: number, draw: () => Change): void => {
     const change = chance.is(share) ? draw() : undefined
-    if (change && isValid({ ...written, spec: change.spec })) [spec, values[name]] = [change.spec, change.value]
+    const changed = change && (values.lateNode ? withJoinAfterSnapshot(change.spec) : change.spec)
+    if (changed && isValid({ ...written, spec: changed })) [spec, values[name]] = [changed, change.value]
   }
   const applyBuiltIn = (name: BuiltInVariation): void =>
     apply(name, variations[name] ? shares[name] : 0, () => builtIns[name](spec, chance))
@@ -96,7 +98,18 @@ export function drawTestnet(
       apply(name, percentage(variation.share ?? '50%'), () => drawAlternative(spec, variation, chance))
   // It names single nodes, which a split of their group would renumber.
   applyBuiltIn('weights')
+  values.lateNode &&= `at height ${spec.groups.find(({ joins }) => joins)!.joins!.height}`
   return { testnet: { ...written, spec }, values }
+}
+
+/** The drawn late node may have to wait for the snapshot that it starts from. */
+function withJoinAfterSnapshot(spec: Spec): Spec {
+  const first = firstSnapshotHeight(spec) ?? 0
+  const groups = spec.groups.map(group => {
+    const height = group.joins?.height ?? first
+    return group.sync === 'snapshot' && height < first ? { ...group, joins: { height: first + (height % 10) } } : group
+  })
+  return { ...spec, groups }
 }
 
 function drawAlternative(spec: Spec, { oneOf, nodes, since }: Variation, chance: Chance): Change {

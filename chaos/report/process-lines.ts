@@ -43,11 +43,12 @@ function endLine(exit: NodeExit): string {
 }
 
 /** Continues a sentence that begins with the node. */
-export function clientStartText({ data, kept = [], heldMs, ranOut, nice }: ClientStart): string {
+export function clientStartText({ data, kept = [], trusted, heldMs, ranOut, nice }: ClientStart): string {
   const wipe = `after a wipe${kept.length > 0 ? ` that kept ${listed(kept)}` : ''}`
   const hold = `; traffic with its peers was held for ${span(heldMs)}${ranOut ? ', which is the limit' : ''}`
   const began = { none: 'without data', kept: 'on its data', wiped: wipe }[data]
-  return `has started ${began}${nice ? `, with nice ${nice}` : ''}${heldMs > 0 ? hold : ''}`
+  const sync = trusted ? `, for a state sync that trusts block ${trusted.height}` : ''
+  return `has started ${began}${sync}${nice ? `, with nice ${nice}` : ''}${heldMs > 0 ? hold : ''}`
 }
 
 /** Returns a text such as `miner-0 crashed 1.2 s after its restart: it ended with exit code 2: panic: wrong app hash`. */

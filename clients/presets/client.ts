@@ -29,6 +29,8 @@ export interface ClientNode<Port extends string = never> {
     readonly loadKeys: readonly string[]
     readonly cosmos?: CosmosSettings | undefined
   }
+  /** Present where some nodes of the testnet start from a snapshot. */
+  readonly firstSnapshotHeight?: number
   readonly keys: { readonly network: KeyPair; readonly validator?: KeyPair }
   readonly listen: { readonly host: string } & ClientPorts<Port>
   /** The host at which other programs of the machine reach the same ports. It exists only in namespaces. */

@@ -3,6 +3,7 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../api/node-config.ts'
 import { isOlder, usualPorts } from '../../api/protocols.ts'
+import { SNAPSHOT_INTERVALS } from '../../api/state-sync.ts'
 import type { ClientNode, Fields, GoPreset, KeyPair } from './client.ts'
 import { textCanary } from './exec.ts'
 
@@ -53,7 +54,7 @@ export const cometbft: GoPreset<'metrics'> = {
   api: 'cometbft',
   hasOtherApplication: settings =>
     Boolean(settings.command ?? settings.exec?.command ?? settings.exec?.processes) &&
-    /proxy[_-]app(?!\W+(persistent_)?kvstore\b)/.test(JSON.stringify(settings)),
+    /proxy[_-]app(?!\W+((persistent_)?kvstore|e2e)\b)/.test(JSON.stringify(settings)),
   program: 'cometbft',
   module: { path: 'github.com/cometbft/cometbft/cmd/cometbft', version: VERSION, takes: '1 minute' },
   image: `cometbft/cometbft:${VERSION}`,
@@ -75,6 +76,8 @@ export const cometbft: GoPreset<'metrics'> = {
     load: true,
     lateNode: true,
     application: { share: '75%', oneOf: { stored: { client: { args: ['--proxy_app', 'persistent_kvstore'] } } } },
+    // It needs the application e2e, so only the runs without `application` can have it.
+    sync: { share: '80%', since: 'v0.34.14', oneOf: { snapshot: { sync: 'snapshot' } } },
   },
   healMs: (cutMs, hasSeeds) =>
     CATCH_UP_MS +
@@ -104,9 +107,19 @@ export const cometbft: GoPreset<'metrics'> = {
 }
 
 /** Returns only what differs from CometBFT's defaults. */
-const config = ({ name, listen: { host, p2p, api, metrics }, peers, discovery, chain }: ClientNode<'metrics'>) => ({
+const config = ({
+  name,
+  listen: { host, p2p, api, metrics },
+  peers,
+  discovery,
+  chain,
+  firstSnapshotHeight,
+}: ClientNode<'metrics'>) => ({
   moniker: name,
-  proxy_app: 'kvstore',
+  // Of the built-in applications, only that of its end-to-end tests takes snapshots.
+  proxy_app: firstSnapshotHeight ? 'e2e' : 'kvstore',
+  // This is the least that it allows. The sidecar adds the rest at a start without data.
+  ...(firstSnapshotHeight && { statesync: { discovery_time: '5s' } }),
   rpc: { laddr: `tcp://${host}:${api}` },
   p2p: {
     laddr: `tcp://${host}:${p2p}`,
@@ -139,7 +152,7 @@ function libp2pPeering(peers: ClientNode['peers']): Fields {
 const addressesOf = (peers: ClientNode['peers']): string =>
   peers.map(({ peerId, host, port }) => `${peerId}@${host}:${port}`).join(',')
 
-const genesis = ({ chain }: ClientNode) => ({
+const genesis = ({ chain, firstSnapshotHeight }: ClientNode) => ({
   genesis_time: new Date(chain.genesisTime).toISOString(),
   chain_id: chain.id,
   validators: chain.validators.map(({ name, publicKey, weight }) => ({
@@ -158,7 +171,8 @@ const genesis = ({ chain }: ClientNode) => ({
       max_bytes: String(Math.min(chain.maxBlockBytes, 1_048_576)),
     },
     validator: { pub_key_types: ['ed25519'] },
-    version: { app: '0' },
+    // A state sync compares it with the version of the application.
+    version: { app: firstSnapshotHeight === SNAPSHOT_INTERVALS.cometbft ? '1' : '0' },
     abci: { vote_extensions_enable_height: '0' },
   },
 })

@@ -4,6 +4,8 @@ import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { mergeLayers } from '../../api/config-layers.ts'
 import { type CosmosSettings, cosmosSettings } from '../../api/cosmos.ts'
 import { usualPorts } from '../../api/protocols.ts'
+import { SNAPSHOT_INTERVALS } from '../../api/state-sync.ts'
+import type { Variations } from '../../api/variations.ts'
 import type { ClientNode, Fields, GoPreset } from './client.ts'
 import { cometbft } from './cometbft.ts'
 import { textCanary } from './exec.ts'
@@ -22,6 +24,32 @@ export interface CosmosSetup extends Pick<ClientNode['chain'], 'validators' | 'l
 export const TRANSFERS_PER_REQUEST = 64
 /** Without this file a validator could sign a second block of a height. It is outside `data`, which operators replace as a whole. */
 const LAST_SIGNATURE = 'config/priv_validator_state.json'
+/** A node offers its newest ten. A peer that has chosen one may be cut off for a while before it gets the chunks. */
+const SNAPSHOTS = { 'snapshot-interval': SNAPSHOT_INTERVALS.cosmos, 'snapshot-keep-recent': 10 }
+
+const inAppToml = (fields: Fields) => ({ client: { files: { 'config/app.toml': fields } } })
+const EVIDENCE = { evidence: { max_age_num_blocks: '30' } }
+
+const stateVariations: Variations = {
+  sync: { share: '40%', oneOf: { snapshot: { sync: 'snapshot' } } },
+  // This is what `everything` means, which the SDK refuses beside snapshots.
+  statePruning: {
+    oneOf: { tight: inAppToml({ pruning: 'custom', 'pruning-keep-recent': '2', 'pruning-interval': '10' }) },
+  },
+  // No node prunes a block that evidence may still name. SDK v0.50 has moved the parameters.
+  evidenceAge: {
+    share: '80%',
+    oneOf: {
+      short: {
+        client: { files: { 'config/genesis.json': { consensus: { params: EVIDENCE }, consensus_params: EVIDENCE } } },
+      },
+    },
+  },
+  blockPruning: {
+    nodes: 'some',
+    oneOf: { tight: inAppToml({ 'min-retain-blocks': 30, 'state-sync': { 'snapshot-keep-recent': 2 } }) },
+  },
+}
 
 // Every application knows bank transfers, and its state changes in each block, so it has empty blocks whatever its settings say.
 const { hasOtherApplication: _, promises: __, image: ___, ...consensus } = cometbft
@@ -39,7 +67,9 @@ export const cosmos: GoPreset<Port> = {
   accounts: async ({ prefix }) => (prefix ? (await import('./cosmos-accounts.ts')).userAccounts(prefix) : []),
   // The sidecar signs a transfer for it, because only a node knows the sequence and the fee.
   canary: textCanary,
-  variations: {},
+  variations: {
+    ...stateVariations,
+  },
   launch(node) {
     const input = setupInput(node.chain)
     const { 'config/genesis.json': _, ...files } = cometbft.launch(node).files
@@ -72,7 +102,11 @@ function setupInput({
 const hashOf = (value: unknown): string => sha256(utf8ToBytes(JSON.stringify(value))).toHex()
 
 /** What differs from the files that the program's `init` writes. */
-function settingsOf({ listen, outerHost }: ClientNode<Port>, chainId: string, { proxy_app: _, ...config }: Fields) {
+function settingsOf(
+  { listen, outerHost, firstSnapshotHeight }: ClientNode<Port>,
+  chainId: string,
+  { proxy_app: _, ...config }: Fields,
+) {
   const { host, api, grpc, rest } = listen
   // The REST server of SDK 0.47 looks for gRPC on 127.0.0.1. A node with a namespace of its own can have that address too.
   const grpcHost = outerHost === undefined ? host : '0.0.0.0'
@@ -92,6 +126,7 @@ function settingsOf({ listen, outerHost }: ClientNode<Port>, chainId: string, { 
       api: { enable: true, address: `tcp://${host}:${rest}` },
       grpc: { enable: true, address: `${grpcHost}:${grpc}` },
       'grpc-web': { enable: false },
+      ...(firstSnapshotHeight && { 'state-sync': SNAPSHOTS }),
     },
     // With `--home` of a node, the commands of most programs need no other flags.
     'config/client.toml': { 'chain-id': chainId, 'keyring-backend': 'test', node: `tcp://${outerHost ?? host}:${api}` },

@@ -33,6 +33,13 @@ export function changedText(path: string, text: string, change: Fields): string 
   return fileText(path, merged)
 }
 
+/** Returns the text of a TOML file, with those of the fields that one of its tables leaves empty, 0 or false. */
+export function filledText(text: string, table: string, fields: Fields): string {
+  const written = (parse(text, { integersAsBigInt: true })[table] ?? {}) as Fields
+  const open = Object.entries(fields).filter(([name]) => !written[name])
+  return changedText('.toml', text, { [table]: Object.fromEntries(open) })
+}
+
 /** TOML tells 1 from 1.0, and programs insist on it. The whole numbers of a change are integers. */
 function withBigIntegers(value: unknown, change: unknown): unknown {
   if (change === undefined) return value

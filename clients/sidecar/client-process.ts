@@ -30,6 +30,8 @@ export interface ClientProcessParts {
   readonly config: Pick<SidecarConfig, 'dataDir' | 'client'>
   /** Watches each process of the client, but not the commands that prepare it. */
   readonly alarms?: Pick<Alarms, 'watch'>
+  /** Awaited when the files are written, just before the processes start. */
+  readonly beforeRun?: () => Promise<void> | undefined
   /** Called when one of the client's processes ended by itself. */
   readonly onEnd: (end: ClientEnd) => void
   /** Called with all of the client's processes when one has started or ended. */
@@ -89,6 +91,7 @@ export class ClientProcess {
     this.#isPreparing = false
     const taken = await whyPortIsTaken(client, node, signal)
     if (taken !== undefined) return this.#parts.onEnd({ wasRunning: false, reason: taken })
+    await this.#parts.beforeRun?.()
     for (const program of [...client.processes, { command: client.command }] satisfies Program[]) {
       if (signal.aborted) break
       void this.#run(program, signal).then(

@@ -191,7 +191,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       return { batch: BROADCAST_BATCH, send: accounts => broadcast(url, accounts.map(next)), results: readResults }
     },
     time: () => askDateHeader(config.client),
-    crashIn: consensusFailureIn,
+    crashIn: failureIn,
     async transaction(id): Promise<TransactionView | undefined> {
       let height = await heightOf(id).catch(unlessNoIndex)
       if (height === undefined) {
@@ -239,12 +239,15 @@ function unlessNoIndex(error: unknown): undefined {
  * failure, because its proposer may be the one with another state.
  */
 const GIVEN_UP = /CONSENSUS FAILURE|Error in validation.*wrong Block\.Header\.(AppHash|LastResultsHash)/
+const STATE_SYNC_GIVEN_UP =
+  /State sync failed|Failed to (bootstrap node with new state|store last seen commit|switch to (block|fast) sync)/
 
 /** After such a line the process lives on and answers, but commits no more blocks. Logs are plain text, or JSON. */
-function consensusFailureIn(line: string): string | undefined {
-  if (!GIVEN_UP.test(line)) return undefined
+function failureIn(line: string): string | undefined {
+  const what = GIVEN_UP.test(line) ? 'consensus failure' : STATE_SYNC_GIVEN_UP.test(line) && 'state sync failed'
+  if (!what) return undefined
   const [, quoted, word] = /\berr"?[=:](?:"((?:[^"\\]|\\.)*)|(\S+))/.exec(stripVTControlCharacters(line)) ?? []
-  return `consensus failure: ${quoted ?? word ?? 'see its log'}`
+  return `${what}: ${quoted ?? word ?? 'see its log'}`
 }
 
 /** Subscribes to new blocks, and again whenever the connection ends. */

@@ -113,11 +113,12 @@ export async function askCometbft<M extends CometbftMethod>(
   url: string,
   method: M,
   params: object = {},
+  ownLimits = limits,
 ): Promise<Answer<M>> {
   return parseResult(
     schemas[method],
     method,
-    await callRpc(url, { jsonrpc: '2.0', method, params }, limits),
+    await callRpc(url, { jsonrpc: '2.0', method, params }, ownLimits),
   ) as Answer<M>
 }
 

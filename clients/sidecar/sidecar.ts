@@ -34,6 +34,7 @@ import { EndpointPorts, listenersOf } from './ports.ts'
 import { ClientProblem } from './problem.ts'
 import { Production } from './production.ts'
 import { ClientRelays } from './relays.ts'
+import { StateSync } from './state-sync.ts'
 import { ClientView } from './view.ts'
 
 /** A sidecar mostly sleeps, and each wake-up costs processor time. */
@@ -55,6 +56,7 @@ export class Sidecar {
   readonly #observer: Observer
   readonly #links: LinkRows
   readonly #hostFaults: HostLeases
+  readonly #stateSync: StateSync | undefined
   readonly #api: ChainApi
   readonly #client: ClientProcess
   readonly #watch: ClientWatch
@@ -96,8 +98,12 @@ export class Sidecar {
       },
       onError: error => log.error('ending a fault', { error: String(error) }),
     })
+    this.#stateSync =
+      config.client.stateSync &&
+      new StateSync({ config, nodes: () => this.#nodes, observer: this.#observer, log, signal: this.#stopped.signal })
     this.#client = new ClientProcess({
       ...parts,
+      beforeRun: () => this.#stateSync?.configure(),
       onPrograms: faultHost.setPrograms,
       alarms: new Alarms({
         dataDir: config.dataDir,
@@ -109,7 +115,7 @@ export class Sidecar {
       }),
     })
     this.#connections = config.client.direct ? new DirectConnections(config, node) : this.#createRelays()
-    this.#api = parts.createApi({
+    const api = parts.createApi({
       node,
       config,
       log,
@@ -118,6 +124,7 @@ export class Sidecar {
       peerAt: address => this.#connections.peerAt(address),
       connections: () => this.#connections.connections,
     })
+    this.#api = this.#stateSync?.watching(api) ?? api
     this.#production =
       config.makes &&
       new Production({
@@ -190,9 +197,10 @@ export class Sidecar {
     await this.#client.start()
     if (signal.aborted) return
     log.info('client started', launchFields(config))
+    const { trusted } = this.#stateSync ?? {}
+    const start = { kind: 'start', ...data, ...(trusted && { trusted }) } as const
     void hold.then(
-      held =>
-        signal.aborted || this.#observer.events.emit({ kind: 'start', ...data, ...held, ...this.#client.priority }),
+      held => signal.aborted || this.#observer.events.emit({ ...start, ...held, ...this.#client.priority }),
     )
     void this.#watch.start().then(() => {
       if (signal.aborted) return

@@ -81,15 +81,17 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
   ]
   const open = (...names: (keyof typeof ports)[]) => names.map(name => ({ protocol: 'TCP', port: ports[name] }))
   const selector = { matchLabels: testnetSelector(expanded.name) }
+  const each = (numbers: readonly number[]) => [...new Set(numbers)].map(port => ({ protocol: 'TCP', port }))
   const toPeers = [
     ...open('p2p', 'websocket'),
     // Nodes hand each other the files of the setup there.
     ...(expanded.nodes.some(({ client }) => client?.client.hasSetup) ? open('admin') : []),
+    // For a state sync, sidecars ask the RPC of other nodes.
+    ...each(expanded.firstSnapshotHeight ? expanded.nodes.map(({ client }) => client!.client.ports.api) : []),
     ...(spec.chain.execution ? [{ protocol: 'TCP', port: FROM_RELAYS_PORT }] : []),
   ]
   const agent = { protocol: 'TCP', port: AGENT_PORT }
   const clients = spec.groups.map(group => clientPortsOf(spec, group))
-  const each = (numbers: readonly number[]) => [...new Set(numbers)].map(port => ({ protocol: 'TCP', port }))
   const metrics = each([ports.http, ...clients.flatMap(({ metrics }) => metrics?.port ?? [])])
   const runners = { podSelector: { matchLabels: { 'app.kubernetes.io/name': RUNNER_APP } } }
   return {

@@ -100,3 +100,22 @@ test.each([
 ])('refuses %j', (variations, message) => {
   expect(() => drawn(withClient(undefined, variations))).toThrow(message)
 })
+
+test('a late node of CometBFT joins by state sync after the first snapshot, in the releases that have one', () => {
+  const late = drawn(withClient(undefined)).flatMap(({ variant }) =>
+    variant.spec.groups.filter(it => it.joins && it.sync),
+  )
+  expect(Math.min(...late.map(({ joins }) => joins!.height!), 200)).toBeOneOf([
+    100, 101, 102, 103, 104, 105, 106, 107, 108, 109,
+  ])
+  expect(namesIn(drawn(withClient({ version: 'v0.34.11' })))).not.toContain('sync')
+})
+
+test('some Cosmos nodes prune their blocks, but never all that start with the testnet', () => {
+  const all = drawn({ ...cometbft(2), chain: { protocol: 'cosmos' }, variations: { size: true, lateNode: true } })
+  expect(namesIn(all)).toContain('blockPruning')
+  for (const { variant } of all)
+    expect(variant.spec.groups.some(group => !group.joins && !JSON.stringify(group).includes('retain-blocks'))).toBe(
+      true,
+    )
+})

@@ -5,6 +5,7 @@ import { type Assignment, assignmentsText, type MatrixValue, TESTNET, valuesOf }
 import { didYouMean } from '../../api/explain.ts'
 import { checkPlain } from '../../api/parse.ts'
 import { clientNameOf } from '../../api/protocols.ts'
+import { blockKeepers } from '../../api/state-sync.ts'
 import { isBuiltInVariation, type Variations, withPresetVariations } from '../../api/variations.ts'
 import { withValues } from '../../api/vary.ts'
 import type { WrittenTestnet } from '../../chaos/explore/candidate.ts'
@@ -48,6 +49,7 @@ export function testnetsFor(
   const reduction = Object.entries(reducedValues(written))
     .filter(([name]) => !fields.flat().some(({ field }) => field === name))
     .map(([field, value]): Assignment => ({ field, value, path: [] }))
+  const mustKeepBlocks = blockKeepers(searched.testnet.spec)?.length !== 0
   return (chance, reduce = false) => {
     const isReduced = reduce && reduction.length > 0
     const assignments = [...drawAll(chance), ...(isReduced ? reduction : [])]
@@ -57,13 +59,17 @@ export function testnetsFor(
       'value' in varied ? varied.value : written,
       { ...variations, ...(hasSize && { size: false }) },
       chance,
-      isValid,
+      drawn => isValid(drawn, mustKeepBlocks),
     )
     return { variant: testnet, values: { ...values, ...valuesOf(assignments) }, isReduced }
   }
 }
 
-const isValid = (testnet: WrittenTestnet): boolean => 'value' in checkPlain(testnetKind, testnet)
+/** `mustKeepBlocks`: some node must have the blocks that one which falls behind needs. */
+function isValid(testnet: WrittenTestnet, mustKeepBlocks = false): boolean {
+  const checked = checkPlain(testnetKind, testnet)
+  return 'value' in checked && !(mustKeepBlocks && blockKeepers(checked.value.spec)?.length === 0)
+}
 
 /** A preset that is a file has put its variations into the testnet already. */
 function variationsOf({ testnet: { spec }, written, variations: own }: SearchedTestnet): Variations {

@@ -1032,7 +1032,7 @@ spec:
                           - rule: has(self.height) != has(self.after)
                             message: "needs either height or after, for example height: 100"
                       sync:
-                        description: "How one of Trellis' own nodes catches up when it has no chain. `full`: it executes every block. `snapshot`: it downloads the state of a finalized checkpoint and executes the blocks above it (docs/snapshots.md). Default: `full`."
+                        description: "How a node of Trellis, CometBFT or Cosmos catches up when it has no chain. `full`: it executes every block. `snapshot`: it downloads the state at a final block and executes the blocks above it (docs/snapshots.md). Default: `full`."
                         type: string
                         enum:
                           - full
@@ -1858,8 +1858,8 @@ spec:
                 - rule: "!(self.network.stack in ['casper','kademlia']) || !self.groups.exists(g, g.role == 'light')"
                   message: "light nodes need the stack gossipsub or websocket: write role full, or another stack"
                   fieldPath: .groups
-                - rule: "!(self.chain.?protocol.orValue('trellis') != 'trellis') || !self.groups.exists(g, has(g.sync) && g.sync == 'snapshot')"
-                  message: "a snapshot does not contain the state of a client of another project: remove sync"
+                - rule: self.chain.?protocol.orValue('trellis') in ['trellis', 'cometbft', 'cosmos'] || !self.groups.exists(g, has(g.sync) && g.sync == 'snapshot')
+                  message: "of the clients of other projects, only CometBFT and Cosmos nodes can start from a snapshot: remove sync"
                   fieldPath: .groups
                 - rule: "!self.groups.exists(g, g.role == 'light' && has(g.sync) && g.sync == 'snapshot')"
                   message: "a light node keeps no state, so it cannot start from a snapshot: remove sync"
