@@ -24,6 +24,8 @@ import {
 const ZERO_HASH = `0x${'0'.repeat(64)}`
 /** Executed blocks that are remembered, which saves two calls for each new block. */
 const MAX_EXECUTED = 64
+/** geth moves its head back to an ancestor by at most so many blocks at a time (`--engine.maxreorgdepth`). */
+const MAX_REWIND_BLOCKS = 32
 
 const statusSchema = z.object({
   status: z.enum(['VALID', 'INVALID', 'SYNCING', 'ACCEPTED']),
@@ -31,7 +33,7 @@ const statusSchema = z.object({
 })
 const updatedSchema = z.object({ payloadStatus: statusSchema }).transform(answer => answer.payloadStatus)
 type PayloadStatus = z.infer<typeof statusSchema>
-type PayloadHeader = Pick<ExecutionPayload, 'blockHash' | 'timestamp'>
+type PayloadHeader = Pick<ExecutionPayload, 'blockHash' | 'blockNumber' | 'timestamp'>
 
 /** Block hashes with `0x`, by the tags under which the client shows these blocks. */
 export type TaggedBlocks = Readonly<Record<'latest' | 'safe' | 'finalized', string>>
@@ -40,15 +42,18 @@ export class Engine implements ExecutionPort {
   readonly transactionIds = payloadTransactionIds
   readonly #rpc: PatientRpc
   readonly #onRefusal: (reason: string) => void
+  readonly #restart: () => Promise<void>
   readonly #executed = new Set<string>()
   #genesis: PayloadHeader | undefined
+  #started: Promise<void> | undefined
   /** The fork choice that the client has confirmed; undefined before the first, and while it changes. */
   chosen: TaggedBlocks | undefined
   /** Why the client did not build the last payload that it was asked for. */
   buildFailure: string | undefined
 
-  /** `onRefusal`: the client refuses a block that a validator has signed. */
-  constructor(rpc: PatientRpc, onRefusal: (reason: string) => void) {
+  /** `onRefusal`: the client refuses a block that a validator has signed. `restart` shuts the client down and starts it again. */
+  constructor(rpc: PatientRpc, onRefusal: (reason: string) => void, restart: () => Promise<void>) {
+    this.#restart = restart
     this.#rpc = rpc
     this.#onRefusal = onRefusal
   }
@@ -89,10 +94,12 @@ export class Engine implements ExecutionPort {
   async execute(payload: Payload, parent: PayloadOrGenesis): Promise<string | undefined> {
     const fields = decodePayload(payload)
     if (fields === undefined) return 'the body is not an execution payload'
-    const { blockHash } = await this.#headerOf(parent)
+    await this.#start()
+    const below = await this.#headerOf(parent)
+    const { blockHash } = below
     const reason =
       fields.parentHash === blockHash
-        ? reasonOf(await this.#newPayload(fields))
+        ? reasonOf(await this.#newPayload(fields, below))
         : `its parent is not ${parent === 'genesis' ? 'the genesis block of this client, ' : ''}${blockHash}`
     if (reason === undefined) this.#executed.add(fields.blockHash)
     else this.#onRefusal(`refused block ${Number(fields.blockNumber)}: ${reason}`)
@@ -101,34 +108,65 @@ export class Engine implements ExecutionPort {
   }
 
   async choose({ head, justified, finalized }: PayloadChoice): Promise<void> {
-    // After its start, geth does not move along its stored chain until its own head was confirmed (eth/catalyst/api.go).
-    if (this.chosen === undefined) await this.#moveHead((await this.#headerAt('latest')).blockHash)
-    await this.#choose({
-      latest: (await this.#headerOf(head)).blockHash,
+    await this.#start()
+    const header = await this.#headerOf(head)
+    const blocks = {
+      latest: header.blockHash,
       safe: (await this.#headerOf(justified)).blockHash,
       finalized: (await this.#headerOf(finalized)).blockHash,
-    })
-  }
-
-  async #choose(blocks: TaggedBlocks): Promise<void> {
+    }
     if (isDeepStrictEqual(blocks, this.chosen)) return
+    // The node may have lost more blocks in a crash than the client.
+    if (this.chosen === undefined) await this.#rewindTowards(header)
     const reason = reasonOf(await this.#forkchoiceUpdated(blocks))
     if (reason === undefined) this.chosen = blocks
     else this.#onRefusal(`refused ${blocks.latest} as its head: ${reason}`)
   }
 
-  async #newPayload({ blobHashes, executionRequests, ...fields }: ExecutionPayload): Promise<PayloadStatus> {
+  #start(): Promise<void> {
+    this.#started ??= this.#confirmHead()
+    return this.#started
+  }
+
+  /** After its start, geth does not move along its stored chain until its own head was confirmed (eth/catalyst/api.go). */
+  async #confirmHead(): Promise<void> {
+    const { blockHash, blockNumber } = await this.#headerAt('latest')
+    await this.#moveHead(blockHash)
+    if (Number(blockNumber) > 0) return
+    const first = await this.#rpc.ask(ethereumBlock.nullable(), 'eth_getBlockByNumber', quantity(1), false)
+    if (!first) return
+    // A crash has left geth with blocks and only the state of the genesis. It takes that for an unfinished snap sync, and executes
+    // no new block until it has started with a later state (eth/downloader/syncmode.go, ADR 77).
+    await this.#moveHead(`0x${first.hash}`)
+    await this.#restart()
+    await this.#confirmHead()
+  }
+
+  async #newPayload(
+    { blobHashes, executionRequests, ...fields }: ExecutionPayload,
+    parent: PayloadHeader,
+  ): Promise<PayloadStatus> {
     const given = [fields, blobHashes, fields.parentHash, executionRequests]
     const send = (): Promise<PayloadStatus> =>
       this.#rpc.attempt(statusSchema, 'engine_newPayloadV4', ...given).then(errorAsRefusal)
     const first = await send()
-    if (first.status !== 'ACCEPTED') return first
-    // The client has the parent but not its state, as after a crash. It computes the state when the parent becomes its head.
-    const { chosen } = this
-    await this.#moveHead(fields.parentHash)
-    const second = await send()
-    if (chosen) await this.#choose(chosen)
-    return second
+    if (first.status === 'VALID' || first.status === 'INVALID') return first
+    // The client lacks the state of the parent, or that of its head: geth keeps 128 states on top of each other. It computes the
+    // state of a block that becomes its head. The next `choose` moves the head back, because that may execute a whole branch again.
+    await this.#rewindTowards(parent)
+    const isHead = (await this.#headerAt('latest')).blockHash === parent.blockHash
+    const height = Number(parent.blockNumber)
+    if (isHead && height > 0) await this.#moveHead((await this.#headerAt(quantity(height - 1))).blockHash)
+    await this.#moveHead(parent.blockHash)
+    return await send()
+  }
+
+  /** If the block is an ancestor of the client's head, moves the head so near to it that one more fork choice reaches it. */
+  async #rewindTowards({ blockHash, blockNumber }: PayloadHeader): Promise<void> {
+    const from = Number((await this.#headerAt('latest')).blockNumber) - MAX_REWIND_BLOCKS
+    if (from <= Number(blockNumber) || (await this.#headerAt(blockNumber)).blockHash !== blockHash) return
+    for (let height = from; height > Number(blockNumber); height -= MAX_REWIND_BLOCKS)
+      await this.#moveHead((await this.#headerAt(quantity(height))).blockHash)
   }
 
   /** Leaves the checkpoints as they are. */
@@ -150,13 +188,15 @@ export class Engine implements ExecutionPort {
   }
 
   async #headerAt(numberOrTag: string): Promise<PayloadHeader> {
-    const { hash, timestamp } = await this.#rpc.ask(ethereumBlock, 'eth_getBlockByNumber', numberOrTag, false)
-    return { blockHash: `0x${hash}`, timestamp: quantity(timestamp) }
+    const { hash, number, timestamp } = await this.#rpc.ask(ethereumBlock, 'eth_getBlockByNumber', numberOrTag, false)
+    return { blockHash: `0x${hash}`, blockNumber: quantity(number), timestamp: quantity(timestamp) }
   }
 }
 
 const errorAsRefusal = (answer: PayloadStatus | EthereumError): PayloadStatus =>
   answer instanceof EthereumError ? { status: 'INVALID', validationError: `it ${answer.message}` } : answer
 
+const SNAP_SYNC = ', as geth does in snap sync, which its node does not support'
+
 const reasonOf = ({ status, validationError }: PayloadStatus): string | undefined =>
-  status === 'VALID' ? undefined : validationError || `it answered ${status}`
+  status === 'VALID' ? undefined : validationError || `it answered ${status}${status === 'SYNCING' ? SNAP_SYNC : ''}`

@@ -49,6 +49,7 @@ export class ExecutionNode {
   #connections: ClientConnections | undefined
   /** The view of the node without its client, once it has started. */
   #own: NodeReader | undefined
+  #hasRestarted = false
 
   constructor(parts: ExecutionNodeParts) {
     this.#parts = parts
@@ -72,7 +73,7 @@ export class ExecutionNode {
       reason => onEnd({ wasRunning: true, reason }),
       faultHost.isSlowed,
     )
-    const engine = new Engine(patient, reason => this.#refusal.keep(reason))
+    const engine = new Engine(patient, reason => this.#refusal.keep(reason), () => this.#restartClient())
     this.#refusal = new KeptRefusal(clientDir)
     this.#watch = new EngineWatch(patient, engine, client.startTimeoutMs)
     this.#ports = new EndpointPorts(config)
@@ -120,6 +121,14 @@ export class ExecutionNode {
       held => signal.aborted || this.#node.events.emit({ kind: 'start', ...data, ...held, ...this.#client.priority }),
     )
     this.#startLoad(this.#own!)
+  }
+
+  /** One shutdown is enough, unless the client cannot write its state. */
+  async #restartClient(): Promise<void> {
+    if (this.#hasRestarted) this.#parts.onEnd({ wasRunning: true, reason: 'has not kept its state over a shutdown' })
+    this.#hasRestarted = true
+    this.#parts.log.info('restarting the client, which has lost all states but that of its genesis')
+    await this.#client.restart(({ at: _, ...exit }) => this.#node.events.emit({ kind: 'exit', ...exit }))
   }
 
   #startLoad(own: NodeReader): void {

@@ -21,8 +21,10 @@ const SILENT_MS = 30_000
 /** The same peer is dialled at most so often (p2p/dial.go). */
 const REDIAL_MS = 35_000
 
-/** By default geth keeps the states of 128 blocks, and cannot execute a branch that forks below them. */
-const keepAllStates = ['--state.scheme', 'hash', '--gcmode', 'archive']
+/** Returns the settings for an option of the store. `geth init` must know it too, and gets only the environment. */
+const storeWith = (option: string, value: string, ...more: string[]) => ({
+  client: { env: { [`GETH_${option.replace('.', '_').toUpperCase()}`]: value }, args: [`--${option}`, value, ...more] },
+})
 
 const VERSION = 'v1.17.11'
 
@@ -45,7 +47,24 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
   peerId: enodeId,
   canary: async (runAt, index) => new TextEncoder().encode(canaryText(runAt, index)),
   peersOverUdp: (_, hasSeeds) => hasSeeds,
-  variations: {},
+  variations: {
+    size: true,
+    weights: true,
+    load: true,
+    lateNode: true,
+    state: {
+      share: '40%',
+      nodes: 'some',
+      oneOf: {
+        hash: storeWith('state.scheme', 'hash'),
+        'hash archive': storeWith('state.scheme', 'hash', '--gcmode', 'archive'),
+        'path archive': storeWith('state.scheme', 'path', '--gcmode', 'archive'),
+      },
+    },
+    store: { share: '25%', nodes: 'some', oneOf: { leveldb: storeWith('db.engine', 'leveldb') } },
+    // Without a write buffer, each state that is 128 blocks old goes to the disk.
+    cache: { oneOf: { small: { client: { args: ['--cache', '16', '--cache.gc', '0'] } } } },
+  },
   timersMs: [SILENT_MS, SILENT_MS + REDIAL_MS],
   healMs: cutMs => CATCH_UP_MS + (cutMs < SILENT_MS ? 0 : REDIAL_MS),
   launch: node => {
@@ -53,9 +72,9 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
     return {
       args: [
         ...['--config', `${node.home}/config.toml`, '--datadir', `${node.home}/data`],
+        // In snap sync it executes no block after the first, so a new chain could not begin (ADR 77).
         ...['--networkid', `${CHAIN_ID}`, '--syncmode', 'full', '--ipcdisable'],
         ...discoveryArgs(node),
-        ...keepAllStates,
         ...['--nodekeyhex', bytesToHex(nodeKey(node.keys.network.publicKey))],
         ...['--http', '--http.addr', host, '--http.port', `${api}`, '--http.api', 'eth,net,web3,txpool,testing'],
         ...['--ws', '--ws.addr', host, '--ws.port', `${websocket}`, '--ws.api', 'eth,net,web3,txpool'],
@@ -65,7 +84,7 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
       files: { 'config.toml': config(node), 'genesis.json': ethereumGenesis(node.chain) },
       genesis: 'genesis.json',
       initial: {},
-      prepare: [['--datadir', `${node.home}/data`, ...keepAllStates, 'init', `${node.home}/genesis.json`]],
+      prepare: [['--datadir', `${node.home}/data`, 'init', `${node.home}/genesis.json`]],
     }
   },
 }

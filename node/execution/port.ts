@@ -23,7 +23,7 @@ export interface ExecutionPort {
   build(request: PayloadRequest): Promise<Payload | undefined>
   /** False for a payload that the client has not executed, or has lost in a crash. */
   has(payload: Payload): Promise<boolean>
-  /** Executes a payload on a parent that the client has; the head stays. Returns why it is invalid, or undefined. */
+  /** Executes a payload on a parent that the client has, which may become its head until the next `choose`. Returns why it is invalid, or undefined. */
   execute(payload: Payload, parent: PayloadOrGenesis): Promise<string | undefined>
   /** Passes on the fork choice, among payloads that the client has. */
   choose(choice: PayloadChoice): Promise<void>

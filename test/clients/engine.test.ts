@@ -37,6 +37,16 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
   let engine: Engine
   let head: PayloadOrGenesis = 'genesis'
 
+  const chain: Payload[] = []
+  let restarts = 0
+  let onCrash: (() => void) | undefined
+  const newEngine = () =>
+    new Engine(
+      rpc,
+      reason => refusals.push(reason),
+      () => geth.restart(() => restarts++),
+    )
+
   beforeAll(async () => {
     folder = temporaryRoot()
     const yaml = clientYaml('geth', 'engine', '    - { name: only, role: miner }')
@@ -51,11 +61,11 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     geth = new ClientProcess({
       node: { ...thisProcess, writeOutput: () => {} },
       config,
-      onEnd: ({ reason }) => stopped.abort(new Error(reason)),
+      onEnd: ({ reason }) => (onCrash ? onCrash() : stopped.abort(new Error(reason))),
     })
     await geth.start()
     rpc = new PatientRpc(new EthereumRpc(config), stopped.signal, reason => expect.fail(reason))
-    engine = new Engine(rpc, reason => refusals.push(reason))
+    engine = newEngine()
     await choose('genesis')
   })
   afterAll(async () => {
@@ -74,6 +84,7 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
 
   async function append(payload: Payload): Promise<void> {
     expect(await engine.execute(payload, head)).toBeUndefined()
+    chain.push(payload)
     await choose(payload)
   }
 
@@ -131,18 +142,49 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     expect(watch.failure).toBeUndefined()
   })
 
-  test('reverts more blocks than the 128 states that geth keeps by default', async () => {
-    const [fork, other] = [head, await build('2')]
-    for (let nonce = 0; nonce < 132; nonce++) {
-      // Only a block with a transaction has a new state.
-      await untilPending(0)
-      await sendEthereumTransaction(node, 4, nonce)
-      await untilPending(1)
+  test('goes on after a crash that leaves geth only the state of its genesis, and needs no restart after the next', async () => {
+    for (const crash of [1, 2]) {
+      // A kill loses the last writes, and geth must keep some blocks.
+      for (const _ of Array(40)) await append(await build())
+      await engine.choose({ head, justified: head, finalized: head })
+      const ended = Promise.withResolvers<void>()
+      onCrash = ended.resolve
+      process.kill(geth.pids[0]!, 'SIGKILL')
+      await ended.promise
+      onCrash = undefined
+      await geth.start()
+      engine = newEngine()
+      // As the node does, for the blocks that geth has lost.
+      for (const [index, payload] of chain.entries())
+        if (!(await engine.has(payload))) await engine.execute(payload, chain[index - 1] ?? 'genesis')
+      await choose(head)
       await append(await build())
+      expect({ crash, restarts, refusals }).toEqual({ crash, restarts: 1, refusals: [] })
     }
+  })
+
+  test('follows two branches that are longer than the 128 states that geth keeps', async () => {
+    const fork = head
+    const grow = async (producer: string): Promise<Payload[]> => {
+      const branch: Payload[] = []
+      // Since EIP-2935 each block has a new state.
+      for (const _ of Array(140)) {
+        branch.push(await build(producer))
+        await append(branch.at(-1)!)
+      }
+      return branch
+    }
+    const other = await build('2')
+    const first = await grow('1')
     expect(await engine.execute(other, fork)).toBeUndefined()
     await choose(other)
-    expect(await rpc.ask(z.string(), 'eth_blockNumber')).toBe(decodePayload(other)!.blockNumber)
+    const second = await grow('2')
+    const next = await build('2')
+    await choose(first.at(-1)!)
+    expect(await engine.execute(next, second.at(-1)!)).toBeUndefined()
+    await choose(first.at(-1)!)
+    await append(await build())
+    expect(await rpc.ask(z.string(), 'eth_blockNumber')).toBe(decodePayload(head as Payload)!.blockNumber)
     expect(refusals).toEqual([])
   })
 
@@ -150,7 +192,7 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     const watch = new EngineWatch(rpc, engine, USUAL_START_TIMEOUT_MS)
     void watch.run(stopped.signal)
     const [own, other] = [head, await build()]
-    const stranger = new Engine(rpc, reason => expect.fail(reason))
+    const stranger = newEngine()
     await stranger.execute(other, own)
     await choose(other, stranger)
     await until('it is reported', wait, () => watch.failure?.includes('as `latest` instead of'))
