@@ -29,6 +29,9 @@ import { PatientRpc } from './patient-rpc.ts'
 import { KeptRefusal } from './refusal.ts'
 import { executionView } from './view.ts'
 
+/** One shutdown stores the state of the client, unless a fault hits it. */
+const MAX_RESTARTS = 3
+
 export interface ExecutionNodeParts {
   readonly config: ExecutionConfig
   readonly log: Log
@@ -49,7 +52,7 @@ export class ExecutionNode {
   #connections: ClientConnections | undefined
   /** The view of the node without its client, once it has started. */
   #own: NodeReader | undefined
-  #hasRestarted = false
+  #restarts = 0
 
   constructor(parts: ExecutionNodeParts) {
     this.#parts = parts
@@ -123,10 +126,9 @@ export class ExecutionNode {
     this.#startLoad(this.#own!)
   }
 
-  /** One shutdown is enough, unless the client cannot write its state. */
   async #restartClient(): Promise<void> {
-    if (this.#hasRestarted) this.#parts.onEnd({ wasRunning: true, reason: 'has not kept its state over a shutdown' })
-    this.#hasRestarted = true
+    if (++this.#restarts > MAX_RESTARTS)
+      this.#parts.onEnd({ wasRunning: true, reason: `has not kept its state over ${MAX_RESTARTS} shutdowns` })
     this.#parts.log.info('restarting the client, which has lost all states but that of its genesis')
     await this.#client.restart(({ at: _, ...exit }) => this.#node.events.emit({ kind: 'exit', ...exit }))
   }

@@ -41,3 +41,14 @@ spec:
         'generate*', submitblock, submitheader, prioritisetransaction,
         invalidateblock, reconsiderblock, preciousblock, pruneblockchain,
         dumptxoutset, loadtxoutset, savemempool, importmempool, dumpwallet, backupwallet, importwallet, restorewallet]
+  variations:
+    size: true
+    weights: true
+    load: true
+    lateNode: true
+    cache:
+      nodes: some
+      oneOf: { small: { client: { files: { bitcoin.conf: { dbcache: 4 } } } } }
+    indexes:
+      nodes: some
+      oneOf: { filters: { client: { files: { bitcoin.conf: { blockfilterindex: 1 } } } } }

@@ -1,7 +1,7 @@
 // btcd (github.com/btcsuite/btcd): full nodes of Bitcoin on a simnet chain. On regtest btcd forgets its chain at every start.
 import { MAX_ROSTER } from '../../api/node-config.ts'
 import { isOlder, usualPorts } from '../../api/protocols.ts'
-import type { ClientNode, GoPreset } from './client.ts'
+import type { ClientNode, Fields, GoPreset } from './client.ts'
 import { SIMNET_GENESIS } from './simnet.ts'
 
 const CONFIG = 'btcd.conf'
@@ -37,6 +37,8 @@ const closedMethods = [
 ]
 const tls = { certificate: 'rpc.cert', key: 'rpc.key' }
 
+const inConfig = (fields: Fields) => ({ client: { files: { [CONFIG]: fields } } })
+
 export const btcd: GoPreset = {
   name: 'btcd',
   api: 'btcd',
@@ -58,7 +60,15 @@ export const btcd: GoPreset = {
     const { canaryTransaction } = await import('./bitcoin-blocks.ts')
     return canaryTransaction(runAt, index)
   },
-  variations: {},
+  variations: {
+    size: true,
+    weights: true,
+    load: true,
+    lateNode: true,
+    // It then writes the unspent outputs after each block.
+    cache: { nodes: 'some', since: 'v0.24.0', oneOf: { none: inConfig({ utxocachemaxsize: 0 }) } },
+    indexes: { nodes: 'some', oneOf: { addresses: inConfig({ addrindex: 1 }), 'no filters': inConfig({ nocfilters: 1 }) } },
+  },
   timersMs: [STALL_MS],
   healMs: cutMs => CATCH_UP_MS + backoff(cutMs - STALL_MS),
   launch: node => ({

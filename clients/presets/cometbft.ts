@@ -47,6 +47,8 @@ interface Libp2pSwitch {
 /** Without this file a validator could sign a second block of a height. */
 const LAST_SIGNATURE = 'data/priv_validator_state.json'
 
+const STORED = ['--proxy_app', 'persistent_kvstore']
+
 const VERSION = 'v0.38.26'
 
 export const cometbft: GoPreset<'metrics'> = {
@@ -75,7 +77,24 @@ export const cometbft: GoPreset<'metrics'> = {
     weights: true,
     load: true,
     lateNode: true,
-    application: { share: '75%', oneOf: { stored: { client: { args: ['--proxy_app', 'persistent_kvstore'] } } } },
+    application: {
+      share: '75%',
+      oneOf: {
+        stored: { client: { args: STORED } },
+        // Releases before v0.38 ignore this.
+        'stored, with vote extensions': {
+          client: {
+            args: STORED,
+            files: { 'config/genesis.json': { consensus_params: { abci: { vote_extensions_enable_height: '1' } } } },
+          },
+        },
+      },
+    },
+    recheck: {
+      share: '20%',
+      nodes: 'some',
+      oneOf: { off: { client: { files: { 'config/config.toml': { mempool: { recheck: false } } } } } },
+    },
     // It needs the application e2e, so only the runs without `application` can have it.
     sync: { share: '80%', since: 'v0.34.14', oneOf: { snapshot: { sync: 'snapshot' } } },
   },

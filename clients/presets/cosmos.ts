@@ -68,6 +68,19 @@ export const cosmos: GoPreset<Port> = {
   // The sidecar signs a transfer for it, because only a node knows the sequence and the fee.
   canary: textCanary,
   variations: {
+    size: true,
+    weights: true,
+    load: true,
+    lateNode: true,
+    // Nodes that differ in these must still compute the same state.
+    store: { share: '20%', nodes: 'some', oneOf: { pebble: inAppToml({ 'app-db-backend': 'pebbledb' }) } },
+    cache: {
+      nodes: 'some',
+      oneOf: {
+        small: inAppToml({ 'iavl-cache-size': 100, 'inter-block-cache': false }),
+        'no fast nodes': inAppToml({ 'iavl-disable-fastnode': true }),
+      },
+    },
     ...stateVariations,
   },
   launch(node) {

@@ -47,3 +47,17 @@ spec:
                 key: $base64encode('b/' & $transaction)
                 value: "$base64encode($string({ 'time': $millis(), 'transactions': [$sha256($transaction)] }))"
         id: $sha256($transaction)
+  # Members have equal votes, and a new one would have to be added to the cluster first.
+  variations:
+    size: true
+    load: true
+    snapshots:
+      # The log then refers to snapshots, so a wipe must keep them too.
+      oneOf: { frequent: { client: { args: [--snapshot-count=20], exec: { keep: [data/member/snap] } } } }
+    compaction:
+      oneOf: { frequent: { client: { args: [--auto-compaction-mode=periodic, --auto-compaction-retention=3s] } } }
+    commits:
+      nodes: some
+      oneOf:
+        each write: { client: { args: [--backend-batch-limit=1] } }
+        each second: { client: { args: [--backend-batch-interval=1s] } }

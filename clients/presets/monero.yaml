@@ -44,3 +44,13 @@ spec:
           # Monero's own tests mine to this address.
           wallet_address: 42ey1afDFnn4886T7196doS9GPMzexD9gXpsZJDwVjeRVdFCSoHnv7KPbBeGpzJBzHRCAs9UxqeoyFQMYbqSWYTfJJQAWDm
         hash: blocks
+  # It has no `size`, because a node without peers mines nothing.
+  variations:
+    weights: true
+    lateNode: true
+    writes:
+      nodes: some
+      oneOf: { synced: { client: { args: ['--db-sync-mode=safe:sync'] } } }
+    batches:
+      nodes: some
+      oneOf: { single blocks: { client: { args: [--block-sync-size=1] } } }

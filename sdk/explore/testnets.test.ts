@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { API_VERSION } from '../../api/metadata.ts'
+import { clientNameOf, presetFiles } from '../../api/protocols.ts'
+import { clients } from '../../clients/presets/index.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { cometbft } from '../../test/fixtures/search.ts'
 import type { HostInput, SearchSettings } from '../library/protocol.ts'
@@ -31,6 +33,27 @@ test('most runs of CometBFT have load and a stored application, and one to seven
     expect(all.filter(({ values }) => name in values).length).toBeGreaterThan(all.length / 2)
   expect(new Set(all.flatMap(({ values }) => values.size ?? []))).toEqual(new Set([1, 2, 3, 4, 5, 6, 7]))
   expect(all.filter(({ variant }) => 'variations' in variant.spec)).toEqual([])
+})
+
+test.each([
+  { chain: { protocol: 'cometbft' } },
+  { chain: { protocol: 'cosmos' } },
+  { chain: { protocol: 'bitcoin' } },
+  { chain: { execution: 'geth' } },
+  ...presetFiles.map(client => ({ client, chain: {} })),
+])('each variation of the preset of %j gives a valid testnet', ({ chain, ...client }) => {
+  const input = { metadata: { name: 'net' }, spec: { chain, groups: [{ ...cometbft(3).groups[0], ...client }] } }
+  const { testnet, variations } = readSearch(exploreSettingsSchema, {}, input)
+  const name = clientNameOf(testnet.spec.chain, undefined)!
+  const listed = Object.keys(name === 'exec' ? variations : clients[name].variations)
+  expect(listed.length).toBeGreaterThan(3)
+  expect(namesIn(drawnFrom(input))).toEqual(new Set(listed))
+})
+
+test('a variation is not drawn for a release that is older than its settings', () => {
+  const namesWith = (version: string) => namesIn(drawn(withClient({ version }, { cache: { ...cache, since: 'v0.38.10' } })))
+  expect(namesWith('v0.38.9')).not.toContain('cache')
+  expect(namesWith('v0.38.10')).toContain('cache')
 })
 
 test('one validator may block the quorum or have it, or all weights differ', () => {
