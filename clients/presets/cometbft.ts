@@ -48,6 +48,15 @@ interface Libp2pSwitch {
 const LAST_SIGNATURE = 'data/priv_validator_state.json'
 
 const STORED = ['--proxy_app', 'persistent_kvstore']
+/** A proposal still arrives in time if its validator is one block's votes behind the others. */
+const SHORT_TIMEOUTS = {
+  timeout_propose: '750ms',
+  timeout_propose_delta: '50ms',
+  timeout_prevote: '100ms',
+  timeout_prevote_delta: '50ms',
+  timeout_precommit: '100ms',
+  timeout_precommit_delta: '50ms',
+}
 
 const VERSION = 'v0.38.26'
 
@@ -89,6 +98,11 @@ export const cometbft: GoPreset<'metrics'> = {
           },
         },
       },
+    },
+    // A height then takes many rounds under a slow fault, so that validators lock on blocks and unlock again.
+    timeouts: {
+      share: '35%',
+      oneOf: { short: { client: { files: { 'config/config.toml': { consensus: SHORT_TIMEOUTS } } } } },
     },
     recheck: {
       share: '20%',

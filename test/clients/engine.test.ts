@@ -146,7 +146,6 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     for (const crash of [1, 2]) {
       // A kill loses the last writes, and geth must keep some blocks.
       for (const _ of Array(40)) await append(await build())
-      await engine.choose({ head, justified: head, finalized: head })
       const ended = Promise.withResolvers<void>()
       onCrash = ended.resolve
       process.kill(geth.pids[0]!, 'SIGKILL')
