@@ -47,10 +47,9 @@ spec:
                 key: $base64encode('b/' & $transaction)
                 value: "$base64encode($string({ 'time': $millis(), 'transactions': [$sha256($transaction)] }))"
         id: $sha256($transaction)
-  # Members have equal votes, and a new one would have to be added to the cluster first.
+  # Members have equal votes, and a new one would have to be added to the cluster first. A load would make blocks faster than `blockInterval`.
   variations:
     size: true
-    load: true
     snapshots:
       # The log then refers to snapshots, so a wipe must keep them too.
       oneOf: { frequent: { client: { args: [--snapshot-count=20], exec: { keep: [data/member/snap] } } } }
