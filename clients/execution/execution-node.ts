@@ -76,7 +76,11 @@ export class ExecutionNode {
       reason => onEnd({ wasRunning: true, reason }),
       faultHost.isSlowed,
     )
-    const engine = new Engine(patient, reason => this.#refusal.keep(reason), () => this.#restartClient())
+    const engine = new Engine(
+      patient,
+      reason => this.#refusal.keep(reason),
+      () => this.#restartClient(),
+    )
     this.#refusal = new KeptRefusal(clientDir)
     this.#watch = new EngineWatch(patient, engine, client.startTimeoutMs)
     this.#ports = new EndpointPorts(config)

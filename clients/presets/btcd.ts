@@ -67,7 +67,10 @@ export const btcd: GoPreset = {
     lateNode: true,
     // It then writes the unspent outputs after each block.
     cache: { nodes: 'some', since: 'v0.24.0', oneOf: { none: inConfig({ utxocachemaxsize: 0 }) } },
-    indexes: { nodes: 'some', oneOf: { addresses: inConfig({ addrindex: 1 }), 'no filters': inConfig({ nocfilters: 1 }) } },
+    indexes: {
+      nodes: 'some',
+      oneOf: { addresses: inConfig({ addrindex: 1 }), 'no filters': inConfig({ nocfilters: 1 }) },
+    },
   },
   timersMs: [STALL_MS],
   healMs: cutMs => CATCH_UP_MS + backoff(cutMs - STALL_MS),

@@ -51,7 +51,8 @@ test.each([
 })
 
 test('a variation is not drawn for a release that is older than its settings', () => {
-  const namesWith = (version: string) => namesIn(drawn(withClient({ version }, { cache: { ...cache, since: 'v0.38.10' } })))
+  const namesWith = (version: string) =>
+    namesIn(drawn(withClient({ version }, { cache: { ...cache, since: 'v0.38.10' } })))
   expect(namesWith('v0.38.9')).not.toContain('cache')
   expect(namesWith('v0.38.10')).toContain('cache')
 })

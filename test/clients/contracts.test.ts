@@ -129,8 +129,9 @@ describe.skipIf(!(await hasClient('geth')))('two validators with geth and a load
     for (const { address, mnemonic, hdPath } of net.accounts) {
       const account = mnemonicToAccount(mnemonic!, { path: hdPath as `m/44'/60'/${string}` })
       expect(account.address).toBe(address)
-      const balance = await clientOf(net.nodes[0]!, 0).getBalance({ address: account.address, blockNumber: 0n })
-      expect(balance).toBe(parseEther('10000'))
+      const balance = await clientOf(net.nodes[0]!, 0).getBalance({ address: account.address })
+      // Some have paid fees, and geth keeps only the states of 128 blocks.
+      expect(Math.round(Number(balance) / Number(parseEther('1')))).toBe(10_000)
     }
   })
 
