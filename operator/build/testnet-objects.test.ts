@@ -131,6 +131,11 @@ describe('the objects of a testnet', () => {
     expect(containers.map(({ name }) => name)).toEqual(['node'])
   })
 
+  test('do not depend on what a search may draw', () => {
+    const objectsWith = (more: string) => testnetObjects(inputOf(small('{ name: m, role: miner }', more)))
+    expect(objectsWith('variations: { size: true }')).toEqual(objectsWith(''))
+  })
+
   test('run clients in their own images, with a sidecar that an init container brings', async () => {
     const yaml = example('clients/cometbft')
     const [set] = statefulSets(yaml)
