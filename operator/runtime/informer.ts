@@ -6,7 +6,7 @@ import type { Api, Selection, WatchEvent } from './api.ts'
 import { ApiError, ConnectionError, isGone } from './api-error.ts'
 import { type InformerStep, initialStanding, planRetry, SHORT_WATCH_MS, type StreamResult } from './informer-plan.ts'
 import { type ApiResource, type KubeObject, keyOf } from './resource.ts'
-import { isOlder } from './resource-version.ts'
+import { isOlderVersion } from './resource-version.ts'
 import { type IndexBy, ObjectStore, type ReadStore } from './store.ts'
 
 const PAGE_SIZE = 500
@@ -161,7 +161,7 @@ export class Informer<T extends KubeObject> {
   async #list(acceptOlder: boolean, signal: AbortSignal): Promise<StreamResult> {
     const { items, resourceVersion } = await this.#pages(signal)
     this.#contactAt = this.#now()
-    if (isOlder(resourceVersion, this.#cursor) && !acceptOlder) return { kind: 'stale list' }
+    if (isOlderVersion(resourceVersion, this.#cursor) && !acceptOlder) return { kind: 'stale list' }
     const current = new Set(items.map(({ metadata }) => keyOf(metadata)))
     this.#cursor = resourceVersion
     for (const item of items) this.#put(item)
@@ -231,7 +231,7 @@ export class Informer<T extends KubeObject> {
   /** False when the event is older than the one before it. */
   #take(event: WatchEvent<T>): boolean {
     const version = event.type === 'BOOKMARK' ? event.resourceVersion : event.object.metadata.resourceVersion
-    if (version === undefined || isOlder(version, this.#cursor)) return false
+    if (version === undefined || isOlderVersion(version, this.#cursor)) return false
     if (event.type === 'DELETED') this.#remove(keyOf(event.object.metadata), event.object)
     else if (event.type !== 'BOOKMARK') this.#put(event.object)
     this.#cursor = version

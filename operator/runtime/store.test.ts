@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { ConfigMap } from './resource.ts'
-import { isOlder } from './resource-version.ts'
+import { isOlderVersion } from './resource-version.ts'
 import { ObjectStore } from './store.ts'
 
 const map = (name: string, zone: string): ConfigMap => ({ metadata: { name, namespace: 'n', labels: { zone } } })
@@ -26,5 +26,5 @@ describe('resource versions', () => {
     ['', '10', false],
     ['10', 'opaque', false],
     ['010', '11', false],
-  ])('%s is older than %s: %s', (a, b, expected) => expect(isOlder(a, b)).toBe(expected))
+  ])('%s is older than %s: %s', (a, b, expected) => expect(isOlderVersion(a, b)).toBe(expected))
 })

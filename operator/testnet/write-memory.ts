@@ -2,7 +2,7 @@
 // see its own writes would repeat them.
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { type ApiResource, type KubeObject, keyOf } from '../runtime/resource.ts'
-import { isOlder } from '../runtime/resource-version.ts'
+import { isOlderVersion } from '../runtime/resource-version.ts'
 
 /** An object that is not in the store after this time was deleted before the store saw it. */
 const KEEP_MS = 20_000
@@ -36,7 +36,8 @@ export class WriteMemory {
     if (!written) return stored
     const { object, at } = written
     const caughtUp =
-      stored !== undefined && !isOlder(stored.metadata.resourceVersion ?? '', object.metadata.resourceVersion ?? '')
+      stored !== undefined &&
+      !isOlderVersion(stored.metadata.resourceVersion ?? '', object.metadata.resourceVersion ?? '')
     if (!caughtUp && this.#now() - at < KEEP_MS) return object as T
     this.#written.delete(key)
     return stored
