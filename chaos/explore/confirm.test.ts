@@ -9,7 +9,11 @@ import type { SearchExecutor, TrialRun } from './trial.ts'
 
 function confirmed(run: SearchExecutor['run'], { candidate }: CheckedCandidate, finding: string) {
   const { check } = searchOf(miners(4))
-  return confirm({ run, check, isSimulated: false } as SearchExecutor, { candidate, finding })
+  return confirm({ run, check, isSimulated: false } as SearchExecutor, {
+    candidate,
+    finding,
+    verdict: { findings: [] } as never,
+  })
 }
 
 test.each([

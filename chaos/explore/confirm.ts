@@ -16,7 +16,7 @@ import {
   withFaults,
   withStages,
 } from './candidate.ts'
-import { failsAt, type SearchExecutor, type TrialRun } from './trial.ts'
+import { failsLike, type SearchExecutor, type Symptom, type TrialRun } from './trial.ts'
 
 /** The copies of a stage on one testnet. A failure that it causes one time in four then shows in 4 of 5 runs. */
 const DENSE_COPIES = 6
@@ -53,12 +53,13 @@ export function formsToTry({ check, isSimulated }: SearchExecutor, candidate: Ca
 /** Runs the forms of a candidate that has failed once, until one fails the same finding. */
 export async function confirm(
   executor: SearchExecutor,
-  { candidate, finding }: { readonly candidate: Candidate; readonly finding: string },
-  forms: readonly Candidate[] = [candidate, candidate, candidate],
+  failure: Symptom & { readonly candidate: Candidate },
+  forms: readonly Candidate[] = Array(3).fill(failure.candidate),
 ): Promise<Confirmation> {
+  const { candidate, finding } = failure
   for (const [index, form] of forms.entries()) {
     const run = await executor.run(form)
-    if (!failsAt(run, finding)) continue
+    if (!failsLike(run, failure)) continue
     // The repetition of a simulated run is the same run, and neither the machine nor chance can have caused its failure.
     if (executor.isSimulated) return { run, fails: 1, of: 1 }
     const doubt = isCertain(run, finding)

@@ -13,7 +13,7 @@ import { confirm, formsToTry, isCertain } from './confirm.ts'
 import { noteTried } from './reached.ts'
 import { adoptForm, REPETITIONS, repeatFind, shrinkOnce } from './shrink.ts'
 import { type Confirmed, countRun, type SearchState, type UnconfirmedFailure } from './state.ts'
-import { failsAt, failuresOf, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
+import { failsLike, failuresOf, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
 
 /** Runs of one candidate until one is not disturbed. */
 const MAX_DISTURBED = 3
@@ -146,8 +146,7 @@ async function tryDrawn(
 
 /** Whether each fails the finding of the other, and the last stage of the failure has all kinds of faults that the find needs. */
 function explains(find: Confirmed, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {
-  const isAlike = find.finding === failure.finding || (failsAt(failure, find.finding) && failsAt(find, failure.finding))
-  if (!isAlike) return false
+  if (!failsLike(failure, find) || !failsLike(find, failure)) return false
   // A find that needs several stages is not in the last one alone.
   const form = stagesIn(find.candidate).length > 1 ? failure.candidate : lastStage(failure.candidate)
   const kinds = kindsOf(checkedOf(executor, form))
@@ -157,7 +156,8 @@ function explains(find: Confirmed, failure: UnconfirmedFailure, executor: Search
 /** Counts a failure that a find explains. One that is like a rare find is followed, because it may repeat better. */
 function isKnown(state: SearchState, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {
   const alike = state.finds.filter(
-    find => find.finding === failure.finding && find.isRepeatable !== false && !find.isShrunk,
+    find =>
+      find.finding === failure.finding && failsLike(failure, find) && find.isRepeatable !== false && !find.isShrunk,
   )
   const known =
     state.finds.find(find => find.isRepeatable !== false && explains(find, failure, executor)) ?? alike[MAX_ALIKE - 1]

@@ -3,7 +3,7 @@ import { type Candidate, checkedOf, kindsOf, withSeed } from './candidate.ts'
 import { confirm } from './confirm.ts'
 import { type Simplification, simplifications } from './simplify.ts'
 import type { Confirmed } from './state.ts'
-import { failsAt, type SearchExecutor, type TrialRun } from './trial.ts'
+import { failsLike, type SearchExecutor, type TrialRun } from './trial.ts'
 
 export const REPETITIONS = 10
 /** Ends the shrinking of an experiment with very many faults. */
@@ -23,7 +23,7 @@ export async function shrinkOnce(executor: SearchExecutor, find: Confirmed): Pro
   // A real run may have failed by chance, and a smaller testnet may fail without any fault.
   const outcome = executor.isSimulated
     ? { run, fails: 1, of: 1 }
-    : await confirm(executor, { candidate: run.candidate, finding: find.finding })
+    : await confirm(executor, { ...find, candidate: run.candidate })
   if ('run' in outcome) return adoptForm(executor, find, outcome)
   find.refusedSteps.push(steps[index]!.step)
   return undefined
@@ -61,7 +61,7 @@ async function attempt(executor: SearchExecutor, find: Confirmed, { candidate, i
     const run = await executor.run(
       count === 0 ? candidate : another(executor, candidate, `${find.refusedSteps.length}.${count}`),
     )
-    if (failsAt(run, find.finding)) return run
+    if (failsLike(run, find)) return run
   }
   return undefined
 }
@@ -80,7 +80,7 @@ export async function repeatFind(executor: SearchExecutor, find: Confirmed): Pro
   const runs = Array.from({ length: Math.min(executor.jobs(), REPETITIONS - find.of) }, async (_, index) => {
     const run = await executor.run(another(executor, find.candidate, `${find.of + index}`))
     find.of++
-    if (failsAt(run, find.finding)) find.fails++
+    if (failsLike(run, find)) find.fails++
   })
   await Promise.all(runs)
 }

@@ -6,6 +6,9 @@ import type { RunRecord } from '../record.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import type { Candidate, CandidateCheck } from './candidate.ts'
 
+/** The last line of a process that has none of these may be any line of its log. */
+const ERROR_WORD = /panic|error|fatal|assert|exception|fail/
+
 /** One run of a candidate on a testnet of its own. */
 export interface TrialRun {
   readonly candidate: Candidate
@@ -49,5 +52,27 @@ export const wasDisturbed = (verdict: Verdict): boolean =>
   verdict.result === 'inconclusive' &&
   (!verdict.cause || verdict.cause.finding === 'conditions' || wasOverloaded(verdict))
 
-export const failsAt = ({ verdict }: Pick<TrialRun, 'verdict'>, finding: string): boolean =>
-  failuresOf(verdict).includes(finding)
+/** A finding that has failed, with the verdict in which it did. */
+export interface Symptom {
+  readonly finding: string
+  readonly verdict: Verdict
+}
+
+/** Whether the run fails the same finding, and quotes no other error of a client for it. */
+export function failsLike({ verdict }: Pick<TrialRun, 'verdict'>, { finding, verdict: other }: Symptom): boolean {
+  const [own, others] = [errorWords(verdict, finding), errorWords(other, finding)]
+  // Names, paths and details change from run to run, so most words of the shorter text suffice.
+  return failuresOf(verdict).includes(finding) && own.intersection(others).size >= Math.min(own.size, others.size) / 2
+}
+
+/** Returns the words of the error with which a client crashed or raised an alarm; none if it named no error. */
+function errorWords({ findings }: Verdict, finding: string): Set<string> {
+  const { value = '' } = findings.find(({ id, cause }) => id === finding && cause === 'proof') ?? {}
+  const quoted = { crash: /(?:code \d+|SIG[A-Z]+): (.*)/, alarms: /: (.*)/ }[finding]?.exec(value)?.[1] ?? ''
+  const words = quoted.toLowerCase().match(/\b[a-z]{3,}\b/g) ?? []
+  return new Set(
+    words.some(word => ERROR_WORD.test(word)) || finding === 'alarms'
+      ? words.filter(word => !ERROR_WORD.test(word))
+      : [],
+  )
+}

@@ -1,0 +1,17 @@
+import { expect, test } from 'vitest'
+import type { Verdict } from '../../api/verdict.ts'
+import { failsLike } from './trial.ts'
+
+const crash = (lastWords: string) => {
+  const value = `a-1 crashed 0.3 s after its restart: it ended with exit code 2: ${lastWords}`
+  return { result: 'failed', findings: [{ id: 'crash', passed: false, cause: 'proof', value }] } as unknown as Verdict
+}
+
+test.each([
+  ['panic: wrong state root at height 12, expected 0a3f', 'panic: wrong state root at height 310, expected c77e', true],
+  ['panic: wrong state root at height 12', 'panic: the index of the store is missing', false],
+  ['Error: no undo data', 'imported a block from a-2', true],
+  ['dialing a peer', 'imported a block from a-2', true],
+])('two crashes with "%s" and "%s" may be the same failure: %s', (first, second, isSame) => {
+  expect(failsLike({ verdict: crash(second) }, { finding: 'crash', verdict: crash(first) })).toBe(isSame)
+})
