@@ -9,6 +9,7 @@ test.each([
   ['the built-in application', 'cometbft', {}, 100, undefined],
   ['a join before its first snapshot', 'cometbft', {}, 99, 'at height 100'],
   ['an application without snapshots', 'cometbft', { args: ['--proxy_app=persistent_kvstore'] }, 100, 'no snapshots'],
+  ['a release without that application', 'cometbft', { version: 'v0.34.11' }, 100, 'no built-in application'],
   ['an application of the file', 'cometbft', { args: ['--proxy_app', 'tcp://{host}:26658'] }, 5, undefined],
   ['the interval of the preset', 'cosmos', {}, 19, 'at height 20'],
   ['an interval of the file', 'cosmos', every(5), 5, undefined],

@@ -1,11 +1,13 @@
 // Rules of groups that start from a snapshot.
 import type { RuleViolation } from '../errors.ts'
+import { isOlder } from '../protocols.ts'
 import { firstSnapshotHeight, hasStateSync, settingIn, snapshotInterval, stateSyncProtocols } from '../state-sync.ts'
 import { protocolOf, runsClients, type Testnet, type TestnetGroup } from '../testnet.ts'
 import type { Rule } from './rules.ts'
 
 const OF_CLIENTS = 'of the clients of other projects, only CometBFT and Cosmos nodes can start from a snapshot'
 const OF_LIGHT_NODES = 'a light node keeps no state, so it cannot start from a snapshot'
+const FIRST_WITH_E2E = 'v0.34.14'
 
 export function checkSync({ spec }: Testnet): RuleViolation[] {
   if (hasStateSync(spec)) return checkStateSync(spec)
@@ -24,6 +26,12 @@ function checkStateSync(spec: Testnet['spec']): RuleViolation[] {
     if (protocol === 'cometbft' && snapshotInterval(protocol, client) === 0) {
       const message = `its application ${settingIn(client, 'proxy-app')} has no snapshots, which \`sync: snapshot\` needs`
       return [{ path: [...path, 'client'], message, fix: 'remove `proxy_app`, so that all nodes run the built-in e2e' }]
+    }
+    if (protocol === 'cometbft' && !settingIn(client, 'proxy-app') && isOlder(client?.version, FIRST_WITH_E2E)) {
+      const message = 'has no built-in application with snapshots, which `sync: snapshot` needs'
+      return [
+        { path: [...path, 'client', 'version'], message, fix: `use ${FIRST_WITH_E2E} or later, or remove \`sync\`` },
+      ]
     }
     if (sync !== 'snapshot') return []
     if (first === undefined)

@@ -110,7 +110,7 @@ export const cometbft: GoPreset<'metrics'> = {
       oneOf: { off: { client: { files: { 'config/config.toml': { mempool: { recheck: false } } } } } },
     },
     // It needs the application e2e, so only the runs without `application` can have it.
-    sync: { share: '80%', since: 'v0.34.14', oneOf: { snapshot: { sync: 'snapshot' } } },
+    sync: { share: '80%', oneOf: { snapshot: { sync: 'snapshot' } } },
   },
   healMs: (cutMs, hasSeeds) =>
     CATCH_UP_MS +
