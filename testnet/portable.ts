@@ -28,6 +28,8 @@ export function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedT
   if (runsClients(spec))
     return {
       recoversFromFailedWrites: false,
+      // The clients of our presets have checksums in their logs. Of any other program that is unknown.
+      repairsTornLogs: spec.chain.protocol !== 'exec',
       repairs: [],
       signsSafelyAfterWipe: false,
       needsPower: hasStateSync(spec),

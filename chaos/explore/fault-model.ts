@@ -14,6 +14,8 @@ import { searchKindOf } from './candidate.ts'
 export interface StoragePromises {
   /** Whether a node works again without a restart when its disk does. */
   readonly recoversFromFailedWrites: boolean
+  /** Whether a node starts with a log that ends within a record. */
+  readonly repairsTornLogs?: boolean
   /** Globs of the files whose damage a node repairs by itself. */
   readonly repairs: readonly string[]
   /** Whether a validator that has lost its data still never signs twice. */

@@ -2,13 +2,14 @@
 import { downOn, type FaultChoices, type FaultDraft, faultOn, type Variant } from '../explore/choices.ts'
 import { drawDamage } from './disk.ts'
 import { isolation } from './partition/partition.ts'
+import { drawPowerLoss } from './power-loss.ts'
 
 const crashes = ['kill', 'powerLoss'] as const
 type Crash = (typeof crashes)[number]
 
 /** Returns a short crash of these nodes in the later part of the first fault, when they have reported its effect. */
 const crashDuring = (crash: Crash, choose: FaultChoices, first: FaultDraft, nodes: readonly string[]) => ({
-  action: { [crash]: {} },
+  action: crash === 'kill' ? { kill: {} } : drawPowerLoss(choose),
   nodes,
   durationMs: choose.downtime(2, 4),
   offsetMs: choose.chance.between(0.4, 0.7) * first.durationMs!,
@@ -44,7 +45,7 @@ export const pairs: readonly Variant[] = [
   // Nodes come back without the peers that could remind them of what they have signed.
   {
     kind: 'powerLoss',
-    draw: downOn(['one', 'blocking', 'most', 'most'], [2, 4], () => ({ powerLoss: {} })),
+    draw: downOn(['one', 'blocking', 'most', 'most'], [2, 4], drawPowerLoss),
     second: cutAtReturn,
   },
   { kind: 'wipe', draw: faultOn(['half'], [3, 5], () => ({ kill: { wipe: true } })), second: cutAtReturn },

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { downOn } from '../explore/choices.ts'
+import { downOn, type FaultChoices } from '../explore/choices.ts'
 import type { Stagger } from './families/processes.ts'
 import { holdDown, lostDataEffect, plainKill, stagger, staggered } from './families/processes.ts'
 import type { FaultType } from './fault-type.ts'
@@ -13,6 +13,10 @@ const schema = z.strictObject({
     .describe(
       'A file that has only grown since its last sync keeps a random part of that, so its last record may be incomplete. The simulator tears records without it.',
     ),
+})
+
+export const drawPowerLoss = ({ space, chance }: FaultChoices) => ({
+  powerLoss: space.repairsTornLogs && chance.is(0.7) ? { torn: true } : {},
 })
 
 export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind: 'powerLoss'; readonly torn?: true }> =
@@ -41,7 +45,7 @@ export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind:
         : effect
     },
     variants: [
-      { kind: 'powerLoss', draw: downOn(['one', 'blocking', 'most', 'all', 'all'], [2, 6], () => ({ powerLoss: {} })) },
+      { kind: 'powerLoss', draw: downOn(['one', 'blocking', 'most', 'all', 'all'], [2, 6], drawPowerLoss) },
     ],
     extras: ['stagger', 'torn'],
     simpler: () => [plainKill],
