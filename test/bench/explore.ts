@@ -173,10 +173,10 @@ function bugRows(family: string, searches: ReadonlyMap<string, readonly Searched
   ]
 }
 
-/** Any find counts here. Only the logs of the nodes tell whether it is the bug of that issue. */
+/** An old release has several bugs, so the search goes on after a find. Only the logs of the nodes tell which bug it is. */
 async function realRows(options: BenchOptions): Promise<Row[]> {
   const { SEARCH_FOR = '20m', SEARCH_JOBS } = process.env
-  const limits = ['--finds', '1', '--for', SEARCH_FOR, ...(SEARCH_JOBS ? ['--jobs', SEARCH_JOBS] : [])]
+  const limits = ['--for', SEARCH_FOR, ...(SEARCH_JOBS ? ['--jobs', SEARCH_JOBS] : [])]
   const rows: Row[] = []
   for (const [bug, [preset, broken, fixed]] of Object.entries(realBugs))
     for (const [column, version] of Object.entries({ broken, fixed })) {
@@ -187,11 +187,10 @@ async function realRows(options: BenchOptions): Promise<Row[]> {
       writeFileSync(testnet, exampleWith(preset, version))
       // The name is the seed.
       const name = `real-${bug}-${column}-${randomUUID().slice(0, 8)}`
-      const { report, foundAfterSeconds } = await search(name, [testnet, ...limits], options, { shrinkMs: 0 }).finally(
-        remove,
-      )
+      const { report, foundAfterSeconds } = await search(name, [testnet, ...limits], options).finally(remove)
       const value = Math.round(foundAfterSeconds ?? report.seconds)
-      const text = `${version}: ${report.finds[0]?.finding ?? 'nothing'} after ${value} s and ${faultsTried(report.tried)} faults`
+      const finds = report.finds.map(({ verdict }) => verdict.reason).join('; ')
+      const text = `${version}, ${faultsTried(report.tried)} faults: ${finds ? `from ${value} s on, ${finds}` : 'nothing'}`
       rows.push({ name: `real-${bug}`, unit: 's', column, value, text })
     }
   return rows
