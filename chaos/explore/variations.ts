@@ -34,7 +34,8 @@ const builtIns: Readonly<Record<BuiltInVariation, (spec: Spec, chance: Chance) =
     const [first, ...others] = spec.groups.filter(isProducer)
     const most = MOST_VALIDATORS - countOf(others)
     if (most < 1) return undefined
-    const count = chance.whole(1, most)
+    // A sole validator has code paths of its own in most clients, so a third of the sizes are one, as in CometBFT's generator.
+    const count = most === 1 || chance.is(1 / 3) ? 1 : chance.whole(2, most)
     const groups = spec.groups.map(group => (group === first ? { ...group, count } : group))
     return { value: count + countOf(others), spec: { ...spec, groups } }
   },
