@@ -44,9 +44,7 @@ export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind:
         ? { ...effect, holds: null, text: `durability was not measured: ${blind}` }
         : effect
     },
-    variants: [
-      { kind: 'powerLoss', draw: downOn(['one', 'blocking', 'most', 'all', 'all'], [2, 6], drawPowerLoss) },
-    ],
+    variants: [{ kind: 'powerLoss', draw: downOn(['one', 'blocking', 'most', 'all', 'all'], [2, 6], drawPowerLoss) }],
     extras: ['stagger', 'torn'],
     simpler: () => [plainKill],
   }

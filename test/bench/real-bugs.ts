@@ -10,7 +10,7 @@ export const realBugs: Readonly<Record<string, readonly [preset: ReleasedProgram
   'tendermint-4682': ['cometbft', 'v0.33.9', 'v0.34.0'],
   'tendermint-6748': ['cometbft', 'v0.34.11', 'v0.34.12'],
   'tendermint-8079': ['cometbft', 'v0.34.16', 'v0.34.17'],
-  'goleveldb-351': ['cometbft', 'v0.34.11', 'v0.34.35'],
+  'goleveldb-351': ['cometbft', 'v0.34.11', 'v0.34.29'],
   'cometbft-1879': ['cometbft', 'v0.38.2', 'v0.38.3'],
   'cometbft-3406': ['cometbft', 'v0.38.9', 'v0.38.10'],
   'btcd-2123': ['btcd', 'v0.24.0', 'v0.24.2'],
