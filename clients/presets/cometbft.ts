@@ -79,7 +79,8 @@ export const cometbft: GoPreset<'metrics'> = {
   peerId: publicKey => bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ID_BYTES)),
   canary: textCanary,
   // It drops a peer whose message it rejects, such as a late answer, by a panic that the connection recovers (p2p/peer.go).
-  intendedPanic: 'rejected msg on chID ',
+  // Its RPC server ends a request in the same way when a shutdown has closed the store, and that is often a poll of the sidecar.
+  intendedPanic: 'rejected msg on chID |in RPC HTTP handler.*(leveldb|pebble): closed',
   timersMs: [SILENT_MS, PING_MS + SILENT_MS],
   variations: {
     size: true,

@@ -55,6 +55,14 @@ test.each([
 })
 
 test.each([
+  ['leveldb: closed', 0],
+  ['index out of range', 1],
+])('a request to CometBFT that panics with "%s" raises %i alarms', (words, count) => {
+  const line = `E[2026-12-31|04:11:25.254] panic in RPC HTTP handler module=rpc-server err="${words}" stack=${JSON.stringify(STACK)}`
+  expect(alarmsIn(line, exceptPanic(undefined, cometbft.intendedPanic!))).toHaveLength(count)
+})
+
+test.each([
   [RACE, 'race | WARNING: DATA RACE (pool.go:31)'],
   ['WARNING: ThreadSanitizer: data race (pid=9)', 'race | WARNING: ThreadSanitizer: data race (pid=9)'],
   ['==9==ERROR: LeakSanitizer: detected memory leaks', 'sanitizer | ==9==ERROR: LeakSanitizer: detected memory leaks'],
