@@ -41,15 +41,19 @@ export function firstSnapshotHeight(spec: SyncSpec): number | undefined {
   return intervals.length > 0 ? Math.min(...intervals) : undefined
 }
 
+const prunes = (client: unknown): boolean => Number(settingIn(client, 'retain-blocks')) > 0
+
+/** Whether some nodes are told to delete old blocks. */
+export const prunesBlocks = ({ chain, groups }: SyncSpec): boolean =>
+  chain?.protocol === 'cosmos' && groups.some(({ client }) => prunes(client))
+
 /**
  * Returns the nodes from which any other can catch up, where some clients prune blocks or start from snapshots; otherwise undefined.
  * Such a node is a peer of all and prunes nothing. It may have begun at a snapshot only if no node needs the first block.
  */
 export function blockKeepers(spec: Testnet['spec']): string[] | undefined {
-  const { chain, groups } = spec
-  const prunes = (client: unknown): boolean => Number(settingIn(client, 'retain-blocks')) > 0
-  if (!hasStateSync(spec) && !(chain.protocol === 'cosmos' && groups.some(({ client }) => prunes(client))))
-    return undefined
+  const { groups } = spec
+  if (!hasStateSync(spec) && !prunesBlocks(spec)) return undefined
   if (topologyOf(spec).shape !== 'full' || groups.some(({ peers }) => peers)) return []
   const needsFirstBlock = groups.some(({ sync }) => sync !== 'snapshot')
   return groups

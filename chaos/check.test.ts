@@ -89,7 +89,7 @@ test.each([
     'expected a rate, got "250mbps"; write `250Mbit/s` for megabits or `250MB/s` for megabytes',
   ],
   ['{name: a, duration: 20s, latency: {delay: 50m}}', '"50m" must be at most 60s; write `50ms` for milliseconds'],
-  ['{name: a, duration: 1s, kill: {stagger: 2h}}', 'must be at most 1h'],
+  ['{name: a, duration: 1s, kill: {stagger: 25h}}', 'must be at most 24h'],
   ['{name: a, duration: 23h, kill: {stagger: 50m}}', 'with 4 targets the fault ends 91800s after the start'],
   ['{name: a, duration: 1s, replace: {command: x, keep: true}}', 'replace.keep: cannot be combined with a duration'],
   ['{name: a, replace: {image: x, args: [y]}}', 'nodes on this machine have no images'],

@@ -130,7 +130,7 @@ test('the bound of a run counts the faults that a fault waits for', () => {
 })
 
 test('the plan has one entry and one warning for 200 repetitions', () => {
-  const brief = 'name: a, duration: 1s, kill: {}, select: { count: 1 }, repeat: { every: 3s, times: 200 }'
+  const brief = 'name: a, duration: 1s, pause: {}, select: { count: 1 }, repeat: { every: 3s, times: 200 }'
   expect(planExperiment(experimentOf(brief), net)).toMatchObject({
     faults: [{ name: 'a', fromMs: 0, toMs: 598_000, repeat: { times: 200 } }],
     warnings: [{ fault: 'a', text: expect.stringContaining('too short') }],

@@ -166,6 +166,8 @@ export interface RunRequest extends Pick<PlannedRun, 'testnet' | 'experiment'> {
   readonly repeatedBy?: ((record: RunRecord) => ChaosExperiment) | undefined
   /** With this, only a run for which it returns true leaves a folder, or one that cannot be judged. For thousands of runs. */
   readonly needsFolder?: ((verdict: Verdict) => boolean) | undefined
+  /** On this machine, no stage begins after which the run would not be over at this time, in milliseconds since the epoch. */
+  readonly endsBy?: number | undefined
   /** Whether the folder gets the logs even if the run passes. */
   readonly keepsLogs?: boolean | undefined
   /** Where a copy of the record is stored. */

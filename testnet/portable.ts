@@ -1,7 +1,7 @@
 // Fits an experiment with `portable: true` to the chain on which it runs, or says why it does not fit (ADR 69).
 
 import { isFinalByVotes } from '../api/promises.ts'
-import { blockKeepers, hasStateSync } from '../api/state-sync.ts'
+import { blockKeepers, hasStateSync, prunesBlocks } from '../api/state-sync.ts'
 import { runsClients, type Testnet } from '../api/testnet.ts'
 import { expectedPeers, MISSING_PEERS_MS } from '../api/wipe.ts'
 import { longestIntervalMs } from '../chaos/block-interval.ts'
@@ -28,12 +28,16 @@ export function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedT
   if (runsClients(spec))
     return {
       recoversFromFailedWrites: false,
-      // The clients of our presets have checksums in their logs. Of any other program that is unknown.
-      repairsTornLogs: spec.chain.protocol !== 'exec',
+      // The clients that have a protocol here have checksums in their logs. Of a program that the user describes, that is unknown.
+      repairsTornLogs:
+        spec.chain.protocol !== 'exec' &&
+        !spec.groups.some(({ client }) => client?.exec?.command ?? client?.exec?.processes),
       repairs: [],
       signsSafelyAfterWipe: false,
       needsPower: hasStateSync(spec),
       keepers: blockKeepers(spec),
+      prunesBlocks: prunesBlocks(spec),
+      joinsBySnapshot: hasStateSync(spec) && spec.groups.some(({ joins, sync }) => joins && sync === 'snapshot'),
     }
   const fewest = Math.min(
     ...nodes.flatMap(({ network, weight }) => (weight > 0 ? expectedPeers(network, genesis) : [])),

@@ -68,10 +68,9 @@ export class FaultChoices {
     this.#before = before
   }
 
-  /** The nodes that run from the start, or have joined. */
+  /** The nodes that run from the start. */
   get present(): RunNode[] {
-    const { testnet, height = 0 } = this.space
-    return testnet.nodes.filter(({ joins }) => !joins || (joins.height ?? Number.POSITIVE_INFINITY) < height)
+    return this.space.testnet.nodes.filter(({ joins }) => !joins)
   }
 
   /** Returns nodes of one of these sizes. Often they are those of the fault before, because recovery is where the bugs are. */
@@ -82,6 +81,11 @@ export class FaultChoices {
     const names = (nodes: readonly RunNode[]): string[] => nodes.map(({ name }) => name)
     if (size === 'all') return names(present)
     if (size === 'one' && before && chance.is(0.5)) return [chance.pick(before)]
+    // Only a fault on one node hits a late one, because the stage must also work on a young chain when it is tried again.
+    const joined = this.space.testnet.nodes.filter(
+      ({ joins }) => (joins?.height ?? Infinity) < (this.space.height ?? 0),
+    )
+    if (size === 'one' && joined.length > 0 && chance.is(0.3)) return [chance.pick(joined).name]
     if (size === 'one') return chance.is(0.75) ? [this.validator()] : [chance.pick(present).name]
     const chosen = this.#validatorsOfSize(size, this.#validators)
     return names(present.filter(({ name, weight }) => chosen.includes(name) || (weight === 0 && chance.is(0.3))))

@@ -70,8 +70,8 @@ function drawSeries(others: readonly Placed[], kinds: readonly SearchKind[], cho
     return []
   const count = chance.is(0.6) ? 1 : chance.whole(1, names.length)
   const downMs = choose.downtime(1, 1) / 2
-  // Several nodes need time to come back, or the chain would never move.
-  const everyMs = downMs + choose.blocks(count === 1 ? chance.between(0.4, 1.4) : chance.between(1.5, 3))
+  // In a quick series the chain stands still, and in a slow one the crashes meet its commits.
+  const everyMs = downMs + choose.blocks(count === 1 ? chance.logarithmic(0.5, 2.5) : chance.between(2, 3.5))
   const stageMs = Math.max(choose.blocks(6), ...others.map(({ span }) => (span ? endOfSpan(span) : 0)))
   const times = Math.max(2, Math.min(MAX_SERIES, Math.floor(stageMs / everyMs)))
   return [

@@ -48,6 +48,8 @@ test('two thirds need not survive as much', () => expect(whyNotWiped('2/3', 'ins
 
 const pruning = { client: { args: ['--min-retain-blocks', '30'] } }
 const snapshot = { sync: 'snapshot' }
+const lateSnapshot = { ...snapshot, role: 'full', joins: { height: 30 } }
+const longPause = { duration: '50s', pause: {} }
 const wipe = { kill: { wipe: true } }
 
 test.each([
@@ -57,6 +59,17 @@ test.each([
   ['a wipe where all start from snapshots', 'cosmos', snapshot, snapshot, wipe, 'one-0', undefined],
   ['a power loss of a node that prunes', 'cosmos', pruning, {}, { powerLoss: {} }, 'many-0', undefined],
   ['a power loss of a node with snapshots', 'cometbft', snapshot, {}, { powerLoss: {} }, 'one-0', 'do not sync'],
+  ['a long pause of the only node with all blocks', 'cosmos', pruning, {}, longPause, 'one-0', 'further behind'],
+  ['a long pause of a node that prunes', 'cosmos', pruning, {}, longPause, 'many-0', undefined],
+  [
+    'a kill of all peers of a node that joins',
+    'cosmos',
+    lateSnapshot,
+    {},
+    { kill: {} },
+    'one-0',
+    'give up its state sync',
+  ],
 ])('%s', (_, protocol, many, one, action, target, why) => {
   const { candidateWith } = searchOf({
     image: 'chain',

@@ -3,7 +3,8 @@
 import { listed } from '../../foundation/listed.ts'
 import type { TimeSpan } from '../connectivity.ts'
 import { stagesOf } from '../experiment/stages.ts'
-import { actsOnLinks, type CompiledFault, isLasting } from '../link-rules.ts'
+import { actsOnProcesses } from '../faults/traits.ts'
+import { actsOnLinks, type CompiledFault, endOf, isLasting } from '../link-rules.ts'
 import { isSafeWith, votingPower } from '../quorum.ts'
 import type { TestnetFacts } from '../record.ts'
 import { plannedConnectivity, plannedSpan } from '../timeline.ts'
@@ -24,6 +25,10 @@ export interface StoragePromises {
   readonly needsPower?: boolean
   /** Where some nodes lack old blocks: those from which any other can catch up. */
   readonly keepers?: readonly string[] | undefined
+  /** Whether the others delete blocks, which a keeper that falls behind may need. */
+  readonly prunesBlocks?: boolean
+  /** Whether a node joins by a state sync, which it gives up when no peer answers. */
+  readonly joinsBySnapshot?: boolean
   /** So many nodes that have lost their data and reach only each other wait so long for the rest, before they begin another chain. */
   readonly waitTogether?: { readonly nodes: number; readonly ms: number }
 }
@@ -31,6 +36,8 @@ export interface StoragePromises {
 /** Block intervals without another fault before a wipe, in which the chain moves on, and without a fault of links after it. */
 const BEFORE_WIPE_BLOCKS = 4
 const AFTER_WIPE_BLOCKS = 10
+/** A node that prunes keeps at least so many blocks. */
+const KEPT_BLOCKS = 20
 
 /** Whether its clocks are off by more than a run can wait for: over a minute, and 30 block intervals. */
 export const isFarOff = ({ traits }: CompiledFault, { blockIntervalMs }: TestnetFacts): boolean =>
@@ -68,13 +75,8 @@ function whyBeyond(
     return 'with a quorum of a half or less, any delay may let two sides finalize different blocks'
   if (storage.repairs.length === 0 && faults.some(({ traits }) => traits.damagesFiles))
     return 'the clients do not promise to start with damaged files'
-  if (storage.needsPower && faults.some(({ traits }) => traits.dropsUnsyncedWrites))
-    return 'the nodes do not sync the files of the snapshots that they serve'
-  const wiped = new Set(faults.flatMap(({ traits, selected }) => (traits.wipesData ? [...selected] : [])))
-  if (wiped.size > 0 && storage.keepers?.every(name => wiped.has(name)))
-    return 'no peer of a wiped node is sure to have the blocks that it needs'
-  if (storage.keepers && faults.some(({ traits }) => traits.signsTwice))
-    return 'a node that lacks old blocks cannot check a proof of double signing in them'
+  const lack = whyBlocksMayLack(faults, testnet, storage)
+  if (lack) return lack
   if (isLossBehindCut(faults, testnet, storage)) return undefined
   if (!canSpare(faulty, testnet)) return whyNotSpared(faulty, faults, testnet)
   const forgets = ({ traits: { wipesData = false } }: CompiledFault): boolean =>
@@ -104,6 +106,34 @@ function whyBeyond(
       return 'a client may give up after a failed write, so a restart must follow'
   }
   return whyNotStoppedForGood(faults.filter(isLasting), testnet)
+}
+
+/** Returns why a node of a testnet with snapshots or pruning might not get what it needs to catch up. */
+function whyBlocksMayLack(
+  faults: readonly CompiledFault[],
+  testnet: TestnetFacts,
+  storage: StoragePromises,
+): string | undefined {
+  const { keepers } = storage
+  if (storage.needsPower && faults.some(({ traits }) => traits.dropsUnsyncedWrites))
+    return 'the nodes do not sync the files of the snapshots that they serve'
+  const first = testnet.nodes.filter(({ joins }) => !joins)
+  if (
+    storage.joinsBySnapshot &&
+    faults.some(({ traits, selected }) => actsOnProcesses(traits) && first.every(({ name }) => selected.has(name)))
+  )
+    return 'a node that joins may give up its state sync while no peer answers'
+  if (!keepers) return undefined
+  const wiped = new Set(faults.flatMap(({ traits, selected }) => (traits.wipesData ? [...selected] : [])))
+  if (wiped.size > 0 && keepers.every(name => wiped.has(name)))
+    return 'no peer of a wiped node is sure to have the blocks that it needs'
+  if (faults.some(({ traits }) => traits.signsTwice))
+    return 'a node that lacks old blocks cannot check a proof of double signing in them'
+  const lengthMs = endOf(faults) - Math.min(...faults.map(fault => plannedSpan(fault).from))
+  const mayFallBehind = (name: string): boolean => faults.some(fault => actsOnLinks(fault) || fault.selected.has(name))
+  return storage.prunesBlocks && lengthMs > KEPT_BLOCKS * testnet.blockIntervalMs && keepers.every(mayFallBehind)
+    ? 'all nodes that keep old blocks might fall further behind than the others keep them'
+    : undefined
 }
 
 function whyNotSpared(faulty: ReadonlySet<string>, faults: readonly CompiledFault[], testnet: TestnetFacts): string {

@@ -28,7 +28,6 @@ async function explore(
     timeLapse = 0,
     leftMs = 0,
     finds = 10,
-    cutAt = Number.POSITIVE_INFINITY,
   } = {},
 ) {
   const {
@@ -44,7 +43,7 @@ async function explore(
     jobs: () => jobs,
     isSimulated: false,
     check,
-    hasTimeFor: () => count < cutAt,
+    hasTimeFor: () => true,
     run: async (candidate, allowsTimeLapse = false) => {
       if (++count >= stopAt) throw new Error('interrupted')
       order.push(allowsTimeLapse)
@@ -60,7 +59,6 @@ async function explore(
       return {
         candidate,
         tookMs: 1_000,
-        isCut: count >= cutAt && result === 'inconclusive',
         verdict: { result, reason: `${id}`, cause, findings, timeLapse: allowsTimeLapse ? timeLapse : 0 } as never,
       }
     },
@@ -173,13 +171,6 @@ test.each(['state', 'halt'] as const)(
 test('proof is a find before any further run has ended', async () => {
   const { finds } = await explore(() => 'fork', { jobs: 1, stopAt: 2 })
   expect(finds).toMatchObject([{ finding: 'fork', fails: 1, of: 1 }])
-})
-
-test.each<[string, Bug, object]>([
-  ['is not counted', (_, runs) => runs === 3 && ['conditions', 'aborted'], { runs: { passed: 2, inconclusive: 0 } }],
-  ['is a find if it has proof', (_, runs) => runs === 3 && 'fork', { finds: [{ finding: 'fork' }], furtherRuns: 0 }],
-])('a run that the time limit ends %s', async (_, bug, expected) => {
-  expect(await explore(bug, { jobs: 1, cutAt: 3 })).toMatchObject(expected)
 })
 
 test('a race that needs many tries is kept in a form that has them', async () => {

@@ -102,11 +102,6 @@ export async function search(
     listener.onChange()
   }
   while (errors.length === 0) {
-    if (!executor.hasTimeFor(0)) {
-      if (running.drawn === 0) return
-      await change.promise
-      continue
-    }
     const step = running.steps === 0 ? nextStep(state, further, listener) : undefined
     const taken = running.drawn + Math.max(running.further, running.steps > 0 ? furtherJobs() : 0)
     if (step) counted('steps', step).catch(() => {})
@@ -130,10 +125,8 @@ async function tryDrawn(
   const run = withBegunStages(await executor.run(drawn.candidate, true))
   const { candidate, verdict, record, tookMs } = run
   state.drawnMs += tookMs
-  const effective = record ? noteTried(state, record, verdict) : 0
-  if (run.isCut) return
   if (drawn.isReduced) state.reducedRuns++
-  countRun(state, verdict, effective)
+  countRun(state, verdict, record ? noteTried(state, record, verdict) : 0)
   const [finding] = failuresOf(verdict)
   if (finding === undefined) return
   const failure = { name: `unconfirmed/${finding}-${number + 1}`, candidate, values: drawn.values, finding, verdict }

@@ -15,8 +15,6 @@ export interface TrialRun {
   readonly verdict: Verdict
   /** From the start of its testnet until that was gone. */
   readonly tookMs: number
-  /** True when the time limit of the search ended it before it had a result. */
-  readonly isCut?: boolean
   /** Absent when the run did not begin, was lost, or a node ended the simulation. */
   readonly record?: RunRecord
   /** Returns the lines of all nodes of a run that failed. A simulation runs again for them. Never rejects. */
@@ -26,12 +24,12 @@ export interface TrialRun {
 export interface SearchExecutor {
   /** Returns how many runs go on at a time now. Further calls of `run` wait. */
   jobs(): number
-  /** Calls the listener whenever `jobs` or `hasTimeFor` may have changed. */
+  /** Calls the listener whenever `jobs` may have changed. */
   watch?(listener: () => void): void
   /** Whether a run follows from its seed alone. */
   readonly isSimulated: boolean
   readonly check: CandidateCheck
-  /** Rejects only when the search must end. A drawn run may use a time lapse, and is cut at the time limit. */
+  /** Rejects only when the search must end. A drawn run may use a time lapse, and may leave out stages to end in time. */
   run(candidate: Candidate, isDrawn?: boolean): Promise<TrialRun>
   /** Whether so many runs like the last one, one after the other, still fit into the time limit. */
   hasTimeFor(runs: number): boolean

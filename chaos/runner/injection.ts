@@ -11,16 +11,20 @@ import { type FaultContext, runFault } from './fault.ts'
 import { healBeforeStage } from './recovery.ts'
 import type { Session } from './session.ts'
 import { waitForStart } from './start.ts'
+import { asChainMs } from './time.ts'
 
 /** Nobody knows how many faults a script will have and how long they will last: its first ones get the canaries, early. */
 const SCRIPTED_FAULTS_WITH_CANARIES = 3
 const SCRIPTED_CANARIES_MS = 4_000
+/** The usual time of the heals before and after a last stage, and of the observation: block intervals, and true milliseconds more. */
+const ENDING_BLOCKS = 12
+const ENDING_MS = 12_000
 
 /**
- * Resolves when every fault is over and lifted, early when the signal aborts or a stage has failed. Continues from the state in the
+ * Resolves when every fault is over and lifted, early when the signal aborts, a stage has failed, or the next would not end by `endsBy`. Continues from the state in the
  * record.
  */
-export async function injectFaults(session: Session): Promise<void> {
+export async function injectFaults(session: Session, endsBy = Number.POSITIVE_INFINITY): Promise<void> {
   const { compiled } = session
   const stages = stagesOf(compiled)
   const firstStart = startOfSchedule(session, stages[0] ?? [], session.enteredAt('inject'))
@@ -33,6 +37,7 @@ export async function injectFaults(session: Session): Promise<void> {
       for (const [index, faults] of stages.entries()) {
         // An earlier runner may have begun the stage.
         const hasBegun = stages.slice(index).some(later => later.some(each => windowOf(session, each)))
+        if (index > 0 && !endsInTime(session, faults, endsBy)) return
         if (index > 0 && !hasBegun && !(await healBeforeStage(session, faults[0]!.fault.stage!.number))) return
         await injectStage(
           session,
@@ -43,6 +48,11 @@ export async function injectFaults(session: Session): Promise<void> {
     },
   )
 }
+
+/** Whether the run would be over at this true time, if the stage began now and were its last. */
+const endsInTime = ({ testnet }: Session, faults: readonly CompiledFault[], endsBy: number): boolean =>
+  endOf(faults) - faults[0]!.fault.stage!.atMs + ENDING_BLOCKS * testnet.blockIntervalMs <=
+  asChainMs(endsBy - Date.now() - ENDING_MS)
 
 async function injectStage(session: Session, faults: readonly CompiledFault[], startedAt: number): Promise<void> {
   const runs = new Map<string, Promise<void>>()

@@ -33,6 +33,8 @@ export interface ExperimentOptions {
   readonly script?: ScriptSource | undefined
   /** Aborting lifts every fault at once and ends the run with the record so far. */
   readonly signal?: AbortSignal | undefined
+  /** No stage begins after which the run would not be over at this true time, in milliseconds since the epoch. */
+  readonly endsBy?: number | undefined
   /** Called on every round and change; must not throw. */
   readonly onProgress?: ((progress: RunProgress) => void) | undefined
   /** The last resume state of a runner that died: the run continues from it. */
@@ -93,7 +95,7 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
         if (unfit) throw new PreflightFailed([unfit])
         if (!record.steady || (session.signal.aborted && record.windows.length === 0)) return
         await watched
-        await (script ? injectScript(session, script, syncs, abort) : injectFaults(session))
+        await (script ? injectScript(session, script, syncs, abort) : injectFaults(session, options.endsBy))
       } finally {
         syncs.end()
       }

@@ -131,8 +131,10 @@ export class ExecutionNode {
   }
 
   async #restartClient(): Promise<void> {
-    if (++this.#restarts > MAX_RESTARTS)
+    if (++this.#restarts > MAX_RESTARTS) {
       this.#parts.onEnd({ wasRunning: true, reason: `has not kept its state over ${MAX_RESTARTS} shutdowns` })
+      return
+    }
     this.#parts.log.info('restarting the client, which has lost all states but that of its genesis')
     await this.#client.restart(({ at: _, ...exit }) => this.#node.events.emit({ kind: 'exit', ...exit }))
   }

@@ -60,7 +60,7 @@ test('real runs get more and more stages, as far as the time that is left has ro
 test('processes end in series beside other faults, on changing nodes, and a node that has joined is hit too', () => {
   const late = { name: 'late', role: 'full', joins: { height: 10 } }
   const { plan } = searchOf({ ...miners(4), groups: [...miners(4).groups, late] }, {}, 3_600_000)
-  const stages = stagesOf(plan.draw(6)!.faults)
+  const stages = stagesOf(plan.draw(10)!.faults)
   const hasSeries = (stage: readonly CompiledFault[]): boolean => {
     const crashes = stage.filter(({ traits, fault }) => traits.endsProcess && fault.repetition)
     return new Set(crashes.map(({ targets }) => `${targets}`)).size > 2 && stage.some(({ traits }) => traits.link)

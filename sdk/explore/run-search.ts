@@ -29,11 +29,11 @@ import type { CommonSettings } from './settings.ts'
 import { realTrials, simulatedTrials } from './trials.ts'
 
 const CLUSTER_JOBS = 2
+/** A runner in a cluster does not know when the search ends, so its run is planned for this share of the time that is left. */
+const CLUSTER_SHARE = 0.5
 /** Runs in a row without a steady state after which the search gives up: at its beginning, and once a run has had one. */
 const MAX_UNSTEADY = { first: 3, later: 20 }
 const PROGRESS_MS = 1_000
-/** The time after the limit in which the real runs that it has cut are judged. */
-const JUDGING_MS = 10_000
 const MAX_LINE_CHARS = 240
 const TRUE_TIME_RUNS =
   'runs with a CPU limit, a power loss, or a slow, failing or full disk use true time, as do those that confirm and shrink a failure'
@@ -89,7 +89,7 @@ async function searchInFolder(
   const jobs = (): number => fixedJobs || concurrency.jobs
   const [began, secondsBefore] = [performance.now(), state.seconds]
   const leftMs = (): number => limitMs - (performance.now() - began)
-  const plan = request.planOf(state, leftMs)
+  const plan = request.planOf(state, () => leftMs() * (settings.cluster ? CLUSTER_SHARE : 1))
   const save = (): void => {
     state.seconds = Math.round(secondsBefore + (limitMs - leftMs()) / 1_000)
     folder.save(state)
@@ -119,12 +119,15 @@ async function searchInFolder(
       const planned = planCandidate(candidate, settings)
       if (typeof planned === 'string') throw new Error(`a checked experiment is refused: ${planned}`)
       const [startedAt, end] = [performance.now(), concurrency.begin(performance.now())]
-      const untimed = await trials.run(planned, signal, isDrawn ? { timeLapse: factor, leftMs } : {})
-      const isCut = leftMs() <= 0 && untimed.verdict.result === 'inconclusive'
-      const result = { ...untimed, isCut, tookMs: Math.round(performance.now() - startedAt) }
+      const untimed = await trials.run(
+        planned,
+        signal,
+        isDrawn ? { timeLapse: factor, endsBy: Date.now() + leftMs() } : {},
+      )
+      const result = { ...untimed, tookMs: Math.round(performance.now() - startedAt) }
       end(performance.now(), wasOverloaded(result.verdict))
       limit.concurrency = jobs()
-      if (!isCut) noteRun(result)
+      noteRun(result)
       return result
     })
     const settled: Promise<unknown> = trial.catch(() => {}).then(() => running.delete(settled))
@@ -133,7 +136,7 @@ async function searchInFolder(
   }
   let onTick = (): void => {}
   const tick = (): void => {
-    if (leftMs() <= (settings.simulated ? 0 : -JUDGING_MS)) ended.abort()
+    if (leftMs() <= 0) ended.abort()
     concurrency.adjust(readMachine())
     limit.concurrency = jobs()
     progress.update(progressText(state, Math.max(0, leftMs())))

@@ -5,6 +5,7 @@ import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
 import { NOT_FOLLOWING } from '../../chaos/runner/preflight.ts'
 import { truncated } from '../../foundation/truncated.ts'
+import type { RunRequest } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { TrellisError } from '../library/error.ts'
 import { HostProcess } from '../library/host-process.ts'
@@ -16,17 +17,12 @@ import type { PlannedCandidate } from './check.ts'
 import type { CommonSettings } from './settings.ts'
 
 const MAX_REASON_CHARS = 1_000
-const MAX_TIMER_MS = 2 ** 31 - 1
 /** Removes a testnet from a cluster if the machine of the search is lost. */
 const BACKSTOP_TTL = '6h'
 
 type UntimedRun = Omit<TrialRun, 'tookMs'>
 
-interface TrialTerms {
-  readonly timeLapse?: number | undefined
-  /** Returns the time after which a real run is aborted, and judged by what it has recorded. */
-  readonly leftMs?: () => number
-}
+type TrialTerms = Pick<RunRequest, 'endsBy'> & { readonly timeLapse?: number | undefined }
 
 export interface Trials {
   /** A run that cannot begin or is lost is inconclusive. Rejects with the signal's reason, or when no run can work. */
@@ -65,7 +61,7 @@ function lostRun(candidate: Candidate, { message }: Error, fidelity: Verdict['fi
 export function realTrials({ cluster, from }: CommonSettings, origins: Origins): Trials {
   let hasStarted = false
   return {
-    async run({ candidate, faults }, signal, { timeLapse: factor, leftMs }) {
+    async run({ candidate, faults }, signal, { timeLapse: factor, endsBy }) {
       const timeLapse = faults.some(({ traits }) => traits.needsTrueTime) ? undefined : factor
       const { testnet, experiment } = cluster ? candidate : withPaths(candidate, origins, path => path)
       const host = new HostProcess()
@@ -75,8 +71,7 @@ export function realTrials({ cluster, from }: CommonSettings, origins: Origins):
           : { testnet, options: { from, timeLapse } }
         await host.call('start', request, signal)
         hasStarted = true
-        const cutInMs = leftMs && Math.min(MAX_TIMER_MS, Math.max(0, Math.ceil(leftMs())))
-        const { record, verdict, logs } = await host.call('trial', { experiment, cutInMs }, signal)
+        const { record, verdict, logs } = await host.call('trial', { experiment, endsBy }, signal)
         return { candidate, verdict, ...(record && { record }), readLogs: async () => logs }
       } catch (error) {
         signal.throwIfAborted()

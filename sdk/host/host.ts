@@ -136,11 +136,10 @@ export class LibraryHost implements Handlers {
   }
 
   async trial(
-    { experiment: input, cutInMs }: Request<'trial'>,
-    stop: AbortSignal,
+    { experiment: input, endsBy }: Request<'trial'>,
+    signal: AbortSignal,
   ): Promise<ReturnType<HostCalls['trial']>> {
-    const signal = cutInMs === undefined ? stop : AbortSignal.any([stop, AbortSignal.timeout(cutInMs)])
-    const request = { ...readSingleRun(input, this.#writtenName), needsFolder: () => false }
+    const request = { ...readSingleRun(input, this.#writtenName), needsFolder: () => false, endsBy }
     const { record, verdict, readLogs } = await this.#run(request, signal)
     return { record, verdict, logs: verdict.result === 'failed' ? await readLogs() : [] }
   }

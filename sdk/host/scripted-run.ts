@@ -28,7 +28,8 @@ const ownSettings = z.object({ within: withinSchema.default('10m'), limits: limi
 /** A fault as the user wrote it, with a name. */
 type WrittenFault = Partial<FaultSpec> & { readonly name: string }
 
-export type SingleRun = ReturnType<typeof readSingleRun> & Pick<RunRequest, 'script' | 'repeatedBy' | 'needsFolder'>
+export type SingleRun = ReturnType<typeof readSingleRun> &
+  Pick<RunRequest, 'script' | 'repeatedBy' | 'needsFolder' | 'endsBy'>
 
 interface ScriptExecutor {
   readonly testnet: Testnet

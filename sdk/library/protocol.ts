@@ -48,10 +48,10 @@ export interface HostCalls {
   logs(request: { node: string; tail: number }): string[]
   until(request: { goal: Goal; within: string | undefined }): void
   run(request: { experiment: HostInput }): JudgedRun
-  /** A run of a search, which keeps the evidence itself. A failed one has its logs. It is aborted after `cutInMs`. */
+  /** A run of a search, which keeps the evidence itself. A failed one has its logs. */
   trial(request: {
     experiment: HostInput
-    cutInMs: number | undefined
+    endsBy: number | undefined
   }): Pick<JudgedRun, 'record' | 'verdict'> & { logs: readonly LogLine[] }
   inject(request: {
     script: number

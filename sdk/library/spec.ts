@@ -1307,7 +1307,7 @@ export interface TestnetDocument {
       }
     }
     /**
-     * What `trellis explore` may draw of this testnet, by name; nothing else reads it (docs/explore.md). `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. Any other name has alternatives. An entry replaces that of the preset with the same name, and `false` turns it off. Default: those of the preset.
+     * What `trellis explore` may draw of this testnet, by name; nothing else reads it (docs/variations.md). `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. Any other name has alternatives. An entry replaces that of the preset with the same name, and `false` turns it off. Default: those of the preset.
      */
     variations?: {
       [k: string]:

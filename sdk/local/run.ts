@@ -107,7 +107,7 @@ function tokensOf(folder: string, { nodes }: TestnetRecord): string[] {
 /** Runs the experiment on the testnet, which stays claimed until the recording is closed. @throws PreflightFailed, UsageError */
 export async function recordHere(
   root: string,
-  { testnet, experiment, script, onProgress }: RunRequest,
+  { testnet, experiment, script, endsBy, onProgress }: RunRequest,
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<Recording> {
@@ -141,6 +141,7 @@ export async function recordHere(
       target: { ...target, commands: localCommands(record, process.env) },
       experiment: values,
       script: source,
+      endsBy,
       signal,
       onProgress: inChainTime => {
         const now = onOtherClock(inChainTime, time => toTrueTime(record.timeLapse, time))

@@ -116,7 +116,7 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
       experiment({ disk: { full: true, damage: { file: 'a', how: 'flip' } } }),
       'give either damage',
     ],
-    ['a clock wrong by too much', experiment({ clock: { ahead: '61m' } }), 'at most 1h'],
+    ['a clock wrong by too much', experiment({ clock: { ahead: '25h' } }), 'at most 24h'],
     ['turns too far apart', experiment({ kill: { stagger: '61m' } }), 'at most 1h'],
     ['a limit without a bound', limited({ figure: 'lag' }), 'a limit needs a bound'],
     ['a lower limit on memory', limited({ figure: 'memory', atLeast: '1GiB' }), 'atLeast: Invalid value'],

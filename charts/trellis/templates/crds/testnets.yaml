@@ -1766,7 +1766,7 @@ spec:
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                 variations:
                   type: object
-                  description: "What `trellis explore` may draw of this testnet, by name; nothing else reads it (docs/explore.md). `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. Any other name has alternatives. An entry replaces that of the preset with the same name, and `false` turns it off. Default: those of the preset."
+                  description: "What `trellis explore` may draw of this testnet, by name; nothing else reads it (docs/variations.md). `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. Any other name has alternatives. An entry replaces that of the preset with the same name, and `false` turns it off. Default: those of the preset."
                   x-kubernetes-preserve-unknown-fields: true
                 suspend:
                   default: false
