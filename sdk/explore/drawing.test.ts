@@ -80,6 +80,12 @@ test('a clock may be hours off, and the heal does not get that time', () => {
   for (const { candidate } of far) expect(milliseconds(candidate.experiment.spec.heal!.within!)).toBeLessThan(600_000)
 })
 
+test('every second run leaves out a kind of fault that a find needs', () => {
+  const { plan, state, check, candidateWith } = searchOf(miners(4), { faults: ['kill', 'pause'] }, 3_600_000)
+  state.finds.push(check(candidateWith([{ duration: '5s', kill: {} }])) as never)
+  expect([1, 2].map(number => kindsIn([plan.draw(number)!]))).toEqual([new Set(['pause']), new Set(['kill', 'pause'])])
+})
+
 test('only the kinds that the user names are drawn', () => {
   expect(kindsIn(drawn(cometbft(4), { faults: ['kill', 'partition'] }))).toEqual(new Set(['kill', 'partition']))
 })

@@ -8,7 +8,10 @@ import {
   type Candidate,
   type CandidateCheck,
   type CheckedCandidate,
+  checkedOf,
   inStages,
+  kindsOf,
+  lastStage,
   nameOfKind,
   type WrittenFault,
   type WrittenTestnet,
@@ -53,6 +56,12 @@ const STAGE_BLOCKS = 4
 const START_AND_END_BLOCKS = 30
 /** A bug that 3 in 100 faults show stays hidden in fewer than 1 in 20 searches with so many. */
 const LEAST_FAULTS = 100
+
+/** The testnet of a run, and the kinds of faults that it may have. */
+interface DrawnRun {
+  readonly variant: WrittenTestnet
+  readonly allowed: readonly SearchKind[]
+}
 
 type Drawing = Pick<SearchRequest, 'origins' | 'subject' | 'check' | 'goals' | 'planOf' | 'onRefusal'>
 
@@ -113,28 +122,32 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     Object.assign(state.notDrawn, Object.fromEntries(notDrawn))
     const { seed } = state
     const kindsLeft = (): SearchKind[] => kinds.filter(kind => !(kind in state.notDrawn))
+    /** A frequent bug ends most runs before another shows. So every second run lacks one kind of fault from the last stage of each find. */
+    const kindsOfRun = (number: number): SearchKind[] => {
+      const chance = new Chance(`${seed}/${number}/avoided`)
+      const finds = number % 2 === 1 ? state.finds : []
+      const avoided = finds.map(({ candidate }) => chance.pick(kindsOf(checkedOf({ check }, lastStage(candidate)))))
+      const others = kindsLeft().filter(kind => !avoided.includes(kind))
+      return others.length > 0 ? others : kindsLeft()
+    }
     /** `position`: the number of stages before it in its run. */
     const drawStage = (
-      variant: WrittenTestnet,
+      { variant, allowed }: DrawnRun,
       number: number,
       attempt: number,
       position = 0,
     ): CheckedCandidate | undefined => {
       const space = spaceOf(variant)
+      if (!space) return undefined
       const isBrief = !settings.simulated && new Chance(`${seed}/${number}/brief`).is(BRIEF_SHARE)
-      const checked =
-        space &&
-        check(
-          candidateOf(
-            variant,
-            drawFaults({ ...space, isBrief, height: STAGE_BLOCKS * position }, kindsLeft(), { seed, number, attempt }),
-          ),
-        )
+      const height = STAGE_BLOCKS * position
+      const checked = check(
+        candidateOf(variant, drawFaults({ ...space, isBrief, height }, allowed, { seed, number, attempt })),
+      )
       return typeof checked === 'object' ? checked : undefined
     }
     /** Puts the stages with these numbers before the last one, as far as an experiment holds them and the time that is left has room. */
-    const withEarlierStages = (last: CheckedCandidate, numbers: readonly number[]): CheckedCandidate => {
-      const { testnet: variant } = last.candidate
+    const withEarlierStages = (run: DrawnRun, last: CheckedCandidate, numbers: readonly number[]): CheckedCandidate => {
       const needsTrueTime = ({ faults }: CheckedCandidate): boolean => faults.some(({ traits }) => traits.needsTrueTime)
       // One such fault would take the time lapse from the whole run.
       const fits = (stage: CheckedCandidate): boolean =>
@@ -144,7 +157,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
         inStages(some.map(({ candidate }) => candidate.experiment.spec.faults))
       for (const number of numbers) {
         const stage = attempts()
-          .map(attempt => drawStage(variant, number, attempt, stages.length - 1))
+          .map(attempt => drawStage(run, number, attempt, stages.length - 1))
           .find(each => each && fits(each))
         if (!stage) continue
         const more = [...stages, stage]
@@ -156,7 +169,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       }
       // Some rules are about the whole experiment, such as that it has only one attack.
       for (let count = stages.length; count > 1; count = Math.floor(count / 2)) {
-        const checked = check(candidateOf(variant, faultsOf(stages.slice(-count))))
+        const checked = check(candidateOf(run.variant, faultsOf(stages.slice(-count))))
         if (typeof checked !== 'string') return checked
       }
       return last
@@ -165,6 +178,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     const draw: SearchPlan['draw'] = number => {
       if (kindsLeft().length === 0)
         throw new UsageError(Object.values(state.notDrawn).join('; '), 'choose other faults')
+      const allowed = kindsOfRun(number)
       const [last, ...earlier] = settings.simulated ? [number] : stageNumbers(number)
       for (const attempt of attempts()) {
         // Not every combination of the settings is a valid testnet, or can have the fault that is due.
@@ -173,10 +187,11 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
           mayReduce && number % WHOLE_EVERY !== 0 && attempt < SETTING_ATTEMPTS,
         )
         const own = settings.simulated ? withSeed(candidateOf(variant, []), `${seed}-${number + 1}`).testnet : variant
-        const checked = drawStage(own, last!, attempt)
+        const run = { variant: own, allowed }
+        const checked = drawStage(run, last!, attempt)
         if (!checked) continue
         empty = 0
-        return { ...withEarlierStages(checked, earlier), values, isReduced }
+        return { ...withEarlierStages(run, checked, earlier), values, isReduced }
       }
       if (++empty < MAX_ATTEMPTS) return undefined
       throw new UsageError(
