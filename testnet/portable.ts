@@ -34,6 +34,8 @@ export function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedT
         !spec.groups.some(({ client }) => client?.exec?.command ?? client?.exec?.processes),
       repairs: [],
       signsSafelyAfterWipe: false,
+      // CometBFT's `block_time_tolerance`.
+      boundsClockLag: ['cometbft', 'cosmos'].includes(spec.chain.protocol),
       needsPower: hasStateSync(spec),
       keepers: blockKeepers(spec),
       prunesBlocks: prunesBlocks(spec),

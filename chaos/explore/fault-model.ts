@@ -21,6 +21,8 @@ export interface StoragePromises {
   readonly repairs: readonly string[]
   /** Whether a validator that has lost its data still never signs twice. */
   readonly signsSafelyAfterWipe: boolean
+  /** Whether the protocol assumes that the clock of every node is at most a minute behind. */
+  readonly boundsClockLag?: boolean
   /** The nodes serve snapshots, whose files they do not sync. */
   readonly needsPower?: boolean
   /** Where some nodes lack old blocks: those from which any other can catch up. */
@@ -38,10 +40,11 @@ const BEFORE_WIPE_BLOCKS = 4
 const AFTER_WIPE_BLOCKS = 10
 /** A node that prunes keeps at least so many blocks. */
 const KEPT_BLOCKS = 20
+const MINUTE_MS = 60_000
 
 /** Whether its clocks are off by more than a run can wait for: over a minute, and 30 block intervals. */
 export const isFarOff = ({ traits }: CompiledFault, { blockIntervalMs }: TestnetFacts): boolean =>
-  Math.abs(traits.clockOffsetMs ?? 0) > Math.max(60_000, 30 * blockIntervalMs)
+  Math.abs(traits.clockOffsetMs ?? 0) > Math.max(MINUTE_MS, 30 * blockIntervalMs)
 
 /** Whether the other validators have the quorum without these nodes. */
 export function canSpare(names: Iterable<string>, testnet: TestnetFacts): boolean {
@@ -94,6 +97,8 @@ function whyBeyond(
       return `\`${searchKindOf(compiled)}\` must not overlap with another fault`
     if (isFarOff(compiled, testnet) && traits.clockOffsetMs! > 0 && !['turns', 'leader'].includes(testnet.blocks))
       return 'where the time decides who makes a block, a validator may have to wait for a time at which it has signed'
+    if (storage.boundsClockLag && (traits.clockOffsetMs ?? 0) < -MINUTE_MS)
+      return 'the protocol assumes that no clock is more than a minute behind'
     if (isFarOff(compiled, testnet) && others.some(other => mayStartIn(other, compiled)))
       return 'a node may refuse to start, or wait for its genesis, while its clock is far off'
     if (forgets(compiled) && others.some(other => isNearWipe(other, compiled, testnet)))

@@ -247,10 +247,16 @@ describe('what a chain must survive', () => {
     ['three of a ring, one of which has all its peers', ring, wipedBehindCut(0, 1, 2), /quorum/],
     ['a client wiped behind a cut', cometbft(4), wipedBehindCut(0), /overlap/],
     ['a clock hours ahead where validators take turns', cometbft(4), [{ ...on(0), clock: { ahead: '3h' } }], undefined],
-    ['the same in a lottery', miners(4), [{ ...on(0), clock: { ahead: '3h' } }], /a time at which it has signed/],
+    ['a clock behind what the protocol assumes', cometbft(4), [{ ...on(0), clock: { behind: '2m' } }], /assumes/],
+    [
+      'a clock hours ahead in a lottery',
+      miners(4),
+      [{ ...on(0), clock: { ahead: '3h' } }],
+      /a time at which it has signed/,
+    ],
     [
       'a start with a clock before the genesis',
-      cometbft(4),
+      miners(4),
       [
         { ...on(0), clock: { behind: '3h' } },
         { ...on(0), at: '2s', restart: {} },
