@@ -20,7 +20,7 @@ const PART = { blocks: 8, timeoutMs: 10_000 }
 const PROMPT_MS = 2_500
 const LAST_READING_MS = 60_000
 
-/** Runs a reading of the chain with a signal that aborts a minute after the time limit of its phase. What it has not read by then is unknown. */
+/** Runs a reading of the chain with a signal that aborts a minute after the time limit of its phase, or after its start if that is later. What it has not read by then is unknown. */
 export async function withinPhase<T>(
   { signal, now }: Session,
   limitAt: number,

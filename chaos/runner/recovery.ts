@@ -81,25 +81,24 @@ export async function recover(session: Session): Promise<void> {
     const enough = heal ? Math.min(deadline, heal.last.at) + observeMs(experiment, testnet) : deadline
     if (heal) session.enter('observe', 'evidence that the network is healthy', now() < enough ? enough : latest)
     else if (now() >= deadline) session.waitUntil(latest)
-    const isLate = now() >= latest
     if (heal) await sendCanariesAfterHeal(session, deadline)
-    const isNearlyOver = isLate || openFindings(history).every(id => readAtTheEnd.includes(id))
-    const read = (signal: AbortSignal) => readTheEnd(session, heal !== undefined, isLate, signal)
-    if (isNearlyOver && (staysApart || (await withinPhase(session, latest, read)))) return
+    const isNearlyOver = now() >= latest || openFindings(history).every(id => readAtTheEnd.includes(id))
+    if (isNearlyOver && (staysApart || (await readTheEnd(session, heal !== undefined, latest)))) return
     await elapse(heal && now() + lookMs >= enough ? lookMs : 2 * lookMs, signal)
   }
 }
 
 /** Looks up the canaries, and then reads the old blocks. Returns whether the run can end. */
-async function readTheEnd(session: Session, isHealed: boolean, isLate: boolean, signal: AbortSignal): Promise<boolean> {
-  const { record } = session
-  await findFates(searchOf(session), signal)
+async function readTheEnd(session: Session, isHealed: boolean, latest: number): Promise<boolean> {
+  const { record, now } = session
+  const isLate = now() >= latest
+  await withinPhase(session, latest, signal => findFates(searchOf(session), signal))
   const open = isLate ? [] : openFindings(historyOf(record))
-  if (open.some(id => id !== 'history')) return signal.aborted
+  if (open.some(id => id !== 'history')) return false
   // A reading takes seconds, in which a network can become unsettled again by chance. So a good one is not repeated.
   if (!isHealed || (record.history.length > 0 && open.length === 0 && !isLate)) return true
-  await readHistory(session, signal)
-  return isLate || signal.aborted || openFindings(historyOf(record)).length === 0
+  await withinPhase(session, latest, signal => readHistory(session, signal))
+  return isLate || openFindings(historyOf(record)).length === 0
 }
 
 function searchOf(session: Session): CanarySearch {

@@ -73,7 +73,6 @@ export const cosmos: GoPreset<Port> = {
     load: true,
     lateNode: true,
     // Nodes that differ in these must still compute the same state.
-    store: { share: '20%', nodes: 'some', oneOf: { pebble: inAppToml({ 'app-db-backend': 'pebbledb' }) } },
     cache: {
       nodes: 'some',
       oneOf: {
