@@ -35,7 +35,7 @@ export function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedT
       repairs: [],
       signsSafelyAfterWipe: false,
       // CometBFT's `block_time_tolerance`.
-      boundsClockLag: ['cometbft', 'cosmos'].includes(spec.chain.protocol),
+      boundsClockLag: spec.chain.protocol === 'cometbft' || spec.chain.protocol === 'cosmos',
       needsPower: hasStateSync(spec),
       keepers: blockKeepers(spec),
       prunesBlocks: prunesBlocks(spec),
