@@ -18,7 +18,7 @@ const SCRIPTED_FAULTS_WITH_CANARIES = 3
 const SCRIPTED_CANARIES_MS = 4_000
 /** The usual time of the heals before and after a last stage, and of the observation: block intervals, and true milliseconds more. */
 const ENDING_BLOCKS = 12
-const ENDING_MS = 12_000
+const ENDING_MS = 30_000
 
 /**
  * Resolves when every fault is over and lifted, early when the signal aborts, a stage has failed, or the next would not end by `endsBy`. Continues from the state in the
