@@ -181,7 +181,7 @@ export interface ClientStart {
   readonly data: 'none' | 'kept' | 'wiped'
   /** The paths that the wipe has kept. */
   readonly kept?: readonly string[]
-  /** The block that it was told to trust for a state sync. */
+  /** The block that it was configured to trust for a state sync. */
   readonly trusted?: BlockRef
   /** How long traffic with its peers had to wait. */
   readonly heldMs: number

@@ -43,7 +43,7 @@ export function firstSnapshotHeight(spec: SyncSpec): number | undefined {
 
 const prunes = (client: unknown): boolean => Number(settingIn(client, 'retain-blocks')) > 0
 
-/** Whether some nodes are told to delete old blocks. */
+/** Whether some nodes are configured to delete old blocks. */
 export const prunesBlocks = ({ chain, groups }: SyncSpec): boolean =>
   chain?.protocol === 'cosmos' && groups.some(({ client }) => prunes(client))
 

@@ -56,7 +56,7 @@ export class StateSync {
   /** The URL of the peer that is asked first. */
   #preferred = ''
   #hasApplication = false
-  /** The block that the client was told to trust. */
+  /** The block that the client was configured to trust. */
   trusted: BlockRef | undefined
 
   /** Requests a wipe if the last state sync was interrupted, because CometBFT does not resume one. */
