@@ -116,9 +116,13 @@ export class FaultChoices {
     return this.chance.pick(this.#validators).name
   }
 
-  /** Returns a duration between so many block intervals, or one just below or above a timer of the nodes. A brief one takes only a few. */
+  /**
+   * Returns a duration between so many block intervals, or one just below or above a timer of the nodes. A brief one takes only a few.
+   * From 0, it may be so short that the peers of a process are still in the same round when it is back, as under a service manager.
+   */
   duration(fewest: number, most: number): number {
     const { chance, space } = this
+    if (space.isBrief && fewest === 0) return chance.logarithmic(QUICKEST_MS, this.blocks(BRIEF_BLOCKS))
     if (space.isBrief)
       return chance.between(
         Math.max(SHORTEST_MS, this.blocks(Math.min(fewest, BRIEF_BLOCKS))),
@@ -127,14 +131,6 @@ export class FaultChoices {
     const timers = space.timersMs.filter(ms => ms >= this.blocks(fewest))
     if (timers.length > 0 && chance.is(AROUND_TIMER_SHARE)) return chance.pick(timers) * chance.pick([0.9, 1.1, 1.3])
     return chance.logarithmic(Math.max(SHORTEST_MS, this.blocks(fewest)), this.blocks(most))
-  }
-
-  /** Returns for how long a process is down. A brief time may be so short that its peers are still in the same round, as under a service manager. */
-  downtime(fewest: number, most: number): number {
-    const { chance, space } = this
-    return space.isBrief && fewest <= BRIEF_BLOCKS
-      ? chance.logarithmic(QUICKEST_MS, this.blocks(BRIEF_BLOCKS))
-      : this.duration(fewest, most)
   }
 
   /** Returns the time of so many blocks. Timeouts do not shrink with the block interval, so a fast chain counts as a slower one. */
@@ -157,15 +153,6 @@ export const faultOn =
     action: action(choose),
     nodes: choose.nodes(...sizes),
     durationMs: choose.duration(fewest, most),
-  })
-
-/** The same for a fault that ends processes. */
-export const downOn =
-  (sizes: Size[], [fewest, most]: [number, number], action: (choose: FaultChoices) => Partial<WrittenFault>) =>
-  (choose: FaultChoices): FaultDraft => ({
-    action: action(choose),
-    nodes: choose.nodes(...sizes),
-    durationMs: choose.downtime(fewest, most),
   })
 
 /** Sometimes gives a `stagger`. */

@@ -28,6 +28,8 @@ const paceOf = ({ isBrief }: SearchSpace) => paces[isBrief ? 'brief' : 'usual']
 /** A race shows in few of the crashes that could show it, so they come in series. */
 const seriesActions = { kill: { kill: {} }, powerLoss: { powerLoss: {} }, restart: { restart: {} } } as const
 const MAX_SERIES = 16
+/** So many series of one node stay with that node. It falls behind, and ends again while it starts, recovers or catches up. */
+const LOOP_SHARE = 0.4
 
 /** The variants of these kinds, each as often as its weight says. */
 const deckOf = (kinds: readonly SearchKind[]): Variant[] =>
@@ -69,7 +71,7 @@ function drawSeries(others: readonly Placed[], kinds: readonly SearchKind[], cho
   if (!kind || names.length === 0 || others.some(({ traits, fault }) => traits.standsAlone || !fault.duration))
     return []
   const count = chance.is(0.6) ? 1 : chance.whole(1, names.length)
-  const downMs = choose.downtime(1, 1) / 2
+  const downMs = choose.duration(0, 3) / 2
   // In a quick series the chain stands still, and in a slow one the crashes meet its commits.
   const everyMs = downMs + choose.blocks(count === 1 ? chance.logarithmic(0.5, 2.5) : chance.between(2, 3.5))
   const stageMs = Math.max(choose.blocks(6), ...others.map(({ span }) => (span ? endOfSpan(span) : 0)))
@@ -79,7 +81,7 @@ function drawSeries(others: readonly Placed[], kinds: readonly SearchKind[], cho
       name: `${nameOfKind(kind)}-${others.length + 1}`,
       at: tenthsText(chance.between(100, everyMs)),
       duration: tenthsText(downMs),
-      repeat: { times, every: tenthsText(everyMs) },
+      repeat: { times, every: tenthsText(everyMs), ...(count === 1 && chance.is(LOOP_SHARE) && { targets: 'same' }) },
       select: { names, count },
       ...action,
     },

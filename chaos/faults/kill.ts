@@ -1,7 +1,7 @@
 // `kill` ends processes without warning, and may take their pods or their chains too.
 
 import { z } from 'zod'
-import { downOn, faultOn, inTurn } from '../explore/choices.ts'
+import { faultOn, inTurn } from '../explore/choices.ts'
 import { processEffect } from './families/process-effect.ts'
 import type { Stagger } from './families/processes.ts'
 import { holdDown, plainKill, stagger, staggered } from './families/processes.ts'
@@ -62,8 +62,8 @@ export const killFault: FaultType<typeof schema, KillAction> = {
   tookEffectWhen: 'it killed the process of each target; a node that was already down does not count',
   effect: (observations, window) => processEffect('kill', observations, window),
   variants: [
-    { kind: 'kill', weight: 2, draw: downOn(['one', 'one', 'spare', 'blocking'], [2, 20], () => ({ kill: {} })) },
-    { kind: 'kill', draw: downOn(['all'], [2, 6], choose => ({ kill: inTurn(choose) })) },
+    { kind: 'kill', weight: 2, draw: faultOn(['one', 'one', 'spare', 'blocking'], [0, 20], () => ({ kill: {} })) },
+    { kind: 'kill', draw: faultOn(['all'], [0, 6], choose => ({ kill: inTurn(choose) })) },
     { kind: 'kill', draw: choose => ({ action: { kill: {} }, nodes: [choose.validator()] }) },
     { kind: 'wipe', draw: faultOn(['one', 'one', 'spare'], [5, 12], () => ({ kill: { wipe: true } })) },
   ],

@@ -1,5 +1,5 @@
 // Two faults that must meet on the same nodes at the right moment. Independent draws seldom give such a pair.
-import { downOn, type FaultChoices, type FaultDraft, faultOn, type Variant } from '../explore/choices.ts'
+import { type FaultChoices, type FaultDraft, faultOn, type Variant } from '../explore/choices.ts'
 import { drawDamage } from './disk.ts'
 import { isolation } from './partition/partition.ts'
 import { drawPowerLoss } from './power-loss.ts'
@@ -11,7 +11,7 @@ type Crash = (typeof crashes)[number]
 const crashDuring = (crash: Crash, choose: FaultChoices, first: FaultDraft, nodes: readonly string[]) => ({
   action: crash === 'kill' ? { kill: {} } : drawPowerLoss(choose),
   nodes,
-  durationMs: choose.downtime(2, 4),
+  durationMs: choose.duration(0, 4),
   offsetMs: choose.chance.between(0.4, 0.7) * first.durationMs!,
 })
 
@@ -24,6 +24,19 @@ const cutAtReturn: NonNullable<Variant['second']> = {
     durationMs: durationMs! / 2 + choose.duration(14, 40),
   }),
 }
+
+const fallBehind = (action: FaultDraft['action']) => faultOn(['one'], [8, 20], () => action)
+
+/** Ends the node of the first fault, or all the others, soon after that fault. */
+const duringCatchUp = (kind: 'kill' | 'restart', whom: 'itself' | 'peers'): NonNullable<Variant['second']> => ({
+  kind,
+  draw: (choose, { nodes = [], durationMs }) => ({
+    action: { [kind]: {} },
+    nodes: whom === 'itself' ? nodes : choose.present.flatMap(({ name }) => (nodes.includes(name) ? [] : name)),
+    offsetMs: durationMs! + choose.chance.logarithmic(300, 3_000),
+    durationMs: choose.duration(0, 4),
+  }),
+})
 
 export const pairs: readonly Variant[] = [
   // A slow disk widens the time between two writes, and between an answer and the write that it depends on.
@@ -45,7 +58,7 @@ export const pairs: readonly Variant[] = [
   // Nodes come back without the peers that could remind them of what they have signed.
   {
     kind: 'powerLoss',
-    draw: downOn(['one', 'blocking', 'most', 'most'], [2, 4], drawPowerLoss),
+    draw: faultOn(['one', 'blocking', 'most', 'most'], [0, 4], drawPowerLoss),
     second: cutAtReturn,
   },
   { kind: 'wipe', draw: faultOn(['half'], [3, 5], () => ({ kill: { wipe: true } })), second: cutAtReturn },
@@ -64,22 +77,11 @@ export const pairs: readonly Variant[] = [
       }),
     },
   },
-  // A node ends again while it catches up, also from nothing.
-  ...(['kill', 'wipe'] as const).map(
-    (kind): Variant => ({
-      kind,
-      draw: faultOn(['one'], [8, 20], () => ({ kill: kind === 'wipe' ? { wipe: true } : {} })),
-      second: {
-        kind: kind === 'wipe' ? 'kill' : 'restart',
-        draw: (choose, { nodes, durationMs }) => ({
-          action: kind === 'wipe' ? { kill: {} } : { restart: {} },
-          nodes: nodes!,
-          offsetMs: durationMs! + choose.chance.between(300, 3_000),
-          durationMs: choose.downtime(2, 4),
-        }),
-      },
-    }),
-  ),
+  // A node ends again while it catches up, also from nothing, or the peers from which it fetches blocks do.
+  { kind: 'kill', draw: fallBehind({ kill: {} }), second: duringCatchUp('restart', 'itself') },
+  { kind: 'wipe', draw: fallBehind({ kill: { wipe: true } }), second: duringCatchUp('kill', 'itself') },
+  { kind: 'partition', draw: fallBehind(isolation), second: duringCatchUp('kill', 'itself') },
+  { kind: 'kill', draw: fallBehind({ kill: {} }), second: duringCatchUp('kill', 'peers') },
   // A validator that only seems to have recovered shows once the quorum depends on it.
   {
     kind: 'partition',

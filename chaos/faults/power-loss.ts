@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { downOn, type FaultChoices } from '../explore/choices.ts'
+import { type FaultChoices, faultOn } from '../explore/choices.ts'
 import type { Stagger } from './families/processes.ts'
 import { holdDown, lostDataEffect, plainKill, stagger, staggered } from './families/processes.ts'
 import type { FaultType } from './fault-type.ts'
@@ -44,7 +44,7 @@ export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind:
         ? { ...effect, holds: null, text: `durability was not measured: ${blind}` }
         : effect
     },
-    variants: [{ kind: 'powerLoss', draw: downOn(['one', 'blocking', 'most', 'all', 'all'], [2, 6], drawPowerLoss) }],
+    variants: [{ kind: 'powerLoss', draw: faultOn(['one', 'blocking', 'most', 'all', 'all'], [0, 6], drawPowerLoss) }],
     extras: ['stagger', 'torn'],
     simpler: () => [plainKill],
   }

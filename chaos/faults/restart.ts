@@ -1,7 +1,7 @@
 // `restart` shuts processes down in order and starts new ones.
 
 import { z } from 'zod'
-import { inTurn, SHORTEST_MS } from '../explore/choices.ts'
+import { faultOn, inTurn } from '../explore/choices.ts'
 import { processEffect } from './families/process-effect.ts'
 import type { Stagger } from './families/processes.ts'
 import { holdProcesses, plainKill, stagger, staggered } from './families/processes.ts'
@@ -22,11 +22,7 @@ export const restartFault: FaultType<typeof schema, Stagger & { readonly kind: '
     {
       kind: 'restart',
       weight: 2,
-      draw: choose => ({
-        action: { restart: inTurn(choose) },
-        nodes: choose.nodes('one', 'half', 'all'),
-        durationMs: choose.space.isBrief ? choose.downtime(1, 1) : SHORTEST_MS,
-      }),
+      draw: faultOn(['one', 'half', 'all'], [0, 3], choose => ({ restart: inTurn(choose) })),
     },
   ],
   extras: ['stagger'],

@@ -72,6 +72,12 @@ test('processes end in series beside other faults, on changing nodes, and a node
   expect(hitsLate.indexOf(true)).toBeGreaterThanOrEqual(3)
 })
 
+test('some series are a crash loop of one node', () => {
+  const { plan } = searchOf(miners(4), { faults: ['kill'] }, 3_600_000)
+  const series = plan.draw(10)!.candidate.experiment.spec.faults.filter(({ select }) => select?.count === 1)
+  expect(new Set(series.map(({ repeat }) => repeat!.targets))).toEqual(new Set(['same', undefined]))
+})
+
 test('a clock may be hours off, and the heal does not get that time', () => {
   const far = drawn(cometbft(4), { faults: ['clock'], asWritten: true }).filter(({ faults }) =>
     faults.some(({ traits }) => Math.abs(traits.clockOffsetMs!) > 3_600_000),
