@@ -25,6 +25,7 @@ async function explore(
     jobs = 2,
     from = undefined as SearchState | undefined,
     stopAt = Number.POSITIVE_INFINITY,
+    timeLimitAt = Number.POSITIVE_INFINITY,
     timeLapse = 0,
     leftMs = 0,
     finds = 10,
@@ -43,7 +44,8 @@ async function explore(
     jobs: () => jobs,
     isSimulated: false,
     check,
-    hasTimeFor: () => true,
+    hasTimeFor: () => count < timeLimitAt,
+    hasTimeToDraw: () => count < timeLimitAt,
     run: async (candidate, allowsTimeLapse = false) => {
       if (++count >= stopAt) throw new Error('interrupted')
       order.push(allowsTimeLapse)
@@ -88,6 +90,13 @@ async function explore(
 const longCut: Bug = ({ faults }) =>
   faults.some(({ fault }) => fault.action.kind === 'partition' && fault.durationMs! >= 3_500) && 'state'
 const anyCrash: Bug = ({ faults }) => faults.some(({ traits }) => traits.killsProcess) && 'durability'
+
+test('at the time limit the drawn runs still count, and no other begins', async () => {
+  const { runs, finds, order } = await explore(() => 'state', { jobs: 3, timeLimitAt: 3 })
+  expect(order).toEqual([true, true, true])
+  expect(runs.failed).toBe(3)
+  expect(finds).not.toEqual([])
+})
 
 test('a limit goes with its fault, and follows it to a new name', () => {
   const { testnet, experiment } = searchOf(miners(4)).candidateWith([

@@ -47,7 +47,10 @@ export interface SearchListener {
   onDuplicate(find: Confirmed, of: Confirmed): void
 }
 
-/** Continues the search of the state, and changes the state. Other runs may still go on when it ends, or when it rejects because the executor does. */
+/**
+ * Continues the search of the state, and changes the state. At the time limit it waits only for the drawn runs, because each has the
+ * faults of minutes. Other runs may still go on when it ends, or when it rejects because the executor does.
+ */
 export async function search(
   state: SearchState,
   plan: SearchPlan,
@@ -72,8 +75,10 @@ export async function search(
       wake()
     })
   }
-  const mayDraw = (): boolean => state.finds.length < plan.finds && (resumed.length > 0 || state.next < plan.runs)
+  const mayDraw = (): boolean =>
+    state.finds.length < plan.finds && (resumed.length > 0 || state.next < plan.runs) && executor.hasTimeToDraw()
   const furtherJobs = (): number => {
+    if (!executor.hasTimeFor(0)) return 0
     if (!mayDraw()) return executor.jobs()
     const isDue = state.furtherMs <= FURTHER_SHARE * (state.drawnMs + state.furtherMs)
     return isDue ? Math.ceil(FURTHER_SHARE * executor.jobs()) : 0
@@ -107,7 +112,11 @@ export async function search(
     if (step) counted('steps', step).catch(() => {})
     else if (mayDraw() && taken < executor.jobs())
       counted('drawn', draw(resumed.shift() ?? state.next++)).catch(() => {})
-    else if (running.steps === 0 && (running.drawn === 0 || state.finds.length >= plan.finds)) return
+    else if (
+      (running.steps === 0 || !executor.hasTimeFor(0)) &&
+      (running.drawn === 0 || state.finds.length >= plan.finds)
+    )
+      return
     else await change.promise
   }
   throw errors[0]

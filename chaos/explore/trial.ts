@@ -33,6 +33,8 @@ export interface SearchExecutor {
   run(candidate: Candidate, isDrawn?: boolean): Promise<TrialRun>
   /** Whether so many runs like the last one, one after the other, still fit into the time limit. */
   hasTimeFor(runs: number): boolean
+  /** Whether a new drawn run would end within the time limit. */
+  hasTimeToDraw(): boolean
 }
 
 /** Returns the ids of the findings that failed a run, the most telling first. A simulation that crashed has only its cause. */

@@ -25,8 +25,8 @@ test.each<[string, number[], Partial<Canary>]>([
   expect(canary).toMatchObject(expected)
 })
 
-test('a block that was seen with only other transactions is not read again, but one that seemed empty is', async () => {
-  const chain = [['aa'], ['bb'], ['cc']].map((transactions, index) => ({
+test('a block that was seen with only other transactions is not read again, nor are empty ones, but one that only seemed empty is', async () => {
+  const chain = [['aa'], [], [], ['bb'], ['cc']].map((transactions, index) => ({
     hash: `h${index + 1}`,
     height: index + 1,
     parents: [`h${index}`],
@@ -34,12 +34,18 @@ test('a block that was seen with only other transactions is not read again, but 
   }))
   const asked: number[] = []
   const block = async (height: number) => asked.push(height) && chain[height - 1]
-  const clients = new Map([['n-0', { status: async () => ({ head: chain[2] }), block } as unknown as NodeClient]])
+  const lists: number[][] = []
+  const blocks = async (from: number, limit: number) =>
+    lists.push([from, limit]) &&
+    chain.map(({ hash, transactions }) => ({ hash, transactionCount: transactions.length }))
+  const clients = new Map([
+    ['n-0', { status: async () => ({ head: chain[4] }), block, blocks } as unknown as NodeClient],
+  ])
   const canaries = ['aa', 'cc'].map(id => ({ id, blocks: [] as Canary['blocks'] }) as Canary)
   const seen = new Map(chain.map(each => [each.hash, each.height === 1 ? { ...each, transactions: [] } : each]))
-  const round = { views: [{ name: 'n-0', height: 3, recent: [], seenAt: 0 }] }
+  const round = { views: [{ name: 'n-0', height: 5, recent: [], seenAt: 0 }] }
   const recorder = { record: { canaries } } as Recorder
   await findFates({ clients, recorder, fromHeight: 1, round, seen }, new AbortController().signal)
-  expect(asked).toEqual([3, 1])
+  expect({ asked, lists }).toEqual({ asked: [5, 1], lists: [[1, 3]] })
   expect(canaries.map(({ fate }) => fate)).toEqual(['included', 'included'])
 })

@@ -26,6 +26,8 @@ const MAX_READINGS = 3
 const MAX_BLOCKS_READ = 20_000
 /** A node lists so many heights at once. Below a wider gap, only the blocks count that were read when they were new. */
 const MAX_GAP = 100
+/** One request shows for so many blocks whether they are empty, which most blocks of a long run are. */
+const LISTED_BLOCKS = 16
 
 export interface CanaryOptions {
   readonly source: CanarySource
@@ -230,11 +232,20 @@ async function readChain(
 ): Promise<ReadChain | undefined> {
   const found = new Map<string, BlockRef[]>()
   const hashes = new Map<number, string>()
+  const counts = new Map<string, number | undefined>()
+  const isEmpty = async ({ hash, height }: BlockRef): Promise<boolean> => {
+    const from = Math.max(1, height - LISTED_BLOCKS + 1)
+    const listed = counts.has(hash) ? [] : await client.blocks(from, height - from + 1, { signal }).catch(unlessRefused)
+    for (const block of listed ?? []) counts.set(block.hash, block.transactionCount)
+    return counts.get(hash) === 0
+  }
   let isPruned = false
   for (let { hash, height } = head; height >= Math.max(1, fromHeight); height--) {
     const known = seen.get(hash)
     // A block that is known to have only other transactions needs no request. One that seemed empty may have lacked its body.
-    const isOfOthers = known?.transactions.length && !known.transactions.some(id => wanted.has(hashKey(id)))
+    const isOfOthers: boolean = known?.transactions.length
+      ? !known.transactions.some(id => wanted.has(hashKey(id)))
+      : known !== undefined && !isPruned && (await isEmpty(known))
     const served: ServedBlock | undefined =
       isPruned || isOfOthers ? undefined : await blockUpTo({ hash, height }, client, signal)
     isPruned ||= !isOfOthers && served === undefined

@@ -33,6 +33,8 @@ const CLUSTER_JOBS = 2
 const CLUSTER_SHARE = 0.5
 /** Runs in a row without a steady state after which the search gives up: at its beginning, and once a run has had one. */
 const MAX_UNSTEADY = { first: 3, later: 20 }
+/** About the time of a real run with one stage. */
+const SHORTEST_RUN_MS = 45_000
 const PROGRESS_MS = 1_000
 const MAX_LINE_CHARS = 240
 const TRUE_TIME_RUNS =
@@ -136,10 +138,9 @@ async function searchInFolder(
   }
   let onTick = (): void => {}
   const tick = (): void => {
-    if (leftMs() <= 0) ended.abort()
     concurrency.adjust(readMachine())
     limit.concurrency = jobs()
-    progress.update(progressText(state, Math.max(0, leftMs())))
+    progress.update(progressText(state, leftMs()))
     onTick()
   }
   const watch = (listener: () => void): void => {
@@ -154,10 +155,11 @@ async function searchInFolder(
   try {
     save()
     const hasTimeFor = (runs: number): boolean => leftMs() > runs * lastFailureMs
+    const hasTimeToDraw = (): boolean => leftMs() > (settings.simulated ? 0 : Math.min(SHORTEST_RUN_MS, limitMs / 2))
     await search(
       state,
       plan,
-      { jobs, watch, isSimulated: settings.simulated === true, check, run, hasTimeFor },
+      { jobs, watch, isSimulated: settings.simulated === true, check, run, hasTimeFor, hasTimeToDraw },
       {
         onChange: save,
         onFailure: (failure, failed) => {
@@ -220,5 +222,5 @@ function progressText({ runs, furtherRuns, tried, finds, toConfirm }: SearchStat
     (unrated && `repeating ${unrated.name}: ${unrated.fails} of ${unrated.of} failed`)
   const done = runs.passed + runs.failed + runs.inconclusive + furtherRuns
   const faults = plural(faultsTried(tried), 'fault')
-  return `${plural(done, 'run')} done, ${faults}, ${plural(finds.length, 'find')}, ${age(leftMs)} left${doing ? ` | ${doing}` : ''}`
+  return `${plural(done, 'run')} done, ${faults}, ${plural(finds.length, 'find')}, ${leftMs > 0 ? `${age(leftMs)} left` : 'waiting for the last runs'}${doing ? ` | ${doing}` : ''}`
 }
