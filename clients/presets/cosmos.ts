@@ -61,7 +61,7 @@ export const cosmos: GoPreset<Port> = {
   hasSetup: true,
   program: 'exampled',
   // The version is that of the SDK and the start of the sources' hash, which a test checks.
-  module: { path: './examples/cosmos/exampled', version: 'v0.55.0-f7985821', takes: '5 minutes' },
+  module: { path: './examples/cosmos/exampled', version: 'v0.55.0-4a3ec1d7', takes: '5 minutes' },
   ports: usualPorts.cosmos,
   endpoints: { ...cometbft.endpoints, grpc: 'http://{host}:{port.grpc}', rest: 'http://{host}:{port.rest}' },
   accounts: async ({ prefix }) => (prefix ? (await import('./cosmos-accounts.ts')).userAccounts(prefix) : []),

@@ -57,7 +57,7 @@ test.each<[string | undefined, object, string]>([
 
 test('the version of the example application changes with its sources, so that no old build is used', () => {
   const folder = new URL('../../examples/cosmos/exampled/', import.meta.url)
-  const sources = readdirSync(folder).filter(name => /\.go$|^go\./.test(name))
+  const sources = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(name => /\.go$|\bgo\./.test(name))
   const hash = createHash('sha256')
   for (const name of sources.sort()) hash.update(readFileSync(new URL(name, folder)))
   expect(cosmos.module.version.split('-')[1]).toBe(hash.digest('hex').slice(0, 8))

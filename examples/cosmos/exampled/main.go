@@ -5,6 +5,8 @@
 //	EXAMPLED_GAS_PRICE=1stake  a minimum gas price that app.toml cannot lower
 //	EXAMPLED_DRIFT_HEIGHT=20   from this height on, it computes another state
 //	EXAMPLED_HALT_HEIGHT=20    it does not execute this block (the SDK's --halt-height)
+//
+// With `start --upgrade-handler v2`, or EXAMPLED_UPGRADE_HANDLER=v2, it is the next release: it can apply the upgrade plan v2.
 package main
 
 import (
@@ -29,10 +31,13 @@ import (
 	authtypes "github.com/cosmos/cosmos-sdk/x/auth/types"
 	bankcli "github.com/cosmos/cosmos-sdk/x/bank/client/cli"
 	genutilcli "github.com/cosmos/cosmos-sdk/x/genutil/client/cli"
+	govcli "github.com/cosmos/cosmos-sdk/x/gov/client/cli"
 	slashingtypes "github.com/cosmos/cosmos-sdk/x/slashing/types"
 	stakingcli "github.com/cosmos/cosmos-sdk/x/staking/client/cli"
 	"github.com/spf13/cobra"
 )
+
+const upgradeHandlerFlag = "upgrade-handler"
 
 func main() {
 	prefix := cmp.Or(os.Getenv("EXAMPLED_PREFIX"), sdk.Bech32MainPrefix)
@@ -68,10 +73,12 @@ func rootCommand(home string) *cobra.Command {
 	}
 	accounts, validators := txConfig.SigningContext().AddressCodec(), txConfig.SigningContext().ValidatorAddressCodec()
 	transactions := &cobra.Command{Use: "tx", Short: "Send transactions"}
-	transactions.AddCommand(bankcli.NewTxCmd(accounts), stakingcli.NewTxCmd(validators, accounts), slashingCommand())
+	transactions.AddCommand(bankcli.NewTxCmd(accounts), stakingcli.NewTxCmd(validators, accounts), slashingCommand(), govcli.NewTxCmd(nil))
 	root.AddCommand(genutilcli.InitCmd(basics, home), genutilcli.Commands(txConfig, basics, home))
 	root.AddCommand(keys.Commands(), server.StatusCommand(), transactions)
-	server.AddCommandsWithStartCmdOptions(root, home, newApp, nil, server.StartCmdOptions{})
+	server.AddCommandsWithStartCmdOptions(root, home, newApp, exportState, server.StartCmdOptions{AddFlags: func(start *cobra.Command) {
+		start.Flags().String(upgradeHandlerFlag, "", "Name of the upgrade plan that this release can apply")
+	}})
 	return root
 }
 
