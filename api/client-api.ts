@@ -8,7 +8,7 @@ export type StandardApi = (typeof standardApis)[number]
 const text = z.string().min(1).max(4_096)
 const expression = (description: string) => text.optional().describe(description)
 
-const requestFields = {
+export const requestFields = {
   rpc: text.optional().describe('The JSON-RPC method to call at `api.url`. The answer is its `result`.'),
   params: z
     .unknown()

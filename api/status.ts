@@ -1,8 +1,10 @@
 // The status of Testnets and ChaosExperiments. Aggregates only: a Testnet's status is below 32 KiB at 5,000 nodes.
+
 import { z } from 'zod'
 import { attackFiguresSchema } from './attack.ts'
 import { MAX_CHECKS } from './commands.ts'
 import { conditionsSchema, MAX_CONDITION_MESSAGE_CHARS } from './conditions.ts'
+import { MAX_PROBES } from './probes.ts'
 import { MAX_GROUPS, MAX_NODES } from './testnet.ts'
 import { causeKinds, findingIds } from './verdict.ts'
 
@@ -217,7 +219,7 @@ export const experimentStatusSchema = z
       .describe('The finding that decided a run that has not passed, for programs.'),
     verdict: z
       .array(z.string().max(MAX_VERDICT_LINE_CHARS))
-      .max(findingIds.length + MAX_FAULTS + MAX_CHECKS + MAX_VERDICT_REMARKS + VERDICT_HEADINGS)
+      .max(findingIds.length + MAX_FAULTS + MAX_CHECKS + MAX_PROBES + MAX_VERDICT_REMARKS + VERDICT_HEADINGS)
       .optional()
       .describe('The findings under the titles of their groups, and then the remarks, one line each, for people.'),
     fidelity: z

@@ -80,6 +80,9 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
     const isEmpty = wrong.length === 0 && matchingNodes(selectable.filter(isHonest), select).length === 0
     violations.push(...wrong, ...(isEmpty ? [noMatch(path)] : []))
   }
+  for (const [index, { node }] of (spec.probes ?? []).entries())
+    if (node !== undefined && !known.names.includes(node))
+      violations.push(unknown(['spec', 'probes', index, 'node'], 'node', node, known.names))
   const all = compile(resolveExperiment(experiment), nodes)
   const compiled = all.filter(({ fault }) => isFirst(fault))
   for (const [index, fault] of spec.faults.entries()) {

@@ -1,4 +1,5 @@
 // The record of a run: one JSON file with everything that the verdict needs, so that a run can be judged again later.
+
 import { z } from 'zod'
 import { attackReportSchema } from '../api/attack.ts'
 import { commandRunSchema, MAX_CHECKS } from '../api/commands.ts'
@@ -7,6 +8,7 @@ import { hostFaultStatusSchema, lostDataSchema } from '../api/host-faults.ts'
 import { joinTimeSchema } from '../api/join-time.ts'
 import { exitSchema } from '../api/node-exit.ts'
 import type { NodeEvent } from '../api/observation.ts'
+import { MAX_PROBES, probeRunSchema } from '../api/probes.ts'
 import { promiseFields } from '../api/promises.ts'
 import {
   consensusRoundSchema,
@@ -301,6 +303,8 @@ export const runRecordSchema = z.object({
     .array(commandRunSchema)
     .max(MAX_RUN_FAULTS + MAX_CHECKS)
     .optional(),
+  /** The user's probes, once they have begun. */
+  probes: z.array(probeRunSchema).max(MAX_PROBES).optional(),
   samples: z.array(sampleSchema).max(MAX_SAMPLES),
   events: z.array(z.object({ node, event: eventSchema })).max(MAX_EVENTS),
   /** Changes of the testnet that the experiment did not make. */

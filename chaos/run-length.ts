@@ -122,7 +122,7 @@ export interface RunLength {
 }
 
 export function runLength(
-  experiment: Pick<Experiment, 'steadyState' | 'heal'>,
+  experiment: Pick<Experiment, 'steadyState' | 'heal' | 'probes'>,
   compiled: readonly CompiledFault[],
   pace: Pace,
 ): RunLength {
@@ -134,9 +134,10 @@ export function runLength(
   }
 }
 
-/** Returns the longest time that the user's checks take, in milliseconds. */
-export const checksMs = ({ heal }: Pick<Experiment, 'heal'>): number =>
-  (heal.checks ?? []).reduce((sum, { timeoutMs }) => sum + COMMAND_START_MS + timeoutMs, 0)
+/** Returns the longest time that the user's checks take, with the first and the last try of the probes, in milliseconds. */
+export const checksMs = ({ heal, probes = [] }: Pick<Experiment, 'heal' | 'probes'>): number =>
+  (heal.checks ?? []).reduce((sum, { timeoutMs }) => sum + COMMAND_START_MS + timeoutMs, 0) +
+  Math.max(0, ...probes.map(({ timeoutMs }) => COMMAND_START_MS + 2 * timeoutMs))
 
 /** Shortest interval between rounds of samples with which the record can hold the whole run, milliseconds. */
 export function sampleIntervalMs(

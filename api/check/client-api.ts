@@ -89,8 +89,8 @@ function checkUrl(url: string | undefined): RuleViolation[] {
   return violation(['api', 'url'], 'is not a URL with http://', fix)
 }
 
-/** `names`: the placeholders of the node and the variables of the request. */
-function checkRequest(
+/** Returns the violations of a request and of its expressions. `names`: the placeholders of the node and the variables of the request. */
+export function checkRequest(
   path: Path,
   request: ApiRequest,
   known: readonly string[],

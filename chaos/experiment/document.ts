@@ -19,6 +19,7 @@ import { atItsValue, type Varied, vary } from '../../api/vary.ts'
 import { typesIn, writtenTraits } from '../faults/table.ts'
 import { checkFaults } from './check-faults.ts'
 import { checkLimits } from './check-limits.ts'
+import { checkProbeFields } from './check-probes.ts'
 import { checkSeries } from './check-series.ts'
 import { figureNames } from './limits.ts'
 import { type ChaosExperiment, experimentSchema, runName } from './schema.ts'
@@ -38,6 +39,7 @@ export const checkExperiment = (experiment: ChaosExperiment): RuleViolation[] =>
   ...checkLimits(experiment.spec),
   ...checkApart(experiment),
   ...checkNamesOfChecks(experiment),
+  ...checkProbeFields(experiment),
   ...checkCommandWords(experiment),
 ]
 
@@ -54,6 +56,7 @@ const checkCommandWords = ({ spec }: ChaosExperiment): RuleViolation[] =>
       command: writtenTraits(fault).step?.command ?? [],
     })),
     ...(spec.heal.checks ?? []).map(({ command }, index) => ({ path: ['spec', 'heal', 'checks', index], command })),
+    ...(spec.probes ?? []).map(({ command = [] }, index) => ({ path: ['spec', 'probes', index], command })),
   ].flatMap(({ path, command }) =>
     command.flatMap((word, index) => {
       const at = [...path, 'command', index]
@@ -66,7 +69,7 @@ const checkCommandWords = ({ spec }: ChaosExperiment): RuleViolation[] =>
       return NODE_PLACEHOLDER.test(word)
         ? {
             path: at,
-            message: `\`${word}\` would not be replaced: steps and checks have no placeholders`,
+            message: `\`${word}\` would not be replaced: steps, checks and probes have no placeholders`,
             fix: 'let the program read a variable of `trellis env`, such as TRELLIS_MINER_0_RPC_URL for the node miner-0',
           }
         : []

@@ -1,10 +1,12 @@
 // The ChaosExperiment kind: the faults of a testnet, their times, and the conditions for passing.
 // The schema keeps units as text; `resolveExperiment` (experiment-values.ts) turns a checked document into values.
+
 import { z } from 'zod'
 import { commandFields, MAX_CHECKS } from '../../api/commands.ts'
 import { criteriaFields } from '../../api/criteria.ts'
 import { matrixSchema } from '../../api/experiment-matrix.ts'
 import { documentHeader } from '../../api/metadata.ts'
+import { MAX_PROBES, probeFields } from '../../api/probes.ts'
 import { MAX_FAULTS } from '../../api/status.ts'
 import { duration, percent } from '../../api/units.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -211,6 +213,13 @@ export const experimentSpecSchema = z.strictObject({
       `What to break, and when. Faults may overlap. Each has exactly one of ${faultKinds.map(kind => `\`${kind}\``).join(', ')}. With an empty list the run only observes the testnet, and judges it as after a heal.`,
     ),
   limits: limitListSchema,
+  probes: z
+    .array(z.strictObject({ name: name.describe('Name of the probe, unique among the probes.'), ...probeFields }))
+    .max(MAX_PROBES)
+    .optional()
+    .describe(
+      'Your own commands or requests, which run again and again from the steady state on, also during the faults (docs/commands.md). One that stops succeeding fails the run.',
+    ),
   expect: z
     .enum(expectations)
     .default('healed')
@@ -351,9 +360,10 @@ export function durationOf(fault: FaultSpec): string | undefined {
   return type?.timeLimit?.of(fault[type.kind], fault.duration) ?? fault.duration
 }
 
-/** True when the experiment has a step or a check of the user. */
+/** True when the experiment has a step, a check or a probe of the user. */
 export const hasCommands = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>
-  spec.faults.some(fault => writtenTraits(fault).step) || (spec.heal.checks ?? []).length > 0
+  spec.faults.some(fault => writtenTraits(fault).step) ||
+  [...(spec.heal.checks ?? []), ...(spec.probes ?? [])].length > 0
 
 /** True when the experiment only starts other runs. */
 export const isSeries = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>

@@ -69,6 +69,12 @@ const rules: readonly Rule[] = [
     fieldPath: '.duration',
   },
   needsImage('spec.heal.checks[]'),
+  { ...needsImage('spec.probes[]'), rule: '!has(self.command) || has(self.image)' },
+  {
+    path: 'spec.probes[]',
+    rule: 'has(self.request) ? !has(self.command) && has(self.node) != has(self.request.url) : has(self.command)',
+    message: 'a probe has either a command, or a request with one of node and request.url',
+  },
   {
     path: `${FAULT}.when`,
     rule: 'has(self.height) ? !has(self.event) : has(self.event) || has(self.after)',
@@ -151,6 +157,7 @@ export const experimentRules: KindRules = {
     'spec.faults': ['name'],
     ...Object.assign({}, ...allFaultTypes.map(({ serverRules }) => serverRules?.listKeys)),
     'spec.heal.checks': ['name'],
+    'spec.probes': ['name'],
     'spec.matrix': ['field'],
     'status.conditions': ['type'],
   },

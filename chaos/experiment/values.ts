@@ -2,6 +2,7 @@
 
 import { resolveCommand, type UserCommand } from '../../api/commands.ts'
 import type { Criteria } from '../../api/criteria.ts'
+import { type Probe, resolveProbe } from '../../api/probes.ts'
 import { milliseconds, percentage } from '../../api/units.ts'
 import { type FaultAction, resolveAction, traitsOf } from '../faults/table.ts'
 import { type Limit, resolveLimit } from './limits.ts'
@@ -75,6 +76,7 @@ export interface Experiment {
   /** Each repetition is a fault of its own. */
   readonly faults: readonly ExperimentFault[]
   readonly limits?: readonly Limit[] | undefined
+  readonly probes?: readonly Probe[] | undefined
   /** Absent when the network is expected to heal. */
   readonly expect?: 'apart' | undefined
   readonly heal: {
@@ -111,6 +113,7 @@ export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes
     steadyState: { withinMs: milliseconds(steadyWithin), samples: steadySamples, finalizing },
     faults: resolveFaults(spec.faults),
     ...(spec.limits && { limits: spec.limits.map(resolveLimit) }),
+    ...(spec.probes?.length && { probes: spec.probes.map(resolveProbe) }),
     ...(spec.expect === 'apart' && { expect: spec.expect }),
     heal: {
       withinMs: healWithinMs(spec),
@@ -126,10 +129,11 @@ export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes
   }
 }
 
-/** Returns the commands of the steps and of the checks. */
-export const commandsOf = ({ faults, heal }: Experiment): UserCommand[] => [
+/** Returns the commands of the steps, the checks and the probes. */
+export const commandsOf = ({ faults, heal, probes = [] }: Experiment): UserCommand[] => [
   ...faults.flatMap(({ action }) => traitsOf(action).step ?? []),
   ...(heal.checks ?? []),
+  ...probes.flatMap(({ command, image, timeoutMs }) => (command ? { command, image, timeoutMs } : [])),
 ]
 
 export const repetitionName = (name: string, number: number): string => `${name}-${number}`

@@ -10,7 +10,7 @@ import { commandsOf } from '../experiment/values.ts'
 import type { FaultWindow } from '../record.ts'
 import { reasonOf } from './reason.ts'
 import type { Session } from './session.ts'
-import type { CommandEnd } from './target.ts'
+import type { CommandEnd, Commands } from './target.ts'
 
 /** The limit for the output of all commands of a run together, because a resume state must fit into a ConfigMap. */
 const MAX_RUN_OUTPUT_CHARS = 128 * 1_024
@@ -83,25 +83,32 @@ async function runOnce(
     end = { output: '', problem: `${run.startedAt === null ? 'could not be started' : 'was lost'}: ${reasonOf(error)}` }
   }
   clearTimeout(timer)
-  const redactor = new Redactor()
-  redactor.learn(commands.secrets.flatMap(secret => [secret, secret.replace(/^0x/, '')]))
   const room = Math.min(MAX_OUTPUT_CHARS, Math.floor(MAX_RUN_OUTPUT_CHARS / commandsOf(session.experiment).length))
   run.endedAt = now()
-  run.output = lastChars(redactor.text(printable(end.output)), room)
+  run.output = recordedText(commands, end.output, room)
   if (end.exitCode !== undefined) return Object.assign(run, { exitCode: end.exitCode })
   const stopped = timeUp.signal.aborted
     ? `was killed after its timeout of ${span(command.timeoutMs)}`
     : 'was killed, because the run was aborted'
-  return Object.assign(run, { problem: redactor.text(end.problem ?? stopped).slice(0, MAX_PROBLEM_CHARS) })
+  return Object.assign(run, {
+    problem: recordedText(commands, end.problem ?? stopped, Infinity).slice(0, MAX_PROBLEM_CHARS),
+  })
 }
 
 /** Chooses as `trellis env` does: the first node that works, and a seed only if there is no other. */
-function chooseNode(session: Session, candidates: readonly string[]): string | undefined {
+export function chooseNode(session: Session, candidates: readonly string[]): string | undefined {
   const { testnet, target, sampler } = session
   const nodes = testnet.nodes.filter(({ name }) => candidates.includes(name) && target.commands!.reaches(name))
   const digests = sampler.rounds.at(-1)?.digests
   const running = nodes.filter(({ name }) => digests?.has(name) && !session.isStopped(name))
   return (running.find(({ role }) => role === 'full' || isProducer({ role })) ?? running[0] ?? nodes[0])?.name
+}
+
+/** Returns the end of a command's output as a record may contain it. */
+export function recordedText({ secrets }: Pick<Commands, 'secrets'>, output: string, maxChars: number): string {
+  const redactor = new Redactor()
+  redactor.learn(secrets.flatMap(secret => [secret, secret.replace(/^0x/, '')]))
+  return lastChars(redactor.text(printable(output)), maxChars)
 }
 
 /** Removes what would control the terminal that shows a report. */

@@ -54,15 +54,21 @@ export async function preflight(session: Session): Promise<void> {
   }
 }
 
-/** Prepares the steps and checks. A script may bring steps later. Throws PreflightFailed when they cannot run. */
+/** Prepares the steps, checks and probes. A script may bring steps later. Throws PreflightFailed when they cannot run. */
 export async function prepareCommands({ experiment, target, signal }: Session, isScripted: boolean): Promise<void> {
   const all = commandsOf(experiment)
-  if (all.length === 0 && !isScripted) return
+  const { probes = [] } = experiment
+  const hasAny = all.length + probes.length > 0
+  if (!hasAny && !isScripted) return
   try {
-    if (all.length > 0 && !target.commands) throw new Error('they need processes or pods')
+    if (hasAny && !target.commands) throw new Error('they need processes or pods')
     await target.commands?.prepare(all, signal)
+    for (const { node, request } of probes) {
+      if (node && !target.commands!.reaches(node)) throw new Error(`give the group of ${node} \`expose: {}\``)
+      if (request) target.commands!.sender(request, node ?? '')
+    }
   } catch (error) {
-    if (!signal.aborted) throw new PreflightFailed([`steps and checks cannot run: ${reasonOf(error)}`])
+    if (!signal.aborted) throw new PreflightFailed([`steps, checks and probes cannot run: ${reasonOf(error)}`])
   }
 }
 

@@ -22,6 +22,7 @@ export const resumeStateSchema = runRecordSchema
     windows: true,
     starts: true,
     commands: true,
+    probes: true,
     canaries: true,
     notes: true,
     exits: true,
@@ -55,6 +56,8 @@ export function resumeStateOf(record: RunRecord): ResumeState {
     windows: withinLinks(windows),
     ...(starts && { starts }),
     ...(commands && { commands }),
+    // Another runner does not continue them, so only what they have missed still counts.
+    ...(record.probes && { probes: record.probes.map(run => ({ ...run, passes: run.passes.slice(0, 1) })) }),
     canaries,
     notes: notes.slice(-MAX_KEPT_NOTES),
     ...(exits && { exits: keptExits(exits) }),

@@ -10,6 +10,7 @@ import { runChecks } from './commands.ts'
 import { collectEvents } from './event-collector.ts'
 import { injectFaults } from './injection.ts'
 import { PreflightFailed, preflight, prepareCommands, whyNotFollowing } from './preflight.ts'
+import { startProbes } from './probes.ts'
 import type { RunProgress } from './progress.ts'
 import { reasonOf } from './reason.ts'
 import { recover } from './recovery.ts'
@@ -83,6 +84,7 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
     await preflight(session)
     await prepareCommands(session, script !== undefined)
   }
+  let endProbes = async (): Promise<void> => {}
   await record(
     session,
     async () => {
@@ -95,21 +97,31 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
         if (unfit) throw new PreflightFailed([unfit])
         if (!record.steady || (session.signal.aborted && record.windows.length === 0)) return
         await watched
+        endProbes = await startProbes(session)
         await (script ? injectScript(session, script, syncs, abort) : injectFaults(session, options.endsBy))
       } finally {
         syncs.end()
       }
       if (!session.signal.aborted) await recover(session)
     },
-    abort,
+    { vanished: abort, endProbes: () => endProbes() },
   )
   // Another build, or code that only a fault has reached, may not follow either.
   if (target.timeLapse) session.recorder.record.aborted ??= (await whyNotFollowing(session)) ?? null
   return session.record
 }
 
+interface RecordHooks {
+  readonly vanished: (reason: string) => void
+  readonly endProbes: () => Promise<void>
+}
+
 /** Samples every node and follows its events while `work` runs. */
-async function record(session: Session, work: () => Promise<void>, vanished: (reason: string) => void): Promise<void> {
+async function record(
+  session: Session,
+  work: () => Promise<void>,
+  { vanished, endProbes }: RecordHooks,
+): Promise<void> {
   const { recorder, sampler, clients, signal, testnet, now } = session
   const collecting = new AbortController()
   const history = testnet.nodes.length <= MAX_NODES_WITH_HISTORY
@@ -137,6 +149,7 @@ async function record(session: Session, work: () => Promise<void>, vanished: (re
     await Promise.all(collectors)
     // What a check does to the chain is not judged, so the record of the nodes ends here.
     recorder.phase('done')
+    await endProbes()
     await session.noteChanges()
     if (isComplete) await runChecks(session)
     if (signal.aborted) recorder.record.aborted = reasonOf(signal.reason)

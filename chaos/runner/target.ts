@@ -9,10 +9,12 @@
 //   contain the fault's own end and are not renewed, because a late renewal would repeat them.
 // - `put` with an id that is in force replaces that item without a gap, and its counters continue.
 // - `end` of an item that is not in force is not an error.
+
 import type { UserCommand } from '../../api/commands.ts'
 import type { DataLoss, HostFault, HostFaultStatus, LostData } from '../../api/host-faults.ts'
 import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus } from '../../api/observation.ts'
+import type { ProbeRequest, ProbeTry } from '../../api/probes.ts'
 import type { TimeLapse } from '../../foundation/time-lapse.ts'
 import type { NodeExit, TestnetChange, TestnetFacts } from '../record.ts'
 import type { NodeCallOptions, NodeEndpoint } from './node-client.ts'
@@ -122,6 +124,10 @@ export interface Commands {
   prepare(commands: readonly UserCommand[], signal: AbortSignal): Promise<void>
   /** Resolves when the command has ended. Rejects with the reason when it cannot be started. */
   run(command: UserCommand, request: CommandRequest): Promise<CommandEnd>
+  /** Makes all tries of a probe, where `run` would cost too much for each. Throws when they cannot go on. */
+  repeat?(command: UserCommand, request: RepeatRequest): AsyncIterable<ProbeTry>
+  /** Returns a function that sends the request of a probe once. @throws when the node has no such endpoint */
+  sender(request: ProbeRequest, node: string): (timeoutMs: number) => Promise<CommandEnd>
   /** Ends a command that an earlier runner started. */
   abandon?(id: string): Promise<void>
 }
@@ -134,6 +140,12 @@ export interface CommandRequest {
   readonly onStart: () => void
   /** Kills the command with all its processes. The result then has only the output. */
   readonly signal: AbortSignal
+}
+
+export interface RepeatRequest extends Omit<CommandRequest, 'onStart'> {
+  readonly everyMs: number
+  /** No further try begins once it has aborted. */
+  readonly ending: AbortSignal
 }
 
 export interface CommandEnd {

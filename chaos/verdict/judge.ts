@@ -21,6 +21,7 @@ import { historyOf, type RunHistory } from './history/history.ts'
 import { checkCommands } from './limits/commands.ts'
 import { checkOwnLimits } from './limits/limits.ts'
 import { phasesOf } from './limits/phases.ts'
+import { checkProbes } from './limits/probes.ts'
 import { checkAlarms } from './liveness/alarms.ts'
 import { checkHealedOrApart, onEachSide, onOneChain } from './liveness/apart.ts'
 import { checkAttack } from './liveness/attack.ts'
@@ -104,6 +105,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
   const results = [
     ...findingIds.map(id => ({ id, ...checks[id], ...resultOf(history, id) })),
     ...checkCommands(history),
+    ...checkProbes(history),
   ]
   // What still had time when the run ended for another reason has not failed.
   const wasCutShort = record.aborted !== null || results.some(({ answers }) => answers.some(isFinalFailure))

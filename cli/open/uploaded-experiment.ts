@@ -1,7 +1,9 @@
 // Starts an experiment from a file that the user chose in the page.
+
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { hasCommands } from '../../chaos/experiment/schema.ts'
 import { writtenTraits } from '../../chaos/faults/table.ts'
 import { parseResources } from '../../chaos/resources.ts'
 import { readExperiment } from '../../sdk/documents.ts'
@@ -21,6 +23,8 @@ export async function startUploaded(
       `${name} has a fault \`replace\`, and the page does not start other programs`,
       'use `trellis chaos run`',
     )
+  if (hasCommands({ spec }))
+    throw new UsageError(`${name} has commands or probes, which the page does not start`, 'use `trellis chaos run`')
   if (spec.matrix !== undefined)
     throw new UsageError(`${name} has a \`matrix\`, and the page cannot compare runs`, 'use `trellis chaos run`')
   const folder = await mkdtemp(join(tmpdir(), 'trellis-page-'))

@@ -28,7 +28,8 @@ export const apiTargetOf = ({ host, api, speaks }: ApiClient) => ({
 })
 
 /** Returns a value as the beginning of its JSON. */
-export const shownJson = (value: unknown): string => truncated(JSON.stringify(value) ?? 'nothing', MAX_SHOWN_CHARS)
+export const shownJson = (value: unknown, maxChars = MAX_SHOWN_CHARS): string =>
+  truncated(JSON.stringify(value) ?? 'nothing', maxChars)
 
 /** The JSON of the answer, whatever its status. @throws Error when it does not come within the limits, or is no JSON */
 export const postJson = (url: string, value: unknown, limits: JsonRequestOptions): Promise<unknown> =>

@@ -43,7 +43,13 @@ export function exposedEndpoints(spec: Testnet['spec'], group: TestnetGroup): Ma
 export const serviceUrls = (input: Input, group: Group, password?: string): Endpoints =>
   urlsAt(`${groupObject(input.expanded.name, group.name)}.${input.namespace}.svc`, input, group, password)
 
-function urlsAt(host: string, { spec }: Input, group: Group, password?: string): Endpoints {
+/** Returns the URLs of the endpoints of a group at this host. */
+export function urlsAt(
+  host: string,
+  { spec }: Pick<Input, 'spec'>,
+  group: Pick<Group, 'spec'>,
+  password?: string,
+): Endpoints {
   const url = (template: string): string =>
     password === undefined
       ? fill(template.replace(/\/\/[^/@]*@/, '//'), { host, password: '' })

@@ -39,7 +39,7 @@ export function whyNot(
   if (hasCommands(experiment) && !testnet.spec.groups.some(({ expose, count }) => expose && count > 0))
     return {
       reason: 'Unsupported',
-      message: `steps and checks reach only exposed nodes: give a group of Testnet ${testnet.metadata.name} \`expose: {}\``,
+      message: `steps, checks and probes reach only exposed nodes: give a group of Testnet ${testnet.metadata.name} \`expose: {}\``,
     }
   const faults = checkAgainst(documentOf(experiment), testnet.metadata.name, nodes)
   if (faults.length > 0) return { reason: 'Invalid', message: problemLines(faults).join('; ') }

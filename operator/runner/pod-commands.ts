@@ -1,22 +1,29 @@
-// The steps and checks of an experiment as pods.
+// The steps, checks and probes of an experiment as pods.
+
 import type { UserCommand } from '../../api/commands.ts'
-import type { Testnet } from '../../api/testnet.ts'
+import { type ProbeTry, probedUrl } from '../../api/probes.ts'
+import { seedOf, type Testnet } from '../../api/testnet.ts'
 import { COMMAND_START_MS } from '../../chaos/run-length.ts'
-import type { CommandEnd, CommandRequest, Commands } from '../../chaos/runner/target.ts'
+import type { CommandEnd, CommandRequest, Commands, RepeatRequest } from '../../chaos/runner/target.ts'
+import { apiPassword } from '../../clients/presets/endpoints.ts'
+import { requestSender } from '../../clients/probes/request-sender.ts'
 import { span } from '../../foundation/format.ts'
 import { OutputTail } from '../../foundation/output-tail.ts'
 import { pause } from '../../foundation/pause.ts'
 import { chainAccess, commandSecrets } from '../../testnet/endpoints.ts'
 import { placements } from '../../testnet/expand.ts'
-import { MAX_LISTED_NODES } from '../build/expose.ts'
+import { MAX_LISTED_NODES, urlsAt } from '../build/expose.ts'
+import { nodeHost } from '../build/names.ts'
 import type { Api } from '../runtime/api.ts'
 import { isConflict } from '../runtime/api-error.ts'
 import { collectionPath, type ObjectName, objectPath, resources } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
 import { COMMAND_CONTAINER, commandPod, commandStateOf } from './command-pod.ts'
 import { persistently } from './persistently.ts'
+import { probeLoop, readProbeLoop } from './probe-loop.ts'
 
 const POLL_MS = 500
+const PROBE_POLL_MS = 1_000
 const REQUEST_WITHIN_MS = 15_000
 const LOG_LINES = 200
 /** Anyone who may annotate the experiment can change its script, without the check of the admission policy. */
@@ -31,6 +38,8 @@ export interface PodCommandsOptions {
   /** Begins the names of the pods. It is the same for all runners of one run, and for no other run. */
   readonly prefix: string
   readonly isScripted: boolean
+  /** The absolute end of the run, milliseconds since the epoch. */
+  readonly endsBy: number
   /** Ends all requests, also those that clean up after an abort. */
   readonly signal: AbortSignal
 }
@@ -79,7 +88,47 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
     }
   }
 
-  return {
+  /** Runs the loop of a probe in one pod, and reads the tries from its log. */
+  async function* repeat(command: UserCommand, request: RepeatRequest): AsyncGenerator<ProbeTry> {
+    const { id, node, everyMs, ending } = request
+    const loop = { ...command, command: probeLoop(command, everyMs), timeoutMs: options.endsBy - Date.now() }
+    const [done, started] = [new AbortController(), Promise.withResolvers<void>()]
+    let lost: Error | undefined
+    const ended = commands
+      .run(loop, { id, node, onStart: started.resolve, signal: AbortSignal.any([request.signal, done.signal]) })
+      .then(({ problem, output }) => new Error(`its shell ${problem ?? `ended: ${output.trim().split('\n').at(-1)}`}`))
+      .catch((error: Error) => error)
+      .then(error => (lost = error))
+    const path = objectPath(resources.pods, nameOf(id), 'log')
+    let last = { number: 0, to: 0 }
+    try {
+      await Promise.race([started.promise, ended])
+      while (!request.signal.aborted) {
+        if (lost) throw lost
+        const isEnding = ending.aborted
+        // The time has whole seconds, so a try may be read again.
+        const sinceTime = new Date(Math.floor(last.to / 1_000) * 1_000).toISOString()
+        const query = { container: COMMAND_CONTAINER, timestamps: 'true', sinceTime }
+        const log = await retried(() => api.text({ method: 'GET', path, query, signal })).catch(error => {
+          throw lost ?? error
+        })
+        const { tries, isBusy } = readProbeLoop(log)
+        const fresh = tries.filter(({ number }) => number > last.number)
+        for (const each of fresh) {
+          if (each.number > last.number + 1) throw new Error('a try is missing in the log of its pod')
+          last = each
+          yield each
+        }
+        if (ending.aborted && (fresh.length > 0 || (isEnding && !isBusy))) return
+        await pause(PROBE_POLL_MS, request.signal)
+      }
+    } finally {
+      done.abort()
+      await ended
+    }
+  }
+
+  const commands: Commands = {
     // The keys do not depend on the prefix of addresses, which only a node knows.
     secrets: commandSecrets(testnet, await chainAccess(testnet, { prefix: 'any' })),
     reaches,
@@ -97,7 +146,7 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
     },
     run: async (command, request) => {
       const { id, node } = request
-      if (isScripted && !id.startsWith('check-')) throw new Error(NO_SCRIPTED_STEPS)
+      if (isScripted && id.startsWith('step-')) throw new Error(NO_SCRIPTED_STEPS)
       const wanted = await podOf(id, command, node)
       try {
         const { metadata } = await retried(() => writer.create(resources.pods, wanted, signal)).catch(async error => {
@@ -113,6 +162,14 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
         await abandon(id).catch(() => {})
       }
     },
+    repeat,
+    sender: (request, node) => {
+      const spec = testnet.spec.groups.find(({ name }) => name === nodes.find(each => each.name === node)?.group)
+      const host = nodeHost(testnet.metadata.name, node, runner.namespace!)
+      const endpoints = spec && urlsAt(host, testnet, { spec }, apiPassword(seedOf(testnet)))
+      return requestSender(request, probedUrl(request, node, endpoints))
+    },
     abandon,
   }
+  return commands
 }

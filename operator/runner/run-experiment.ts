@@ -188,7 +188,7 @@ async function finalStatus(
     let startedAt = resumeState?.phases.find(({ phase }) => phase === 'inject')?.at
     let testnetGone = false
     const commands =
-      commandsOf(experiment).length === 0
+      commandsOf(experiment).length === 0 && !experiment.probes
         ? undefined
         : await podCommands({
             api,
@@ -197,6 +197,7 @@ async function finalStatus(
             runner: { namespace: name.namespace, name: holder },
             prefix: `${name.name}--${stored.metadata.uid?.slice(0, 8)}`,
             isScripted: script !== undefined,
+            endsBy,
             signal,
           })
     const record = await recordExperiment({

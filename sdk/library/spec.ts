@@ -2058,6 +2058,83 @@ export interface ExperimentDocument {
       name?: string
     }[]
     /**
+     * Your own commands or requests, which run again and again from the steady state on, also during the faults (docs/commands.md). One that stops succeeding fails the run. At most 8 items.
+     *
+     * @maxItems 8
+     */
+    probes?: {
+      /**
+       * Name of the probe, unique among the probes. For example `halves`. At most 63 characters.
+       */
+      name: string
+      /**
+       * The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
+       *
+       * @minItems 1
+       * @maxItems 64
+       */
+      command?: string[]
+      /**
+       * On Kubernetes, where a `command` requires it: the container image in which it runs. It must have `sh`, `sleep` and `tail`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+       */
+      image?: string
+      /**
+       * An HTTP request, in the place of a `command`.
+       */
+      request?: {
+        /**
+         * The URL, with `http://`, of a server that is no node. Not with `node`. At most 4096 characters.
+         */
+        url?: string
+        /**
+         * The endpoint of `node` that gets the request, such as `rest`. Default: `rpc`. At most 15 characters.
+         */
+        endpoint?: string
+        /**
+         * HTTP headers of the request.
+         */
+        headers?: {
+          [k: string]: string
+        }
+        /**
+         * The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+         */
+        rpc?: string
+        /**
+         * The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+         */
+        params?: unknown
+        /**
+         * The path of a GET request. At most 4096 characters.
+         */
+        get?: string
+        /**
+         * The path of a POST request. At most 4096 characters.
+         */
+        post?: string
+        /**
+         * The body of `post`, which is sent as JSON. A text is sent as it is.
+         */
+        body?: unknown
+        /**
+         * A JSONata expression that must be true for the answer. `$previous` is the answer before it, and in the first try the same one. Default: any answer that is no error. At most 4096 characters.
+         */
+        expect?: string
+      }
+      /**
+       * The node that gets the `request`, or to which `TRELLIS_RPC_URL` leads. Default for a `command`: the first node. At most 253 characters.
+       */
+      node?: string
+      /**
+       * The time from the end of one try to the next. Default: `1s`. A duration, from `100ms` to `1h`.
+       */
+      every?: string
+      /**
+       * A try that takes longer fails the run, unless the machine was late. Default: `10s`. A duration, from `100ms` to `1h`.
+       */
+      timeout?: string
+    }[]
+    /**
      * The outcome that passes. `healed`: all nodes follow one chain again. `apart`: the sides of a partition finalize different blocks, and each keeps its own chain. Default: `healed`.
      */
     expect?: 'healed' | 'apart'

@@ -102,7 +102,7 @@ export interface ShrinkOptions extends SearchOptions {
 /** The limits of a scripted experiment are those of a file. */
 export interface ScriptOptions
   extends JudgeOptions,
-    Pick<WrittenSpec, 'seed' | 'steadyState' | 'limits' | 'expect' | 'heal' | 'injector' | 'whenBusy'> {
+    Pick<WrittenSpec, 'seed' | 'steadyState' | 'limits' | 'probes' | 'expect' | 'heal' | 'injector' | 'whenBusy'> {
   /** The name of the experiment in reports. Default: `script`. */
   readonly name?: string
   /** The longest time from the first fault to the end of the script. After it the faults are lifted. Default: `10m`. */

@@ -1,6 +1,8 @@
-// The steps and checks of an experiment as processes of this machine.
+// The steps, checks and probes of an experiment as processes of this machine.
+import { probedUrl } from '../../api/probes.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import type { Commands } from '../../chaos/runner/target.ts'
+import { requestSender } from '../../clients/probes/request-sender.ts'
 import { secretsIn } from '../../foundation/redaction.ts'
 import type { TestnetRecord } from '../../local/record.ts'
 import { runCommand } from '../../local/run-command.ts'
@@ -26,6 +28,8 @@ export function localCommands(record: TestnetRecord, env: NodeJS.ProcessEnv): Co
       access = (await localAccess(record, { value: rows, notes: [] })).value
       secrets.push(...commandSecrets(record.testnet as Testnet, access))
     },
+    sender: (request, node) =>
+      requestSender(request, probedUrl(request, node, access.nodes.find(({ name }) => name === node)?.endpoints)),
     run: ({ command }, request) => {
       const node = access.nodes.find(({ name }) => name === request.node)!
       return runCommand(command, { ...inherited, ...environmentAt(access, node) }, request)

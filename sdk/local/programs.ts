@@ -78,7 +78,11 @@ export function withPrograms(
   })
   const { heal } = experiment.spec
   const checks = heal.checks?.map(check => located(check, `check ${check.name}`))
-  return { ...experiment, spec: { ...experiment.spec, faults, heal: { ...heal, ...(checks && { checks }) } } }
+  const probes = experiment.spec.probes?.map(({ command, ...probe }) =>
+    command ? located({ ...probe, command }, `probe ${probe.name}`) : probe,
+  )
+  const found = { faults, heal: { ...heal, ...(checks && { checks }) }, ...(probes && { probes }) }
+  return { ...experiment, spec: { ...experiment.spec, ...found } }
 }
 
 function checkArguments(args: readonly string[], spec: Testnet['spec'], fault: string): void {

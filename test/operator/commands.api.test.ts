@@ -32,8 +32,9 @@ const command = { command: ['sh', '-c', 'echo $$'], image: 'tools:1' }
 const cut = { name: 'cut', duration: '10s', partition: { shape: 'halves' } }
 const withStep = { faults: [{ name: 'deploy', run: command }] }
 const withCheck = { faults: [cut], heal: { checks: [{ name: 'mine', ...command }] } }
+const withProbe = { faults: [cut], probes: [{ name: 'mine', node: 'miners-0', request: { rpc: 'a', params: [1] } }] }
 const schedule = { cron: '0 0 1 1 *' }
-const REFUSED = /steps and checks run as pods/
+const REFUSED = /steps, checks and probes run as pods/
 
 describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('steps and checks in a cluster', () => {
   let cluster: SimulatedCluster
@@ -129,7 +130,7 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('s
   })
 
   test('may be written only by users who may create pods and read Secrets', async () => {
-    for (const spec of [withStep, withCheck, { ...withStep, schedule }]) {
+    for (const spec of [withStep, withCheck, withProbe, { ...withStep, schedule }]) {
       for (const user of ['nobody', 'pods', 'secrets']) await expect(tryOut(user, spec), user).rejects.toThrow(REFUSED)
       await tryOut('author', spec)
     }
@@ -168,7 +169,16 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('s
     onTestFinished(() => api.close())
     const testnet = testnetDocument(checkStored((await cluster.get(testnets, namespace, 'net'))!).valid!)
     const writer = new Writer(api, alwaysLeader)
-    return await podCommands({ api, writer, testnet, runner, prefix: experiment, isScripted, signal: never })
+    return await podCommands({
+      api,
+      writer,
+      testnet,
+      runner,
+      prefix: experiment,
+      isScripted,
+      endsBy: Date.now() + 600_000,
+      signal: never,
+    })
   }
   const timed = { ...command, timeoutMs: 10_000 }
   const request = (id: string, signal = never) => ({ id, node: 'miners-1', signal, onStart: () => {} })

@@ -15,14 +15,14 @@ beforeAll(() =>
 afterAll(() => cli.remove())
 
 const sh = (script: string, more: object = {}) => ({ command: ['sh', '-c', script], ...more })
-const fileOf = (faults: object[], checks: object[] = []): string =>
+const fileOf = (faults: object[], checks: object[] = [], probes: object[] = []): string =>
   cli.file(
     'experiment.yaml',
     JSON.stringify({
       apiVersion: 'trellis.dev/v1alpha1',
       kind: 'ChaosExperiment',
       metadata: { name: 'own' },
-      spec: { testnet: 'quickstart', steadyState: { samples: 2 }, faults, heal: { observe: '2s', checks } },
+      spec: { testnet: 'quickstart', steadyState: { samples: 2 }, faults, probes, heal: { observe: '2s', checks } },
     }),
   )
 async function run(file: string, ...more: string[]) {
@@ -70,6 +70,24 @@ describe('in full', { tags: 'full', timeout: 240_000 }, () => {
     expect(code, text).toBe(0)
     expect(record.commands!.map(({ node }) => node)).toEqual(Array(4).fill('miner-0'))
     expect(text).toContain('of 30 transfers the miners have executed 30, 30')
+  })
+
+  test('a probe that a fault breaks fails the run, and one that never worked does not count', async () => {
+    const probes = [
+      { name: 'up', node: 'miner-1', every: '200ms', request: { get: '/status', expect: 'head.height > 0' } },
+      { name: 'other', node: 'miner-0', ...sh('test $TRELLIS_NODE = miner-0') },
+      { name: 'never', ...sh('echo $TRELLIS_ACCOUNT_0_PRIVATE_KEY; exit 1') },
+    ]
+    const { code, text, record } = await run(
+      fileOf([{ name: 'crash', duration: '3s', select: { names: ['miner-1'] }, kill: {} }], [], probes),
+    )
+    expect(code, text).toBe(1)
+    expect(text).toMatch(/the probe up did not get the expected answer [^|]* during crash/)
+    expect(judge(record).findings.slice(-3)).toMatchObject([
+      { id: 'probe-up', passed: false, output: expect.stringMatching(/ECONN|hang up/) },
+      { id: 'probe-other', passed: true },
+      { id: 'probe-never', passed: null, output: '(redacted)', figures: { tries: 1 } },
+    ])
   })
 
   test('a step that times out is inconclusive, and what depends on it does not run', async () => {

@@ -222,6 +222,7 @@ test.each([
     commands: {
       secrets: [],
       reaches: () => true,
+      sender: () => expect.unreachable(),
       prepare: async () => {},
       run: async (_, { id, onStart }) => {
         started.push(id)

@@ -963,6 +963,7 @@ spec:
     - name: hasCommands
       expression: >-
         variables.spec.faults.exists(fault, has(fault.run)) ||
+        (has(variables.spec.probes) && size(variables.spec.probes) > 0) ||
         (has(variables.spec.heal) && has(variables.spec.heal.checks) && size(variables.spec.heal.checks) > 0)
     - name: onlyStops
       expression: >-
@@ -977,12 +978,12 @@ spec:
         authorizer.group('').resource('pods').namespace(request.namespace).check('create').allowed() ||
         authorizer.group('batch').resource('jobs').namespace(request.namespace).check('create').allowed()
       reason: Forbidden
-      message: 'steps and checks run as pods: remove them, or ask for the permission to create pods or jobs in this namespace'
+      message: 'steps, checks and probes run as pods: remove them, or ask for the permission to create pods or jobs in this namespace'
     - expression: >-
         !variables.hasCommands || variables.onlyStops ||
         authorizer.group('').resource('secrets').namespace(request.namespace).check('get').allowed()
       reason: Forbidden
-      message: 'steps and checks run as pods with the keys of the testnet: remove them, or ask for the permission to get secrets in this namespace'
+      message: 'steps, checks and probes run as pods with the keys of the testnet: remove them, or ask for the permission to get secrets in this namespace'
 ---
 # Source: trellis/templates/commands.yaml
 apiVersion: admissionregistration.k8s.io/v1

@@ -1044,6 +1044,118 @@ spec:
                       - rule: has(self.atLeast) || has(self.atMost) || has(self.is)
                         message: "a limit needs a bound: give one of atLeast, atMost, is"
                   x-kubernetes-list-type: atomic
+                probes:
+                  description: Your own commands or requests, which run again and again from the steady state on, also during the faults (docs/commands.md). One that stops succeeding fails the run. At most 8 items.
+                  maxItems: 8
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        description: Name of the probe, unique among the probes. For example `halves`. At most 63 characters.
+                      command:
+                        description: The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
+                        minItems: 1
+                        maxItems: 64
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 16384
+                        x-kubernetes-list-type: atomic
+                      image:
+                        description: "On Kubernetes, where a `command` requires it: the container image in which it runs. It must have `sh`, `sleep` and `tail`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                        type: string
+                        minLength: 1
+                        maxLength: 512
+                        pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
+                      request:
+                        description: An HTTP request, in the place of a `command`.
+                        type: object
+                        properties:
+                          url:
+                            description: The URL, with `http://`, of a server that is no node. Not with `node`. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          endpoint:
+                            description: "The endpoint of `node` that gets the request, such as `rest`. Default: `rpc`. At most 15 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 15
+                          headers:
+                            description: HTTP headers of the request.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                          rpc:
+                            description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          params:
+                            description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                            x-kubernetes-preserve-unknown-fields: true
+                          get:
+                            description: The path of a GET request. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          post:
+                            description: The path of a POST request. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          body:
+                            description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                            x-kubernetes-preserve-unknown-fields: true
+                          expect:
+                            description: "A JSONata expression that must be true for the answer. `$previous` is the answer before it, and in the first try the same one. Default: any answer that is no error. At most 4096 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                      node:
+                        description: "The node that gets the `request`, or to which `TRELLIS_RPC_URL` leads. Default for a `command`: the first node. At most 253 characters."
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                      every:
+                        default: 1s
+                        description: "The time from the end of one try to the next. Default: `1s`. A duration, from `100ms` to `1h`."
+                        type: string
+                        maxLength: 32
+                        pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                        x-kubernetes-validations:
+                          - rule: duration(self) >= duration('100ms')
+                            message: must be at least 100ms
+                          - rule: duration(self) <= duration('1h')
+                            message: must be at most 1h
+                      timeout:
+                        default: 10s
+                        description: "A try that takes longer fails the run, unless the machine was late. Default: `10s`. A duration, from `100ms` to `1h`."
+                        type: string
+                        maxLength: 32
+                        pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                        x-kubernetes-validations:
+                          - rule: duration(self) >= duration('100ms')
+                            message: must be at least 100ms
+                          - rule: duration(self) <= duration('1h')
+                            message: must be at most 1h
+                    required:
+                      - name
+                    x-kubernetes-validations:
+                      - rule: "!has(self.command) || has(self.image)"
+                        message: "is missing: in a cluster, name the image in which the command runs"
+                        fieldPath: .image
+                      - rule: "has(self.request) ? !has(self.command) && has(self.node) != has(self.request.url) : has(self.command)"
+                        message: a probe has either a command, or a request with one of node and request.url
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
                 expect:
                   default: healed
                   description: "The outcome that passes. `healed`: all nodes follow one chain again. `apart`: the sides of a partition finalize different blocks, and each keeps its own chain. Default: `healed`."
@@ -1276,7 +1388,7 @@ spec:
                 - rule: "self.faults.all(f, duration(has(f.at) ? f.at : '0s') + duration(has(f.duration) ? f.duration : '0s') <= duration(has(self.duration) ? self.duration : '24h'))"
                   message: "a fault ends after the run: end it earlier or raise spec.duration"
                   fieldPath: .faults
-                - rule: (has(self.schedule) && has(oldSelf.schedule)) || [self.testnet == oldSelf.testnet, has(self.portable) == has(oldSelf.portable) && (!has(self.portable) || self.portable == oldSelf.portable), has(self.testnetVersion) == has(oldSelf.testnetVersion) && (!has(self.testnetVersion) || self.testnetVersion == oldSelf.testnetVersion), has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed), has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || self.duration == oldSelf.duration), self.steadyState == oldSelf.steadyState, self.faults == oldSelf.faults, has(self.limits) == has(oldSelf.limits) && (!has(self.limits) || self.limits == oldSelf.limits), self.expect == oldSelf.expect, self.heal == oldSelf.heal, self.injector == oldSelf.injector, self.whenBusy == oldSelf.whenBusy, has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule == oldSelf.schedule), has(self.repeat) == has(oldSelf.repeat) && (!has(self.repeat) || self.repeat == oldSelf.repeat), has(self.matrix) == has(oldSelf.matrix) && (!has(self.matrix) || self.matrix == oldSelf.matrix), self.keep == oldSelf.keep].all(same, same)
+                - rule: (has(self.schedule) && has(oldSelf.schedule)) || [self.testnet == oldSelf.testnet, has(self.portable) == has(oldSelf.portable) && (!has(self.portable) || self.portable == oldSelf.portable), has(self.testnetVersion) == has(oldSelf.testnetVersion) && (!has(self.testnetVersion) || self.testnetVersion == oldSelf.testnetVersion), has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed), has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || self.duration == oldSelf.duration), self.steadyState == oldSelf.steadyState, self.faults == oldSelf.faults, has(self.limits) == has(oldSelf.limits) && (!has(self.limits) || self.limits == oldSelf.limits), has(self.probes) == has(oldSelf.probes) && (!has(self.probes) || self.probes == oldSelf.probes), self.expect == oldSelf.expect, self.heal == oldSelf.heal, self.injector == oldSelf.injector, self.whenBusy == oldSelf.whenBusy, has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule == oldSelf.schedule), has(self.repeat) == has(oldSelf.repeat) && (!has(self.repeat) || self.repeat == oldSelf.repeat), has(self.matrix) == has(oldSelf.matrix) && (!has(self.matrix) || self.matrix == oldSelf.matrix), self.keep == oldSelf.keep].all(same, same)
                   message: "is immutable except for `abort`: create a new experiment for another run"
                 - rule: "!has(oldSelf.schedule) || self.testnet == oldSelf.testnet"
                   message: "a schedule stays with its testnet: create another schedule under another name"
@@ -1578,8 +1690,8 @@ spec:
                     - finding
                     - kind
                 verdict:
-                  description: The findings under the titles of their groups, and then the remarks, one line each, for people. At most 120 items.
-                  maxItems: 120
+                  description: The findings under the titles of their groups, and then the remarks, one line each, for people. At most 128 items.
+                  maxItems: 128
                   type: array
                   items:
                     type: string

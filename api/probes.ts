@@ -1,0 +1,112 @@
+// Probes: commands and requests of the user that must succeed throughout a run (docs/commands.md).
+
+import { z } from 'zod'
+import type { Endpoints } from './access.ts'
+import { requestFields } from './client-api.ts'
+import { commandFields, MAX_OUTPUT_CHARS } from './commands.ts'
+import { ANY_VALUE } from './protocols.ts'
+import { duration, milliseconds } from './units.ts'
+
+export const MAX_PROBES = 8
+/** Two for each start and each end of the 256 faults that a run may have, and some to spare. */
+export const MAX_PROBE_PASSES = 1_100
+/** The first misses name the cause. The try that breaks a probe is kept in any case. */
+export const MAX_PROBE_MISSES = 4
+
+const text = z.string().min(1).max(4_096)
+
+const probeRequest = z.strictObject({
+  url: text.optional().describe('The URL, with `http://`, of a server that is no node. Not with `node`.'),
+  endpoint: z
+    .string()
+    .min(1)
+    .max(15)
+    .optional()
+    .describe('The endpoint of `node` that gets the request, such as `rest`. Default: `rpc`.'),
+  headers: z
+    .record(z.string().regex(/^[\w-]{1,128}$/, 'expected the name of an HTTP header'), text)
+    .optional()
+    .describe('HTTP headers of the request.'),
+  ...requestFields,
+  rpc: requestFields.rpc.describe('The JSON-RPC method to call. The answer is its `result`.'),
+  params: requestFields.params.meta({ ...requestFields.params.meta(), [ANY_VALUE]: true }),
+  body: requestFields.body.meta({ ...requestFields.body.meta(), [ANY_VALUE]: true }),
+  expect: text
+    .optional()
+    .describe(
+      'A JSONata expression that must be true for the answer. `$previous` is the answer before it, and in the first try the same one. Default: any answer that is no error.',
+    ),
+})
+export type ProbeRequest = z.infer<typeof probeRequest>
+
+export const probeFields = {
+  command: commandFields.command.optional().describe(commandFields.command.description!),
+  image: commandFields.image.describe(
+    'On Kubernetes, where a `command` requires it: the container image in which it runs. It must have `sh`, `sleep` and `tail`.',
+  ),
+  request: probeRequest.optional().describe('An HTTP request, in the place of a `command`.'),
+  node: z
+    .string()
+    .min(1)
+    .max(253)
+    .optional()
+    .describe(
+      'The node that gets the `request`, or to which `TRELLIS_RPC_URL` leads. Default for a `command`: the first node.',
+    ),
+  every: duration({ min: '100ms', max: '1h' }).default('1s').describe('The time from the end of one try to the next.'),
+  timeout: duration({ min: '100ms', max: '1h' })
+    .default('10s')
+    .describe('A try that takes longer fails the run, unless the machine was late.'),
+}
+
+/** It has either a command or a request. */
+export type Probe = Omit<z.infer<z.ZodObject<typeof probeFields>>, 'every' | 'timeout'> & {
+  readonly name: string
+  readonly everyMs: number
+  readonly timeoutMs: number
+}
+
+export const resolveProbe = ({
+  every,
+  timeout,
+  ...fields
+}: z.infer<z.ZodObject<typeof probeFields>> & { readonly name: string }): Probe => ({
+  ...fields,
+  everyMs: milliseconds(every),
+  timeoutMs: milliseconds(timeout),
+})
+
+const times = { from: z.number(), to: z.number() }
+
+const probeTrySchema = z.object({
+  ...times,
+  /** Absent when it did not end by itself. A request has 1 for a wrong answer, and 125 when its expression failed. */
+  exitCode: z.int().optional(),
+  /** What ended it instead. Absent together with `exitCode` when it reached its timeout. */
+  problem: z.string().max(MAX_OUTPUT_CHARS).optional(),
+  output: z.string().max(MAX_OUTPUT_CHARS),
+})
+export type ProbeTry = z.infer<typeof probeTrySchema>
+
+/** What a probe has done, in the record. */
+export const probeRunSchema = z.object({
+  name: z.string().max(253),
+  tries: z.int().min(0),
+  /** The longest try that succeeded. */
+  slowestMs: z.number().min(0),
+  /** Of the tries that succeeded, the first two after each start and each end of a fault. */
+  passes: z.array(z.object(times)).max(MAX_PROBE_PASSES),
+  misses: z.array(probeTrySchema).max(MAX_PROBE_MISSES + 1),
+  /** Why it stopped before the end of the observation, if no try was the reason. */
+  problem: z.string().max(MAX_OUTPUT_CHARS).optional(),
+})
+export type ProbeRun = z.infer<typeof probeRunSchema>
+
+/** Returns the URL to which a request goes. `endpoints`: those of the node. @throws Error when it has no such endpoint */
+export function probedUrl({ url, endpoint = 'rpc' }: ProbeRequest, node: string, endpoints: Endpoints = {}): string {
+  const usable = Object.keys(endpoints).filter(name => endpoints[name]!.startsWith('http:'))
+  if (url !== undefined || usable.includes(endpoint)) return url ?? endpoints[endpoint]!
+  throw new Error(
+    `${node} has no HTTP endpoint \`${endpoint}\`: set \`request.endpoint\` to one of ${usable.join(', ')}`,
+  )
+}

@@ -1,0 +1,31 @@
+// Rules between the fields of a probe.
+
+import { checkRequest } from '../../api/check/client-api.ts'
+import type { RuleViolation } from '../../api/errors.ts'
+import type { ChaosExperiment } from './schema.ts'
+
+export const checkProbeFields = ({ spec: { probes = [] } }: ChaosExperiment): RuleViolation[] =>
+  probes.flatMap(({ name, command, image, request, node }, index) => {
+    const path = ['spec', 'probes', index]
+    const { url, endpoint, headers: _, ...sent } = request ?? {}
+    const rules = [
+      [probes.findIndex(other => other.name === name) < index, 'name', 'is that of another probe', 'change it'],
+      [!command && !request, '', `does not say what \`${name}\` tries`, 'add `command` or `request`'],
+      [command && request, 'request', 'cannot be combined with `command`', 'move it into a separate probe'],
+      [image && request, 'image', 'does not apply to a `request`', 'remove it'],
+      [request && !node && !url, 'request', 'does not say where it goes', 'add `node: NAME` beside it, or `url` in it'],
+      [url && (node ?? endpoint), 'request.url', 'cannot be combined with `node` or `endpoint`', 'keep one of the two'],
+      [
+        url && URL.parse(url)?.protocol !== 'http:',
+        'request.url',
+        'is not a URL with http://',
+        'write for example http://127.0.0.1:8545, or use a `command` for TLS',
+      ],
+    ] as const
+    return [
+      ...rules.flatMap(([isBroken, field, message, fix]) =>
+        isBroken ? { path: [...path, ...field.split('.').filter(Boolean)], message, fix } : [],
+      ),
+      ...(request ? checkRequest([...path, 'request'], sent, [], []) : []),
+    ]
+  })

@@ -1,0 +1,39 @@
+import type { ProbeRun, ProbeTry } from '../../../api/probes.ts'
+import { lateTimers, type RecordChange } from '../../../test/fixtures/chaos/record-changes.ts'
+import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
+
+const passesAt = (...times: number[]) => ({ passes: times.map(from => ({ from, to: from + 100 })) })
+const probe =
+  (fields?: Partial<ProbeRun>): RecordChange =>
+  run => {
+    run.experiment = { ...run.experiment, probes: [{ name: 'p', command: ['p'], everyMs: 1_000, timeoutMs: 4_000 }] }
+    if (fields)
+      run.probes = [{ name: 'p', tries: 40, slowestMs: 100, misses: [], ...passesAt(19_000, 21_000), ...fields }]
+  }
+const miss = (to: number, exitCode?: number): ProbeTry => ({
+  from: to - (exitCode ? 100 : 4_000),
+  to,
+  ...(exitCode && { exitCode }),
+  output: 'stale',
+})
+const missed = (...misses: ProbeTry[]) => probe({ misses })
+const busyRunner: RecordChange = run => void Object.assign(run, { contention: [{ at: 29_000, share: 0.8 }] })
+const changed: RecordChange = run => void run.changes.push({ at: 25_000, node: 'a', change: 'restarted' })
+
+testFinding('probe-p', [
+  ['it always succeeds', 'passed', 'succeeded 40 times', probe({})],
+  ['it breaks in a fault', 'promise', /code 1 9.9 s after the first fault began, during cut/, missed(miss(30_000, 1))],
+  ['it breaks after the faults', 'promise', /after the last fault;/, missed(miss(50_000, 1))],
+  ['it breaks before the faults', 'failed-command', 'before any fault', missed(miss(19_900, 1))],
+  ['it cannot tell', 'failed-command', 'exit code 125', missed(miss(30_000, 125))],
+  ['it breaks after it could not tell', 'promise', 'exit code 2', missed(miss(30_000, 125), miss(32_000, 2))],
+  ['it breaks in a changed testnet', 'changed-testnet', 'exit code 1', missed(miss(30_000, 1)), changed],
+  ['it times out', 'promise', 'took longer than 4.0 s', missed(miss(30_000))],
+  ['it times out on a late machine', 'late-machine', 'late', missed(miss(30_000)), lateTimers(25_000, 31_000)],
+  ['it needs the CPU', 'late-machine', 'busy', probe({ misses: [miss(30_000)], slowestMs: 1_000 }), busyRunner],
+  ['it times out after the last sample', 'missing-data', 'past the last sample', missed(miss(63_500))],
+  ['no try met the fault', 'too-short', 'did not run during cut', probe(passesAt(19_000, 20_010, 41_000))],
+  ['one long try spans the fault', 'passed', 'succeeded', probe({ passes: [{ from: 19_000, to: 45_000 }] })],
+  ['it was lost', 'failed-command', 'was lost', probe({ problem: 'was lost: its pod was replaced' })],
+  ['it did not run', 'failed-command', 'did not run', probe()],
+])
