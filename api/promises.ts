@@ -78,6 +78,12 @@ export const promiseFields = {
     .describe(
       'With `true` a transaction may be in two blocks of one chain, because only its execution rejects the second copy. Default: `true` for cometbft and cosmos, otherwise `false`.',
     ),
+  offersTransactionsOnce: z
+    .boolean()
+    .optional()
+    .describe(
+      'With `true` a node offers a transaction only to the peers that it has when it gets it. One that was sent during the faults may then stay in a pool, unless a validator took it and has run since. Default: `true` for bitcoin, otherwise `false`.',
+    ),
   blockWithin: duration({ min: '100ms' })
     .optional()
     .describe(
@@ -130,7 +136,7 @@ export const promisesOfProtocol: Readonly<Record<Protocol | StandardApi, ChainPr
   cometbft,
   // An application may delete blocks whatever the settings of CometBFT say.
   cosmos: { ...cometbft, prunes: true },
-  bitcoin: { ...usual, blocks: 'lottery', finality: 'none' },
+  bitcoin: { ...usual, blocks: 'lottery', finality: 'none', offersTransactionsOnce: true },
   exec: { ...usual, blocks: 'unknown', finality: 'reported', repeatsTransactions: false },
   ethereum: { ...usual, blocks: 'unknown', finality: 'reported', survivesCrash: 'nothing', blockTimes: 'other' },
   // The API does not say from which block a client continues after a restart.

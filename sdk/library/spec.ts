@@ -174,6 +174,10 @@ export interface TestnetDocument {
          */
         repeatsTransactions?: boolean
         /**
+         * With `true` a node offers a transaction only to the peers that it has when it gets it. One that was sent during the faults may then stay in a pool, unless a validator took it and has run since. Default: `true` for bitcoin, otherwise `false`.
+         */
+        offersTransactionsOnce?: boolean
+        /**
          * Longest time that connected, healthy validators with the quorum may need for the next block, during faults and after them. With votes or turns and no leader, it counts once for each validator that is missing. In a rotation, the delays between two turns of a missing validator add up. Where blocks come by chance, they get at least 18 times their mean interval. Default: `15s`, or 10 block intervals if that is longer. A duration, from `100ms` to `168h`.
          */
         blockWithin?: string

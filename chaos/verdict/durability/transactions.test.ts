@@ -58,6 +58,7 @@ const short = heal({ withinMs: 30_000 })
 const restart = all(unlimited, stoppedBy({ kind: 'restart' }, ['a'], 30_000))
 const pause = (to: number | null) => anotherFault({ kind: 'pause' }, ['a'], 30_000, to)
 const guessed = testnet({ guessesTransactions: true })
+const offeredOnce = all(unlimited, testnet({ offersTransactionsOnce: true }))
 const doubled = first('doubled', { blocks: [40, 42].map(height => ({ hash: `m${height}`, height })) })
 const [waiting, lost] = [first('pool'), first('lost')]
 const [lostAt, waitingAt] = [
@@ -112,6 +113,11 @@ testFinding('transactions', [
 
   ['a limit allows one to stay in its pool', 'passed', '1 in a pool', waiting, heal({ lostTransactions: 1 })],
   ['one is back in the pool', 'promise', `${waits}, although it was in a block`, waiting],
+  ['a full node offers it only once', 'passed', '1 in a pool', waiting, offeredOnce, nodeA({ weight: 0 })],
+  ['so did a validator that was then restarted', 'passed', '1 in a pool', waiting, offeredOnce, restart],
+  ['a validator that runs must include it itself', 'promise', waits, waiting, offeredOnce],
+  ['an offer after the faults must arrive', 'too-short', waits, waitingAt(42_000), offeredOnce, nodeA({ weight: 0 })],
+  ['a limit demands it all the same', 'promise', waits, waiting, offeredOnce, mayLose(0), nodeA({ weight: 0 })],
   ['the record is short', 'too-short', waits, waiting, short],
   ['fewer than twenty blocks since its sending', 'too-short', waits, waitingAt(42_000)],
   ['its validator has had no turn', 'too-short', waits, waiting, madeBy('b', times.gone)],

@@ -42,18 +42,17 @@ export function checkTransactions(history: RunHistory): CheckResult {
   const included = count('included') + (repeatsTransactions ? count('doubled') : 0)
   const lost = sent.filter(({ fate }) => fate === 'lost' || fate === 'missing')
   // Nodes keep waiting transactions in memory. Without a limit, those that ended with their node are no fault of the network.
-  const withNode = lost.filter(
-    ({ node, submittedAt }) => history.stopped.has(node) || wasEndedSince(history, node, submittedAt),
-  )
+  const withNode = lost.filter(canary => hasEndedWithNode(history, canary))
   const owed = lostTransactions === undefined ? lost.filter(canary => !withNode.includes(canary)) : lost
   const unclear = sent.filter(({ fate }) => fate === 'unknown')
   const allowed = lostTransactions ?? 0
   // A limit also covers those that stay in a pool, because some clients do not offer a transaction twice.
-  const mayWait = owed.length + unclear.length + count('pool') <= allowed
+  const mayWait = (canary: Canary): boolean =>
+    owed.length + unclear.length + count('pool') <= allowed || mayNotReachValidator(history, canary)
   const each = (some: readonly Canary[], judge: (canary: Canary) => Answer[]): Answer[] =>
     some.flatMap(canary => judge(canary).map(answer => ({ at: canary.submittedAt, nodes: [canary.node], ...answer })))
   const answers = [
-    ...each(sent, canary => (mayWait && canary.fate === 'pool' ? [] : judgeInclusion(history, canary))),
+    ...each(sent, canary => (canary.fate === 'pool' && mayWait(canary) ? [] : judgeInclusion(history, canary))),
     ...each(owed.length > allowed ? owed : [], canary => [judgeLoss(history, canary, withNode.includes(canary))]),
     ...each(owed.length + unclear.length > allowed ? unclear : [], canary => [unclearFate(history, canary)]),
     ...refusals,
@@ -76,6 +75,17 @@ export function checkTransactions(history: RunHistory): CheckResult {
       found.length > 0 ? [] : ['no canary transaction was found: a block must list the ids that `exec.submit` gives'],
     figures: { sent: sent.length, included, lost: lost.length, doubled: count('doubled'), refused },
   }
+}
+
+const hasEndedWithNode = (history: RunHistory, { node, submittedAt }: Canary): boolean =>
+  history.stopped.has(node) || wasEndedSince(history, node, submittedAt)
+
+/** A fault may have taken the only offer of the transaction. A limit of the user demands its inclusion all the same. */
+function mayNotReachValidator(history: RunHistory, canary: Canary): boolean {
+  const { testnet, experiment } = history.record
+  if (!testnet.offersTransactionsOnce || canary.submittedAt > history.faults!.to) return false
+  if ((experiment.heal.lostTransactions ?? experiment.heal.includedWithinMs) !== undefined) return false
+  return history.nodeOf(canary.node)!.weight === 0 || hasEndedWithNode(history, canary)
 }
 
 const nameOf = (history: RunHistory, { id, node, submittedAt }: Canary): string =>

@@ -295,6 +295,9 @@ spec:
                         repeatsTransactions:
                           description: "With `true` a transaction may be in two blocks of one chain, because only its execution rejects the second copy. Default: `true` for cometbft and cosmos, otherwise `false`."
                           type: boolean
+                        offersTransactionsOnce:
+                          description: "With `true` a node offers a transaction only to the peers that it has when it gets it. One that was sent during the faults may then stay in a pool, unless a validator took it and has run since. Default: `true` for bitcoin, otherwise `false`."
+                          type: boolean
                         blockWithin:
                           description: "Longest time that connected, healthy validators with the quorum may need for the next block, during faults and after them. With votes or turns and no leader, it counts once for each validator that is missing. In a rotation, the delays between two turns of a missing validator add up. Where blocks come by chance, they get at least 18 times their mean interval. Default: `15s`, or 10 block intervals if that is longer. A duration, from `100ms` to `168h`."
                           type: string
