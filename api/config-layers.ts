@@ -39,7 +39,10 @@ const testnetFields: readonly (keyof NodeConfig | keyof SidecarConfig)[] = [
 ]
 
 /** The layers of every node by its name; merging them gives the configuration again. */
-export function splitLayers(configs: readonly (NodeConfig | SidecarConfig)[]): Map<string, NodeLayers> {
+export function splitLayers(all: readonly (NodeConfig | SidecarConfig)[]): Map<string, NodeLayers> {
+  // A service replaces the lists in the testnet's layer, which must not depend on it. All else may contain its secrets.
+  const services = all.filter(config => 'service' in config)
+  const configs = all.filter(config => !('service' in config))
   const open = new Map<string, { config: NodeConfig | SidecarConfig; plain: ConfigLayer; keys: ConfigLayer }>()
   for (const config of configs) open.set(config.name, { config, ...withoutSecrets(config) })
   const testnet = shared([...open.values()].map(({ plain }) => only(plain, testnetFields)))
@@ -49,12 +52,16 @@ export function splitLayers(configs: readonly (NodeConfig | SidecarConfig)[]): M
     const members = [...open.values()].filter(({ config }) => config.group === group)
     groups.set(group, shared(members.map(({ plain }) => rest(plain, testnet))))
   }
-  return new Map(
-    [...open].map(([name, { config, plain, keys }]) => {
+  return new Map([
+    ...[...open].map(([name, { config, plain, keys }]): [string, NodeLayers] => {
       const group = groups.get(config.group) ?? {}
       return [name, { testnet, group, node: rest(rest(plain, testnet), group), keys }]
     }),
-  )
+    ...services.map(({ genesis: _, ...keys }): [string, NodeLayers] => [
+      keys.name,
+      { testnet, group: {}, node: {}, keys },
+    ]),
+  ])
 }
 
 function withoutSecrets(config: NodeConfig | SidecarConfig): { plain: ConfigLayer; keys: ConfigLayer } {

@@ -35,7 +35,7 @@ export const environment = z.record(z.string().min(1).max(256), z.string().max(4
 const command = z.array(clientText).min(1).max(64)
 const commands = z.array(command).max(16)
 /** Kubernetes allows 15 characters in the name of a port. */
-const shortName = z
+export const shortName = z
   .string()
   .max(15)
   .regex(/^[a-z][a-z0-9]*(-[a-z0-9]+)*$/, 'expected lowercase letters, digits and dashes')

@@ -44,7 +44,7 @@ export const protocolOfClient = {
   exec: 'exec',
 } as const satisfies Record<ClientName | 'exec', Protocol>
 
-const MAX_FILE_CHARS = 262_144
+export const MAX_FILE_CHARS = 262_144
 
 /** The ports of each client by name, with the numbers at which its users expect them. */
 export const usualPorts = {

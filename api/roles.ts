@@ -3,8 +3,14 @@
 export const roleNames = ['bootstrap', 'validator', 'miner', 'full', 'light', 'load', 'attacker', 'twin'] as const
 export type Role = (typeof roleNames)[number]
 
+/** The role under which lists of processes show a service. No group can have it. */
+export const SERVICE_ROLE = 'service'
+export const isService = ({ role }: { readonly role?: string | undefined }): boolean => role === SERVICE_ROLE
+
 /** A twin has the key of a validator, and runs only during a fault `twins`. It is neither expected to answer nor judged. */
 export const isTwin = ({ role }: { readonly role?: string }): boolean => role === 'twin'
+/** Whether a process counts for the heads and the conditions of its testnet. Twins and services do not. */
+export const followsChain = (process: { readonly role?: string }): boolean => !isTwin(process) && !isService(process)
 export const TWIN_NOTE = 'runs only during a fault `twins`'
 
 /** The two words for the role that produces blocks. */

@@ -1,13 +1,16 @@
 // The configuration of the sidecar of one node whose program is a client of another project: written by the supervisor or the operator, read by
 // clients/sidecar/main.ts.
+
 import { z } from 'zod'
 import { alarmSettings } from './alarm.ts'
 import { apiSettings, produceRequest, standardApis, submitRequest } from './client-api.ts'
+import { execSettings } from './exec.ts'
 import { logLevels } from './json-log.ts'
 import { genesisSchema, loadSchema, MAX_ROSTER, rosterSchema } from './node-config.ts'
 import { stopSignals } from './node-exit.ts'
 import { promiseFields } from './promises.ts'
 import { clientNames } from './protocols.ts'
+import { compareSchema, progressSchema } from './service.ts'
 
 const port = z.int().min(1).max(65_535)
 const name = z.string().min(1).max(63)
@@ -130,6 +133,23 @@ const clientSchema = z.strictObject({
 })
 export type ClientConfig = z.infer<typeof clientSchema>
 
+const serviceConfigSchema = z.strictObject({
+  /** The nodes that it uses. `statusUrl`: where the sidecar reaches their public port. `endpoints`: the URLs for the service. */
+  uses: z.array(z.strictObject({ name, peerId: z.string(), statusUrl: z.string(), endpoints: env })).min(1),
+  /** Without a namespace of its own, each port in those URLs is a relay of the sidecar to a port of a node. */
+  relays: z.array(z.strictObject({ port, node: name, to: z.strictObject({ host: z.string(), port }) })),
+  /** What `trellis env` knows without a node. The preset `client` derives the accounts, where they are not listed. */
+  chain: z.strictObject({
+    chainId: z.string(),
+    client: z.enum([...clientNames, 'exec']).optional(),
+    exec: execSettings.pick({ api: true }).optional(),
+    accounts: z.array(z.strictObject({ address: z.string(), privateKey: z.string() })).optional(),
+  }),
+  progress: progressSchema.extend({ command: command.optional() }).optional(),
+  compare: compareSchema.optional(),
+})
+export type ServiceConfig = z.infer<typeof serviceConfigSchema>
+
 export const sidecarConfigSchema = z.strictObject({
   name,
   testnet: name,
@@ -150,6 +170,8 @@ export const sidecarConfigSchema = z.strictObject({
   /** When given, it kills, pauses and restarts itself and its client on request. Otherwise its supervisor does that. */
   adminToken: z.string().optional(),
   client: clientSchema,
+  /** Present when the client is a service, and no node of the chain. */
+  service: serviceConfigSchema.optional(),
   /** Thousandths of a core to which it limits the client. Absent in a pod, where the cluster does that. */
   cpuLimit: z.int().positive().optional(),
   /** The validator whose blocks the sidecar makes, and the mean time between them, which is random unless `isRegular`. */

@@ -1,5 +1,6 @@
 // The Testnet kind: describes the network to run.
 // The schema keeps units as text and layers separate; testnet turns a checked document into nodes.
+
 import { z } from 'zod'
 import { defencesSchema, MAX_IDENTITIES } from './attack.ts'
 import { cosmosSettings } from './cosmos.ts'
@@ -12,6 +13,7 @@ import { image, podSettings } from './pod-settings.ts'
 import { promisesSpec } from './promises.ts'
 import { client, executionClients, type Protocol, protocols } from './protocols.ts'
 import { roleNames } from './roles.ts'
+import { MAX_SERVICES, serviceSchema } from './service.ts'
 import { discovery, gossipsub, limitsSchema, nodeNetwork, nodeSettings } from './settings.ts'
 import { casper, kademlia, type StackName, stacks } from './stacks.ts'
 import { bytes, duration, fraction, milliseconds, percent, rate } from './units.ts'
@@ -341,6 +343,13 @@ export const testnetSpecSchema = z.strictObject({
     .min(1)
     .max(MAX_GROUPS)
     .describe('The nodes, in groups that share a role and settings. At least one group must produce blocks.'),
+  services: z
+    .array(serviceSchema)
+    .max(MAX_SERVICES)
+    .optional()
+    .describe(
+      'Programs that run beside the chain and use its nodes, such as indexers. Faults can hit them, and the verdict has a finding for each (docs/services.md).',
+    ),
   load: load
     .optional()
     .describe(
@@ -404,7 +413,8 @@ export const blockIntervalOf = ({
   readonly chain: { readonly blockInterval?: string | undefined }
 }): number => milliseconds(chain.blockInterval ?? '1s')
 
-export const protocolOf = ({ chain }: Pick<Testnet['spec'], 'chain'>): Protocol => chain.protocol ?? 'trellis'
+export const protocolOf = ({ chain }: { readonly chain: Pick<Testnet['spec']['chain'], 'protocol'> }): Protocol =>
+  chain.protocol ?? 'trellis'
 
 export const seedOf = ({ metadata, spec }: Pick<Testnet, 'metadata' | 'spec'>): string =>
   String(spec.seed ?? metadata.name)

@@ -7,7 +7,8 @@ import { didYouMean } from '../api/explain.ts'
 import { isTwin, roleNames, roleWords } from '../api/roles.ts'
 import { milliseconds } from '../api/units.ts'
 import { plural, secondsText } from '../foundation/format.ts'
-import { compile, whyOnlyKernel } from './compile.ts'
+import { seededRng } from '../foundation/random.ts'
+import { compile, servicesNamedBy, whyOnlyKernel } from './compile.ts'
 import { brokenRules } from './experiment/check-faults.ts'
 import { violationsInRuns } from './experiment/document.ts'
 import type { ChaosExperiment } from './experiment/schema.ts'
@@ -18,7 +19,7 @@ import { actsOnProcesses } from './faults/traits.ts'
 import { actsOnLinks, type CompiledFault, endOf, lengthOf, staggerOf } from './link-rules.ts'
 import { MAX_RUN_NODES } from './record.ts'
 import { MAX_FAULT_MS } from './run-length.ts'
-import { matchingNodes, type SelectableNode } from './select.ts'
+import { matchingNodes, type SelectableNode, servicesOf } from './select.ts'
 import { plannedSpan } from './timeline.ts'
 
 /** Violations of any run of the experiment on these nodes. The document must have passed `experimentKind`. */
@@ -56,23 +57,31 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
   const unknown = (path: Path, what: string, value: string, valid: readonly string[]): RuleViolation =>
     nodes.some(node => isTwin(node) && [node.name, node.group, node.role].includes(value))
       ? { path, message: `\`${value}\` names twins, which an experiment cannot select`, fix: 'name their validators' }
-      : {
-          path,
-          message: `the testnet has no ${what} \`${value}\``,
-          fix: didYouMean(value, valid) ?? `it has ${valid.slice(0, 16).join(', ')}${valid.length > 16 ? ', ...' : ''}`,
-        }
+      : servicesOf(nodes).some(({ name }) => name === value)
+        ? {
+            path,
+            message: `\`${value}\` is a service`,
+            fix: 'only `select.names` of a fault and the sides of a partition can name one',
+          }
+        : {
+            path,
+            message: `the testnet has no ${what} \`${value}\``,
+            fix:
+              didYouMean(value, valid) ?? `it has ${valid.slice(0, 16).join(', ')}${valid.length > 16 ? ', ...' : ''}`,
+          }
   const hasRole = (role: string): boolean => roleWords(role).some(word => known.roles.includes(word))
   // A list of roles may name some that the testnet lacks, so that it fits several testnets.
   const isRoleAmong = (role: string, roles: readonly string[]): boolean =>
     roleNames.some(name => name === role) && !isTwin({ role }) && roles.some(hasRole)
-  const unknownIn = (select: Criteria, path: Path): RuleViolation[] =>
-    (['groups', 'roles', 'regions', 'names'] as const).flatMap(criterion =>
-      (select[criterion] ?? []).flatMap((value, position, all) =>
-        (criterion === 'roles' ? isRoleAmong(value, all) : known[criterion].includes(value))
+  const unknownIn = (select: Criteria, path: Path, services: readonly string[] = []): RuleViolation[] =>
+    (['groups', 'roles', 'regions', 'names'] as const).flatMap(criterion => {
+      const valid = [...known[criterion], ...(criterion === 'names' ? services : [])]
+      return (select[criterion] ?? []).flatMap((value, position, all) =>
+        (criterion === 'roles' ? isRoleAmong(value, all) : valid.includes(value))
           ? []
-          : unknown([...path, criterion, position], criterion.slice(0, -1), value, known[criterion]),
-      ),
-    )
+          : unknown([...path, criterion, position], criterion.slice(0, -1), value, valid),
+      )
+    })
   for (const [index, { select }] of (spec.limits ?? []).entries()) {
     if (!select) continue
     const path = ['spec', 'limits', index]
@@ -88,18 +97,20 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
   for (const [index, fault] of spec.faults.entries()) {
     const path: Path = ['spec', 'faults', index]
     const before = violations.length
-    violations.push(...unknownIn(fault.select ?? {}, [...path, 'select']))
+    const services = servicesOf(nodes).map(({ name }) => name)
+    violations.push(...unknownIn(fault.select ?? {}, [...path, 'select'], services))
     violations.push(...unknownIn(fault.when?.nodes ?? {}, [...path, 'when', 'nodes']))
     const { action } = compiled[index]!.fault
     const { nodeNames, testnetRules } = faultTypeOf(action)
-    const named = [...known.groups, ...known.names]
+    const named = [...known.groups, ...known.names, ...services]
     for (const [field, name] of nodeNames?.(action) ?? []) {
       const { message, fix } = unknown(path, 'group or node', name, named)
       violations.push(...brokenRules([[!named.includes(name), field, message, fix]], index))
     }
     if (violations.length > before) continue
     const setting = { nodes, earlier: compiled.slice(0, index), staysApart: spec.expect === 'apart' }
-    const rules = [...attackerRules(compiled[index]!, nodes), ...(testnetRules?.(compiled[index]!, setting) ?? [])]
+    const own = compiled[index]!.isOnServices ? serviceFaultRules : attackerRules
+    const rules = [...own(compiled[index]!, nodes), ...(testnetRules?.(compiled[index]!, setting) ?? [])]
     violations.push(...brokenRules(rules, index).slice(0, 1))
     if (violations.length > before) continue
     const { selected, targets } = compiled[index]!
@@ -153,6 +164,39 @@ const attackerRules = (compiled: CompiledFault, nodes: readonly SelectableNode[]
     'remove the `weight` of the attackers',
   ],
 ]
+
+/** A fault acts on nodes or on services, so that the judge of the nodes has nothing to know of the services. */
+function serviceFaultRules({ fault, traits, targets }: CompiledFault, nodes: readonly SelectableNode[]): FaultRule[] {
+  const { action, select } = fault
+  const { suitsServices, cut } = faultTypeOf(action)
+  const services = servicesNamedBy(fault, nodes)
+  const [first] = services
+  const { names = [], groups, roles, regions, pick } = select
+  const amongNodes = select.names ? undefined : cut?.(action, [], nodes, seededRng('')).grudge
+  const isMixed = names.some(name => !services.includes(name)) || amongNodes?.values().some(({ size }) => size > 0)
+  const { uses } = servicesOf(nodes).find(({ name }) => name === first)!
+  return [
+    [!suitsServices, action.kind, `cannot hit the service ${first}`, `select a node, such as ${uses[0]}`],
+    [
+      isMixed,
+      select.names ? 'select.names' : action.kind,
+      `acts on the service ${first} and on nodes`,
+      'write a fault for each, with the same times',
+    ],
+    [
+      groups ?? roles ?? regions ?? pick,
+      'select',
+      `names the service ${first}, which has no group, role or region`,
+      'keep only `names`',
+    ],
+    [
+      traits.splitsNetwork && targets.length === 0,
+      action.kind,
+      `cuts no link between ${first} and a node that it uses`,
+      `write \`shape: isolate\`, or \`groups: [[${first}], [${uses[0]}]]\``,
+    ],
+  ]
+}
 
 const noMatch = (path: Path): RuleViolation => ({
   path: [...path, 'select'],

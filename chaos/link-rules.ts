@@ -5,6 +5,7 @@ import type { FaultTraits } from './faults/traits.ts'
 import { keepsNodesDown } from './faults/traits.ts'
 import type { Cut } from './grudge.ts'
 import { drops } from './grudge.ts'
+import { servicesOf } from './select.ts'
 
 /** A fault with its random choices made. */
 export interface CompiledFault<Action = FaultAction> extends Cut {
@@ -17,10 +18,23 @@ export interface CompiledFault<Action = FaultAction> extends Cut {
   readonly selected: ReadonlySet<string>
   /** True while `select.pick` has not picked: the nodes here are placeholders, with which a run is checked and planned. */
   readonly isTentative?: boolean
+  /** True when its targets are services. It then does nothing to nodes, or to the links between them. */
+  readonly isOnServices?: boolean
 }
 
 /** True for faults that act on links; the others act on processes or their machines. */
 export const actsOnLinks = ({ link }: CompiledFault): boolean => !isOpen(link)
+
+/** Returns the fault as those see it whom it does not concern: it has its times, and does nothing. */
+export const withoutAction = ({ fault, traits, isOnServices }: CompiledFault): CompiledFault => ({
+  fault,
+  traits: { staggerMs: traits.staggerMs },
+  link: openLink,
+  targets: [],
+  selected: new Set(),
+  grudge: new Map(),
+  ...(isOnServices && { isOnServices }),
+})
 
 /** Milliseconds from one target's turn to the next one's; 0 when all are hit at once. */
 export const staggerOf = ({ traits }: Pick<CompiledFault, 'traits'>): number => traits.staggerMs ?? 0
@@ -71,7 +85,10 @@ export const rowId = (experiment: string, fault: string): string => `${experimen
  */
 export function rowsOf(
   compiled: CompiledFault,
-  nodes: readonly (LinkPeer & { readonly twin?: LinkPeer | undefined })[],
+  nodes: readonly (LinkPeer & {
+    readonly twin?: LinkPeer | undefined
+    readonly services?: readonly LinkPeer[] | undefined
+  })[],
   id: string,
   endsAt: number,
 ): Map<string, LinkRow> {
@@ -79,8 +96,13 @@ export function rowsOf(
   const rows = new Map<string, LinkRow>()
   if (!actsOnLinks(compiled)) return rows
   const twins = nodes.flatMap(({ twin }) => (twin && compiled.twinNodes?.has(twin.name) ? [twin] : []))
-  const peers = [...nodes, ...twins].map(({ name, host, peerId }) => ({ name, host, peerId }))
-  for (const { name } of peers) {
+  const services = compiled.isOnServices ? servicesOf(nodes) : []
+  const all = [...nodes, ...twins, ...services].map(({ name, host, peerId }) => ({ name, host, peerId }))
+  const isUsed = (node: string, service: string): boolean =>
+    nodes.some(({ name, services }) => name === node && services?.some(each => each.name === service))
+  for (const { name } of all) {
+    // A service has links only to the nodes that it uses.
+    const peers = compiled.isOnServices ? all.filter(peer => isUsed(name, peer.name) || isUsed(peer.name, name)) : all
     const to = peers.filter(peer => peer.name !== name && linkUnder(compiled, name, peer.name) === link)
     const from = link.drop ? peers.filter(peer => peer.name !== name && linkUnder(compiled, peer.name, name).drop) : []
     const classes: LinkClass[] = [

@@ -105,7 +105,8 @@ export function planExperiment(
         ...briefWarnings(fault, testnet),
         ...idleWarnings(fault, onSameClock(fault, compiled), testnet),
         ...lagWarnings(fault, experiment),
-        ...ownWarnings(fault, { ...around, testnet, all: compiled }),
+        // Those of a module are about blocks and votes.
+        ...(fault.isOnServices ? [] : ownWarnings(fault, { ...around, testnet, all: compiled })),
       ]),
       ...finalityWarnings(experiment, faults, compiled, testnet),
       ...promiseWarnings(experiment, testnet),
@@ -311,7 +312,11 @@ function briefWarnings(fault: CompiledFault, { blockIntervalMs }: TestnetFacts):
 
 /** Returns warnings for a fault that will have nothing to act on. `all`: the faults whose times can be compared with its own. */
 const idleWarnings = (fault: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): Warning[] =>
-  fault.isTentative ? [] : actsOnLinks(fault) ? unlinkedWarnings(fault, all, testnet) : downWarnings(fault, all)
+  fault.isTentative || (fault.isOnServices && actsOnLinks(fault))
+    ? []
+    : actsOnLinks(fault)
+      ? unlinkedWarnings(fault, all, testnet)
+      : downWarnings(fault, all)
 
 /** Faults on links that a fixed topology does not have, or whose ends are killed for all that time. */
 function unlinkedWarnings(fault: CompiledFault, all: readonly CompiledFault[], { nodes }: TestnetFacts): Warning[] {

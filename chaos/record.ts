@@ -19,6 +19,7 @@ import {
   usageSchema,
   validatorSetSchema,
 } from '../api/read-node.ts'
+import { MAX_SERVICES, MAX_USED_NODES, readingSchema } from '../api/service.ts'
 import { truncated } from '../foundation/truncated.ts'
 import { figureNames } from './experiment/limits.ts'
 import { MAX_RUN_FAULTS } from './experiment/schema.ts'
@@ -39,6 +40,8 @@ export const HISTORY_PAGE_BLOCKS = 40
 export const MAX_RUN_BYTES = 512 * 1_024 * 1_024
 /** The most entries in `exits`, and in `statusErrors`. */
 export const MAX_NODE_ERRORS = 4_000
+/** The most readings of one service. */
+export const MAX_READINGS = 400
 const MAX_NOTES = 2_000
 const MAX_LINKS = 20_000
 /** Length of NodeStatus.recent. */
@@ -53,6 +56,15 @@ const message = z.string().overwrite(all => truncated(all, MAX_TEXT_CHARS))
 const node = z.string().max(253)
 const hash = z.string().max(MAX_HASH_CHARS)
 const ref = z.object({ hash, height })
+
+const runServiceSchema = z.object({
+  name: node,
+  peerId: text,
+  host: text,
+  uses: z.array(node).min(1).max(MAX_USED_NODES),
+  hasProgress: z.boolean(),
+  hasCompare: z.boolean(),
+})
 
 const runNodeSchema = z.object({
   name: node,
@@ -73,6 +85,8 @@ const runNodeSchema = z.object({
   twin: z
     .object({ name: node, peerId: text, host: text, peers: z.array(node).max(MAX_RUN_NODES).optional() })
     .optional(),
+  /** The services that use it. They are not among `nodes` either. */
+  services: z.array(runServiceSchema).max(MAX_SERVICES).optional(),
 })
 
 export const testnetFactsSchema = z.object({
@@ -275,7 +289,7 @@ export function pageStarts(top: number): number[] {
 
 const eventSchema = z.custom<NodeEvent>(isNodeEvent, { error: 'is not an event of a node' })
 
-export const runRecordSchema = z.object({
+const nodeRecordSchema = z.object({
   version: z.literal(RUN_VERSION),
   experiment: z
     .custom<Experiment>(isExperiment, { error: 'is not an experiment' })
@@ -333,6 +347,28 @@ export const runRecordSchema = z.object({
   notes: z.array(message).max(MAX_NOTES),
 })
 
+/** What the runner saw of the processes, which it records for services as for nodes. */
+const observedSchema = nodeRecordSchema.pick({
+  samples: true,
+  events: true,
+  exits: true,
+  statusErrors: true,
+  gaps: true,
+  usage: true,
+})
+
+export const runRecordSchema = nodeRecordSchema.extend({
+  /** What was seen of the services. It is apart from the rest, so that no check of the nodes can meet a service. */
+  services: observedSchema
+    .extend({
+      /** `at`: when it was requested. `node`: the one with which the service was compared. `silence`: why there is none. */
+      readings: z
+        .array(readingSchema.extend({ at: millis, service: node, node, silence: message.optional() }))
+        .max(MAX_SERVICES * MAX_READINGS),
+    })
+    .optional(),
+})
+
 /** Older records have these fields. The judge would ignore them, and so give a wrong verdict. */
 function hasFormerFields(experiment: Experiment): boolean {
   const parts = [experiment, experiment.heal, ...experiment.faults.flatMap(fault => [fault, fault.action])]
@@ -369,6 +405,8 @@ const experimentShape = z.object({
 })
 
 export type RunNode = z.infer<typeof runNodeSchema>
+export type RunService = z.infer<typeof runServiceSchema>
+export type RecordedReading = NonNullable<RunRecord['services']>['readings'][number]
 export type TestnetFacts = z.infer<typeof testnetFactsSchema>
 export type StatusDigest = z.infer<typeof digestSchema>
 export type Sample = z.infer<typeof sampleSchema>

@@ -15,7 +15,14 @@ export interface SelectableNode {
   /** Needed of attackers, and to pick by weight. */
   readonly weight?: number
   readonly twin?: { readonly name: string } | undefined
+  /** The services that use it. Only `select.names` and the sides of a partition can name them. */
+  readonly services?: readonly { readonly name: string; readonly uses: readonly string[] }[] | undefined
 }
+
+/** Returns the services of all nodes, each once. */
+export const servicesOf = <Service extends { readonly name: string }>(
+  nodes: readonly { readonly services?: readonly Service[] | undefined }[],
+): Service[] => [...new Map(nodes.flatMap(({ services = [] }) => services.map(each => [each.name, each]))).values()]
 
 /** Returns the nodes that match every criterion given, in the testnet's order. */
 export function matchingNodes<N extends SelectableNode>(nodes: readonly N[], criteria: Criteria): N[] {

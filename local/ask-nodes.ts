@@ -2,7 +2,7 @@
 import pLimit from 'p-limit'
 import { isHonest } from '../api/attack.ts'
 import type { NodeStatus } from '../api/observation.ts'
-import { isTwin } from '../api/roles.ts'
+import { followsChain } from '../api/roles.ts'
 import { askNode } from '../runtime/http/request-status.ts'
 import type { Observation } from '../testnet/convergence.ts'
 import type { NodeState, TestnetRecord } from './record.ts'
@@ -20,12 +20,12 @@ export interface AskNodesOptions {
   readonly withinMs?: number
 }
 
-/** The status of every node that has joined, except twins; null when it did not answer in time or was not asked. */
+/** The status of every node that has joined, except twins and services; null when it did not answer in time or was not asked. */
 export async function askNodes(
   { name: testnet, nodes }: Pick<TestnetRecord, 'name' | 'nodes'>,
   { states, withinMs = Number.POSITIVE_INFINITY }: AskNodesOptions,
 ): Promise<Observation> {
-  const joined = nodes.filter(node => node.state !== 'not-joined' && !isTwin(node))
+  const joined = nodes.filter(node => node.state !== 'not-joined' && followsChain(node))
   const answers = new Map<string, NodeStatus | null>(joined.map(({ name }) => [name, null]))
   const deadline = Date.now() + withinMs
   const asked = joined.filter(({ state }) => states.includes(state))

@@ -1,17 +1,19 @@
 // `resources.limits` on this machine. A node limits its CPU time itself (runtime/host/throttle.ts), and its supervisor watches its memory.
+
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { mergeResources, type Resources } from '../api/pod-settings.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { readAnonymousBytes } from '../foundation/process-usage.ts'
+import { processGroupsOf } from '../testnet/services.ts'
 import { LocalError } from './errors.ts'
 
 export const limitsOf = ({ spec }: Testnet, group: string): Resources['limits'] =>
-  mergeResources(spec.defaults, spec.groups.find(({ name }) => name === group) ?? {}).limits
+  mergeResources(spec.defaults, processGroupsOf(spec).find(({ name }) => name === group) ?? {}).limits
 
 /** @throws LocalError when a group has a limit that this system cannot apply */
 export function checkResourceLimits(testnet: Testnet, platform: NodeJS.Platform = process.platform): void {
-  const limited = testnet.spec.groups.find(({ name }) => limitsOf(testnet, name).cpu !== undefined)
+  const limited = processGroupsOf(testnet.spec).find(({ name }) => limitsOf(testnet, name).cpu !== undefined)
   if (limited && platform !== 'linux')
     throw new LocalError(
       'refused',

@@ -17,7 +17,8 @@ export function otherArguments(
     ...group,
     client: { ...client, args: [...args] },
   }))
-  const configs = processConfigs(expand({ ...testnet, spec: { ...testnet.spec, groups } }), {
+  const services = testnet.spec.services?.map(each => ({ ...each, command: [each.command[0]!, ...args] }))
+  const configs = processConfigs(expand({ ...testnet, spec: { ...testnet.spec, groups, services } }), {
     ...placesOf(folder, record),
     commandOf: (_, command) => [...command],
   })

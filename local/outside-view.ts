@@ -1,5 +1,5 @@
 // Collects the values of the metrics in api/metrics/testnet.ts for a testnet of this machine. Pure.
-import { isTwin } from '../api/roles.ts'
+import { followsChain } from '../api/roles.ts'
 import { BranchNames } from '../chaos/branches.ts'
 import { experimentPhaseOf } from '../chaos/runner/run-phase.ts'
 import { localConditions, type Observation } from '../testnet/convergence.ts'
@@ -19,7 +19,7 @@ export function seenTestnet(
   now: Observation,
   names = new BranchNames(),
 ): SeenTestnet {
-  const joined = nodes.filter(node => !node.joins && !isTwin(node))
+  const joined = nodes.filter(node => !node.joins && followsChain(node))
   const answered = [...now.nodes.values()].flatMap(status => status ?? [])
   return {
     namespace: LOCAL_NAMESPACE,

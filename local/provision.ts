@@ -8,6 +8,7 @@ import { timeoutsOf } from '../api/exec.ts'
 import { joinTimeOf } from '../api/join-time.ts'
 import { isFinalByVotes } from '../api/promises.ts'
 import { milliCores } from '../api/quantity.ts'
+import { isService } from '../api/roles.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
 import { checkpointBlocks } from '../chaos/convergence.ts'
@@ -15,8 +16,10 @@ import { exclusively, LockBusy } from '../foundation/exclusively.ts'
 import { expand } from '../testnet/expand.ts'
 import { CHAIN_ID_ANNOTATION } from '../testnet/genesis.ts'
 import { processConfigs } from '../testnet/process-configs.ts'
+import { SERVICE_PROGRAM } from '../testnet/program.ts'
+import { processesIn } from '../testnet/services.ts'
 import { clientPorts } from '../testnet/sidecar-config.ts'
-import type { ExpandedTestnet, NodeSpec } from '../testnet/spec.ts'
+import type { ExpandedTestnet, ProcessSpec } from '../testnet/spec.ts'
 import { planAddresses } from './addresses.ts'
 import { downAdvice } from './advice.ts'
 import { fromSystemError, LocalError } from './errors.ts'
@@ -24,6 +27,7 @@ import { checkResourceLimits, limitsOf } from './limits.ts'
 import { chooseNetwork } from './network/choice.ts'
 import { placesOf } from './places.ts'
 import { identityOf } from './process-identity.ts'
+import { nodeProgram } from './program.ts'
 import { type NodeAddress, type TestnetRecord, writeRecord } from './record.ts'
 import type { SavedFile } from './saved/archive.ts'
 import { continuing, whyOtherChain } from './saved/manifest.ts'
@@ -44,7 +48,7 @@ export interface ProvisionOptions {
   /** Program and first arguments of a node process. */
   readonly program: readonly string[]
   /** A command of a client of another project with absolute paths. Throws when its program is missing. */
-  readonly clientCommand: (node: NodeSpec, command: readonly string[]) => string[]
+  readonly clientCommand: (node: ProcessSpec, command: readonly string[]) => string[]
   /** The saved testnet whose data the nodes begin with. */
   readonly from?: SavedFile | undefined
   /** The factor by which the clients' clocks run faster. */
@@ -80,7 +84,7 @@ export async function provision(
   checkResourceLimits(testnet)
   if (timeLapse) checkTimeLapse(testnet)
   const expanded = expand(testnet)
-  for (const node of expanded.nodes) for (const program of programsOf(node)) clientCommand(node, [program])
+  for (const node of processesIn(expanded)) for (const program of programsOf(node)) clientCommand(node, [program])
   const { direct, place } = await chooseNetwork(testnet, expanded, progress)
   makeRoot(root)
   const before = usable(root, testnet)
@@ -93,7 +97,7 @@ export async function provision(
     const kept = resumed ? usable(root, testnet)?.record : undefined
     if (resumed) keepFromNowOn(folder)
     const record = await orAsBefore(folder, kept, async () => {
-      const names = expanded.nodes.map(node => node.name)
+      const names = processesIn(expanded).map(node => node.name)
       const addresses = await planAddresses(names, folder, usedHosts(root, name), {
         portsOf: clientPorts(expanded, direct),
       })
@@ -233,13 +237,14 @@ function recordOf(
     program: [...program],
     // The preparing process, until the supervisor replaces it.
     supervisor: { pid: process.pid, identity: identityOf(process.pid) ?? '' },
-    nodes: expanded.nodes.map(({ name, group, role, region, peerId, joins, client }) => ({
+    nodes: processesIn(expanded).map(({ name, group, role, region, peerId, joins, client }) => ({
       name,
       group,
       role,
       region,
       peerId,
       address: addresses.get(name)!,
+      ...(isService({ role }) && { program: nodeProgram({}, SERVICE_PROGRAM) }),
       limits: limitsOf(testnet, group),
       ...(client && { stopTimeoutMs: timeoutsOf(client.settings.exec).stopTimeoutMs }),
       state: 'stopped',
@@ -270,7 +275,7 @@ function writeConfigs(
 }
 
 /** What a node needs to be installed. */
-const programsOf = ({ client }: NodeSpec): string[] =>
+const programsOf = ({ client }: ProcessSpec): string[] =>
   client ? [client.settings.command ?? client.client.program, ...(client.client.otherPrograms ?? [])] : []
 
 /** Hosts of other testnets that may be running. */

@@ -59,6 +59,8 @@ const node = z.object({
    * of `address` lead to the same ports there, and these also over UDP.
    */
   inside: z.object({ host: z.string(), udpPorts: z.array(z.int()) }).optional(),
+  /** Program and first arguments of its process, where they are not those of the testnet's nodes. */
+  program: z.array(z.string()).min(1).optional(),
   /** `resources.limits`, as Kubernetes quantities. */
   limits: z.object({ cpu: z.string().optional(), memory: z.string().optional() }).optional(),
   /** The time that its client may take to shut down; absent without a client. */
@@ -121,6 +123,7 @@ const record = z.object({
   /** The permanent links, where the nodes have namespaces and so do not apply them themselves. */
   regionLinks: z.array(z.object({ from: z.string(), to: z.string(), link: linkSchema })).optional(),
   supervisor: process.nullable(),
+  /** The services follow the nodes, with a role of their own. */
   nodes: z.array(node).max(MAX_RECORDED_NODES),
 })
 export type TestnetRecord = z.infer<typeof record>

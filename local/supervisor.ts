@@ -1,7 +1,7 @@
 // Supervises all node processes of a testnet and writes its record. Requests of other processes arrive through control.ts.
 
 import { availableParallelism } from 'node:os'
-import { isTwin } from '../api/roles.ts'
+import { followsChain } from '../api/roles.ts'
 import type { ProcessAct } from '../chaos/runner/target.ts'
 import { LocalError } from './errors.ts'
 import type { Namespaces } from './network/namespaces.ts'
@@ -50,7 +50,7 @@ export class Supervisor {
         record.name,
         new SupervisedNode({
           folder: options.folder,
-          program: options.record.program,
+          program: record.program ?? options.record.program,
           record,
           network: options.network,
           timeLapse: options.record.timeLapse,
@@ -95,7 +95,7 @@ export class Supervisor {
       const nodes = [...this.#nodes.values()].filter(({ record }) => !record.joins)
       if (signal.aborted || this.#stopping) throw new LocalError('interrupted', 'interrupted', 'run it again')
       // A dormant twin is ready although it has not tried to start its client.
-      const working = nodes.filter(({ record }) => !isTwin(record))
+      const working = nodes.filter(({ record }) => followsChain(record))
       const failed = nodes.find(({ record }) => cannotRun(record))
       if (failed && (needsAll || working.every(({ record }) => cannotRun(record))))
         throw cannotRunError(this.#base.name, failed.record, failed.output())
@@ -134,7 +134,7 @@ export class Supervisor {
   }
 
   #changed(): void {
-    if (!this.#wasReady && this.record.nodes.some(node => node.state === 'ready' && !isTwin(node))) {
+    if (!this.#wasReady && this.record.nodes.some(node => node.state === 'ready' && followsChain(node))) {
       this.#wasReady = true
       keepFromNowOn(this.#options.folder)
     }

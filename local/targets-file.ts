@@ -1,6 +1,7 @@
 // prometheus-targets.json: the addresses of a testnet's metrics for Prometheus' file_sd. That supports no patterns for
 // folders, so a scrape configuration has to name the file of each testnet. The targets have labels although most series
 // have the same ones, so that `up` has them too; without `honor_labels: true` Prometheus would keep both.
+import { isService } from '../api/roles.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { metricsEndpoint } from '../clients/presets/endpoints.ts'
 import { groupClient } from '../testnet/endpoints.ts'
@@ -21,10 +22,13 @@ export function scrapeTargets(
   const labels = { namespace: LOCAL_NAMESPACE, testnet: name }
   return [
     { targets: [`127.0.0.1:${supervisorPort}`], labels },
-    ...nodes.map(({ name: node, group, address: { host, http } }) => ({
-      targets: [`${host}:${http}`],
-      labels: { ...labels, group, node },
-    })),
+    // The sidecar of a service has no chain, and would look like a node that has stalled.
+    ...nodes
+      .filter(node => !isService(node))
+      .map(({ name: node, group, address: { host, http } }) => ({
+        targets: [`${host}:${http}`],
+        labels: { ...labels, group, node },
+      })),
     ...nodes.flatMap(({ name: node, group, role, address: { host, client: ports } }) => {
       const client = ports && role !== 'twin' && groupClient(testnet as Testnet, { group })
       const metrics = client && metricsEndpoint(client)

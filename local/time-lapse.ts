@@ -15,6 +15,7 @@ export function checkTimeLapse(testnet: Testnet): void {
   }
   if (!runsClients(spec)) refuse('that is for the clients of other projects', 'use --simulated')
   if (spec.chain.execution) refuse("its consensus is Trellis' own node")
+  if (spec.services?.length) refuse('it has services')
   const limited = spec.groups.find(({ name }) => limitsOf(testnet, name)?.cpu)
   if (limited) refuse(`the group ${limited.name} has \`resources.limits.cpu\``)
   const problem = unsupportedHere(true).clock

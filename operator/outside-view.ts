@@ -1,6 +1,6 @@
 // Collects the values of the metrics in api/metrics/testnet.ts for a cluster's testnets and experiments. Pure.
 import { isProgressCondition } from '../api/conditions.ts'
-import { isTwin } from '../api/roles.ts'
+import { followsChain } from '../api/roles.ts'
 import type { ExperimentStatus } from '../api/status.ts'
 import type { OutsideView, RunOutcome } from '../testnet/outside-metrics.ts'
 import type { SeenExperiment, SeenTestnet } from '../testnet/outside-view.ts'
@@ -18,7 +18,9 @@ export const outsideView = (source: Source, experiments: readonly StoredExperime
 
 function seenTestnets(source: Source): SeenTestnet[] {
   return source.testnets().map(({ namespace, name, status, observedAt }) => {
-    const nodes = (source.nodes({ namespace, name }) ?? []).filter(node => node.state !== 'not-joined' && !isTwin(node))
+    const nodes = (source.nodes({ namespace, name }) ?? []).filter(
+      node => node.state !== 'not-joined' && followsChain(node),
+    )
     const heads = source.heads({ namespace, name }) ?? []
     // Only the heights of nodes that answered in the latest round: other views may have older ones.
     const answered = new Set(heads.flatMap(({ members }) => members))

@@ -1,4 +1,5 @@
 // The URLs at which applications reach a node, wherever it runs, and what they need to know of its chain. Pure.
+
 import type { ApplicationAccount, ChainAccess, ChainParameters, Endpoints } from '../api/access.ts'
 import { fill } from '../api/placeholders.ts'
 import { APPLICATION_ACCOUNTS, CANARY_ACCOUNTS, seedOf, type Testnet } from '../api/testnet.ts'
@@ -6,6 +7,7 @@ import { apiPassword, portsIn } from '../clients/presets/endpoints.ts'
 import { clientOf } from './expand.ts'
 import { chainIdOf } from './genesis.ts'
 import { derive } from './identity.ts'
+import { processGroupsOf } from './services.ts'
 
 /** Where the ports of a node are reached. */
 export interface NodePorts {
@@ -21,7 +23,7 @@ export interface EndpointNode {
 
 /** Returns the client of the node's group; undefined for our own node without one. */
 export function groupClient(testnet: Testnet, { group }: Pick<EndpointNode, 'group'>) {
-  const found = testnet.spec.groups.find(({ name }) => name === group)
+  const found = processGroupsOf(testnet.spec).find(({ name }) => name === group)
   return found && clientOf(testnet, found)?.client
 }
 

@@ -1,10 +1,12 @@
 // Expands a Testnet to its nodes. Pure: the same document gives the same result, byte for byte, on every machine.
+
 import { expectedJoinMs } from '../api/join-time.ts'
 import { isOpen } from '../api/link.ts'
 import type { Genesis } from '../api/node-config.ts'
 import { clientNameOf, presetAlone } from '../api/protocols.ts'
 import { regionLink } from '../api/regions.ts'
 import { isProducer, isTwin, type Role } from '../api/roles.ts'
+import { usedNodesOf } from '../api/service.ts'
 import { builtInSettingsOf, mergeSettings, type Settings } from '../api/settings.ts'
 import { firstSnapshotHeight } from '../api/state-sync.ts'
 import {
@@ -22,12 +24,14 @@ import {
   topologyOf,
 } from '../api/testnet.ts'
 import { byteCount } from '../api/units.ts'
+import type { SelectableNode } from '../chaos/select.ts'
 import { anyProgram, withExec } from '../clients/presets/exec.ts'
 import { clients } from '../clients/presets/index.ts'
 import { seededRng } from '../foundation/random.ts'
 import { genesisOf } from './genesis.ts'
 import { derive } from './identity.ts'
 import { blockIntervalSource, chainPromises } from './promises.ts'
+import { type ProcessGroup, serviceClient, serviceSpec, usersOf } from './services.ts'
 import type { ExpandedTestnet, FundedAccount, NodeSpec, RegionLink } from './spec.ts'
 import { stackParameters } from './stack-parameters.ts'
 import { followings, peerings, twinPeerings, withListedPeers } from './topology.ts'
@@ -131,6 +135,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     regions,
     links: linksBetween(regions, spec.network),
     nodes,
+    ...(spec.services?.length && { services: spec.services.map(each => serviceSpec(each, testnetSettings(testnet))) }),
     joinedAfterGenesis: nodes
       .filter(
         ({ role, weight, load }) => (isProducer({ role }) && weight === 0) || (role === 'load' && load === undefined),
@@ -143,8 +148,9 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
 /** The program of a group's nodes, or their execution client; undefined for our own chain without one. */
 export function clientOf(
   { spec }: Pick<Testnet, 'spec'>,
-  { client }: TestnetGroup,
+  { client, service }: ProcessGroup,
 ): Omit<NonNullable<NodeSpec['client']>, 'publicKey'> | undefined {
+  if (service) return serviceClient(service)
   const settings = client ?? presetAlone
   const name = clientNameOf(spec.chain, client)
   return name && { client: withExec(name === 'exec' ? anyProgram(settings) : clients[name], settings.exec), settings }
@@ -187,12 +193,11 @@ const without = (bootstrap: readonly string[], name: string, role: Role): readon
   role === 'bootstrap' ? bootstrap.filter(other => other !== name) : bootstrap
 
 /** The properties by which experiments select nodes, in the order of the groups. */
-export function placements(
-  testnet: Testnet,
-): { name: string; group: string; role: Role; region: string; weight?: number; twin?: { name: string } }[] {
+export function placements(testnet: Testnet): (SelectableNode & { role: Role })[] {
   const settings = testnetSettings(testnet)
   const members = testnet.spec.groups.flatMap(group => membersOf(group, settings, regionsOf(testnet)))
   const twins = twinsOf(members)
+  const services = (testnet.spec.services ?? []).map(each => ({ name: each.name, uses: usedNodesOf(each) }))
   return members.map(({ name, group, region }) => ({
     name,
     group: group.name,
@@ -200,6 +205,7 @@ export function placements(
     region,
     ...(group.role === 'attacker' && group.weight !== undefined && { weight: group.weight }),
     ...(twins.has(name) && { twin: { name: twins.get(name)! } }),
+    ...usersOf(name, services),
   }))
 }
 

@@ -3,8 +3,10 @@
 import { isHonest } from '../api/attack.ts'
 import { apiSettingsOf } from '../api/client-api.ts'
 import { joinTimeOf } from '../api/join-time.ts'
+import { usedNodesOf } from '../api/service.ts'
 import type { TestnetFacts } from '../chaos/record.ts'
 import { seedNodesOf } from './seeds.ts'
+import { usersOf } from './services.ts'
 import type { ExpandedTestnet, NodeSpec } from './spec.ts'
 
 /** True for a node without discovery. */
@@ -22,7 +24,7 @@ function getsKeyValues({ client }: NodeSpec): boolean {
  * since the epoch.
  */
 export function testnetFacts(
-  { name, seed, protocol, promises, blockIntervalFrom, genesis, nodes, links }: ExpandedTestnet,
+  { name, seed, protocol, promises, blockIntervalFrom, genesis, nodes, services = [], links }: ExpandedTestnet,
   hostOf: (node: string) => string,
   startedAt: number,
 ): TestnetFacts {
@@ -36,6 +38,14 @@ export function testnetFacts(
     host: hostOf(name),
     ...(isFixed(network) && !hasSeeds && { peers: [...new Set([...network.static, ...network.bootstrap])] }),
   })
+  const served = services.map(({ name, peerId, settings }) => ({
+    name,
+    peerId,
+    host: hostOf(name),
+    uses: usedNodesOf(settings),
+    hasProgress: settings.progress !== undefined,
+    hasCompare: settings.compare !== undefined,
+  }))
   return {
     name,
     seed,
@@ -72,6 +82,7 @@ export function testnetFacts(
           ...(joins && { joins: joinTimeOf(joins, startedAt) }),
           ...(peers && { peers }),
           ...(validator && twins.has(name) && { twin: reach(twins.get(name)!) }),
+          ...usersOf(name, served),
         }
       }),
   }

@@ -12,6 +12,7 @@ import { stopsNodes } from '../chaos/faults/traits.ts'
 import { clientOf } from './expand.ts'
 import { fitToChain } from './portable.ts'
 import { blockIntervalSource, chainPromises } from './promises.ts'
+import { serviceClient } from './services.ts'
 
 /** Linux waits at most so long before it retransmits (TCP_RTO_MAX). */
 const MAX_RETRANSMIT_MS = 120_000
@@ -53,6 +54,9 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
   const needs = clients.map(
     client => Math.max(client.healMs(silentMs, hasSeeds), leastMs) + retransmitMs + votingMs + snapshotMs,
   )
+  // A service may have to start again, and its connections wait for TCP like those of a client.
+  for (const service of testnet.spec.services ?? [])
+    needs.push(serviceClient(service).client.healMs(silentMs, false) + retransmitMs)
   const measured = blockIntervalSource(testnet) === 'measurement' && { withinBlocks: HEAL_BLOCKS }
   return { ...values, heal: { ...measured, ...values.heal, withinMs: Math.max(values.heal.withinMs, ...needs) } }
 }

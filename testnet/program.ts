@@ -9,13 +9,18 @@ const sidecarFlags: readonly string[] = ['--max-semi-space-size=1']
 /** The environment of a node process. Two malloc arenas instead of one for each thread save 5 MiB. */
 export const nodeEnvironment = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => ({ MALLOC_ARENA_MAX: '2', ...env })
 
-export type ProgramSpec = Pick<Testnet['spec'], 'chain' | 'load'>
+export interface ProgramSpec extends Pick<Testnet['spec'], 'load'> {
+  readonly chain: Pick<Testnet['spec']['chain'], 'protocol' | 'execution'>
+}
+
+/** A service has the sidecar of any program, whatever the nodes run. */
+export const SERVICE_PROGRAM: ProgramSpec = { chain: { protocol: 'exec' } }
 
 /** Under load a sidecar makes many objects, and with a small heap it spent a quarter of its time collecting them. */
 export const flagsOf = (spec: ProgramSpec | undefined): readonly string[] =>
   spec && bundleOf(spec) === 'sidecar' && !spec.load ? sidecarFlags : nodeFlags
 
-export function bundleOf(spec: Pick<Testnet['spec'], 'chain'>): 'node' | 'sidecar' | 'execution' {
+export function bundleOf(spec: ProgramSpec): 'node' | 'sidecar' | 'execution' {
   if (protocolOf(spec) !== 'trellis') return 'sidecar'
   return spec.chain.execution ? 'execution' : 'node'
 }

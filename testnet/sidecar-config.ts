@@ -1,7 +1,9 @@
 // Makes the configurations of the sidecars of a testnet whose nodes are clients of other projects. Pure.
+
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import { placeholdersIn } from '../api/placeholders.ts'
+import { isNodeName } from '../api/service.ts'
 import { type SidecarConfig, sidecarConfigSchema } from '../api/sidecar-config.ts'
 import type { ClientNode, ClientPorts } from '../clients/presets/client.ts'
 import { apiPassword } from '../clients/presets/endpoints.ts'
@@ -11,13 +13,16 @@ import { getsMemberAddresses, udpPortsOf } from './direct.ts'
 import { rosterOf } from './node-config.ts'
 import { Placeholders, secp256k1Of } from './placeholders.ts'
 import { discoveryAddress, seedNodesOf } from './seeds.ts'
-import type { ExpandedTestnet, NodeSpec } from './spec.ts'
+import { usedPorts } from './services.ts'
+import type { ExpandedTestnet, NodeSpec, ProcessSpec } from './spec.ts'
 
 interface SidecarAddresses {
   /** Where other nodes reach it. */
   readonly host: string
   /** Where its client listens, when that differs. */
   readonly clientHost?: string
+  /** Where the sidecars of services reach its port `http`, when that differs from `host`. */
+  readonly statusHost?: string
   /** Where programs outside of the testnet reach its client, when that differs from where it listens. */
   readonly outerHost?: string
   readonly p2p: number
@@ -41,6 +46,14 @@ export function clientPorts(
   const byName = new Map(expanded.nodes.map(node => [node.name, node]))
   const isFixed = seedNodesOf(expanded).length === 0
   return name => {
+    const service = expanded.services?.find(each => each.name === name)
+    if (service) {
+      const relays = (direct ? [] : usedPorts(expanded, service)).map(({ relay }, index) => [
+        relay,
+        FIRST_RELAY_PORT + index,
+      ])
+      return { ...service.settings.ports, ...Object.fromEntries(relays) }
+    }
     const node = byName.get(name)
     if (!node?.client) return undefined
     if (direct) return { ...node.client.client.ports }
@@ -69,9 +82,10 @@ export function podClientPorts(expanded: ExpandedTestnet): ReturnType<typeof cli
   if (!needsMesh(expanded)) return usual
   return own => ({
     ...usual(own),
-    ...Object.fromEntries(
-      expanded.nodes.map(({ name }, index) => [name === own ? 'p2p' : relayTo(name), FIRST_RELAY_PORT + index]),
-    ),
+    ...(isNodeName(own) &&
+      Object.fromEntries(
+        expanded.nodes.map(({ name }, index) => [name === own ? 'p2p' : relayTo(name), FIRST_RELAY_PORT + index]),
+      )),
   })
 }
 
@@ -99,7 +113,7 @@ export interface SidecarPlaces {
   /** Absolute path of a node's data folder. */
   readonly dataDirOf: (node: string) => string
   /** A command of a client as it is to be run: on one machine, with absolute paths. */
-  readonly commandOf: (node: NodeSpec, command: readonly string[]) => string[]
+  readonly commandOf: (node: ProcessSpec, command: readonly string[]) => string[]
 }
 
 export function sidecarConfigs(

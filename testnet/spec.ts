@@ -6,7 +6,8 @@ import type { Link } from '../api/link.ts'
 import type { Genesis, NodeConfig } from '../api/node-config.ts'
 import type { ChainPromises } from '../api/promises.ts'
 import type { ClientSettings, Protocol } from '../api/protocols.ts'
-import type { Role } from '../api/roles.ts'
+import type { Role, SERVICE_ROLE } from '../api/roles.ts'
+import type { ServiceSettings } from '../api/service.ts'
 import type { Settings } from '../api/settings.ts'
 import type { TestnetGroup } from '../api/testnet.ts'
 import type { TestnetFacts } from '../chaos/record.ts'
@@ -58,6 +59,17 @@ export interface NodeSpec {
   readonly joins?: NonNullable<TestnetGroup['joins']>
 }
 
+/** A program beside the chain. It has the fields of a node that say how its process runs. */
+export interface ServiceSpec extends Pick<NodeSpec, 'name' | 'group' | 'region' | 'peerId' | 'logLevel'> {
+  readonly role: typeof SERVICE_ROLE
+  readonly client: Omit<NonNullable<NodeSpec['client']>, 'publicKey'>
+  readonly settings: ServiceSettings
+  readonly joins?: undefined
+}
+
+/** What a supervisor or a StatefulSet runs. */
+export type ProcessSpec = NodeSpec | ServiceSpec
+
 /** An account whose key is derived from the testnet's seed; both fields have 64 hex digits. */
 export interface FundedAccount {
   readonly seed: string
@@ -86,6 +98,8 @@ export interface ExpandedTestnet {
   /** The links between regions, without the unrestricted ones. */
   readonly links: readonly RegionLink[]
   readonly nodes: readonly NodeSpec[]
+  /** Absent without any. */
+  readonly services?: readonly ServiceSpec[]
   /**
    * Nodes that were added after the given genesis and are not in it: miners without weight, which follow the chain like
    * full nodes, and load nodes without funds, which send nothing. Empty without a given genesis.

@@ -1,11 +1,14 @@
 import { timeoutsOf } from '../api/exec.ts'
 import { milliseconds } from '../api/units.ts'
-import type { ExpandedTestnet } from './spec.ts'
+import { type Processes, processesIn } from './services.ts'
 
 /** Returns the longest `exec.startTimeout` of the testnet in milliseconds; 0 when its file sets none. */
-export const longestStartMs = ({ nodes }: Pick<ExpandedTestnet, 'nodes'>): number =>
-  Math.max(0, ...nodes.map(({ client }) => milliseconds(client?.settings.exec?.startTimeout ?? '0s')))
+export const longestStartMs = (testnet: Processes): number =>
+  Math.max(0, ...processesIn(testnet).map(({ client }) => milliseconds(client?.settings.exec?.startTimeout ?? '0s')))
 
 /** Returns the longest time that a client of the testnet may take to shut down, in milliseconds; 0 without clients. */
-export const longestStopMs = ({ nodes }: Pick<ExpandedTestnet, 'nodes'>): number =>
-  Math.max(0, ...nodes.map(({ client }) => (client ? timeoutsOf(client.settings.exec).stopTimeoutMs : 0)))
+export const longestStopMs = (testnet: Processes): number =>
+  Math.max(
+    0,
+    ...processesIn(testnet).map(({ client }) => (client ? timeoutsOf(client.settings.exec).stopTimeoutMs : 0)),
+  )

@@ -118,7 +118,7 @@ export function checkRequest(
   )
 }
 
-function checkExpression(path: Path, text: string, known: readonly string[]): RuleViolation[] {
+export function checkExpression(path: Path, text: string, known: readonly string[]): RuleViolation[] {
   const unknown = checkTexts(path, text, known)
   if (unknown.length > 0) return unknown
   try {

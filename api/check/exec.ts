@@ -135,11 +135,20 @@ function checkPorts(client: ClientSettings, spec: Spec): RuleViolation[] {
     return [
       { path: ['exec', 'ports'], message: `gives the client more than ${MAX_CLIENT_PORTS} ports`, fix: 'remove some' },
     ]
+  return checkPortNumbers(['exec', 'ports'], ports, Object.keys(client.exec?.ports ?? {}))
+}
+
+/** Returns the violations of those among the ports that the file has `written`. */
+export function checkPortNumbers(
+  path: Path,
+  ports: readonly (readonly [string, ReturnType<typeof parsePort>])[],
+  written: readonly string[],
+): RuleViolation[] {
   return ports.flatMap(([name, { number, isUdp }]) => {
-    if (client.exec?.ports?.[name] === undefined) return []
+    if (!written.includes(name)) return []
     const [same] = ports.find(([other, port]) => other !== name && port.number === number && port.isUdp === isUdp) ?? []
     const problem = (condition: unknown, message: string, fix: string): RuleViolation[] =>
-      when(condition, { path: ['exec', 'ports', name], message, fix })
+      when(condition, { path: [...path, name], message, fix })
     return [
       ...problem(
         number < PORTS.least || number > PORTS.most,

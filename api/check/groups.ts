@@ -121,7 +121,7 @@ function checkDegrees(
 }
 
 /** Requests cannot exceed limits. `path` is that of the last layer. */
-function checkResources(path: Path, ...layers: readonly PodSettingsLayer[]): RuleViolation[] {
+export function checkResources(path: Path, ...layers: readonly PodSettingsLayer[]): RuleViolation[] {
   const { requests, limits } = mergeResources(...layers)
   return (['cpu', 'memory'] as const).flatMap(field => {
     const size = field === 'cpu' ? milliCores : memoryBytes

@@ -12,6 +12,7 @@ import { MAX_BOOTSTRAP_NODES } from './network.ts'
 import { isForeignInCel, protocolRules } from './protocol.ts'
 import { reachableRules } from './reachable.ts'
 import { isGiven, isProducerInCel, type KindRules, type Rule } from './rules.ts'
+import { serviceRules } from './services.ts'
 import { stackRules } from './stack.ts'
 import { syncRules } from './sync.ts'
 import { twinRules } from './twins.ts'
@@ -244,11 +245,13 @@ export const testnetRules: KindRules = {
     ...reachableRules,
     ...chain,
     ...protocolRules,
+    ...serviceRules,
     ...unchangeableRules,
   ],
   listKeys: {
     'spec.groups': ['name'],
     'spec.groups[].overrides': ['index'],
+    'spec.services': ['name'],
     'spec.network.regions': ['name'],
     'spec.chain.genesis.accounts': ['address'],
     'status.conditions': ['type'],

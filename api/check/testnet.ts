@@ -17,6 +17,7 @@ import { checkPlatform } from './platform.ts'
 import { checkProtocol } from './protocol.ts'
 import { checkReachable } from './reachable.ts'
 import { checkResolved } from './resolved.ts'
+import { checkServiceSettings } from './services.ts'
 import { checkStack } from './stack.ts'
 import { checkSync } from './sync.ts'
 import { checkTwins } from './twins.ts'
@@ -42,6 +43,7 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkCosmos(testnet),
     ...checkExec(testnet),
     ...checkExecution(testnet),
+    ...checkServiceSettings(testnet),
     ...checkPlatform(testnet),
     ...checkVariations(testnet),
   ]

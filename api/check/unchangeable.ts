@@ -4,7 +4,7 @@ import { builtInLoad } from '../testnet.ts'
 import { isGiven, isProducerInCel, type Rule } from './rules.ts'
 
 interface Unchangeable {
-  readonly at: 'spec' | 'spec.network' | 'spec.defaults' | 'spec.groups[]'
+  readonly at: 'spec' | 'spec.network' | 'spec.defaults' | 'spec.groups[]' | 'spec.services[]'
   readonly field: string
   /** `presence`: the value may change, but the field cannot be added or removed. */
   readonly compare?: 'value' | 'presence'
@@ -22,9 +22,9 @@ const VOLUMES = 'because the volumes of a group cannot change'
 // Not miners: those of a new group would have no weight.
 const NEW_GROUP = `${NEW_TESTNET}, or replace a group without validators with a group of another name`
 
-const storageOf = (at: 'spec.defaults' | 'spec.groups[]'): readonly Unchangeable[] => [
-  { at, field: 'storage', compare: 'presence', message: `cannot be added or removed, ${VOLUMES}`, fix: NEW_GROUP },
-  { at, field: 'storage.size', message: `cannot change, ${VOLUMES}`, fix: NEW_GROUP },
+const storageOf = (at: Unchangeable['at'], fix = NEW_GROUP): readonly Unchangeable[] => [
+  { at, field: 'storage', compare: 'presence', message: `cannot be added or removed, ${VOLUMES}`, fix },
+  { at, field: 'storage.size', message: `cannot change, ${VOLUMES}`, fix },
 ]
 
 const unchangeable: readonly Unchangeable[] = [
@@ -48,6 +48,7 @@ const unchangeable: readonly Unchangeable[] = [
   { at: 'spec.groups[]', field: 'weight', message: PART_OF_GENESIS, fix: NEW_TESTNET },
   ...storageOf('spec.defaults'),
   ...storageOf('spec.groups[]'),
+  ...storageOf('spec.services[]', 'give the service another name'),
 ]
 
 /** The rule on weights for overrides, which can be added and removed with their nodes. */

@@ -26,6 +26,7 @@ export const bandwidthFault: FaultType<typeof schema, BandwidthAction> = {
   meaning: 'Limits the bandwidth of every link to and from the selected nodes.',
   schema,
   resolve: fields => ({ kind: 'bandwidth', rate: bytesPerSecond(fields.rate) }),
+  suitsServices: true,
   traits: ({ rate }) => ({ link: linkWith({ rate }) }),
   warnings: ({ fault: { action } }, { testnet: { blockIntervalMs, finality }, loadBytes, hasCompactRelay }) => {
     if (loadBytes === undefined) return []

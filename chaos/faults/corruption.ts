@@ -16,6 +16,7 @@ export const corruptionFault: FaultType<typeof schema, { readonly kind: 'corrupt
     'Damages packets to and from the selected nodes. Needs the kernel injector, because TCP retransmits damaged packets and a stream never sees them.',
   schema,
   resolve: fields => ({ kind: 'corruption', corruption: percentage(fields.percent) }),
+  suitsServices: true,
   traits: ({ corruption }) => ({ link: linkWith({ corruption }) }),
   act: holdLinks,
   tookEffectWhen:

@@ -18,6 +18,7 @@ export const cpuFault: FaultType<typeof schema, { readonly kind: 'cpu'; readonly
   meaning: 'Gives each of the selected nodes only a share of a core.',
   schema,
   resolve: ({ limit }) => ({ kind: 'cpu', milliCores: milliCores(limit) }),
+  suitsServices: true,
   traits: () => ({ impairsNodes: true, needs: 'cpu', needsTrueTime: true, leasesHostFault: true }),
   // The node may also be too slow to handle the request that lifts the limit.
   act: (compiled, run) =>

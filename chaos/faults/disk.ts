@@ -62,6 +62,7 @@ export const diskFault: FaultType<typeof schema, DiskAction> = {
     damage
       ? { kind: 'disk', damage: { ...damage, at: percentage(damage.at) } }
       : { kind: 'disk', full, delayMs: milliseconds(delay), errors: percentage(errors) },
+  suitsServices: true,
   traits: action =>
     'damage' in action
       ? {

@@ -35,6 +35,8 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = FaultA
 
   /** Returns what the fault does, which is all that other code knows about it. */
   traits(action: Action): FaultTraits
+  /** True when it needs nothing but a process or its links, so that it can hit a service too. */
+  readonly suitsServices?: true
   /** Whether `select` may choose the node. Default: any node. */
   canSelect?(node: SelectableNode): boolean
   /** Returns the links that it cuts. Without this, its link acts on all traffic to and from the selected nodes. */

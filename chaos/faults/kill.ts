@@ -39,6 +39,7 @@ export const killFault: FaultType<typeof schema, KillAction> = {
     ...(fields.wipe && { wipe: true }),
   }),
   mayLast: true,
+  suitsServices: true,
   traits: ({ staggerMs, how, wipe }) => ({
     endsProcess: true,
     killsProcess: true,

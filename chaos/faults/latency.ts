@@ -52,6 +52,7 @@ export const latencyFault: FaultType<typeof schema, LatencyAction> = {
       ...(reordering > 0 && { reordering }),
     }
   },
+  suitsServices: true,
   traits: ({ kind: _, ...link }) => ({ link: linkWith(link) }),
   act: holdLinks,
   tookEffectWhen: 'its links carried bytes, and it delayed some',

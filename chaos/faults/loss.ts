@@ -24,6 +24,7 @@ export const lossFault: FaultType<typeof schema, LossAction> = {
   meaning: 'Drops packets to and from the selected nodes. TCP retransmits them, so data arrives late.',
   schema,
   resolve: fields => ({ kind: 'loss', loss: percentage(fields.percent) }),
+  suitsServices: true,
   traits: ({ loss }) => ({ link: linkWith({ loss }) }),
   act: holdLinks,
   tookEffectWhen: 'its links carried bytes, and it dropped some',

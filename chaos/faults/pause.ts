@@ -14,6 +14,7 @@ export const pauseFault: FaultType<typeof schema, Stagger & { readonly kind: 'pa
   schema,
   resolve: fields => ({ kind: 'pause', ...staggered(fields) }),
   mayLast: true,
+  suitsServices: true,
   traits: ({ staggerMs }) => ({ freezesProcess: true, staggerMs }),
   act: holdDown,
   tookEffectWhen: 'all threads of each target were seen stopped; a node that was already down does not count',

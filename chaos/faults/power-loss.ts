@@ -25,6 +25,7 @@ export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind:
       'Kills the processes of the selected nodes, and drops what they wrote to their files and did not sync. They start again when the fault ends.',
     schema,
     resolve: fields => ({ kind: 'powerLoss', ...staggered(fields), ...(fields.torn && { torn: true }) }),
+    suitsServices: true,
     traits: ({ staggerMs }) => ({
       endsProcess: true,
       killsProcess: true,

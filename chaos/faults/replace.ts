@@ -45,6 +45,7 @@ export const replaceFault: FaultType<typeof schema, Stagger & Build & { readonly
   schema,
   resolve: ({ stagger, ...build }) => ({ kind: 'replace', ...staggered({ stagger }), ...build }),
   mayLast: true,
+  suitsServices: true,
   traits: ({ staggerMs, keep = false }) => ({ endsProcess: true, changesBuild: true, outlastsRun: keep, staggerMs }),
   rules: ({ command, image, args, keep }, { duration }) => [
     [

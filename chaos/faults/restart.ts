@@ -13,6 +13,7 @@ export const restartFault: FaultType<typeof schema, Stagger & { readonly kind: '
   meaning: 'Shuts the selected nodes down gracefully and starts them again immediately.',
   schema,
   resolve: fields => ({ kind: 'restart', ...staggered(fields) }),
+  suitsServices: true,
   traits: ({ staggerMs }) => ({ endsProcess: true, undoesItself: true, isMomentary: true, staggerMs }),
   act: (compiled, run) =>
     holdProcesses(compiled, run, { inject: node => run.processes.restart(node), lift: async () => {} }),

@@ -14,8 +14,9 @@ import { clockText, firstLines, moment } from './wording.ts'
 const askers = { experiment: 'the experiment', user: 'the user', trellis: 'Trellis' }
 
 /** Returns lines such as `12:00:41.250 UTC miner-0 got SIGTERM, and 5.0 s later ended with exit code 0 (asked by the experiment)`. */
-export function processLines(history: RunHistory): readonly string[] {
-  const lines = processEntries(history)
+export function processLines(...histories: RunHistory[]): readonly string[] {
+  const lines = histories
+    .flatMap(processEntries)
     .sort((a, b) => a.at - b.at)
     .map(({ at, node, text }) => `${clockText(at)} ${node} ${text}`)
   return firstLines(lines, MAX_PROCESS_LINES)

@@ -7,6 +7,7 @@ import { listed } from '../../foundation/listed.ts'
 import { commandEndText, commandRunOf } from '../command-runs.ts'
 import type { FaultWindow, PhaseName } from '../record.ts'
 import type { RunHistory } from '../verdict/history/history.ts'
+import { serviceHistoryOf } from '../verdict/history/history.ts'
 import { eventTexts } from './event-text.ts'
 import { healSteps } from './heal-steps.ts'
 import { entriesOfNewKinds, type LogEntry } from './log-kinds.ts'
@@ -70,6 +71,7 @@ export function runTimelineOf(history: RunHistory, verdict: Verdict, log: readon
     ...healEntries(history, verdict),
     ...record.changes.map(change => ({ at: change.at, kind: 'change', text: changesText([change]) })),
     ...lifeEntries(history),
+    ...(record.services ? lifeEntries(serviceHistoryOf(history)) : []),
     ...statusEntries(history),
     ...record.events.flatMap(({ node, event }) => {
       const level = event.kind === 'alarm' && { level: 'error' as const }

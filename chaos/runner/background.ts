@@ -16,8 +16,12 @@ const USAGE_TIMEOUT_MS = 10_000
 const FED_NODES = 8
 
 /** Records the usage of each node that reports it, also while it has no status, and how busy the machine is. A silent node does not delay the others. */
-export async function sampleUsage(session: Session, signal: AbortSignal): Promise<void> {
-  const { clients, record, now } = session
+export async function sampleUsage(
+  session: Session,
+  signal: AbortSignal,
+  { clients, record }: Pick<Session, 'clients' | 'record'> = session,
+): Promise<void> {
+  const { now } = session
   if (!session.target.reportsUsage) return
   const { steadyMs, restMs } = runLength(session.experiment, session.compiled, session.testnet)
   const everyMs = Math.max(USAGE_EVERY_MS, ((steadyMs + restMs) * clients.size) / MAX_USAGE_SAMPLES)

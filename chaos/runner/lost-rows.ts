@@ -18,7 +18,7 @@ const COUNTERS_WITHIN_MS = 500
 interface LiveRun {
   readonly experiment: { readonly name: string }
   readonly target: Pick<ChaosTarget, 'links'>
-  readonly clients: ReadonlyMap<string, NodeClient>
+  readonly processClients: ReadonlyMap<string, NodeClient>
   readonly compiled: readonly CompiledFault[]
   readonly record: Pick<RunRecord, 'windows'>
   /** By fault, while it is in force. */
@@ -41,7 +41,7 @@ export function withLostRowsCovered(lifecycle: Lifecycle, session: LiveRun): Lif
 
   async function recordCounters(node: string): Promise<void> {
     const signal = AbortSignal.timeout(COUNTERS_WITHIN_MS)
-    const client = session.clients.get(node)
+    const client = session.processClients.get(node)
     for (const window of session.record.windows.filter(({ fault }) => session.renewals.has(fault))) {
       const status = await client?.row(idOf(window.fault), { signal }).catch(() => undefined)
       if (status) addCounters(window, node, status)

@@ -12,6 +12,7 @@ import {
 import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus, NodeStatus, NodeUsage } from '../../api/observation.ts'
 import { faultStatusSchema, readNodeStatus, usageSchema } from '../../api/read-node.ts'
+import { readingSchema, type ServiceReading } from '../../api/service.ts'
 import { type BoundedRequest, requestText, type TextAnswer } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import type { OldBlock } from '../record.ts'
@@ -121,6 +122,12 @@ export class NodeClient {
   async deleteHostFault(id: string, options: NodeCallOptions): Promise<HostFaultStatus | undefined> {
     const answer = this.#admin('DELETE', `/v1/host/${encodeURIComponent(id)}`, options)
     return await unlessMissing(hostFaultStatusSchema, answer)
+  }
+
+  /** Has the sidecar of a service read its progress, and compare its data with that of this node. */
+  async reading(node: string, options: NodeCallOptions): Promise<ServiceReading> {
+    const path = `/v1/service?node=${encodeURIComponent(node)}`
+    return readingSchema.parse(JSON.parse(await this.#admin('GET', path, options)))
   }
 
   /** Makes a dormant twin run until that time. */

@@ -12,6 +12,7 @@ import { actsOnProcesses } from '../faults/traits.ts'
 import { type CompiledFault, rowId } from '../link-rules.ts'
 import { isOverdue } from '../newcomers.ts'
 import { whyImpossible } from '../plan.ts'
+import { withServicesAsNodes } from '../services.ts'
 import { reasonOf } from './reason.ts'
 import type { Session } from './session.ts'
 import type { ChaosTarget } from './target.ts'
@@ -90,7 +91,7 @@ export async function whyNotFollowing({ clients, record, signal }: Session): Pro
 
 /** Asks the targets of these faults whether their machines can make them, and returns one reason for each fault that one cannot. */
 export async function machineProblems(
-  { clients, signal }: Session,
+  { processClients: clients, signal }: Session,
   compiled: readonly CompiledFault[],
 ): Promise<string[]> {
   const problems: string[] = []
@@ -146,7 +147,7 @@ interface Inspection {
 }
 
 async function inspect(session: Session): Promise<Inspection> {
-  const { testnet, clients, compiled, experiment, target, signal, now } = session
+  const { testnet, processClients: clients, compiled, experiment, target, signal, now } = session
   const problems = faultProblems(target, compiled)
   if (!testnet.emptyBlocks && !target.canaries)
     problems.push(
@@ -160,7 +161,7 @@ async function inspect(session: Session): Promise<Inspection> {
   const silent: SilentNode[] = []
   const closedPorts = new Map<string, string>()
   await Promise.all(
-    testnet.nodes.map(async ({ name, peerId, joins }) => {
+    [...testnet.nodes, ...withServicesAsNodes(testnet).nodes].map(async ({ name, peerId, joins }) => {
       const client = clients.get(name)
       if (!client) return problems.push(`${name}: its address is unknown; start it or remove it from the testnet`)
       try {

@@ -74,7 +74,7 @@ export class Recorder {
       notes: [],
     }
     if (resumeState) {
-      const { baseline, during, interval, ...taken } = structuredClone(resumeState)
+      const { baseline, during, interval, serviceExits: _, ...taken } = structuredClone(resumeState)
       Object.assign(this.record, taken, {
         samples: [...baseline, ...during],
         testnet: { ...facts.testnet, ...interval },

@@ -1,6 +1,6 @@
 // The phases after the faults: observes the network until the judge has the evidence that it needs.
 
-import type { FindingId } from '../../api/verdict.ts'
+import type { Finding, FindingId } from '../../api/verdict.ts'
 import { firstStable, type SampleRound } from '../convergence.ts'
 import { observeMs, settleMs } from '../run-length.ts'
 import { followsWithinMs, healOf } from '../verdict/history/heal.ts'
@@ -18,7 +18,7 @@ const HEAL_SAMPLE_MS = 250
 const ROUNDS_PER_LOOK = 2
 
 /** These findings need what the runner reads at the end, which takes many requests. */
-const readAtTheEnd: readonly FindingId[] = ['transactions', 'history']
+const readAtTheEnd: readonly Finding['id'][] = ['transactions', 'history']
 
 /** What a stage can break for good. The other findings need the end of the run. */
 const judgedAfterStage: readonly FindingId[] = [
@@ -77,7 +77,11 @@ export async function recover(session: Session): Promise<void> {
     const heal = staysApart ? undefined : healOf(history)
     // A script may go on long after its last fault, and the canaries are sent only then.
     const since = Math.max(Math.min(deadline, heal?.last.at ?? deadline), session.enteredAt('heal')!)
-    const latest = Math.max(deadline, since + settleMs(experiment, testnet))
+    // Only readings from after the deadline show that a service has missed it.
+    const latest = Math.max(
+      deadline,
+      (session.services.isEmpty ? since : Math.max(since, deadline)) + settleMs(experiment, testnet),
+    )
     const enough = heal ? Math.min(deadline, heal.last.at) + observeMs(experiment, testnet) : deadline
     if (heal) session.enter('observe', 'evidence that the network is healthy', now() < enough ? enough : latest)
     else if (now() >= deadline) session.waitUntil(latest)

@@ -29,6 +29,7 @@ export const resumeStateSchema = runRecordSchema
     historyBefore: true,
   })
   .extend({
+    serviceExits: runRecordSchema.shape.exits,
     /** The block interval, once it has been measured. */
     interval: testnetFactsSchema.pick({ blockIntervalMs: true, blockIntervalError: true }).optional(),
     /** The last round of the steady state: peers, meshes and processes before the faults. */
@@ -61,6 +62,7 @@ export function resumeStateOf(record: RunRecord): ResumeState {
     canaries,
     notes: notes.slice(-MAX_KEPT_NOTES),
     ...(exits && { exits: keptExits(exits) }),
+    ...(record.services?.exits && { serviceExits: keptExits(record.services.exits) }),
     ...(historyBefore && { historyBefore }),
     ...(blockIntervalError !== undefined && { interval: { blockIntervalMs, blockIntervalError } }),
     baseline: baselineOf(record),

@@ -92,7 +92,7 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
       const syncs = new SyncWatch(session)
       try {
         const watched = syncs.start()
-        record.steady ||= await reachSteadyState(session)
+        record.steady ||= (await reachSteadyState(session)) && (await session.services.untilCaughtUp())
         const unfit = target.timeLapse && (await whyNotFollowing(session))
         if (unfit) throw new PreflightFailed([unfit])
         if (!record.steady || (session.signal.aborted && record.windows.length === 0)) return
@@ -130,6 +130,7 @@ async function record(
     collectEvents(client, recorder, { signal: collecting.signal, history, triggers, now }),
   )
   collectors.push(sampleUsage(session, collecting.signal), feedChain(session, collecting.signal))
+  collectors.push(session.services.watch(collecting.signal))
   if (session.target.canaries) collectors.push(session.seen.follow(session, collecting.signal))
   let silentRounds = 0
   sampler.start(round => {
@@ -143,6 +144,7 @@ async function record(
     isComplete = true
   } finally {
     // First, so that the record ends with the round that the judge has seen.
+    session.services.stop()
     await sampler.stop()
     session.noteExits()
     collecting.abort()

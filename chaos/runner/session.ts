@@ -8,6 +8,7 @@ import { actsOnProcesses, keepsNodesDead } from '../faults/traits.ts'
 import { type CompiledFault, stopsForGood } from '../link-rules.ts'
 import type { PhaseName, RunRecord, TestnetFacts } from '../record.ts'
 import { healLimitMs, SAMPLE_MS, sampleIntervalMs } from '../run-length.ts'
+import { servicesOf } from '../select.ts'
 import type { RunRound } from '../verdict/history/rounds.ts'
 import { withLostRowsCovered } from './lost-rows.ts'
 import { NodeClient } from './node-client.ts'
@@ -18,6 +19,7 @@ import { Recorder } from './recorder.ts'
 import { type ResumeState, resumeStateOf } from './resume-state.ts'
 import { Sampler } from './sampler.ts'
 import { SeenBlocks } from './seen-blocks.ts'
+import { ServiceWatch } from './service-watch.ts'
 import type { ChaosTarget } from './target.ts'
 import { asChainMs, elapse } from './time.ts'
 
@@ -55,6 +57,9 @@ export class Session {
   readonly elapse = elapse
   readonly asChainMs = asChainMs
   readonly clients: ReadonlyMap<string, NodeClient>
+  /** Those of the nodes, and those of the services. */
+  readonly processClients: ReadonlyMap<string, NodeClient>
+  readonly services: ServiceWatch
   readonly processes: Processes
   readonly recorder: Recorder
   readonly sampler: Sampler
@@ -91,9 +96,11 @@ export class Session {
     this.#note = note
     this.#notedAt = now()
     const endpoints = new Map(target.nodes.map(node => [node.name, node]))
-    this.clients = new Map(
-      testnet.nodes.flatMap(({ name }) => (endpoints.has(name) ? [[name, new NodeClient(endpoints.get(name)!)]] : [])),
-    )
+    const clientsOf = (some: readonly { readonly name: string }[]): Map<string, NodeClient> =>
+      new Map(some.flatMap(({ name }) => (endpoints.has(name) ? [[name, new NodeClient(endpoints.get(name)!)]] : [])))
+    this.clients = clientsOf(testnet.nodes)
+    const ofServices = clientsOf(servicesOf(testnet.nodes))
+    this.processClients = new Map([...this.clients, ...ofServices])
     const { lifecycle, fidelity } = target
     this.processes = new Processes(
       lifecycle && fidelity === 'userspace' ? withLostRowsCovered(lifecycle, this) : lifecycle,
@@ -113,6 +120,7 @@ export class Session {
       now,
       firstRound: 1 + Math.max(0, ...(resumeState?.during ?? []).map(({ round }) => round)),
     })
+    this.services = new ServiceWatch(this, ofServices, resumeState?.serviceExits)
   }
 
   /** Replaces the experiment, also in the record. Faults that have begun keep their targets, which follow from seed and name. */
@@ -141,7 +149,7 @@ export class Session {
 
   #show(compiled: CompiledFault): void {
     const { fault, isTentative, selected } = compiled
-    const isCut = compiled.traits.splitsNetwork && !isTentative
+    const isCut = compiled.traits.splitsNetwork && !isTentative && !compiled.isOnServices
     this.#faults.set(fault.name, {
       name: writtenName(fault),
       state: 'waiting',
@@ -247,7 +255,7 @@ export class Session {
     return new Set(begun.filter(stopsForGood).flatMap(({ fault }) => this.fault(fault.name).targets))
   }
 
-  /** Handles a new round. A node that restarted or was silent may have lost its rows and gets them again. */
+  /** Handles a new round, of the nodes or of the services. A node that restarted or was silent may have lost its rows and gets them again. */
   sampled({ digests, silent }: RunRound): void {
     for (const [node, { startedAt }] of digests) {
       const known = this.#starts.get(node)
@@ -257,7 +265,7 @@ export class Session {
       if (restarted || this.#silent.has(node)) for (const renew of this.renewals.values()) void renew(node)
     }
     if (silent.length + this.#silent.size > 0 && this.now() - this.#exitsAt >= EXITS_MS) this.noteExits()
-    this.#silent = new Set(silent)
+    this.#silent = new Set([...this.#silent.difference(digests), ...silent])
     this.report()
     const lasting = this.record.windows.some(({ injectedAt, liftedAt }) => injectedAt !== null && liftedAt === null)
     if (!lasting || this.now() - this.#notedAt < NOTE_MS) return
@@ -270,8 +278,9 @@ export class Session {
     this.#exitsAt = this.now()
     const since = this.enteredAt('steady-state') ?? this.#exitsAt
     try {
-      for (const exit of this.target.exits?.() ?? [])
-        if (exit.at >= since && this.clients.has(exit.node)) this.recorder.exit(exit)
+      const exits = (this.target.exits?.() ?? []).filter(({ at }) => at >= since)
+      for (const exit of exits) if (this.clients.has(exit.node)) this.recorder.exit(exit)
+      this.services.noteExits(exits)
     } catch (error) {
       this.recorder.note(`the ends of processes could not be read: ${reasonOf(error)}`)
     }

@@ -13,11 +13,12 @@ import type { RunRecord } from '../record.ts'
 import { assertionsOf } from '../report/alarm-text.ts'
 import { processLines } from '../report/process-lines.ts'
 import { clockText, firstLines, sentenceOf, unlike } from '../report/wording.ts'
+import { servicesOf } from '../select.ts'
 import { type Answer, type CheckResult, doubts } from './answer.ts'
 import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
 import { checkTransactions } from './durability/transactions.ts'
-import { historyOf, type RunHistory } from './history/history.ts'
+import { historyOf, type RunHistory, serviceHistoryOf } from './history/history.ts'
 import { checkCommands } from './limits/commands.ts'
 import { checkOwnLimits } from './limits/limits.ts'
 import { phasesOf } from './limits/phases.ts'
@@ -34,6 +35,7 @@ import { checkValidators } from './liveness/validators.ts'
 import { checkFork } from './safety/fork.ts'
 import { checkSigning } from './safety/signing.ts'
 import { checkState } from './safety/state.ts'
+import { checkService } from './services/services.ts'
 import { checkConditions } from './validity/conditions.ts'
 import { checkEffect } from './validity/effect.ts'
 
@@ -66,9 +68,9 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
 }
 
 /** Runs a check. One that throws is unknown, and so is a failure that a change of the testnet can explain. */
-function resultOf(history: RunHistory, id: FindingId): CheckResult {
+function resultOf(history: RunHistory, id: Finding['id'], check = checks[id as FindingId].check): CheckResult {
   try {
-    const result = checks[id].check(history)
+    const result = check(history)
     // A pod that was deleted from outside may have taken its process, its data and its keys' state with it.
     if (history.changes.length === 0 || id === 'fork' || id === 'state') return result
     const doubted = (answer: Answer): Answer =>
@@ -80,6 +82,13 @@ function resultOf(history: RunHistory, id: FindingId): CheckResult {
   }
 }
 
+const checkServices = (history: RunHistory): NamedResult[] =>
+  servicesOf(history.record.testnet.nodes).map(service => {
+    const id = `service-${service.name}` as const
+    const result = resultOf(history, id, () => checkService(history, service))
+    return { id, group: 'limits', title: `Service ${service.name}`, ...result }
+  })
+
 const isFinalFailure = ({ holds, isOpen }: Answer): boolean => holds === false && !isOpen
 
 /** Returns whether one of these findings is false, whatever a longer observation shows. */
@@ -90,11 +99,11 @@ export const hasFailed = (history: RunHistory, ids: readonly FindingId[]): boole
  * Returns the findings that a longer observation can change. With none, the evidence suffices and the run can end. A failure
  * that cannot change ends it too: a crash, an alarm or a fork immediately, and any other once the network has healed or its time is over.
  */
-export function openFindings(history: RunHistory): FindingId[] {
+export function openFindings(history: RunHistory): Finding['id'][] {
   const isHealing = resultOf(history, 'healed').answers.some(({ isOpen }) => isOpen)
   const isEarly = isHealing && history.lastRoundAt < history.deadline
   const ids: readonly FindingId[] = isEarly ? ['crash', 'alarms', 'fork'] : findingIds
-  const all = ids.map(id => ({ id, answers: resultOf(history, id).answers }))
+  const all = [...ids.map(id => ({ id, ...resultOf(history, id) })), ...(isEarly ? [] : checkServices(history))]
   if (all.some(({ answers }) => answers.some(isFinalFailure))) return []
   return isEarly ? ['healed'] : all.flatMap(({ id, answers }) => (answers.some(({ isOpen }) => isOpen) ? id : []))
 }
@@ -104,6 +113,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
   const history = historyOf(record)
   const results = [
     ...findingIds.map(id => ({ id, ...checks[id], ...resultOf(history, id) })),
+    ...checkServices(history),
     ...checkCommands(history),
     ...checkProbes(history),
   ]
@@ -119,7 +129,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
     ...remarks.map(text => ({ id, text, isUnmeasured: false })),
     ...unmeasured.map(text => ({ id, text, isUnmeasured: true })),
   ])
-  const processes = processLines(history)
+  const processes = processLines(history, ...(record.services ? [serviceHistoryOf(history)] : []))
   return {
     experiment: record.experiment.name,
     testnet: record.testnet.name,

@@ -1,4 +1,5 @@
 // The endpoints, chain id and funded accounts of a testnet: for people, and as variables for a shell.
+import { isService } from '../../api/roles.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import { defaultNode, environmentAt, type TestnetAccess } from '../../sdk/model/access.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
@@ -14,6 +15,11 @@ export function accessLines(access: TestnetAccess, envCommand: string): string[]
     ...node?.endpoints,
     ...(account && { 'funded account': account.address, 'its private key': account.privateKey }),
   })
+  for (const {
+    name,
+    endpoints: { trellis: _, ...urls },
+  } of access.nodes.filter(isService))
+    rows.push(...Object.entries(urls).map(([port, url]): [string, string] => [`${name} ${port}`, url]))
   const width = Math.max(...rows.map(([label]) => label.length))
   return [
     `applications use ${node?.name ?? 'it'} like this; ${envCommand} prints all nodes${account ? ' and accounts' : ''}`,

@@ -1,4 +1,5 @@
 // The text of `trellis plan` for a Testnet.
+import { isService } from '../../api/roles.ts'
 import { plural } from '../../foundation/format.ts'
 import type { ObjectChange } from '../../sdk/model/object-changes.ts'
 import type { PlannedNode, TestnetPreview } from '../../sdk/model/testnet-preview.ts'
@@ -7,8 +8,9 @@ import { formatTable } from './table.ts'
 
 export function planText(plan: TestnetPreview, options: { wide: boolean; columns: number }): string {
   const { chain, promises } = plan
+  const services = plan.nodes.filter(isService).length
   const head = [
-    `Testnet ${plan.testnet}: ${plural(plan.nodes.length, 'node')}, ${plural(chain.validators, 'validator')}${promises ? '' : `, ${plural(chain.accounts, 'account')}`}`,
+    `Testnet ${plan.testnet}: ${plural(plan.nodes.length - services, 'node')}, ${services > 0 ? `${plural(services, 'service')}, ` : ''}${plural(chain.validators, 'validator')}${promises ? '' : `, ${plural(chain.accounts, 'account')}`}`,
     ...(!promises && twoSidesCanFinalize(chain.quorum)
       ? [`warning: with a quorum of ${chain.quorum} the sides of a partition can finalize conflicting blocks`]
       : []),

@@ -13,7 +13,7 @@ const MAX_EXITS_BYTES = 3_000
 /** With so much of each reason, the ends of all nine processes fit. */
 const SHORT_REASON_CHARS = 160
 
-type ExitingNode = Pick<SidecarConfig, 'client'> & { readonly listen: { readonly host: string } }
+type ExitingNode = Pick<SidecarConfig, 'client' | 'service'> & { readonly listen: { readonly host: string } }
 
 /** Ends the node because its client has ended: with 3 when it could not be started, otherwise with 1. */
 export function exitWithClient<T>(
@@ -22,7 +22,7 @@ export function exitWithClient<T>(
   { wasRunning, others = [], at = Date.now(), code = null, ...end }: ClientEnd,
   log: Log,
 ): T {
-  const error = `${config.client.name} ${end.reason}${code === 0 ? ' (it must stay in the foreground)' : ''}`
+  const error = `${config.service ? 'the service' : config.client.name} ${end.reason}${code === 0 ? ' (it must stay in the foreground)' : ''}`
   const exits = forSupervisor([{ at, code, ...end }, ...others])
   for (const each of logsOf(config, log)) each.error(wasRunning ? 'client ended' : 'cannot run', { error, exits })
   return node.exit(wasRunning ? 1 : 3)

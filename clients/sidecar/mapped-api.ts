@@ -35,7 +35,7 @@ const textOf = (value: unknown) => (typeof value === 'string' || typeof value ==
 const objectOf = (value: unknown) =>
   typeof value === 'object' && !Array.isArray(value) ? { ...(value as Record<string, unknown>) } : undefined
 
-function heightOf(value: unknown): number | undefined {
+export function wholeNumberOf(value: unknown): number | undefined {
   const height = numberOf(value) ?? -1
   return Number.isSafeInteger(height) && height >= 0 ? height : undefined
 }
@@ -56,7 +56,7 @@ function millisecondsOf(value: unknown): number | undefined {
 
 function refOf(value: unknown): Ref | undefined {
   const given = objectOf(value)
-  const [height, hash] = [heightOf(given ? given.height : value), textOf(given?.hash)]
+  const [height, hash] = [wholeNumberOf(given ? given.height : value), textOf(given?.hash)]
   return height === undefined ? undefined : { height, ...(hash && { hash }) }
 }
 
@@ -73,15 +73,21 @@ function weightsOf(value: unknown): unknown {
 
 function consensusOf(value: unknown): unknown {
   const { height, round, step, missing, ...others } = objectOf(value) ?? {}
-  if (heightOf(round) === undefined) return undefined
-  return { ...others, height: heightOf(height), round: heightOf(round), step: textOf(step), missing: textsOf(missing) }
+  if (wholeNumberOf(round) === undefined) return undefined
+  return {
+    ...others,
+    height: wholeNumberOf(height),
+    round: wholeNumberOf(round),
+    step: textOf(step),
+    missing: textsOf(missing),
+  }
 }
 
 const text: Form = { expected: 'a text', read: textOf }
 const time: Form = { expected: 'a time since the epoch, or a date', read: millisecondsOf }
 const list: Form = { expected: 'a list of texts', read: textsOf, isList: true }
 const forms: Readonly<Record<FieldName, Form>> = {
-  height: { expected: 'a whole number', read: heightOf },
+  height: { expected: 'a whole number', read: wholeNumberOf },
   finalized: { expected: 'a height, or an object with `height` and `hash`', read: refOf },
   validators: { expected: 'an object with weights', read: weightsOf },
   consensus: { expected: 'an object with `round`', read: consensusOf },

@@ -11,14 +11,18 @@ export const runSidecar = (node: NodeProcess): void =>
     {
       schema: sidecarConfigSchema,
       roster: sidecarRosterSchema,
-      create: async (config, log) =>
-        new Sidecar({
+      create: async (config, log) => {
+        const service =
+          config.service && new (await import('./service/service.ts')).ServiceClient({ node, config, log })
+        return new Sidecar({
           node,
           config,
           log,
-          createApi: await loadApi(config.client),
+          service,
+          createApi: service ? () => service.api : await loadApi(config.client),
           onEnd: end => exitWithClient(node, config, end, log),
-        }),
+        })
+      },
     },
     node,
   )

@@ -34,6 +34,7 @@ import { EndpointPorts, listenersOf } from './ports.ts'
 import { ClientProblem } from './problem.ts'
 import { Production } from './production.ts'
 import { ClientRelays } from './relays.ts'
+import type { ServiceClient } from './service/service.ts'
 import { StateSync } from './state-sync.ts'
 import { ClientView } from './view.ts'
 
@@ -45,6 +46,8 @@ export interface SidecarParts extends Pick<ClientProcessParts, 'onEnd'> {
   readonly config: SidecarConfig
   readonly log: Log
   readonly createApi: ChainApiFactory
+  /** Present when the client is a service. */
+  readonly service?: ServiceClient | undefined
 }
 
 export class Sidecar {
@@ -114,7 +117,9 @@ export class Sidecar {
         crashIn: line => (this.#stopped.signal.aborted ? undefined : this.#problem.read(line)),
       }),
     })
-    this.#connections = config.client.direct ? new DirectConnections(config, node) : this.#createRelays()
+    this.#connections = config.client.direct
+      ? new DirectConnections(config, node)
+      : (parts.service?.createRelays(this.#links) ?? this.#createRelays())
     const api = parts.createApi({
       node,
       config,
@@ -177,6 +182,7 @@ export class Sidecar {
     const { config, log } = this.#parts
     if (config.client.setup) await (await import('./setup-exchange.ts')).obtainSetup(config, log, this.#stopped.signal)
     const { signal } = this.#stopped
+    await this.#parts.service?.awaitNodes(this.#connections, signal)
     const { remote } = this.#parts.node
     const { data } = this.#client
     const seeds = this.#api.seedsChain === true
@@ -272,7 +278,9 @@ export class Sidecar {
     const onDefect = (error: unknown, path: string): void => log.error('http', { path, error: String(error) })
     const { adminToken: token } = config
     const access = { host, port: admin, ...node.remote, ...(token !== undefined && { token }) }
-    const routes = config.client.setup && (await import('./setup-exchange.ts')).setupRoutes(config.dataDir)
+    const routes = config.client.setup
+      ? (await import('./setup-exchange.ts')).setupRoutes(config.dataDir)
+      : this.#parts.service?.routes()
     this.#servers.push(await startAdminServer({ ...access, control: this.#control(), routes, onDefect }))
     const view = this.#view
     const onClients = (count: number): void => this.#metrics.get('trellis_node_event_clients').set(count)
@@ -299,7 +307,7 @@ export class Sidecar {
       throw new HttpError('refused', 'only the supervisor of the testnet kills, pauses and restarts this node')
     }
     return {
-      faults: this.#links,
+      faults: this.#parts.service?.linkControl(this.#links) ?? this.#links,
       hostFaults: this.#hostFaults,
       lifecycle:
         adminToken === undefined || node.remote

@@ -1,7 +1,9 @@
 // Decides whether the clients of a testnet get namespaces or relays.
+
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { getsMemberAddresses, udpPortsOf, whyDirect } from '../../testnet/direct.ts'
 import { seedNodesOf } from '../../testnet/seeds.ts'
+import { processesIn } from '../../testnet/services.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
 import { HOSTS_PER_RANGE } from '../addresses.ts'
 import { LocalError } from '../errors.ts'
@@ -47,15 +49,16 @@ function whySharedAddresses(expanded: ExpandedTestnet): string | undefined {
   return node && `the addresses in {members} of group ${node.group} need direct connections to be the same on all nodes`
 }
 
-async function obstacleOf({ nodes }: ExpandedTestnet): Promise<Obstacle | undefined> {
-  if (nodes.length <= HOSTS_PER_RANGE) return await findObstacle()
+async function obstacleOf(expanded: ExpandedTestnet): Promise<Obstacle | undefined> {
+  if (processesIn(expanded).length <= HOSTS_PER_RANGE) return await findObstacle()
   return { reason: `at most ${HOSTS_PER_RANGE} nodes get namespaces`, fix: 'start fewer nodes' }
 }
 
 function withNamespaces(record: TestnetRecord, expanded: ExpandedTestnet): TestnetRecord {
   const hasSeeds = seedNodesOf(expanded).length > 0
+  const processes = processesIn(expanded)
   const nodes = record.nodes.map((node, index) => {
-    const names = udpPortsOf(expanded.nodes[index]!.client!, hasSeeds)
+    const names = udpPortsOf(processes[index]!.client!, hasSeeds)
     const udpPorts = [...new Set(names.map(name => node.address.client![name]!))]
     return { ...node, inside: { host: hostAt(index), udpPorts } }
   })

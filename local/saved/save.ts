@@ -5,7 +5,7 @@ import { access, cp, lstat, rename, rm } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { HOST_FOLDER } from '../../api/host-faults.ts'
 import type { BlockRef, NodeStatus } from '../../api/observation.ts'
-import { isTwin } from '../../api/roles.ts'
+import { followsChain } from '../../api/roles.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -46,7 +46,7 @@ export async function saveTestnet(
   try {
     await rm(staging, removalOptions)
     const record = await askRecord(folder)
-    const names = record.nodes.flatMap(node => (node.joins || isTwin(node) ? [] : node.name))
+    const names = record.nodes.flatMap(node => (node.joins || !followsChain(node) ? [] : node.name))
     progress('waiting for one head on all nodes')
     const statuses = await oneHead(record, signal)
     const { head, genesis } = statuses[0]!

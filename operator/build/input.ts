@@ -1,6 +1,8 @@
 // What the objects of a testnet are built from.
-import type { Testnet, TestnetGroup } from '../../api/testnet.ts'
-import type { ExpandedTestnet, NodeSpec } from '../../testnet/spec.ts'
+import { SERVICE_ROLE } from '../../api/roles.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import { type ProcessGroup, processesIn, processGroupsOf } from '../../testnet/services.ts'
+import type { ExpandedTestnet, ProcessSpec } from '../../testnet/spec.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { ObjectMeta } from '../runtime/resource.ts'
 
@@ -19,18 +21,19 @@ export interface BuildInput {
   readonly adminToken: string
 }
 
+/** What one StatefulSet runs: the nodes of a group, or a service. */
 export interface Group {
   readonly name: string
-  readonly role: NodeSpec['role']
-  readonly spec: TestnetGroup
-  readonly nodes: readonly NodeSpec[]
+  readonly role: ProcessSpec['role']
+  readonly spec: ProcessGroup
+  readonly nodes: readonly ProcessSpec[]
 }
 
 export function groupsOf({ spec, expanded }: Pick<BuildInput, 'spec' | 'expanded'>): Group[] {
-  const members = Map.groupBy(expanded.nodes, ({ group }) => group)
-  return spec.groups.map(group => ({
+  const members = Map.groupBy(processesIn(expanded), ({ group }) => group)
+  return processGroupsOf(spec).map(group => ({
     name: group.name,
-    role: group.role,
+    role: group.service ? SERVICE_ROLE : group.role,
     spec: group,
     nodes: members.get(group.name) ?? [],
   }))

@@ -1,5 +1,7 @@
 // Names, labels and addresses of a testnet's objects. All follow from the names of the testnet and its groups.
-import type { Role } from '../../api/roles.ts'
+import { isService, type Role, type SERVICE_ROLE } from '../../api/roles.ts'
+import { isNodeName } from '../../api/service.ts'
+import type { ObjectMeta } from '../runtime/resource.ts'
 
 export const TESTNET_LABEL = 'trellis.dev/testnet'
 export const GROUP_LABEL = 'trellis.dev/group'
@@ -25,8 +27,13 @@ export const scrapeAnnotations = (port: number): Record<string, string> => ({
 export const groupObject = (testnet: string, group: string): string => `${testnet}-${group}`
 /** The Secret for the applications of an exposed group. No group has a dot in its name. */
 export const environmentSecret = (testnet: string, group: string): string => `${groupObject(testnet, group)}.env`
-/** Returns the name that a StatefulSet gives the pod. */
-export const podName = (testnet: string, node: string): string => `${testnet}-${node}`
+/** Returns the name that a StatefulSet gives the pod. A service is the first and only pod of its own. */
+export const podName = (testnet: string, node: string): string => `${testnet}-${node}${isNodeName(node) ? '' : '-0'}`
+/** Returns the name of the node or the service that runs in a pod of the testnet. */
+export function nodeOfPod(testnet: string, { name, labels }: Pick<ObjectMeta, 'name' | 'labels'>): string {
+  const own = name.startsWith(`${testnet}-`) ? name.slice(testnet.length + 1) : name
+  return isService({ role: labels?.[ROLE_LABEL] }) ? own.replace(/-0$/, '') : own
+}
 // Two dashes: a group's name begins with a letter or a digit, so no group of this testnet can have this name.
 export const headlessService = (testnet: string): string => `${testnet}--nodes`
 export const bootstrapService = (testnet: string): string => `${testnet}--bootstrap`
@@ -52,8 +59,14 @@ export const commonLabels = (testnet: string): Record<string, string> => ({
   ...testnetSelector(testnet),
 })
 
-export const groupLabels = (testnet: string, group: string, role: Role): Record<string, string> => ({
+export const groupLabels = (
+  testnet: string,
+  group: string,
+  role: Role | typeof SERVICE_ROLE,
+): Record<string, string> => ({
   ...commonLabels(testnet),
+  // The chart's PodMonitors select nodes by this name.
+  ...(isService({ role }) && { 'app.kubernetes.io/name': 'trellis-service' }),
   [GROUP_LABEL]: group,
   [ROLE_LABEL]: role,
 })

@@ -1,4 +1,6 @@
 // Services, disruption budget and network policy.
+import { SERVICE_ROLE } from '../../api/roles.ts'
+import { usedPorts } from '../../testnet/services.ts'
 import { FROM_RELAYS_PORT } from '../../testnet/sidecar-config.ts'
 import { RUNNER_APP } from '../chaos/names.ts'
 import type { NetworkPolicy, PodDisruptionBudget, Service } from '../runtime/resource.ts'
@@ -72,7 +74,7 @@ const DNS_PORTS = [53, 5353]
 
 /**
  * Opens the p2p ports to peers, and the other ports to the operator, the runners of experiments and the scraper only; expose.ts
- * admits applications. Nodes reach their peers and DNS, also where the namespace denies all egress.
+ * admits applications. Services reach the endpoints of the nodes. Nodes reach their peers and DNS, also where the namespace denies all egress.
  */
 export function networkPolicy(input: BuildInput): NetworkPolicy {
   const { spec, expanded, settings } = input
@@ -93,6 +95,12 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
   const agent = { protocol: 'TCP', port: AGENT_PORT }
   const clients = spec.groups.map(group => clientPortsOf(spec, group))
   const metrics = each([ports.http, ...clients.flatMap(({ metrics }) => metrics?.port ?? [])])
+  const services = { podSelector: { matchLabels: { ...selector.matchLabels, [ROLE_LABEL]: SERVICE_ROLE } } }
+  const used = (expanded.services ?? []).flatMap(service => usedPorts(expanded, service))
+  const toNodes = each([
+    ports.http,
+    ...used.flatMap(({ node, port }) => node.client?.client.ports[port as 'api'] ?? []),
+  ])
   const runners = { podSelector: { matchLabels: { 'app.kubernetes.io/name': RUNNER_APP } } }
   return {
     metadata: ownedMetadata(testnetObject, input),
@@ -101,6 +109,7 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
       policyTypes: ['Ingress', 'Egress'],
       ingress: [
         { from: [{ podSelector: selector }], ports: toPeers },
+        ...(expanded.services ? [{ from: [services], ports: toNodes }] : []),
         { from: only(settings.operator), ports: open('http', 'admin') },
         { from: [runners], ports: [...open('http', 'admin'), agent] },
         ...(settings.scraper
@@ -109,6 +118,7 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
       ],
       egress: [
         { to: [{ podSelector: selector }], ports: toPeers },
+        ...(expanded.services ? [{ to: [{ podSelector: selector }], ports: toNodes }] : []),
         { ports: DNS_PORTS.flatMap(port => ['UDP', 'TCP'].map(protocol => ({ protocol, port }))) },
       ],
     },

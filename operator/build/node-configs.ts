@@ -3,6 +3,7 @@
 import type { NodeConfig } from '../../api/node-config.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { processConfigs } from '../../testnet/process-configs.ts'
+import { processesIn } from '../../testnet/services.ts'
 import { podClientPorts } from '../../testnet/sidecar-config.ts'
 import type { BuildInput } from './input.ts'
 import { nodeHost, ports } from './names.ts'
@@ -17,7 +18,7 @@ const CLIENT_HOST = '127.0.0.1'
 export function podConfigs({ expanded, namespace, adminToken }: BuildInput): (NodeConfig | SidecarConfig)[] {
   const portsOf = podClientPorts(expanded)
   const addresses = new Map(
-    expanded.nodes.map(({ name }) => [
+    processesIn(expanded).map(({ name }) => [
       name,
       { host: nodeHost(expanded.name, name, namespace), clientHost: CLIENT_HOST, ...ports, client: portsOf(name) },
     ]),

@@ -1,6 +1,8 @@
 // The settings for which nodes must be restarted. Everything else a running network takes over without a restart, or never:
 // genesis, roster and bootstrap peers change when a group is scaled, and scaling must not restart nodes.
+
 import { runsClients, type Testnet, type TestnetGroup } from '../../api/testnet.ts'
+import type { ProcessGroup } from '../../testnet/services.ts'
 import { digest } from '../runtime/drift.ts'
 
 /** Annotation of the pod template: another value makes a new revision of the group. */
@@ -16,8 +18,11 @@ export const TEMPLATE_ANNOTATION = 'trellis.dev/template'
  */
 export function groupRevision(
   { chain, network, defaults, load, groups }: Testnet['spec'],
-  group: TestnetGroup,
+  group: ProcessGroup,
 ): string {
+  // A service also has the ports of the clients that it uses.
+  if (group.service)
+    return digest({ service: group.service, ports: groups.map(({ client }) => client?.exec?.ports ?? {}) })
   const hasNat = groups.some(({ reachable }) => reachable === false)
   // Nodes read links again while they run. The region of a node follows from the names of the regions.
   const { links: _, regions, ...rest } = network

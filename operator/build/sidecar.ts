@@ -1,7 +1,6 @@
 // The sidecar of a client in a pod. It runs in the client's image, which may contain nothing but the client: an init container
 // copies the sidecar there, with Node.js and its libraries (clients/sidecar/install.ts).
-import type { Testnet } from '../../api/testnet.ts'
-import { bundleOf, flagsOf, nodeEnvironment } from '../../testnet/program.ts'
+import { bundleOf, flagsOf, nodeEnvironment, type ProgramSpec } from '../../testnet/program.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { StatefulSet } from '../runtime/resource.ts'
 import { withoutRights } from './security.ts'
@@ -22,7 +21,7 @@ export interface PodSidecar {
   readonly volumes: NonNullable<PodSpec['volumes']>
 }
 
-export const sidecar = (spec: Testnet['spec'], { nodes }: Pick<OperatorConfig, 'nodes'>): PodSidecar => ({
+export const sidecar = (spec: ProgramSpec, { nodes }: Pick<OperatorConfig, 'nodes'>): PodSidecar => ({
   installer: {
     name: 'install-sidecar',
     image: nodes.image,

@@ -2,6 +2,7 @@
 
 import type { PodOptions } from '../../api/pod-options.ts'
 import { runsClients } from '../../api/testnet.ts'
+import { SERVICE_PROGRAM } from '../../testnet/program.ts'
 import { longestStopMs } from '../../testnet/start-timeout.ts'
 import { digest } from '../runtime/drift.ts'
 import type { StatefulSet } from '../runtime/resource.ts'
@@ -46,7 +47,7 @@ export function statefulSet(input: BuildInput, group: Group): StatefulSet {
   const { metrics } = clientPortsOf(spec, group.spec)
   const pod = nodePodOptions(spec, group.spec, settings)
   const annotations = {
-    ...(settings.nodes.scrapeAnnotations && scrapeAnnotations(ports.http)),
+    ...(settings.nodes.scrapeAnnotations && !group.spec.service && scrapeAnnotations(ports.http)),
     ...pod.annotations,
     [REVISION_ANNOTATION]: groupRevision(spec, group.spec),
     ...(metrics && { [METRICS_PATH_ANNOTATION]: metrics.path }),
@@ -105,7 +106,8 @@ function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workloa
   const { serviceAccountName } = pod
   const name = groupObject(expanded.name, group.name)
   const agent = netAgent(spec, settings, ADMIN_VOLUME)
-  const client = runsClients(spec) ? sidecar(spec, settings) : undefined
+  const client =
+    group.spec.service || runsClients(spec) ? sidecar(group.spec.service ? SERVICE_PROGRAM : spec, settings) : undefined
   const initContainers = [...(agent ? [agent.container] : []), ...(client ? [client.installer] : [])]
   return {
     // A process that is the first of its namespace cannot be stopped or killed from inside.

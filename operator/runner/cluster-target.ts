@@ -19,6 +19,7 @@ import { reasonOf } from '../../chaos/runner/reason.ts'
 import type { ChaosTarget, FaultStore } from '../../chaos/runner/target.ts'
 import { canarySource } from '../../testnet/canary.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
+import { processesIn } from '../../testnet/services.ts'
 import { longestStartMs, longestStopMs } from '../../testnet/start-timeout.ts'
 import { AGENT_PORT, OWN_IMAGE_ANNOTATION, ports } from '../build/names.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
@@ -71,7 +72,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     return pod ? `http://${inUrl(pod.ip)}:${port}` : `http://${NOWHERE}:${NOWHERE_PORT}`
   }
   const facts = testnetFacts(expanded, hostOf, given.startedAt)
-  const nodes = expanded.nodes.map(
+  const nodes = processesIn(expanded).map(
     ({ name }): NodeEndpoint => ({
       name,
       // A replaced pod has another address.

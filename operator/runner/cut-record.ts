@@ -31,6 +31,7 @@ export async function cutRecord(
 export function withoutMiddle(record: RunRecord, share: number): RunRecord {
   const samples = atRounds(record.samples, cut(record.samples, share))
   const events = cut(record.events, share)
+  const { services } = record
   const [from, to] = [events.headEnd - 1, events.tailStart].map(index => record.events[index]?.event.at)
   const note =
     `${CUT}: ${record.samples.length - samples.kept.length} of ${record.samples.length} samples ` +
@@ -38,6 +39,9 @@ export function withoutMiddle(record: RunRecord, share: number): RunRecord {
   return {
     ...record,
     samples: carryChains(record.samples, samples),
+    ...(services && {
+      services: { ...services, samples: atRounds(services.samples, cut(services.samples, share)).kept },
+    }),
     events: record.events.filter(
       ({ event }, index) => index < events.headEnd || index >= events.tailStart || event.kind === 'alarm',
     ),

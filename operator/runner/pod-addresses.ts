@@ -1,6 +1,7 @@
 // The present addresses of a testnet's pods, kept up to date by a watch.
 
 import { unlessAborted } from '../../foundation/unless-aborted.ts'
+import { processesIn } from '../../testnet/services.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
 import { longestStopMs } from '../../testnet/start-timeout.ts'
 import { OWN_IMAGE_ANNOTATION, podName, testnetSelector } from '../build/names.ts'
@@ -32,7 +33,8 @@ export class PodAddresses {
   readonly #keys: ReadonlyMap<string, string>
   readonly #listeners = new Set<(node: string) => void>()
 
-  constructor(api: Api, namespace: string, { name, nodes }: Pick<ExpandedTestnet, 'name' | 'nodes'>) {
+  constructor(api: Api, namespace: string, testnet: Pick<ExpandedTestnet, 'name' | 'nodes' | 'services'>) {
+    const [name, nodes] = [testnet.name, processesIn(testnet)]
     this.exits = new ContainerExits(longestStopMs({ nodes }))
     this.#keys = new Map(nodes.map(node => [node.name, keyOf({ namespace, name: podName(name, node.name) })]))
     this.#names = new Map(nodes.map(node => [podName(name, node.name), node.name]))

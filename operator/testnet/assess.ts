@@ -2,7 +2,7 @@
 
 import { isHonest } from '../../api/attack.ts'
 import type { JoinTime } from '../../api/join-time.ts'
-import { isTwin } from '../../api/roles.ts'
+import { followsChain } from '../../api/roles.ts'
 import { blockIntervalOf } from '../../api/testnet.ts'
 import { groupObject, podName } from '../build/names.ts'
 import { TEMPLATE_ANNOTATION } from '../build/revision.ts'
@@ -38,10 +38,10 @@ export function assess(world: TestnetWorld, { groups, owner }: Blueprint, now: n
   const expected = ({ name, nodes }: Blueprint['groups'][number]) => (spec.suspend || awaited.has(name) ? [] : nodes)
   const names = groups.flatMap(group => expected(group).map(node => node.name))
   const ready = names.filter(node => readyPods.has(podName(name, node)))
-  const twins = new Set(groups.flatMap(group => (isTwin(group) ? group.nodes.map(node => node.name) : [])))
+  const aside = new Set(groups.flatMap(group => (followsChain(group) ? [] : group.nodes.map(node => node.name))))
   const answersAmong = (some: readonly string[], heard: Rounds): PollAnswers =>
     answersOf(
-      some.filter(node => !twins.has(node)),
+      some.filter(node => !aside.has(node)),
       heard,
       blockIntervalMs,
       now,

@@ -1,15 +1,16 @@
 // The Testnet controller: observe, plan, apply, report. It is level-based: a key is only a name, and each reconciliation
 // plans from the present state.
 
+import { isService } from '../../api/roles.ts'
 import { blockIntervalOf } from '../../api/testnet.ts'
-import { ports } from '../build/names.ts'
+import { nodeOfPod, ports, ROLE_LABEL } from '../build/names.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { Api } from '../runtime/api.ts'
 import { ifFound, isNotFound } from '../runtime/api-error.ts'
 import type { ReconcileResult } from '../runtime/controller.ts'
 import type { EventRecorder } from '../runtime/events.ts'
-import { type ApiResource, type KubeObject, nameOf, type Pod } from '../runtime/resource.ts'
+import { type ApiResource, type KubeObject, nameOf } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
 import { applyPlan, isRefusal } from './apply.ts'
 import { HeldSpecs } from './experiment-hold.ts'
@@ -136,7 +137,9 @@ export class TestnetController {
   following({ testnet, pods }: TestnetWorld): PollAssignment {
     const { name } = testnet.metadata
     const targets = pods.flatMap(pod =>
-      isUp(pod) ? [{ name: nodeOf(pod, name), host: pod.status!.podIP!, port: ports.http }] : [],
+      isUp(pod) && !isService({ role: pod.metadata.labels?.[ROLE_LABEL] })
+        ? [{ name: nodeOfPod(name, pod.metadata), host: pod.status!.podIP!, port: ports.http }]
+        : [],
     )
     const { status } = testnet
     const converged = status?.conditions?.some(({ type, status }) => type === 'Converged' && status === 'True') ?? false
@@ -258,6 +261,3 @@ const alteration = ({ object: { kind, metadata } }: WantedObject): Notice => ({
   reason: 'Altered',
   note: `${kind} ${metadata.name} is not stored as it was applied: a webhook of the cluster changes it. Exempt it from that webhook; otherwise the operator and the webhook keep undoing each other's changes`,
 })
-
-/** The name of the pod's node: the part after the testnet's name. */
-const nodeOf = ({ metadata }: Pod, testnet: string): string => metadata.name.slice(testnet.length + 1)

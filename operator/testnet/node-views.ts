@@ -3,7 +3,7 @@ import { type JoinTime, joinText } from '../../api/join-time.ts'
 import type { NodeView, NodeViewState } from '../../api/read-api.ts'
 import { isTwin, TWIN_NOTE } from '../../api/roles.ts'
 import { reportedView } from '../../testnet/reported-view.ts'
-import type { NodeSpec } from '../../testnet/spec.ts'
+import type { ProcessSpec } from '../../testnet/spec.ts'
 import { podName, ports } from '../build/names.ts'
 import type { Pod } from '../runtime/resource.ts'
 import { findingsByPod } from './causes.ts'
@@ -19,7 +19,7 @@ const failures: ReadonlySet<string> = new Set(['ImagePull', 'CannotStart', 'Volu
  */
 export function nodeViews(
   world: TestnetWorld,
-  nodes: readonly NodeSpec[],
+  nodes: readonly ProcessSpec[],
   awaited: ReadonlyMap<string, JoinTime>,
   now: number,
 ): NodeView[] {

@@ -7,6 +7,7 @@ import type { TestnetStatus } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
 import { checkpointBlocks } from '../../chaos/convergence.ts'
 import { chainPromises } from '../../testnet/promises.ts'
+import { processesIn } from '../../testnet/services.ts'
 import type { OperatorConfig } from '../config.ts'
 import { withConditions } from '../runtime/conditions.ts'
 import { type Assessment, assess } from './assess.ts'
@@ -81,7 +82,7 @@ export class Planner {
 
   /** Every node that the Testnet asks for, in the order of its groups. `now`: milliseconds since the epoch. */
   nodeViews(world: TestnetWorld, now: number): NodeView[] {
-    return nodeViews(world, this.#blueprints.of(world).expanded.nodes, awaitedGroups(world, now), now)
+    return nodeViews(world, processesIn(this.#blueprints.of(world).expanded), awaitedGroups(world, now), now)
   }
 }
 

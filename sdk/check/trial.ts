@@ -57,5 +57,7 @@ function withValidators(testnet: Testnet, size: number): Testnet {
     if (isProducer(group)) spare -= count - 1
     return { ...group, count, overrides: group.overrides.filter(({ index }) => index < count) }
   })
-  return { ...testnet, spec: { ...testnet.spec, groups } }
+  // The check is one of the client, and the nodes that services use may be gone.
+  const { services: _, ...spec } = testnet.spec
+  return { ...testnet, spec: { ...spec, groups } }
 }

@@ -8,6 +8,7 @@ import { ApiError, isPassing } from '../../operator/runtime/api-error.ts'
 import { resources } from '../../operator/runtime/resource.ts'
 import { checkStored, testnets } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
+import { processGroupsOf } from '../../testnet/services.ts'
 import type { TestnetFile } from '../documents.ts'
 import { InterruptedError, UsageError } from '../errors.ts'
 import { conditionRows } from '../model/cluster-report.ts'
@@ -56,7 +57,9 @@ export async function applyTestnet(
 /** Returns how long a testnet may take to be ready, in milliseconds: longer when its file gives a client a `startTimeout`. */
 export function clusterReadyMs(stored: StoredTestnet): number {
   const { valid } = checkStored(stored)
-  const slow = valid?.spec.groups.flatMap(({ client }) => (client?.exec?.startTimeout ? client.exec : [])) ?? []
+  const slow = valid
+    ? processGroupsOf(valid.spec).flatMap(({ client }) => (client?.exec?.startTimeout ? client.exec : []))
+    : []
   if (!valid || slow.length === 0) return CLUSTER_READY_MS
   // In a cluster the setup runs in a pod, before the nodes start.
   const setupMs = Math.max(...slow.map(exec => (exec.setup?.length ?? 0) * timeoutsOf(exec).startTimeoutMs))

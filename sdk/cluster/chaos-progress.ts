@@ -39,7 +39,8 @@ export function targetsOf(
   return new Map(
     compile({ seed, faults }, nodes, starts).map(compiled => {
       const { fault, targets, isTentative } = compiled
-      const sides = compiled.traits.splitsNetwork ? new Reachability(nodes, [compiled]).sides() : []
+      const sides =
+        compiled.traits.splitsNetwork && !compiled.isOnServices ? new Reachability(nodes, [compiled]).sides() : []
       const aim = isTentative ? { targets: [], sides: [] } : { targets, sides }
       return [writtenName(fault), { ...aim, ...(fault.repetition && { repetition: fault.repetition }) }]
     }),

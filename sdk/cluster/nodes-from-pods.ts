@@ -5,6 +5,7 @@
 import pLimit from 'p-limit'
 import type { Branch } from '../../api/branch.ts'
 import type { NodeView } from '../../api/read-api.ts'
+import { isService } from '../../api/roles.ts'
 import { BranchNames } from '../../chaos/branches.ts'
 import { ports } from '../../operator/build/names.ts'
 import { operatorConfigSchema } from '../../operator/config.ts'
@@ -56,7 +57,7 @@ export async function nodesFromPods(
   const { world } = await observedWorld(cluster, valid, 'pods', signal)
   const planner = new Planner(anyConfig)
   const nodes = planner.nodeViews(world, Date.now())
-  const running = nodes.filter(({ url }) => url !== '')
+  const running = nodes.filter(node => node.url !== '' && !isService(node))
   const alone = (why: string): PodsView => ({ nodes, heads: undefined, source: `the pods alone: ${why}` })
   if (!running[0]) return alone('none of them runs')
   if (running.length > MAX_ASKED_NODES) return alone(`more than ${MAX_ASKED_NODES} nodes are not asked one by one`)

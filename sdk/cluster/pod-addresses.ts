@@ -2,7 +2,10 @@
 
 import type { NodeAddress } from '../../local/record.ts'
 import { nodeHost, ports } from '../../operator/build/names.ts'
+import { processesIn } from '../../testnet/services.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
 
-export const podAddresses = ({ name, nodes }: ExpandedTestnet, namespace: string): ReadonlyMap<string, NodeAddress> =>
-  new Map(nodes.map(node => [node.name, { host: nodeHost(name, node.name, namespace), ...ports }]))
+export const podAddresses = (testnet: ExpandedTestnet, namespace: string): ReadonlyMap<string, NodeAddress> =>
+  new Map(
+    processesIn(testnet).map(node => [node.name, { host: nodeHost(testnet.name, node.name, namespace), ...ports }]),
+  )

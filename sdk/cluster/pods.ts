@@ -1,5 +1,5 @@
 // The pods of a testnet, in the order of its groups.
-import { TESTNET_LABEL } from '../../operator/build/names.ts'
+import { nodeOfPod, TESTNET_LABEL } from '../../operator/build/names.ts'
 import { type Pod, resources } from '../../operator/runtime/resource.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import type { Cluster } from './connect.ts'
@@ -19,9 +19,8 @@ export async function listTestnetPods(
   const labelSelector = `${TESTNET_LABEL}=${metadata.name}`
   const pods = await listAll(cluster, resources.pods, { namespace: cluster.namespace, labelSelector }, signal)
   const groups = ((spec as { groups?: { name?: string }[] } | undefined)?.groups ?? []).map(({ name }) => name ?? '')
-  const prefix = `${metadata.name}-`
   return pods
-    .map(pod => ({ pod, node: pod.metadata.name.slice(pod.metadata.name.startsWith(prefix) ? prefix.length : 0) }))
+    .map(pod => ({ pod, node: nodeOfPod(metadata.name, pod.metadata) }))
     .map(each => ({ ...each, ...placeOf(each.node, groups) }))
     .sort((a, b) => a.group - b.group || a.index - b.index || (a.node < b.node ? -1 : 1))
     .map(({ node, pod }) => ({ node, pod }))

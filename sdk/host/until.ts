@@ -1,5 +1,7 @@
 // Waits until the nodes of a testnet have reached a goal.
+
 import { z } from 'zod'
+import { followsChain } from '../../api/roles.ts'
 import { milliseconds } from '../../api/units.ts'
 import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
@@ -27,7 +29,7 @@ export async function reachGoal(
   const deadline = performance.now() + milliseconds(within)
   for (;;) {
     const counted = (await readNodes()).filter(
-      ({ name, state, role }) => goal.nodes?.includes(name) ?? (state !== 'not-joined' && role !== 'twin'),
+      ({ name, state, role }) => goal.nodes?.includes(name) ?? (state !== 'not-joined' && followsChain({ role })),
     )
     const behind = counted.filter(
       node => (node.height ?? -1) < (goal.height ?? 0) || (node.finalized ?? 0) < (goal.finalized ?? 0),

@@ -682,19 +682,7 @@ export interface TestnetDocument {
                * The lines of the client that fail a run, by name: a regular expression, `false`, or `match` and `except`. The names `race`, `sanitizer`, `panic` and `assertion` are built in (docs/alarms.md).
                */
               alarms?: {
-                [k: string]:
-                  | string
-                  | false
-                  | {
-                      /**
-                       * A regular expression for the first line of a report. At most 512 characters.
-                       */
-                      match?: string
-                      /**
-                       * A regular expression. A report is ignored if one of its lines matches. At most 512 characters.
-                       */
-                      except?: string
-                    }
+                [k: string]: string | false | SpecGroupsClientExecAlarms
               }
               /**
                * The command that prints the client's head as JSON, with its blocks from height `{from}` on (docs/any-program.md). It runs about every second and must finish within 3s. Without a preset, one of `status`, `watch` and `api` is required. From 1 to 64 items.
@@ -1238,6 +1226,161 @@ export interface TestnetDocument {
       }[]
     }[]
     /**
+     * Programs that run beside the chain and use its nodes, such as indexers. Faults can hit them, and the verdict has a finding for each (docs/services.md). At most 16 items.
+     *
+     * @maxItems 16
+     */
+    services?: {
+      /**
+       * Name of the service, by which faults and `trellis logs` refer to it. It must not end with a dash and a number. A name, such as `indexer`. At most 20 characters.
+       */
+      name: string
+      /**
+       * The program and its arguments. It runs in the service's folder, with the variables of `trellis env`, and must stay in the foreground. A word that begins with `./` or `../` is a path relative to this file. All texts of a service may contain `{name}`, `{home}`, `{host}`, `{port.NAME}`, and those variables, as in `{TRELLIS_RPC_URL}`. From 1 to 64 items.
+       *
+       * @minItems 1
+       * @maxItems 64
+       */
+      command: string[]
+      /**
+       * The node that it uses, such as `rpc-0`, or a list of nodes. The first is behind TRELLIS_RPC_URL. The service starts when they are ready. At most 63 characters.
+       */
+      uses: string | string[]
+      /**
+       * On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+       */
+      image?: string
+      /**
+       * Further environment variables.
+       */
+      env?: {
+        [k: string]: string
+      }
+      /**
+       * Texts of files by their path in the service's folder. They are written at every start.
+       */
+      files?: {
+        [k: string]: string
+      }
+      /**
+       * Its TCP ports by name, from 1024 to 50000. It must listen at `{host}` and `{port.NAME}`, because Trellis may move them. Requests go to the port `api`, or to the only one.
+       */
+      ports?: {
+        [k: string]: number
+      }
+      /**
+       * Commands that run in order before its first start, and again after a wipe. At most 16 items.
+       *
+       * @maxItems 16
+       */
+      prepare?: string[][]
+      /**
+       * A request to the service or a command, and JSONata expressions that take `height`, `hash` or `pending` from the answer. Without any expression, the answer has fields of these names. The service must catch up after the heal.
+       */
+      progress?:
+        | 'cometbft'
+        | 'cosmos'
+        | 'btcd'
+        | 'geth'
+        | 'bitcoind'
+        | 'etcd'
+        | 'monero'
+        | {
+            /**
+             * A command that prints the answer, instead of a request. It must end within 3s. From 1 to 64 items.
+             *
+             * @minItems 1
+             * @maxItems 64
+             */
+            command?: string[]
+            /**
+             * The JSON-RPC method to call at `api.url`. The answer is its `result`. At most 4096 characters.
+             */
+            rpc?: string
+            /**
+             * The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+             */
+            params?: unknown
+            /**
+             * The path of a GET request. At most 4096 characters.
+             */
+            get?: string
+            /**
+             * The path of a POST request. At most 4096 characters.
+             */
+            post?: string
+            /**
+             * The body of `post`, which is sent as JSON. A text is sent as it is.
+             */
+            body?: unknown
+            /**
+             * The height of the newest block that the service has processed. At most 4096 characters.
+             */
+            height?: string
+            /**
+             * The hash of that block. At most 4096 characters.
+             */
+            hash?: string
+            /**
+             * The number of jobs that it has not finished. At most 4096 characters.
+             */
+            pending?: string
+          }
+      /**
+       * Two requests, `service` and `node`, whose answers must agree after the heal. They get the height of `progress` as `$height`. Default: the data of the service is not checked.
+       */
+      compare?:
+        | 'cometbft'
+        | 'cosmos'
+        | 'btcd'
+        | 'geth'
+        | 'bitcoind'
+        | 'etcd'
+        | 'monero'
+        | {
+            /**
+             * The request to the service.
+             */
+            service: SpecServicesCompareService
+            /**
+             * The request to the endpoint `rpc` of its node.
+             */
+            node: SpecServicesCompareService
+          }
+      /**
+       * How long the service may take until `progress` first answers, and each command of `prepare` to end. Default: `25s` for the answer, `5m` for a command. A duration, from `1s` to `1h`.
+       */
+      startTimeout?: string
+      /**
+       * How long it may take to end after its `stopSignal`. Default: `30s`. A duration, from `1s` to `4m`.
+       */
+      stopTimeout?: string
+      /**
+       * The signal that asks it to shut down. Default: `SIGTERM`.
+       */
+      stopSignal?: 'SIGTERM' | 'SIGINT' | 'SIGQUIT' | 'SIGHUP' | 'SIGUSR1' | 'SIGUSR2'
+      /**
+       * The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for. At most 16 items.
+       *
+       * @maxItems 16
+       */
+      cleanExitCodes?: number[]
+      /**
+       * The lines of its output that fail a run, as in `client.exec.alarms` (docs/alarms.md).
+       */
+      alarms?: {
+        [k: string]: string | false | SpecGroupsClientExecAlarms
+      }
+      /**
+       * CPU and memory of each node. Default: on Kubernetes the values of the operator's chart, and otherwise no limits.
+       */
+      resources?: SpecDefaultsResources
+      /**
+       * On Kubernetes: a persistent volume for each node. Default: none, so a node's data is deleted with its pod.
+       */
+      storage?: SpecDefaultsStorage
+    }[]
+    /**
      * The transactions that the nodes of role `load` send. Trellis' own chain needs such a group. Among clients of other projects without one, the first 16 nodes send them (docs/applications.md).
      */
     load?: {
@@ -1524,6 +1667,17 @@ interface SpecDefaultsPod {
   serviceAccountName?: string
 }
 
+interface SpecGroupsClientExecAlarms {
+  /**
+   * A regular expression for the first line of a report. At most 512 characters.
+   */
+  match?: string
+  /**
+   * A regular expression. A report is ignored if one of its lines matches. At most 512 characters.
+   */
+  except?: string
+}
+
 interface SpecGroupsNetwork {
   /**
    * How Trellis' own nodes find peers.
@@ -1537,6 +1691,33 @@ interface SpecGroupsNetwork {
    * Parameters of the stack gossipsub, named as in its specification. Other stacks refuse them.
    */
   gossipsub?: SpecNetworkGossipsub
+}
+
+interface SpecServicesCompareService {
+  /**
+   * The JSON-RPC method to call at `api.url`. The answer is its `result`. At most 4096 characters.
+   */
+  rpc?: string
+  /**
+   * The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+   */
+  params?: unknown
+  /**
+   * The path of a GET request. At most 4096 characters.
+   */
+  get?: string
+  /**
+   * The path of a POST request. At most 4096 characters.
+   */
+  post?: string
+  /**
+   * The body of `post`, which is sent as JSON. A text is sent as it is.
+   */
+  body?: unknown
+  /**
+   * What to compare of the answer. Default: all of it. At most 4096 characters.
+   */
+  value?: string
 }
 
 /**

@@ -14,6 +14,7 @@ import { takeDown } from '../../local/take-down.ts'
 import { chooseTestnet, type LocalTestnet, listTestnets } from '../../local/testnets.ts'
 import { localConditions } from '../../testnet/convergence.ts'
 import { expand } from '../../testnet/expand.ts'
+import { processesIn } from '../../testnet/services.ts'
 import { assertNoNamespace } from '../documents.ts'
 import type { Driver } from '../driver.ts'
 import { UsageError } from '../errors.ts'
@@ -22,7 +23,7 @@ import { localRow } from '../model/experiment-rows.ts'
 import { type NodeRow, nodeRows } from '../model/node-rows.ts'
 import { nodeTroubles } from '../model/node-troubles.ts'
 import { previewTestnet } from '../model/testnet-preview.ts'
-import { summarize, type TestnetReport } from '../model/testnet-summary.ts'
+import { serviceConditions, summarize, type TestnetReport } from '../model/testnet-summary.ts'
 import type { WithNotes } from '../model/with-notes.ts'
 import { rootOfRunFolders } from '../run-folder/store.ts'
 import { abortHere, busyTestnets } from './abort.ts'
@@ -56,7 +57,7 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
       assertNoNamespace(testnet)
       const expanded = expand(testnet)
       const { name } = testnet.metadata
-      const names = expanded.nodes.map(node => node.name)
+      const names = processesIn(expanded).map(node => node.name)
       const addresses = await planAddresses(names, testnetFolder(root, name), usedHosts(root, name))
       return { value: previewTestnet(expanded, addresses), notes: [] }
     },
@@ -127,11 +128,15 @@ async function report(testnet: LocalTestnet): Promise<WithNotes<TestnetReport>> 
     return { value: { ...summarize(testnet, undefined, Date.now()), conditions: [] }, notes: deadNote(testnet) }
   }
   const now = await observeNodes(record)
+  const rows = nodeRows(record.nodes, now.nodes)
   const value = {
     ...summarize(testnet, now, Date.now()),
-    conditions: localConditions(now, record.chain, joinsText(pendingJoins(record.nodes))),
+    conditions: [
+      ...localConditions(now, record.chain, joinsText(pendingJoins(record.nodes))),
+      ...serviceConditions(rows),
+    ],
   }
-  return { value, notes: nodeTroubles(name, nodeRows(record.nodes, now.nodes)) }
+  return { value, notes: nodeTroubles(name, rows) }
 }
 
 function checkNode(

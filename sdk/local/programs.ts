@@ -1,9 +1,11 @@
 // The programs that the nodes of a testnet run.
+
 import { existsSync, statSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { placeholdersOf } from '../../api/check/exec.ts'
 import { placeholdersIn } from '../../api/placeholders.ts'
 import { isReleased, presetAlone } from '../../api/protocols.ts'
+import { isService } from '../../api/roles.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import type { ProgramFinder } from '../../chaos/faults/fault-type.ts'
@@ -127,18 +129,21 @@ export const programsOf = (
   file: string,
   env: NodeJS.ProcessEnv,
 ): Pick<ProvisionOptions, 'program' | 'clientCommand'> => {
-  const find = (program: string, group: string): string => {
+  const find = (program: string, place: string): string => {
     if (program.includes('/')) {
       const path = resolve(dirname(file), program)
       const why = whyNoProgram(path)
       if (why === undefined) return path
-      throw new UsageError(`group ${group}: ${why}`, 'correct `client` of the group, or build it')
+      throw new UsageError(
+        `${place}: ${why}`,
+        `correct ${place.startsWith('group') ? '`client` of the group' : '`command`'}, or build it`,
+      )
     }
     const preset = Object.values(clients).find(client => client.program === program)
     const found = findInPath(program, env) ?? (preset && builtProgram(program, preset.module.version))
     if (found) return found
     throw new UsageError(
-      `group ${group}: ${program} is not in PATH`,
+      `${place}: ${program} is not in PATH`,
       preset
         ? `\`trellis fetch ${preset.name}\` builds it once for this machine`
         : 'install it, or write its path, such as `./build/chaind`',
@@ -146,17 +151,18 @@ export const programsOf = (
   }
   return {
     program: nodeProgram(env, spec),
-    clientCommand: ({ group, client }, command) => {
+    clientCommand: ({ group, role, client }, command) => {
+      const place = `${isService({ role }) ? role : 'group'} ${group}`
       const [program = '', ...words] = command
       const script = missingScript(command, file)
       if (script)
         throw new UsageError(
-          `group ${group}: ${script} does not exist`,
+          `${place}: ${script} does not exist`,
           `correct the path, which is relative to ${basename(file)}`,
         )
       const version = program === client?.client.program ? client.settings.version : undefined
       const release = version && builtProgram(program, version)
-      return [release || find(program, group), ...words.map(word => absoluteWord(word, file))]
+      return [release || find(program, place), ...words.map(word => absoluteWord(word, file))]
     },
   }
 }

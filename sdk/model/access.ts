@@ -1,7 +1,7 @@
 // What applications need to use a testnet: `up`, `nodes`, `env` and the library show it (docs/applications.md).
 
 import { accessVariables, type ChainAccess, type Endpoints, nodeVariables, toVariables } from '../../api/access.ts'
-import { isProducer } from '../../api/roles.ts'
+import { isProducer, isService } from '../../api/roles.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { listed } from '../../foundation/listed.ts'
 import { chainAccess, type NodePorts, nodeEndpoints } from '../../testnet/endpoints.ts'
@@ -34,7 +34,7 @@ export const withoutAccess = (testnet: string, { value, notes }: WithNotes<reado
 
 /** Returns the node that applications use when they name none: the first that is ready. Seeds serve peers, and attackers lie. */
 export function defaultNode({ nodes }: Pick<TestnetAccess, 'nodes'>): TestnetAccess['nodes'][number] | undefined {
-  const ready = nodes.filter(({ state }) => state === 'ready')
+  const ready = nodes.filter(node => node.state === 'ready' && !isService(node))
   return ready.find(({ role }) => role === 'full' || isProducer({ role })) ?? ready[0] ?? nodes[0]
 }
 

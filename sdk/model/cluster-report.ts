@@ -43,8 +43,18 @@ export function clusterReport(
     ageMs: Number.isFinite(created) ? now - created : 0,
     place: context,
     file: '',
-    conditions: conditionRows(status),
+    conditions: [...conditionRows(status), ...serviceRows(spec, status)],
   }
+}
+
+function serviceRows(spec: unknown, { groups = [] }: TestnetStatus): ConditionRow[] {
+  const services = (spec as { services?: { name?: string }[] } | undefined)?.services ?? []
+  return groups
+    .filter(group => services.some(({ name }) => name === group.name))
+    .map(({ name, ready }) => {
+      const state = ready > 0 ? 'ready' : 'not ready'
+      return { name: `Service ${name}`, holds: ready > 0, code: state.replace(' ', '-'), reason: state }
+    })
 }
 
 export function conditionRows({ conditions = [] }: TestnetStatus): ConditionRow[] {

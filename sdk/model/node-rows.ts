@@ -1,7 +1,7 @@
 // One row per node, from the record of its process or pod and from its own status. Pure.
 import type { NodeStatus } from '../../api/observation.ts'
 import type { NodeView, NodeViewState } from '../../api/read-api.ts'
-import { isTwin, TWIN_NOTE } from '../../api/roles.ts'
+import { followsChain, isTwin, TWIN_NOTE } from '../../api/roles.ts'
 import type { NodeRecord, NodeState } from '../../local/record.ts'
 import { reportedView } from '../../testnet/reported-view.ts'
 
@@ -26,7 +26,7 @@ export function nodeRows(nodes: readonly NodeRecord[], statuses: ReadonlyMap<str
       region: node.region,
       state: isUnable
         ? 'unable'
-        : node.state === 'ready' && status === undefined && !isTwin(node)
+        : node.state === 'ready' && status === undefined && followsChain(node)
           ? 'silent'
           : node.state,
       ...reportedView(status),

@@ -40,7 +40,7 @@ export interface TestnetPreview {
 }
 
 export function previewTestnet(
-  { name, protocol, promises, blockIntervalFrom, genesis, nodes, links }: ExpandedTestnet,
+  { name, protocol, promises, blockIntervalFrom, genesis, nodes, services = [], links }: ExpandedTestnet,
   addresses: ReadonlyMap<string, NodeAddress>,
 ): TestnetPreview {
   const used = [...new Set(nodes.map(node => node.region))]
@@ -59,20 +59,22 @@ export function previewTestnet(
       accounts: genesis.accounts.length,
     },
     ...(protocol !== 'trellis' && { promises }),
-    nodes: nodes.map(({ name, group, role, region, weight, peerId }) => {
-      const address = addresses.get(name)
-      return {
-        name,
-        group,
-        role,
-        region,
-        weight,
-        peerId,
-        host: address?.host ?? '',
-        p2p: address?.p2p ?? 0,
-        http: address?.http ?? 0,
-      }
-    }),
+    nodes: [...nodes, ...services.map(each => ({ ...each, weight: 0 }))].map(
+      ({ name, group, role, region, weight, peerId }) => {
+        const address = addresses.get(name)
+        return {
+          name,
+          group,
+          role,
+          region,
+          weight,
+          peerId,
+          host: address?.host ?? '',
+          p2p: address?.p2p ?? 0,
+          http: address?.http ?? 0,
+        }
+      },
+    ),
     links: used.flatMap(from => used.map(to => between(from, to))),
   }
 }

@@ -1,11 +1,14 @@
 // A testnet as `trellis status` shows it. Pure.
+
 import type { Branch } from '../../api/branch.ts'
-import { isTwin } from '../../api/roles.ts'
+import { followsChain, isService } from '../../api/roles.ts'
 import { BranchNames, chainsOf } from '../../chaos/branches.ts'
+import { plural } from '../../foundation/format.ts'
 import type { TestnetRecord } from '../../local/record.ts'
 import type { LocalState } from '../../local/testnets.ts'
 import type { Observation } from '../../testnet/convergence.ts'
 import { followers, statusBranches } from '../../testnet/head-groups.ts'
+import type { NodeRow } from './node-rows.ts'
 
 /** Without the operator, a cluster gives only the number of its nodes: `members` is then empty, and the name is `?`. */
 export interface HeadSummary extends Branch {
@@ -19,7 +22,7 @@ export interface TestnetSummary {
   readonly namespace: string
   /** The record's phase, or `dead` when its supervisor is gone. */
   readonly state: TestnetRecord['phase'] | 'dead'
-  /** How many have joined, without twins. */
+  /** How many have joined, without twins and services. */
   readonly nodes: number
   readonly ready: number
   readonly heads: readonly HeadSummary[]
@@ -49,6 +52,15 @@ export interface TestnetReport extends TestnetSummary {
   readonly conditions: readonly ConditionRow[]
 }
 
+/** Returns a row for each service, which is shown below the conditions and is no part of `Ready`. */
+export const serviceConditions = (rows: readonly NodeRow[]): ConditionRow[] =>
+  rows.filter(isService).map(({ name, state, reason, restarts }) => ({
+    name: `Service ${name}`,
+    holds: state === 'ready',
+    code: state,
+    reason: `${state}${restarts > 0 ? `, after ${plural(restarts, 'restart')}` : ''}${reason && `: ${reason}`}`,
+  }))
+
 /** `names`: of the rounds before. */
 export function summarize(
   {
@@ -69,7 +81,7 @@ export function summarize(
     name,
     namespace: '',
     state: standing === 'running' ? (record?.phase ?? 'starting') : standing,
-    nodes: record?.nodes.filter(node => !node.joins && !isTwin(node)).length ?? 0,
+    nodes: record?.nodes.filter(node => !node.joins && followsChain(node)).length ?? 0,
     ready: following.length,
     heads: heads.map(head => ({ ...head, count: head.members.length })),
     headCount: chainsOf(heads).length,

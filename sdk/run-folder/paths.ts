@@ -18,7 +18,7 @@ export function withPaths(candidate: Candidate, origins: Origins, write: (absolu
     if (Array.isArray(value)) return value.map((item, index) => moved(item, from, field, index === 0))
     if (typeof value === 'object' && value !== null) {
       // Their keys are the user's, and their values are no commands.
-      if (['env', 'files', 'endpoints', 'ports', 'metadata', 'pod'].includes(field)) return value
+      if (['env', 'files', 'endpoints', 'ports', 'compare', 'metadata', 'pod'].includes(field)) return value
       return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, moved(inner, from, name)]))
     }
     if (typeof value !== 'string' || !(isCommand || field === 'args')) return value

@@ -78,6 +78,7 @@ export function assertSimulated({ metadata, spec }: Testnet): void {
   const fail = (what: string): never => {
     throw new UsageError(`${metadata.name} ${what}, which cannot be simulated`, 'leave out --simulated')
   }
+  if (spec.services?.length) fail('has services')
   if (spec.chain.execution) fail(`runs ${spec.chain.execution}`)
   if (protocolOf(spec) !== 'trellis') fail(`runs clients of the protocol \`${protocolOf(spec)}\``)
 }

@@ -23,6 +23,7 @@ export const clockFault: FaultType<typeof schema, { readonly kind: 'clock'; read
     kind: 'clock',
     offsetMs: ahead ? milliseconds(ahead) : -milliseconds(behind),
   }),
+  suitsServices: true,
   traits: ({ offsetMs }) => ({ clockOffsetMs: offsetMs, needs: 'clock', leasesHostFault: true }),
   rules: ({ ahead, behind }) => [
     [

@@ -69,6 +69,7 @@ export const partitionFault: FaultType<typeof schema, PartitionAction> = {
   meaning: 'Cuts the links between sets of nodes.',
   schema,
   resolve: fields => ({ kind: 'partition', ...fields }),
+  suitsServices: true,
   traits: ({ shape, direction }) => ({
     link: { drop: true },
     splitsNetwork: true,

@@ -5,13 +5,16 @@ import type { FaultEffect } from '../../faults/effect.ts'
 import { faultTypeOf } from '../../faults/table.ts'
 import { stopsNodes } from '../../faults/traits.ts'
 import { type Answer, doubts, fails } from '../answer.ts'
-import type { RunHistory, Window } from './history.ts'
+import { type RunHistory, serviceHistoryOf, type Window } from './history.ts'
 import { oncePerHistory } from './once.ts'
 
 export type WindowEffect = FaultEffect & { readonly window: Window }
 
 export const effectsOf = oncePerHistory((history): readonly WindowEffect[] =>
-  history.windows.map(window => ({ window, ...faultTypeOf(window.compiled.fault.action).effect(history, window) })),
+  history.windows.map((window, index) => {
+    const own = window.compiled.isOnServices ? serviceHistoryOf(history) : history
+    return { window, ...faultTypeOf(window.compiled.fault.action).effect(own, own.windows[index]!) }
+  }),
 )
 
 /** Returns the partitions that were in force, one-way ones included. */

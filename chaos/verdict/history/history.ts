@@ -7,12 +7,14 @@ import { compile } from '../../compile.ts'
 import { Connectivity, type TimeSpan } from '../../connectivity.ts'
 import { blocksAbove, chainOf, checkpointBlocks, highestHead, withoutNodes } from '../../convergence.ts'
 import type { FaultAction } from '../../faults/table.ts'
-import { actsOnLinks, type CompiledFault, isLasting, staggerOf } from '../../link-rules.ts'
+import { actsOnLinks, type CompiledFault, isLasting, staggerOf, withoutAction } from '../../link-rules.ts'
 import { type Newcomer, Newcomers } from '../../newcomers.ts'
 import type { FaultWindow, PhaseName, RunNode, RunRecord, TestnetChange, TestnetFacts } from '../../record.ts'
 import { LEASE_MS } from '../../run-length.ts'
+import { withServicesAsNodes } from '../../services.ts'
 import { CLOCK_MS, POLL_MS } from '../constants.ts'
 import { type BlockHistory, blockHistory, lastChain } from './blocks.ts'
+import { oncePerHistory } from './once.ts'
 import { type EventOf, highestFinalized, type RunRound, roundsOf } from './rounds.ts'
 import { type ProcessStop, stopsOf } from './stops.ts'
 import { type ValidatorEra, validatorEras } from './validator-sets.ts'
@@ -80,6 +82,25 @@ export interface RunHistory {
 
 /** Returns the history of a run. With `side`, the other nodes count as stopped and their samples are left out. */
 export function historyOf(recorded: RunRecord, side?: ReadonlySet<string>): RunHistory {
+  const faults = compile(recorded.experiment, recorded.testnet.nodes, recorded.starts)
+  return historyUnder(
+    faults.map(fault => (fault.isOnServices ? withoutAction(fault) : fault)),
+    recorded,
+    side,
+  )
+}
+
+/** Returns the history of the same run with its services in the place of the nodes, so that all that reads processes works for them. */
+export const serviceHistoryOf = oncePerHistory(({ record }): RunHistory => {
+  const faults = compile(record.experiment, record.testnet.nodes, record.starts)
+  const nothing = { samples: [], events: [], exits: [], statusErrors: [], gaps: [], usage: [], canaries: [] }
+  return historyUnder(
+    faults.map(fault => (fault.isOnServices ? fault : withoutAction(fault))),
+    { ...record, ...nothing, ...record.services, testnet: withServicesAsNodes(record.testnet) },
+  )
+})
+
+function historyUnder(all: readonly CompiledFault[], recorded: RunRecord, side?: ReadonlySet<string>): RunHistory {
   const samples = side ? recorded.samples.filter(({ node }) => side.has(node)) : recorded.samples
   const record = withDistinctCanaries({ ...recorded, samples })
   const eras = validatorEras(record)
@@ -87,9 +108,7 @@ export function historyOf(recorded: RunRecord, side?: ReadonlySet<string>): RunH
   const nodes = record.testnet.nodes.map(node => (weights ? { ...node, weight: weights.get(node.name) ?? 0 } : node))
   const names = nodes.map(({ name }) => name)
   const byPeer = new Map(nodes.flatMap(node => [[node.name, node] as const, [node.peerId, node] as const]))
-  const compiled = new Map(
-    compile(record.experiment, record.testnet.nodes, record.starts).map(fault => [fault.fault.name, fault]),
-  )
+  const compiled = new Map(all.map(fault => [fault.fault.name, fault]))
   const joining = new Newcomers(nodes)
   const rounds = roundsOf(record, names).map(round => joining.next(round))
   const newcomers = joining.byName

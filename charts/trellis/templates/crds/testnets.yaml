@@ -1659,6 +1659,225 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
+                services:
+                  description: Programs that run beside the chain and use its nodes, such as indexers. Faults can hit them, and the verdict has a finding for each (docs/services.md). At most 16 items.
+                  maxItems: 16
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        minLength: 1
+                        maxLength: 20
+                        pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
+                        description: Name of the service, by which faults and `trellis logs` refer to it. It must not end with a dash and a number. A name, such as `indexer`. At most 20 characters.
+                      command:
+                        minItems: 1
+                        maxItems: 64
+                        type: array
+                        items:
+                          type: string
+                          minLength: 1
+                          maxLength: 4096
+                        description: The program and its arguments. It runs in the service's folder, with the variables of `trellis env`, and must stay in the foreground. A word that begins with `./` or `../` is a path relative to this file. All texts of a service may contain `{name}`, `{home}`, `{host}`, `{port.NAME}`, and those variables, as in `{TRELLIS_RPC_URL}`. From 1 to 64 items.
+                        x-kubernetes-list-type: atomic
+                      uses:
+                        description: The node that it uses, such as `rpc-0`, or a list of nodes. The first is behind TRELLIS_RPC_URL. The service starts when they are ready. At most 63 characters.
+                        x-kubernetes-preserve-unknown-fields: true
+                      image:
+                        description: "On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                        type: string
+                        minLength: 1
+                        maxLength: 512
+                        pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
+                      env:
+                        description: Further environment variables.
+                        type: object
+                        additionalProperties:
+                          type: string
+                          maxLength: 4096
+                      files:
+                        description: Texts of files by their path in the service's folder. They are written at every start.
+                        type: object
+                        additionalProperties:
+                          type: string
+                          maxLength: 262144
+                      ports:
+                        description: Its TCP ports by name, from 1024 to 50000. It must listen at `{host}` and `{port.NAME}`, because Trellis may move them. Requests go to the port `api`, or to the only one.
+                        type: object
+                        additionalProperties:
+                          type: integer
+                          minimum: -9007199254740991
+                          maximum: 9007199254740991
+                      prepare:
+                        description: Commands that run in order before its first start, and again after a wipe. At most 16 items.
+                        maxItems: 16
+                        type: array
+                        items:
+                          minItems: 1
+                          maxItems: 64
+                          type: array
+                          items:
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          x-kubernetes-list-type: atomic
+                        x-kubernetes-list-type: atomic
+                      progress:
+                        description: A request to the service or a command, and JSONata expressions that take `height`, `hash` or `pending` from the answer. Without any expression, the answer has fields of these names. The service must catch up after the heal.
+                        x-kubernetes-preserve-unknown-fields: true
+                      compare:
+                        description: "Two requests, `service` and `node`, whose answers must agree after the heal. They get the height of `progress` as `$height`. Default: the data of the service is not checked."
+                        x-kubernetes-preserve-unknown-fields: true
+                      startTimeout:
+                        description: "How long the service may take until `progress` first answers, and each command of `prepare` to end. Default: `25s` for the answer, `5m` for a command. A duration, from `1s` to `1h`."
+                        type: string
+                        maxLength: 32
+                        pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                        x-kubernetes-validations:
+                          - rule: duration(self) >= duration('1s')
+                            message: must be at least 1s
+                          - rule: duration(self) <= duration('1h')
+                            message: must be at most 1h
+                      stopTimeout:
+                        description: "How long it may take to end after its `stopSignal`. Default: `30s`. A duration, from `1s` to `4m`."
+                        type: string
+                        maxLength: 32
+                        pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                        x-kubernetes-validations:
+                          - rule: duration(self) >= duration('1s')
+                            message: must be at least 1s
+                          - rule: duration(self) <= duration('4m')
+                            message: must be at most 4m
+                      stopSignal:
+                        description: "The signal that asks it to shut down. Default: `SIGTERM`."
+                        type: string
+                        enum:
+                          - SIGTERM
+                          - SIGINT
+                          - SIGQUIT
+                          - SIGHUP
+                          - SIGUSR1
+                          - SIGUSR2
+                      cleanExitCodes:
+                        description: The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for. At most 16 items.
+                        maxItems: 16
+                        type: array
+                        items:
+                          type: integer
+                          minimum: 1
+                          maximum: 255
+                        x-kubernetes-list-type: atomic
+                      alarms:
+                        type: object
+                        description: The lines of its output that fail a run, as in `client.exec.alarms` (docs/alarms.md).
+                        x-kubernetes-preserve-unknown-fields: true
+                      resources:
+                        type: object
+                        properties:
+                          requests:
+                            description: What Kubernetes reserves for each node. It must not exceed `limits`.
+                            type: object
+                            properties:
+                              cpu:
+                                description: CPU time in cores; `250m` is a quarter of a core. An amount of CPU, from `1m` to `1024`.
+                                minimum: 0
+                                maximum: 9007199254740991
+                                maxLength: 32
+                                pattern: ^(\d+m|\d+(\.\d{1,3})?)$
+                                x-kubernetes-int-or-string: true
+                                x-kubernetes-validations:
+                                  - rule: quantity(string(self)).compareTo(quantity('1m')) >= 0
+                                    message: must be at least 1m
+                                  - rule: quantity(string(self)).compareTo(quantity('1024')) <= 0
+                                    message: must be at most 1024
+                              memory:
+                                description: Memory as a Kubernetes quantity; a plain number counts bytes. An amount of memory, from `1Mi` to `16Ti`.
+                                minimum: 0
+                                maximum: 9007199254740991
+                                maxLength: 32
+                                pattern: ^(\d+|\d+(\.\d{1,3})?(k|M|G|T|Ki|Mi|Gi|Ti))$
+                                x-kubernetes-int-or-string: true
+                                x-kubernetes-validations:
+                                  - rule: quantity(string(self)).compareTo(quantity('1Mi')) >= 0
+                                    message: must be at least 1Mi
+                                  - rule: quantity(string(self)).compareTo(quantity('16Ti')) <= 0
+                                    message: must be at most 16Ti
+                          limits:
+                            description: What each node may use at most, also on one machine. There a limit on CPU needs Linux.
+                            type: object
+                            properties:
+                              cpu:
+                                description: CPU time in cores; `250m` is a quarter of a core. An amount of CPU, from `1m` to `1024`.
+                                minimum: 0
+                                maximum: 9007199254740991
+                                maxLength: 32
+                                pattern: ^(\d+m|\d+(\.\d{1,3})?)$
+                                x-kubernetes-int-or-string: true
+                                x-kubernetes-validations:
+                                  - rule: quantity(string(self)).compareTo(quantity('1m')) >= 0
+                                    message: must be at least 1m
+                                  - rule: quantity(string(self)).compareTo(quantity('1024')) <= 0
+                                    message: must be at most 1024
+                              memory:
+                                description: Memory as a Kubernetes quantity; a plain number counts bytes. An amount of memory, from `1Mi` to `16Ti`.
+                                minimum: 0
+                                maximum: 9007199254740991
+                                maxLength: 32
+                                pattern: ^(\d+|\d+(\.\d{1,3})?(k|M|G|T|Ki|Mi|Gi|Ti))$
+                                x-kubernetes-int-or-string: true
+                                x-kubernetes-validations:
+                                  - rule: quantity(string(self)).compareTo(quantity('1Mi')) >= 0
+                                    message: must be at least 1Mi
+                                  - rule: quantity(string(self)).compareTo(quantity('16Ti')) <= 0
+                                    message: must be at most 16Ti
+                        description: "CPU and memory of each node. Default: on Kubernetes the values of the operator's chart, and otherwise no limits."
+                      storage:
+                        type: object
+                        properties:
+                          size:
+                            description: "Size of each volume. Default: `1Gi`. An amount of storage, from `16Mi` to `64Ti`."
+                            minimum: 0
+                            maximum: 9007199254740991
+                            maxLength: 32
+                            pattern: ^(\d+|\d+(\.\d{1,3})?(k|M|G|T|Ki|Mi|Gi|Ti))$
+                            x-kubernetes-int-or-string: true
+                            x-kubernetes-validations:
+                              - rule: quantity(string(self)).compareTo(quantity('16Mi')) >= 0
+                                message: must be at least 16Mi
+                              - rule: quantity(string(self)).compareTo(quantity('64Ti')) <= 0
+                                message: must be at most 64Ti
+                          className:
+                            description: "Class of the volumes. It cannot change once a group has volumes. Default: the cluster's default class. The name of a StorageClass, such as `standard`. At most 253 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          whenScaled:
+                            description: "What happens to the volumes of the nodes that a lower `count` removes. Default: `Delete`."
+                            type: string
+                            enum:
+                              - Retain
+                              - Delete
+                        description: "On Kubernetes: a persistent volume for each node. Default: none, so a node's data is deleted with its pod."
+                    required:
+                      - name
+                      - command
+                      - uses
+                    x-kubernetes-validations:
+                      - rule: has(self.image)
+                        message: "is missing: in a cluster, name the image in which the service runs"
+                        fieldPath: .image
+                      - rule: (has(self.storage)) == (has(oldSelf.storage))
+                        message: "cannot be added or removed, because the volumes of a group cannot change: give the service another name"
+                        fieldPath: .storage
+                      - rule: (has(self.storage) && has(self.storage.size)) == (has(oldSelf.storage) && has(oldSelf.storage.size)) && (!(has(self.storage) && has(self.storage.size)) || !(has(oldSelf.storage) && has(oldSelf.storage.size)) || self.storage.size == oldSelf.storage.size)
+                        message: "cannot change, because the volumes of a group cannot change: give the service another name"
+                        fieldPath: .storage.size
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
                 load:
                   description: The transactions that the nodes of role `load` send. Trellis' own chain needs such a group. Among clients of other projects without one, the first 16 nodes send them (docs/applications.md).
                   type: object
@@ -2004,8 +2223,8 @@ spec:
                     - ready
                     - summary
                 groups:
-                  description: Node counts and addresses of each group. At most 64 items.
-                  maxItems: 64
+                  description: Node counts and addresses of each group. At most 80 items.
+                  maxItems: 80
                   type: array
                   items:
                     type: object

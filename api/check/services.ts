@@ -1,0 +1,121 @@
+// Rules of `spec.services`.
+import { needsImage } from '../commands.ts'
+import type { Path, RuleViolation } from '../errors.ts'
+import { didYouMean } from '../explain.ts'
+import { MAX_CLIENT_PORTS } from '../observation.ts'
+import { placeholdersIn } from '../placeholders.ts'
+import {
+  isNodeName,
+  isPinned,
+  isVariableName,
+  progressFields,
+  requestPortOf,
+  type ServiceSettings,
+  usedNodesOf,
+} from '../service.ts'
+import type { Testnet } from '../testnet.ts'
+import { checkAlarmSettings } from './alarms.ts'
+import { checkExpression, checkRequest } from './client-api.ts'
+import { checkPortNumbers } from './exec.ts'
+import { checkResources } from './groups.ts'
+import { checkTexts } from './placeholders.ts'
+import type { Rule } from './rules.ts'
+
+type Spec = Testnet['spec']
+
+export const serviceRules: readonly Rule[] = [
+  { ...needsImage('spec.services[]'), message: 'is missing: in a cluster, name the image in which the service runs' },
+]
+
+export const checkServiceSettings = ({ spec }: Testnet): RuleViolation[] =>
+  (spec.services ?? []).flatMap((service, index) =>
+    [
+      ...checkName(service, index, spec),
+      ...checkUses(service, spec),
+      ...checkPorts(service),
+      ...checkRequests(service),
+      ...checkAlarmSettings(service.alarms).map(each => ({ ...each, path: each.path.slice(1) })),
+      ...(service.resources ? checkResources([], spec.defaults, service) : []),
+    ].map(each => ({
+      ...each,
+      path: ['spec', 'services', index, ...each.path],
+      fix: each.fix.replace('`exec.ports`', '`ports`'),
+    })),
+  )
+
+const when = (condition: unknown, path: Path, message: string, fix: string): RuleViolation[] =>
+  condition ? [{ path, message, fix }] : []
+
+function checkName({ name }: ServiceSettings, index: number, { groups, services = [] }: Spec): RuleViolation[] {
+  const isTaken = [...groups, ...services.slice(0, index), { name: 'supervisor' }].some(other => other.name === name)
+  return [
+    ...when(isTaken, ['name'], `\`${name}\` is already a name in this testnet`, 'choose another one'),
+    ...when(isNodeName(name), ['name'], 'ends with a number, as the names of nodes do', 'leave out the last dash'),
+  ]
+}
+
+function checkUses(service: ServiceSettings, { groups }: Spec): RuleViolation[] {
+  const usable = groups.filter(({ role, joins }) => role !== 'twin' && role !== 'attacker' && !joins)
+  const namesIn = (some: Spec['groups']): string[] =>
+    some.flatMap(({ name, count }) => Array.from({ length: count }, (_, index) => `${name}-${index}`))
+  const [all, names] = [namesIn(groups), namesIn(usable)]
+  return usedNodesOf(service).flatMap((node, position, used) => {
+    const path = Array.isArray(service.uses) ? ['uses', position] : ['uses']
+    if (names.includes(node)) return when(used.indexOf(node) < position, path, `names ${node} twice`, 'remove one')
+    const other = `name a node such as \`${names[0]}\``
+    return all.includes(node)
+      ? when(true, path, `${node} is a twin or an attacker, or joins later`, other)
+      : when(true, path, `the testnet has no node \`${node}\``, didYouMean(node, names) ?? other)
+  })
+}
+
+function checkPorts({ ports = {} }: ServiceSettings): RuleViolation[] {
+  const all = Object.entries(ports).map(([name, number]) => [name, { number, isUdp: false }] as const)
+  return [
+    ...when(all.length > MAX_CLIENT_PORTS, ['ports'], `has more than ${MAX_CLIENT_PORTS} ports`, 'remove some'),
+    ...checkPortNumbers(['ports'], all, Object.keys(ports)),
+  ]
+}
+
+function checkRequests(service: ServiceSettings): RuleViolation[] {
+  const { command, env, files, prepare, ports = {}, progress, compare } = service
+  // The sidecar refuses a variable that does not exist, because some depend on what the nodes report.
+  const variables = placeholdersIn(service).filter(isVariableName)
+  const known = ['name', 'home', 'host', ...Object.keys(ports).map(name => `port.${name}`), ...variables]
+  const hasRequest = compare || (progress && !progress.command)
+  const hasHeight = progress && (progress.height ?? progress.hash ?? !progress.pending)
+  return [
+    ...checkTexts([], { command, env, files, prepare }, known),
+    ...(progress ? checkProgress(progress, known) : []),
+    ...Object.entries(compare ?? {}).flatMap(([side, request]) =>
+      checkRequest(['compare', side], request, [...known, 'height'], [...known, 'height']),
+    ),
+    ...when(
+      hasRequest && !requestPortOf(service),
+      ['ports'],
+      'has no port `api`, to which the requests of `progress` and `compare` go',
+      'write for example `ports: { api: 8000 }`, and let the service listen at {host} and {port.api}',
+    ),
+    ...when(
+      isPinned(compare) && !hasHeight,
+      ['compare'],
+      'uses `height`, which comes from `progress`',
+      'add `progress.height`',
+    ),
+  ]
+}
+
+function checkProgress(
+  { command, ...request }: NonNullable<ServiceSettings['progress']>,
+  known: readonly string[],
+): RuleViolation[] {
+  if (!command) return checkRequest(['progress'], request, known, known)
+  return [
+    ...checkTexts(['progress', 'command'], command, known),
+    ...Object.entries(request).flatMap(([field, text]) =>
+      progressFields.some(name => name === field)
+        ? checkExpression(['progress', field], String(text), known)
+        : when(true, ['progress', field], 'does not apply with `command`', 'keep one'),
+    ),
+  ]
+}

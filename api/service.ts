@@ -1,0 +1,154 @@
+// `spec.services`: programs that run beside the chain, such as indexers, relayers and load balancers (docs/services.md).
+import { z } from 'zod'
+import { requestFields } from './client-api.ts'
+import { clientPath, clientText, environment, execSettings, shortName } from './exec.ts'
+import { MAX_HASH_CHARS } from './hash.ts'
+import { leadingName } from './metadata.ts'
+import { image, podSettings } from './pod-settings.ts'
+import { ANY_VALUE, MAX_FILE_CHARS } from './protocols.ts'
+import { duration } from './units.ts'
+
+export const MAX_SERVICES = 16
+export const MAX_USED_NODES = 16
+/** The most differences between two answers that a reading lists, and the length of each text in it. */
+export const MAX_DIFFERENCES = 8
+export const MAX_READING_CHARS = 400
+
+/** Whether a name ends with a number, as that of every node does and that of no service. */
+export const isNodeName = (name: string): boolean => /-\d+$/.test(name)
+
+/** Whether a placeholder stands for a variable of `trellis env`, which is known only once a node answers. */
+export const isVariableName = (name: string): boolean => name.startsWith('TRELLIS_')
+
+const expression = (description: string) => clientText.optional().describe(description)
+const { command, prepare, stopTimeout, stopSignal, cleanExitCodes, alarms } = execSettings.shape
+
+export const progressSchema = z.strictObject({
+  command: command.describe('A command that prints the answer, instead of a request. It must end within 3s.'),
+  ...requestFields,
+  height: expression('The height of the newest block that the service has processed.'),
+  hash: expression('The hash of that block.'),
+  pending: expression('The number of jobs that it has not finished.'),
+})
+export const progressFields = ['height', 'hash', 'pending'] as const
+
+const comparedRequest = z.strictObject({
+  ...requestFields,
+  value: expression('What to compare of the answer. Default: all of it.'),
+})
+export const compareSchema = z.strictObject({
+  service: comparedRequest.describe('The request to the service.'),
+  node: comparedRequest.describe('The request to the endpoint `rpc` of its node.'),
+})
+
+/** Whether the requests name the height that the service has reached. */
+export const isPinned = (compare: z.infer<typeof compareSchema> | undefined): boolean =>
+  /\$height\b|\{height\}/.test(JSON.stringify(compare ?? {}))
+
+const nodeName = z.string().min(1).max(63)
+
+export const serviceSchema = z.strictObject({
+  name: leadingName(20, 'indexer').describe(
+    'Name of the service, by which faults and `trellis logs` refer to it. It must not end with a dash and a number.',
+  ),
+  command: command
+    .unwrap()
+    .describe(
+      "The program and its arguments. It runs in the service's folder, with the variables of `trellis env`, and must stay in the foreground. A word that begins with `./` or `../` is a path relative to this file. All texts of a service may contain `{name}`, `{home}`, `{host}`, `{port.NAME}`, and those variables, as in `{TRELLIS_RPC_URL}`.",
+    ),
+  uses: z
+    .union([nodeName, z.array(nodeName).min(1).max(MAX_USED_NODES)], { error: 'expected a node, or a list of nodes' })
+    .meta({
+      description:
+        'The node that it uses, such as `rpc-0`, or a list of nodes. The first is behind TRELLIS_RPC_URL. The service starts when they are ready.',
+      [ANY_VALUE]: true,
+    }),
+  image: image.optional().describe('On Kubernetes, where it is required: the container image in which it runs.'),
+  env: environment.optional().describe('Further environment variables.'),
+  files: z
+    .record(clientPath, z.string().max(MAX_FILE_CHARS))
+    .optional()
+    .describe("Texts of files by their path in the service's folder. They are written at every start."),
+  ports: z
+    .record(shortName, z.int())
+    .optional()
+    .describe(
+      'Its TCP ports by name, from 1024 to 50000. It must listen at `{host}` and `{port.NAME}`, because Trellis may move them. Requests go to the port `api`, or to the only one.',
+    ),
+  prepare: prepare.describe('Commands that run in order before its first start, and again after a wipe.'),
+  progress: progressSchema
+    .meta({ [ANY_VALUE]: true })
+    .optional()
+    .describe(
+      'A request to the service or a command, and JSONata expressions that take `height`, `hash` or `pending` from the answer. Without any expression, the answer has fields of these names. The service must catch up after the heal.',
+    ),
+  compare: compareSchema
+    .meta({ [ANY_VALUE]: true })
+    .optional()
+    .describe(
+      'Two requests, `service` and `node`, whose answers must agree after the heal. They get the height of `progress` as `$height`. Default: the data of the service is not checked.',
+    ),
+  startTimeout: duration({ min: '1s', max: '1h' })
+    .optional()
+    .describe(
+      'How long the service may take until `progress` first answers, and each command of `prepare` to end. Default: `25s` for the answer, `5m` for a command.',
+    ),
+  stopTimeout: stopTimeout.describe('How long it may take to end after its `stopSignal`. Default: `30s`.'),
+  stopSignal: stopSignal.describe('The signal that asks it to shut down. Default: `SIGTERM`.'),
+  cleanExitCodes,
+  alarms: alarms
+    .unwrap()
+    .meta({ [ANY_VALUE]: true })
+    .optional()
+    .describe('The lines of its output that fail a run, as in `client.exec.alarms` (docs/alarms.md).'),
+  ...podSettings,
+})
+export type ServiceSettings = z.infer<typeof serviceSchema>
+
+export const usedNodesOf = ({ uses }: Pick<ServiceSettings, 'uses'>): string[] => [uses].flat()
+
+/** Returns the name of the port to which the requests of `progress` and `compare` go; undefined when that is not clear. */
+export function requestPortOf({ ports = {} }: Pick<ServiceSettings, 'ports'>): string | undefined {
+  const names = Object.keys(ports)
+  return names.includes('api') ? 'api' : names.length === 1 ? names[0] : undefined
+}
+
+const text = z.string().max(MAX_READING_CHARS)
+
+/** Why a request gave no value. */
+const failureSchema = z.object({
+  side: z.enum(['service', 'node']),
+  message: text,
+  /** The request or its expression does not fit the answer, so the file may be wrong. */
+  isMistake: z.literal(true).optional(),
+})
+export type ReadingFailure = z.infer<typeof failureSchema>
+
+/** What a sidecar has just read of its service: the answer to GET /v1/service on its administration port. */
+export const readingSchema = z.object({
+  /** With a `hash`, `height` is that of this block on the node's chain, and absent when the node has no such block there. */
+  progress: z
+    .object({
+      height: z.int().min(0).optional(),
+      hash: z.string().max(MAX_HASH_CHARS).optional(),
+      pending: z.int().min(0).optional(),
+    })
+    .optional(),
+  progressFailure: failureSchema.optional(),
+  comparison: z
+    .object({
+      /** Hashes of the two values, which are equal when they agree. */
+      service: z.string().max(64),
+      node: z.string().max(64),
+      /** The node's value has nothing in it, so an agreement proves nothing. */
+      isEmpty: z.boolean(),
+      /** The requests name the height that the service has reached, so its lag explains no difference. */
+      isPinned: z.boolean(),
+      /** The node's value in a few words. */
+      summary: text,
+      differences: z.array(text).max(MAX_DIFFERENCES),
+    })
+    .optional(),
+  compareFailure: failureSchema.optional(),
+})
+export type ServiceReading = z.infer<typeof readingSchema>

@@ -1,0 +1,134 @@
+// Observes the services of a run. Their processes are sampled like those of nodes, into a part of the record of their own. Their
+// progress and data are read only before and after the faults, because those requests would count as traffic of their links.
+
+import { truncated } from '../../foundation/truncated.ts'
+import { MAX_READINGS, type NodeExit, type RecordedReading, type RunService } from '../record.ts'
+import { SAMPLE_MS, settleMs } from '../run-length.ts'
+import { servicesOf } from '../select.ts'
+import { whyBehind, withServicesAsNodes } from '../services.ts'
+import { sampleUsage } from './background.ts'
+import { collectEvents } from './event-collector.ts'
+import type { NodeClient } from './node-client.ts'
+import { reasonOf } from './reason.ts'
+import { Recorder } from './recorder.ts'
+import { Sampler } from './sampler.ts'
+import type { Session } from './session.ts'
+import { elapse } from './time.ts'
+
+const READ_EVERY_MS = 500
+/** A reading is up to five requests, of at most 3 s each. */
+const READ_WITHIN_MS = 20_000
+const MAX_REASON_CHARS = 400
+
+export class ServiceWatch {
+  readonly #session: Session
+  readonly #clients: ReadonlyMap<string, NodeClient>
+  readonly #services: readonly RunService[]
+  readonly #recorder: Recorder
+  readonly #readings: RecordedReading[] = []
+  readonly #stopped = new AbortController()
+
+  /** `exits`: those that an earlier runner has seen. */
+  constructor(session: Session, clients: ReadonlyMap<string, NodeClient>, exits: readonly NodeExit[] = []) {
+    const { experiment, testnet, injector, phases, windows } = session.record
+    this.#session = session
+    this.#clients = clients
+    this.#services = servicesOf(testnet.nodes)
+    this.#recorder = new Recorder(
+      { experiment, testnet: withServicesAsNodes(testnet), injector, canaryAccounts: 0 },
+      session.now,
+    )
+    // Both follow the same phases and faults.
+    Object.assign(this.#recorder.record, { phases, windows })
+    this.noteExits(exits)
+  }
+
+  get isEmpty(): boolean {
+    return this.#services.length === 0
+  }
+
+  /** Records the ends of services among these, and brings their part of the record up to date. */
+  noteExits(all: readonly NodeExit[]): void {
+    if (this.isEmpty) return
+    for (const exit of all) if (this.#clients.has(exit.node)) this.#recorder.exit(exit)
+    const { samples, events, exits, statusErrors, gaps, usage } = this.#recorder.record
+    const part = { samples, events, gaps, usage, readings: this.#readings }
+    this.#session.recorder.record.services = { ...part, ...(exits && { exits }), ...(statusErrors && { statusErrors }) }
+  }
+
+  /** Resolves when the signal has aborted. */
+  async watch(signal: AbortSignal): Promise<void> {
+    if (this.isEmpty) return
+    const session = this.#session
+    const { now } = session
+    const clients = [...this.#clients.values()]
+    const sampler = new Sampler(clients, this.#recorder, { intervalMs: session.interval(SAMPLE_MS), now })
+    sampler.start(round => {
+      session.sampled(round)
+      // A service that waits for its nodes has no status yet, and must have its rows before it starts.
+      for (const name of round.silent) for (const renew of session.renewals.values()) void renew(name)
+      this.noteExits([])
+    })
+    await Promise.all([
+      ...clients.map(client => collectEvents(client, this.#recorder, { signal, history: true, now })),
+      sampleUsage(session, signal, { clients: this.#clients, record: this.#recorder.record }),
+      ...this.#services.map(service => this.#readAfterFaults(service)),
+    ])
+    await sampler.stop()
+    this.noteExits([])
+  }
+
+  /** Ends the readings, so that the record ends with the one that the judge has seen. */
+  stop(): void {
+    this.#stopped.abort()
+  }
+
+  /** Waits until each service has reached the height that its node has now. False when one has not in time; a note then says why. */
+  async untilCaughtUp(): Promise<boolean> {
+    const session = this.#session
+    const { experiment, sampler, signal, now } = session
+    const deadline = now() + experiment.steadyState.withinMs
+    const digests = sampler.lastAnswered?.digests
+    if (!this.isEmpty) session.waitUntil(deadline, 'the services to catch up')
+    const waits = this.#services.filter(isRead).map(async service => {
+      const goal = digests?.get(service.uses[0]!)?.head.height ?? 0
+      for (; ; await elapse(READ_EVERY_MS, signal)) {
+        const reading = await this.#read(service, signal)
+        const why = service.hasProgress ? whyBehind(reading, goal) : undefined
+        if (why && now() < deadline && !signal.aborted) continue
+        this.#readings.push(reading)
+        if (why) session.recorder.note(`the service ${service.name} ${why}`)
+        return !why
+      }
+    })
+    return (await Promise.all(waits)).every(Boolean)
+  }
+
+  async #readAfterFaults(service: RunService): Promise<void> {
+    const session = this.#session
+    const { signal } = this.#stopped
+    for (let count = 1; isRead(service) && count < MAX_READINGS && !signal.aborted; ) {
+      const { experiment, testnet } = session
+      const longestMs = experiment.heal.withinMs + settleMs(experiment, testnet)
+      await elapse(Math.max(READ_EVERY_MS, longestMs / MAX_READINGS), signal)
+      if (session.enteredAt('heal') === undefined || session.stoppedForGood().has(service.name)) continue
+      const reading = await this.#read(service, signal)
+      if (!signal.aborted) this.#readings.push(reading)
+      count++
+    }
+  }
+
+  /** Compares the service with the first of its nodes that no fault keeps down. */
+  async #read({ name, uses }: RunService, signal: AbortSignal): Promise<RecordedReading> {
+    const stopped = this.#session.stoppedForGood()
+    const node = uses.find(each => !stopped.has(each)) ?? uses[0]!
+    const asked = { at: this.#session.now(), service: name, node }
+    try {
+      return { ...asked, ...(await this.#clients.get(name)!.reading(node, { signal, timeoutMs: READ_WITHIN_MS })) }
+    } catch (error) {
+      return { ...asked, silence: truncated(reasonOf(error), MAX_REASON_CHARS) }
+    }
+  }
+}
+
+const isRead = ({ hasProgress, hasCompare }: RunService): boolean => hasProgress || hasCompare

@@ -1,0 +1,99 @@
+// Findings: one for each service. It did not crash, it caught up after the heal, and its data agrees with that of its node.
+
+import { span } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import type { RecordedReading, RunService } from '../../record.ts'
+import { moment } from '../../report/wording.ts'
+import { whyBehind } from '../../services.ts'
+import { type Answer, type CheckResult, doubts, missedLimit, passes } from '../answer.ts'
+import { SPELL_MS } from '../constants.ts'
+import { followsWithinMs, healOf } from '../history/heal.ts'
+import { type RunHistory, serviceHistoryOf } from '../history/history.ts'
+import { checkAlarms } from '../liveness/alarms.ts'
+import { checkCrash } from '../liveness/crash.ts'
+import { judgeData } from './data.ts'
+
+export function checkService(history: RunHistory, service: RunService): CheckResult {
+  const { name, uses, hasProgress, hasCompare } = service
+  const { faults, record, stopped } = history
+  const own = serviceHistoryOf(history)
+  const within = span(record.experiment.heal.withinMs)
+  const demands = [hasProgress && 'caught up', hasCompare && 'the same data as its node'].filter(Boolean).join(', and ')
+  const result = (more: readonly Answer[], remark?: string): CheckResult => ({
+    answers: [...processAnswers(own, name), ...more],
+    limit: `no crash${demands && `; within ${within} of the last fault ${demands}`}`,
+    remarks: remark ? [`the data of ${name} was not checked: ${remark}`] : [],
+  })
+  if (!faults) return result([])
+  const down = own.stopped.has(name) ? [name] : uses.every(node => stopped.has(node)) ? uses : []
+  if (down.length > 0) return result([], `a fault keeps ${listed(down)} down`)
+  const remark = hasCompare ? undefined : 'it has no `compare`'
+  const isSilent = !own.rounds.at(-1)?.digests.has(name)
+  const running = isSilent ? [doubts('too-short', `${name} did not run at the end`)] : []
+  if (!hasProgress && !hasCompare) return result(running, remark)
+  const since = record.experiment.expect === 'apart' ? faults.to : healOf(history)?.last.at
+  if (since === undefined) return result([doubts('too-short', `${name} cannot be judged before the nodes have healed`)])
+  const readings = (record.services?.readings ?? []).filter(each => each.service === name)
+  const after = readings.filter(({ at }) => at >= since)
+  if (after.length === 0) return result([doubts('too-short', `${name} was not read after the heal`)])
+  const { goal, dueAt } = goalOf(history, after[0]!.node, since)
+  const first = hasProgress ? after.findIndex(reading => !whyBehind(reading, goal)) : 0
+  return result(
+    [
+      ...(hasProgress ? [judgeProgress(own, after, { first, goal, dueAt })] : []),
+      ...(hasCompare && first >= 0 ? [judgeData(own, readings, { since, from: after[first]!.at, dueAt })] : []),
+      ...running,
+    ],
+    remark,
+  )
+}
+
+/** The checks of the nodes' processes apply as they are. A service has the fields of `client.exec` itself. */
+function processAnswers(own: RunHistory, name: string): Answer[] {
+  const answers = [...checkCrash(own).answers, ...checkAlarms(own).answers]
+    .filter(({ nodes }) => nodes?.includes(name))
+    .map(({ limit = 'only faults end it', text, ...answer }) => ({
+      ...answer,
+      text: text.replace('client.exec.', ''),
+      limit: limit.replaceAll('`client.exec.', 'its `'),
+    }))
+  return answers.length > 0 || !own.faults ? answers : [passes(`${name} did not crash`)]
+}
+
+/** Returns the height to reach and the time for it. That is the node's first block after the heal, which no earlier state can pass for. */
+function goalOf({ rounds, deadline, record }: RunHistory, node: string, since: number) {
+  const heights = rounds.flatMap(({ at, digests }) =>
+    at >= since && digests.has(node) ? { at, height: digests.get(node)!.head.height } : [],
+  )
+  const { height = 0 } = heights[0] ?? {}
+  const next = heights.find(later => later.height > height)
+  return {
+    goal: next ? height + 1 : height,
+    dueAt: Math.max(deadline, (next?.at ?? since) + followsWithinMs(record.testnet)),
+  }
+}
+
+/** `first`: the index of the first reading that has caught up, or -1. */
+function judgeProgress(
+  own: RunHistory,
+  readings: readonly RecordedReading[],
+  { first, goal, dueAt }: Record<'first' | 'goal' | 'dueAt', number>,
+): Answer {
+  const [caughtUp, behind] = first < 0 ? [undefined, readings.at(-1)] : [readings[first], readings[first - 1]]
+  const name = readings[0]!.service
+  if (caughtUp && (!behind || behind.at < dueAt)) {
+    const text = `it had caught up ${moment(own, caughtUp.at)}`
+    return caughtUp.at <= dueAt + SPELL_MS
+      ? passes(text)
+      : doubts('missing-data', `${name} was not read at the end of \`heal.within\`; ${text}`)
+  }
+  const { at, progressFailure } = behind!
+  const text = `${name} had not caught up ${moment(own, at)}: it ${whyBehind(behind!, goal)}`
+  if (at < dueAt) return doubts('too-short', text)
+  if (progressFailure?.side === 'node') return doubts('missing-data', text, !caughtUp)
+  return missedLimit(
+    own,
+    { from: own.faults!.to, to: caughtUp?.at ?? own.lastRoundAt, node: name, missedMs: at - dueAt },
+    text,
+  )
+}

@@ -1,0 +1,72 @@
+// Compares the answer of a service with that of its node. Neither the order of fields counts, nor that of the items of a list. Pure.
+import { createHash } from 'node:crypto'
+import { MAX_DIFFERENCES, type ServiceReading } from '../../../api/service.ts'
+import { plural } from '../../../foundation/format.ts'
+import { truncated } from '../../../foundation/truncated.ts'
+
+/** Two values and a path fit into a text of a reading. */
+const MAX_SHOWN_CHARS = 140
+const MAX_PATH_CHARS = 60
+
+type Fields = Readonly<Record<string, unknown>>
+const isObject = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+
+/** Returns JSON that is the same for values that agree. JSONata gives a list of one item as that item, and an empty one as nothing. */
+function canonical(value: unknown): string {
+  if (Array.isArray(value)) return value.length > 1 ? `[${value.map(canonical).sort().join(',')}]` : canonical(value[0])
+  if (!isObject(value)) return JSON.stringify(value ?? null)
+  const fields = Object.entries(value).map(([name, each]) => [name, canonical(each)] as const)
+  const texts = fields.flatMap(([name, text]) => (text === 'null' ? [] : `${JSON.stringify(name)}:${text}`))
+  return `{${texts.sort().join(',')}}`
+}
+
+/** Zero is empty too, because it is the count of nothing. */
+const isEmpty = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null
+    ? Object.values(value).every(isEmpty)
+    : !value || /^(0|0x0*)$/.test(String(value))
+
+const shown = (text: string): string => truncated(text === 'null' ? 'nothing' : text, MAX_SHOWN_CHARS)
+const itemsOf = (value: unknown): string[] => [value ?? []].flat().map(canonical)
+
+/** Returns the items that the first list has more often than the second, in its order. */
+function surplus(items: readonly string[], others: readonly string[]): string[] {
+  const left = new Map<string, number>()
+  for (const item of others) left.set(item, (left.get(item) ?? 0) + 1)
+  return items.filter(item => left.set(item, (left.get(item) ?? 0) - 1).get(item)! < 0)
+}
+
+/** What only the service has comes first, because its lag cannot explain that. */
+function differences(service: unknown, node: unknown, path: string): string[] {
+  const [own, theirs] = [canonical(service), canonical(node)]
+  if (own === theirs) return []
+  const at = path && `in \`${truncated(path, MAX_PATH_CHARS)}\`, `
+  if (Array.isArray(service) || Array.isArray(node)) {
+    const [ownItems, theirItems] = [itemsOf(service), itemsOf(node)]
+    const extra = surplus(ownItems, theirItems).map(item => {
+      const what = theirItems.includes(item) ? `the service repeats` : 'only the service has'
+      return `${at}${what} ${shown(item)}`
+    })
+    const missing = surplus(theirItems, ownItems).map(item => `${at}only the node has ${shown(item)}`)
+    return [...extra.slice(0, MAX_DIFFERENCES - Math.min(missing.length, MAX_DIFFERENCES / 2)), ...missing]
+  }
+  if (!isObject(service) || !isObject(node))
+    return [`${at}the service has ${shown(own)}, and the node ${shown(theirs)}`]
+  return Object.keys({ ...service, ...node }).flatMap(name =>
+    differences(service[name], node[name], path ? `${path}.${name}` : name),
+  )
+}
+
+const digestOf = (value: unknown): string => createHash('sha256').update(canonical(value)).digest('hex').slice(0, 16)
+
+export const compareAnswers = (
+  service: unknown,
+  node: unknown,
+): Omit<NonNullable<ServiceReading['comparison']>, 'isPinned'> => ({
+  service: digestOf(service),
+  node: digestOf(node),
+  isEmpty: isEmpty(node),
+  summary: Array.isArray(node) ? plural(node.length, 'item') : shown(canonical(node)),
+  differences: differences(service, node, '').slice(0, MAX_DIFFERENCES),
+})

@@ -1,0 +1,155 @@
+// Reads the progress of a service, and compares its data with that of a node. It judges nothing.
+import { hashKey, MAX_HASH_CHARS } from '../../../api/hash.ts'
+import { readNodeStatus } from '../../../api/read-node.ts'
+import {
+  isPinned,
+  MAX_READING_CHARS,
+  progressFields,
+  type ReadingFailure,
+  type ServiceReading,
+} from '../../../api/service.ts'
+import type { ServiceConfig } from '../../../api/sidecar-config.ts'
+import { requestText } from '../../../foundation/http-request.ts'
+import { tryParseJson } from '../../../foundation/json.ts'
+import { truncated } from '../../../foundation/truncated.ts'
+import { MAX_ANSWER_BYTES } from '../../../runtime/http/request-status.ts'
+import { ApiRequests } from '../api-requests.ts'
+import type { ChainApiParts } from '../chain-api.ts'
+import { ContractError } from '../contract-error.ts'
+import { commandRunner } from '../exec-commands.ts'
+import { wrongExpression } from '../expressions.ts'
+import { shownJson } from '../json-request.ts'
+import { wholeNumberOf } from '../mapped-api.ts'
+import { QUERY_WITHIN_MS } from '../query-limit.ts'
+import { compareAnswers } from './difference.ts'
+
+type UsedNode = ServiceConfig['uses'][number]
+type Progress = NonNullable<ServiceReading['progress']>
+type Side = ReadingFailure['side']
+
+/** Carries the failure of one side to the reading. */
+class SideError extends Error {
+  readonly failure: ReadingFailure
+  constructor(side: Side, field: string, error: unknown) {
+    // The requests are shared with `client.exec`, whose fields their errors name.
+    const said = (error as Error).message
+      .replace(/^exec\./, '')
+      .replace(/(, or|; write the credentials in) `api\.url.*/, '')
+    const message = truncated(said.startsWith(field) ? said : `${field}: ${said}`, MAX_READING_CHARS)
+    super(message)
+    this.failure = { side, message, ...(error instanceof ContractError && { isMistake: true }) }
+  }
+}
+
+const from = <T>(side: Side, field: string, answer: Promise<T>): Promise<T> =>
+  answer.catch(error => Promise.reject(new SideError(side, field, error)))
+
+export class ServiceReader {
+  readonly #config: ChainApiParts['config']
+  readonly #settings: Pick<ServiceConfig, 'progress' | 'compare'>
+  readonly #requests: ApiRequests
+  readonly #run: ReturnType<typeof commandRunner>
+
+  constructor(parts: Pick<ChainApiParts, 'node' | 'config'>, settings: Pick<ServiceConfig, 'progress' | 'compare'>) {
+    this.#config = parts.config
+    this.#settings = settings
+    this.#requests = new ApiRequests(parts.config.client)
+    this.#run = commandRunner(parts)
+  }
+
+  /** Returns why `progress` gives no answer; undefined when it does, or the service has none. It asks no node. */
+  whyNoProgress(): Promise<string | undefined> {
+    return from('service', 'progress', this.#readProgress()).then(
+      () => undefined,
+      (error: Error) => error.message,
+    )
+  }
+
+  async read(node: UsedNode): Promise<ServiceReading> {
+    const reading: ServiceReading = {}
+    const failureOf = (error: unknown): ReadingFailure => {
+      if (error instanceof SideError) return error.failure
+      throw error
+    }
+    try {
+      const { hash, height, pending } = await from('service', 'progress', this.#readProgress())
+      const found =
+        hash === undefined ? height : await from('node', 'progress', this.#heightOnChain(node, hash, height))
+      if (this.#settings.progress) reading.progress = { height: found, hash, pending }
+    } catch (error) {
+      reading.progressFailure = failureOf(error)
+    }
+    const { compare } = this.#settings
+    const height = reading.progress?.height
+    if (!compare || (isPinned(compare) && height === undefined)) return reading
+    try {
+      // The node is asked last, so that it has all that the service can know of.
+      const own = await from('service', 'compare.service', this.#value(this.#requests, 'service', height))
+      const theirs = await from('node', 'compare.node', this.#value(this.#requestsTo(node), 'node', height))
+      reading.comparison = { ...compareAnswers(own, theirs), isPinned: isPinned(compare) }
+    } catch (error) {
+      reading.compareFailure = failureOf(error)
+    }
+    return reading
+  }
+
+  async #readProgress(): Promise<Progress> {
+    const { progress } = this.#settings
+    if (!progress) return {}
+    const printed = progress.command && (await this.#run(progress.command))
+    const input =
+      printed === undefined
+        ? (await this.#requests.send('progress', progress)).value
+        : (tryParseJson(printed) ?? printed.trim())
+    const written = progressFields.filter(name => progress[name] !== undefined)
+    const found: Record<string, unknown> = {}
+    for (const name of written.length > 0 ? written : progressFields) {
+      const evaluation = { field: `progress.${name}`, text: progress[name] ?? name, input, variables: {} }
+      const value = (await this.#requests.evaluate(evaluation)) ?? undefined
+      if (value === undefined && written.length === 0) continue
+      const isHash = typeof value === 'string' && value.length <= MAX_HASH_CHARS
+      found[name] = name === 'hash' ? (isHash ? value : undefined) : wholeNumberOf(value)
+      if (found[name] === undefined)
+        throw wrongExpression(
+          evaluation,
+          `gave ${shownJson(value)}, not ${name === 'hash' ? 'a hash' : 'a whole number'}`,
+        )
+    }
+    if (Object.keys(found).length > 0) return found
+    const fix = 'write an expression for one of them'
+    throw new ContractError(`progress: ${shownJson(input)} has no ${progressFields.join(', no ')}; ${fix}`, 'progress')
+  }
+
+  /** Returns the height of a block on the node's chain. Without a height, only the latest blocks of most nodes are found. */
+  async #heightOnChain(node: UsedNode, hash: string, height: number | undefined): Promise<number | undefined> {
+    const isSame = (block: unknown): boolean => hashKey(String(Object(block).hash)) === hashKey(hash)
+    if (this.#config.genesis.execution) {
+      // The blocks of an execution client have other hashes than those of its node.
+      const call = async (rpc: string, id: string) =>
+        (await this.#requestsTo(node).send('progress.hash', { rpc, params: [id, false] })).value
+      const number = height ?? wholeNumberOf(Object(await call('eth_getBlockByHash', `0x${hashKey(hash)}`)).number)
+      if (number === undefined) return undefined
+      return isSame(await call('eth_getBlockByNumber', `0x${number.toString(16)}`)) ? number : undefined
+    }
+    const path = height === undefined ? '/status' : `/v1/blocks?from=${height}&limit=1`
+    const { status, text } = await requestText(node.statusUrl + path, {
+      withinMs: QUERY_WITHIN_MS,
+      maxBytes: MAX_ANSWER_BYTES,
+    })
+    if (status !== 200) throw new Error(`${node.name} answered HTTP ${status}`)
+    if (height === undefined) return readNodeStatus(text).recent.find(isSame)?.height
+    return isSame(Object(tryParseJson(text)).blocks?.[0]) ? height : undefined
+  }
+
+  async #value(requests: ApiRequests, side: Side, height: number | undefined): Promise<unknown> {
+    const request = this.#settings.compare![side]
+    const variables = height === undefined ? {} : { height }
+    const { value: input } = await requests.send(`compare.${side}`, request, { variables })
+    const text = request.value?.replaceAll('{height}', String(height))
+    return text ? await requests.evaluate({ field: `compare.${side}.value`, text, input, variables }) : input
+  }
+
+  #requestsTo({ endpoints }: UsedNode): ApiRequests {
+    return new ApiRequests({ ...this.#config.client, speaks: { url: endpoints.rpc ?? Object.values(endpoints)[0] } })
+  }
+}

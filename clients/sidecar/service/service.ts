@@ -1,0 +1,155 @@
+// What a sidecar does differently when its client is a service: it waits for the nodes, passes on their URLs and keys, and reads
+// the service instead of a chain (docs/services.md).
+import { Router } from 'express'
+import { accessVariables, type ChainAccess, type ChainParameters, nodeVariables } from '../../../api/access.ts'
+import type { LinkClass } from '../../../api/link.ts'
+import { fill, placeholdersIn } from '../../../api/placeholders.ts'
+import { readNodeStatus } from '../../../api/read-node.ts'
+import { isVariableName } from '../../../api/service.ts'
+import type { ServiceConfig, SidecarConfig } from '../../../api/sidecar-config.ts'
+import { requestText } from '../../../foundation/http-request.ts'
+import { pause } from '../../../foundation/pause.ts'
+import { ConfigError } from '../../../runtime/config.ts'
+import { HttpError } from '../../../runtime/http/errors.ts'
+import { textQuery } from '../../../runtime/http/input.ts'
+import { MAX_ANSWER_BYTES } from '../../../runtime/http/request-status.ts'
+import type { NodeControl } from '../../../runtime/http/view.ts'
+import type { LinkRows } from '../../../runtime/links/link-rows.ts'
+import type { ChainApi, ChainApiParts } from '../chain-api.ts'
+import { ClientFolder } from '../client-folder.ts'
+import type { ClientConnections } from '../connections.ts'
+import { QUERY_WITHIN_MS } from '../query-limit.ts'
+import { ServiceReader } from './reader.ts'
+import { ServiceRelays } from './relays.ts'
+
+const POLL_EVERY_MS = 250
+/** Relays lose their rows with the process, and no other end of the link has them. A runner sends them again within this time. */
+const ROWS_WITHIN_MS = 1_500
+
+type UsedNode = ServiceConfig['uses'][number]
+
+export class ServiceClient {
+  readonly #parts: Pick<ChainApiParts, 'node' | 'config' | 'log'>
+  readonly #service: ServiceConfig
+  /** Undefined until the nodes have answered. */
+  #reader: ServiceReader | undefined
+  #relays: ServiceRelays | undefined
+  #hasAnswered = false
+  #startedAt = 0
+
+  /** The reader of a chain that never has a block, so that the sidecar's status shows the process as it shows that of a node. */
+  readonly api: ChainApi = {
+    reportsBlocks: false,
+    head: async () => ({ height: 0, version: '', ...(await this.#startProblem()) }),
+    blocks: async () => [],
+    transactions: async () => [],
+    peers: async () => undefined,
+    pool: async () => ({ count: 0, bytes: 0 }),
+    submit: async () => ({ kind: 'refused', reason: 'a service takes no transactions', isUnsendable: true }),
+    transaction: async () => undefined,
+    start: async () => {
+      this.#startedAt = Date.now()
+    },
+  }
+
+  constructor(parts: Pick<ChainApiParts, 'node' | 'config' | 'log'>) {
+    this.#parts = parts
+    this.#service = parts.config.service!
+  }
+
+  createRelays(links: LinkRows): ClientConnections {
+    this.#relays = new ServiceRelays(this.#parts.config, links)
+    return this.#relays
+  }
+
+  /** Returns the control of the link rows. A node does not shape its endpoints, so relays also do that for the way back. */
+  linkControl(links: LinkRows): NodeControl['faults'] {
+    const bothWays = (each: LinkClass): LinkClass[] => (each.link.drop ? [each] : [each, { ...each, direction: 'in' }])
+    return {
+      apply: row => links.apply({ ...row, classes: row.classes.flatMap(bothWays) }),
+      remove: id => links.remove(id),
+      clear: () => links.clear(),
+      find: id => links.find(id),
+      status: options => links.status(options),
+    }
+  }
+
+  /**
+   * Resolves when each node has been ready and reachable, and then the configuration of the client has their variables.
+   * @throws ConfigError for a placeholder that is no variable
+   */
+  async awaitNodes(connections: ClientConnections, signal: AbortSignal): Promise<void> {
+    const { node, config, log } = this.#parts
+    const { uses } = this.#service
+    // A service has no peers that could hide what it has lost.
+    connections.open()
+    log.info('waiting for its nodes', { nodes: uses.map(({ name }) => name) })
+    if (this.#relays && new ClientFolder(config).content !== 'none') await pause(ROWS_WITHIN_MS, signal)
+    const [parameters] = await Promise.all(uses.map(used => this.#untilReady(used, signal)))
+    if (!parameters || signal.aborted) return
+    const variables = {
+      TRELLIS_NODE: uses[0]!.name,
+      ...accessVariables(await accessOf(config, parameters), uses[0]!.endpoints),
+      ...nodeVariables(uses),
+    }
+    const { command, prepare, env, files } = config.client
+    const { progress, compare } = this.#service
+    const texts = { client: { command, prepare, env, files }, requests: { progress, compare } }
+    const unknown = placeholdersIn(texts).find(name => isVariableName(name) && !(name in variables))
+    if (unknown) {
+      const known = Object.keys(variables).filter(name => !/_ACCOUNT_[1-9]/.test(name))
+      throw new ConfigError(`{${unknown}} is not a variable of this service; write one of ${known.join(', ')}`)
+    }
+    const client = fill(texts.client, variables)
+    Object.assign(config.client, client, { env: { ...variables, ...client.env } })
+    this.#reader = new ServiceReader({ node, config }, fill(texts.requests, variables, ['height']))
+  }
+
+  /** Returns the route at which a runner reads the service. The parameter `node` says which of its nodes to compare it with. */
+  routes(): Router {
+    return Router().get('/v1/service', async (request, response) => {
+      const { uses } = this.#service
+      const used = uses.find(({ name }) => name === (textQuery(request, 'node') ?? uses[0]!.name))
+      if (!used) throw new HttpError('not-found', 'the service does not use this node', 'node')
+      if (!this.#reader) throw new HttpError('busy', 'it waits for its nodes, and has not started')
+      response.json(await this.#reader.read(used))
+    })
+  }
+
+  /** Returns the parameters of the node's chain; undefined when the signal aborts before. */
+  async #untilReady(used: UsedNode, signal: AbortSignal): Promise<ChainParameters | undefined> {
+    const get = (path: string) =>
+      requestText(used.statusUrl + path, { signal, withinMs: QUERY_WITHIN_MS, maxBytes: MAX_ANSWER_BYTES })
+    for (; !signal.aborted; await pause(POLL_EVERY_MS, signal)) {
+      try {
+        // In a namespace these requests cross the link of the service. With relays they must wait for it in the same way.
+        if (this.#relays?.isCut(used) || (await get('/readyz')).status !== 200) continue
+        return readNodeStatus((await get('/status')).text).parameters ?? {}
+      } catch {
+        // The node does not listen yet.
+      }
+    }
+    return undefined
+  }
+
+  /** A service is ready once `progress` has answered. It is never restarted for a later silence, which a fault may cause. */
+  async #startProblem(): Promise<{ problem?: string; isCatchingUp?: true }> {
+    const why = this.#hasAnswered ? undefined : await this.#reader?.whyNoProgress()
+    this.#hasAnswered = why === undefined
+    if (why === undefined) return {}
+    const { startTimeoutMs } = this.#parts.config.client
+    if (this.#startedAt === 0 || Date.now() - this.#startedAt < startTimeoutMs)
+      return { problem: why, isCatchingUp: true }
+    return { problem: `${why}; if it needs more than ${startTimeoutMs / 1_000} s to start, raise its \`startTimeout\`` }
+  }
+}
+
+/** Returns the chain's id and accounts as `trellis env` does, from the parameters that a node reports. */
+async function accessOf({ testnet, service }: SidecarConfig, reported: ChainParameters): Promise<ChainAccess> {
+  const { client, exec, accounts, ...chain } = service!.chain
+  const { chainId = chain.chainId, ...parameters } = reported
+  if (accounts || !client) return { testnet, chainId, parameters, accounts: accounts ?? [] }
+  const { anyProgram, withExec } = await import('../../presets/exec.ts')
+  const preset = client === 'exec' ? anyProgram({}) : (await import('../../presets/index.ts')).clients[client]
+  return { testnet, chainId, parameters, accounts: (await withExec(preset, exec).accounts?.(reported)) ?? [] }
+}

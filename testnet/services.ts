@@ -1,0 +1,79 @@
+// A service as a process: a client of any program, in a group of its own that is not among the groups of the chain. Pure.
+import { SERVICE_ROLE } from '../api/roles.ts'
+import { type ServiceSettings, usedNodesOf } from '../api/service.ts'
+import type { Settings } from '../api/settings.ts'
+import type { Testnet, TestnetGroup } from '../api/testnet.ts'
+import type { ClientPorts } from '../clients/presets/client.ts'
+import { portsIn, usualEndpoint } from '../clients/presets/endpoints.ts'
+import { anyProgram, withExec } from '../clients/presets/exec.ts'
+import type { ExpandedTestnet, NodeSpec, ProcessSpec, ServiceSpec } from './spec.ts'
+
+/** A group of nodes, or the group of one service. `role` means nothing for a service. */
+export type ProcessGroup = TestnetGroup & { readonly service?: ServiceSettings }
+
+export interface Processes {
+  readonly nodes: readonly ProcessSpec[]
+  readonly services?: ExpandedTestnet['services'] | undefined
+}
+
+/** Returns all that runs in a testnet: its nodes, and then its services. */
+export const processesIn = ({ nodes, services = [] }: Processes): ProcessSpec[] => [...nodes, ...services]
+
+/** Returns the groups of the testnet, and then one for each service. */
+export const processGroupsOf = ({ groups, services = [] }: Testnet['spec']): ProcessGroup[] => [
+  ...groups,
+  ...services.map((service): ProcessGroup => {
+    const { name, image, resources, storage } = service
+    const client = serviceClient(service).settings
+    return { name, role: 'full', count: 1, overrides: [], image, resources, storage, client, service }
+  }),
+]
+
+/** Returns the service as the client of a sidecar. It has no port for peers, and each of its ports is an endpoint. */
+export function serviceClient(service: ServiceSettings): ServiceSpec['client'] {
+  const { command, prepare, startTimeout, stopTimeout, progress, ports = {} } = service
+  const exec = { command, prepare, startTimeout, stopTimeout, status: progress?.command }
+  const endpoints = Object.fromEntries(Object.keys(ports).map(name => [name, usualEndpoint(name)]))
+  return {
+    client: { ...withExec(anyProgram({}), exec), ports: ports as ClientPorts, endpoints },
+    settings: { exec, args: [], env: {}, files: {} },
+  }
+}
+
+/** A service is in no region, so no permanent link applies to it. */
+export const serviceSpec = (settings: ServiceSettings, { logLevel }: Settings): ServiceSpec => ({
+  name: settings.name,
+  group: settings.name,
+  role: SERVICE_ROLE,
+  region: '',
+  peerId: `${SERVICE_ROLE}-${settings.name}`,
+  logLevel,
+  client: serviceClient(settings),
+  settings,
+})
+
+/** Returns the field that lists the services of a node; nothing when none uses it. */
+export function usersOf<Service extends { readonly uses: readonly string[] }>(
+  node: string,
+  all: readonly Service[],
+): { services?: Service[] } {
+  const services = all.filter(({ uses }) => uses.includes(node))
+  return services.length > 0 ? { services } : {}
+}
+
+/** Returns the URLs of a node that a service gets, as templates. Trellis' own node has the port `http`. */
+export const usedEndpoints = ({ client }: NodeSpec): Readonly<Record<string, string>> =>
+  client?.client.endpoints ?? { rpc: 'http://{host}:{port.http}' }
+
+export const usedNodes = ({ nodes }: Pick<ExpandedTestnet, 'nodes'>, { settings }: ServiceSpec): NodeSpec[] =>
+  usedNodesOf(settings).map(name => nodes.find(node => node.name === name)!)
+
+/** Returns the ports in those URLs, each with the name of the service's relay to it. */
+export const usedPorts = (testnet: Pick<ExpandedTestnet, 'nodes'>, service: ServiceSpec) =>
+  usedNodes(testnet, service).flatMap(node =>
+    [...new Set(Object.values(usedEndpoints(node)).flatMap(portsIn))].map(port => ({
+      node,
+      port,
+      relay: `to ${port} of ${node.name}`,
+    })),
+  )
