@@ -13,7 +13,11 @@ const deployment = `0x6028600a5f3960285ff3${code}`
 for (;;) {
   try {
     const nonce = await wallet.getNonce('pending')
-    await wallet.sendTransaction({ nonce, gasLimit: 200_000, ...(nonce === 0 ? { data: deployment } : { to: CONTRACT }) })
+    await wallet.sendTransaction({
+      nonce,
+      gasLimit: 200_000,
+      ...(nonce === 0 ? { data: deployment } : { to: CONTRACT }),
+    })
   } catch (error) {
     console.error(error.shortMessage ?? error.message)
   }

@@ -11,7 +11,7 @@ import { parseResources } from '../../chaos/resources.ts'
 import { ethereumAddress } from '../../clients/presets/ethereum.ts'
 import { expand } from '../../testnet/expand.ts'
 import { operatorConfigSchema } from '../config.ts'
-import type { NetworkPolicy, StatefulSet } from '../runtime/resource.ts'
+import type { ConfigMap, NetworkPolicy, Secret, StatefulSet } from '../runtime/resource.ts'
 import { MAX_DATA_BYTES, TooLargeError } from './configuration.ts'
 import type { BuildInput } from './input.ts'
 import { podConfigs } from './node-configs.ts'
@@ -77,6 +77,66 @@ test('admits the scraper, and annotates the pods when configured', () => {
     (objects.find(({ kind }) => kind === 'StatefulSet') as StatefulSet).spec?.template.metadata?.annotations
   expect(annotations(seen(true))).toMatchObject({ 'prometheus.io/scrape': 'true', 'prometheus.io/port': '8080' })
   expect(annotations(seen(false))).not.toHaveProperty(['prometheus.io/scrape'])
+})
+
+describe.each([
+  ['our node', '', 8080],
+  ['geth', 'chain: { execution: geth },', 8545],
+  ['CometBFT', 'chain: { protocol: cometbft },', 26_657],
+])('a service beside %s', (_, chain, rpc) => {
+  const miners = '{ name: m, role: miner, count: 2 }'
+  const service =
+    "{ name: indexer, image: my/indexer, command: [index, '{host}:{port.api}'], ports: { api: 8000 }, uses: m-1 }"
+  const objectsWith = (more: string) => testnetObjects(inputOf(small(miners, chain + more))).map(({ object }) => object)
+  const [without, objects] = [objectsWith(''), objectsWith(`services: [${service}]`)]
+  const find = <T>(kind: string, name: string) =>
+    objects.find(each => each.kind === kind && each.metadata.name === name) as T
+
+  test('has a StatefulSet with the sidecar in its image, and changes nothing of the nodes', () => {
+    const { replicas, template } = find<StatefulSet>('StatefulSet', 'small-indexer').spec!
+    expect(replicas).toBe(1)
+    expect(template.metadata!.labels).toMatchObject({ 'trellis.dev/role': 'service', 'trellis.dev/testnet': 'small' })
+    expect(template.spec!.initContainers![0]!.command).toContain('/app/sidecar.js')
+    expect(template.spec!.containers[0]).toMatchObject({
+      image: 'my/indexer',
+      command: expect.arrayContaining(['/opt/trellis/sidecar.js']),
+      ports: expect.arrayContaining([{ name: 'api', containerPort: 8000, protocol: 'TCP' }]),
+    })
+    const others = (all: typeof objects) =>
+      all.filter(({ kind, metadata }) => kind !== 'NetworkPolicy' && metadata.name !== 'small-indexer')
+    expect(others(objects)).toEqual(others(without))
+  })
+
+  test('reads its configuration from the files of its pod, and may reach its node', () => {
+    const [config, secret] = [
+      (name: string) => find<ConfigMap>('ConfigMap', name).data!,
+      find<Secret>('Secret', 'small-indexer'),
+    ]
+    const files = [
+      config('small--testnet')['testnet.json']!,
+      config('small-indexer')['group.json']!,
+      config('small-indexer')['small-indexer-0.json']!,
+      Buffer.from(secret.data!['small-indexer-0.json']!, 'base64').toString(),
+    ]
+    const { client, service, nodes, announce } = sidecarConfigSchema.parse(
+      mergeLayers(...files.map(text => JSON.parse(text))),
+    )
+    expect([client.command, nodes, announce]).toEqual([
+      ['index', '127.0.0.1:8000'],
+      [],
+      'small-indexer-0.small--nodes.lab.svc',
+    ])
+    const host = 'small-m-1.small--nodes.lab.svc'
+    expect(service!.uses).toMatchObject([
+      { statusUrl: `http://${host}:8080`, endpoints: { rpc: 'http://127.0.0.1:17500' } },
+    ])
+    expect(service!.relays[0]).toEqual({ port: 17_500, node: 'm-1', to: { host, port: rpc } })
+    const { ingress, egress } = find<NetworkPolicy>('NetworkPolicy', 'small--testnet').spec!
+    const ports = expect.arrayContaining([8080, rpc].map(port => ({ protocol: 'TCP', port })))
+    const matchLabels = { 'trellis.dev/testnet': 'small', 'trellis.dev/role': 'service' }
+    expect(ingress).toContainEqual({ from: [{ podSelector: { matchLabels } }], ports })
+    expect(egress).toContainEqual({ to: [{ podSelector: { matchLabels: { 'trellis.dev/testnet': 'small' } } }], ports })
+  })
 })
 
 describe('a group gets a new revision', () => {

@@ -60,27 +60,34 @@ test('a service that keeps dead blocks fails a reorg behind a cut, and a sound o
 
 const canRun = (await hasNamespaces()) && (await hasClient('cometbft'))
 
-test.skipIf(!canRun)('faults of links, processes and hosts hit a service in the namespaces of an ordinary user', async () => {
-  const cli = ordinaryUser()
-  onTestFinished(() => cli.remove())
-  const poll = 'while sleep 0.1; do curl -sfm 1 $TRELLIS_RPC_URL/status -o new && mv new status; done'
-  const service = {
-    name: 'poller',
-    uses: ['node-0'],
-    command: ['sh', '-c', poll],
-    progress: { command: ['cat', 'status'], height: 'result.sync_info.latest_block_height', hash: 'result.sync_info.latest_block_hash' },
-  }
-  const group = `    - { name: node, role: validator, client: { command: ${copyProgram(cli, 'cometbft')} } }`
-  await cli.up(`${clientYaml('cometbft', 'net', group, {})}  services: ${JSON.stringify([service])}\n`)
-  const { effect, record } = await injectFaults(
-    cli,
-    faultOn('poller', 'slow', { duration: '2s', latency: { delay: '50ms' } }),
-    faultOn('poller', 'disk', { duration: '2s', disk: { delay: '5ms' } }),
-    faultOn('poller', 'clock', { duration: '3s', clock: { ahead: '20s' } }),
-    { name: 'cut', at: '3s', duration: '3s', partition: { shape: 'groups', groups: [['poller'], ['node-0']] } },
-    faultOn('poller', 'again', { at: '7s', duration: '1s', restart: {} }),
-  )
-  expect(record.injector).toBe('kernel')
-  expect(effect, effect.evidence.join('\n')).toMatchObject({ passed: true })
-  expect(record.services!.readings[0]!.progress!.height).toBeGreaterThan(0)
-})
+test.skipIf(!canRun)(
+  'faults of links, processes and hosts hit a service in the namespaces of an ordinary user',
+  async () => {
+    const cli = ordinaryUser()
+    onTestFinished(() => cli.remove())
+    const poll = 'while sleep 0.1; do curl -sfm 1 $TRELLIS_RPC_URL/status -o new && mv new status; done'
+    const service = {
+      name: 'poller',
+      uses: ['node-0'],
+      command: ['sh', '-c', poll],
+      progress: {
+        command: ['cat', 'status'],
+        height: 'result.sync_info.latest_block_height',
+        hash: 'result.sync_info.latest_block_hash',
+      },
+    }
+    const group = `    - { name: node, role: validator, client: { command: ${copyProgram(cli, 'cometbft')} } }`
+    await cli.up(`${clientYaml('cometbft', 'net', group, {})}  services: ${JSON.stringify([service])}\n`)
+    const { effect, record } = await injectFaults(
+      cli,
+      faultOn('poller', 'slow', { duration: '2s', latency: { delay: '50ms' } }),
+      faultOn('poller', 'disk', { duration: '2s', disk: { delay: '5ms' } }),
+      faultOn('poller', 'clock', { duration: '3s', clock: { ahead: '20s' } }),
+      { name: 'cut', at: '3s', duration: '3s', partition: { shape: 'groups', groups: [['poller'], ['node-0']] } },
+      faultOn('poller', 'again', { at: '7s', duration: '1s', restart: {} }),
+    )
+    expect(record.injector).toBe('kernel')
+    expect(effect, effect.evidence.join('\n')).toMatchObject({ passed: true })
+    expect(record.services!.readings[0]!.progress!.height).toBeGreaterThan(0)
+  },
+)

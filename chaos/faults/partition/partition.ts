@@ -156,7 +156,7 @@ export const partitionFault: FaultType<typeof schema, PartitionAction> = {
     groups.flatMap((names, side) =>
       names.map((name, position) => [`partition.groups.${side}.${position}`, name] as const),
     ),
-  testnetRules: ({ fault, selected: { size } }, { nodes }) => {
+  testnetRules: ({ fault, selected: { size }, isOnServices }, { nodes }) => {
     const { shape, groups = [] } = fault.action
     return [
       // Such a node is named once by itself and once by its group.
@@ -169,7 +169,7 @@ export const partitionFault: FaultType<typeof schema, PartitionAction> = {
         ],
       ),
       [
-        size > 0 && size < fewestNodes[shape],
+        !isOnServices && size > 0 && size < fewestNodes[shape],
         'select',
         `${pluralIs(size, 'node')} too few for shape \`${shape}\`, which needs ${fewestNodes[shape]}`,
         'select more nodes or choose another shape',

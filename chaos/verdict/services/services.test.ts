@@ -1,0 +1,178 @@
+import { expect, test } from 'vitest'
+import {
+  all,
+  anotherFault,
+  judgeWith,
+  killedForGood,
+  lastWindow,
+  type RecordChange,
+  runWith,
+} from '../../../test/fixtures/chaos/record-changes.ts'
+import { healthySample, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
+import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
+import type { RecordedReading, RunService } from '../../record.ts'
+import { historyOf } from '../history/history.ts'
+import { openFindings } from '../judge.ts'
+
+/** `heal.within` is over at 50.15 s, and the run at 60 s. */
+const DUE = times.gone + 10_000
+const heightAt = (at: number): number => healthySample(0, at, 'b').status!.head.height
+const every = (ms: number, from: number): number[] =>
+  Array.from({ length: Math.floor((times.done - from) / ms) }, (_, index) => from + index * ms)
+
+type Comparison = NonNullable<RecordedReading['comparison']>
+const compared = (fields: Partial<Comparison> = {}): Pick<RecordedReading, 'comparison'> => ({
+  comparison: {
+    service: 'x',
+    node: 'x',
+    isEmpty: false,
+    isPinned: false,
+    summary: '3 items',
+    differences: [],
+    ...fields,
+  },
+})
+
+/** Adds a service on node b that follows its chain and agrees with it, apart from what `read` gives for a time. */
+const indexer =
+  (read: (at: number) => Partial<RecordedReading> = () => ({}), fields: Partial<RunService> = {}): RecordChange =>
+  run => {
+    const service = {
+      name: 'indexer',
+      peerId: 'i',
+      host: '',
+      uses: ['b'],
+      hasProgress: true,
+      hasCompare: true,
+      ...fields,
+    }
+    for (const node of run.testnet.nodes) if (service.uses.includes(node.name)) node.services = [service]
+    const none = { hash: '', height: 0 }
+    const status = {
+      pid: 7,
+      startedAt: 1,
+      head: none,
+      finalized: none,
+      mesh: {},
+      pool: 0,
+      reorgs: { count: 0, deepest: 0 },
+    }
+    const readings = [times.inject - 100, ...every(500, times.gone)].map(at => ({
+      ...{ at, service: 'indexer', node: 'b', progress: { height: heightAt(at) } },
+      ...compared(),
+      ...read(at),
+    }))
+    const samples = every(500, times.steady).map((at, round) => ({ round, at, node: 'indexer', status }))
+    run.services = { samples, readings, events: [], gaps: [], usage: [] }
+  }
+const crashes: RecordChange = run => {
+  run.services!.exits = [{ node: 'indexer', at: 30_000, code: 1, reason: 'ended with exit code 1: bye' }]
+}
+const downFrom =
+  (from: number): RecordChange =>
+  run => {
+    for (const sample of run.services!.samples) if (sample.at >= from) sample.status = null
+  }
+const deadBlock = compared({ service: 'y', differences: ['only the service has "r25"'] })
+const failure = (side: 'service' | 'node', isMistake?: true) => ({
+  comparison: undefined,
+  compareFailure: { side, message: 'no answer', isMistake },
+})
+const after = (reading: Partial<RecordedReading>) => (at: number) => (at > times.inject ? reading : {})
+/** The node's answer changes with each reading, and the service is so far behind. */
+const moving =
+  (lagMs: number, isPinned = false) =>
+  (at: number) =>
+    compared({ isPinned, node: `${at}`, service: `${at - lagMs}`, differences: [`the node has ${at}`] })
+
+testFinding('service-indexer', [
+  [
+    'a sound one',
+    'passed',
+    /did not crash; it had caught up .*; its data agreed with that of b \(3 items\)/,
+    indexer(),
+  ],
+  [
+    'without `compare`',
+    'passed',
+    'the data of indexer was not checked',
+    indexer(() => deadBlock, { hasCompare: false }),
+  ],
+  [
+    'a crash',
+    'proof',
+    'indexer crashed 9.9 s after the first fault began: it ended with exit code 1',
+    indexer(),
+    crashes,
+  ],
+  ['no process at the end', 'too-short', 'did not run at the end', indexer(), downFrom(55_000)],
+  ['a height that stays', 'promise', 'is at height 25, and b had', indexer(() => ({ progress: { height: 25 } }))],
+  [
+    'the height of the heal',
+    'promise',
+    'had not caught up',
+    indexer(() => ({ progress: { height: heightAt(times.merged) } })),
+  ],
+  [
+    'a late catch-up',
+    'promise',
+    'had not caught up',
+    indexer(at => (at < DUE + 3_000 ? { progress: { height: 9 } } : {})),
+  ],
+  [
+    'a slow catch-up in time',
+    'passed',
+    'caught up 9.5 s after',
+    indexer(at => (at < DUE - 600 ? { progress: { height: 9 } } : {})),
+  ],
+  [
+    'a dead block as its head',
+    'promise',
+    'is at the block r25, which is not on',
+    indexer(() => ({ progress: { hash: 'r25' } })),
+  ],
+  ['work that stays', 'promise', 'has 2 jobs pending', indexer(() => ({ progress: { pending: 2 } }))],
+  ['no work', 'passed', 'caught up', indexer(() => ({ progress: { pending: 0 } }))],
+  ['a hang', 'promise', 'gives no progress (timeout)', indexer(() => ({ progress: undefined, silence: 'timeout' }))],
+  ['a difference that stays', 'promise', 'only the service has "r25"', indexer(() => deadBlock)],
+  ['a difference that goes away', 'passed', 'agreed', indexer(at => (at < DUE - 1_000 ? deadBlock : {}))],
+  ['a difference after an agreement', 'promise', 'still differed', indexer(at => (at > 45_000 ? deadBlock : {}))],
+  ['a difference in the last moment', 'passed', 'agreed', indexer(at => (at > 58_000 ? deadBlock : {}))],
+  [
+    'an agreement from before the heal only',
+    'promise',
+    'still differed',
+    indexer(at => (at > 40_500 ? deadBlock : {})),
+  ],
+  ['a service that lags behind a changing answer', 'passed', 'agreed', indexer(moving(1_000))],
+  ['answers that never meet', 'too-short', 'limit both requests to `$height`', indexer(moving(1))],
+  ['changing answers for one height', 'promise', 'still differed', indexer(moving(1_000, true))],
+  ['two empty answers', 'missing-data', 'proves nothing', indexer(() => compared({ isEmpty: true }))],
+  ['a node that refuses', 'missing-data', 'was not compared', indexer(() => failure('node'))],
+  ['a request that never fitted', 'failed-command', 'was not compared', indexer(() => failure('service', true))],
+  ['a request that fitted before the faults', 'promise', 'gave no data', indexer(after(failure('service', true)))],
+  ['a node that stays down', 'passed', 'a fault keeps b down', indexer(() => deadBlock), killedForGood(['b'])],
+])
+
+test('the run goes on while the data differs', () => {
+  const open = (from: number) => openFindings(historyOf(runWith(indexer(at => (at > from ? deadBlock : {})))))
+  expect(open(58_000)).toContain('service-indexer')
+  expect(open(Infinity)).not.toContain('service-indexer')
+})
+
+test('faults on a service have their effect, and change no finding of the nodes', () => {
+  const cut = anotherFault({ kind: 'partition', shape: 'isolate', direction: 'both' }, ['indexer'], 22_000, 26_000)
+  const kill = all(
+    anotherFault({ kind: 'kill' }, ['indexer'], 30_000),
+    lastWindow({ hits: [{ node: 'indexer', at: 30_000, until: null, pid: 7 }] }),
+    downFrom(30_000),
+  )
+  const { result, findings } = judgeWith(indexer(), cut, kill)
+  expect(result).toBe('passed')
+  expect(findings.find(({ id }) => id === 'effect')!.value).toContain('kill of indexer')
+  const ofNodes = (some: typeof findings) => some.filter(({ id }) => id !== 'effect' && id !== 'service-indexer')
+  expect(ofNodes(findings)).toEqual(ofNodes(judgeWith().findings))
+  expect(judgeWith(indexer(), cut, lastWindow({ counters: [{ node: 'indexer', links: [] }] })).cause?.kind).toBe(
+    'no-effect',
+  )
+})

@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest'
+import { compareAnswers } from './difference.ts'
+
+test.each<[string, unknown, unknown, string[]]>([
+  ['another order', [{ a: 1, b: 2 }, 3], [3, { b: 2, a: 1 }], []],
+  ['a list of one item, as JSONata gives it', 'a', ['a'], []],
+  ['a field that is null', { a: 1, b: null }, { a: 1 }, []],
+  ['a dead item', ['a', 'b'], ['a', 'c'], ['only the service has "b"', 'only the node has "c"']],
+  ['an item that counts twice', ['a', 'a'], 'a', ['the service repeats "a"']],
+  ['no item', undefined, ['a', 'b'], ['only the node has "a"', 'only the node has "b"']],
+  ['a nested value', { sum: { of: 3 } }, { sum: { of: '3' } }, ['in `sum.of`, the service has 3, and the node "3"']],
+])('compares answers with %s', (_, service, node, differences) => {
+  const comparison = compareAnswers(service, node)
+  expect(comparison.differences).toEqual(differences)
+  expect(comparison.service === comparison.node).toBe(differences.length === 0)
+})
+
+test.each([[undefined], [[]], [{ items: [], count: 0 }], [''], ['0x0']])('%j is empty', value => {
+  expect(compareAnswers(value, value).isEmpty).toBe(true)
+  expect(compareAnswers(value, [value, 1]).isEmpty).toBe(false)
+})
