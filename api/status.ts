@@ -220,7 +220,15 @@ export const experimentStatusSchema = z
       .describe('The finding that decided a run that has not passed, for programs.'),
     verdict: z
       .array(z.string().max(MAX_VERDICT_LINE_CHARS))
-      .max(findingIds.length + MAX_FAULTS + MAX_CHECKS + MAX_PROBES + MAX_SERVICES + MAX_VERDICT_REMARKS + VERDICT_HEADINGS)
+      .max(
+        findingIds.length +
+          MAX_FAULTS +
+          MAX_CHECKS +
+          MAX_PROBES +
+          MAX_SERVICES +
+          MAX_VERDICT_REMARKS +
+          VERDICT_HEADINGS,
+      )
       .optional()
       .describe('The findings under the titles of their groups, and then the remarks, one line each, for people.'),
     fidelity: z

@@ -1690,8 +1690,8 @@ spec:
                     - finding
                     - kind
                 verdict:
-                  description: The findings under the titles of their groups, and then the remarks, one line each, for people. At most 128 items.
-                  maxItems: 128
+                  description: The findings under the titles of their groups, and then the remarks, one line each, for people. At most 144 items.
+                  maxItems: 144
                   type: array
                   items:
                     type: string
