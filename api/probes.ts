@@ -2,9 +2,8 @@
 
 import { z } from 'zod'
 import type { Endpoints } from './access.ts'
-import { requestFields } from './client-api.ts'
 import { commandFields, MAX_OUTPUT_CHARS } from './commands.ts'
-import { ANY_VALUE } from './protocols.ts'
+import { checkedRequestFields } from './protocols.ts'
 import { duration, milliseconds } from './units.ts'
 
 export const MAX_PROBES = 8
@@ -27,10 +26,7 @@ const probeRequest = z.strictObject({
     .record(z.string().regex(/^[\w-]{1,128}$/, 'expected the name of an HTTP header'), text)
     .optional()
     .describe('HTTP headers of the request.'),
-  ...requestFields,
-  rpc: requestFields.rpc.describe('The JSON-RPC method to call. The answer is its `result`.'),
-  params: requestFields.params.meta({ ...requestFields.params.meta(), [ANY_VALUE]: true }),
-  body: requestFields.body.meta({ ...requestFields.body.meta(), [ANY_VALUE]: true }),
+  ...checkedRequestFields,
   expect: text
     .optional()
     .describe(

@@ -1,5 +1,6 @@
 // The protocols that a testnet can run, and how a group chooses the program that runs it.
 import { z } from 'zod'
+import { requestFields } from './client-api.ts'
 import { clientPath, clientText, environment, execSettings } from './exec.ts'
 import { image } from './pod-settings.ts'
 
@@ -129,6 +130,14 @@ export const presetAlone: ClientSettings = clientSettings.parse({})
 
 /** Copied into the schema for the API server, which knows no unions: it then accepts any value. */
 export const ANY_VALUE = 'x-kubernetes-preserve-unknown-fields'
+
+/** The fields of a request outside `client`, where the API server checks each field. */
+export const checkedRequestFields = {
+  ...requestFields,
+  rpc: requestFields.rpc.describe('The JSON-RPC method to call. The answer is its `result`.'),
+  params: requestFields.params.meta({ ...requestFields.params.meta(), [ANY_VALUE]: true }),
+  body: requestFields.body.meta({ ...requestFields.body.meta(), [ANY_VALUE]: true }),
+}
 
 /** A name is short for `{ preset: NAME }`. */
 export const client = z

@@ -1,11 +1,10 @@
 // `spec.services`: programs that run beside the chain, such as indexers, relayers and load balancers (docs/services.md).
 import { z } from 'zod'
-import { requestFields } from './client-api.ts'
 import { clientPath, clientText, environment, execSettings, shortName } from './exec.ts'
 import { MAX_HASH_CHARS } from './hash.ts'
 import { leadingName } from './metadata.ts'
 import { image, podSettings } from './pod-settings.ts'
-import { ANY_VALUE, MAX_FILE_CHARS } from './protocols.ts'
+import { ANY_VALUE, checkedRequestFields, MAX_FILE_CHARS } from './protocols.ts'
 import { duration } from './units.ts'
 
 export const MAX_SERVICES = 16
@@ -25,7 +24,7 @@ const { command, prepare, stopTimeout, stopSignal, cleanExitCodes, alarms } = ex
 
 export const progressSchema = z.strictObject({
   command: command.describe('A command that prints the answer, instead of a request. It must end within 3s.'),
-  ...requestFields,
+  ...checkedRequestFields,
   height: expression('The height of the newest block that the service has processed.'),
   hash: expression('The hash of that block.'),
   pending: expression('The number of jobs that it has not finished.'),
@@ -33,7 +32,7 @@ export const progressSchema = z.strictObject({
 export const progressFields = ['height', 'hash', 'pending'] as const
 
 const comparedRequest = z.strictObject({
-  ...requestFields,
+  ...checkedRequestFields,
   value: expression('What to compare of the answer. Default: all of it.'),
 })
 export const compareSchema = z.strictObject({
@@ -77,13 +76,11 @@ export const serviceSchema = z.strictObject({
     ),
   prepare: prepare.describe('Commands that run in order before its first start, and again after a wipe.'),
   progress: progressSchema
-    .meta({ [ANY_VALUE]: true })
     .optional()
     .describe(
       'A request to the service or a command, and JSONata expressions that take `height`, `hash` or `pending` from the answer. Without any expression, the answer has fields of these names. The service must catch up after the heal.',
     ),
   compare: compareSchema
-    .meta({ [ANY_VALUE]: true })
     .optional()
     .describe(
       'Two requests, `service` and `node`, whose answers must agree after the heal. They get the height of `progress` as `$height`. Default: the data of the service is not checked.',

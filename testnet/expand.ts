@@ -31,7 +31,7 @@ import { seededRng } from '../foundation/random.ts'
 import { genesisOf } from './genesis.ts'
 import { derive } from './identity.ts'
 import { blockIntervalSource, chainPromises } from './promises.ts'
-import { type ProcessGroup, serviceClient, serviceSpec, usersOf } from './services.ts'
+import { type ProcessGroup, serviceClient, serviceSpec, servicesUsing } from './services.ts'
 import type { ExpandedTestnet, FundedAccount, NodeSpec, RegionLink } from './spec.ts'
 import { stackParameters } from './stack-parameters.ts'
 import { followings, peerings, twinPeerings, withListedPeers } from './topology.ts'
@@ -205,7 +205,7 @@ export function placements(testnet: Testnet): (SelectableNode & { role: Role })[
     region,
     ...(group.role === 'attacker' && group.weight !== undefined && { weight: group.weight }),
     ...(twins.has(name) && { twin: { name: twins.get(name)! } }),
-    ...usersOf(name, services),
+    ...servicesUsing(name, services),
   }))
 }
 

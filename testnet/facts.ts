@@ -6,7 +6,7 @@ import { joinTimeOf } from '../api/join-time.ts'
 import { usedNodesOf } from '../api/service.ts'
 import type { TestnetFacts } from '../chaos/record.ts'
 import { seedNodesOf } from './seeds.ts'
-import { usersOf } from './services.ts'
+import { servicesUsing } from './services.ts'
 import type { ExpandedTestnet, NodeSpec } from './spec.ts'
 
 /** True for a node without discovery. */
@@ -82,7 +82,7 @@ export function testnetFacts(
           ...(joins && { joins: joinTimeOf(joins, startedAt) }),
           ...(peers && { peers }),
           ...(validator && twins.has(name) && { twin: reach(twins.get(name)!) }),
-          ...usersOf(name, served),
+          ...servicesUsing(name, served),
         }
       }),
   }

@@ -11,13 +11,13 @@ import type { ExpandedTestnet, NodeSpec, ProcessSpec, ServiceSpec } from './spec
 /** A group of nodes, or the group of one service. `role` means nothing for a service. */
 export type ProcessGroup = TestnetGroup & { readonly service?: ServiceSettings }
 
-export interface Processes {
+export interface NodesAndServices {
   readonly nodes: readonly ProcessSpec[]
   readonly services?: ExpandedTestnet['services'] | undefined
 }
 
 /** Returns all that runs in a testnet: its nodes, and then its services. */
-export const processesIn = ({ nodes, services = [] }: Processes): ProcessSpec[] => [...nodes, ...services]
+export const processesIn = ({ nodes, services = [] }: NodesAndServices): ProcessSpec[] => [...nodes, ...services]
 
 /** Returns the groups of the testnet, and then one for each service. */
 export const processGroupsOf = ({ groups, services = [] }: Testnet['spec']): ProcessGroup[] => [
@@ -53,7 +53,7 @@ export const serviceSpec = (settings: ServiceSettings, { logLevel }: Settings): 
 })
 
 /** Returns the field that lists the services of a node; nothing when none uses it. */
-export function usersOf<Service extends { readonly uses: readonly string[] }>(
+export function servicesUsing<Service extends { readonly uses: readonly string[] }>(
   node: string,
   all: readonly Service[],
 ): { services?: Service[] } {

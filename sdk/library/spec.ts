@@ -1277,76 +1277,60 @@ export interface TestnetDocument {
       /**
        * A request to the service or a command, and JSONata expressions that take `height`, `hash` or `pending` from the answer. Without any expression, the answer has fields of these names. The service must catch up after the heal.
        */
-      progress?:
-        | 'cometbft'
-        | 'cosmos'
-        | 'btcd'
-        | 'geth'
-        | 'bitcoind'
-        | 'etcd'
-        | 'monero'
-        | {
-            /**
-             * A command that prints the answer, instead of a request. It must end within 3s. From 1 to 64 items.
-             *
-             * @minItems 1
-             * @maxItems 64
-             */
-            command?: string[]
-            /**
-             * The JSON-RPC method to call at `api.url`. The answer is its `result`. At most 4096 characters.
-             */
-            rpc?: string
-            /**
-             * The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
-             */
-            params?: unknown
-            /**
-             * The path of a GET request. At most 4096 characters.
-             */
-            get?: string
-            /**
-             * The path of a POST request. At most 4096 characters.
-             */
-            post?: string
-            /**
-             * The body of `post`, which is sent as JSON. A text is sent as it is.
-             */
-            body?: unknown
-            /**
-             * The height of the newest block that the service has processed. At most 4096 characters.
-             */
-            height?: string
-            /**
-             * The hash of that block. At most 4096 characters.
-             */
-            hash?: string
-            /**
-             * The number of jobs that it has not finished. At most 4096 characters.
-             */
-            pending?: string
-          }
+      progress?: {
+        /**
+         * A command that prints the answer, instead of a request. It must end within 3s. From 1 to 64 items.
+         *
+         * @minItems 1
+         * @maxItems 64
+         */
+        command?: string[]
+        /**
+         * The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+         */
+        rpc?: string
+        /**
+         * The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+         */
+        params?: unknown
+        /**
+         * The path of a GET request. At most 4096 characters.
+         */
+        get?: string
+        /**
+         * The path of a POST request. At most 4096 characters.
+         */
+        post?: string
+        /**
+         * The body of `post`, which is sent as JSON. A text is sent as it is.
+         */
+        body?: unknown
+        /**
+         * The height of the newest block that the service has processed. At most 4096 characters.
+         */
+        height?: string
+        /**
+         * The hash of that block. At most 4096 characters.
+         */
+        hash?: string
+        /**
+         * The number of jobs that it has not finished. At most 4096 characters.
+         */
+        pending?: string
+      }
       /**
        * Two requests, `service` and `node`, whose answers must agree after the heal. They get the height of `progress` as `$height`. Default: the data of the service is not checked.
        */
-      compare?:
-        | 'cometbft'
-        | 'cosmos'
-        | 'btcd'
-        | 'geth'
-        | 'bitcoind'
-        | 'etcd'
-        | 'monero'
-        | {
-            /**
-             * The request to the service.
-             */
-            service: SpecServicesCompareService
-            /**
-             * The request to the endpoint `rpc` of its node.
-             */
-            node: SpecServicesCompareService
-          }
+      compare?: {
+        /**
+         * The request to the service.
+         */
+        service: SpecServicesCompareService
+        /**
+         * The request to the endpoint `rpc` of its node.
+         */
+        node: SpecServicesCompareService
+      }
       /**
        * How long the service may take until `progress` first answers, and each command of `prepare` to end. Default: `25s` for the answer, `5m` for a command. A duration, from `1s` to `1h`.
        */
@@ -1695,7 +1679,7 @@ interface SpecGroupsNetwork {
 
 interface SpecServicesCompareService {
   /**
-   * The JSON-RPC method to call at `api.url`. The answer is its `result`. At most 4096 characters.
+   * The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
    */
   rpc?: string
   /**

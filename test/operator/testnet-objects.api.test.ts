@@ -19,7 +19,9 @@ beforeEach(async () => {
 afterEach(() => space?.close())
 
 function inputOf(file: string, defaults: Partial<BuildInput['spec']['defaults']> = {}): BuildInput {
-  const [parsed] = parseResources(readFileSync(new URL(`../../examples/${file}`, import.meta.url), 'utf8'), file)
+  const text = readFileSync(new URL(`../../examples/${file}`, import.meta.url), 'utf8')
+  // The example's services are meant for one machine, and have no image.
+  const [parsed] = parseResources(text.replace(/^ +uses:/gm, '      image: my/service\n$&'), file)
   if (parsed?.value.kind !== 'Testnet') throw new Error(`${file} has no Testnet`)
   const { apiVersion, kind, metadata, spec } = parsed.value
   return {
@@ -44,6 +46,7 @@ function inputOf(file: string, defaults: Partial<BuildInput['spec']['defaults']>
 describe.skipIf(tier.missing !== undefined)('the objects of a testnet', () => {
   test.each([
     ['quickstart.yaml', {}],
+    ['services/ethers.yaml', {}],
     ['three-regions.yaml', { storage: { size: '1Gi', className: 'fast' } }],
   ])('of %s are accepted as they are, and need no second write', async (file, defaults) => {
     for (const { resource, object } of testnetObjects(inputOf(file, defaults))) {

@@ -92,6 +92,37 @@ describe.skipIf('missing' in found)('CometBFT in a cluster', () => {
       return status !== undefined && status.head.height > height
     })
   })
+
+  test('gets a service, which is cut off from its node and killed', async () => {
+    const script = `let text = 'null'
+      const poll = () => fetch('{TRELLIS_RPC_URL}/status').then(answer => answer.text()).then(last => (text = last), () => 0)
+      setInterval(poll, 200)
+      require('node:http').createServer((_, response) => response.end(text)).listen({port.api}, '{host}')`
+    const network = { get: '/status', value: 'result.node_info.network' }
+    const mirror = {
+      name: 'mirror',
+      uses: 'validator-0',
+      image: given.nodeImage,
+      command: ['/usr/local/bin/node', '--eval', script],
+      ports: { api: 8000 },
+      progress: { get: '/status', height: 'result.sync_info.latest_block_height' },
+      compare: { service: network, node: network },
+    }
+    await testnet.change({ services: [mirror] })
+    await testnet.untilReady(120_000)
+    const record = await new Experiments(testnet).untilRecorded('service', {
+      ...withoutWaiting,
+      faults: [
+        faultOn('mirror', 'cut', { partition: { shape: 'isolate' } }),
+        faultOn('mirror', 'kill', { at: '5s', duration: '1s', kill: {} }),
+      ],
+    })
+    const effect = judge(record).findings.find(({ id }) => id === 'effect')!
+    expect(effect, effect.evidence.join('\n')).toMatchObject({ passed: true })
+    const { progress, comparison } = record.services!.readings[0]!
+    expect(progress!.height).toBeGreaterThan(0)
+    expect(comparison).toMatchObject({ isEmpty: false, differences: [] })
+  })
 })
 
 const exampled = notOurMachines

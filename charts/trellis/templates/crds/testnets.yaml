@@ -1726,10 +1726,121 @@ spec:
                         x-kubernetes-list-type: atomic
                       progress:
                         description: A request to the service or a command, and JSONata expressions that take `height`, `hash` or `pending` from the answer. Without any expression, the answer has fields of these names. The service must catch up after the heal.
-                        x-kubernetes-preserve-unknown-fields: true
+                        type: object
+                        properties:
+                          command:
+                            description: A command that prints the answer, instead of a request. It must end within 3s. From 1 to 64 items.
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                            x-kubernetes-list-type: atomic
+                          rpc:
+                            description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          params:
+                            description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                            x-kubernetes-preserve-unknown-fields: true
+                          get:
+                            description: The path of a GET request. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          post:
+                            description: The path of a POST request. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          body:
+                            description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                            x-kubernetes-preserve-unknown-fields: true
+                          height:
+                            description: The height of the newest block that the service has processed. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          hash:
+                            description: The hash of that block. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          pending:
+                            description: The number of jobs that it has not finished. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
                       compare:
                         description: "Two requests, `service` and `node`, whose answers must agree after the heal. They get the height of `progress` as `$height`. Default: the data of the service is not checked."
-                        x-kubernetes-preserve-unknown-fields: true
+                        type: object
+                        properties:
+                          service:
+                            type: object
+                            properties:
+                              rpc:
+                                description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+                                type: string
+                                minLength: 1
+                                maxLength: 4096
+                              params:
+                                description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                                x-kubernetes-preserve-unknown-fields: true
+                              get:
+                                description: The path of a GET request. At most 4096 characters.
+                                type: string
+                                minLength: 1
+                                maxLength: 4096
+                              post:
+                                description: The path of a POST request. At most 4096 characters.
+                                type: string
+                                minLength: 1
+                                maxLength: 4096
+                              body:
+                                description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                                x-kubernetes-preserve-unknown-fields: true
+                              value:
+                                description: "What to compare of the answer. Default: all of it. At most 4096 characters."
+                                type: string
+                                minLength: 1
+                                maxLength: 4096
+                            description: The request to the service.
+                          node:
+                            type: object
+                            properties:
+                              rpc:
+                                description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
+                                type: string
+                                minLength: 1
+                                maxLength: 4096
+                              params:
+                                description: The parameters of `rpc`. Here and in `get`, `post` and `body`, a text that begins with `$` is a JSONata expression.
+                                x-kubernetes-preserve-unknown-fields: true
+                              get:
+                                description: The path of a GET request. At most 4096 characters.
+                                type: string
+                                minLength: 1
+                                maxLength: 4096
+                              post:
+                                description: The path of a POST request. At most 4096 characters.
+                                type: string
+                                minLength: 1
+                                maxLength: 4096
+                              body:
+                                description: The body of `post`, which is sent as JSON. A text is sent as it is.
+                                x-kubernetes-preserve-unknown-fields: true
+                              value:
+                                description: "What to compare of the answer. Default: all of it. At most 4096 characters."
+                                type: string
+                                minLength: 1
+                                maxLength: 4096
+                            description: The request to the endpoint `rpc` of its node.
+                        required:
+                          - service
+                          - node
                       startTimeout:
                         description: "How long the service may take until `progress` first answers, and each command of `prepare` to end. Default: `25s` for the answer, `5m` for a command. A duration, from `1s` to `1h`."
                         type: string
