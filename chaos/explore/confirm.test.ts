@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest'
 import { type PlannedCandidate, planCandidate } from '../../sdk/explore/check.ts'
+import { headAt, runWith, standsStillUntil } from '../../test/fixtures/chaos/record-changes.ts'
 import { miners, searchOf } from '../../test/fixtures/search.ts'
 import { resolveExperiment } from '../experiment/values.ts'
 import { endOf } from '../link-rules.ts'
+import { judge } from '../verdict/judge.ts'
 import type { CheckedCandidate } from './candidate.ts'
-import { confirm } from './confirm.ts'
+import { confirm, isCertain } from './confirm.ts'
 import type { SearchExecutor, TrialRun } from './trial.ts'
 
 function confirmed(run: SearchExecutor['run'], { candidate }: CheckedCandidate, finding: string) {
@@ -50,4 +52,17 @@ test.each([
     ({ candidate, verdict: candidate.experiment.spec.faults.length > 0 ? failed : control }) as unknown as TrialRun
   const drawn = searchOf(miners(4), { faults: ['partition'] }).plan.draw(0)!
   expect(await confirmed(run, drawn, 'pace')).toMatchObject(expected)
+})
+
+test.each([
+  ['has not moved for 40 s', 80_000, 15_000, true],
+  ['has not moved for 20 s', 60_000, 15_000, false],
+  ['still gets blocks', 80_000, 70_000, false],
+])('a node that is left behind and %s', (_, end, movedAt, expected) => {
+  const behind = [headAt(14_000, movedAt, ['d'], 'm13', 13), headAt(movedAt, Infinity, ['d'], 'm14', 14)]
+  const record = runWith(standsStillUntil(end), ...behind)
+  const verdict = judge(record)
+  expect(verdict.findings.find(({ id }) => id === 'healed')).toMatchObject({ passed: false, nodes: ['d'] })
+  expect(isCertain({ verdict, record }, 'healed')).toBe(expected)
+  expect(isCertain({ verdict: { ...verdict, timeLapse: 2 }, record }, 'healed')).toBe(false)
 })

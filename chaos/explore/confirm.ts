@@ -1,10 +1,14 @@
-// Decides whether a failure is a find. Proof and a halt are one at once; any other must happen again, and not happen without the faults.
+// Decides whether a failure is a find. Proof and a halt, also of one node, are one at once; any other must happen again, and not happen without the faults.
 
 import { isFinalByVotes } from '../../api/promises.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { Verdict } from '../../api/verdict.ts'
+import { USUAL_HEAL_MS } from '../experiment/schema.ts'
 import { endOf } from '../link-rules.ts'
+import type { RunRecord } from '../record.ts'
 import { usualObserveMs } from '../run-length.ts'
+import { historyOf } from '../verdict/history/history.ts'
+import { timelinesOf } from '../verdict/history/timeline.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import {
   type Candidate,
@@ -32,10 +36,20 @@ export type Confirmation =
   | { readonly why: string; readonly failsAnyway: boolean }
 
 /** Whether this run alone shows a bug. The judge fails no halt that a late machine explains, but a time lapse may cause one. */
-export const isCertain = ({ verdict }: Pick<TrialRun, 'verdict'>, finding: string): boolean =>
-  failedFindings(verdict).some(
-    ({ id, cause }) => id === finding && (cause === 'proof' || (id === 'halt' && !verdict.timeLapse)),
-  )
+export const isCertain = ({ verdict, record }: Pick<TrialRun, 'verdict' | 'record'>, finding: string): boolean =>
+  failedFindings(verdict).some(({ id, cause, nodes = [] }) => {
+    const isHalt = (): boolean => id === 'halt' || nodes.some(node => record && hasHaltedAlone(record, node))
+    return id === finding && (cause === 'proof' || (!verdict.timeLapse && isHalt()))
+  })
+
+/** Whether the node has shown no new head for all the time that a heal may take, and until the end. One that is only slow has. */
+function hasHaltedAlone(record: RunRecord, node: string): boolean {
+  const history = historyOf(record)
+  const answers = timelinesOf(history).get(node)?.answers ?? []
+  const movedAt = answers.findLast(({ status }, at) => status.head.hash !== answers[at - 1]?.status.head.hash)?.at
+  const since = Math.max(movedAt ?? Infinity, history.faults?.to ?? Infinity)
+  return history.lastRoundAt - since >= Math.max(record.experiment.heal.withinMs, USUAL_HEAL_MS)
+}
 
 /** Returns the forms in which a failure is tried again: the stage in which it showed, that stage many times, and the whole. */
 export function formsToTry({ check, isSimulated }: SearchExecutor, candidate: Candidate): Candidate[] {
