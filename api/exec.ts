@@ -14,6 +14,9 @@ export const USUAL_STOP_TIMEOUT_MS = 30_000
 /** A command of `setup` or `prepare` may import a chain or derive many keys. */
 export const USUAL_COMMAND_TIMEOUT_MS = 300_000
 
+/** The name by which a fault selects the process of `exec.command`. */
+export const MAIN_PROCESS = 'main'
+
 export const clientText = z.string().min(1).max(4_096)
 export const clientPath = z
   .string()
@@ -53,7 +56,9 @@ export const parsePort = (written: z.infer<typeof port>): { readonly number: num
 })
 
 const sideProcess = z.strictObject({
-  name: shortName.describe("The name of the process in errors, and before its lines in the node's log."),
+  name: shortName.describe(
+    "The name of the process in errors, in faults (`NODE/NAME`), and before its lines in the node's log.",
+  ),
   command: command.describe('The program and its arguments, as in `exec.command`.'),
   env: environment.optional().describe('Environment variables besides those of `client.env`.'),
   peer: clientText
@@ -63,6 +68,11 @@ const sideProcess = z.strictObject({
     .optional()
     .describe(
       'The name of a TCP port. The next process starts once this one accepts connections there. Default: the next one starts immediately.',
+    ),
+  connects: shortName
+    .optional()
+    .describe(
+      'The name of a TCP port of another process to which this one connects, as a remote signer does. A partition of this process cuts that port and the one of `listens`.',
     ),
 })
 
@@ -77,7 +87,7 @@ export const execSettings = z.strictObject({
     .max(8)
     .optional()
     .describe(
-      'Further processes of the node, such as an execution client or a signer. They start in order before `command`. When one of them ends, the node ends.',
+      'Further processes of the node, such as an execution client or a signer. They start in order before `command`. When one of them crashes, the node ends.',
     ),
   ports: z
     .record(shortName, port)

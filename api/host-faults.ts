@@ -35,6 +35,13 @@ export const hostFaultSchema = z.discriminatedUnion('kind', [
   }),
   /** The node produces blocks only at these heights. A `reorg` sets it. */
   z.strictObject({ ...lease, kind: z.literal('production'), from: z.int().optional(), to: z.int().optional() }),
+  /** Acts on one process of the client. The kernel makes a `cut`, and the sidecar only expects that a process may end by it. */
+  z.strictObject({
+    ...lease,
+    kind: z.literal('process'),
+    name: z.string().min(1).max(63),
+    does: z.enum(['kill', 'pause', 'restart', 'cut']),
+  }),
   /** Changes nothing. The machine notes which writes have no sync yet, so that a power loss can drop them. */
   z.strictObject({
     ...lease,
@@ -44,9 +51,10 @@ export const hostFaultSchema = z.discriminatedUnion('kind', [
   }),
 ])
 export type HostFault = z.infer<typeof hostFaultSchema>
+export type ProcessFault = Extract<HostFault, { kind: 'process' }>
 
 type WithoutLease<Fault> = Fault extends unknown ? Readonly<Omit<Fault, keyof typeof lease>> : never
-export type HostAction = WithoutLease<Exclude<HostFault, { kind: 'production' | 'powerLoss' }>>
+export type HostAction = WithoutLease<Exclude<HostFault, { kind: 'production' | 'process' | 'powerLoss' }>>
 
 export const mayProduce = (faults: readonly HostFault[], height: number): boolean =>
   faults.every(fault => fault.kind !== 'production' || (height >= (fault.from ?? 0) && height <= (fault.to ?? height)))

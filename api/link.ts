@@ -123,6 +123,8 @@ export interface LinkPeer {
   readonly name: string
   readonly host: string
   readonly peerId: string
+  /** In the place of `host`: the peer is a process of the row's own node, behind this TCP port. Only the kernel can cut it off. */
+  readonly port?: number | undefined
 }
 
 /** Peers that share one link, seen from the row's node: `out` is traffic to them, `in` traffic from them. */

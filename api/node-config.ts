@@ -9,7 +9,12 @@ const hex32 = z.string().regex(/^[0-9a-f]{64}$/, 'expected 64 lowercase hex digi
 const port = z.int().min(0).max(65535)
 const milliseconds = z.int().min(0)
 
-const linkPeer = z.strictObject({ name: z.string().max(253), host: z.string().max(253), peerId: z.string().max(128) })
+const linkPeer = z.strictObject({
+  name: z.string().max(253),
+  host: z.string().max(253),
+  peerId: z.string().max(128),
+  port: port.optional(),
+})
 const linkClassSchema = z.strictObject({
   direction: z.enum(['in', 'out']),
   link: linkSchema,

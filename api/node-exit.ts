@@ -15,10 +15,12 @@ export const stopSignals = ['SIGTERM', 'SIGINT', 'SIGQUIT', 'SIGHUP', 'SIGUSR1',
 export const exitSchema = z.object({
   /** Milliseconds since the epoch. */
   at: z.number().min(0),
-  /** Its name in `exec.processes`; absent for the main process, and for all processes of the node together. */
+  /** Its name in `exec.processes`; absent for the main process unless it ended alone, and for all processes of the node together. */
   process: z.string().max(63).optional(),
   /** Absent when nobody asked Trellis for the end. */
   askedBy: z.enum(['experiment', 'user', 'trellis']).optional(),
+  /** It ended by itself while a fault kept another process of its node from it. The sidecar starts it again. */
+  isConsequence: z.literal(true).optional(),
   /** The signals that Trellis sent to it, in order. */
   sent: z
     .array(z.enum([...stopSignals, 'SIGKILL']))
@@ -40,7 +42,8 @@ export const exitSchema = z.object({
 export type ProcessExit = z.infer<typeof exitSchema>
 
 /** Tells whether a process ended without a request, or failed in a shutdown: it ended with an error, or had to be killed. */
-export const isCrash = (exit: ProcessExit): boolean => exit.askedBy === undefined || hasFailedToStop(exit)
+export const isCrash = (exit: ProcessExit): boolean =>
+  (exit.askedBy === undefined && !exit.isConsequence) || hasFailedToStop(exit)
 
 /** Returns the signal that asked the process to shut down; undefined when it was only killed, or got no signal. */
 export const stopSignalOf = ({ sent }: Pick<ProcessExit, 'sent'>) => sent?.find(signal => signal !== 'SIGKILL')

@@ -183,6 +183,8 @@ export interface ClientStart {
   readonly kept?: readonly string[]
   /** The block that it was configured to trust for a state sync. */
   readonly trusted?: BlockRef
+  /** The files that a `restart` has changed before this start, and the commands that it has run. */
+  readonly maintained?: { readonly files: readonly string[]; readonly commands: readonly string[] }
   /** How long traffic with its peers had to wait. */
   readonly heldMs: number
   /** The hold ended at its limit, so the client may have synced before its first answer. */
@@ -258,6 +260,12 @@ export type NodeEvent = { readonly at: number } & (
   | ({ readonly kind: 'start' } & ClientStart)
   /** A sidecar has ended a process of its client, and runs on. A supervisor reports all other ends. */
   | ({ readonly kind: 'exit' } & Omit<ProcessExit, 'at'>)
+  /** A sidecar has done this to one process of its client, for a fault or after one. */
+  | {
+      readonly kind: 'process'
+      readonly name: string
+      readonly change: 'killed' | 'stopped' | 'started' | 'paused' | 'resumed'
+    }
   /** A sidecar has given up a query that its client did not answer in time. */
   | { readonly kind: 'timeout'; readonly reason: string }
   | Alarm

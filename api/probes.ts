@@ -15,7 +15,7 @@ export const MAX_PROBE_MISSES = 4
 const text = z.string().min(1).max(4_096)
 
 const probeRequest = z.strictObject({
-  url: text.optional().describe('The URL, with `http://`, of a server that is no node. Not with `node`.'),
+  url: text.optional().describe('The URL, with `http://`, of another server. Not with `node`.'),
   endpoint: z
     .string()
     .min(1)
@@ -47,7 +47,7 @@ export const probeFields = {
     .max(253)
     .optional()
     .describe(
-      'The node that gets the `request`, or to which `TRELLIS_RPC_URL` leads. Default for a `command`: the first node.',
+      'The node, or on one machine the service, that gets the `request`, or to which `TRELLIS_RPC_URL` leads. Default for a `command`: the first node.',
     ),
   every: duration({ min: '100ms', max: '1h' }).default('1s').describe('The time from the end of one try to the next.'),
   timeout: duration({ min: '100ms', max: '1h' })

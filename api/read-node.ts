@@ -132,6 +132,7 @@ const eventFields: { readonly [Kind in NodeEventKind]: { readonly [Field in Fiel
   faults: { id: 'string', change: 'string' },
   start: { data: 'string', heldMs: 'number' },
   exit: { reason: 'string' },
+  process: { name: 'string', change: 'string' },
   timeout: { reason: 'string' },
   alarm: { name: 'string', text: 'string', lines: 'array' },
   assertion: { message: 'string' },

@@ -60,7 +60,9 @@ const clientSchema = z.strictObject({
   name: z.enum([...clientNames, 'exec']),
   command,
   /** Further processes, which start before it. `listens` is among `ports`. */
-  processes: z.array(z.strictObject({ name, command, env: env.optional(), listens: name.optional() })),
+  processes: z.array(
+    z.strictObject({ name, command, env: env.optional(), listens: name.optional(), connects: name.optional() }),
+  ),
   env,
   /** Written at every start. */
   files,

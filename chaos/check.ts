@@ -89,16 +89,17 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
     const isEmpty = wrong.length === 0 && matchingNodes(selectable.filter(isHonest), select).length === 0
     violations.push(...wrong, ...(isEmpty ? [noMatch(path)] : []))
   }
+  const services = servicesOf(nodes).map(({ name }) => name)
+  const probed = [...known.names, ...services]
   for (const [index, { node }] of (spec.probes ?? []).entries())
-    if (node !== undefined && !known.names.includes(node))
-      violations.push(unknown(['spec', 'probes', index, 'node'], 'node', node, known.names))
+    if (node !== undefined && !probed.includes(node))
+      violations.push(unknown(['spec', 'probes', index, 'node'], 'node', node, probed))
   const all = compile(resolveExperiment(experiment), nodes)
   const compiled = all.filter(({ fault }) => isFirst(fault))
   for (const [index, fault] of spec.faults.entries()) {
     const path: Path = ['spec', 'faults', index]
     const before = violations.length
-    const services = servicesOf(nodes).map(({ name }) => name)
-    violations.push(...unknownIn(fault.select ?? {}, [...path, 'select'], services))
+    violations.push(...unknownIn(compiled[index]!.fault.select, [...path, 'select'], services))
     violations.push(...unknownIn(fault.when?.nodes ?? {}, [...path, 'when', 'nodes']))
     const { action } = compiled[index]!.fault
     const { nodeNames, testnetRules } = faultTypeOf(action)
@@ -177,6 +178,12 @@ function serviceFaultRules({ fault, traits, targets }: CompiledFault, nodes: rea
   const { uses } = servicesOf(nodes).find(({ name }) => name === first)!
   return [
     [!suitsServices, action.kind, `cannot hit the service ${first}`, `select a node, such as ${uses[0]}`],
+    [
+      traits.maintenance ?? traits.oneProcess,
+      action.kind,
+      `cannot act inside the service ${first}`,
+      'name the service alone, without `run`, `files` or a process',
+    ],
     [
       isMixed,
       select.names ? 'select.names' : action.kind,

@@ -38,7 +38,7 @@ function compileFault(
   const rng = seededRng(`${seed}/${own}`)
   const { traits: describe, canSelect, cut } = faultTypeOf(fault.action)
   if (servicesNamedBy(fault, nodes).length > 0) return compileOnServices(fault, nodes, rng)
-  const chosen = selectNodes(canSelect ? nodes.filter(canSelect) : nodes, select, rng)
+  const chosen = selectNodes(canSelect ? nodes.filter(node => canSelect(node, fault.action)) : nodes, select, rng)
   const traits = describe(fault.action)
   const compiled = { fault, traits, link: traits.link ?? openLink, selected: new Set(chosen.map(({ name }) => name)) }
   if (!cut) return { ...compiled, targets: [...compiled.selected], grudge: new Map() }
@@ -80,5 +80,8 @@ function compileOnServices(fault: ExperimentFault, nodes: readonly SelectableNod
 }
 
 /** Returns why only the kernel can make the fault; undefined when nodes can make it themselves. */
-export const whyOnlyKernel = ({ action }: ExperimentFault): string | undefined =>
-  whyKernelOnly(traitsOf(action).link ?? openLink)
+export function whyOnlyKernel({ action }: ExperimentFault): string | undefined {
+  const { link = openLink, oneProcess } = traitsOf(action)
+  const ofCut = 'a cut between two processes needs the kernel (`spec.chaos.kernel`); `pause` works without it'
+  return oneProcess?.does === 'cut' ? ofCut : whyKernelOnly(link)
+}

@@ -1,11 +1,12 @@
 import { composeLinks, isOpen, type Link, type LinkClass, type LinkPeer, type LinkRow, openLink } from '../api/link.ts'
 import type { ExperimentFault } from './experiment/values.ts'
+import { peersAcross } from './faults/process-names.ts'
 import type { FaultAction } from './faults/table.ts'
 import type { FaultTraits } from './faults/traits.ts'
 import { keepsNodesDown } from './faults/traits.ts'
 import type { Cut } from './grudge.ts'
 import { drops } from './grudge.ts'
-import { servicesOf } from './select.ts'
+import { type SelectableNode, servicesOf } from './select.ts'
 
 /** A fault with its random choices made. */
 export interface CompiledFault<Action = FaultAction> extends Cut {
@@ -85,15 +86,29 @@ export const rowId = (experiment: string, fault: string): string => `${experimen
  */
 export function rowsOf(
   compiled: CompiledFault,
-  nodes: readonly (LinkPeer & {
-    readonly twin?: LinkPeer | undefined
-    readonly services?: readonly LinkPeer[] | undefined
-  })[],
+  nodes: readonly (LinkPeer &
+    Pick<SelectableNode, 'processes'> & {
+      readonly twin?: LinkPeer | undefined
+      readonly services?: readonly LinkPeer[] | undefined
+    })[],
   id: string,
   endsAt: number,
 ): Map<string, LinkRow> {
   const { link } = compiled
   const rows = new Map<string, LinkRow>()
+  const { oneProcess } = compiled.traits
+  if (oneProcess?.does === 'cut')
+    for (const node of nodes.filter(({ name }) => compiled.selected.has(name))) {
+      const cut = { link: { drop: true }, peers: peersAcross(node, oneProcess) }
+      rows.set(node.name, {
+        id,
+        endsAt,
+        classes: [
+          { direction: 'out', ...cut },
+          { direction: 'in', ...cut },
+        ],
+      })
+    }
   if (!actsOnLinks(compiled)) return rows
   const twins = nodes.flatMap(({ twin }) => (twin && compiled.twinNodes?.has(twin.name) ? [twin] : []))
   const services = compiled.isOnServices ? servicesOf(nodes) : []

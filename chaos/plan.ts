@@ -38,6 +38,8 @@ export interface PlannedSide {
 export interface PlannedFault {
   readonly name: string
   readonly kind: FaultKind
+  /** Present when it hits only this process of each target. */
+  readonly process?: string
   /** Milliseconds after the injection begins; null where only the run shows it. */
   readonly fromMs: number | null
   /** What it waits for, for people. */
@@ -141,6 +143,7 @@ function plannedFault(fault: CompiledFault, all: readonly CompiledFault[], testn
   return {
     name,
     kind: action.kind,
+    ...(fault.traits.oneProcess && { process: fault.traits.oneProcess.name }),
     fromMs: clocksOf(all).get(name) === START ? from : null,
     toMs: isLasting(fault) ? null : to,
     targets: fault.twinNodes ? [...fault.selected] : fault.targets,

@@ -79,6 +79,11 @@ const runNodeSchema = z.object({
   validator: text.optional(),
   /** In a static topology, names of the nodes it can be connected to; absent when nodes find each other. */
   peers: z.array(node).max(MAX_RUN_NODES).optional(),
+  /** The processes of its client, with the ports between them. */
+  processes: z
+    .array(z.object({ name: node, ports: z.array(z.int()).max(16) }))
+    .max(9)
+    .optional(),
   /** Present for nodes that join later; they may have joined before the run. */
   joins: joinTimeSchema.optional(),
   /** The node with the same validator key. It is not among `nodes`, so it is neither sampled nor judged. */

@@ -6,6 +6,12 @@ import { shareOf } from '../api/shares.ts'
 import { type Rng, sampleInOrder } from '../foundation/random.ts'
 import type { Select } from './experiment/values.ts'
 
+/** A process of a node's client, with the TCP ports through which it talks to the others of that node. */
+export interface NamedProcess {
+  name: string
+  ports: number[]
+}
+
 /** The properties of a node that a selection can use. */
 export interface SelectableNode {
   readonly name: string
@@ -17,6 +23,8 @@ export interface SelectableNode {
   readonly twin?: { readonly name: string } | undefined
   /** The services that use it. Only `select.names` and the sides of a partition can name them. */
   readonly services?: readonly { readonly name: string; readonly uses: readonly string[] }[] | undefined
+  /** Absent for a node without a client. */
+  readonly processes?: readonly NamedProcess[] | undefined
 }
 
 /** Returns the services of all nodes, each once. */

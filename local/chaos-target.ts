@@ -12,6 +12,7 @@ import { expand } from '../testnet/expand.ts'
 import { testnetFacts } from '../testnet/facts.ts'
 import { longestStartMs, longestStopMs } from '../testnet/start-timeout.ts'
 import { controlNode } from './control-client.ts'
+import { ordersInFiles } from './maintenance-orders.ts'
 import { runLinks } from './network/run-links.ts'
 import { otherArguments } from './other-arguments.ts'
 import { isAlive } from './process-identity.ts'
@@ -51,6 +52,7 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
   // Safe, because `up` of the same version wrote it from a checked document.
   const expanded = expand(record.testnet as Testnet)
   const hosts = new Map(record.nodes.map(node => [node.name, (node.inside ?? node.address).host]))
+  const ports = new Map(record.nodes.map(({ name, address }) => [name, address.client]))
   const nodes = record.nodes.map(({ name, address, inside }) => ({
     name,
     statusUrl: `http://${address.host}:${address.http}`,
@@ -71,7 +73,13 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
     fidelity: 'userspace',
     reportsUsage: true,
     ...nodeFaultStores(nodes),
-    testnet: testnetFacts(expanded, node => hosts.get(node) ?? '', record.createdAt),
+    ...(!hasNamespaces(record) && { maintenance: ordersInFiles(folder) }),
+    testnet: testnetFacts(
+      expanded,
+      node => hosts.get(node) ?? '',
+      record.createdAt,
+      node => ports.get(node),
+    ),
     lifecycle: {
       kill: (node, { until, loss }) =>
         controlNode(folder, node, 'kill', loss?.kind === 'wipe' ? { until, wipe: true } : { until, loss }),

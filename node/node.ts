@@ -66,6 +66,7 @@ export interface NodeExecution {
   readonly port: ExecutionPort
   /** The host of the node and its client together. */
   readonly faultHost: FaultHost
+  readonly adminRoutes?: Router
   /** What the public port shows instead of the node's own view. */
   readonly view: (own: NodeReader) => NodeReader
 }
@@ -351,7 +352,7 @@ export class Node {
       await startAdminServer({
         host,
         port: admin,
-        routes: this.#wiring.adminRoutes,
+        routes: this.#wiring.adminRoutes ?? this.#execution?.adminRoutes,
         ...(config.adminToken !== undefined && { token: config.adminToken }),
         control: {
           faults: this.#links,

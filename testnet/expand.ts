@@ -30,6 +30,7 @@ import { clients } from '../clients/presets/index.ts'
 import { seededRng } from '../foundation/random.ts'
 import { genesisOf } from './genesis.ts'
 import { derive } from './identity.ts'
+import { namedProcesses } from './node-processes.ts'
 import { blockIntervalSource, chainPromises } from './promises.ts'
 import { type ProcessGroup, serviceClient, serviceSpec, servicesUsing } from './services.ts'
 import type { ExpandedTestnet, FundedAccount, NodeSpec, RegionLink } from './spec.ts'
@@ -198,6 +199,12 @@ export function placements(testnet: Testnet): (SelectableNode & { role: Role })[
   const members = testnet.spec.groups.flatMap(group => membersOf(group, settings, regionsOf(testnet)))
   const twins = twinsOf(members)
   const services = (testnet.spec.services ?? []).map(each => ({ name: each.name, uses: usedNodesOf(each) }))
+  const processes = new Map(
+    testnet.spec.groups.map(group => {
+      const client = clientOf(testnet, group)
+      return [group.name, client && { processes: namedProcesses(client, Boolean(testnet.spec.chain.execution)) }]
+    }),
+  )
   return members.map(({ name, group, region }) => ({
     name,
     group: group.name,
@@ -206,6 +213,7 @@ export function placements(testnet: Testnet): (SelectableNode & { role: Role })[
     ...(group.role === 'attacker' && group.weight !== undefined && { weight: group.weight }),
     ...(twins.has(name) && { twin: { name: twins.get(name)! } }),
     ...servicesUsing(name, services),
+    ...processes.get(group.name),
   }))
 }
 

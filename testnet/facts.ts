@@ -5,6 +5,7 @@ import { apiSettingsOf } from '../api/client-api.ts'
 import { joinTimeOf } from '../api/join-time.ts'
 import { usedNodesOf } from '../api/service.ts'
 import type { TestnetFacts } from '../chaos/record.ts'
+import { namedProcesses } from './node-processes.ts'
 import { seedNodesOf } from './seeds.ts'
 import { servicesUsing } from './services.ts'
 import type { ExpandedTestnet, NodeSpec } from './spec.ts'
@@ -21,12 +22,13 @@ function getsKeyValues({ client }: NodeSpec): boolean {
 
 /**
  * `hostOf` returns a node's IP address; empty when it is not known. `startedAt`: when the testnet was started, milliseconds
- * since the epoch.
+ * since the epoch. `portsOf` returns the ports of a node's client, where they may have been moved.
  */
 export function testnetFacts(
   { name, seed, protocol, promises, blockIntervalFrom, genesis, nodes, services = [], links }: ExpandedTestnet,
   hostOf: (node: string) => string,
   startedAt: number,
+  portsOf?: (node: string) => Readonly<Record<string, number>> | undefined,
 ): TestnetFacts {
   const { blockIntervalMs, checkpointInterval, quorum } = genesis
   const attackers = nodes.filter(node => !isHonest(node))
@@ -68,7 +70,7 @@ export function testnetFacts(
     nodes: nodes
       .filter(node => isHonest(node) && !node.twinOf)
       .map(node => {
-        const { name, group, role, region, weight, validator, joins } = node
+        const { name, group, role, region, weight, validator, joins, client } = node
         const { peerId, host, peers } = reach(node)
         return {
           name,
@@ -81,6 +83,7 @@ export function testnetFacts(
           ...(validator !== undefined && { validator }),
           ...(joins && { joins: joinTimeOf(joins, startedAt) }),
           ...(peers && { peers }),
+          ...(client && { processes: namedProcesses(client, genesis.execution === true, portsOf?.(name)) }),
           ...(validator && twins.has(name) && { twin: reach(twins.get(name)!) }),
           ...servicesUsing(name, served),
         }

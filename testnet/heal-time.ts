@@ -36,11 +36,14 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
   // TCP doubles its wait after each retransmission, so the next one comes at most as late again as packets were lost.
   const retransmitMs = mayDropPackets
     ? Math.min(
-        longestMs(values.faults, ({ link }) => link?.drop || link?.loss || link?.corruption),
+        longestMs(
+          values.faults,
+          ({ link, oneProcess }) => link?.drop || link?.loss || link?.corruption || oneProcess?.does === 'cut',
+        ),
         MAX_RETRANSMIT_MS,
       )
     : 0
-  const silentMs = longestMs(values.faults, traits => traits.splitsNetwork || stopsNodes(traits))
+  const silentMs = longestMs(values.faults, traits => traits.splitsNetwork || stopsNodes(traits) || traits.oneProcess)
   const hasSeeds = testnet.spec.groups.some(({ role }) => role === 'bootstrap')
   const { checkpointInterval } = testnet.spec.chain.finality
   const votingMs = blocks === 'duties' ? UNDECIDED_EPOCHS * checkpointInterval * blockIntervalOf(testnet.spec) : 0

@@ -2,7 +2,7 @@
 
 import { apiSettingsOf } from '../client-api.ts'
 import type { Path, RuleViolation } from '../errors.ts'
-import { type ExecSettings, hasOwnQuery, parsePort, sendsTransactions } from '../exec.ts'
+import { type ExecSettings, hasOwnQuery, MAIN_PROCESS, parsePort, sendsTransactions } from '../exec.ts'
 import { MAX_CLIENT_PORTS } from '../observation.ts'
 import { listPlaceholders, nodePlaceholders, peerPlaceholders, setupPlaceholders } from '../placeholders.ts'
 import { type ClientSettings, clientNameOf, isOlder, isReleased, releasedPrograms, usualPorts } from '../protocols.ts'
@@ -163,16 +163,23 @@ export function checkPortNumbers(
 
 function checkProcesses(client: ClientSettings, spec: Spec): RuleViolation[] {
   const tcp = tcpPortsOf(client, spec)
-  return (client.exec?.processes ?? []).flatMap(({ name, listens }, index, all) => [
+  return (client.exec?.processes ?? []).flatMap(({ name, listens, connects }, index, all) => [
     ...when(
       all.slice(0, index).some(other => other.name === name),
       { path: ['exec', 'processes', index, 'name'], message: `\`${name}\` is used twice`, fix: 'rename one' },
     ),
-    ...when(listens !== undefined && !tcp.includes(listens), {
-      path: ['exec', 'processes', index, 'listens'],
-      message: `\`${listens}\` is not a TCP port of the client`,
-      fix: `write one of ${tcp.join(', ')}, or add it to \`exec.ports\``,
+    ...when(name === MAIN_PROCESS, {
+      path: ['exec', 'processes', index, 'name'],
+      message: `\`${name}\` is the name of the process of \`exec.command\``,
+      fix: 'choose another one',
     }),
+    ...Object.entries({ listens, connects }).flatMap(([field, port]) =>
+      when(port !== undefined && !tcp.includes(port), {
+        path: ['exec', 'processes', index, field],
+        message: `\`${port}\` is not a TCP port of the client`,
+        fix: `write one of ${tcp.join(', ')}, or add it to \`exec.ports\``,
+      }),
+    ),
   ])
 }
 

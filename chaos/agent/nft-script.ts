@@ -31,8 +31,9 @@ export interface NftScript {
 }
 
 type NumberedPart = KernelPlan['parts'][number]
+type Family = (typeof families)[number]
 interface Member {
-  readonly family: 4 | 6
+  readonly family: Family
   readonly text: string
   readonly end: number
   /** The value that the map has for the address. */
@@ -41,7 +42,7 @@ interface Member {
 interface MapOfAddresses {
   readonly to: 'counter' | 'classid'
   readonly name: string
-  readonly family: 4 | 6
+  readonly family: Family
   readonly members: readonly Member[]
 }
 
@@ -72,7 +73,8 @@ export function compileNft(plan: KernelPlan, existing: TableContent, now: number
     // After address translation, because peers are matched by their address on the wire.
     `add chain ${TABLE} out { type filter hook postrouting priority filter; policy accept; }`,
     ...maps.map(
-      ({ name, family, to }) => `add map ${TABLE} ${name} { type ipv${family}_addr : ${to}; flags timeout; }`,
+      ({ name, family, to }) =>
+        `add map ${TABLE} ${name} { type ${family === 'port' ? 'inet_service' : `ipv${family}_addr`} : ${to}; flags timeout; }`,
     ),
     ...counters.map(name => `add counter ${TABLE} ${name}`),
     `flush chain ${TABLE} in`,
@@ -122,7 +124,7 @@ function stageMaps({ steering }: KernelPlan): MapOfAddresses[] {
   return stages.flatMap((members, stage) => byFamily('classid', `s${stage}`, members))
 }
 
-const families = [4, 6] as const
+const families = [4, 6, 'port'] as const
 
 const byFamily = (to: MapOfAddresses['to'], name: string, members: readonly Member[]): MapOfAddresses[] =>
   families
@@ -149,16 +151,20 @@ function rules(plan: KernelPlan, direction: 'in' | 'out'): string[] {
   const own = plan.parts.filter(part => part.direction === direction)
   if (own.length === 0) return []
   const end = direction === 'in' ? 'saddr' : 'daddr'
-  const address = (family: 4 | 6): string => `${family === 4 ? 'ip' : 'ip6'} ${end}`
+  const address = (family: Family): string =>
+    family === 'port' ? `tcp ${direction === 'in' ? 'sport' : 'dport'}` : `${family === 4 ? 'ip' : 'ip6'} ${end}`
+  /** The processes of a node talk over loopback, whichever of its addresses they use. */
+  const device = (family: Family): string => (family === 'port' ? `${direction === 'in' ? 'iif' : 'oif'} lo ` : '')
   /** Rules that count packets by peer. */
   const counting = (part: NumberedPart, tallied: CounterKind, condition: string, then: string): string[] =>
     tally(part, tallied).map(
-      ({ family, name }) => `${since(part)}${condition}counter name ${address(family)} map @${name} ${then}`,
+      ({ family, name }) =>
+        `${device(family)}${since(part)}${condition}counter name ${address(family)} map @${name} ${then}`,
     )
   const count = (part: NumberedPart): string[] => counting(part, 'met', '', `comment "${comment(part)}"`)
   const lossOf = (part: NumberedPart): string[] => counting(part, 'lost', chance(part), lose[direction])
   const dropOf = (part: NumberedPart): string[] =>
-    tally(part, 'met').map(({ family, name }) => `${address(family)} @${name} ${since(part)}drop`)
+    tally(part, 'met').map(({ family, name }) => `${device(family)}${address(family)} @${name} ${since(part)}drop`)
   const [blocking, passing] = [
     own.filter(({ link }) => dropsEverything(link)),
     own.filter(({ link }) => !dropsEverything(link)),

@@ -12,8 +12,9 @@ export interface ActiveRow {
   readonly startsAt?: number | undefined
 }
 
-/** One of a node's addresses: it may have several. */
-export interface PeerIpAddress extends IpAddress {
+/** One of a node's addresses: it may have several. With the family `port` it is a TCP port of the agent's own node. */
+export interface PeerIpAddress extends Pick<IpAddress, 'text'> {
+  readonly family: IpAddress['family'] | 'port'
   readonly peer: string
 }
 
@@ -43,8 +44,8 @@ export function partsOf(rows: readonly ActiveRow[]): Part[] {
         named.set(key, new Set())
       }
       const seen = named.get(key)
-      for (const { name, host } of peers) {
-        const address = parseAddress(host)
+      for (const { name, host, port } of peers) {
+        const address = port && link.drop ? { family: 'port' as const, text: String(port) } : parseAddress(host)
         if (!address || seen?.has(address.text)) continue
         seen?.add(address.text)
         part.addresses.push({ ...address, peer: name })

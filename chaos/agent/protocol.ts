@@ -39,7 +39,7 @@ const row = linkRowSchema.superRefine((value, context) => {
       const message = 'reordering needs a delay: packets overtake the delayed ones'
       context.addIssue({ code: 'custom', path: [...path, 'link', 'reordering'], message })
     }
-    const unknown = peers.findIndex(({ host }) => parseAddress(host) === undefined)
+    const unknown = peers.findIndex(({ host, port }) => !(port && link.drop) && parseAddress(host) === undefined)
     if (unknown >= 0) {
       const message = `\`${peers[unknown]?.host}\` is not the address of a single host outside loopback; resolve names first`
       context.addIssue({ code: 'custom', path: [...path, 'peers', unknown, 'host'], message })

@@ -5,7 +5,6 @@
 //
 // Addresses with equal links share a class, except with a rate, which belongs to a single node.
 import { composeLinks, givenProperties, type Link, linkProperties, linkValue, openLink } from '../../api/link.ts'
-import type { IpAddress } from './address.ts'
 import type { Part, PeerIpAddress } from './parts.ts'
 
 /** How the kernel applies each property of a link: by nft rules or by a class of the scheduler. */
@@ -33,7 +32,7 @@ export interface Steering {
 }
 
 interface Member {
-  readonly address: IpAddress
+  readonly address: PeerIpAddress
   /** The index of its stage, from 0. */
   readonly stage: number
   /** When it leaves the class. */

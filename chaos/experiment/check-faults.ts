@@ -5,6 +5,7 @@ import { milliseconds } from '../../api/units.ts'
 import { secondsText } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { FaultRule } from '../faults/fault-type.ts'
+import { processRules } from '../faults/one-process.ts'
 import { faultKinds, lastingKinds, typesIn, writtenTraits } from '../faults/table.ts'
 import { stopsNodes } from '../faults/traits.ts'
 import { timeRules } from './check-times.ts'
@@ -52,6 +53,7 @@ function actionRules(fault: FaultSpec): FaultRule[] {
   const isEndless = durationOf(fault) === undefined
   return [
     ...(type.rules?.(fault[type.kind], fault) ?? []),
+    ...processRules(fault, type.kind, type.onOneProcess),
     [
       isEndless && !type.mayLast,
       '',

@@ -37,6 +37,12 @@ export type TargetPick = (typeof picks)[number]
 
 const select = z.strictObject({
   ...criteriaFields,
+  process: name
+    .meta({ examples: ['app'] })
+    .optional()
+    .describe(
+      'Hits only this process of each node: one of `client.exec.processes`, `main`, or `geth`. In `names` and in the `groups` of a partition, `NODE/PROCESS` says the same. For `kill`, `pause`, `restart` and `partition` (docs/faults.md).',
+    ),
   pick: z
     .enum(picks)
     .optional()
@@ -360,8 +366,12 @@ export function durationOf(fault: FaultSpec): string | undefined {
   return type?.timeLimit?.of(fault[type.kind], fault.duration) ?? fault.duration
 }
 
+/** True when the experiment runs commands of the user, beside the nodes or in them. */
+export const hasCommands = (experiment: Pick<ChaosExperiment, 'spec'>): boolean =>
+  usesEndpoints(experiment) || experiment.spec.faults.some(fault => writtenTraits(fault).maintenance)
+
 /** True when the experiment has a step, a check or a probe of the user. */
-export const hasCommands = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>
+export const usesEndpoints = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>
   spec.faults.some(fault => writtenTraits(fault).step) ||
   [...(spec.heal.checks ?? []), ...(spec.probes ?? [])].length > 0
 

@@ -4,6 +4,7 @@ import { resolveCommand, type UserCommand } from '../../api/commands.ts'
 import type { Criteria } from '../../api/criteria.ts'
 import { type Probe, resolveProbe } from '../../api/probes.ts'
 import { milliseconds, percentage } from '../../api/units.ts'
+import { nodeIn } from '../faults/process-names.ts'
 import { type FaultAction, resolveAction, traitsOf } from '../faults/table.ts'
 import { type Limit, resolveLimit } from './limits.ts'
 import {
@@ -197,7 +198,8 @@ function resolveTrigger(spec: NonNullable<FaultSpec['when']>, all: readonly Faul
 }
 
 function resolveFault(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFault {
-  const { percent: share, ...criteria } = spec.select ?? {}
+  const { percent: share, process: _, ...criteria } = spec.select ?? {}
+  if (criteria.names) criteria.names = criteria.names.map(nodeIn)
   const duration = durationOf(spec)
   return {
     name: spec.name,

@@ -4,6 +4,8 @@
 import type { z } from 'zod'
 import type { KindRules } from '../../api/check/rules.ts'
 import type { UserCommand } from '../../api/commands.ts'
+import type { ProcessFault } from '../../api/host-faults.ts'
+import type { Maintenance } from '../../api/maintenance.ts'
 import type { Rng } from '../../foundation/random.ts'
 import type { FaultSpec } from '../experiment/schema.ts'
 import type { WrittenFault } from '../explore/candidate.ts'
@@ -33,12 +35,15 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = FaultA
   /** Gives the time limit of a fault that needs no `duration`. `inCel` does the same for an API server. */
   readonly timeLimit?: { of(fields: z.infer<Schema>, duration: string | undefined): string; readonly inCel: string }
 
+  /** What it does to one process of a node, if it can name one. one-process.ts then replaces most of this module. */
+  readonly onOneProcess?: ProcessFault['does']
+
   /** Returns what the fault does, which is all that other code knows about it. */
   traits(action: Action): FaultTraits
   /** True when it needs nothing but a process or its links, so that it can hit a service too. */
   readonly suitsServices?: true
   /** Whether `select` may choose the node. Default: any node. */
-  canSelect?(node: SelectableNode): boolean
+  canSelect?(node: SelectableNode, action: Action): boolean
   /** Returns the links that it cuts. Without this, its link acts on all traffic to and from the selected nodes. */
   cut?(action: Action, selected: readonly SelectableNode[], all: readonly SelectableNode[], rng: Rng): Cut
 
@@ -100,6 +105,8 @@ export interface ProgramFinder {
   command<Fields extends { command: string[] }>(fields: Fields): Fields
   /** Finds another build of the nodes. */
   build(command: string): string
+  /** Finds the programs and scripts that a command in a node names by their paths. */
+  nodeCommand(words: readonly string[]): string[]
   buildArguments(words: readonly string[]): string[]
 }
 
@@ -117,6 +124,8 @@ export interface FaultRun extends ActuatorContext {
   leased<Item extends Leased, Status>(terms: LeaseTerms<Item, Status>): FaultActuator
   /** Runs a command of the user, at most once. */
   step(command: UserCommand): Promise<void>
+  /** Returns the part of an actuator that restarts nodes, which carry out the maintenance while they are stopped. */
+  maintaining(maintenance: Maintenance): Omit<FaultActuator, 'targets'>
 }
 
 export interface HoldOptions {

@@ -40,6 +40,7 @@ export const killFault: FaultType<typeof schema, KillAction> = {
   }),
   mayLast: true,
   suitsServices: true,
+  onOneProcess: 'kill',
   traits: ({ staggerMs, how, wipe }) => ({
     endsProcess: true,
     killsProcess: true,

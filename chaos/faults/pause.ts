@@ -15,6 +15,7 @@ export const pauseFault: FaultType<typeof schema, Stagger & { readonly kind: 'pa
   resolve: fields => ({ kind: 'pause', ...staggered(fields) }),
   mayLast: true,
   suitsServices: true,
+  onOneProcess: 'pause',
   traits: ({ staggerMs }) => ({ freezesProcess: true, staggerMs }),
   act: holdDown,
   tookEffectWhen: 'all threads of each target were seen stopped; a node that was already down does not count',

@@ -1,22 +1,101 @@
-// `restart` shuts processes down in order and starts new ones.
+// `restart` shuts processes down in order and starts new ones. In between it can change the files of a node and run commands in it.
 
 import { z } from 'zod'
+import { type Maintenance, maintenanceFields, maintenancePlaceholders } from '../../api/maintenance.ts'
+import { placeholdersIn } from '../../api/placeholders.ts'
+import { duration, milliseconds } from '../../api/units.ts'
 import { faultOn, inTurn } from '../explore/choices.ts'
 import { processEffect } from './families/process-effect.ts'
 import type { Stagger } from './families/processes.ts'
 import { holdProcesses, plainKill, stagger, staggered } from './families/processes.ts'
 import type { FaultType } from './fault-type.ts'
 
-const schema = z.strictObject({ stagger })
+const USUAL_TIMEOUT = '60s'
 
-export const restartFault: FaultType<typeof schema, Stagger & { readonly kind: 'restart' }> = {
-  meaning: 'Shuts the selected nodes down gracefully and starts them again immediately.',
+const schema = z.strictObject({
+  stagger,
+  ...maintenanceFields,
+  timeout: duration({ min: '100ms', max: '1h' })
+    .optional()
+    .describe(`The time limit for all commands of \`run\` in one node. Default: \`${USUAL_TIMEOUT}\`.`),
+  loses: z
+    .strictObject({
+      blocks: z
+        .union([z.int().min(1).max(1_000_000), z.string().max(3).regex(/^all$/, 'expected a number, or `all`')], {
+          error: 'expected a number, or `all`',
+        })
+        .describe('The number of its newest blocks, as in a rollback, or `all`, as in a restore.'),
+    })
+    .optional()
+    .describe('What each selected node may lose in this restart, although it was final. Needs `run` or `files`.'),
+})
+
+type RestartAction = Stagger & {
+  readonly kind: 'restart'
+  readonly maintenance?: Maintenance
+  readonly loses?: z.infer<typeof schema>['loses']
+}
+
+const isKnown = (name: string): boolean => name.startsWith('port.') || maintenancePlaceholders.some(own => own === name)
+
+export const restartFault: FaultType<typeof schema, RestartAction> = {
+  meaning:
+    'Shuts the selected nodes down gracefully and starts them again immediately, or after the commands of `run`.',
   schema,
-  resolve: fields => ({ kind: 'restart', ...staggered(fields) }),
+  resolve: ({ stagger, run, files, timeout = USUAL_TIMEOUT, loses }) => ({
+    kind: 'restart',
+    ...staggered({ stagger }),
+    ...((run ?? files) && { maintenance: { run, files, timeoutMs: milliseconds(timeout) } }),
+    ...(loses && { loses }),
+  }),
   suitsServices: true,
-  traits: ({ staggerMs }) => ({ endsProcess: true, undoesItself: true, isMomentary: true, staggerMs }),
-  act: (compiled, run) =>
-    holdProcesses(compiled, run, { inject: node => run.processes.restart(node), lift: async () => {} }),
+  onOneProcess: 'restart',
+  traits: ({ staggerMs, maintenance, loses }) => ({
+    endsProcess: true,
+    undoesItself: true,
+    isMomentary: true,
+    staggerMs,
+    ...(maintenance && { maintenance, extraMs: maintenance.timeoutMs }),
+    ...(loses && { losesBlocks: typeof loses.blocks === 'number' ? loses.blocks : Infinity }),
+  }),
+  rules: ({ run, files = {}, timeout, loses }) => {
+    const unknown = placeholdersIn([run, files]).find(name => !isKnown(name))
+    const [unreadable] =
+      Object.entries(files).find(([path, change]) => typeof change === 'object' && !/\.(toml|json|conf)$/.test(path)) ??
+      []
+    return [
+      [
+        loses && !run && Object.keys(files).length === 0,
+        'restart.loses',
+        'needs `run` or `files`: a plain restart may lose nothing',
+        'remove it',
+      ],
+      [timeout && !run, 'restart.timeout', 'applies only to `run`', 'remove it'],
+      [
+        unknown,
+        'restart',
+        `contains {${unknown}}, which is not a placeholder here`,
+        `write one of {${maintenancePlaceholders.join('}, {')}} and {port.NAME}; for the braces themselves write {{${unknown}}}`,
+      ],
+      [
+        unreadable,
+        'restart.files',
+        `changes fields of ${unreadable}, which is no TOML, JSON or .conf file`,
+        'write its whole text',
+      ],
+    ]
+  },
+  testnetRules: ({ fault, selected }, { nodes }) => {
+    const own = nodes.find(({ name, processes }) => selected.has(name) && !processes)
+    const message = `has \`run\` or \`files\`, but ${own?.name} is Trellis' own node and has no client`
+    return [[fault.action.maintenance && own, 'restart', message, 'remove them, or select other nodes']]
+  },
+  withPrograms: (fields, find) => (fields.run ? { ...fields, run: fields.run.map(find.nodeCommand) } : fields),
+  act: (compiled, run) => {
+    const { maintenance } = compiled.fault.action
+    const plain = { inject: (node: string) => run.processes.restart(node), lift: async () => {} }
+    return holdProcesses(compiled, run, maintenance ? run.maintaining(maintenance) : plain)
+  },
   tookEffectWhen: 'it restarted the process of each target; a node that was already down does not count',
   effect: (observations, window) => processEffect('restart', observations, window),
   variants: [

@@ -12,10 +12,12 @@ import type { FaultType } from './fault-type.ts'
 import { killFault } from './kill.ts'
 import { latencyFault } from './latency.ts'
 import { lossFault } from './loss.ts'
+import { oneProcessFault, type ProcessNaming, processAimOf } from './one-process.ts'
 import { pairs } from './pairs.ts'
 import { partitionFault } from './partition/partition.ts'
 import { pauseFault } from './pause.ts'
 import { powerLossFault } from './power-loss.ts'
+import type { ProcessAim } from './process-names.ts'
 import { reorgFault } from './reorg/reorg.ts'
 import { replaceFault } from './replace.ts'
 import { restartFault } from './restart.ts'
@@ -47,12 +49,13 @@ type FaultTypes = typeof faultTypes
 
 export type FaultKind = keyof FaultTypes
 /** The values of the field that says what a fault does. */
-export type FaultAction = ReturnType<FaultTypes[FaultKind]['resolve']>
+export type FaultAction = ReturnType<FaultTypes[FaultKind]['resolve']> & { readonly process?: ProcessAim }
 
 export const faultKinds = Object.keys(faultTypes) as [FaultKind, ...FaultKind[]]
 
 /** Returns the module of a fault. */
-export const faultTypeOf = ({ kind }: { readonly kind: FaultKind }): FaultType => faultTypes[kind] as FaultType
+export const faultTypeOf = ({ kind, process }: Pick<FaultAction, 'kind' | 'process'>): FaultType =>
+  (process ? { ...faultTypes[kind], ...oneProcessFault } : faultTypes[kind]) as FaultType
 
 export const allFaultTypes = faultKinds.map(kind => ({ kind, ...faultTypeOf({ kind }) }))
 
@@ -63,7 +66,7 @@ export const actionFields = Object.fromEntries(
   allFaultTypes.map(({ kind, schema, meaning }) => [kind, schema.optional().describe(meaning)]),
 ) as { readonly [Kind in FaultKind]: z.ZodOptional<FaultTypes[Kind]['schema']> }
 
-type ActionFields = { readonly [Kind in FaultKind]?: unknown }
+type ActionFields = { readonly [Kind in FaultKind]?: unknown } & ProcessNaming
 
 /** Returns the kinds of which a written fault has the field, with their modules. A valid fault has one. */
 export const typesIn = (fault: ActionFields) => allFaultTypes.filter(({ kind }) => fault[kind] !== undefined)
@@ -72,14 +75,20 @@ export const typesIn = (fault: ActionFields) => allFaultTypes.filter(({ kind }) 
 export function resolveAction(fault: ActionFields): FaultAction {
   const [type] = typesIn(fault)
   if (!type) throw new Error('a fault has no action: checkFaults refuses it')
-  return type.resolve(fault[type.kind])
+  return withAim(type.resolve(fault[type.kind]), fault)
+}
+
+function withAim(action: FaultAction, fault: ProcessNaming): FaultAction {
+  const { onOneProcess } = faultTypeOf(action)
+  const process = onOneProcess && processAimOf(fault, onOneProcess)
+  return process ? { ...action, process } : action
 }
 
 /** Returns the traits of a fault as it is written, with or without defaults. One that is not valid has none. */
 export function writtenTraits(fault: ActionFields): FaultTraits {
   const [type] = typesIn(fault)
   const fields = type?.schema.safeParse(fault[type.kind])
-  return type && fields?.success ? type.traits(type.resolve(fields.data)) : {}
+  return type && fields?.success ? traitsOf(withAim(type.resolve(fields.data), fault)) : {}
 }
 
 /** The kinds that may last until the end of the run. */

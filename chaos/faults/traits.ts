@@ -3,8 +3,10 @@
 import type { UserCommand } from '../../api/commands.ts'
 import type { HostAbility } from '../../api/host-faults.ts'
 import type { Link } from '../../api/link.ts'
+import type { Maintenance } from '../../api/maintenance.ts'
 import type { SearchKind } from '../../api/search.ts'
 import type { AttackAction } from './attack.ts'
+import type { ProcessAim } from './process-names.ts'
 
 /** A trait that is absent does not apply. */
 export interface FaultTraits {
@@ -29,11 +31,17 @@ export interface FaultTraits {
   readonly replacesPod?: boolean
   /** The node runs another build, so its process ends at the start and again at the end of the fault. */
   readonly changesBuild?: boolean
+  /** What it does to each target between two of its processes. The record has that as a step. */
+  readonly maintenance?: Maintenance
+  /** It acts on one process of each target, whose others run on, or end for want of it. */
+  readonly oneProcess?: ProcessAim
   /** It stays in force after the run. */
   readonly outlastsRun?: boolean
 
   /** The node comes back without its chain. */
   readonly wipesData?: boolean
+  /** The node may come back without so many of its newest blocks; Infinity for all. */
+  readonly losesBlocks?: number
   /** The node comes back with damaged files. */
   readonly damagesFiles?: boolean
   /** The node loses what it wrote and did not sync. The runner has its writes watched before the fault. */
@@ -92,4 +100,4 @@ export const keepsNodesDead = (traits: FaultTraits): boolean => Boolean(traits.k
 
 /** True when its targets may come back without data that they had synced. */
 export const losesData = (traits: FaultTraits): boolean =>
-  Boolean(traits.wipesData || traits.damagesFiles || traits.replacesPod)
+  Boolean(traits.wipesData || traits.damagesFiles || traits.replacesPod) || traits.losesBlocks === Infinity

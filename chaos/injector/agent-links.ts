@@ -24,7 +24,7 @@ export function agentLinks({ clientOf, run, ids, startOf }: AgentLinksOptions): 
     put: async (node, row, options) => {
       // A peer without an address has no traffic yet; the row is put again when it has one.
       const classes = row.classes
-        .map(({ peers, ...same }) => ({ ...same, peers: peers.filter(({ host }) => host !== '') }))
+        .map(({ peers, ...same }) => ({ ...same, peers: peers.filter(({ host, port }) => host !== '' || port) }))
         .filter(({ peers }) => peers.length > 0)
       await clientOf(node).put(nameOf(row.id), [{ ...row, classes }], options, startOf?.(row))
     },

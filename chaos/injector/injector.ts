@@ -5,7 +5,7 @@ import { listed } from '../../foundation/listed.ts'
 import { missingFor, type Primitive } from '../agent/preflight.ts'
 import { compile, whyOnlyKernel } from '../compile.ts'
 import type { Experiment } from '../experiment/values.ts'
-import { actsOnLinks, rowsOf } from '../link-rules.ts'
+import { rowsOf } from '../link-rules.ts'
 import type { TestnetFacts } from '../record.ts'
 
 export interface AgentStatus {
@@ -27,7 +27,7 @@ const MAX_REASONS = 5
 /** The rows that the experiment will need, by node. Their ends are not set. */
 export function rowsNeeded(experiment: Experiment, { nodes }: TestnetFacts): Map<string, LinkRow[]> {
   const needed = new Map<string, LinkRow[]>()
-  for (const compiled of compile(experiment, nodes).filter(actsOnLinks))
+  for (const compiled of compile(experiment, nodes))
     for (const [node, row] of rowsOf(compiled, nodes, compiled.fault.name, 0))
       needed.set(node, [...(needed.get(node) ?? []), row])
   return needed

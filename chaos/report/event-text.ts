@@ -47,6 +47,8 @@ function textOf(event: NodeEvent, nameOf: (id: string) => string): string {
       return event.state === 'abandoned' ? `abandoned: ${event.reason}` : `${event.state} at ${event.height}`
     case 'start':
       return clientStartText(event)
+    case 'process':
+      return `${event.name} ${event.change}`
     case 'exit':
     case 'timeout':
       return event.reason

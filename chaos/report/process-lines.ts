@@ -26,6 +26,12 @@ export function processLines(...histories: RunHistory[]): readonly string[] {
 export const processEntries = (history: RunHistory): { at: number; node: string; text: string; exit?: NodeExit }[] => [
   ...(history.record.exits ?? []).map(exit => ({ node: exit.node, at: exit.at, text: endLine(exit), exit })),
   ...clientStarts(history).map(({ node, event }) => ({ node, at: event.at, text: clientStartText(event) })),
+  // The ends are among the exits.
+  ...history
+    .events('process')
+    .flatMap(({ node, event: { at, name, change } }) =>
+      change === 'killed' || change === 'stopped' ? [] : { node, at, text: `process ${name} was ${change} by Trellis` },
+    ),
   ...watchLines(history),
 ]
 
@@ -39,17 +45,20 @@ function watchLines({ record }: RunHistory) {
 }
 
 function endLine(exit: NodeExit): string {
+  if (exit.isConsequence) return `${exit.reason} (after it lost another process to a fault)`
   if (!exit.askedBy) return `${exit.reason} (not asked for)`
   return `${exit.reason} (asked by ${askers[exit.askedBy]}${isCrash(exit) ? '; the shutdown failed' : ''})`
 }
 
 /** Continues a sentence that begins with the node. */
-export function clientStartText({ data, kept = [], trusted, heldMs, ranOut, nice }: ClientStart): string {
+export function clientStartText({ data, kept = [], trusted, maintained, heldMs, ranOut, nice }: ClientStart): string {
   const wipe = `after a wipe${kept.length > 0 ? ` that kept ${listed(kept)}` : ''}`
   const hold = `; traffic with its peers was held for ${span(heldMs)}${ranOut ? ', which is the limit' : ''}`
   const began = { none: 'without data', kept: 'on its data', wiped: wipe }[data]
   const sync = trusted ? `, for a state sync that trusts block ${trusted.height}` : ''
-  return `has started ${began}${sync}${nice ? `, with nice ${nice}` : ''}${heldMs > 0 ? hold : ''}`
+  const { files = [], commands = [] } = maintained ?? {}
+  const work = [...files.map(path => `a change of ${path}`), ...commands.map(command => `\`${command}\``)]
+  return `has started ${began}${work.length > 0 ? `, after ${listed(work)}` : ''}${sync}${nice ? `, with nice ${nice}` : ''}${heldMs > 0 ? hold : ''}`
 }
 
 /** Returns a text such as `miner-0 crashed 1.2 s after its restart: it ended with exit code 2: panic: wrong app hash`. */

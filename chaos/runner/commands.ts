@@ -6,7 +6,8 @@ import { isProducer } from '../../api/roles.ts'
 import { span } from '../../foundation/format.ts'
 import { Redactor } from '../../foundation/redaction.ts'
 import { commandRunOf, failedStep } from '../command-runs.ts'
-import { commandsOf } from '../experiment/values.ts'
+import { commandsOf, type Experiment } from '../experiment/values.ts'
+import { traitsOf } from '../faults/table.ts'
 import type { FaultWindow } from '../record.ts'
 import { reasonOf } from './reason.ts'
 import type { Session } from './session.ts'
@@ -83,9 +84,8 @@ async function runOnce(
     end = { output: '', problem: `${run.startedAt === null ? 'could not be started' : 'was lost'}: ${reasonOf(error)}` }
   }
   clearTimeout(timer)
-  const room = Math.min(MAX_OUTPUT_CHARS, Math.floor(MAX_RUN_OUTPUT_CHARS / commandsOf(session.experiment).length))
   run.endedAt = now()
-  run.output = recordedText(commands, end.output, room)
+  run.output = recordedText(commands, end.output, outputRoom(session.experiment))
   if (end.exitCode !== undefined) return Object.assign(run, { exitCode: end.exitCode })
   const stopped = timeUp.signal.aborted
     ? `was killed after its timeout of ${span(command.timeoutMs)}`
@@ -102,6 +102,12 @@ export function chooseNode(session: Session, candidates: readonly string[]): str
   const digests = sampler.rounds.at(-1)?.digests
   const running = nodes.filter(({ name }) => digests?.has(name) && !session.isStopped(name))
   return (running.find(({ role }) => role === 'full' || isProducer({ role })) ?? running[0] ?? nodes[0])?.name
+}
+
+/** Returns how many characters of its output the record keeps for each command. */
+export function outputRoom(experiment: Experiment): number {
+  const inNodes = experiment.faults.filter(({ action }) => traitsOf(action).maintenance)
+  return Math.min(MAX_OUTPUT_CHARS, Math.floor(MAX_RUN_OUTPUT_CHARS / (commandsOf(experiment).length + inNodes.length)))
 }
 
 /** Returns the end of a command's output as a record may contain it. */

@@ -6,7 +6,7 @@ import type { NodeClient } from './node-client.ts'
 import type { Recorder } from './recorder.ts'
 import { elapse } from './time.ts'
 
-const KINDS = 'head,block,reorg,finalized,equivocation,peer,mesh,snapshot,start,exit,timeout,alarm,assertion'
+const KINDS = 'head,block,reorg,finalized,equivocation,peer,mesh,snapshot,start,exit,process,timeout,alarm,assertion'
 /** No finding reads these. */
 const TRIGGER_KINDS = 'sync,voted'
 const RECONNECT_MS = 250

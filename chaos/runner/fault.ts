@@ -10,6 +10,7 @@ import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../run-length.ts'
 import type { ActuatorContext, FaultActuator } from './actuator.ts'
 import { runStep } from './commands.ts'
 import { leasedActuator } from './leases.ts'
+import { maintenanceActuator } from './maintenance.ts'
 import { reasonOf } from './reason.ts'
 import type { Session } from './session.ts'
 import { asChainMs, elapse } from './time.ts'
@@ -46,6 +47,7 @@ export const runFault = (
     hold: (actuator, options) => hold(actuator, compiled, window, context, { signal, ...options }),
     leased: terms => leasedActuator(terms, context),
     step: command => runStep(context.session, command, window),
+    maintaining: maintenance => maintenanceActuator(maintenance, context, context.session),
   })
 
 async function hold(

@@ -10,6 +10,7 @@ import {
   hostReportSchema,
 } from '../../api/host-faults.ts'
 import type { LinkRow } from '../../api/link.ts'
+import { type MaintenanceOrder, type MaintenanceReport, maintenanceReportSchema } from '../../api/maintenance.ts'
 import type { FaultStatus, NodeStatus, NodeUsage } from '../../api/observation.ts'
 import { faultStatusSchema, readNodeStatus, usageSchema } from '../../api/read-node.ts'
 import { readingSchema, type ServiceReading } from '../../api/service.ts'
@@ -128,6 +129,22 @@ export class NodeClient {
   async reading(node: string, options: NodeCallOptions): Promise<ServiceReading> {
     const path = `/v1/service?node=${encodeURIComponent(node)}`
     return readingSchema.parse(JSON.parse(await this.#admin('GET', path, options)))
+  }
+
+  async putMaintenance(order: MaintenanceOrder, options: NodeCallOptions): Promise<void> {
+    await this.#admin('PUT', `/v1/maintenance/${encodeURIComponent(order.id)}`, options, order)
+  }
+
+  /** undefined until the node has begun with that order. */
+  async maintenance(id: string, options: NodeCallOptions): Promise<MaintenanceReport | undefined> {
+    return await unlessMissing(
+      maintenanceReportSchema,
+      this.#admin('GET', `/v1/maintenance/${encodeURIComponent(id)}`, options),
+    )
+  }
+
+  async deleteMaintenance(id: string, options: NodeCallOptions): Promise<void> {
+    await this.#admin('DELETE', `/v1/maintenance/${encodeURIComponent(id)}`, options)
   }
 
   /** Makes a dormant twin run until that time. */

@@ -1,8 +1,10 @@
-// Rows and faults of machines, held by the nodes themselves, through their administration ports.
+// Rows, faults of machines and orders for maintenance, held by the nodes themselves, through their administration ports.
 import { NodeClient, type NodeEndpoint } from './node-client.ts'
 import type { ChaosTarget } from './target.ts'
 
-export function nodeFaultStores(nodes: readonly NodeEndpoint[]): Pick<ChaosTarget, 'links' | 'machines'> {
+export function nodeFaultStores(
+  nodes: readonly NodeEndpoint[],
+): Pick<ChaosTarget, 'links' | 'machines' | 'maintenance'> {
   const clients = new Map(nodes.map(node => [node.name, new NodeClient(node)]))
   const clientOf = (name: string): NodeClient => {
     const client = clients.get(name)
@@ -18,6 +20,11 @@ export function nodeFaultStores(nodes: readonly NodeEndpoint[]): Pick<ChaosTarge
         return (await client.deleteRow(id, options)) ?? (await client.row(id, options))
       },
       inForce: async (node, options) => (await clientOf(node).faults(options)).map(({ id }) => id),
+    },
+    maintenance: {
+      put: async (node, order, options) => await clientOf(node).putMaintenance(order, options),
+      report: async (node, id, options) => await clientOf(node).maintenance(id, options),
+      end: async (node, id, options) => await clientOf(node).deleteMaintenance(id, options),
     },
     machines: {
       put: async (node, fault, options) => {

@@ -65,7 +65,8 @@ export async function prepareCommands({ experiment, target, signal }: Session, i
     if (hasAny && !target.commands) throw new Error('they need processes or pods')
     await target.commands?.prepare(all, signal)
     for (const { node, request } of probes) {
-      if (node && !target.commands!.reaches(node)) throw new Error(`give the group of ${node} \`expose: {}\``)
+      if (node && !target.commands!.reaches(node))
+        throw new Error(`${node} is not a node of a group with \`expose: {}\`, which a cluster requires`)
       if (request) target.commands!.sender(request, node ?? '')
     }
   } catch (error) {
@@ -125,6 +126,9 @@ export function faultProblems(target: ChaosTarget, compiled: readonly CompiledFa
       // The seed gives each repetition other targets.
       own.map(each => whyImpossible(each, target.testnet)).find(Boolean),
       traits.step && (target.commands ? target.commands.whyNoStep?.(targets) : 'steps cannot run here'),
+      traits.maintenance &&
+        !target.maintenance &&
+        'a script in a cluster cannot run commands in nodes or change their files',
       traits.needsTrueTime &&
         target.timeLapse &&
         'a time lapse makes no CPU or disk faster, so it has no such fault; run it without one',

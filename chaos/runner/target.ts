@@ -13,6 +13,7 @@
 import type { UserCommand } from '../../api/commands.ts'
 import type { DataLoss, HostFault, HostFaultStatus, LostData } from '../../api/host-faults.ts'
 import type { LinkRow } from '../../api/link.ts'
+import type { MaintenanceOrder, MaintenanceReport } from '../../api/maintenance.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import type { ProbeRequest, ProbeTry } from '../../api/probes.ts'
 import type { TimeLapse } from '../../foundation/time-lapse.ts'
@@ -34,6 +35,8 @@ export interface ChaosTarget {
   readonly lifecycle?: Lifecycle | undefined
   /** Absent when the target cannot run the user's steps and checks. */
   readonly commands?: Commands | undefined
+  /** Absent when the target cannot run commands in stopped nodes. */
+  readonly maintenance?: MaintenanceOrders | undefined
   readonly canaries?: CanarySource | undefined
   /** How long a node may need to start, where the testnet's file allows more than usual. */
   readonly startsWithinMs?: number
@@ -58,6 +61,15 @@ export interface FaultStore<Item extends { readonly id: string; readonly endsAt:
   end(node: string, id: string, options: NodeCallOptions & { readonly liftedAt?: number }): Promise<Status | undefined>
   /** Ids in force: an earlier run may have left some. */
   inForce(node: string, options: NodeCallOptions): Promise<readonly string[]>
+}
+
+/** Holds one order for each node, which its next process carries out before it starts the client. */
+export interface MaintenanceOrders {
+  put(node: string, order: MaintenanceOrder, options: NodeCallOptions): Promise<void>
+  /** undefined until the node has begun with it. */
+  report(node: string, id: string, options: NodeCallOptions): Promise<MaintenanceReport | undefined>
+  /** Removes the order and its report. */
+  end(node: string, id: string, options: NodeCallOptions): Promise<void>
 }
 
 /** What one call did to a process. */

@@ -80,7 +80,7 @@ function faultLines(fault: PlannedFault, { finality }: ExperimentPlan): string[]
   const varies = repeat && !repeat.hasSameTargets && !pick
   const head = [
     '',
-    `${name}: ${kind} ${time}, ${varies ? 'first ' : ''}on ${hits(fault, MAX_NAMED)}`,
+    `${name}: ${kind} ${time}, ${varies ? 'first ' : ''}on ${fault.process ? `the process ${fault.process} of ` : ''}${hits(fault, MAX_NAMED)}`,
     ...(pick ? [`  only the run shows which of ${listed(targets, MAX_NAMED)} it hits, and who keeps the quorum`] : []),
   ]
   if (sides.length < 2)

@@ -1,4 +1,5 @@
 // The node's execution port over the engine API of Ethereum (execution-apis, engine/paris.md to osaka.md).
+
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { dropOldest } from '../../foundation/bounded-map.ts'
@@ -9,6 +10,7 @@ import type {
   PayloadOrGenesis,
   PayloadRequest,
 } from '../../node/execution/port.ts'
+import { ClientRestarted } from '../../node/execution/port.ts'
 import { feeRecipient, quantity } from '../presets/ethereum.ts'
 import { EthereumError, ethereumBlock } from '../sidecar/ethereum-rpc.ts'
 import type { PatientRpc } from './patient-rpc.ts'
@@ -40,12 +42,13 @@ export type TaggedBlocks = Readonly<Record<'latest' | 'safe' | 'finalized', stri
 
 export class Engine implements ExecutionPort {
   readonly transactionIds = payloadTransactionIds
-  readonly #rpc: PatientRpc
+  readonly #rpc: Pick<PatientRpc, 'ask' | 'attempt'>
   readonly #onRefusal: (reason: string) => void
   readonly #restart: () => Promise<void>
   readonly #executed = new Set<string>()
   #genesis: PayloadHeader | undefined
   #started: Promise<void> | undefined
+  #hasLostClient = false
   /** The fork choice that the client has confirmed; undefined before the first, and while it changes. */
   chosen: TaggedBlocks | undefined
   /** Why the client did not build the last payload that it was asked for. */
@@ -54,8 +57,30 @@ export class Engine implements ExecutionPort {
   /** `onRefusal`: the client refuses a block that a validator has signed. `restart` shuts the client down and starts it again. */
   constructor(rpc: PatientRpc, onRefusal: (reason: string) => void, restart: () => Promise<void>) {
     this.#restart = restart
-    this.#rpc = rpc
+    this.#rpc = {
+      ask: (...call) => this.#fromSameClient(rpc.ask(...call)),
+      attempt: (...call) => this.#fromSameClient(rpc.attempt(...call)),
+    }
     this.#onRefusal = onRefusal
+  }
+
+  /** Takes note that a fault has ended the client. The call that gets the next answer rejects with ClientRestarted. */
+  loseClient(): void {
+    this.#hasLostClient = true
+    this.#forgetClient()
+  }
+
+  async #fromSameClient<T>(call: Promise<T>): Promise<T> {
+    const answer = await call
+    if (!this.#hasLostClient) return answer
+    this.#hasLostClient = false
+    this.#forgetClient()
+    throw new ClientRestarted()
+  }
+
+  #forgetClient(): void {
+    this.#executed.clear()
+    this.#started = this.chosen = undefined
   }
 
   /** Builds a payload without `engine_getPayload`, which returns an empty block unless the client was given enough time (ADR 22). */

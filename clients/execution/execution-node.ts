@@ -19,6 +19,8 @@ import { DirectConnections } from '../sidecar/direct.ts'
 import { EthereumRpc } from '../sidecar/ethereum-rpc.ts'
 import { logShutdown } from '../sidecar/exit.ts'
 import { runLoad } from '../sidecar/load.ts'
+import { maintain } from '../sidecar/maintenance.ts'
+import { maintenanceRoutes } from '../sidecar/maintenance-routes.ts'
 import { holdPeers } from '../sidecar/peer-hold.ts'
 import { EndpointPorts } from '../sidecar/ports.ts'
 import { ClientRelays } from '../sidecar/relays.ts'
@@ -68,7 +70,11 @@ export class ExecutionNode {
     const faultHost = processHost({
       node: thisProcess,
       config,
-      client: { isAlone: false, onClock: offsetMs => clock.setOffset(offsetMs) },
+      client: {
+        isAlone: false,
+        onClock: offsetMs => clock.setOffset(offsetMs),
+        processFaults: () => this.#client.faults,
+      },
     })
     const patient = new PatientRpc(
       rpc,
@@ -91,6 +97,7 @@ export class ExecutionNode {
     this.#node = new Node(config, log, {
       port: engine,
       faultHost,
+      adminRoutes: maintenanceRoutes(config),
       view: own => {
         this.#own = own
         return executionView(own, { rpc, watch: this.#watch, ports: this.#ports, clock, failure })
@@ -101,6 +108,11 @@ export class ExecutionNode {
       node: thisProcess,
       config: { client, dataDir: clientDir },
       onPrograms: faultHost.setPrograms,
+      mainName: client.name,
+      emit: event => {
+        if (event.kind === 'exit' && event.process === client.name) engine.loseClient()
+        this.#node.events.emit(event)
+      },
       alarms: new Alarms({ dataDir: config.dataDir, settings: client.alarms, events: this.#node.events, log }),
     })
   }
@@ -109,6 +121,7 @@ export class ExecutionNode {
   async start(): Promise<void> {
     const { config, log } = this.#parts
     this.#passOnWipe()
+    const maintained = await maintain(config, this.#client)
     const { data } = this.#client
     await this.#client.start()
     log.info('client started', launchFields({ client: config.client, dataDir: config.clientDir }))
@@ -125,7 +138,9 @@ export class ExecutionNode {
     const { startTimeoutMs } = config.client
     const hold = { connections, isDone: () => this.#watch.answers, isSettingUp: () => true, startTimeoutMs }
     void holdPeers(hold, signal).then(
-      held => signal.aborted || this.#node.events.emit({ kind: 'start', ...data, ...held, ...this.#client.priority }),
+      held =>
+        signal.aborted ||
+        this.#node.events.emit({ kind: 'start', ...data, ...maintained, ...held, ...this.#client.priority }),
     )
     this.#startLoad(this.#own!)
   }

@@ -59,7 +59,7 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
   const peerPorts = peerTexts.flatMap(portsIn).filter(name => name !== 'p2p')
   const { accounts, closedMethods, endpoints: given = {} } = exec
   // Through these the processes of a node control each other, as through an engine port or that of a signer.
-  const inner = exec.processes?.flatMap(({ listens }) => listens ?? []) ?? []
+  const inner = exec.processes?.flatMap(({ listens, connects }) => [listens ?? [], connects ?? []].flat()) ?? []
   const spoken = [...Object.keys(base.ports), ...udp, ...peerPorts, ...inner, ...Object.values(given).flatMap(portsIn)]
   const further = ports.flatMap(({ name }) => (spoken.includes(name) ? [] : [[name, usualEndpoint(name)] as const]))
   const usual = Object.entries(base.endpoints).filter(([, url]) => !portsIn(url).some(port => udp.includes(port)))

@@ -1,8 +1,10 @@
 // The folder of a client: its configuration, the files of the testnet's setup, and what a wipe deletes.
 
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { mergeLayers } from '../../api/config-layers.ts'
 import { HOST_FOLDER } from '../../api/host-faults.ts'
+import type { Maintenance } from '../../api/maintenance.ts'
 import type { ClientStart } from '../../api/observation.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { MOVED_FILE, WIPE_FILE } from '../../api/wipe.ts'
@@ -12,8 +14,12 @@ import { ARCHIVE_FILE, readSetupArchive, type SetupArchive } from '../setup/arch
 
 /** Exists once the commands that prepare the client have run. */
 const PREPARED = '.prepared'
+/** What restarts have changed in the files that are written at every start. */
+const CHANGES_FILE = join(HOST_FOLDER, 'changed-files.json')
 /** The files of Trellis, and that of a volume's file system. */
 const NOT_OF_CLIENT = [WIPE_FILE, ARCHIVE_FILE, HOST_FOLDER, MOVED_FILE, STANDBY_FILE, 'lost+found']
+
+type FileChanges = NonNullable<Maintenance['files']>
 
 export class ClientFolder {
   readonly #config: Pick<SidecarConfig, 'dataDir' | 'client'>
@@ -58,6 +64,43 @@ export class ClientFolder {
     for (const entry of archive)
       if (Object.hasOwn(client.files, entry.path) || !this.#has(entry.path)) await this.#unpack(entry)
     for (const [path, text] of Object.entries(client.initial)) if (!this.#has(path)) this.#write(path, text)
+    for (const [path, text] of await this.#changedTexts(this.#lastingChanges)) this.#write(path, text)
+  }
+
+  /**
+   * Changes files for good: all of them, or none. Only those that are written at every start are changed again then, because others
+   * may hold state. @throws ConfigError
+   */
+  async changeFiles(changes: FileChanges): Promise<void> {
+    const lasting = this.#lastingChanges
+    for (const [path, text] of await this.#changedTexts(changes)) {
+      this.#write(path, text)
+      if (!Object.hasOwn(this.#config.client.files, path)) continue
+      const [before = {}, change] = [lasting[path], changes[path]!]
+      lasting[path] = typeof before === 'string' || typeof change === 'string' ? text : mergeLayers(before, change)
+      this.#write(CHANGES_FILE, JSON.stringify(lasting))
+    }
+  }
+
+  get #lastingChanges(): FileChanges {
+    return this.#has(CHANGES_FILE) ? JSON.parse(this.#read(CHANGES_FILE)) : {}
+  }
+
+  async #changedTexts(changes: FileChanges): Promise<[path: string, text: string][]> {
+    if (Object.keys(changes).length === 0) return []
+    const { changedText } = await import('../presets/files.ts')
+    return Object.entries(changes).map(([path, change]) => {
+      try {
+        return [path, typeof change === 'string' ? change : changedText(path, this.#read(path), change)]
+      } catch (error) {
+        const reason = this.#has(path) ? (error as Error).message : 'the node has no such file'
+        throw new ConfigError(`the fields of ${path} cannot be changed: ${reason}`, { cause: error })
+      }
+    })
+  }
+
+  #read(path: string): string {
+    return readFileSync(join(this.#config.dataDir, path), 'utf8')
   }
 
   async #unpack({ path, content, isProgram }: SetupArchive[number]): Promise<void> {

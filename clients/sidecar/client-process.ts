@@ -1,7 +1,8 @@
 // Runs the client: prepares its folder, starts its processes in the node's process group, and ends them.
 
 import { getPriority } from 'node:os'
-import { USUAL_COMMAND_TIMEOUT_MS } from '../../api/exec.ts'
+import { delimiter, dirname, isAbsolute } from 'node:path'
+import { MAIN_PROCESS, USUAL_COMMAND_TIMEOUT_MS } from '../../api/exec.ts'
 import type { ProcessExit } from '../../api/node-exit.ts'
 import type { ClientStart } from '../../api/observation.ts'
 import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
@@ -9,10 +10,12 @@ import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
+import type { NewEvent } from '../../runtime/observe/events.ts'
 import type { Alarms } from './alarms/alarms.ts'
 import { clientEnvironment } from './client-environment.ts'
 import { ClientFolder } from './client-folder.ts'
 import { isListening, whyPortIsTaken } from './ports.ts'
+import { ProcessFaults } from './process-faults.ts'
 import { RunningProgram } from './running-program.ts'
 
 const CONNECT_EVERY_MS = 100
@@ -36,16 +39,23 @@ export interface ClientProcessParts {
   readonly onEnd: (end: ClientEnd) => void
   /** Called with all of the client's processes when one has started or ended. */
   readonly onPrograms?: (pids: readonly number[]) => void
+  /** Gets the events of faults on single processes. */
+  readonly emit?: (event: NewEvent) => void
+  /** The name by which faults know the main process. Default: `main`. */
+  readonly mainName?: string
 }
 
 /** The main process, and the commands that prepare it, have no name. */
-type Program = Partial<ClientConfig['processes'][number]> & { readonly command: readonly string[] }
+type Program = Partial<Omit<ClientConfig['processes'][number], 'command'>> & { readonly command: readonly string[] }
 
 export class ClientProcess {
+  readonly faults: ProcessFaults
   readonly #parts: ClientProcessParts
   readonly #folder: ClientFolder
-  /** The processes, in the order of their start. */
-  readonly #children = new Set<RunningProgram>()
+  /** By name, in the order of their start. */
+  readonly #programs: ReadonlyMap<string, Program>
+  readonly #running = new Set<RunningProgram>()
+  #isUp = false
   #isPreparing = false
   /** Aborts when the sidecar ends the processes of this start. */
   #ending = new AbortController()
@@ -54,10 +64,35 @@ export class ClientProcess {
   constructor(parts: ClientProcessParts) {
     this.#parts = parts
     this.#folder = new ClientFolder(parts.config)
+    const { processes, command, stopTimeoutMs } = parts.config.client
+    const { mainName = MAIN_PROCESS, emit = () => {} } = parts
+    this.#programs = new Map<string, Program>(processes.map(each => [each.name, each])).set(mainName, { command })
+    this.faults = new ProcessFaults({
+      names: [...this.#programs.keys()],
+      state: () => (this.#stopping ? 'over' : this.#isUp ? 'up' : 'changing'),
+      running: name => (this.#isUp ? this.#find(name) : undefined),
+      launch: name => this.#launch(name, this.#ending.signal),
+      stopTimeoutMs,
+      emit,
+    })
+  }
+
+  /** The client's folder. */
+  get home(): string {
+    return this.#parts.config.dataDir
+  }
+
+  /** The processes in the order of the file, also when a fault has started one of them later. */
+  get #children(): RunningProgram[] {
+    return [...this.#programs.keys()].flatMap(name => this.#find(name) ?? [])
+  }
+
+  #find(name: string): RunningProgram | undefined {
+    return this.#running.values().find(program => program.name === this.#programs.get(name)!.name)
   }
 
   get pids(): number[] {
-    return [...this.#children].flatMap(({ pid }) => pid ?? [])
+    return this.#children.flatMap(({ pid }) => pid ?? [])
   }
 
   /** What the client has in its folder from earlier starts. Read it before `start`. */
@@ -92,13 +127,49 @@ export class ClientProcess {
     const taken = await whyPortIsTaken(client, node, signal)
     if (taken !== undefined) return this.#parts.onEnd({ wasRunning: false, reason: taken })
     await this.#parts.beforeRun?.()
-    for (const program of [...client.processes, { command: client.command }] satisfies Program[]) {
-      if (signal.aborted) break
-      void this.#run(program, signal).then(
-        end => end && this.#parts.onEnd({ ...end, others: [...this.#children].map(other => other.exitWithNode) }),
-      )
-      if ('listens' in program && !(await this.#awaitPort(program, signal))) break
-    }
+    for (const name of this.#programs.keys()) if (!(await this.#launch(name, signal))) return
+    this.#isUp = !signal.aborted
+  }
+
+  /** Starts a process unless it runs. Resolves with whether the next one may start. */
+  async #launch(name: string, signal: AbortSignal): Promise<boolean> {
+    if (signal.aborted || this.#find(name)) return !signal.aborted
+    const program = this.#programs.get(name)!
+    const { running, ended } = this.#spawn(program, signal)
+    let hasEnded = false
+    void ended.then(end => {
+      if (!end || running.isStopping) return
+      hasEnded = end.wasRunning && this.faults.takeEnd(name, running)
+      if (!hasEnded) this.#parts.onEnd({ ...end, others: this.#children.map(other => other.exitWithNode) })
+    })
+    return program.listens === undefined || (await this.#awaitPort(program, signal, () => hasEnded))
+  }
+
+  /** Changes files of a client that has not started yet. @throws ConfigError */
+  async changeFiles(changes: Parameters<ClientFolder['changeFiles']>[0]): Promise<void> {
+    await this.#folder.writeFiles()
+    await this.#folder.changeFiles(changes)
+  }
+
+  /** Runs a command in the folder of a client that has not started yet, and kills it when `timeUp` aborts. */
+  async runWhileStopped(
+    command: readonly string[],
+    timeUp: AbortSignal,
+  ): Promise<Partial<ClientEnd> & { output: string }> {
+    if (this.#stopping || timeUp.aborted) return { output: '' }
+    this.#isPreparing = true
+    const {
+      command: [build = ''],
+      env,
+    } = this.#parts.config.client
+    // So the name of the client's program means the build that the node runs.
+    const path = isAbsolute(build) && { PATH: `${dirname(build)}${delimiter}${env.PATH ?? process.env.PATH}` }
+    const { running, ended } = this.#spawn({ command, env: { ...exemptFromFaults, ...path } }, this.#ending.signal)
+    const kill = (): void => void running.kill()
+    timeUp.addEventListener('abort', kill)
+    const end = await ended
+    timeUp.removeEventListener('abort', kill)
+    return { ...end, output: running.output }
   }
 
   /** False when a command failed, or the sidecar stops. */
@@ -111,7 +182,7 @@ export class ClientProcess {
         this.#parts.onEnd({ wasRunning: false, reason: `cannot be prepared: ${command.join(' ')} ${reason}` })
       const timer = setTimeout(() => fail(tooSlow('end', commandTimeoutMs)), workLimitMs(commandTimeoutMs))
       // They set up the machine, and are not run again after a fault has hit what they wrote.
-      const end = await this.#run({ command, env: exemptFromFaults }, signal)
+      const end = await this.#spawn({ command, env: exemptFromFaults }, signal).ended
       clearTimeout(timer)
       if (end?.code === 0) continue
       if (end) fail(end.reason)
@@ -123,8 +194,8 @@ export class ClientProcess {
     return true
   }
 
-  /** Resolves with true once the process accepts connections. */
-  async #awaitPort({ name, listens = '' }: Program, signal: AbortSignal): Promise<boolean> {
+  /** Resolves with true once the process accepts connections, or a fault has made it end. */
+  async #awaitPort({ name, listens = '' }: Program, signal: AbortSignal, hasEnded: () => boolean): Promise<boolean> {
     const { host, ports, startTimeoutMs } = this.#parts.config.client
     const port = ports[listens]!
     for (
@@ -133,15 +204,15 @@ export class ClientProcess {
       await pause(CONNECT_EVERY_MS, signal)
     ) {
       if (signal.aborted) return false
-      if (await isListening(host, port)) return true
+      if (hasEnded() || (await isListening(host, port))) return true
     }
     const reason = `process ${name} ${tooSlow(`listen on ${host}:${port}`, startTimeoutMs)}`
     this.#parts.onEnd({ wasRunning: false, reason })
     return false
   }
 
-  /** Resolves when the program has ended; undefined when the sidecar ended it. */
-  async #run({ name, command, env }: Program, signal: AbortSignal): Promise<ClientEnd | undefined> {
+  /** Starts a program. `ended` resolves with undefined when the sidecar has ended all processes. */
+  #spawn({ name, command, env }: Program, signal: AbortSignal) {
     const { config, node, alarms, onPrograms } = this.#parts
     const watch = this.#isPreparing ? undefined : alarms?.watch(name, node.remote?.signal)
     const child = node.spawn(command, {
@@ -149,16 +220,18 @@ export class ClientProcess {
       env: { ...clientEnvironment(config.dataDir, config.client), ...env, ...watch?.env },
     })
     const output = { name, write: node.writeOutput, stream: watch?.stream ?? (() => () => {}) }
-    const program = new RunningProgram(child, output, config.client)
-    this.#children.add(program)
+    const running = new RunningProgram(child, output, config.client)
+    this.#running.add(running)
     child.once('spawn', () => onPrograms?.(this.pids))
-    const error = await program.closed
-    watch?.close()
-    this.#children.delete(program)
-    onPrograms?.(this.pids)
-    if (signal.aborted) return undefined
-    if (!error) return { wasRunning: true, ...program.exit }
-    return { wasRunning: false, reason: `${name ? `process ${name} ` : ''}cannot be started: ${error.message}` }
+    const ended = running.closed.then((error): ClientEnd | undefined => {
+      watch?.close()
+      this.#running.delete(running)
+      onPrograms?.(this.pids)
+      if (signal.aborted) return undefined
+      if (!error) return { wasRunning: true, ...running.exit }
+      return { wasRunning: false, reason: `${name ? `process ${name} ` : ''}cannot be started: ${error.message}` }
+    })
+    return { running, ended }
   }
 
   /** Shuts the client down for good, and returns how its processes ended. */
@@ -176,10 +249,13 @@ export class ClientProcess {
   /** Ends the processes in the reverse order of their start, so that each still has those that it depends on. */
   async #end(): Promise<ProcessExit[]> {
     this.#ending.abort()
+    this.#isUp = false
+    // Another process may need a paused one for its shutdown.
+    for (const program of this.#running) program.resume()
     const { config, node } = this.#parts
     const deadline = Date.now() + workLimitMs(config.client.stopTimeoutMs)
     const exits: ProcessExit[] = []
-    for (const program of [...this.#children].reverse()) exits.push(await program.stop(deadline, node.remote?.signal))
+    for (const program of this.#children.reverse()) exits.push(await program.stop(deadline, node.remote?.signal))
     // How a command of `prepare` takes an interruption says nothing about the client.
     return this.#isPreparing ? [] : exits
   }

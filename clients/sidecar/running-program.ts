@@ -1,6 +1,8 @@
 // One process of a client: passes on what it writes, and shuts it down.
+
 import { describeExit, type ProcessExit } from '../../api/node-exit.ts'
 import type { ClientConfig } from '../../api/sidecar-config.ts'
+import { freeze, thaw } from '../../foundation/freeze.ts'
 import { pause } from '../../foundation/pause.ts'
 import { isProcessRunning, processTree } from '../../foundation/process-usage.ts'
 import { sendSignal } from '../../foundation/signals.ts'
@@ -20,14 +22,16 @@ type Shutdown = Pick<ClientConfig, 'stopSignal' | 'cleanExitCodes'>
 export class RunningProgram {
   /** Resolves when the process has ended and its last words have arrived, or with the error if it could not be started. */
   readonly closed: Promise<Error | undefined>
+  readonly startedAt = Date.now()
+  readonly name: string | undefined
   readonly #child: NodeChild
-  readonly #name: string | undefined
   readonly #shutdown: Shutdown
   readonly #exited = Promise.withResolvers<void>()
   readonly #sent: NonNullable<ProcessExit['sent']> = []
   #tail = ''
   #endedAt: number | undefined
   #tookMs = 0
+  #isPaused = false
   #stopped: Promise<ProcessExit> | undefined
 
   /** `stream` returns the reader of the lines of one output. */
@@ -38,7 +42,7 @@ export class RunningProgram {
   ) {
     this.#child = child
     this.#shutdown = shutdown
-    this.#name = output.name
+    this.name = output.name
     const outputs = [child.stdout, child.stderr].map(stream => {
       const lines = new OutputLines({ ...output, onLine: output.stream() })
       stream.setEncoding('utf8').on('data', (text: string) => {
@@ -72,6 +76,40 @@ export class RunningProgram {
     return this.#child.pid
   }
 
+  /** The end of what it has written. */
+  get output(): string {
+    return this.#tail
+  }
+
+  /** Whether it was asked to end. */
+  get isStopping(): boolean {
+    return this.#stopped !== undefined
+  }
+
+  get isPaused(): boolean {
+    return this.#isPaused
+  }
+
+  /** Stops it and its descendants. Resolves with whether all their threads have stopped. */
+  async pause(): Promise<boolean> {
+    if (this.pid === undefined || this.#endedAt !== undefined) return false
+    this.#isPaused = true
+    return (await freeze(this.pid, () => this.#isPaused)) === 0 && this.#isPaused
+  }
+
+  /** Continues it, and returns whether it was paused. */
+  resume(): boolean {
+    if (!this.#isPaused) return false
+    this.#isPaused = false
+    thaw(this.pid!)
+    return true
+  }
+
+  /** Kills it and its descendants without warning. */
+  kill(): Promise<ProcessExit> {
+    return this.stop(0)
+  }
+
   /** How it has ended. */
   get exit(): ProcessExit {
     const { exitCode: code, signalCode: signal } = this.#child
@@ -80,7 +118,7 @@ export class RunningProgram {
     return describeExit({
       ...facts,
       ...(isListed && { hasCleanCode: true }),
-      process: this.#name,
+      process: this.name,
       output: this.#tail,
       limit: 'client.exec.stopTimeout',
     })
@@ -88,7 +126,7 @@ export class RunningProgram {
 
   /** How it is about to end, because another process of its node has crashed. */
   get exitWithNode(): ProcessExit {
-    const facts = { at: Date.now(), code: null, signal: 'SIGKILL', process: this.#name, output: this.#tail }
+    const facts = { at: Date.now(), code: null, signal: 'SIGKILL', process: this.name, output: this.#tail }
     return { ...describeExit({ ...facts, sent: ['SIGKILL'] }), askedBy: 'trellis' }
   }
 
@@ -101,7 +139,9 @@ export class RunningProgram {
   async #stop(deadline: number, gone?: AbortSignal): Promise<ProcessExit> {
     if (this.#endedAt === undefined && !gone?.aborted) {
       const askedAt = Date.now()
-      const left = askedAt < deadline ? await this.#terminate(deadline, gone) : []
+      // A paused process could not handle its signal.
+      if (askedAt < deadline) this.resume()
+      const left = askedAt < deadline ? await this.#terminate(deadline, gone) : this.#descendants([])
       if ((this.#endedAt === undefined || left.length > 0) && !gone?.aborted) {
         this.#send('SIGKILL')
         for (const pid of left) sendSignal(pid, 'SIGKILL')

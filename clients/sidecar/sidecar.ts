@@ -29,6 +29,7 @@ import { DirectConnections } from './direct.ts'
 import { logShutdown } from './exit.ts'
 import { runLoad } from './load.ts'
 import type { ChainApiFactory } from './load-api.ts'
+import { maintain } from './maintenance.ts'
 import { holdPeers } from './peer-hold.ts'
 import { EndpointPorts, listenersOf } from './ports.ts'
 import { ClientProblem } from './problem.ts'
@@ -90,7 +91,11 @@ export class Sidecar {
     const faultHost = processHost({
       node,
       config,
-      client: { isAlone: true, onClock: offsetMs => this.#clock.setOffset(offsetMs) },
+      client: {
+        isAlone: true,
+        onClock: offsetMs => this.#clock.setOffset(offsetMs),
+        processFaults: () => this.#client.faults,
+      },
     })
     this.#clock = new ClientClock({ askTime: () => this.#api.time?.(), hasSkewedAll: faultHost.hasSkewedAll })
     let faults: readonly HostFault[] = []
@@ -108,6 +113,7 @@ export class Sidecar {
       ...parts,
       beforeRun: () => this.#stateSync?.configure(),
       onPrograms: faultHost.setPrograms,
+      emit: event => this.#observer.events.emit(event),
       alarms: new Alarms({
         dataDir: config.dataDir,
         settings: config.client.alarms,
@@ -184,6 +190,8 @@ export class Sidecar {
     const { signal } = this.#stopped
     await this.#parts.service?.awaitNodes(this.#connections, signal)
     const { remote } = this.#parts.node
+    // Before the hold, whose time the commands must not use up.
+    const maintained = await maintain(config, this.#client)
     const { data } = this.#client
     const seeds = this.#api.seedsChain === true
     let isSetUp = false
@@ -204,7 +212,7 @@ export class Sidecar {
     if (signal.aborted) return
     log.info('client started', launchFields(config))
     const { trusted } = this.#stateSync ?? {}
-    const start = { kind: 'start', ...data, ...(trusted && { trusted }) } as const
+    const start = { kind: 'start', ...data, ...maintained, ...(trusted && { trusted }) } as const
     void hold.then(
       held => signal.aborted || this.#observer.events.emit({ ...start, ...held, ...this.#client.priority }),
     )
@@ -278,9 +286,9 @@ export class Sidecar {
     const onDefect = (error: unknown, path: string): void => log.error('http', { path, error: String(error) })
     const { adminToken: token } = config
     const access = { host, port: admin, ...node.remote, ...(token !== undefined && { token }) }
-    const routes = config.client.setup
-      ? (await import('./setup-exchange.ts')).setupRoutes(config.dataDir)
-      : this.#parts.service?.routes()
+    const routes = (await import('./maintenance-routes.ts')).maintenanceRoutes(config)
+    if (config.client.setup) routes.use((await import('./setup-exchange.ts')).setupRoutes(config.dataDir))
+    if (this.#parts.service) routes.use(this.#parts.service.routes())
     this.#servers.push(await startAdminServer({ ...access, control: this.#control(), routes, onDefect }))
     const view = this.#view
     const onClients = (count: number): void => this.#metrics.get('trellis_node_event_clients').set(count)

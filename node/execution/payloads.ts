@@ -1,5 +1,6 @@
 // Keeps an execution client on the node's chain. `build`, `check` and `follow` need a chain that does not change meanwhile: call
 // them during an import or inside `Importer.exclusive`.
+
 import type { SigningKey } from '../../foundation/ed25519.ts'
 import {
   type Block,
@@ -15,6 +16,7 @@ import type { Invalid } from '../chain/types.ts'
 import type { Store } from '../store/store.ts'
 import { carriersOf, payloadIn, payloadRoom, payloadsIn } from './carriers.ts'
 import type { ExecutionPort, Payload, PayloadOrGenesis } from './port.ts'
+import { ClientRestarted } from './port.ts'
 
 export class Payloads {
   readonly #client: ExecutionPort
@@ -28,7 +30,11 @@ export class Payloads {
   }
 
   /** The body of a block on the head; undefined when the client refuses the head or builds no payload. */
-  async build(key: SigningKey, timestamp: Millis): Promise<SignedTransaction[] | undefined> {
+  build(key: SigningKey, timestamp: Millis): Promise<SignedTransaction[] | undefined> {
+    return acrossRestarts(() => this.#build(key, timestamp))
+  }
+
+  async #build(key: SigningKey, timestamp: Millis): Promise<SignedTransaction[] | undefined> {
     const chain = this.#chain
     if (!(await this.follow())) return undefined
     const payload = await this.#client.build({
@@ -45,14 +51,20 @@ export class Payloads {
     // `Chain.insert` reports a block that has no place in the chain.
     if (this.#chain.checkHeader(header, header.message.timestamp).kind !== 'ok') return undefined
     const parent = toHex(header.message.parents[0]!)
-    const message =
-      (await this.#replayTo(parent)) ??
-      (await this.#client.execute(payloadIn(transactions), await this.#payloadOrGenesis(parent)))
+    const message = await acrossRestarts(
+      async () =>
+        (await this.#replayTo(parent)) ??
+        (await this.#client.execute(payloadIn(transactions), await this.#payloadOrGenesis(parent))),
+    )
     return message === undefined ? undefined : { kind: 'invalid', code: 'bad-payload', message }
   }
 
   /** Passes on the head and the checkpoints. False when the client refuses a block of the main chain. */
-  async follow(): Promise<boolean> {
+  follow(): Promise<boolean> {
+    return acrossRestarts(() => this.#follow())
+  }
+
+  async #follow(): Promise<boolean> {
     const { head, justified, finalized } = this.#chain
     if ((await this.#replayTo(head.hash)) !== undefined) return false
     await this.#client.choose({
@@ -103,5 +115,16 @@ export class Payloads {
     const bytes = await this.#store[part](hash)
     if (bytes === undefined) throw new Error(`the ${part} of block ${hash} is not in the store`)
     return bytes
+  }
+}
+
+/** Begins the work again when the client was restarted in it, so that the client first gets the blocks that it has lost. */
+async function acrossRestarts<T>(work: () => Promise<T>): Promise<T> {
+  for (;;) {
+    try {
+      return await work()
+    } catch (error) {
+      if (!(error instanceof ClientRestarted)) throw error
+    }
   }
 }

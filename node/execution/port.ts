@@ -17,7 +17,10 @@ export interface PayloadRequest {
 
 export type PayloadChoice = Readonly<Record<'head' | 'justified' | 'finalized', PayloadOrGenesis>>
 
-/** The node makes one call at a time. Calls wait while the client does not answer, and reject only when the process stops. */
+/** The client has another process since the last call, which may lack blocks that it had. */
+export class ClientRestarted extends Error {}
+
+/** The node makes one call at a time. Calls wait while the client does not answer. They reject with ClientRestarted, or when the process stops. */
 export interface ExecutionPort {
   /** A payload with transactions from the client's pool; undefined when the client cannot build one. */
   build(request: PayloadRequest): Promise<Payload | undefined>

@@ -6,7 +6,7 @@ import { longestIntervalMs } from '../../chaos/block-interval.ts'
 import { checkAgainst, checkNodeCount } from '../../chaos/check.ts'
 import { compile } from '../../chaos/compile.ts'
 import { checkShared } from '../../chaos/experiment/document.ts'
-import { hasCommands, VERSION_ANNOTATION } from '../../chaos/experiment/schema.ts'
+import { usesEndpoints, VERSION_ANNOTATION } from '../../chaos/experiment/schema.ts'
 import { healWithinMs, writtenName } from '../../chaos/experiment/values.ts'
 import { isLasting, lengthOf } from '../../chaos/link-rules.ts'
 import { healLimitMs, latestStarts, runLength } from '../../chaos/run-length.ts'
@@ -36,7 +36,7 @@ export function whyNot(
       reason: 'Unsupported',
       message: `Testnet ${testnet.metadata.name} does not allow faults through the kernel: set its spec.chaos.kernel to true, or write \`injector: auto\``,
     }
-  if (hasCommands(experiment) && !testnet.spec.groups.some(({ expose, count }) => expose && count > 0))
+  if (usesEndpoints(experiment) && !testnet.spec.groups.some(({ expose, count }) => expose && count > 0))
     return {
       reason: 'Unsupported',
       message: `steps, checks and probes reach only exposed nodes: give a group of Testnet ${testnet.metadata.name} \`expose: {}\``,

@@ -136,6 +136,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     links: heldUntil(byKernel ? start.awaitedBy(covering) : covering, endsBy),
     reportsUsage: true,
     machines: heldUntil(holders.machines, endsBy),
+    maintenance: holders.maintenance,
     lifecycle: doneUntil(lifecycle, endsBy, Date.now),
     canaries: canarySource(expanded),
     startsWithinMs: longestStartMs(expanded),

@@ -206,6 +206,8 @@ async function finalStatus(
       target: {
         ...target,
         commands,
+        // The admission policy does not read a script.
+        maintenance: script ? undefined : target.maintenance,
         links: meters.metered(target.links, held),
         machines: meters.metered(target.machines, held),
         gone: async () => {

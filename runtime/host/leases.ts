@@ -56,7 +56,7 @@ export class HostLeases {
   put(fault: HostFault): Promise<'applied' | 'replaced'> {
     return this.#inTurn(async () => {
       const { id, kind, endsAt } = fault
-      const reason = kind === 'production' ? undefined : (await this.#host.unsupported())[kind]
+      const reason = kind === 'production' || kind === 'process' ? undefined : (await this.#host.unsupported())[kind]
       if (reason !== undefined) throw new HttpError('refused', reason, 'kind')
       const leftMs = endsAt - Date.now()
       if (leftMs <= 0) throw new HttpError('refused', `fault "${id}" ended ${-leftMs} ms ago`, 'endsAt')

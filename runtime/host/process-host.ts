@@ -18,13 +18,15 @@ export interface ProcessHostOptions {
     readonly isAlone: boolean
     /** Called with the offset that its clock has got; undefined without a clock fault. */
     readonly onClock: (offsetMs: number | undefined) => void
+    /** Applies the faults on its single processes. */
+    readonly processFaults?: () => { apply(faults: readonly HostFault[]): void; readonly isDisturbed: boolean }
   }
 }
 
 export interface ProcessHost extends FaultHost, Pick<NativeTracer, 'hasSkewedAll'> {
   /** Names the processes of the client. A CPU limit acts on them and on their descendants. */
   setPrograms(pids: readonly number[]): void
-  /** A fault limits the CPU time, so a client that does not answer must not be given up. */
+  /** A fault limits the CPU time or acts on one process, so a client that does not answer must not be given up. */
   isSlowed(): boolean
 }
 
@@ -55,6 +57,7 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
       return { timeLapse, cpu: whyNoThrottle(), clock: client && problem, disk: problem, powerLoss: problem }
     },
     apply: async faults => {
+      client?.processFaults?.().apply(faults)
       await skewClient(faults.filter(({ kind }) => kind === 'clock'))
       await applyToDisk(faults)
       leaveWatches(config.dataDir, faults)
@@ -70,7 +73,7 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
       return left
     },
     hasSkewedAll: () => tracer.hasSkewedAll(),
-    isSlowed: () => throttle.hasFault,
+    isSlowed: () => throttle.hasFault || client?.processFaults?.().isDisturbed === true,
     setPrograms: pids => throttle.setPrograms(pids),
   }
 }

@@ -26,6 +26,7 @@ const kindTable: Record<NodeEventKind, true> = {
   faults: true,
   start: true,
   exit: true,
+  process: true,
   timeout: true,
   alarm: true,
   assertion: true,

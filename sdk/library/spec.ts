@@ -584,13 +584,13 @@ export interface TestnetDocument {
                */
               command?: string[]
               /**
-               * Further processes of the node, such as an execution client or a signer. They start in order before `command`. When one of them ends, the node ends. At most 8 items.
+               * Further processes of the node, such as an execution client or a signer. They start in order before `command`. When one of them crashes, the node ends. At most 8 items.
                *
                * @maxItems 8
                */
               processes?: {
                 /**
-                 * The name of the process in errors, and before its lines in the node's log. At most 15 characters.
+                 * The name of the process in errors, in faults (`NODE/NAME`), and before its lines in the node's log. At most 15 characters.
                  */
                 name: string
                 /**
@@ -614,6 +614,10 @@ export interface TestnetDocument {
                  * The name of a TCP port. The next process starts once this one accepts connections there. Default: the next one starts immediately. At most 15 characters.
                  */
                 listens?: string
+                /**
+                 * The name of a TCP port of another process to which this one connects, as a remote signer does. A partition of this process cuts that port and the one of `listens`. At most 15 characters.
+                 */
+                connects?: string
               }[]
               /**
                * Ports by name, from 1024 to 50000: a number for TCP, or a text such as `9000/udp`. Commands get them as `{port.NAME}`, because Trellis may move them. Default: those of the preset, or `p2p: 17450` and `api: 17451`.
@@ -1883,6 +1887,10 @@ export interface ExperimentDocument {
          */
         names?: string[]
         /**
+         * Hits only this process of each node: one of `client.exec.processes`, `main`, or `geth`. In `names` and in the `groups` of a partition, `NODE/PROCESS` says the same. For `kill`, `pause`, `restart` and `partition` (docs/faults.md). For example `app`. At most 63 characters.
+         */
+        process?: string
+        /**
          * Picks among the matching nodes when the fault begins. `event-node`: the node at which `when.event` happened. `next-proposer`: the validator whose turn is next; the fault waits for a new block after which that is a matching node that runs. `most-weight`: the running validator with the most weight in the live set, or `count` of them.
          */
         pick?: 'event-node' | 'next-proposer' | 'most-weight'
@@ -1912,7 +1920,7 @@ export interface ExperimentDocument {
          */
         direction?: 'both' | 'in' | 'out'
         /**
-         * For the shape `groups`: the sides, each a list of groups or nodes by name. Two sides of one node each cut only the link between these two. Not with `select`. From 2 to 16 items.
+         * For the shape `groups`: the sides, each a list of groups or nodes by name. Two sides of one node each cut only the link between these two, and `[[NODE], [NODE/PROCESS]]` that to one of its processes. Not with `select`. From 2 to 16 items.
          *
          * @minItems 2
          * @maxItems 16
@@ -1941,13 +1949,53 @@ export interface ExperimentDocument {
         wipe?: boolean
       }
       /**
-       * Shuts the selected nodes down gracefully and starts them again immediately.
+       * Shuts the selected nodes down gracefully and starts them again immediately, or after the commands of `run`.
        */
-      restart?: SpecFaultsRestart
+      restart?: {
+        /**
+         * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
+         */
+        stagger?: string
+        /**
+         * Commands that run in order in the folder of each stopped node, as those of `exec.prepare` do. They find the client's program by its name, and may contain `{home}`, `{host}`, `{name}`, `{chain}` and `{port.NAME}`. If one fails, the run is inconclusive. From 1 to 16 items.
+         *
+         * @minItems 1
+         * @maxItems 16
+         */
+        run?: string[][]
+        /**
+         * Files to change before the commands run, as in `client.files`: the whole text, or fields of a TOML, JSON or .conf file. They stay changed at later starts.
+         */
+        files?: {
+          [k: string]:
+            | string
+            | {
+                [k: string]: unknown
+              }
+        }
+        /**
+         * The time limit for all commands of `run` in one node. Default: `60s`. A duration, from `100ms` to `1h`.
+         */
+        timeout?: string
+        /**
+         * What each selected node may lose in this restart, although it was final. Needs `run` or `files`.
+         */
+        loses?: {
+          /**
+           * The number of its newest blocks, as in a rollback, or `all`, as in a restore. At most 3 characters.
+           */
+          blocks: number | string
+        }
+      }
       /**
        * Freezes the processes of the selected nodes until the fault ends. Their connections stay open.
        */
-      pause?: SpecFaultsRestart
+      pause?: {
+        /**
+         * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
+         */
+        stagger?: string
+      }
       /**
        * Kills the processes of the selected nodes, and drops what they wrote to their files and did not sync. They start again when the fault ends.
        */
@@ -2252,7 +2300,7 @@ export interface ExperimentDocument {
        */
       request?: {
         /**
-         * The URL, with `http://`, of a server that is no node. Not with `node`. At most 4096 characters.
+         * The URL, with `http://`, of another server. Not with `node`. At most 4096 characters.
          */
         url?: string
         /**
@@ -2291,7 +2339,7 @@ export interface ExperimentDocument {
         expect?: string
       }
       /**
-       * The node that gets the `request`, or to which `TRELLIS_RPC_URL` leads. Default for a `command`: the first node. At most 253 characters.
+       * The node, or on one machine the service, that gets the `request`, or to which `TRELLIS_RPC_URL` leads. Default for a `command`: the first node. At most 253 characters.
        */
       node?: string
       /**
@@ -2467,11 +2515,4 @@ interface SpecFaultsWhenNodes {
    * @maxItems 1024
    */
   names?: string[]
-}
-
-interface SpecFaultsRestart {
-  /**
-   * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
-   */
-  stagger?: string
 }

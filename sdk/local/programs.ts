@@ -71,6 +71,15 @@ export function withPrograms(
     const finder: ProgramFinder = {
       command: fields => located(fields, place),
       build: command => find(command, place, `${kind}.command`, runsClients(spec) ? isExecutable : existsSync),
+      nodeCommand: ([program = '', ...args]) => {
+        // The node looks for a name, also beside the program of its client.
+        const isPath = isRelativeWord(program)
+        const [found = '', ...words] = located(
+          { command: [isPath ? program : process.execPath, ...args] },
+          place,
+        ).command
+        return [isPath ? found : program, ...words]
+      },
       buildArguments: words => {
         checkArguments(words, spec, fault.name)
         return words.map(word => absoluteWord(word, file))

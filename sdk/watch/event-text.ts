@@ -69,6 +69,11 @@ export function eventLine(
       return line(event.change === 'ended' ? 'good' : 'warn', `fault ${event.id} ${event.change}`)
     case 'exit':
       return line('warn', event.reason)
+    case 'process':
+      return line(
+        event.change === 'started' || event.change === 'resumed' ? 'good' : 'warn',
+        `process ${event.name} ${event.change}`,
+      )
     case 'alarm':
       return line('bad', `alarm: ${event.text}`)
     case 'assertion':

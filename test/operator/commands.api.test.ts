@@ -33,6 +33,11 @@ const cut = { name: 'cut', duration: '10s', partition: { shape: 'halves' } }
 const withStep = { faults: [{ name: 'deploy', run: command }] }
 const withCheck = { faults: [cut], heal: { checks: [{ name: 'mine', ...command }] } }
 const withProbe = { faults: [cut], probes: [{ name: 'mine', node: 'miners-0', request: { rpc: 'a', params: [1] } }] }
+const restarting = (restart: object) => ({ faults: [{ name: 'back', duration: '1s', restart }] })
+const inNodes = [
+  { run: [['true']], loses: { blocks: 3 } },
+  { files: { 'a.toml': { b: 1 }, c: '' }, loses: { blocks: 'all' } },
+].map(restarting)
 const schedule = { cron: '0 0 1 1 *' }
 const REFUSED = /steps, checks and probes run as pods/
 
@@ -130,7 +135,7 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('s
   })
 
   test('may be written only by users who may create pods and read Secrets', async () => {
-    for (const spec of [withStep, withCheck, withProbe, { ...withStep, schedule }]) {
+    for (const spec of [withStep, withCheck, withProbe, ...inNodes, { ...withStep, schedule }]) {
       for (const user of ['nobody', 'pods', 'secrets']) await expect(tryOut(user, spec), user).rejects.toThrow(REFUSED)
       await tryOut('author', spec)
     }

@@ -39,7 +39,7 @@ const schema = z.strictObject({
     .max(MAX_GROUP_LISTS)
     .optional()
     .describe(
-      'For the shape `groups`: the sides, each a list of groups or nodes by name. Two sides of one node each cut only the link between these two. Not with `select`.',
+      'For the shape `groups`: the sides, each a list of groups or nodes by name. Two sides of one node each cut only the link between these two, and `[[NODE], [NODE/PROCESS]]` that to one of its processes. Not with `select`.',
     ),
   each: z
     .enum(togetherness)
@@ -77,6 +77,7 @@ export const partitionFault: FaultType<typeof schema, PartitionAction> = {
     isOneWay: direction !== 'both',
   }),
   cut: cutOf,
+  onOneProcess: 'cut',
   rules: ({ shape, direction, groups, each }, { select }) => [
     [
       shape === 'groups' && !groups,

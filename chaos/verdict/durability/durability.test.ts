@@ -29,6 +29,12 @@ describe('a node keeps its final blocks', () => {
   }
   const killed = (node: string, wipe = false) => stoppedBy({ kind: 'kill', ...(wipe && { wipe }) }, [node], 54_800)
   const ranOut = withEvent('b', { kind: 'start', at: 55_000, data: 'kept', heldMs: 2_000, ranOut: true })
+  const rolledBack = (node: string, blocks?: number | 'all') =>
+    stoppedBy({ kind: 'restart', maintenance: { timeoutMs: 1 }, ...(blocks && { loses: { blocks } }) }, [node], 54_800)
+  const commandFailed: RecordChange = run => {
+    run.commands = [{ kind: 'step', name: 'fault-1', node: 'b', startedAt: 0, endedAt: 1, exitCode: 1, output: '' }]
+  }
+  const again = all(restarted(['b'], 58_000), finalizedAt(58_000, 59_000, ['b'], 'm34', 34))
   const lost = 'b came back from a restart with the final height 12 instead of 36'
   testFinding('durability', [
     ['one sample after a restart', 'proof', lost, lower(55_500)],
@@ -39,6 +45,13 @@ describe('a node keeps its final blocks', () => {
     ['the start of the first process', 'passed', '', startedWith(12)],
     ['after a wipe', 'passed', '', lower(), killed('b', true)],
     ['after a wipe of another node', 'proof', lost, lower(), killed('a', true)],
+    ['a declared rollback', 'passed', '', back, startedWith(33), rolledBack('b', 3)],
+    ['a deeper rollback', 'proof', 'may lose only 3 blocks', back, startedWith(32), rolledBack('b', 3)],
+    ['a rollback that is not declared', 'proof', '33 instead of 36', back, startedWith(33), rolledBack('b')],
+    ['a rollback of another node', 'proof', '33 instead of 36', back, startedWith(33), rolledBack('a', 3)],
+    ['a loss at the restart after a rollback', 'proof', 'height 34', back, startedWith(33), rolledBack('b', 3), again],
+    ['a restore', 'passed', '', back, startedWith(12), rolledBack('b', 'all')],
+    ['a command that failed', 'failed-command', 'had failed in b', lower(), rolledBack('b'), commandFailed],
     ['where nothing survives a crash', 'unmeasured', '`promises.survivesCrash: nothing` allows', lower(), forgetful],
   ])
 })

@@ -70,11 +70,11 @@ export function checkDurability(history: RunHistory): CheckResult {
 function lostInShutdowns(history: RunHistory): Violation[] {
   if (history.record.testnet.survivesCrash !== 'blocks') return []
   return [...timelinesOf(history).values()].flatMap(({ name, processes, stops, mayHaveLostWrites }) =>
-    processes.slice(1).flatMap(({ answers: [first], mayHaveLostData }, before) => {
+    processes.slice(1).flatMap(({ answers: [first], mayHaveLostData, mayLackBlocks }, before) => {
       const [{ at, chain }, last] = [first!, processes[before]!.answers.at(-1)!]
       const ends = new Set(stops.flatMap(({ how, from, to }) => (from <= at && to >= last.at - POLL_MS ? how : [])))
       const isClean = ends.has('restart') && !ends.has('kill') && !mayHaveLostData && !mayHaveLostWrites
-      if (!isClean || blocksAbove(last.chain, chain.height) < DEEP_BLOCKS) return []
+      if (!isClean || blocksAbove(last.chain, chain.height) < DEEP_BLOCKS + mayLackBlocks) return []
       const text = `${name} came back from a shutdown with the height ${chain.height}, after ${last.chain.height}, ${moment(history, at)}`
       const limit = 'if it rebuilds its chain after a start, set `promises.survivesCrash: nothing`'
       return { at, nodes: [name], text, limit }

@@ -3,6 +3,8 @@
 
 import { shortHash } from '../../../api/hash.ts'
 import type { BlockRef } from '../../../api/observation.ts'
+import { plural } from '../../../foundation/format.ts'
+import { blocksAbove } from '../../convergence.ts'
 import { moment } from '../../report/wording.ts'
 import type { Violation } from '../answer.ts'
 import { containing } from './chains.ts'
@@ -27,11 +29,17 @@ export const setbacksOf = oncePerHistory((history): readonly Setback[] =>
   }),
 )
 
-function* setbacksIn(history: RunHistory, { name, processes, damagedAt }: NodeTimeline): Generator<Setback> {
+function* setbacksIn(
+  history: RunHistory,
+  { name, processes, damagedAt, incomplete }: NodeTimeline,
+): Generator<Setback> {
   /** `wasOnChain`: a node that syncs may know of a final block before it has it. */
-  let best: { block: BlockRef; isOn: ReturnType<typeof containing>; wasOnChain: boolean } | undefined
-  for (const { answers, mayHaveLostData } of processes) {
-    if (mayHaveLostData) best = undefined
+  let best: { block: BlockRef; isOn: ReturnType<typeof containing>; wasOnChain: boolean; since: number } | undefined
+  for (const [index, { answers, mayHaveLostData, mayLackBlocks }] of processes.entries()) {
+    const before = processes[index - 1]?.answers.at(-1)?.chain
+    const lost =
+      before && best ? blocksAbove(before, answers[0]!.chain.height) - blocksAbove(before, best.block.height) : 0
+    if (mayHaveLostData || (mayLackBlocks > 0 && lost <= mayLackBlocks)) best = undefined
     let isRestart = true
     let previous: Setback | undefined
     for (const { at, chain, status } of answers) {
@@ -40,11 +48,18 @@ function* setbacksIn(history: RunHistory, { name, processes, damagedAt }: NodeTi
       if (best && at > damagedAt && finalized.height < best.block.height) best = undefined
       const isLower = best !== undefined && finalized.height < best.block.height
       if (best && (isLower || (best.wasOnChain && best.isOn(chain) === false))) {
-        const { hash, height } = best.block
+        const {
+          block: { hash, height },
+          since,
+        } = best
+        // Its sidecar runs on when a fault ends the client's process.
+        isRestart ||= incomplete.some(({ from, to }) => from <= at && to >= since)
         const what = isLower
           ? `${isRestart ? 'came back from a restart with' : 'went back to'} the final height ${finalized.height} instead of ${height}`
           : `reverted its final block ${shortHash(hash)} at height ${height}, for a head at ${head.height}`
-        const text = `${name} ${what}, ${moment(history, at)}`
+        const allowed =
+          isRestart && mayLackBlocks > 0 ? `, although it may lose only ${plural(mayLackBlocks, 'block')}` : ''
+        const text = `${name} ${what}${allowed}, ${moment(history, at)}`
         const setback = { at, nodes: [name], text, isRestart, isCertain: isRestart }
         yield previous ? { ...previous, isCertain: true } : setback
         if (previous) return
@@ -59,7 +74,7 @@ function* setbacksIn(history: RunHistory, { name, processes, damagedAt }: NodeTi
       if (finalized.height === 0) continue
       const same = finalized.hash === best?.block.hash ? best : undefined
       const isOn = same?.isOn ?? containing(history, finalized)
-      best = { block: finalized, isOn, wasOnChain: same?.wasOnChain || isOn(chain) === true }
+      best = { block: finalized, isOn, wasOnChain: same?.wasOnChain || isOn(chain) === true, since: same?.since ?? at }
     }
   }
 }

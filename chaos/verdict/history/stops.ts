@@ -15,6 +15,8 @@ export interface ProcessStop extends TimeSpan {
   readonly pid: number | null
   /** What the node may come back with: all its data, only what it had synced, or none. */
   readonly data: 'kept' | 'synced' | 'lost'
+  /** How many of its newest blocks it may lack although it keeps its data. */
+  readonly losesBlocks?: number | undefined
 }
 
 export function stopsOf(record: RunRecord, compiled: ReadonlyMap<string, CompiledFault>, ended: number): ProcessStop[] {
@@ -24,7 +26,7 @@ export function stopsOf(record: RunRecord, compiled: ReadonlyMap<string, Compile
     const { traits } = of
     const data = losesData(traits) ? 'lost' : traits.dropsUnsyncedWrites ? 'synced' : 'kept'
     return hitsOf(window).flatMap(({ node, at, until, pid = null }): ProcessStop[] => {
-      const stop = { node, fault: window.fault, pid, data, from: at } as const
+      const stop = { node, fault: window.fault, pid, data, losesBlocks: traits.losesBlocks, from: at } as const
       const to = until ?? (isLasting(of) ? Number.POSITIVE_INFINITY : ended)
       if (traits.freezesProcess) return [{ ...stop, how: 'pause', to }]
       if (keepsNodesDead(traits))

@@ -30,6 +30,8 @@ interface SeenProcess {
   readonly cause: 'first' | 'fault' | 'allowed' | 'none'
   /** Whether a fault may have deleted or damaged the data of the process before it. */
   readonly mayHaveLostData: boolean
+  /** How many of the newest blocks of that process a fault allowed it to lose. */
+  readonly mayLackBlocks: number
   /** In order. After a restart they begin with what the client started with. */
   readonly answers: readonly NodeAnswer[]
 }
@@ -49,6 +51,8 @@ export interface NodeTimeline {
   readonly slowed: readonly TimeSpan[]
   /** When it may end or give up by itself: while its disk fails, after damage to its files, and at the height of an upgrade. */
   readonly mayEnd: readonly TimeSpan[]
+  /** When a fault kept one of its processes from the others, which may then give up and be started again. */
+  readonly incomplete: readonly TimeSpan[]
   /** The ends that nobody asked for and nothing allows, and the shutdowns that failed. */
   readonly crashes: readonly NodeExit[]
   /** When a fault first damaged its files; Infinity when none did. */
@@ -108,6 +112,10 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[], halt
     stops,
     slowed: [...stops.filter(({ how }) => how === 'pause'), ...spans('impairsNodes')],
     mayEnd,
+    incomplete: [
+      ...spans('oneProcess', ENDING_MS),
+      ...exits.flatMap(({ at, isConsequence }) => (isConsequence ? { from: at - ENDING_MS, to: at + 1 } : [])),
+    ],
     crashes,
     damagedAt: Math.min(...hits('damagesFiles')),
     mayHaveLostWrites: [...windows('failsWrites'), ...windows('dropsUnsyncedWrites'), ...damages].length > 0,
@@ -136,7 +144,7 @@ function processesOf(
   return groups.map((own, index) => {
     const [first, previous] = [own[0]!, groups[index - 1]?.at(-1)]
     const { pid, startedAt, startedWith } = first.status
-    if (!previous) return { pid, startedAt, cause: 'first', mayHaveLostData: false, answers: own }
+    if (!previous) return { pid, startedAt, cause: 'first', mayHaveLostData: false, mayLackBlocks: 0, answers: own }
     // An end after its first answer is its own. One with its id started it only where all processes have the same id, as in pods.
     const delayAfter = ({ to }: TimeSpan): number => Math.max(0, startedAt - to)
     // A busy supervisor may report an end after the next process has started, but it names the process that it has ended.
@@ -146,14 +154,14 @@ function processesOf(
       .sort((a, b) => Number(a.pid === pid) - Number(b.pid === pid) || delayAfter(a) - delayAfter(b))
     if (end) ends = ends.slice(ends.indexOf(end) + 1)
     const cause = end && 'fault' in end ? 'fault' : end || isWithin(mayEnd, startedAt) ? 'allowed' : 'none'
-    const mayHaveLostData = stops.some(
-      stop =>
-        stop.data === 'lost' &&
-        (stop === end || (stop.from >= previous.at - POLL_MS && stop.from <= first.at + POLL_MS)),
+    const between = stops.filter(
+      stop => stop === end || (stop.from >= previous.at - POLL_MS && stop.from <= first.at + POLL_MS),
     )
+    const mayHaveLostData = between.some(({ data }) => data === 'lost')
+    const mayLackBlocks = between.reduce((sum, { losesBlocks = 0 }) => sum + losesBlocks, 0)
     const chain = startedWith && chainOf(first.chain.name, [startedWith.head])
     const start = chain ? [{ ...first, chain, status: { ...first.status, ...startedWith } }] : []
-    return { pid, startedAt, cause, mayHaveLostData, answers: [...start, ...own] }
+    return { pid, startedAt, cause, mayHaveLostData, mayLackBlocks, answers: [...start, ...own] }
   })
 }
 
@@ -178,10 +186,10 @@ export const hasEventGap = (history: RunHistory, node: string, time: TimeSpan): 
 
 /** Whether a fault ended the process that the node had at this time, or allowed it to end. It may run until the next one has started. */
 export function wasEndedSince(history: RunHistory, node: string, time: number): boolean {
-  const { stops, mayEnd, processes } = timelineOf(history, node)
+  const { stops, mayEnd, incomplete, processes } = timelineOf(history, node)
   return (
     stops.some(({ how, from }) => how !== 'pause' && from >= time) ||
-    mayEnd.some(({ to }) => to >= time) ||
+    [...mayEnd, ...incomplete].some(({ to }) => to >= time) ||
     processes.some(({ cause, startedAt }) => cause === 'fault' && startedAt >= time)
   )
 }

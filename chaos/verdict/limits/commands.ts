@@ -13,13 +13,19 @@ export function checkCommands(history: RunHistory): NamedResult[] {
   const { record, compiled } = history
   const { faults, heal } = record.experiment
   const steps = Map.groupBy(
-    faults.filter(({ name }) => compiled.get(name)!.traits.step),
+    faults.filter(({ name }) => compiled.get(name)!.traits.step ?? compiled.get(name)!.traits.maintenance),
     writtenName,
   )
   const stepResults = [...steps].map(([name, repetitions]): NamedResult => {
     const runs = repetitions.flatMap(each => commandRunOf(record, 'step', each.name) ?? [])
     const answers = [judgeStep(history, name, runs, repetitions.length)]
-    return { id: `step-${name}`, group: 'validity', title: `Step ${name}`, answers, ...detailsOf(runs) }
+    return {
+      id: `step-${name}`,
+      group: 'validity',
+      title: `Step ${name}`,
+      answers,
+      ...detailsOf(runs, compiled.get(repetitions[0]!.name)!.traits.step ? undefined : 'in'),
+    }
   })
   const checkResults = (heal.checks ?? []).map(({ name }): NamedResult => {
     const run = commandRunOf(record, 'check', name)
@@ -31,9 +37,9 @@ export function checkCommands(history: RunHistory): NamedResult[] {
   return [...stepResults, ...checkResults]
 }
 
-const detailsOf = (runs: readonly CommandRun[]) => ({
+const detailsOf = (runs: readonly CommandRun[], where = 'with the URLs of') => ({
   limit: 'exit code 0',
-  evidence: runs.map(run => `${run.name}, with the URLs of ${run.node}, ${commandEndText(run)}`),
+  evidence: runs.map(run => `${run.name}, ${where} ${run.node}, ${commandEndText(run)}`),
   output: (failedStep({ commands: runs }) ?? runs.at(-1))?.output,
 })
 

@@ -42,12 +42,13 @@ export const hasEndedWith = ({ reason, sent }: NodeExit, { lines: [first = ''] }
 
 /** A client may give up with a panic wherever it may end. No fault excuses a race or a violated assertion. */
 function whyAllowed(history: RunHistory, node: string, { name, at, text, isUnprovoked }: Alarm): string | undefined {
-  const { processes, mayEnd } = timelineOf(history, node)
+  const { processes, mayEnd, incomplete } = timelineOf(history, node)
   // Tools report each race and assertion once, so an early one counts for as long as its process runs.
   if (at < Math.min(history.began, processes[0]?.startedAt ?? Infinity)) return 'that process had ended before the run'
   if (name !== PANIC_ALARM) return undefined
   if (at < history.began && !isUnprovoked) return 'a fault before this run may have caused it'
   if (isWithin(mayEnd, at)) return 'a fault allowed the node to end then'
+  if (isWithin(incomplete, at)) return 'a fault had taken a process from the node'
   const startedAt = processes.findLast(process => process.startedAt <= at)?.startedAt ?? 0
   const isOldRelease = [...history.compiled.values()].some(({ fault, traits, targets }) => {
     const hits = history.record.windows.find(window => window.fault === fault.name)?.hits

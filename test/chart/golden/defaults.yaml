@@ -608,6 +608,7 @@ spec:
     - name: hasCommands
       expression: >-
         variables.spec.faults.exists(fault, has(fault.run)) ||
+        variables.spec.faults.exists(fault, has(fault.restart) && (has(fault.restart.run) || has(fault.restart.files))) ||
         (has(variables.spec.probes) && size(variables.spec.probes) > 0) ||
         (has(variables.spec.heal) && has(variables.spec.heal.checks) && size(variables.spec.heal.checks) > 0)
     - name: onlyStops

@@ -333,6 +333,11 @@ spec:
                               minLength: 1
                               maxLength: 253
                             x-kubernetes-list-type: atomic
+                          process:
+                            description: "Hits only this process of each node: one of `client.exec.processes`, `main`, or `geth`. In `names` and in the `groups` of a partition, `NODE/PROCESS` says the same. For `kill`, `pause`, `restart` and `partition` (docs/faults.md). For example `app`. At most 63 characters."
+                            type: string
+                            maxLength: 63
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                           pick:
                             description: "Picks among the matching nodes when the fault begins. `event-node`: the node at which `when.event` happened. `next-proposer`: the validator whose turn is next; the fault waits for a new block after which that is a matching node that runs. `most-weight`: the running validator with the most weight in the live set, or `count` of them."
                             type: string
@@ -388,7 +393,7 @@ spec:
                               - in
                               - out
                           groups:
-                            description: "For the shape `groups`: the sides, each a list of groups or nodes by name. Two sides of one node each cut only the link between these two. Not with `select`. From 2 to 16 items."
+                            description: "For the shape `groups`: the sides, each a list of groups or nodes by name. Two sides of one node each cut only the link between these two, and `[[NODE], [NODE/PROCESS]]` that to one of its processes. Not with `select`. From 2 to 16 items."
                             minItems: 2
                             maxItems: 16
                             type: array
@@ -445,7 +450,7 @@ spec:
                             description: "The node comes back without its chain and has to sync again. Needs a `duration`. Default: `false`."
                             type: boolean
                       restart:
-                        description: Shuts the selected nodes down gracefully and starts them again immediately.
+                        description: Shuts the selected nodes down gracefully and starts them again immediately, or after the commands of `run`.
                         type: object
                         properties:
                           stagger:
@@ -457,6 +462,48 @@ spec:
                             x-kubernetes-validations:
                               - rule: duration(self) <= duration('1h')
                                 message: must be at most 1h
+                          run:
+                            description: Commands that run in order in the folder of each stopped node, as those of `exec.prepare` do. They find the client's program by its name, and may contain `{home}`, `{host}`, `{name}`, `{chain}` and `{port.NAME}`. If one fails, the run is inconclusive. From 1 to 16 items.
+                            minItems: 1
+                            maxItems: 16
+                            type: array
+                            items:
+                              minItems: 1
+                              maxItems: 64
+                              type: array
+                              items:
+                                type: string
+                                minLength: 1
+                                maxLength: 4096
+                              x-kubernetes-list-type: atomic
+                            x-kubernetes-list-type: atomic
+                          files:
+                            type: object
+                            description: "Files to change before the commands run, as in `client.files`: the whole text, or fields of a TOML, JSON or .conf file. They stay changed at later starts."
+                            x-kubernetes-preserve-unknown-fields: true
+                          timeout:
+                            description: "The time limit for all commands of `run` in one node. Default: `60s`. A duration, from `100ms` to `1h`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('100ms')
+                                message: must be at least 100ms
+                              - rule: duration(self) <= duration('1h')
+                                message: must be at most 1h
+                          loses:
+                            description: What each selected node may lose in this restart, although it was final. Needs `run` or `files`.
+                            type: object
+                            properties:
+                              blocks:
+                                description: The number of its newest blocks, as in a rollback, or `all`, as in a restore. At most 3 characters.
+                                minimum: 1
+                                maximum: 1000000
+                                maxLength: 3
+                                pattern: ^all$
+                                x-kubernetes-int-or-string: true
+                            required:
+                              - blocks
                       pause:
                         description: Freezes the processes of the selected nodes until the fault ends. Their connections stay open.
                         type: object
@@ -1076,7 +1123,7 @@ spec:
                         type: object
                         properties:
                           url:
-                            description: The URL, with `http://`, of a server that is no node. Not with `node`. At most 4096 characters.
+                            description: The URL, with `http://`, of another server. Not with `node`. At most 4096 characters.
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -1119,7 +1166,7 @@ spec:
                             minLength: 1
                             maxLength: 4096
                       node:
-                        description: "The node that gets the `request`, or to which `TRELLIS_RPC_URL` leads. Default for a `command`: the first node. At most 253 characters."
+                        description: "The node, or on one machine the service, that gets the `request`, or to which `TRELLIS_RPC_URL` leads. Default for a `command`: the first node. At most 253 characters."
                         type: string
                         minLength: 1
                         maxLength: 253

@@ -1,0 +1,67 @@
+// Restarts nodes with maintenance: leaves an order with each node, which its next process carries out, and records the report as a step.
+
+import type { CommandRun } from '../../api/commands.ts'
+import type { Maintenance, MaintenanceReport } from '../../api/maintenance.ts'
+import { pause } from '../../foundation/pause.ts'
+import { commandRunOf } from '../command-runs.ts'
+import { COMMAND_START_MS } from '../run-length.ts'
+import type { ActuatorContext, FaultActuator } from './actuator.ts'
+import { outputRoom, recordedText } from './commands.ts'
+import type { Session } from './session.ts'
+import { asChainMs } from './time.ts'
+
+const POLL_MS = 250
+
+export function maintenanceActuator(
+  maintenance: Maintenance,
+  { target, processes, window, id, now }: ActuatorContext,
+  session: Session,
+): Omit<FaultActuator, 'targets'> {
+  const { record, signal } = session
+  const orders = target.maintenance!
+  // An order must be withdrawn even when the run was aborted.
+  const always = { signal: new AbortController().signal }
+  const startsWithinMs = asChainMs((target.stopsWithinMs ?? 0) + COMMAND_START_MS)
+  const known = (): CommandRun | undefined => commandRunOf(record, 'step', window.fault)
+  const restarted = new Set(window.hits?.flatMap(({ node, pid }) => (pid === null ? [] : node)))
+
+  async function awaitReport(
+    node: string,
+  ): Promise<Omit<MaintenanceReport, 'startedAt'> & Pick<CommandRun, 'startedAt'>> {
+    const deadline = now() + startsWithinMs + asChainMs(maintenance.timeoutMs)
+    for (; ; await pause(POLL_MS, signal)) {
+      // The node does not answer while it restarts.
+      const report = await orders.report(node, id, always).catch(() => undefined)
+      if (report?.endedAt) return report
+      if (now() < deadline && !signal.aborted) continue
+      const problem = signal.aborted ? 'had not ended when the run was aborted' : `got no report from ${node}`
+      return { startedAt: report?.startedAt ?? null, endedAt: now(), problem, output: '' }
+    }
+  }
+
+  return {
+    inject: async node => {
+      const failed = known()
+      if (failed && failed.exitCode !== 0) throw new Error(`it has already failed at ${failed.node}`)
+      await orders.put(node, { ...maintenance, id, endsAt: now() + startsWithinMs }, always)
+      const acted = await processes.restart(node)
+      if (acted.pid !== null) restarted.add(node)
+      // A node that another fault keeps down must not carry it out later.
+      else await orders.end(node, id, always).catch(() => {})
+      return acted
+    },
+    // So the heal begins when the commands have ended.
+    lift: async node => {
+      if (restarted.has(node)) {
+        const { output, ...report } = await awaitReport(node)
+        const text = recordedText(target.commands ?? { secrets: [] }, output, outputRoom(session.experiment))
+        const run: CommandRun = { kind: 'step', name: window.fault, node, ...report, output: text }
+        // The record has one run for all targets: the first that failed, or else the last.
+        const before = known()
+        if (!before || before.exitCode === 0)
+          record.commands = [...(record.commands ?? []).filter(other => other !== before), run]
+      }
+      await orders.end(node, id, always).catch(() => {})
+    },
+  }
+}

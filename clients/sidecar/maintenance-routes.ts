@@ -1,0 +1,35 @@
+// The routes at which a runner orders maintenance. They run programs, so a node serves them only if it has an administration token.
+import { json, Router } from 'express'
+import { maintenanceOrderSchema } from '../../api/maintenance.ts'
+import { bodyOf } from '../../runtime/http/admin.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
+import { MaintenanceFile } from '../../runtime/lifecycle/maintenance-file.ts'
+
+const PATH = '/v1/maintenance/:id'
+/** An experiment in a cluster is not larger. */
+const MAX_BODY_BYTES = 2 * 1_024 * 1_024
+
+export function maintenanceRoutes({
+  dataDir,
+  adminToken,
+}: {
+  dataDir: string
+  adminToken?: string | undefined
+}): Router {
+  const file = new MaintenanceFile(dataDir)
+  if (adminToken === undefined) return Router()
+  return Router()
+    .put(PATH, json({ limit: MAX_BODY_BYTES }), ({ body, params: { id } }, response) => {
+      file.write({ order: bodyOf(maintenanceOrderSchema, 'an order', body, id) })
+      response.json({ id })
+    })
+    .get(PATH, ({ params: { id } }, response) => {
+      const report = file.reportOn(id)
+      if (!report) throw new HttpError('not-found', `the node has not begun with an order "${id}"`)
+      response.json(report)
+    })
+    .delete(PATH, ({ params: { id } }, response) => {
+      file.remove(id)
+      response.json({ id })
+    })
+}

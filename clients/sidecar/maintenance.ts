@@ -1,0 +1,70 @@
+// Carries out the order of a `restart` before the client starts. An order is begun at most once.
+import { MAX_OUTPUT_CHARS } from '../../api/commands.ts'
+import type { MaintenanceOrder, MaintenanceReport, maintenancePlaceholders } from '../../api/maintenance.ts'
+import type { ClientStart } from '../../api/observation.ts'
+import { fill, placeholdersIn } from '../../api/placeholders.ts'
+import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import { span } from '../../foundation/format.ts'
+import { Redactor, secretsIn } from '../../foundation/redaction.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
+import { truncated } from '../../foundation/truncated.ts'
+import { MaintenanceFile } from '../../runtime/lifecycle/maintenance-file.ts'
+import type { ClientProcess } from './client-process.ts'
+
+const CUT_OFF = 'was cut off, because its node ended'
+const MAX_SHOWN_CHARS = 300
+
+type MaintainedNode = Pick<SidecarConfig, 'name' | 'dataDir' | 'client' | 'genesis'>
+type Outcome = Pick<MaintenanceReport, 'exitCode' | 'problem'>
+
+/** Returns what it has done, for the event of the start. The client starts also after a failure, so that the testnet stays usable. */
+export async function maintain(
+  config: MaintainedNode,
+  client: ClientProcess,
+): Promise<Pick<ClientStart, 'maintained'>> {
+  const file = new MaintenanceFile(config.dataDir)
+  const { order, report: earlier } = file.read() ?? {}
+  if (order && earlier?.endedAt === null)
+    file.write({ order, report: { ...earlier, endedAt: Date.now(), problem: CUT_OFF } })
+  if (!order || earlier || Date.now() > order.endsAt) return {}
+  const startedAt = Date.now()
+  file.write({ order, report: { startedAt, endedAt: null, output: '' } })
+  const redactor = new Redactor()
+  redactor.learn(secretsIn(config))
+  const shown = (text: string): string => truncated(redactor.text(text), MAX_SHOWN_CHARS)
+  const done = { files: [] as string[], commands: [] as string[], output: '' }
+  const { exitCode, problem } = await carryOut(order, config, client, done).catch(
+    (error: Error): Outcome => ({ problem: `could not be carried out: ${error.message}` }),
+  )
+  const output = redactor.text(done.output).slice(-MAX_OUTPUT_CHARS).toWellFormed()
+  const outcome = problem === undefined ? { exitCode } : { problem: shown(problem) }
+  file.write({ order, report: { startedAt, endedAt: Date.now(), ...outcome, output } })
+  return { maintained: { files: done.files, commands: done.commands.map(shown) } }
+}
+
+async function carryOut(
+  { run = [], files = {}, timeoutMs }: MaintenanceOrder,
+  { name, genesis, client: { host, ports } }: MaintainedNode,
+  client: ClientProcess,
+  done: { readonly files: string[]; readonly commands: string[]; output: string },
+): Promise<Outcome> {
+  const own = { home: client.home, host, name, chain: genesis.chainId }
+  const values = {
+    ...(own satisfies Record<(typeof maintenancePlaceholders)[number], string>),
+    ...Object.fromEntries(Object.entries(ports).map(([port, number]) => [`port.${port}`, String(number)])),
+  }
+  const unknown = placeholdersIn([run, files]).find(placeholder => !Object.hasOwn(values, placeholder))
+  if (unknown) throw new Error(`the node has no {${unknown}}`)
+  await client.changeFiles(fill(files, values))
+  done.files.push(...Object.keys(files))
+  const timeUp = AbortSignal.timeout(workLimitMs(timeoutMs))
+  for (const command of fill(run, values)) {
+    done.commands.push(command.join(' '))
+    const { code, reason, output } = await client.runWhileStopped(command, timeUp)
+    done.output += `$ ${command.join(' ')}\n${output.trimEnd()}\n`
+    if (code === 0) continue
+    if (timeUp.aborted) return { problem: `was killed after its timeout of ${span(timeoutMs)}` }
+    return typeof code === 'number' ? { exitCode: code } : { problem: reason ?? CUT_OFF }
+  }
+  return { exitCode: 0 }
+}

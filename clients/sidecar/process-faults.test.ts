@@ -1,0 +1,92 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { type TestContext, test } from 'vitest'
+import type { ProcessFault } from '../../api/host-faults.ts'
+import type { ClientConfig } from '../../api/sidecar-config.ts'
+import { threadStates } from '../../foundation/freeze.ts'
+import { thisProcess } from '../../runtime/node-process.ts'
+import { type ClientEnd, ClientProcess } from './client-process.ts'
+
+const idle = ['sleep', '600']
+const wait = { timeout: 20_000 }
+
+async function started({ onTestFinished, expect }: TestContext) {
+  const dataDir = mkdtempSync(join(tmpdir(), 'trellis-client-'))
+  const processes = ['app', 'signer'].map(name => ({ name, command: idle }))
+  const empty = { env: {}, files: {}, initial: {}, keep: [], prepare: [], ports: {}, udp: [] }
+  const config = { ...empty, processes, command: idle, stopTimeoutMs: 20_000 } as unknown as ClientConfig
+  const [changes, ends] = [[] as string[], [] as ClientEnd[]]
+  const client = new ClientProcess({
+    node: thisProcess,
+    config: { dataDir, client: config },
+    onEnd: end => ends.push(end),
+    emit: event => {
+      if (event.kind === 'process') changes.push(`${event.name} ${event.change}`)
+      if (event.kind === 'exit' && event.isConsequence) changes.push(`${event.process} followed`)
+    },
+  })
+  onTestFinished(async () => {
+    await client.stop()
+    rmSync(dataDir, { recursive: true })
+  })
+  await client.start()
+  const [app = 0, signer = 0, main = 0] = client.pids
+  return {
+    client,
+    ends,
+    pids: { app, signer, main },
+    apply: (...all: ProcessFault['does'][]) =>
+      client.faults.apply(all.map(does => ({ kind: 'process', id: does, endsAt: 1, name: 'app', does }))),
+    until: (...expected: string[]) => expect.poll(() => changes, wait).toEqual(expected),
+  }
+}
+
+test.concurrent('a process that ends without a killed one starts after it, and the others run on', async context => {
+  const { client, ends, pids, apply, until } = await started(context)
+  apply('kill')
+  await until('app killed')
+  process.kill(pids.main)
+  await until('app killed', 'main followed')
+  apply('kill')
+  apply()
+  await until('app killed', 'main followed', 'app started', 'main started')
+  context.expect(client.pids.map(pid => Object.values(pids).includes(pid))).toEqual([false, true, false])
+  context.expect(ends).toEqual([])
+
+  // The new process has never lost anything.
+  process.kill(client.pids[2]!)
+  await context.expect.poll(() => ends, wait).toMatchObject([{ signal: 'SIGTERM' }])
+})
+
+test.concurrent('a restart is made once, and a crash of its own process is a crash', async context => {
+  const { client, ends, apply, until } = await started(context)
+  apply('restart')
+  apply('restart')
+  await until('app stopped', 'app started')
+  process.kill(client.pids[0]!, 'SIGKILL')
+  await context.expect.poll(() => ends, wait).toMatchObject([{ process: 'app', signal: 'SIGKILL' }])
+})
+
+test.concurrent('a pause stops one process, and does not keep the node from shutting down', async context => {
+  const { client, pids, apply, until } = await started(context)
+  apply('pause')
+  await until('app paused')
+  context.expect([pids.app, pids.main].map(pid => threadStates(pid).includes('T'))).toEqual([true, false])
+  apply()
+  await until('app paused', 'app resumed')
+  context.expect(threadStates(pids.app)).not.toContain('T')
+  apply('pause')
+  await until('app paused', 'app resumed', 'app paused')
+  context.expect((await client.stop()).map(({ sent }) => sent)).toEqual(Array(3).fill(['SIGTERM']))
+})
+
+test.concurrent('either end of a cut may give up', async context => {
+  const { ends, pids, apply, until } = await started(context)
+  apply('cut')
+  process.kill(pids.app)
+  await until('app followed')
+  apply()
+  await until('app followed', 'app started')
+  context.expect(ends).toEqual([])
+})

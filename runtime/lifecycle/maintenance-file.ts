@@ -1,0 +1,42 @@
+// The file in which an order for maintenance outlives the process that has taken it, and in which the next one reports on it.
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { z } from 'zod'
+import { HOST_FOLDER } from '../../api/host-faults.ts'
+import { type MaintenanceReport, maintenanceOrderSchema, maintenanceReportSchema } from '../../api/maintenance.ts'
+import { tryParseJson } from '../../foundation/json.ts'
+
+const contentSchema = z.object({ order: maintenanceOrderSchema, report: maintenanceReportSchema.optional() })
+type Content = z.infer<typeof contentSchema>
+
+export class MaintenanceFile {
+  readonly #path: string
+
+  /** `dataDir`: the node's folder. */
+  constructor(dataDir: string) {
+    this.#path = join(dataDir, HOST_FOLDER, 'maintenance.json')
+  }
+
+  read(): Content | undefined {
+    return existsSync(this.#path)
+      ? contentSchema.safeParse(tryParseJson(readFileSync(this.#path, 'utf8'))).data
+      : undefined
+  }
+
+  write(content: Content): void {
+    mkdirSync(dirname(this.#path), { recursive: true, mode: 0o700 })
+    writeFileSync(`${this.#path}.new`, JSON.stringify(content), { mode: 0o600 })
+    renameSync(`${this.#path}.new`, this.#path)
+  }
+
+  /** Returns the report on this order; undefined until the node has begun with it. */
+  reportOn(id: string): MaintenanceReport | undefined {
+    const { order, report } = this.read() ?? {}
+    return order?.id === id ? report : undefined
+  }
+
+  /** Removes this order with its report. */
+  remove(id: string): void {
+    if (this.read()?.order.id === id) rmSync(this.#path, { force: true })
+  }
+}
