@@ -55,6 +55,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   /** With keys that Trellis did not give them, it cannot tell which node a validator is. The weights of the file then count. */
   let areKeysOurs = false
   let hasAccepted = false
+  let isSyncing = true
   /** The names of the validators of the height at which the chain last stood still. */
   let voters: { readonly height: number; readonly names: readonly string[] } | undefined
   let state: { readonly height: number; readonly root: string } | undefined
@@ -117,6 +118,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       const { node_info, sync_info } = await ask('status')
       const { latest_block_hash, latest_block_height, earliest_block_height } = sync_info
       oldest = Math.max(1, earliest_block_height)
+      isSyncing = sync_info.catching_up === true
       const [hash, height] = [latest_block_hash, latest_block_height]
       const about = { version: node_info.version, parameters: { chainId: node_info.network } }
       if (!hash) return { height, ...about }
@@ -128,6 +130,8 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
     },
     validators: () => (areKeysOurs ? known?.set : undefined),
     async consensus() {
+      // It has no round yet. In a state sync a Cosmos node has not even validators, and logs this request as an error.
+      if (isSyncing) return undefined
       const { round_state: state } = await ask('consensus_state')
       const height = heightOfRound(state)
       if (voters?.height !== height) {

@@ -108,8 +108,6 @@ export class StateSync {
     const { config, observer } = this.#parts
     return {
       ...api,
-      // It has no round yet, and a Cosmos node not even validators.
-      consensus: async () => (this.#running ? undefined : await api.consensus?.()),
       head: async onAnswer => {
         const head = await api.head(onAnswer)
         if (this.#lacksApplication()) return { ...head, problem: NO_APPLICATION }
