@@ -11,6 +11,8 @@ export interface ApplicationAccount {
   /** Where the key derives from a mnemonic: its words, and the path of this key. */
   readonly mnemonic?: string
   readonly hdPath?: string
+  /** On a Cosmos SDK chain with an EVM, where `address` is that of Ethereum: the same account with the chain's prefix. */
+  readonly cosmosAddress?: string
   /** Where a chain has coins instead of balances: the account's coin, as `TXID:INDEX`. */
   readonly outpoint?: string
 }

@@ -17,6 +17,15 @@ export const cosmosSettings = z
           "Fields to change in the genesis.json that the program's `init` writes, such as `app_state.slashing.params`. Objects are merged, and lists are replaced. Default: none.",
         [ANY_VALUE]: true,
       }),
+    genesisFile: z
+      .string()
+      .max(1_024)
+      .regex(/^\.{0,2}\/./, 'expected a path that begins with ./, ../ or /')
+      .meta({ title: 'a path', examples: ['./exported.json'] })
+      .optional()
+      .describe(
+        "The output of the program's `export`. The chain begins with that state at its height, and the validators of this testnet get all voting power. The path is relative to this file; in a cluster it is an absolute path in the image. Default: a new chain.",
+      ),
     gasPrice: z
       .string()
       .max(256)
@@ -31,9 +40,9 @@ export const cosmosSettings = z
       .max(40)
       .regex(/^[1-9][0-9]*$/, 'expected a whole number in quotes, like "1000000"')
       .meta({ title: 'an amount in quotes', examples: ['"1000000"'] })
-      .default('1000000')
+      .optional()
       .describe(
-        'The tokens that a validator bonds for each unit of its `weight`. By default the SDK then gives it that weight as its voting power. Every account gets a billion times as many. Raise it for a chain that needs more tokens for one unit of power.',
+        'The tokens that a validator bonds for each unit of its `weight`. Every account gets a billion times as many. Default: what one unit of voting power usually takes, which is 10^6, or 10^18 where the validators stake the coin of an EVM.',
       ),
   })
   .describe('Settings of `protocol: cosmos` (docs/cosmos.md).')

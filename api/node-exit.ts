@@ -1,7 +1,7 @@
 // The end of a process of a node: who asked for it, which signals it got, how long it took, and its last words.
 import { z } from 'zod'
 import { span } from '../foundation/format.ts'
-import { endText } from '../foundation/process-end.ts'
+import { endText, withoutUsage } from '../foundation/process-end.ts'
 import { truncated } from '../foundation/truncated.ts'
 import { lastWords, readJsonLogLine } from './json-log.ts'
 
@@ -78,7 +78,7 @@ export function describeExit({ output, words = output, limit, sent = [], tookMs 
     : sent.includes('SIGKILL')
       ? `still ran ${span(tookMs)} after ${asked}${limit ? ` (\`${limit}\`)` : ''}, and ${endText(null, 'SIGKILL', words)}`
       : `got ${asked}, and ${span(tookMs)} later ${how}`
-  const last = output.trimEnd().split('\n').slice(-MAX_OUTPUT.lines).join('\n').slice(-MAX_OUTPUT.chars)
+  const last = withoutUsage(output.trimEnd().split('\n')).slice(-MAX_OUTPUT.lines).join('\n').slice(-MAX_OUTPUT.chars)
   const reason = truncated(`${end.process ? `process ${end.process} ` : ''}${story}`, MAX_REASON_CHARS)
   return { ...facts, reason, ...(last !== '' && { output: last.toWellFormed() }) }
 }

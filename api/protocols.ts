@@ -50,7 +50,15 @@ export const MAX_FILE_CHARS = 262_144
 /** The ports of each client by name, with the numbers at which its users expect them. */
 export const usualPorts = {
   cometbft: { p2p: 26_656, api: 26_657, metrics: 26_660 },
-  cosmos: { p2p: 26_656, api: 26_657, metrics: 26_660, grpc: 9_090, rest: 1_317 },
+  cosmos: {
+    p2p: 26_656,
+    api: 26_657,
+    metrics: 26_660,
+    grpc: 9_090,
+    rest: 1_317,
+    'evm-rpc': 8_545,
+    'evm-websocket': 8_546,
+  },
   btcd: { p2p: 18_555, api: 18_556 },
   geth: { p2p: 30_303, api: 8_545, websocket: 8_546, engine: 8_551, metrics: 6_060 },
   exec: { p2p: 17_450, api: 17_451 },

@@ -49,7 +49,7 @@ export type SidecarRoster = z.infer<typeof sidecarRosterSchema>
 
 const setupStepsSchema = z.strictObject({
   /** One of clients/setup/recipes.ts, which runs first. */
-  recipe: z.strictObject({ name, program: z.string(), input: z.unknown() }).optional(),
+  recipe: z.strictObject({ name, program: z.string(), input: z.unknown(), file: z.string().optional() }).optional(),
   commands: z.array(command),
   /** The texts of the files that the commands name, by placeholder. */
   inputs: z.record(z.string(), z.string()),
@@ -116,6 +116,8 @@ const clientSchema = z.strictObject({
   /** The names of those that are UDP, and of those that applications use. */
   udp: z.array(z.string()).default([]),
   endpointPorts: z.array(z.string()).default([]),
+  /** The ports that only some programs have, each with the parameter that such a program reports. */
+  portConditions: z.record(z.string(), z.string()).optional(),
   /** In a pod, callers of these ports cannot use the closed methods. `tls`: files below `dataDir`. */
   filter: z
     .strictObject({

@@ -28,10 +28,16 @@ test.each([
   ['a sanitizer', 1, '==7==ERROR: AddressSanitizer: SEGV\n==7==ABORTING\n', ': ==7==ERROR: AddressSanitizer: SEGV'],
   ['no recovered panic', 1, '12:00:41 http: panic serving 10.0.0.1:80: nil\nError: no space\n', ': Error: no space'],
   ['an error above the usage', 1, 'Error: unknown flag\nUsage:\n  chaind start\n', ': Error: unknown flag'],
+  ['an error without a mark above the usage', 1, 'no home\nUsage:\n  chaind\n\nFlags:\n  -h  help\n', ': no home'],
   ['a line in colours', 1, '\u001b[31mERR\u001b[0m no space left\n', ': ERR no space left'],
   ['the last line without an error', 1, 'started\nno space left\n', ': no space left'],
   ['the last line after a clean end', 0, 'error: a peer left\nhalting\n', ': halting'],
   ['nothing of a silent program', 1, '', ''],
 ])('quotes %s', (_, code, written, words) => {
   expect(endText(code, null, written)).toBe(`ended with exit code ${code}${words}`)
+})
+
+test('keeps the reason at the end of a long error', () => {
+  const written = `panic: failed to execute '${'{"key":"value"}'.repeat(100)}': insufficient fee\n`
+  expect(endText(2, null, written)).toMatch(/panic: failed to execute .*….*: insufficient fee$/)
 })

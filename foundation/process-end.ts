@@ -1,4 +1,5 @@
 import { alarmPatterns, headlineOf, LOG_ENTRY } from './alarm-patterns.ts'
+import { abridged } from './truncated.ts'
 
 const MAX_WORDS_CHARS = 300
 /** An error further from the end is probably not why the process ended. */
@@ -11,14 +12,27 @@ const ERROR = /^(?:\w*error|fatal)(?: \[\w+\])?:/i
 /** Lines of a stack trace, and what Node.js writes below one. */
 const TRACE = /^(?:\s+at |\s*[}\]]?\s*$|Node\.js v\d)/
 
+/** The headings of the help that programs print beside an error. All other lines of it are indented. */
+const USAGE = { start: /^usage:\s*$/i, rest: /^(?:\s|$|[A-Z][A-Za-z ]*:\s*$|Use ".*" for more)/ }
+
+/** Returns the lines without the help for the program's flags, unless it printed nothing else. */
+export function withoutUsage(lines: readonly string[]): readonly string[] {
+  let isUsage = false
+  const others = lines.filter(line => {
+    isUsage = USAGE.start.test(line) || (isUsage && USAGE.rest.test(line))
+    return !isUsage
+  })
+  return others.some(line => line.trim() !== '') ? others : lines
+}
+
 /** Says how a process ended, and quotes its panic or the report of a sanitizer, or else its last error, or else the last line that it wrote. */
 export function endText(code: number | null, signal: string | null, output: string): string {
   const written = output.replaceAll(COLOUR, '')
   const how = signal ? `was ended by ${signal}` : `ended with exit code ${code}`
-  const lines = written.split('\n').filter(line => !TRACE.test(line))
+  const lines = withoutUsage(written.split('\n')).filter(line => !TRACE.test(line))
   const reportAt = lines.findIndex(line => !LOG_ENTRY.test(line) && FATAL_REPORTS.some(report => report.test(line)))
   const report = reportAt < 0 ? undefined : headlineOf(lines.slice(reportAt))
   const error = report ?? lines.slice(-MAX_LINES_AFTER_ERROR).findLast(line => ERROR.test(line))
   const words = ((code === 0 ? undefined : error) ?? lines.at(-1))?.trim()
-  return `${how}${words ? `: ${words.slice(0, MAX_WORDS_CHARS)}` : ''}`
+  return `${how}${words ? `: ${abridged(words, MAX_WORDS_CHARS)}` : ''}`
 }

@@ -1,15 +1,14 @@
 // Prepares a testnet's folder for its supervisor: claims the name, chooses addresses and writes the configurations.
 
-import { randomBytes } from 'node:crypto'
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
+import { hash, randomBytes } from 'node:crypto'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
 import { timeoutsOf } from '../api/exec.ts'
 import { joinTimeOf } from '../api/join-time.ts'
 import { isFinalByVotes } from '../api/promises.ts'
 import { milliCores } from '../api/quantity.ts'
 import { isService } from '../api/roles.ts'
-import type { Testnet } from '../api/testnet.ts'
+import { type Testnet, testnetSchema } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
 import { checkpointBlocks } from '../chaos/convergence.ts'
 import { exclusively, LockBusy } from '../foundation/exclusively.ts'
@@ -17,6 +16,7 @@ import { expand } from '../testnet/expand.ts'
 import { CHAIN_ID_ANNOTATION } from '../testnet/genesis.ts'
 import { processConfigs } from '../testnet/process-configs.ts'
 import { SERVICE_PROGRAM } from '../testnet/program.ts'
+import { chainDifference, GENESIS_FILE_ANNOTATION } from '../testnet/same-chain.ts'
 import { processesIn } from '../testnet/services.ts'
 import { clientPorts } from '../testnet/sidecar-config.ts'
 import type { ExpandedTestnet, ProcessSpec } from '../testnet/spec.ts'
@@ -72,7 +72,7 @@ export async function provision(
   { root, testnet: given, file, program, clientCommand, from, timeLapse, signal }: ProvisionOptions,
   progress: (text: string) => void = () => {},
 ): Promise<ProvisionedTestnet> {
-  const testnet = withSavedIdentity(root, given, from)
+  const testnet = withSavedIdentity(root, withGenesisHash(given, file), from)
   const { name } = testnet.metadata
   if (testnet.spec.suspend) {
     throw new LocalError(
@@ -121,12 +121,6 @@ export async function provision(
   return await orAsBefore(folder, kept, async () => {
     if (from) await (await import('./saved/restore.ts')).restoreData(from, folder, record)
     const configs = writeConfigs(folder, expanded, record, clientCommand)
-    if (
-      from &&
-      expanded.protocol !== 'trellis' &&
-      !configs.some(config => 'genesisHash' in config && config.genesisHash === from.manifest.genesis)
-    )
-      throw otherChain(from, 'the saved chain has another genesis file')
     await setUp(configs, signal)
     return { folder, record, resumed }
   })
@@ -139,6 +133,20 @@ function withAddressLock<T>(root: string, choose: () => Promise<T>): Promise<T> 
     if (error instanceof LockBusy) throw new LocalError('no-addresses', error.message, 'end or continue that process')
     throw fromSystemError(error, lock)
   })
+}
+
+/** Returns the testnet with the hash of its `genesisFile`, by which a later `up` notices another export under the same name. */
+function withGenesisHash(testnet: Testnet, file: string): Testnet {
+  const { metadata, spec } = testnet
+  const path = spec.chain.cosmos?.genesisFile
+  if (path === undefined) return testnet
+  try {
+    const annotation = { [GENESIS_FILE_ANNOTATION]: hash('sha256', readFileSync(resolve(dirname(file), path))) }
+    return { ...testnet, metadata: { ...metadata, annotations: { ...metadata.annotations, ...annotation } } }
+  } catch {
+    // The setup reports it if the file is needed.
+    return testnet
+  }
 }
 
 /** Returns the testnet as the saved chain needs it, from which it starts now or has started once. Throws LocalError. */
@@ -191,13 +199,13 @@ function usable(root: string, testnet: Testnet): LocalTestnet | undefined {
       `${downAdvice(name)}; --name NAME starts this one under another name`,
     )
   }
-  // Only a search reads the variations.
-  const plain = ({ spec: { variations: _, ...spec }, ...rest }: Testnet) =>
-    JSON.parse(JSON.stringify({ ...rest, spec }))
-  if (record && !isDeepStrictEqual(plain(record.testnet as Testnet), plain(testnet))) {
+  if (!record) return found
+  const kept = testnetSchema.safeParse(record.testnet).data
+  const difference = kept ? chainDifference(testnet, kept) : 'the version of Trellis'
+  if (difference) {
     throw new LocalError(
       'other-spec',
-      `${found.folder} keeps the data of another chain: a different Testnet with the name ${name}, from ${record.file}`,
+      `${found.folder} keeps the data of another chain: that of ${record.file}, which differs in ${difference}`,
       `${downAdvice(name)}; --name NAME starts this one under another name`,
     )
   }

@@ -13,8 +13,9 @@ export async function setUp(configs: readonly (NodeConfig | SidecarConfig)[], si
   if (!maker) return
   const { client, dataDir } = maker
   try {
-    const archive =
-      readSetupArchive(dataDir) ?? (await runSetup(client.setup!.steps!, { ...client, below: dataDir, signal }))
+    // The node of the setup may be new in a testnet whose data were kept.
+    const kept = configs.values().map(config => readSetupArchive(config.dataDir))
+    const archive = kept.find(Boolean) ?? (await runSetup(client.setup!.steps!, { ...client, below: dataDir, signal }))
     for (const config of configs) writeSetupArchive(config.dataDir, archive)
   } catch (error) {
     if (signal?.aborted) throw new LocalError('interrupted', 'interrupted during the setup', 'run it again')

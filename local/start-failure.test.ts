@@ -28,6 +28,12 @@ test('a very long output loses its middle, but not the panic in it', () => {
   expect([shown[1], shown[11], shown.at(-1)]).toEqual(['step 0', '… 151 more lines …', 'goroutine 99'])
 })
 
+test('the help for flags is left out, and so causes no hint about namespaces', () => {
+  const help = ['Usage:', '  chaind start [flags]', 'Flags:', '  --halt  blocks are refused from here', 'Global Flags:']
+  const shown = shownFor(['starting', ...help, '  --home', 'no genesis'], { inside: { host: '', udpPorts: [] } })
+  expect(shown.slice(1)).toEqual(['starting', 'no genesis'])
+})
+
 test.each([
   ['dial tcp: lookup example.org: no such host', true, true],
   ['dial tcp: lookup example.org: no such host', false, false],

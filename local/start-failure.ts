@@ -2,6 +2,8 @@
 import { crashesOf, type ProcessExit } from '../api/node-exit.ts'
 import { pluralIs } from '../foundation/format.ts'
 import { listed } from '../foundation/listed.ts'
+import { withoutUsage } from '../foundation/process-end.ts'
+import { abridged } from '../foundation/truncated.ts'
 import { downAdvice, needsWipe } from './advice.ts'
 import { LocalError } from './errors.ts'
 import { OPT_OUT } from './network/support.ts'
@@ -10,6 +12,7 @@ import { CRASHED_AT_START } from './restart-policy.ts'
 
 /** Of a long output, the first lines often have the complaint about a flag, and the last ones the error with its stack. */
 const SHOWN_LINES = { first: 10, last: 40 }
+const MAX_LINE_CHARS = 1_000
 /** Different states that one message lists. */
 const MAX_STATES = 5
 /** How programs say that they cannot reach another machine, or a service of this one. */
@@ -18,15 +21,16 @@ const UNREACHABLE =
 
 type StartingNode = Pick<NodeRecord, 'name' | 'state' | 'reason' | 'exits' | 'inside'>
 
-/** Returns the error for a node that cannot run. `output`: what its program has printed since its last start. */
-export function cannotRunError(testnet: string, node: StartingNode, output: readonly string[]): LocalError {
+/** Returns the error for a node that cannot run. `printed`: what its program has printed since its last start. */
+export function cannotRunError(testnet: string, node: StartingNode, printed: readonly string[]): LocalError {
+  const output = withoutUsage(printed).map(line => abridged(line, MAX_LINE_CHARS))
   const { name, reason = 'no reason given' } = node
   const crash = reason.startsWith(CRASHED_AT_START) ? crashesOf(node).at(-1) : undefined
   const cause = crash ? `${name} ${CRASHED_AT_START}: ${crashText(crash)}` : `${name} cannot run: ${reason}`
   const shown = output.every(line => cause.includes(line.trim())) ? [] : shortened(output)
   // The last words are left out where they follow anyway.
   const [, how, words] = /^(.*?exit code \d+): (.+)$/.exec(cause) ?? []
-  const message = how && shown.some(line => line.includes(words!)) ? how : cause
+  const message = how && shown.some(line => words!.split('…').every(part => line.includes(part))) ? how : cause
   const fix = needsWipe(reason) ? downAdvice(testnet) : 'correct that and run it again'
   const hint = `(Clients run in namespaces, without the internet and the programs of this machine. ${OPT_OUT} in the spec turns that off.)`
   const mayMissNetwork = node.inside !== undefined && output.some(line => UNREACHABLE.test(line))

@@ -88,6 +88,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
     ports: ports as Record<string, number>,
     udp: [...(client.udp ?? [])],
     endpointPorts: Object.keys(endpointPorts(client)),
+    ...(client.portConditions && { portConditions: client.portConditions }),
     ...(client.closedMethods && {
       filter: {
         ports: [client.endpoints.rpc, client.endpoints.websocket].flatMap(url => portsIn(url ?? '')),
@@ -116,10 +117,12 @@ function stepsOf({ node, place, launch }: PlacedClient, parts: TestnetParts): Se
     nodes: () => parts.placeholders.all(),
   }
   const named = placeholdersIn(commands).filter(name => name in documents)
+  const recipe = ({ name, input, file: written }: NonNullable<Launch['setup']>) => {
+    const [program = '', file] = absolute([programOf(node), ...(written ? [written] : [])])
+    return { name, input, program, ...(file && { file }) }
+  }
   return {
-    ...(launch.setup && {
-      recipe: { name: launch.setup.name, input: launch.setup.input, program: absolute([programOf(node)])[0]! },
-    }),
+    ...(launch.setup && { recipe: recipe(launch.setup) }),
     commands: commands.map(absolute),
     inputs: Object.fromEntries(named.map(name => [name, fileText('.json', documents[name]!() as Fields)])),
   }

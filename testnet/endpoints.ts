@@ -3,7 +3,7 @@
 import type { ApplicationAccount, ChainAccess, ChainParameters, Endpoints } from '../api/access.ts'
 import { fill } from '../api/placeholders.ts'
 import { APPLICATION_ACCOUNTS, CANARY_ACCOUNTS, seedOf, type Testnet } from '../api/testnet.ts'
-import { apiPassword, portsIn } from '../clients/presets/endpoints.ts'
+import { apiPassword, hasPort, portsIn } from '../clients/presets/endpoints.ts'
 import { clientOf } from './expand.ts'
 import { chainIdOf } from './genesis.ts'
 import { derive } from './identity.ts'
@@ -19,6 +19,7 @@ export interface NodePorts {
 export interface EndpointNode {
   readonly group: string
   readonly closedPorts?: readonly string[] | undefined
+  readonly parameters?: ChainParameters | undefined
 }
 
 /** Returns the client of the node's group; undefined for our own node without one. */
@@ -30,14 +31,16 @@ export function groupClient(testnet: Testnet, { group }: Pick<EndpointNode, 'gro
 /** Returns the endpoints without those at closed ports. `trellis` is the API that Trellis serves for every node. */
 export function nodeEndpoints(testnet: Testnet, node: EndpointNode, { host, http, client = {} }: NodePorts): Endpoints {
   const trellis = `http://${host}:${http}`
-  const templates = groupClient(testnet, node)?.endpoints
+  const program = groupClient(testnet, node)
+  const templates = program?.endpoints
   if (!templates) return { rpc: trellis, metrics: `${trellis}/metrics`, trellis }
   const values = {
     host,
     password: apiPassword(seedOf(testnet)),
     ...Object.fromEntries(Object.entries(client).map(([name, port]) => [`port.${name}`, String(port)])),
   }
-  const isOpen = (port: string): boolean => port in client && !node.closedPorts?.includes(port)
+  const isOpen = (port: string): boolean =>
+    port in client && hasPort(program, port, node.parameters) && !node.closedPorts?.includes(port)
   const open = Object.entries(templates).filter(([, template]) => portsIn(template).every(isOpen))
   return { ...Object.fromEntries(open.map(([name, template]) => [name, fill(template, values)])), trellis }
 }

@@ -6,6 +6,7 @@ import { MAX_GENESIS_ACCOUNTS, MAX_VALIDATORS } from '../genesis-limits.ts'
 import { builtInSettings } from '../settings.ts'
 import { builtInLoad, CANARY_ACCOUNTS, DAG_STACK, linkEntrySchema, MAX_NODES, MAX_STATIC_PEERS } from '../testnet.ts'
 import { attackerRules } from './attackers.ts'
+import { cosmosRules } from './cosmos.ts'
 import { joinRules } from './joins.ts'
 import { lightRules } from './light.ts'
 import { MAX_BOOTSTRAP_NODES } from './network.ts'
@@ -246,6 +247,7 @@ export const testnetRules: KindRules = {
     ...chain,
     ...protocolRules,
     ...serviceRules,
+    ...cosmosRules,
     ...unchangeableRules,
   ],
   listKeys: {

@@ -75,9 +75,15 @@ export interface Launch {
   readonly tls?: { readonly certificate: string; readonly key: string }
   /**
    * Makes files once for all nodes: the name of a recipe in clients/setup/recipes.ts, and its input as JSON. `changes`: the paths
-   * among `files` whose fields change the file that the recipe made.
+   * among `files` whose fields change the file that the recipe made. `file`: one of the user's that the recipe reads, written
+   * like a path in a command.
    */
-  readonly setup?: { readonly name: string; readonly input: unknown; readonly changes?: readonly string[] }
+  readonly setup?: {
+    readonly name: string
+    readonly input: unknown
+    readonly changes?: readonly string[]
+    readonly file?: string | undefined
+  }
   /** The arguments of each run of the client's program before the first start and again after a wipe. */
   readonly prepare?: readonly (readonly string[])[]
 }
@@ -112,6 +118,8 @@ export interface Client<Port extends string = never> {
    * are open to other pods, and a URL is not published while nothing listens at its port.
    */
   readonly endpoints: Endpoints
+  /** The ports that only some programs have, each with the parameter that the nodes of such a program report. */
+  readonly portConditions?: Readonly<Record<string, string>>
   /** The JSON-RPC methods that other pods may not call at `rpc` and `websocket`: names, or prefixes that end with `*`. */
   readonly closedMethods?: readonly string[]
   /** The id of its chain, unless a node reports the parameter `chainId`. Default: the name of the testnet. */

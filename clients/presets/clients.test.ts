@@ -9,7 +9,7 @@ const key = (digit: string) => ({ seed: digit.repeat(64), publicKey: digit.repea
 const node = (
   name: string,
   isValidator: boolean,
-): ClientNode<'engine' | 'metrics' | 'grpc' | 'rest' | 'websocket'> => ({
+): ClientNode<'engine' | 'metrics' | 'grpc' | 'rest' | 'websocket' | 'evm-rpc' | 'evm-websocket'> => ({
   name,
   password: 'a-password',
   home: `/data/${name}`,
@@ -22,7 +22,18 @@ const node = (
     validators: [{ name: 'a', publicKey: '1'.repeat(64), weight: 100 }],
   },
   keys: { network: key('2'), ...(isValidator && { validator: key('1') }) },
-  listen: { host: '127.0.0.2', p2p: 1, api: 2, engine: 3, metrics: 4, grpc: 5, rest: 6, websocket: 7 },
+  listen: {
+    host: '127.0.0.2',
+    p2p: 1,
+    api: 2,
+    engine: 3,
+    metrics: 4,
+    grpc: 5,
+    rest: 6,
+    websocket: 7,
+    'evm-rpc': 8,
+    'evm-websocket': 9,
+  },
   peers: [{ name: 'c', peerId: 'far', host: '127.0.0.3', port: 3 }],
 })
 

@@ -23,6 +23,8 @@ export interface ChainFacts {
   readonly denoms: readonly [string, ...string[]]
   /** A price such as `0.025uatom`; absent when no fee is known. */
   readonly gasPrice?: string
+  /** The coin of its EVM. It is present only if the program serves Ethereum's JSON-RPC. */
+  readonly evmDenom?: string
 }
 export const FACTS_FILE = 'config/trellis.json'
 
@@ -40,6 +42,17 @@ export const RECIPIENT_KEY = sha256(utf8ToBytes('trellis recipient'))
 export function userKeys(): HDKey[] {
   const parent = HDKey.fromMasterSeed(Uint8Array.fromHex(SEED)).derive(USER_PATH)
   return Array.from({ length: USER_ACCOUNTS }, (_, index) => parent.deriveChild(index))
+}
+
+/** Returns the accounts of Hardhat and Anvil, for a chain with an EVM. */
+export async function evmAccounts(prefix: string): Promise<(ApplicationAccount & { cosmosAddress: string })[]> {
+  const { developerAccounts } = await import('./ethereum.ts')
+  return developerAccounts()
+    .slice(0, USER_ACCOUNTS)
+    .map(each => ({
+      ...each,
+      cosmosAddress: bech32.encodeFromBytes(prefix, Uint8Array.fromHex(each.address.slice(2))),
+    }))
 }
 
 export const userAccounts = (prefix: string): ApplicationAccount[] =>

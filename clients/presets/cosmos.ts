@@ -2,7 +2,7 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { mergeLayers } from '../../api/config-layers.ts'
-import { type CosmosSettings, cosmosSettings } from '../../api/cosmos.ts'
+import type { CosmosSettings } from '../../api/cosmos.ts'
 import { usualPorts } from '../../api/protocols.ts'
 import { SNAPSHOT_INTERVALS } from '../../api/state-sync.ts'
 import type { Variations } from '../../api/variations.ts'
@@ -10,14 +10,16 @@ import type { ClientNode, Fields, GoPreset } from './client.ts'
 import { cometbft } from './cometbft.ts'
 import { textCanary } from './exec.ts'
 
-type Port = 'metrics' | 'grpc' | 'rest'
+type Port = 'metrics' | 'grpc' | 'rest' | 'evm-rpc' | 'evm-websocket'
 
 /** The input of the setup. */
 export interface CosmosSetup extends Pick<ClientNode['chain'], 'validators' | 'loadKeys' | 'maxBlockBytes'> {
   readonly chainId: string
   /** Milliseconds since the epoch. */
   readonly time: number
-  readonly settings: CosmosSettings
+  readonly settings: Omit<CosmosSettings, 'genesisFile'>
+  /** The path of the export is no part of the input, because it does not identify the chain. */
+  readonly isExport?: true
 }
 
 /** A request costs the sidecar as much as twenty signatures. */
@@ -63,8 +65,19 @@ export const cosmos: GoPreset<Port> = {
   // The version is that of the SDK and the start of the sources' hash, which a test checks.
   module: { path: './examples/cosmos/exampled', version: 'v0.55.0-4a3ec1d7', takes: '5 minutes' },
   ports: usualPorts.cosmos,
-  endpoints: { ...cometbft.endpoints, grpc: 'http://{host}:{port.grpc}', rest: 'http://{host}:{port.rest}' },
-  accounts: async ({ prefix }) => (prefix ? (await import('./cosmos-accounts.ts')).userAccounts(prefix) : []),
+  endpoints: {
+    ...cometbft.endpoints,
+    grpc: 'http://{host}:{port.grpc}',
+    rest: 'http://{host}:{port.rest}',
+    'evm-rpc': 'http://{host}:{port.evm-rpc}',
+    'evm-websocket': 'ws://{host}:{port.evm-websocket}',
+  },
+  portConditions: { 'evm-rpc': 'evmDenom', 'evm-websocket': 'evmDenom' },
+  async accounts({ prefix, evmDenom }) {
+    if (!prefix) return []
+    const { evmAccounts, userAccounts } = await import('./cosmos-accounts.ts')
+    return evmDenom ? await evmAccounts(prefix) : userAccounts(prefix)
+  },
   // The sidecar signs a transfer for it, because only a node knows the sequence and the fee.
   canary: textCanary,
   variations: {
@@ -89,7 +102,7 @@ export const cosmos: GoPreset<Port> = {
     return {
       args: ['start', '--home', node.home],
       files: { ...files, ...settings },
-      setup: { name: 'cosmos', input, changes: Object.keys(settings) },
+      setup: { name: 'cosmos', input, changes: Object.keys(settings), file: node.chain.cosmos?.genesisFile },
       // Without names, which change when a testnet is scaled.
       genesis: hashOf({ ...input, validators: input.validators.map(each => ({ ...each, name: '' })) }),
       initial: { ...(node.keys.validator && { [LAST_SIGNATURE]: { height: '0', round: 0, step: 0 } }) },
@@ -106,9 +119,17 @@ function setupInput({
   maxBlockBytes,
   cosmos,
 }: ClientNode['chain']): CosmosSetup {
-  const settings = cosmos ?? cosmosSettings.parse({})
+  const { genesisFile, ...settings } = cosmos ?? {}
   const chainId = String(settings.genesis?.chain_id ?? id)
-  return { chainId, time: genesisTime, validators, loadKeys, maxBlockBytes, settings }
+  return {
+    chainId,
+    time: genesisTime,
+    validators,
+    loadKeys,
+    maxBlockBytes,
+    settings,
+    ...(genesisFile && { isExport: true }),
+  }
 }
 
 const hashOf = (value: unknown): string => sha256(utf8ToBytes(JSON.stringify(value))).toHex()
@@ -138,6 +159,8 @@ function settingsOf(
       api: { enable: true, address: `tcp://${host}:${rest}` },
       grpc: { enable: true, address: `${grpcHost}:${grpc}` },
       'grpc-web': { enable: false },
+      // The setup turns it on if the program has an EVM. Any other ignores it.
+      'json-rpc': { address: `${host}:${listen['evm-rpc']}`, 'ws-address': `${host}:${listen['evm-websocket']}` },
       ...(firstSnapshotHeight && { 'state-sync': SNAPSHOTS }),
     },
     // With `--home` of a node, the commands of most programs need no other flags.

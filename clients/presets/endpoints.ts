@@ -1,6 +1,7 @@
 // The URLs of a client as templates, such as `http://{host}:{port.api}`. Pure.
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
+import type { ChainParameters } from '../../api/access.ts'
 import { placeholdersIn } from '../../api/placeholders.ts'
 import type { Client } from './client.ts'
 
@@ -16,6 +17,16 @@ export function usualEndpoint(port: string): string {
   const address = `{host}:{port.${port}}`
   if (port === 'ws' || port === 'websocket') return `ws://${address}`
   return `http://${address}${port === 'metrics' ? '/metrics' : ''}`
+}
+
+/** Whether the program of a node that reports these parameters has the port. */
+export function hasPort(
+  client: { readonly portConditions?: Client['portConditions'] | undefined } | undefined,
+  port: string,
+  parameters: ChainParameters = {},
+): boolean {
+  const condition = client?.portConditions?.[port]
+  return condition === undefined || condition in parameters
 }
 
 /** Returns the ports that applications use, by name. */

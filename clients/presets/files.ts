@@ -51,8 +51,8 @@ function withBigIntegers(value: unknown, change: unknown): unknown {
   )
 }
 
-/** A genesis has balances with more digits than a double keeps. */
-const parseKeepingNumbers = (text: string): Fields =>
+/** Parses JSON whose numbers may have more digits than a double keeps, as the balances of a genesis do. */
+export const parseKeepingNumbers = (text: string): Fields =>
   JSON.parse(text, (_, value, context?: { source?: string }) =>
     typeof value === 'number' && !Number.isSafeInteger(value) ? rawJson(context!.source!) : value,
   )

@@ -12,7 +12,10 @@ const genesisSchema = z.looseObject({
   chain_id: z.string(),
   app_state: z.looseObject({
     auth: z.looseObject({ accounts: z.array(z.unknown()) }),
-    bank: z.looseObject({ balances: z.array(z.unknown()) }),
+    bank: z.looseObject({
+      balances: z.array(z.unknown()),
+      denom_metadata: z.array(z.looseObject({ base: z.unknown() })).optional(),
+    }),
     staking: z.looseObject({ params: z.looseObject({ bond_denom: z.string() }) }),
     genutil: z.looseObject({}),
   }),
@@ -73,10 +76,11 @@ export function withAccounts(
     const listed = JSON.stringify(list)
     return addresses.filter(address => !listed.includes(`"${address}"`))
   }
-  const accounts = withoutListed(auth.accounts).map((address, index) => ({
+  const numbers = freeNumbers(auth.accounts)
+  const accounts = withoutListed(auth.accounts).map(address => ({
     '@type': '/cosmos.auth.v1beta1.BaseAccount',
     address,
-    account_number: String(auth.accounts.length + index),
+    account_number: numbers.next().value,
   }))
   const balances = withoutListed(bank.balances).map(address => ({ address, coins }))
   const app_state = {
@@ -87,12 +91,40 @@ export function withAccounts(
   return mergeLayers(genesis, { app_state }) as CosmosGenesis
 }
 
+/** Yields account numbers that none of the accounts has. Those of an export have gaps. */
+function* freeNumbers(accounts: readonly unknown[]): Generator<string, never> {
+  const taken = new Set(accounts.map(account => numberIn(account, 'account_number')))
+  for (let number = accounts.length; ; number++) if (!taken.has(String(number))) yield String(number)
+}
+
+/** Reads a field of an account, which a vesting account has one or two levels down. */
+const numberIn = (account: unknown, field: 'account_number' | 'sequence'): string =>
+  new RegExp(`"${field}":"?(\\d+)`).exec(JSON.stringify(account))?.[1] ?? '0'
+
+/** Returns the flags with which this account signs a gentx. Only in a chain that begins at height 1 is its number not signed. */
+export function signerFlags({ initial_height, app_state }: CosmosGenesis, address: string): string[] {
+  const account = app_state.auth.accounts.find(each => JSON.stringify(each).includes(`"${address}"`)) ?? {}
+  const number = Number(initial_height) > 1 ? numberIn(account, 'account_number') : '0'
+  const sequence = numberIn(account, 'sequence')
+  return number === '0' && sequence === '0' ? [] : ['--offline', '--account-number', number, '--sequence', sequence]
+}
+
 /** Returns the gas price that a fee module of the genesis demands, or else the first one of `minimum-gas-prices`. */
-export function gasPriceOf({ app_state: state }: CosmosGenesis, minimumGasPrices: string): string | undefined {
+export function gasPriceOf(
+  { app_state: state }: CosmosGenesis,
+  minimumGasPrices: string,
+  evmDenom?: string,
+): string | undefined {
   const coinAt = (module: string, path: readonly (string | number)[], amount: string, denom: string): string =>
     [amount, denom].map(field => valueAt(state, [module, 'params', ...path, field])).join('')
+  // The module of an EVM has the same name as the other, and other fields.
+  const market = (field: string): unknown => valueAt(state, ['feemarket', 'params', field])
+  const [evmPrice] = [market('min_gas_price'), !market('no_base_fee') && market('base_fee')]
+    .filter(price => typeof price === 'string')
+    .sort((a, b) => Number(b) - Number(a))
   const prices = [
     coinAt('feemarket', [], 'min_base_gas_price', 'fee_denom'),
+    ...(evmDenom && evmPrice ? [`${evmPrice.replace(/\.0*$/, '')}${evmDenom}`] : []),
     coinAt('globalfee', ['minimum_gas_prices', 0], 'amount', 'denom'),
     ...minimumGasPrices.split(','),
   ]

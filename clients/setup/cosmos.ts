@@ -1,6 +1,6 @@
 // Makes the genesis of a Cosmos SDK chain with the chain's own program, which alone knows its modules, addresses and defaults. The
 // nodes also get its default configuration, and a keyring with the keys of all operators.
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { basename, join } from 'node:path'
 import pLimit from 'p-limit'
@@ -14,18 +14,33 @@ import {
   type ChainFacts,
   canaryKey,
   cosmosPublicKey,
+  evmAccounts,
   FACTS_FILE,
   RECIPIENT_KEY,
   userKeys,
 } from '../presets/cosmos-accounts.ts'
-import { CHANGES_FIELD, type CosmosGenesis, changedGenesis, gasPriceOf, withAccounts } from './cosmos-genesis.ts'
+import { changedText, parseKeepingNumbers } from '../presets/files.ts'
+import { EVM_COIN, evmDenomOf, evmSettings, withCoinMetadata } from './cosmos-evm.ts'
+import { EXPORT_FIELD, EXPORT_FIX, withOwnValidators } from './cosmos-export.ts'
+import {
+  CHANGES_FIELD,
+  type CosmosGenesis,
+  changedGenesis,
+  gasPriceOf,
+  signerFlags,
+  withAccounts,
+} from './cosmos-genesis.ts'
 import { SetupError } from './error.ts'
 import type { Recipe, RecipeParts } from './recipe.ts'
 
-const [GENESIS_FILE, APP_FILE] = ['config/genesis.json', 'config/app.toml']
+const [GENESIS_FILE, APP_FILE, COMET_FILE] = ['config/genesis.json', 'config/app.toml', 'config/config.toml']
 /** Every node has its own. */
 const NODE_FILES = ['config/node_key.json', 'config/priv_validator_key.json', 'data']
 const MINIMUM_PRICES = /^minimum-gas-prices *= *"(.*)"/m
+/** The tokens of one unit of voting power, unless a program changes that. */
+const USUAL_STAKE = 1_000_000n
+/** The files of a setup have at most 64 MiB (archive.ts). */
+const MAX_EXPORT_MEBIBYTES = 60
 /** A balance in units of the stake: a thousand times the largest weight. */
 const BALANCE_STAKES = 1_000_000_000n
 /** `init` takes about a second. A program that needs much longer has probably taken the arguments for something else. */
@@ -33,40 +48,92 @@ const INIT_WITHIN_MS = 10_000
 const KEYRING = ['--keyring-backend', 'test']
 
 type Validator = CosmosSetup['validators'][number]
+type OperatedValidator = Validator & { readonly operator: string }
 
 export const setUpCosmos: Recipe = async parts => {
   const input = parts.input as CosmosSetup
   const { validators, settings, loadKeys } = input
   const path = (file: string): string => join(parts.folder, file)
-  const write = (file: string, value: unknown): void => writeFileSync(path(file), JSON.stringify(value, null, 1))
+  const write = (file: string, value: unknown): void =>
+    writeFileSync(path(file), JSON.stringify(value, null, parts.file ? 0 : 1))
+  const exported = parts.file && { ...readExport(parts.file), chain_id: input.chainId }
 
   const initial = init(parts, input.chainId)
   // While the program runs.
   const canaryKeys = Array.from({ length: CANARY_ACCOUNTS }, (_, index) => canaryKey(index))
   const ownKeys = [RECIPIENT_KEY, ...canaryKeys, ...loadKeys.map(key => Uint8Array.fromHex(key))]
   const publicKeys = [...userKeys().map(({ publicKey }) => publicKey!), ...ownKeys.map(cosmosPublicKey)]
-  const genesis = changedGenesis(await initial, { ...input, fields: settings.genesis ?? {} })
+  const usual = await initial
+  const changed = changedGenesis(exported || usual, { ...input, fields: settings.genesis ?? {} })
   const appConfig = readFileSync(path(APP_FILE), 'utf8')
+  const evmDenom = evmDenomOf(changed, appConfig)
   const minimumPrices = settings.gasPrice ?? MINIMUM_PRICES.exec(appConfig)?.[1] ?? ''
-  const gasPrice = settings.gasPrice ?? gasPriceOf(genesis, minimumPrices)
-  const { bond_denom: denom } = genesis.app_state.staking.params
+  const gasPrice = settings.gasPrice ?? gasPriceOf(changed, minimumPrices, evmDenom)
+  const { bond_denom: denom } = changed.app_state.staking.params
   // The SDK does not start without a price.
   const priceLine = `minimum-gas-prices = "${minimumPrices || `0${denom}`}"`
   writeFileSync(path(APP_FILE), `${priceLine}\n${appConfig.replace(MINIMUM_PRICES, '')}`)
+  if (evmDenom) configureEvm(parts.folder)
 
-  const operators = await forEach(validators, (validator, index) => addOperatorKey(parts, validator, index))
-  const prefix = operators[0]!.slice(0, operators[0]!.lastIndexOf('1'))
-  const feeDenom = COIN.exec(gasPrice ?? '')?.[2] ?? denom
-  const denoms: ChainFacts['denoms'] = feeDenom === denom ? [denom] : [denom, feeDenom]
-  const addresses = [...operators, ...publicKeys.map(key => bech32Address(key, prefix))]
-  const funded = withAccounts(genesis, addresses, denoms, BigInt(settings.stake) * BALANCE_STAKES)
+  const own = await forEach(validators, async (each, index) => ({
+    ...each,
+    operator: await addOperatorKey(parts, each, index),
+  }))
+  const prefix = own[0]!.operator.slice(0, own[0]!.operator.lastIndexOf('1'))
+  const { genesis, lacking } = exported ? withOwnValidators(changed, own) : { genesis: changed, lacking: own }
+  const others = new Set([COIN.exec(gasPrice ?? '')?.[2] ?? denom, evmDenom ?? denom]).difference(new Set([denom]))
+  const denoms: ChainFacts['denoms'] = [denom, ...others]
+  const addresses = [
+    ...own.map(({ operator }) => operator),
+    ...publicKeys.map(key => bech32Address(key, prefix)),
+    ...(evmDenom ? await evmAccounts(prefix) : []).map(({ cosmosAddress }) => cosmosAddress),
+  ]
+  const stake = BigInt(settings.stake ?? (evmDenom === denom ? EVM_COIN : USUAL_STAKE))
+  const balance = (evmDenom && stake < EVM_COIN ? EVM_COIN : stake) * BALANCE_STAKES
+  const funded = withAccounts(evmDenom ? withCoinMetadata(genesis, evmDenom) : genesis, addresses, denoms, balance)
   write(GENESIS_FILE, funded)
-  funded.app_state.genutil.gen_txs = await forEach(validators, each => signGentx(parts, each, funded, gasPrice))
+  funded.app_state.genutil.gen_txs = await forEach(lacking, each => signGentx(parts, each, funded, stake, gasPrice))
   write(GENESIS_FILE, funded)
 
-  const facts: ChainFacts = { chainId: genesis.chain_id, prefix, denoms, ...(gasPrice && { gasPrice }) }
+  const facts: ChainFacts = {
+    chainId: genesis.chain_id,
+    prefix,
+    denoms,
+    ...(gasPrice && { gasPrice }),
+    ...(evmDenom && { evmDenom }),
+  }
   write(FACTS_FILE, facts)
   for (const file of NODE_FILES) rmSync(path(file), { recursive: true, force: true })
+}
+
+/** @throws SetupError */
+function readExport(file: string): ConfigLayer {
+  const stats = statSync(file, { throwIfNoEntry: false })
+  if (!stats?.isFile())
+    throw new SetupError(
+      `${EXPORT_FIELD}: there is no file ${file}`,
+      'correct the path; in a cluster, the image must contain the file',
+    )
+  if (stats.size > MAX_EXPORT_MEBIBYTES * 2 ** 20)
+    throw new SetupError(
+      `${EXPORT_FIELD}: ${file} has more than ${MAX_EXPORT_MEBIBYTES} MiB`,
+      'remove its white space, or the state that the test does not need',
+    )
+  try {
+    const exported = parseKeepingNumbers(readFileSync(file, 'utf8'))
+    if (exported?.app_state) return exported
+  } catch (error) {
+    throw new SetupError(`${EXPORT_FIELD}: ${file} cannot be read as JSON: ${(error as Error).message}`, EXPORT_FIX)
+  }
+  throw new SetupError(`${EXPORT_FIELD}: ${file} has no app_state`, EXPORT_FIX)
+}
+
+function configureEvm(folder: string): void {
+  const [appFile, cometFile] = [join(folder, APP_FILE), join(folder, COMET_FILE)]
+  const [appText, cometText] = [readFileSync(appFile, 'utf8'), readFileSync(cometFile, 'utf8')]
+  const { app, comet } = evmSettings(appText, cometText)
+  writeFileSync(appFile, changedText(APP_FILE, appText, app))
+  writeFileSync(cometFile, changedText(COMET_FILE, cometText, comet))
 }
 
 /** Returns the genesis that the program writes by default. */
@@ -105,18 +172,21 @@ const OTHER_COMMANDS = "if the program's commands differ from the SDK's, write i
 /** Returns the transaction that creates the validator. The program validates the whole genesis first. */
 async function signGentx(
   { program, folder, run, input }: RecipeParts,
-  { name, publicKey, weight }: Validator,
-  { chain_id, app_state }: CosmosGenesis,
+  { name, publicKey, weight, operator }: OperatedValidator,
+  genesis: CosmosGenesis,
+  stake: bigint,
   gasPrice: string | undefined,
 ): Promise<unknown> {
-  const { settings } = input as CosmosSetup
+  const { settings, isExport } = input as CosmosSetup
+  const { chain_id, app_state } = genesis
   const file = join(folder, `${name}.gentx`)
   const key = { '@type': '/cosmos.crypto.ed25519.PubKey', key: Uint8Array.fromHex(publicKey).toBase64() }
   const words = [
-    ...['gentx', name, `${BigInt(settings.stake) * BigInt(weight)}${app_state.staking.params.bond_denom}`],
+    ...['gentx', name, `${stake * BigInt(weight)}${app_state.staking.params.bond_denom}`],
     ...['--chain-id', chain_id, '--moniker', name, '--pubkey', JSON.stringify(key), '--output-document', file],
     // These two become the memo, which must be the same whenever the setup runs.
     ...['--node-id', '0', '--ip', '0', ...(gasPrice ? ['--gas-prices', gasPrice] : []), ...KEYRING, '--home', folder],
+    ...signerFlags(genesis, operator),
   ]
   // SDK 0.47 moved the command below `genesis`, and many programs have kept it at the top.
   await run([program, 'genesis', ...words])
@@ -124,8 +194,12 @@ async function signGentx(
     .catch(error => {
       if (!(error instanceof SetupError)) throw error
       const reason = /(?:failed to validate genesis state|panic): (.*)/.exec(withoutLogQuotes(error.message))?.[1]
-      if (!reason || !settings.genesis) throw new SetupError(error.message, OTHER_COMMANDS)
-      throw new SetupError(`${basename(program)} rejects the genesis: ${reason}`, `correct \`${CHANGES_FIELD}\``)
+      const fields = [...(isExport ? [EXPORT_FIELD] : []), ...(settings.genesis ? [CHANGES_FIELD] : [])]
+      if (!reason || fields.length === 0) throw new SetupError(error.message, OTHER_COMMANDS)
+      throw new SetupError(
+        `${basename(program)} rejects the genesis: ${reason}`,
+        `correct \`${fields.join('` or `')}\``,
+      )
     })
   const transaction: unknown = JSON.parse(readFileSync(file, 'utf8'))
   rmSync(file)
@@ -137,9 +211,9 @@ const withoutLogQuotes = (text: string): string =>
   text.replace(/\berr="(.*)"$/, (_, quoted: string) => quoted.replaceAll(/\\(["\\])/g, '$1'))
 
 /** Runs one step on each core. After a failure it starts no more, and rejects when those that run have ended. */
-async function forEach<Result>(
-  validators: readonly Validator[],
-  step: (validator: Validator, index: number) => Promise<Result>,
+async function forEach<Each extends Validator, Result>(
+  validators: readonly Each[],
+  step: (validator: Each, index: number) => Promise<Result>,
 ): Promise<Result[]> {
   const errors: unknown[] = []
   const results = await pLimit(availableParallelism()).map(validators, (validator, index) =>

@@ -7,6 +7,8 @@ export interface RecipeParts {
   readonly program: string
   /** `Launch.setup.input` */
   readonly input: unknown
+  /** The absolute path of `Launch.setup.file`. */
+  readonly file?: string | undefined
   /**
    * Runs a command in the folder, with `stdin` as its standard input, and resolves with what it printed. `withinMs`
    * shortens its time, unless the file sets `exec.startTimeout`.

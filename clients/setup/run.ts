@@ -35,7 +35,7 @@ export async function runSetup({ recipe, commands, inputs }: SetupSteps, options
     }
     const run: RecipeParts['run'] = (command, stdin, withinMs = USUAL_COMMAND_TIMEOUT_MS) =>
       runStep(command, stdin, folder, options.commandTimeoutMs ?? withinMs, options)
-    if (recipe) await (await recipes[recipe.name]!())({ folder, program: recipe.program, input: recipe.input, run })
+    if (recipe) await (await recipes[recipe.name]!())({ ...recipe, folder, run })
     for (const command of commands) await run(fill(command, values))
     return pack(folder)
   } finally {

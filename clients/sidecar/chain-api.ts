@@ -88,6 +88,8 @@ export interface ChainApi {
   time?(): Promise<ClientTime | undefined>
   /** Returns what is wrong when this line of the client's output says that it has crashed, although its process lives on. */
   crashIn?(line: string): string | undefined
+  /** Returns the reason for which the client's process ended, with the field of the Testnet that corrects it, if there is one. */
+  withAdvice?(reason: string): string
   /** undefined when the client does not know it. */
   transaction(id: string): Promise<TransactionView | undefined>
   /**

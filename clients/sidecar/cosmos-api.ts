@@ -17,6 +17,13 @@ const MAX_PARAMETER_CHARS = 256
 /** What the runner submits; any other bytes are a transaction already. */
 const CANARY = /^trellis-\d+-(\d{1,2})$/
 
+/** Replaces the SDK's words for validators without power, which name a constant of its source, by the field that sets their stake. */
+const withStakeAdvice = (reason: string): string =>
+  reason.replace(
+    /validator set is empty after InitGenesis.*/,
+    'no validator has enough tokens for one unit of power: raise `spec.chain.cosmos.stake`',
+  )
+
 export function cosmosApi(parts: ChainApiParts): ChainApi {
   const { client, dataDir } = parts.config
   const url = `http://${client.host}:${client.api}`
@@ -47,10 +54,12 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
 
   return {
     ...comet,
+    withAdvice: withStakeAdvice,
     async head() {
       const { finalized: _, hash: storedHash, ...stored } = await comet.head()
-      const { prefix, denoms, gasPrice = `0${denoms[0]}` } = readFacts()
-      const about = { ...stored, parameters: { ...stored.parameters, prefix, denom: denoms[0], gasPrice, ...home } }
+      const { prefix, denoms, gasPrice = `0${denoms[0]}`, evmDenom } = readFacts()
+      const own = { prefix, denom: denoms[0], gasPrice, ...(evmDenom && { evmDenom }), ...home }
+      const about = { ...stored, parameters: { ...stored.parameters, ...own } }
       if (!storedHash) return about
       // CometBFT stores a block before the application executes it. At a halt height it never does.
       const height = Math.min(stored.height, stored.state?.height ?? 0)

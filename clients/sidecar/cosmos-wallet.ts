@@ -1,16 +1,15 @@
 // Sends bank transfers through one node of a Cosmos SDK chain. Sequences and the fee follow the node's refusals, so they recover
 // from restarts, partitions and lost answers.
-import { COIN } from '../../api/cosmos.ts'
 import type { Submission } from '../../runtime/http/view.ts'
 import { bech32Address, type ChainFacts, cosmosPublicKey, RECIPIENT_KEY } from '../presets/cosmos-accounts.ts'
 import { broadcast } from './cometbft-load.ts'
 import { askCometbft } from './cometbft-rpc.ts'
+import { feeAtPrice, requiredFee, withFeeAdvice } from './cosmos-fee.ts'
 import {
   type Coin,
   decodeAccount,
   encodeAccountRequest,
   signTransferWithFixedNonce,
-  TRANSFER_GAS_LIMIT,
   type Transfer,
 } from './cosmos-transfer.ts'
 
@@ -31,8 +30,7 @@ export class CosmosWallet {
     this.#url = url
     this.#facts = facts
     this.#recipient = bech32Address(cosmosPublicKey(RECIPIENT_KEY), facts.prefix)
-    const [, price, denom] = COIN.exec(facts.gasPrice ?? '') ?? []
-    if (denom) this.#fee = { amount: String(BigInt(Math.ceil(Number(price) * TRANSFER_GAS_LIMIT))), denom }
+    this.#fee = feeAtPrice(facts.gasPrice ?? '')
   }
 
   /** Sends one token from each of these private keys (hex) in one request. @throws Error when the node does not answer */
@@ -50,7 +48,7 @@ export class CosmosWallet {
         return this.#learn(sender, sent[index]!)
       })
     }
-    return senders.map(sender => answers.get(sender)!)
+    return senders.map(sender => withFeeAdvice(answers.get(sender)!))
   }
 
   /** Returns whether a refusal named the right value, so that another attempt may succeed. */
@@ -76,14 +74,4 @@ export class CosmosWallet {
     if (code !== 0 || !value) throw new Error(`the account ${address} cannot be read: ${log}`)
     return this.#senders.getOrInsert(key, { address, publicKey, privateKey, ...decodeAccount(value) })
   }
-}
-
-/** Reads `insufficient fees; got: 1stake required: 500uatom,20stake`. Prefers a denomination of which the accounts have funds. */
-function requiredFee(reason: string, funded: readonly string[]): Coin | undefined {
-  const [, listed = ''] = /fee.*required: ?(\S+?)[:,;]?(?:\s|$)/.exec(reason) ?? []
-  const coins = listed.split(',').flatMap(text => {
-    const [, amount, denom] = COIN.exec(text) ?? []
-    return amount && denom ? [{ amount, denom }] : []
-  })
-  return coins.find(({ denom }) => funded.includes(denom)) ?? coins[0]
 }

@@ -5,11 +5,13 @@ import { once } from 'node:events'
 import { connect, createServer, type Server } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
+import type { ChainParameters } from '../../api/access.ts'
 import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
 import { forwardConnections } from '../../foundation/forward-connections.ts'
 import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
+import { hasPort } from '../presets/endpoints.ts'
 import type { Listener } from './silence.ts'
 import { readSockets } from './socket-table.ts'
 
@@ -77,22 +79,28 @@ export function listenersOf(
 export class EndpointPorts {
   readonly #config: Pick<SidecarConfig, 'client' | 'listen' | 'dataDir'>
   readonly #closed: Set<string>
+  readonly #parameters: () => ChainParameters | undefined
   readonly #hasPorts: boolean
   #waitsUntil = Number.POSITIVE_INFINITY
 
-  constructor(config: Pick<SidecarConfig, 'client' | 'listen' | 'dataDir'>) {
+  /** `parameters` returns those that the client has reported. */
+  constructor(
+    config: Pick<SidecarConfig, 'client' | 'listen' | 'dataDir'>,
+    parameters: () => ChainParameters | undefined = () => undefined,
+  ) {
     this.#config = config
+    this.#parameters = parameters
     this.#closed = new Set(config.client.endpointPorts)
     this.#hasPorts = this.#closed.size > 0
   }
 
   get closed(): string[] {
-    return [...this.#closed]
+    return [...this.#closed].filter(name => hasPort(this.#config.client, name, this.#parameters()))
   }
 
   /** Whether all are open, or have had their time. */
   get isSettled(): boolean {
-    return (this.#hasPorts && this.#closed.size === 0) || Date.now() >= this.#waitsUntil
+    return (this.#hasPorts && this.closed.length === 0) || Date.now() >= this.#waitsUntil
   }
 
   /**
@@ -103,8 +111,8 @@ export class EndpointPorts {
     const { host, ports } = this.#config.client
     while (!hasAnswered() && !signal.aborted) await pause(SOON_MS / 2, signal)
     this.#waitsUntil = Date.now() + (this.#hasPorts ? OPEN_WITHIN_MS : RUNS_AFTER_MS)
-    while (this.#closed.size > 0 && !signal.aborted) {
-      for (const name of this.#closed) {
+    while (this.closed.length > 0 && !signal.aborted) {
+      for (const name of this.closed) {
         if (!(await isListening(host, ports[name]!))) continue
         await this.#share(name, signal)
         this.#closed.delete(name)

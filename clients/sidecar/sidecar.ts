@@ -111,6 +111,7 @@ export class Sidecar {
       new StateSync({ config, nodes: () => this.#nodes, observer: this.#observer, log, signal: this.#stopped.signal })
     this.#client = new ClientProcess({
       ...parts,
+      onEnd: end => parts.onEnd({ ...end, reason: this.#api.withAdvice?.(end.reason) ?? end.reason }),
       beforeRun: () => this.#stateSync?.configure(),
       onPrograms: faultHost.setPrograms,
       emit: event => this.#observer.events.emit(event),
@@ -157,7 +158,7 @@ export class Sidecar {
       nameOf: peer => this.#nameOf(peer),
     })
     this.#problem = new ClientProblem(this.#api, this.#watch, this.#production)
-    this.#ports = new EndpointPorts(config)
+    this.#ports = new EndpointPorts(config, () => this.#watch.parameters)
     this.#view = new ClientView({
       config,
       api: this.#api,

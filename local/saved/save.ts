@@ -49,7 +49,7 @@ export async function saveTestnet(
     const names = record.nodes.flatMap(node => (node.joins || !followsChain(node) ? [] : node.name))
     progress('waiting for one head on all nodes')
     const statuses = await oneHead(record, signal)
-    const { head, genesis } = statuses[0]!
+    const { head } = statuses[0]!
     progress(`stopping the nodes at height ${head.height}, to copy their data`)
     await whileHalted(folder, names, async () => {
       for (const node of names) await copyData(nodeDataFolder(folder, node), stagedData(staging, node), signal)
@@ -65,7 +65,6 @@ export async function saveTestnet(
       file: record.file,
       height: head.height,
       block: settledBlock(statuses),
-      genesis,
       nodes,
     }
     await packArchive(staging, { path: draft, manifest }, signal)

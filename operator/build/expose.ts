@@ -1,9 +1,15 @@
 // The objects by which applications reach a group with `expose`: who may connect, the Service, the routes to it, and the Secret.
-import { accessVariables, type ChainAccess, type Endpoints, nodeVariables } from '../../api/access.ts'
+import {
+  accessVariables,
+  type ChainAccess,
+  type ChainParameters,
+  type Endpoints,
+  nodeVariables,
+} from '../../api/access.ts'
 import type { Expose } from '../../api/expose.ts'
 import { fill } from '../../api/placeholders.ts'
 import type { Testnet, TestnetGroup } from '../../api/testnet.ts'
-import { apiPassword, portsIn } from '../../clients/presets/endpoints.ts'
+import { apiPassword, hasPort, portsIn } from '../../clients/presets/endpoints.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import type { HttpRoute, Ingress, NetworkPolicy, Secret, Service } from '../runtime/resource.ts'
 import { secret } from './configuration.ts'
@@ -39,9 +45,28 @@ export function exposedEndpoints(spec: Testnet['spec'], group: TestnetGroup): Ma
   )
 }
 
+/** Returns the names of those that the group's program is known to have, by the parameters that its nodes report. */
+export function knownEndpoints(spec: Testnet['spec'], group: TestnetGroup, parameters?: ChainParameters): string[] {
+  const client = clientOf({ spec }, group)?.client
+  return [...exposedEndpoints(spec, group)].flatMap(([name, { portName }]) =>
+    hasPort(client, portName, parameters) ? name : [],
+  )
+}
+
+/** What only the Secret has. */
+interface UrlFacts {
+  readonly password?: string
+  readonly parameters?: ChainParameters
+}
+
 /** Returns the URLs of the group's Service. They contain a password only if one is given. */
-export const serviceUrls = (input: Input, group: Group, password?: string): Endpoints =>
-  urlsAt(`${groupObject(input.expanded.name, group.name)}.${input.namespace}.svc`, input, group, password)
+export const serviceUrls = (input: Input, group: Group, facts: UrlFacts = {}): Endpoints =>
+  knownUrlsAt(`${groupObject(input.expanded.name, group.name)}.${input.namespace}.svc`, input, group, facts)
+
+function knownUrlsAt(host: string, input: Input, group: Group, { password, parameters }: UrlFacts): Endpoints {
+  const urls = urlsAt(host, input, group, password)
+  return Object.fromEntries(knownEndpoints(input.spec, group.spec, parameters).map(name => [name, urls[name]!]))
+}
 
 /** Returns the URLs of the endpoints of a group at this host. */
 export function urlsAt(
@@ -142,11 +167,11 @@ export const exposeRoutes = (
 /** Has the variables of `trellis env`, with the URLs of the Service, and those of the group's nodes. */
 export function environmentOf(input: Input, group: Group, chain: ChainAccess): Secret {
   const { name, seed } = input.expanded
-  const password = apiPassword(seed)
+  const facts = { password: apiPassword(seed), parameters: chain.parameters }
   const nodes = group.nodes.slice(0, MAX_LISTED_NODES).map(node => ({
     name: node.name,
-    endpoints: urlsAt(nodeHost(name, node.name, input.namespace), input, group, password),
+    endpoints: knownUrlsAt(nodeHost(name, node.name, input.namespace), input, group, facts),
   }))
-  const variables = { ...accessVariables(chain, serviceUrls(input, group, password)), ...nodeVariables(nodes) }
+  const variables = { ...accessVariables(chain, serviceUrls(input, group, facts)), ...nodeVariables(nodes) }
   return secret(metadataOf(input, group, undefined, environmentSecret(name, group.name)), variables)
 }

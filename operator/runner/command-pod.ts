@@ -4,7 +4,7 @@ import type { UserCommand } from '../../api/commands.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { COMMAND_START_MS } from '../../chaos/run-length.ts'
 import type { CommandEnd } from '../../chaos/runner/target.ts'
-import { exposedEndpoints } from '../build/expose.ts'
+import { knownEndpoints } from '../build/expose.ts'
 import { environmentSecret } from '../build/names.ts'
 import { withoutRights } from '../build/security.ts'
 import type { Pod } from '../runtime/resource.ts'
@@ -31,7 +31,7 @@ export function commandPod({ name, command, testnet, node, runner }: CommandPodI
   const own = spec.groups.find(group => group.name === node.group)!
   const groups = [...spec.groups.filter(group => group.expose && group !== own), own]
   // The kubelet copies these from the Secret's variables of the node, so that no password is in the pod.
-  const urls = [...exposedEndpoints(spec, own).keys()].map(endpoint => {
+  const urls = knownEndpoints(spec, own).map(endpoint => {
     const [ofNode] = Object.keys(toVariables(`${node.name} `, { [endpoint]: '' }, ' url'))
     return [endpoint, `$(${ofNode})`]
   })

@@ -43,7 +43,7 @@ describe('an exposed group', () => {
   test.each<[name: string, chain: object, ports: number[], client?: object]>([
     ['geth', { execution: 'geth' }, [8545, 8546]],
     ['CometBFT', { protocol: 'cometbft' }, [26_657]],
-    ['Cosmos', { protocol: 'cosmos' }, [26_657, 9090, 1317]],
+    ['Cosmos', { protocol: 'cosmos' }, [26_657, 9090, 1317, 8545, 8546]],
     ['btcd', { protocol: 'bitcoin' }, [18_556]],
     ['any program', { protocol: 'exec' }, [17_451, 9001], { exec }],
   ])('of %s opens only the ports of applications', (_, chain, numbers, ...[client]) => {
@@ -74,6 +74,17 @@ describe('an exposed group', () => {
     const rounds = answering({ chainId: 'mine-1', prefix: 'mine' })
     const chain = await new ChainAccesses().of({ ...ofClient({ protocol: 'cosmos' }).world(), rounds })
     expect([chain?.chainId, chain?.accounts[0]?.address]).toEqual(['mine-1', expect.stringMatching(/^mine1/)])
+  })
+
+  test.each([
+    [{}, false],
+    [{ evmDenom: 'aevm' }, true],
+  ])('of a Cosmos chain whose nodes report %j has the URL of an EVM in its Secret: %s', async (parameters, hasUrl) => {
+    const cluster = ofClient({ protocol: 'cosmos' })
+    const rounds = answering({ prefix: 'mine', ...parameters })
+    const chain = await new ChainAccesses().of({ ...cluster.world(), rounds })
+    const { data } = applied(plan(cluster, { chain }), 'Secret', 't-m.env') as Secret
+    expect('TRELLIS_EVM_RPC_URL' in data!).toBe(hasUrl)
   })
 
   test('cannot route an endpoint that it does not have', () => {

@@ -26,7 +26,18 @@ const CLOSED = 'is closed to other pods'
 const AUTH = 'trellis:a-password'
 /** No testnet of another test has this address. */
 const host = '127.0.0.44'
-const listen = { host, p2p: 24_440, api: 24_441, websocket: 24_442, engine: 24_443, metrics: 24_444, grpc: 0, rest: 0 }
+const listen = {
+  host,
+  p2p: 24_440,
+  api: 24_441,
+  websocket: 24_442,
+  engine: 24_443,
+  metrics: 24_444,
+  grpc: 0,
+  rest: 0,
+  'evm-rpc': 0,
+  'evm-websocket': 0,
+}
 
 /** Returns the commands, the files and the closed methods of a node of a preset that is code. */
 async function launchOfCode(name: ClientName, home: string) {

@@ -36,6 +36,10 @@ test('ends a program that takes `init` for a start', async () => {
   await expectRefusal({ client: { command: './daemon' } }, 'did not end within 10 s', ...NO_CHAIN)
 })
 
+test.skipIf(!program)('names `stake` when a unit of power needs more tokens', () =>
+  expectRefusal({ cosmos: { stake: '1' } }, 'raise `spec.chain.cosmos.stake`'),
+)
+
 describe.skipIf(!program)('an app_state', () => {
   const withState = (app_state: object) => ({ cosmos: { genesis: { app_state } } })
 

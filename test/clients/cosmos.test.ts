@@ -45,7 +45,7 @@ exec ${program} "$@"`
   test('has funded the accounts that `env` prints', async () => {
     const { chainId, parameters, endpoints, accounts } = await envOf(cli)
     expect({ chainId, ...parameters }).toMatchObject({ chainId: 'net', prefix: 'mine', denom: 'umine' })
-    expect(Object.keys(endpoints)).toEqual(expect.arrayContaining(['rpc', 'websocket', 'grpc', 'rest', 'metrics']))
+    expect(Object.keys(endpoints)).toEqual(['rpc', 'websocket', 'metrics', 'grpc', 'rest', 'trellis'])
     const { address, mnemonic, hdPath } = accounts.at(-1)!
     expect(await getJson(`${endpoints.rest}/cosmos/bank/v1beta1/balances/${address}`)).toMatchObject({
       balances: [{ denom: 'umine', amount: '1000000000000000' }],

@@ -75,7 +75,7 @@ describe('a saved testnet of CometBFT', { skip: !(await hasClient('cometbft')) }
         'net.tgz',
         withCount('count: 2, client: { preset: cometbft, files: { config/genesis.json: { initial_height: "9" } } }'),
       ],
-      'another genesis file',
+      'the genesis in `client.files`',
     ],
     [
       'whose block the nodes lack',

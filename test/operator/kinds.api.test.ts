@@ -77,6 +77,18 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
   )
 
   test.each([
+    ['./exported.json', 422],
+    ['/exported.json', 201],
+  ])('a Testnet with the genesisFile %s, which is read in a pod, gets %i', async (genesisFile, expected) => {
+    const [, document] = documents.find(([file]) => file === 'clients/cosmos.yaml')!
+    const chain = { protocol: 'cosmos', cosmos: { genesisFile } }
+    const spec = { ...document.spec, chain, image: 'registry.example.com/client:1' }
+    const { status, body } = await create({ ...document, spec }, 'Testnet')
+    expect(status, body.message).toBe(expected)
+    if (status === 422) expect(body.message).toContain('copy the file into the image')
+  })
+
+  test.each([
     ['no action', experiment({}), 'exactly one thing'],
     ['two actions', experiment({ ...halves, kill: {} }), 'exactly one thing'],
     ['a share and a number', experiment({ kill: {}, select: { percent: '30%', count: 1 } }), 'keep one of the two'],

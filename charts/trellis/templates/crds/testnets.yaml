@@ -226,18 +226,26 @@ spec:
                           type: object
                           description: "Fields to change in the genesis.json that the program's `init` writes, such as `app_state.slashing.params`. Objects are merged, and lists are replaced. Default: none."
                           x-kubernetes-preserve-unknown-fields: true
+                        genesisFile:
+                          description: "The output of the program's `export`. The chain begins with that state at its height, and the validators of this testnet get all voting power. The path is relative to this file; in a cluster it is an absolute path in the image. Default: a new chain. A path, such as `./exported.json`. At most 1024 characters."
+                          type: string
+                          maxLength: 1024
+                          pattern: ^\.{0,2}\/.
                         gasPrice:
                           description: "The gas price that the nodes demand and Trellis' transfers pay. All accounts get funds in its denomination. Default: that of the genesis or of the program's app.toml, if there is one. A price, such as `0.025uatom`. At most 256 characters."
                           type: string
                           maxLength: 256
                           pattern: ^([0-9]+(?:\.[0-9]+)?)([a-zA-Z][a-zA-Z0-9/:._-]{2,127})$
                         stake:
-                          default: "1000000"
-                          description: 'The tokens that a validator bonds for each unit of its `weight`. By default the SDK then gives it that weight as its voting power. Every account gets a billion times as many. Raise it for a chain that needs more tokens for one unit of power. Default: `1000000`. An amount in quotes, such as `"1000000"`. At most 40 characters.'
+                          description: 'The tokens that a validator bonds for each unit of its `weight`. Every account gets a billion times as many. Default: what one unit of voting power usually takes, which is 10^6, or 10^18 where the validators stake the coin of an EVM. An amount in quotes, such as `"1000000"`. At most 40 characters.'
                           type: string
                           maxLength: 40
                           pattern: ^[1-9][0-9]*$
                       description: "Settings of `protocol: cosmos` (docs/cosmos.md)."
+                      x-kubernetes-validations:
+                        - rule: "!has(self.genesisFile) || self.genesisFile.startsWith('/')"
+                          message: "is read in a pod: copy the file into the image, and write its absolute path there"
+                          fieldPath: .genesisFile
                     promises:
                       type: object
                       properties:

@@ -1,0 +1,76 @@
+// Decides whether a Testnet can continue the data of an earlier one: those that were kept, and those that were saved. Pure.
+import { sha256 } from '@noble/hashes/sha2.js'
+import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
+import { roleWords } from '../api/roles.ts'
+import type { Testnet } from '../api/testnet.ts'
+import { listed } from '../foundation/listed.ts'
+import { expand } from './expand.ts'
+import { clientPorts, sidecarConfigs } from './sidecar-config.ts'
+import type { ExpandedTestnet } from './spec.ts'
+
+/** The hash of the content of `chain.cosmos.genesisFile`. It is absent when the file is gone, because only a new chain needs it. */
+export const GENESIS_FILE_ANNOTATION = 'trellis.dev/genesis-file'
+
+/** Values by the words for them. One that either testnet lacks is not compared. */
+type ChainParts = ReadonlyMap<string, unknown>
+
+/** Returns the words for what makes the two testnets different chains; undefined when the data of one fit the other. */
+export function chainDifference(testnet: Testnet, earlier: Testnet): string | undefined {
+  const [own, other] = [chainOf(testnet), chainOf(earlier)]
+  const differing = (parts: 'fixed' | 'inputs'): string[] =>
+    [...other[parts]].flatMap(([what, value]) => {
+      const ownValue = own[parts].get(what)
+      return ownValue === undefined || value === undefined || hashOf(ownValue) === hashOf(value) ? [] : what
+    })
+  const inputs = own.genesis === other.genesis ? undefined : differing('inputs')
+  const all = [...differing('fixed'), ...(inputs?.length === 0 ? ['the genesis file'] : (inputs ?? []))]
+  return all.length > 0 ? listed(all) : undefined
+}
+
+/** `fixed` must be equal. `inputs` only explain why `genesis` differs, because not every client has all of them in its genesis. */
+function chainOf(testnet: Testnet): { genesis: string; fixed: ChainParts; inputs: ChainParts } {
+  const expanded = expand(testnet)
+  const { genesis, protocol, cosmos, nodes, seed } = expanded
+  const { validators, accounts, blockIntervalMs, ...rules } = genesis
+  const clients = testnet.spec.groups.flatMap(({ client }) => client ?? [])
+  // A Testnet in another folder has other paths to the same scripts.
+  const setups = clients.flatMap(({ exec }) => exec?.setup?.map(words => words.map(withoutFolder)) ?? [])
+  const genesisFiles = clients.flatMap(({ files }) => Object.entries(files).filter(([path]) => /genesis/i.test(path)))
+  return {
+    genesis: hashOf([protocol === 'trellis' && genesis, genesisOfClients(expanded)]),
+    fixed: new Map<string, unknown>([
+      ['the protocol', protocol],
+      ['the seed', seed],
+      ['the content of `genesisFile`', testnet.metadata.annotations?.[GENESIS_FILE_ANNOTATION]],
+      ['the genesis in `client.files`', distinct(genesisFiles).sort()],
+      ['the commands of `exec.setup`', distinct(setups)],
+      ...nodes.map(
+        ({ name, role, client }) => [`the kind of node ${name}`, [roleWords(role)[0], client?.client.name]] as const,
+      ),
+    ]),
+    inputs: new Map<string, unknown>([
+      ['the validators', validators],
+      ['the funded accounts, which include those of the load', accounts],
+      ['the block interval', blockIntervalMs],
+      ['the rules in `spec.chain`', { rules, cosmos }],
+    ]),
+  }
+}
+
+/** Returns the hashes of the genesis that the presets write. No genesis has an address or a path in it, so any will do. */
+function genesisOfClients(expanded: ExpandedTestnet): string[] {
+  if (expanded.protocol === 'trellis') return []
+  const portsOf = clientPorts(expanded, true)
+  const address = { host: '127.0.0.1', p2p: 1, http: 2, admin: 3 }
+  const configs = sidecarConfigs(expanded, {
+    direct: true,
+    addresses: new Map(expanded.nodes.map(({ name }) => [name, { ...address, client: portsOf(name) }])),
+    dataDirOf: () => '/data',
+    commandOf: (_, command) => [...command],
+  })
+  return distinct(configs.map(({ genesisHash }) => genesisHash)).sort()
+}
+
+const withoutFolder = (word: string): string => word.replace(/^\.{0,2}\/(.*\/)?/, '')
+const distinct = (values: readonly unknown[]): string[] => [...new Set(values.map(hashOf))]
+const hashOf = (value: unknown): string => bytesToHex(sha256(utf8ToBytes(JSON.stringify(value))))
