@@ -50,6 +50,7 @@ test.each([
   ['{name: a, duration: 20s, disk: {damage: {file: "**/*.log", how: truncate, at: 90%}}}'],
   ['{name: a, duration: 20s, select: {roles: [validator]}, kill: {}}'],
   ['{name: a, replace: {args: [], keep: true}}'],
+  ['{name: a, upgrade: {height: 9}}\n    - {name: b, when: {after: a}, duration: 9s, kill: {}}'],
   ['{name: a, replace: {command: x}}\n    - {name: b, at: 5s, duration: 20s, pause: {}}'],
   ['{name: a, duration: 20s, bandwidth: {rate: 1Mbit/s}}\n    - {name: b, duration: 20s, loss: {percent: 5%}}'],
 ])('accepts %s', faults => expect(problemsOf(document(faults))).toEqual([]))
@@ -93,6 +94,18 @@ test.each([
   ['{name: a, duration: 23h, kill: {stagger: 50m}}', 'with 4 targets the fault ends 91800s after the start'],
   ['{name: a, duration: 1s, replace: {command: x, keep: true}}', 'replace.keep: cannot be combined with a duration'],
   ['{name: a, replace: {image: x, args: [y]}}', 'nodes on this machine have no images'],
+  ['{name: a, upgrade: {command: x}}', 'does not say where the nodes halt'],
+  ['{name: a, duration: 9s, upgrade: {height: 9}}', 'does not apply to an upgrade'],
+  ['{name: a, upgrade: {height: 9, vote: reject}}', 'applies only to a `plan`'],
+  ['{name: a, upgrade: {height: 9, args: [], backWithin: 9s}}', 'applies only to nodes that restart by themselves'],
+  [
+    '{name: a, duration: 9s, kill: {}}\n    - {name: b, when: {after: a}, upgrade: {args: []}}',
+    'names no upgrade above',
+  ],
+  [
+    '{name: a, upgrade: {plan: v2, args: []}}\n    - {name: b, when: {after: a}, upgrade: {args: []}}',
+    'changes its build',
+  ],
   ['{name: a, duration: 1s, replace: {}}', 'does not name the other build'],
   [
     '{name: a, replace: {command: x}}\n    - {name: b, duration: 9s, replace: {command: y}}',

@@ -205,10 +205,11 @@ function clocksOf(all: readonly CompiledFault[]): ReadonlyMap<string, string> {
   const byName = new Map(all.map(compiled => [compiled.fault.name, compiled]))
   const clockOf = ({ fault }: CompiledFault): string =>
     clocks.getOrInsertComputed(fault.name, () => {
-      const { after, height, event } = fault.when ?? {}
+      const { after, height, event, halt } = fault.when ?? {}
       const before = after && byName.get(after.fault)
       if (
         event ||
+        halt ||
         fault.select.pick === 'next-proposer' ||
         (before && (height || staggerOf(before) > 0 || before.traits.step))
       )

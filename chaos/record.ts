@@ -110,6 +110,8 @@ export const testnetFactsSchema = z.object({
   triggersBlocks: z.boolean().optional(),
   /** Present when the clients may run an application that accepts the canary transactions, but has no use for them. */
   guessesTransactions: z.literal(true).optional(),
+  /** Present when the sidecars can propose an upgrade, and vote on it. */
+  takesProposals: z.literal(true).optional(),
   /** Longest one-way delay between two regions, with its jitter; 0 when absent. */
   latencyMs: millis.optional(),
   nodes: z.array(runNodeSchema).min(1).max(MAX_RUN_NODES),
@@ -203,6 +205,8 @@ const windowSchema = z.object({
     .optional(),
   /** For a reorg: the last common block, and the tips of both branches once they are complete. */
   reorg: z.object({ fork: ref, lost: ref.optional(), won: ref.optional() }).optional(),
+  /** For an upgrade with a plan: the height at which each target said at the end that it had applied it; 0 when it had not. */
+  applied: z.array(z.object({ node, height })).max(MAX_RUN_NODES).optional(),
   /** For attacks: what each attacker reported at the end. */
   attacks: z.array(attackReportSchema.extend({ node })).max(MAX_RUN_NODES).optional(),
   /** Counters of the nodes with link rows at the end of the window, without links that carried no bytes. */
@@ -216,6 +220,8 @@ const startSchema = z.object({
   cause: z.object({ at: millis, node: node.optional(), height: height.optional() }).optional(),
   /** `height`: of the block that a next proposer was to propose. */
   picked: z.object({ nodes: z.array(node).max(MAX_RUN_NODES), height: height.optional() }).optional(),
+  /** For an upgrade: the height of its halt, its plan, and the transaction that proposed it. */
+  upgrade: z.object({ height, plan: text.optional(), transaction: text.optional() }).optional(),
   /** Why it could not begin. */
   failure: message.optional(),
 })

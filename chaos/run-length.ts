@@ -4,7 +4,7 @@ import { hasRotation } from '../api/promises.ts'
 import { blocksToFinalize, checkpointBlocks } from './convergence.ts'
 import { stagesOf, timeInStage } from './experiment/stages.ts'
 import type { Experiment } from './experiment/values.ts'
-import { type CompiledFault, endOf, lengthOf } from './link-rules.ts'
+import { type CompiledFault, endOf, untilHealOf } from './link-rules.ts'
 import type { TestnetFacts } from './record.ts'
 
 /** Longest fault: nodes refuse link rows that end later. */
@@ -92,6 +92,14 @@ export function longestWaitMs({ fault }: CompiledFault, all: readonly CompiledFa
   return withinMs ?? usualWaitMs(pace) + Math.max(0, endOf(timed) - (fault.stage?.atMs ?? 0))
 }
 
+/** Returns how long an upgrade waits for its vote and its halts, in milliseconds; 0 for other faults. Any of those may delay it. */
+export function haltWithinMs({ traits }: CompiledFault, all: readonly CompiledFault[], pace: Pace): number {
+  if (!traits.awaitsHalt) return 0
+  const { height = 0, withinMs } = traits.awaitsHalt
+  const usualMs = LATE_HEIGHT_FACTOR * (height * pace.blockIntervalMs + usualWaitMs(pace)) + endOf(all)
+  return withinMs ?? Math.min(MAX_FAULT_MS, usualMs)
+}
+
 /** Returns when each fault begins at the latest, by its name: milliseconds after the start of the injection phase. */
 export function latestStarts(
   experiment: Pick<Experiment, 'heal'>,
@@ -100,14 +108,14 @@ export function latestStarts(
 ): ReadonlyMap<string, number> {
   const starts = new Map<string, number>()
   let stageAtMs = 0
-  const endMs = (compiled: CompiledFault): number => startOf(compiled) + lengthOf(compiled) + ALLOWANCE_MS
+  const endMs = (compiled: CompiledFault): number => startOf(compiled) + untilHealOf(compiled) + ALLOWANCE_MS
   const startOf = (compiled: CompiledFault): number => {
     const { name, when, select } = compiled.fault
     if (starts.has(name)) return starts.get(name)!
     const before = all.find(({ fault }) => fault.name === when?.after?.fault)
     const since = before ? Math.max(endMs(before), startOf(before) + (when?.after?.periodMs ?? 0)) : stageAtMs
     const awaited = since + (when ? longestWaitMs(compiled, all, pace) + when.delayMs : timeInStage(compiled.fault))
-    const due = awaited + (compiled.traits.extraMs ?? 0)
+    const due = awaited + haltWithinMs(compiled, all, pace) + (compiled.traits.extraMs ?? 0)
     starts.set(name, Math.min(MAX_FAULT_MS, due + (select.pick === 'next-proposer' ? usualWaitMs(pace) : 0)))
     return starts.get(name)!
   }

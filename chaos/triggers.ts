@@ -107,7 +107,7 @@ export function triggerText(fault: ExperimentFault, nodes: readonly RunNode[]): 
 
 function whenText(
   fault: ExperimentFault,
-  { after, height, event, delayMs }: Trigger,
+  { after, height, event, delayMs, halt }: Trigger,
   nodes: readonly RunNode[],
 ): string {
   const first = delayMs > 0 ? `${span(delayMs)} after` : 'when'
@@ -115,7 +115,10 @@ function whenText(
   const awaited = event
     ? `${watchedText(fault, nodes, 'any node', 'one of')} ${eventTypes[event].did}`
     : height && `height ${height} is reached`
-  return awaited ? `${first} ${awaited}${ended ? `, once ${ended}` : ''}` : `${first} ${ended}`
+  const text = awaited ? `${first} ${awaited}${ended ? `, once ${ended}` : ''}` : ended && `${first} ${ended}`
+  if (!halt) return text ?? ''
+  const start = text ?? (delayMs > 0 && `after ${span(delayMs)}`)
+  return start ? `${start}, and once its targets have halted` : 'when its targets have halted'
 }
 
 /** Names the nodes at which the fault's event counts: one by its name, `all` for the whole testnet, or else `some` and a list. */

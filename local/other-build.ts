@@ -1,4 +1,4 @@
-// Another build of a node, for the fault `replace`: the same keys, data and configuration, but another program or other arguments.
+// Another build of a node, for `replace` and `upgrade`: the same keys, data and configuration, but another program or other arguments.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'

@@ -62,6 +62,7 @@ export function testnetFacts(
       (promises.blocks === 'lottery' &&
         nodes.every(({ weight, client }) => weight === 0 || client?.client.isTriggered)),
     ...(nodes.some(getsKeyValues) && { guessesTransactions: true }),
+    ...(nodes.every(({ client }) => client?.client.api === 'cosmos') && { takesProposals: true }),
     latencyMs: Math.max(0, ...links.map(({ link: { delayMs = 0, jitterMs = 0 } }) => delayMs + jitterMs)),
     ...(attackers.length > 0 && {
       attackers: attackers.map(node => node.name),

@@ -72,7 +72,7 @@ const when = z.strictObject({
   after: name
     .optional()
     .describe(
-      'Waits for the end of this fault, or of its last repetition. A `height` or an `event` is awaited from then on.',
+      'Waits for the end of this fault, or of its last repetition. An `upgrade` ends when all its targets have it. A `height` or an `event` is awaited from then on.',
     ),
   height: z
     .int()

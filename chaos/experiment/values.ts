@@ -42,6 +42,8 @@ export interface Trigger {
   /** Time limit for the height or the event. */
   readonly withinMs?: number | undefined
   readonly delayMs: number
+  /** After all that, it waits until its targets halt for an upgrade. */
+  readonly halt?: true
 }
 
 /** Marks one of the faults that `repeat` makes. The runner treats it like any other. */
@@ -201,12 +203,15 @@ function resolveFault(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFau
   const { percent: share, process: _, ...criteria } = spec.select ?? {}
   if (criteria.names) criteria.names = criteria.names.map(nodeIn)
   const duration = durationOf(spec)
+  const [atMs, action] = [milliseconds(spec.at ?? '0s'), resolveAction(spec)]
+  const written = spec.when && resolveTrigger(spec.when, all)
+  const when = traitsOf(action).awaitsHalt ? ({ delayMs: atMs, ...written, halt: true } as const) : written
   return {
     name: spec.name,
-    atMs: milliseconds(spec.at ?? '0s'),
-    ...(spec.when && { when: resolveTrigger(spec.when, all) }),
+    atMs,
+    ...(when && { when }),
     durationMs: duration === undefined ? null : milliseconds(duration),
     select: { ...criteria, ...(share !== undefined && { share: percentage(share) }) },
-    action: resolveAction(spec),
+    action,
   }
 }

@@ -64,6 +64,8 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = FaultA
   /** Returns its fields with the absolute paths of the user's programs that they name. */
   withPrograms?(fields: z.infer<Schema>, find: ProgramFinder): z.infer<Schema>
 
+  /** Waits for what the fault itself needs, after its `when`. Resolves with the reason if it cannot begin, and never rejects. */
+  begin?(fault: CompiledFault<Action>, session: Session): Promise<string | undefined>
   /** Runs the fault from its start to its end, and fills in `run.window`. It continues from that window, and never rejects. */
   act(fault: CompiledFault<Action>, run: FaultRun): Promise<void>
   /** Ends what an earlier run may have left that has no lease. It is called before every run, also one without this fault. */

@@ -2,35 +2,23 @@
 // findings: a release that does not start fails them.
 
 import { z } from 'zod'
-import { image } from '../../api/pod-settings.ts'
-import { span } from '../../foundation/format.ts'
-import { highestHead } from '../convergence.ts'
-import { staggerOf } from '../link-rules.ts'
 import type { Build } from '../runner/target.ts'
-import type { RunHistory, Window } from '../verdict/history/history.ts'
-import { highestSoFar } from '../verdict/history/rounds.ts'
+import {
+  buildFields,
+  buildServerRules,
+  haltStory,
+  localBuildRules,
+  namesBuild,
+  withBuildPrograms,
+} from './families/builds.ts'
 import { processEffect } from './families/process-effect.ts'
 import type { Stagger } from './families/processes.ts'
 import { holdProcesses, stagger, staggered } from './families/processes.ts'
 import type { FaultType } from './fault-type.ts'
-import { haltsOf, hitsAllValidators } from './upgrade-halts.ts'
 
 const schema = z.strictObject({
   stagger,
-  command: z
-    .string()
-    .min(1)
-    .max(4_096)
-    .optional()
-    .describe('On one machine: the other binary, a name in PATH or a path relative to this file.'),
-  image: image.optional().describe('On Kubernetes, where it is required: the other container image.'),
-  args: z
-    .array(z.string().min(1).max(4_096))
-    .max(63)
-    .optional()
-    .describe(
-      'On one machine only: arguments that replace `client.args`. They follow those of the preset or of `exec.command`.',
-    ),
+  ...buildFields,
   keep: z
     .boolean()
     .optional()
@@ -41,21 +29,21 @@ const schema = z.strictObject({
 
 export const replaceFault: FaultType<typeof schema, Stagger & Build & { readonly kind: 'replace' }> = {
   meaning:
-    'Restarts the selected nodes with another build and the same keys and data, to test an upgrade. They return to their own build when the fault ends. Needs `command`, `image` or `args`.',
+    'Restarts the selected nodes with another build and the same keys and data, as in a rolling upgrade. They return to their own build when the fault ends. Needs `command`, `image` or `args`.',
   schema,
   resolve: ({ stagger, ...build }) => ({ kind: 'replace', ...staggered({ stagger }), ...build }),
   mayLast: true,
   suitsServices: true,
   traits: ({ staggerMs, keep = false }) => ({ endsProcess: true, changesBuild: true, outlastsRun: keep, staggerMs }),
-  rules: ({ command, image, args, keep }, { duration }) => [
+  rules: (build, { duration }) => [
     [
-      !(command ?? image ?? args),
+      !namesBuild(build),
       'replace',
       'does not name the other build',
       'write `command: ./build/node`, or `image: NAME` for a cluster',
     ],
     [
-      keep && duration,
+      build.keep && duration,
       'replace.keep',
       'cannot be combined with a duration, after which the nodes return to their own build',
       'remove one of the two',
@@ -63,18 +51,7 @@ export const replaceFault: FaultType<typeof schema, Stagger & Build & { readonly
   ],
   serverRules: {
     rules: [
-      {
-        path: 'spec.faults[].replace',
-        rule: 'has(self.image)',
-        message: 'is missing: in a cluster, name the image of the other build',
-        fieldPath: '.image',
-      },
-      {
-        path: 'spec.faults[].replace',
-        rule: '!has(self.args)',
-        message: 'works on one machine only, because a pod keeps its arguments: put them into the other image',
-        fieldPath: '.args',
-      },
+      ...buildServerRules('replace', 'has(self.image)'),
       {
         path: 'spec.faults[].replace',
         rule: '!has(self.keep) || !self.keep',
@@ -83,21 +60,8 @@ export const replaceFault: FaultType<typeof schema, Stagger & Build & { readonly
       },
     ],
   },
-  localRules: ({ command, image }, isSimulated) => [
-    isSimulated
-      ? [true, 'replace', 'runs another build of the nodes, which cannot be simulated', 'leave out --simulated']
-      : [
-          image && !command,
-          'replace',
-          'names no program, and nodes on this machine have no images',
-          'add `command: ./build/node`',
-        ],
-  ],
-  withPrograms: (fields, find) => ({
-    ...fields,
-    ...(fields.args && { args: find.buildArguments(fields.args) }),
-    ...(fields.command && { command: find.build(fields.command) }),
-  }),
+  localRules: localBuildRules,
+  withPrograms: withBuildPrograms,
   act: (compiled, run) => {
     const { action } = compiled.fault
     return holdProcesses(compiled, run, {
@@ -108,23 +72,8 @@ export const replaceFault: FaultType<typeof schema, Stagger & Build & { readonly
   tookEffectWhen:
     'the other build of each target answered or ended while the fault was in force. Without a `duration`, also when it was started and the node is silent at the end',
   effect: (history, window) => {
-    const effect = processEffect('replace', history, window)
-    return effect.holds ? { ...effect, text: effect.text + haltText(history, window) } : effect
+    const [effect, story] = [processEffect('replace', history, window), haltStory(history, window)]
+    return effect.holds && story ? { ...effect, text: `${effect.text}: ${story}` } : effect
   },
   extras: ['stagger'],
-}
-
-/** Says where the chain stopped and went on, for an upgrade of all validators at one height; empty for any other. */
-function haltText(history: RunHistory, window: Window): string {
-  const { rounds, nodes } = history
-  const { compiled, from } = window
-  const height = compiled.fault.when?.height
-  if (height === undefined || !hitsAllValidators(compiled, nodes)) return ''
-  if (staggerOf(compiled) > 0 && haltsOf(history, window).length === 0) return ''
-  const after = rounds.filter(({ at, views }) => at > from && views.length > 0)
-  // The old release may have ended before a sample showed its last block.
-  const stoppedAt = Math.max(highestSoFar(rounds)(from), Math.min(height, highestHead(after[0])))
-  const next = after.find(round => highestHead(round) > stoppedAt)
-  const then = next ? `went on at ${stoppedAt + 1}, ${span(next.at - from)} after the swap` : 'did not go on'
-  return `; the chain stopped at height ${stoppedAt} and ${then}`
 }

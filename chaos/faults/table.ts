@@ -24,6 +24,7 @@ import { restartFault } from './restart.ts'
 import { runStepFault } from './run.ts'
 import type { FaultTraits } from './traits.ts'
 import { twinsFault } from './twins/twins.ts'
+import { upgradeFault } from './upgrade/upgrade.ts'
 
 /** By the field that the user writes. A search deals its faults in this order, so another order changes what a seed draws. */
 const faultTypes = {
@@ -43,6 +44,7 @@ const faultTypes = {
   twins: twinsFault,
   attack: attackFault,
   replace: replaceFault,
+  upgrade: upgradeFault,
   run: runStepFault,
 }
 type FaultTypes = typeof faultTypes

@@ -35,6 +35,11 @@ export interface FaultTraits {
   readonly maintenance?: Maintenance
   /** It acts on one process of each target, whose others run on, or end for want of it. */
   readonly oneProcess?: ProcessAim
+  /**
+   * It acts on each target when that has halted for an upgrade, and is over when all have it. `height` is absent where only the run
+   * shows it. With `backWithinMs` the targets restart by themselves, and have that long for it.
+   */
+  readonly awaitsHalt?: Readonly<Record<'height' | 'withinMs' | 'backWithinMs', number | undefined>>
   /** It stays in force after the run. */
   readonly outlastsRun?: boolean
 

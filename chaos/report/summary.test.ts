@@ -43,7 +43,7 @@ test('what was not measured is one line, which says how to get it measured', () 
 })
 
 test('an inconclusive run says what to do, and an interrupted one little more', () => {
-  expect(textOf(runWith(idleFault))).toMatch(/\nTo do +run it again; if the fault has no effect/)
+  expect(textOf(runWith(idleFault))).toMatch(/\nTo do +remove the cause, if one is named; otherwise run it again/)
   expect(textOf(runWith(aborted, endsAt(30_000))).split('\n').length).toBeLessThanOrEqual(6)
 })
 

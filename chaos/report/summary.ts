@@ -35,7 +35,8 @@ const advice: Readonly<Record<Doubt, string>> = {
   'too-short': 'lengthen `heal.observe` or the fault, and run it again',
   'missing-data':
     'run it again; if the data is missing again, `trellis check FILE` shows what the client does not report',
-  'no-effect': 'run it again; if the fault has no effect again, make it stronger or longer, or change its targets',
+  'no-effect':
+    'remove the cause, if one is named; otherwise run it again, and then make the fault stronger or longer, or change its targets',
   'no-steady-state':
     'see with `trellis status` and `trellis logs` why the nodes do not follow one chain; if they only need more time, raise `steadyState.within`',
   'failed-command': 'fix the step or the check, and run it again',

@@ -2,7 +2,9 @@
 
 import type { Finding } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
 import type { TimeSpan } from '../connectivity.ts'
+import type { Halt } from '../faults/upgrade/halts.ts'
 
 /** Returns a time as the logs of clients have it: `12:00:41.539 UTC`. */
 export const clockText = (at: number): string => `${new Date(at).toISOString().slice(11, 23)} UTC`
@@ -12,6 +14,13 @@ export function moment({ faults }: { readonly faults: TimeSpan | null }, at: num
   if (!faults || at < faults.from) return 'before the faults'
   const [since, what] = at < faults.to ? [faults.from, 'the first fault began'] : [faults.to, 'the last fault']
   return `${span(at - since)} after ${what}`
+}
+
+/** Returns the end of a sentence that names the nodes that halted and got no upgrade; empty without any. */
+export function withoutUpgradeText({ halts }: { readonly halts: readonly Halt[] }): string {
+  const left = halts.filter(({ to }) => to === Infinity)
+  if (left.length === 0) return ''
+  return `; ${listed(left.map(({ node }) => node))} halted at height ${left[0]!.height} and got no upgrade`
 }
 
 /** Returns at most so many lines, of which the last counts those that are left out. */

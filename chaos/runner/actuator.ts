@@ -10,6 +10,10 @@ export interface FaultActuator {
    * process, for faults on processes. Rejects with the reason when the node did not apply it.
    */
   inject(node: string, until: number): Promise<ProcessAct | undefined>
+  /**
+   * For a fault that lasts, and that each target gets at its own time: resolves when that has come, or with the reason why it does not.
+   */
+  readonly whyNotDue?: (node: string) => Promise<string | undefined>
   /** Rejects with the reason when the node still has the fault. */
   lift(node: string): Promise<void>
   /**

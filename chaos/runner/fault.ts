@@ -85,8 +85,12 @@ async function untilTheEnd(
   onLasting(async () => {
     await Promise.allSettled(act.targets.map(node => act.lift(node)))
   })
-  if (window.injectedAt === null) {
-    const until = now() + durationMs + asChainMs(ALLOWANCE_MS)
+  const until = now() + durationMs + asChainMs(ALLOWANCE_MS)
+  if (window.injectedAt === null && act.whyNotDue) {
+    const injected = await Promise.all(act.targets.map(node => injectWhenDue(act, node, until, window, context)))
+    if (injected.every(Boolean)) window.injectedAt = now()
+    await save()
+  } else if (window.injectedAt === null) {
     const turns = staggerMs > 0 ? act.targets.map(node => [node]) : [act.targets]
     const firstTurn = firstTurnAt(window, staggerMs, now())
     let done = 0
@@ -99,6 +103,19 @@ async function untilTheEnd(
     await save()
   }
   onState(window.failures.length > 0 ? 'failed' : 'active', null)
+}
+
+async function injectWhenDue(
+  act: FaultActuator,
+  node: string,
+  until: number,
+  window: FaultWindow,
+  context: FaultContext,
+): Promise<boolean> {
+  if (window.hits?.some(hit => hit.node === node)) return true
+  const message = await act.whyNotDue?.(node)
+  if (message !== undefined) window.failures.push({ node, message })
+  return message === undefined && (await inject(act, [node], until, window, context))
 }
 
 async function allAtOnce(

@@ -3,6 +3,14 @@
 import { z } from 'zod'
 import { type AttackOrder, type AttackReport, attackReportSchema } from '../../api/attack.ts'
 import {
+  type Ballot,
+  type ProposalState,
+  proposalStateSchema,
+  type SentProposal,
+  sentProposalSchema,
+  type UpgradeRequest,
+} from '../../api/governance.ts'
+import {
   type HostFault,
   type HostFaultStatus,
   type HostReport,
@@ -48,6 +56,7 @@ export interface NodeCallOptions {
 }
 
 const faultsSchema = z.object({ faults: z.array(faultStatusSchema) })
+const appliedSchema = z.object({ height: z.int().min(0) })
 const submissionSchema = z.object({ id: z.string() })
 const accountSchema = z.object({ nonce: z.int().min(0), nextNonce: z.int().min(0) })
 const blockSchema = z.object({
@@ -162,6 +171,26 @@ export class NodeClient {
       attackReportSchema,
       this.#admin('DELETE', `/v1/attacks/${encodeURIComponent(id)}`, options),
     )
+  }
+
+  async proposeUpgrade(request: UpgradeRequest, options: NodeCallOptions): Promise<SentProposal> {
+    return sentProposalSchema.parse(JSON.parse(await this.#admin('POST', '/v1/proposals', options, request)))
+  }
+
+  /** Returns what has become of the proposal in this transaction. */
+  async proposal(transaction: string, options: NodeCallOptions): Promise<ProposalState> {
+    const answer = await this.#admin('GET', `/v1/proposals/${encodeURIComponent(transaction)}`, options)
+    return proposalStateSchema.parse(JSON.parse(answer))
+  }
+
+  async vote(proposal: number, ballot: Ballot, options: NodeCallOptions): Promise<void> {
+    await this.#admin('POST', `/v1/votes/${proposal}`, options, ballot)
+  }
+
+  /** Returns the height at which the node has applied the plan of an upgrade; 0 when it has not. */
+  async appliedHeight(plan: string, options: NodeCallOptions): Promise<number> {
+    const answer = await this.#admin('GET', `/v1/plans/${encodeURIComponent(plan)}`, options)
+    return appliedSchema.parse(JSON.parse(answer)).height
   }
 
   /** Id of the transaction. Rejects with NodeRefused when the pool does not take it. */

@@ -60,7 +60,6 @@ export async function healBeforeStage(session: Session, stage: number): Promise<
 export async function recover(session: Session): Promise<void> {
   const { experiment, testnet, record, sampler, signal, now } = session
   sampler.intervalMs = session.interval(HEAL_SAMPLE_MS)
-  sampler.stopped = session.stoppedForGood()
   const { faults, deadline } = historyOf(record)
   const staysApart = experiment.expect === 'apart'
   session.enter(
@@ -73,6 +72,7 @@ export async function recover(session: Session): Promise<void> {
   if (!faults) return
   const lookMs = ROUNDS_PER_LOOK * sampler.intervalMs
   while (!signal.aborted) {
+    sampler.stopped = session.stoppedForGood()
     const history = historyOf(record)
     const heal = staysApart ? undefined : healOf(history)
     // A script may go on long after its last fault, and the canaries are sent only then.

@@ -1,5 +1,6 @@
 // Requests the status of every node in rounds, until it is stopped.
 
+import { withoutNodes } from '../convergence.ts'
 import type { RunRound } from '../verdict/history/rounds.ts'
 import { type NodeClient, NodeRefused } from './node-client.ts'
 import type { Recorder } from './recorder.ts'
@@ -44,9 +45,10 @@ export class Sampler {
     return isInFault && !timeLapse ? IMPATIENT_MS : PATIENT_MS
   }
 
-  /** The last round in which a node answered. */
+  /** The last round in which a node answered, without the stopped nodes. One that has halted still answers, with an old head. */
   get lastAnswered(): RunRound | undefined {
-    return this.rounds.findLast(({ views }) => views.length > 0)
+    const last = this.rounds.findLast(({ views }) => views.some(({ name }) => !this.stopped.has(name)))
+    return last && withoutNodes(this.stopped, last)
   }
 
   start(onRound: (round: RunRound) => void): void {

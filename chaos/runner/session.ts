@@ -5,10 +5,12 @@ import { compile } from '../compile.ts'
 import { Reachability } from '../connectivity.ts'
 import { type Experiment, writtenName } from '../experiment/values.ts'
 import { actsOnProcesses, keepsNodesDead } from '../faults/traits.ts'
+import { type Halt, haltsOf } from '../faults/upgrade/halts.ts'
 import { type CompiledFault, stopsForGood } from '../link-rules.ts'
 import type { PhaseName, RunRecord, TestnetFacts } from '../record.ts'
 import { healLimitMs, SAMPLE_MS, sampleIntervalMs } from '../run-length.ts'
 import { servicesOf } from '../select.ts'
+import { neverUpgraded } from '../verdict/history/history.ts'
 import type { RunRound } from '../verdict/history/rounds.ts'
 import { withLostRowsCovered } from './lost-rows.ts'
 import { NodeClient } from './node-client.ts'
@@ -68,6 +70,8 @@ export class Session {
   readonly renewals = new Map<string, (node: string) => Promise<void>>()
   /** End the faults that last until the end of the run. */
   readonly lasting: (() => Promise<void>)[] = []
+  /** The halts for upgrades, as of the last round. */
+  halts: readonly Halt[] = []
   /** True when the testnet no longer exists. */
   gone = false
   readonly #faults = new Map<string, FaultProgress>()
@@ -172,10 +176,10 @@ export class Session {
     return new NodeClient(endpoint)
   }
 
-  /** Clients of the nodes that have a complete pool: neither light nodes nor those that are still joining. */
+  /** Clients of the nodes that have a complete pool: no light nodes, and none that are still joining or have halted. */
   get fullClients(): ReadonlyMap<string, NodeClient> {
     const full = this.testnet.nodes.filter(
-      ({ name, role }) => role !== 'light' && this.recorder.newcomers.takesPart(name),
+      ({ name, role }) => role !== 'light' && this.recorder.newcomers.takesPart(name) && !this.#isHalted(name),
     )
     return new Map(full.flatMap(({ name }) => (this.clients.has(name) ? [[name, this.clients.get(name)!]] : [])))
   }
@@ -223,9 +227,13 @@ export class Session {
     return Math.max(wanted, sampleIntervalMs(this.experiment, this.compiled, this.testnet))
   }
 
-  /** True while the node is stopped by a fault, not back after one, or has not joined yet. */
+  #isHalted(node: string): boolean {
+    return this.halts.some(halt => halt.node === node && halt.to > this.now())
+  }
+
+  /** True while the node is stopped by a fault, not back after one, halted for an upgrade, or has not joined yet. */
   isStopped(node: string): boolean {
-    if (this.recorder.newcomers.isAwaited(node)) return true
+    if (this.recorder.newcomers.isAwaited(node) || this.#isHalted(node)) return true
     return this.compiled.some(compiled => {
       const window = this.record.windows.find(({ fault }) => fault === compiled.fault.name)
       if (compiled.traits.impairsNodes)
@@ -249,10 +257,13 @@ export class Session {
     })
   }
 
-  /** Nodes that a fault keeps down until the end of the run. */
+  /** Nodes that a fault keeps down until the end of the run, and those that have halted and got no upgrade. */
   stoppedForGood(): ReadonlySet<string> {
     const begun = this.compiled.filter(({ fault }) => this.record.windows.some(window => window.fault === fault.name))
-    return new Set(begun.filter(stopsForGood).flatMap(({ fault }) => this.fault(fault.name).targets))
+    return new Set([
+      ...neverUpgraded(this),
+      ...begun.filter(stopsForGood).flatMap(({ fault }) => this.fault(fault.name).targets),
+    ])
   }
 
   /** Handles a new round, of the nodes or of the services. A node that restarted or was silent may have lost its rows and gets them again. */
@@ -266,6 +277,7 @@ export class Session {
     }
     if (silent.length + this.#silent.size > 0 && this.now() - this.#exitsAt >= EXITS_MS) this.noteExits()
     this.#silent = new Set([...this.#silent.difference(digests), ...silent])
+    this.halts = haltsOf(this.record, this.compiled)
     this.report()
     const lasting = this.record.windows.some(({ injectedAt, liftedAt }) => injectedAt !== null && liftedAt === null)
     if (!lasting || this.now() - this.#notedAt < NOTE_MS) return

@@ -1,12 +1,11 @@
 // The start of a fault: waits for its time or its trigger, and picks its targets. What it has seen goes into `record.starts`, so that
 // another runner neither waits again nor picks other nodes.
 
-import { crashesOf } from '../../api/node-exit.ts'
 import { span } from '../../foundation/format.ts'
 import { commandRunOf } from '../command-runs.ts'
 import type { ExperimentFault, Trigger } from '../experiment/values.ts'
+import { faultTypeOf } from '../faults/table.ts'
 import { actsOnProcesses } from '../faults/traits.ts'
-import { hitsAllValidators, isPlannedEnd, isPlannedHalt, unseenBlocks } from '../faults/upgrade-halts.ts'
 import type { CompiledFault } from '../link-rules.ts'
 import type { FaultStart, RecordedEvent } from '../record.ts'
 import { longestWaitMs, usualWaitMs } from '../run-length.ts'
@@ -47,11 +46,14 @@ export async function waitForStart(session: Session, compiled: CompiledFault, st
     const before = record.windows.find(window => window.fault === when.after?.fault)
     const step = when.after && commandRunOf(record, 'step', when.after.fault)
     if (step && step.exitCode !== 0) return giveUp(`the step ${step.name} failed`)
-    if (when.after && !before?.liftedAt) return false
+    // Of the faults that are never lifted, only an upgrade can be awaited. It is over when all its targets have it.
+    const isUpgrade = session.compiled.some(each => each.fault.name === before?.fault && each.traits.awaitsHalt)
+    const overAt = isUpgrade ? before?.injectedAt : before?.liftedAt
+    if (when.after && !overAt) return false
     if (!start.cause) {
       // From the start of the lifting, because the first nodes are back before the last.
       const since = before
-        ? Math.max(before.liftedAt!, before.plannedStart + (when.after?.periodMs ?? 0))
+        ? Math.max(overAt!, before.plannedStart + (when.after?.periodMs ?? 0))
         : fault.stage
           ? startedAt + fault.stage.atMs
           : session.enteredAt('inject')!
@@ -69,6 +71,9 @@ export async function waitForStart(session: Session, compiled: CompiledFault, st
     start.picked = picked
     session.retarget(fault.name)
   }
+  const aimed = session.compiled.find(each => each.fault.name === fault.name)!
+  const failure = signal.aborted ? undefined : await faultTypeOf(fault.action).begin?.(aimed, session)
+  if (failure !== undefined) return giveUp(failure)
   // Faults on processes store the state themselves before they act.
   if (!actsOnProcesses(compiled.traits)) await session.save()
   return !signal.aborted
@@ -168,21 +173,14 @@ function firstRestart(
 }
 
 async function reachHeight(session: Session, compiled: CompiledFault, height: number, deadline: number) {
-  const { sampler, recorder, testnet, signal } = session
+  const { sampler, recorder, signal } = session
   const { fault, targets } = compiled
   const highest = (): number => heightAt(sampler.rounds, Number.POSITIVE_INFINITY)
   if (highest() > height)
     recorder.note(`${fault.name} begins immediately: it waits for height ${height}, and the chain is at ${highest()}`)
-  // An old release may end at its halt height before a sample shows that block, or refuse to execute it and run on.
-  const hasHalted = (node: string): boolean =>
-    isPlannedHalt(sampler.rounds.at(-1)?.digests.get(node)?.problem ?? '', height, testnet) ||
-    crashesOf(recorder.record).some(exit => exit.node === node && isPlannedEnd(exit, height, testnet))
-  const haveHalted = (): boolean =>
-    Boolean(compiled.traits.changesBuild) &&
-    hitsAllValidators(compiled, testnet.nodes) &&
-    highest() >= height - unseenBlocks(testnet.blockIntervalMs) &&
-    targets.every(hasHalted)
-  return await sampler.until(() => highest() >= height || haveHalted() || undefined, deadline, signal)
+  // An old release may end before a sample shows the block, or refuse to execute it.
+  const hasHalted = (node: string): boolean => session.halts.some(halt => halt.node === node && halt.height === height)
+  return await sampler.until(() => highest() >= height || targets.every(hasHalted) || undefined, deadline, signal)
 }
 
 /** Returns the targets, or the reason why there are none. */

@@ -20,7 +20,7 @@ export async function startUploaded(
   // The token must not be enough to run a program as the user.
   if (spec.faults.some(fault => writtenTraits(fault).changesBuild))
     throw new UsageError(
-      `${name} has a fault \`replace\`, and the page does not start other programs`,
+      `${name} has a fault with another build, and the page does not start other programs`,
       'use `trellis chaos run`',
     )
   if (hasCommands({ spec }))

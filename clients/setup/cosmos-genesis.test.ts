@@ -62,3 +62,20 @@ test('the version of the example application changes with its sources, so that n
   for (const name of sources.sort()) hash.update(readFileSync(new URL(name, folder)))
   expect(cosmos.module.version.split('-')[1]).toBe(hash.digest('hex').slice(0, 8))
 })
+
+test.each([
+  [{ voting_period: '172800s' }, {}, { voting_period: '20s' }],
+  [
+    { voting_period: '9s', expedited_voting_period: '8s' },
+    {},
+    { voting_period: '20s', expedited_voting_period: '10s' },
+  ],
+  [
+    { voting_period: '9s', expedited_voting_period: '8s' },
+    { voting_period: '5s' },
+    { voting_period: '5s', expedited_voting_period: '2.5s' },
+  ],
+])('shortens the votes of %j, with the changes %j', (params, written, expected) => {
+  const { app_state } = change(initial({ gov: { params } }), { app_state: { gov: { params: written } } })
+  expect(app_state.gov).toEqual({ params: expected })
+})

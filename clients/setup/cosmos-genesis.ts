@@ -6,6 +6,8 @@ import { didYouMean, valueAt } from '../../api/explain.ts'
 import { SetupError } from './error.ts'
 
 export const CHANGES_FIELD = 'spec.chain.cosmos.genesis'
+/** Enough for the votes of some dozen validators, and for blocks that are several seconds apart. */
+const VOTING_SECONDS = 20
 
 /** The modules that Trellis needs. Everything else passes through. */
 const genesisSchema = z.looseObject({
@@ -53,6 +55,7 @@ export function changedGenesis(initial: ConfigLayer, { time, maxBlockBytes, fiel
   }
   const own = {
     genesis_time: new Date(time).toISOString(),
+    ...shortVotes(initial, fields),
     // Before SDK 0.50 the file was CometBFT's own.
     ...('consensus_params' in initial ? { consensus_params: params } : { consensus: { params } }),
   }
@@ -60,6 +63,15 @@ export function changedGenesis(initial: ConfigLayer, { time, maxBlockBytes, fiel
   if (data) return data
   const { path, message } = error.issues[0]!
   throw new SetupError(`${[CHANGES_FIELD, ...path].join('.')}: ${message}`, 'correct or remove it')
+}
+
+/** Returns a voting period that a run can wait for, if the chain has governance. The SDK demands that an expedited one is shorter. */
+function shortVotes(initial: ConfigLayer, fields: ConfigLayer): ConfigLayer {
+  const param = (genesis: ConfigLayer, name: string) => valueAt(genesis, ['app_state', 'gov', 'params', name])
+  if (!param(initial, 'voting_period')) return {}
+  const seconds = Number.parseFloat(String(param(fields, 'voting_period'))) || VOTING_SECONDS
+  const expedited = param(initial, 'expedited_voting_period') ? { expedited_voting_period: `${seconds / 2}s` } : {}
+  return { app_state: { gov: { params: { voting_period: `${seconds}s`, ...expedited } } } }
 }
 
 /** Returns the genesis with these accounts after its own. Each gets this amount of every denomination. */

@@ -1,6 +1,7 @@
 // The interface between the sidecar and a client: what the sidecar asks, whatever the protocol. Every call rejects when
 // the client does not answer in time or answers with an error, and with a ContractError when its answer cannot be right.
 import type { ChainParameters } from '../../api/access.ts'
+import type { Ballot, ProposalState, SentProposal, UpgradeRequest } from '../../api/governance.ts'
 import type { BlockRef, ConsensusRound, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import type { Submission, TransactionView } from '../../runtime/http/view.ts'
@@ -46,6 +47,17 @@ export interface ClientBlock extends ValidatorReports {
 /** A connection between the client and a peer. */
 export type ClientPeer = Pick<PeerStatus, 'id' | 'address' | 'direction'>
 
+/** How a chain decides on an upgrade. */
+export interface Governance {
+  /** Resolves when the node has accepted the transaction with the proposal. */
+  proposeUpgrade(request: UpgradeRequest): Promise<SentProposal>
+  /** Returns what has become of the proposal in this transaction. */
+  proposal(transaction: string): Promise<ProposalState>
+  vote(proposal: number, ballot: Ballot): Promise<void>
+  /** Returns the height at which the node has applied the plan; 0 when it has not. */
+  appliedHeight(plan: string): Promise<number>
+}
+
 export interface ChainApi {
   /** Whether `start` calls `onBlock` soon after each new block. Otherwise nobody knows when a block arrived. */
   readonly reportsBlocks: boolean
@@ -82,6 +94,8 @@ export interface ChainApi {
     readonly producer: string
     readonly madeAt: number
   }): Promise<string | undefined | null>
+  /** Absent where Trellis knows no way to propose an upgrade. */
+  readonly governance?: Governance
   /** Resolves when the first block may be made. */
   untilProducing?(signal: AbortSignal): Promise<void>
   /** What the client's own clock shows, as the evidence of a clock fault; undefined when it does not say. */

@@ -100,7 +100,7 @@ const schemas = {
   num_unconfirmed_txs: z.object({ total: count, total_bytes: count }),
   unconfirmed_txs: z.object({ total: count, txs: z.array(base64).nullable() }),
   block_results: z.object({ txs_results: z.array(z.object({ code: z.int() })).nullable() }),
-  tx: z.object({ height: count, tx_result: z.object({ code: z.int(), log: z.string() }) }),
+  tx: z.object({ height: count, tx_result: z.object({ code: z.int(), log: z.string(), data: base64.nullish() }) }),
   abci_query: z.object({ response: z.object({ code: z.int(), log: z.string(), value: base64.nullable() }) }),
 }
 export type CometbftMethod = keyof typeof schemas

@@ -8,6 +8,7 @@ import { type ChainFacts, canaryKey, FACTS_FILE } from '../presets/cosmos-accoun
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 import { cometbftApi } from './cometbft-api.ts'
 import { askCometbft, failedTransactions } from './cometbft-rpc.ts'
+import { cosmosGovernance } from './cosmos-governance.ts'
 import { CosmosWallet } from './cosmos-wallet.ts'
 
 /** Blocks whose failures are kept. The results of a full block are megabytes of events, so they are read once. */
@@ -55,6 +56,7 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
   return {
     ...comet,
     withAdvice: withStakeAdvice,
+    governance: cosmosGovernance(parts, url, readFacts),
     async head() {
       const { finalized: _, hash: storedHash, ...stored } = await comet.head()
       const { prefix, denoms, gasPrice = `0${denoms[0]}`, evmDenom } = readFacts()

@@ -1,6 +1,7 @@
 // Encodes and signs the bank transfers of a Cosmos SDK chain. The field numbers are those of cosmos/tx/v1beta1/tx.proto.
 import { hash } from 'node:crypto'
 import { secp256k1 } from '@noble/curves/secp256k1.js'
+import { decodeFields, nestedField as nested, textField as text, wholeField as whole } from './protobuf.ts'
 
 /** The default of the SDK's own commands. A transfer with the longest memo uses less than half of it. */
 export const TRANSFER_GAS_LIMIT = 200_000
@@ -63,40 +64,5 @@ export function decodeAccount(answer: Uint8Array): { number: bigint; sequence: b
 }
 
 const NOTHING = Buffer.alloc(0)
-const [VARINT, DELIMITED] = [0, 2]
-
-function varint(value: number | bigint): number[] {
-  if (value < 128) return [Number(value)]
-  const rest = BigInt(value)
-  return [Number(rest & 127n) | 128, ...varint(rest >> 7n)]
-}
-
-function nested(field: number, ...parts: readonly Uint8Array[]): Buffer {
-  const length = parts.reduce((sum, part) => sum + part.length, 0)
-  return Buffer.concat([Buffer.from([field * 8 + DELIMITED, ...varint(length)]), ...parts])
-}
-
-/** A signature covers the encoding without zeros and empty texts. */
-const whole = (field: number, value: number | bigint): Buffer =>
-  value ? Buffer.from([field * 8 + VARINT, ...varint(value)]) : NOTHING
-const text = (field: number, value: string): Buffer => (value ? nested(field, Buffer.from(value)) : NOTHING)
 const any = (type: string, ...fields: readonly Uint8Array[]): Buffer[] => [text(1, type), nested(2, ...fields)]
 const encodeCoin = (field: number, { denom, amount }: Coin): Buffer => nested(field, text(1, denom), text(2, amount))
-
-function decodeFields(bytes: Uint8Array) {
-  const fields = { whole: new Map<number, bigint>(), nested: new Map<number, Uint8Array>() }
-  let at = 0
-  const next = (): bigint => {
-    const byte = bytes[at++] ?? 0
-    return byte < 128 ? BigInt(byte) : BigInt(byte & 127) | (next() << 7n)
-  }
-  while (at < bytes.length) {
-    const [tag, value] = [Number(next()), next()]
-    if (tag % 8 === VARINT) fields.whole.set(tag >> 3, value)
-    else {
-      fields.nested.set(tag >> 3, bytes.subarray(at, at + Number(value)))
-      at += Number(value)
-    }
-  }
-  return fields
-}

@@ -290,6 +290,7 @@ export class Sidecar {
     const routes = (await import('./maintenance-routes.ts')).maintenanceRoutes(config)
     if (config.client.setup) routes.use((await import('./setup-exchange.ts')).setupRoutes(config.dataDir))
     if (this.#parts.service) routes.use(this.#parts.service.routes())
+    if (this.#api.governance) routes.use((await import('./governance.ts')).governanceRoutes(this.#api.governance))
     this.#servers.push(await startAdminServer({ ...access, control: this.#control(), routes, onDefect }))
     const view = this.#view
     const onClients = (count: number): void => this.#metrics.get('trellis_node_event_clients').set(count)

@@ -1,6 +1,7 @@
-# All nodes halt at height 30, and go on with the next release. For a cluster, see docs/cosmos.md.
+# The validators vote for the plan v2, and halt at its height. Three get the next release immediately, and one 10 s later.
 #   trellis up examples/cosmos/upgrade.yaml --detach
 #   trellis chaos run examples/cosmos/upgrade.yaml
+# With this flag the example application is its own next release. For your chain, write `command: ./build/v2/mychaind` instead.
 apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata:
@@ -8,17 +9,18 @@ metadata:
 spec:
   chain: { protocol: cosmos }
   groups:
-    - { name: validator, role: validator, count: 4, client: { args: [--halt-height, '30'] } }
+    - { name: validator, role: validator, count: 4 }
 ---
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
-metadata:
-  name: upgrade
+metadata: { name: upgrade }
 spec:
   testnet: upgrade
   faults:
-    - name: upgrade
-      when: { height: 30 }
-      # Here the next release is the same program without the halt. For your own, add `command: ./build/v2/mychaind`.
-      replace: { args: [], keep: true }
-  heal: { within: 60s }
+    - name: v2
+      select: { names: [validator-0, validator-1, validator-2] }
+      upgrade: { plan: v2, args: [--upgrade-handler, v2] }
+    - name: late
+      when: { after: v2, delay: 10s }
+      select: { names: [validator-3] }
+      upgrade: { args: [--upgrade-handler, v2] }

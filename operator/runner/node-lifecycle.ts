@@ -93,7 +93,7 @@ export function nodeLifecycle(options: NodeLifecycleOptions): Lifecycle {
   }
   const restart: Lifecycle['restart'] = async (node, signal, build) => {
     if (build === undefined) return await ending(node, 'SIGTERM', () => ask(node, 'POST', '/restart', signal))
-    if (build && build.image === undefined) throw new Error('in a cluster, `replace` needs `image`')
+    if (build && build.image === undefined) throw new Error('in a cluster, another build needs `image`')
     // Another image also ends a container that stands by or does not answer.
     const takeBack = onEnding?.(node, 'SIGTERM')
     const last = await lastOf(node, signal)

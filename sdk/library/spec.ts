@@ -1791,7 +1791,7 @@ export interface ExperimentDocument {
       finalizing?: boolean
     }
     /**
-     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `run`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
+     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `run`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
      *
      * @maxItems 64
      */
@@ -1813,7 +1813,7 @@ export interface ExperimentDocument {
        */
       when?: {
         /**
-         * Waits for the end of this fault, or of its last repetition. A `height` or an `event` is awaited from then on. For example `halves`. At most 63 characters.
+         * Waits for the end of this fault, or of its last repetition. An `upgrade` ends when all its targets have it. A `height` or an `event` is awaited from then on. For example `halves`. At most 63 characters.
          */
         after?: string
         /**
@@ -1855,7 +1855,7 @@ export interface ExperimentDocument {
         targets?: 'new' | 'same'
       }
       /**
-       * How long the fault lasts. Only `kill`, `pause`, `replace` may omit it, and then last until the end of the run. A `run` has a `timeout` instead. A duration, from `100ms` to `24h`.
+       * How long the fault lasts. Only `kill`, `pause`, `replace`, `upgrade` may omit it, and then last until the end of the run. A `run` has a `timeout` instead. A duration, from `100ms` to `24h`.
        */
       duration?: string
       /**
@@ -2180,7 +2180,7 @@ export interface ExperimentDocument {
         timelyBlocks?: string
       }
       /**
-       * Restarts the selected nodes with another build and the same keys and data, to test an upgrade. They return to their own build when the fault ends. Needs `command`, `image` or `args`.
+       * Restarts the selected nodes with another build and the same keys and data, as in a rolling upgrade. They return to their own build when the fault ends. Needs `command`, `image` or `args`.
        */
       replace?: {
         /**
@@ -2192,7 +2192,7 @@ export interface ExperimentDocument {
          */
         command?: string
         /**
-         * On Kubernetes, where it is required: the other container image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+         * On Kubernetes: the other container image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
          */
         image?: string
         /**
@@ -2205,6 +2205,45 @@ export interface ExperimentDocument {
          * On one machine only: the nodes keep the other build after the run. Not with a `duration`. Default: `false`.
          */
         keep?: boolean
+      }
+      /**
+       * Waits until each selected node has halted at the height of an upgrade, and restarts it with its next release (docs/upgrades.md). Without `command`, `image` and `args`, the nodes restart by themselves. If one does not halt, the run is inconclusive. Not with `duration`.
+       */
+      upgrade?: {
+        /**
+         * The height at which the old release halts. Default: with `plan`, a few blocks after the voting period; otherwise that of the upgrade in `when.after`. From 1 to 1000000000.
+         */
+        height?: number
+        /**
+         * On a Cosmos SDK chain: proposes a software upgrade of this name, votes with all validators, and checks at the end that the plan was applied. For example `v2`. At most 63 characters.
+         */
+        plan?: string
+        /**
+         * How all validators vote on the `plan`. Default: `approve`.
+         */
+        vote?: 'approve' | 'reject'
+        /**
+         * On one machine: the other binary, a name in PATH or a path relative to this file. At most 4096 characters.
+         */
+        command?: string
+        /**
+         * On Kubernetes: the other container image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+         */
+        image?: string
+        /**
+         * On one machine only: arguments that replace `client.args`. They follow those of the preset or of `exec.command`. At most 63 items.
+         *
+         * @maxItems 63
+         */
+        args?: string[]
+        /**
+         * Time limit for the vote and for the halt of all targets, after which the run is inconclusive. Default: twice the usual time to `height`, plus the time of the other faults, plus 128 block intervals or `2m`, whichever is longer. A duration, from `1s` to `12h`.
+         */
+        within?: string
+        /**
+         * For nodes that restart by themselves: the time from its halt within which each must answer again, with the block at `height`. Not with `command`, `image` or `args`. Default: `1m`. A duration, from `1s` to `12h`.
+         */
+        backWithin?: string
       }
       /**
        * Runs your own command as a step (docs/commands.md). Its URLs lead to the first of the selected nodes that runs. If it fails, the run is inconclusive. Not with `duration`.

@@ -81,7 +81,7 @@ export function withPrograms(
         return [isPath ? found : program, ...words]
       },
       buildArguments: words => {
-        checkArguments(words, spec, fault.name)
+        checkArguments(words, spec, fault.name, `${kind}.args`)
         return words.map(word => absoluteWord(word, file))
       },
     }
@@ -96,14 +96,14 @@ export function withPrograms(
   return { ...experiment, spec: { ...experiment.spec, ...found } }
 }
 
-function checkArguments(args: readonly string[], spec: Testnet['spec'], fault: string): void {
+function checkArguments(args: readonly string[], spec: Testnet['spec'], fault: string, field: string): void {
   if (!runsClients(spec))
-    throw new UsageError(`fault ${fault}: Trellis' own nodes take no arguments`, 'remove `replace.args`')
+    throw new UsageError(`fault ${fault}: Trellis' own nodes take no arguments`, `remove \`${field}\``)
   const known = spec.groups.flatMap(({ client = presetAlone }) => placeholdersOf(client, spec))
   const unknown = placeholdersIn(args).find(name => !known.includes(name))
   if (unknown)
     throw new UsageError(
-      `fault ${fault}: \`replace.args\` has the unknown placeholder {${unknown}}`,
+      `fault ${fault}: \`${field}\` has the unknown placeholder {${unknown}}`,
       `use ${[...new Set(known)].map(name => `{${name}}`).join(', ')}`,
     )
 }

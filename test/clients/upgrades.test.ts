@@ -38,13 +38,13 @@ setInterval(() => chain.length > haltHeight() && setTimeout(() => process.exit(0
   const height = (await getJson(`${sidecarUrl(cli, 'miner-0')}/status`)).head.height + BLOCKS_TO_HALT
   cli.file('halt', `${height}`)
   const heal = { within: '60s' }
-  const upgrade = { name: 'upgrade', when: { height }, replace: { args, keep: true } }
+  const upgrade = { name: 'upgrade', upgrade: { height, args } }
   const { finding, passed } = await expectVerdict(cli, 'passed', {
     steadyState: { samples: 2 },
     faults: [upgrade],
     heal,
   })
-  expect(finding('effect').value).toMatch(/the chain stopped at height \d+ and went on/)
+  expect(finding('effect').value).toMatch(/^miner-\d, miner-\d halted at height \d+, and went on with the arguments/)
   // The example reports no final blocks.
   expect([passed.transactions, passed.history, passed.fork]).toEqual([true, true, undefined])
   expect(processesOf(join(cli.folder, 'new.mjs'))).toHaveLength(2)

@@ -64,8 +64,8 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
     '%s holds what the server takes, or lacks the image of its client',
     async (file, document) => {
       const { status, body } = await create(document, document.kind)
-      // A cluster replaces images, and that example replaces arguments.
-      if (file === 'cosmos/upgrade.yaml' && document.kind === 'ChaosExperiment')
+      // A cluster replaces images, and these examples replace arguments.
+      if (file.startsWith('cosmos/upgrade') && document.kind === 'ChaosExperiment')
         return expect(body.message).toContain('works on one machine only')
       const lacksImage = ['bitcoin', 'cosmos', 'exec'].includes(document.spec.chain?.protocol ?? '')
       expect(status, body.message).toBe(lacksImage ? 422 : 201)
@@ -118,6 +118,12 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
       'name the image of the other build',
     ],
     ['other arguments', experiment({ replace: { image: 'node:2', args: ['-v'] } }), 'a pod keeps its arguments'],
+    [
+      'an upgrade without an image',
+      experiment({ duration: undefined, upgrade: { height: 9, command: './x' } }),
+      'name the image',
+    ],
+    ['an upgrade that ends', experiment({ duration: '9s', upgrade: { height: 9, image: 'node:2' } }), 'is not undone'],
     ['a build that stays', experiment({ replace: { image: 'node:2', keep: true } }), 'the operator restores the image'],
     ['a tactic of another strategy', experiment({ attack: { strategy: 'lie', tactic: 'degrade' } }), 'strategy sybil'],
     ['a clock that is right', experiment({ clock: {} }), 'either ahead or behind'],

@@ -2,7 +2,7 @@
 
 import { mayHaveLeader } from '../../../api/promises.ts'
 import type { TimeSpan } from '../../connectivity.ts'
-import { blocksAbove, highestHead, highestOf, MAX_LAG_BLOCKS, type NodeChain, sameChain } from '../../convergence.ts'
+import { blocksAbove, highestOf, MAX_LAG_BLOCKS, type NodeChain, sameChain } from '../../convergence.ts'
 import { drops } from '../../grudge.ts'
 import { isLasting, staggerOf } from '../../link-rules.ts'
 import { votingPower } from '../../quorum.ts'
@@ -56,25 +56,20 @@ function undisturbed(history: RunHistory, disturbing: (cuts: TimeSpan[]) => Time
   )
 }
 
-/** Every fault touches its targets, unless it found nothing to act on. Of a plain cut, `cutOffSpans` knows whom it touches. */
+/** Every fault touches its targets, unless it found nothing to act on. `cutOffSpans` covers a plain cut, and the timelines an upgrade. */
 function touches(history: RunHistory): (Disturbance & { readonly node: string })[] {
-  const { record, rounds } = history
-  return record.windows.flatMap(window => {
+  return history.record.windows.flatMap(window => {
     const compiled = history.compiled.get(window.fault)
     const effect = effectsOf(history).find(effect => effect.window.record === window)
-    if (!compiled || effect?.isIdle) return []
-    const { traits, fault } = compiled
+    if (!compiled || effect?.isIdle || compiled.traits.awaitsHalt) return []
+    const { traits } = compiled
     if (effect && traits.splitsNetwork && !traits.signsTwice && !traits.hasOwnLength) return []
     const end = (isLasting(compiled) ? window.injectedAt : window.endedAt) ?? window.plannedEnd + LEASE_MS
-    // An old release may stop before the height of its upgrade shows.
-    const haltHeight = traits.changesBuild ? (fault.when?.height ?? Infinity) - 1 : Infinity
-    const haltedAt = haltHeight === Infinity ? Infinity : rounds.find(round => highestHead(round) >= haltHeight)?.at
-    const start = Math.min(window.plannedStart, haltedAt ?? Infinity)
     const staggerMs = traits.changesBuild ? 0 : staggerOf(compiled)
     const isUnproven = effect?.holds === null && window.counters.length === 0 && traits.link !== undefined
     return window.targets.map((node, turn) => {
       const hit = staggerMs > 0 ? window.hits?.find(hit => hit.node === node) : undefined
-      const from = Math.min(start + turn * staggerMs, hit?.at ?? Infinity)
+      const from = Math.min(window.plannedStart + turn * staggerMs, hit?.at ?? Infinity)
       return { node, from, to: hit?.until ?? end, isUnproven }
     })
   })

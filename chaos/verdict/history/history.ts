@@ -7,6 +7,7 @@ import { compile } from '../../compile.ts'
 import { Connectivity, type TimeSpan } from '../../connectivity.ts'
 import { blocksAbove, chainOf, checkpointBlocks, highestHead, withoutNodes } from '../../convergence.ts'
 import type { FaultAction } from '../../faults/table.ts'
+import { type Halt, haltsOf } from '../../faults/upgrade/halts.ts'
 import { actsOnLinks, type CompiledFault, isLasting, staggerOf, withoutAction } from '../../link-rules.ts'
 import { type Newcomer, Newcomers } from '../../newcomers.ts'
 import type { FaultWindow, PhaseName, RunNode, RunRecord, TestnetChange, TestnetFacts } from '../../record.ts'
@@ -38,7 +39,7 @@ export interface RunHistory {
   readonly full: readonly string[]
   /** Nodes that should answer at the end. Nodes that join later are included once they have caught up. */
   readonly expected: readonly string[]
-  /** Nodes that a fault keeps down until the end. */
+  /** Nodes that a fault keeps down until the end, and those that halted for an upgrade and never got it. */
   readonly stopped: ReadonlySet<string>
   /** Nodes that join later, by name, with their progress at the end. */
   readonly newcomers: ReadonlyMap<string, Newcomer>
@@ -52,6 +53,7 @@ export interface RunHistory {
   readonly windows: readonly Window[]
   /** What faults did to the processes of all nodes. */
   readonly stops: readonly ProcessStop[]
+  readonly halts: readonly Halt[]
   /** Start of the first fault, and start of the heal; null when no fault was injected. An experiment without faults has an empty span. */
   readonly faults: TimeSpan | null
   /** When the steady state began, when injecting began, when the nodes were last seen, and when the record ends. */
@@ -126,7 +128,9 @@ function historyUnder(all: readonly CompiledFault[], recorded: RunRecord, side?:
   const events = <K extends NodeEventKind>(kind: K) =>
     (byKind.get(kind) ?? []) as unknown as { node: string; event: EventOf<K> }[]
   const stops = stopsOf(record, compiled, ended)
+  const halts = haltsOf(record, [...compiled.values()])
   const stopped = new Set([
+    ...neverUpgraded({ halts }),
     ...stops.flatMap(({ node, how, to }) => (how !== 'restart' && to >= ended ? node : [])),
     ...names.filter(name => side?.has(name) === false),
   ])
@@ -150,6 +154,7 @@ function historyUnder(all: readonly CompiledFault[], recorded: RunRecord, side?:
     compiled,
     windows,
     stops,
+    halts,
     faults,
     began,
     injecting,
@@ -168,6 +173,9 @@ function historyUnder(all: readonly CompiledFault[], recorded: RunRecord, side?:
     nodeOf: peer => byPeer.get(peer),
   }
 }
+
+export const neverUpgraded = ({ halts }: Pick<RunHistory, 'halts'>): string[] =>
+  halts.flatMap(({ node, to }) => (to === Infinity ? node : []))
 
 /** Returns who could reach whom with these faults of links. Near the start and the end of a stop, the node counts as running. */
 export function connectivityUnder(
@@ -194,7 +202,7 @@ function windowsOf(record: RunRecord, compiled: RunHistory['compiled'], ended: n
     const fault = compiled.get(window.fault)
     if (!fault || window.injectedAt === null) return []
     if (!isLasting(fault) && (window.liftedAt === null || window.endedAt === null)) return []
-    const turns = staggerOf(fault) > 0 ? (window.hits ?? []).map(({ at }) => at) : []
+    const turns = staggerOf(fault) > 0 || fault.traits.awaitsHalt ? (window.hits ?? []).map(({ at }) => at) : []
     const from = Math.min(window.injectedAt, ...turns)
     return [{ compiled: fault, record: window, from, to: window.liftedAt ?? ended, gone: window.endedAt ?? ended }]
   })

@@ -62,7 +62,10 @@ export const usualRoundMs = (rounds: readonly RunRound[]): number =>
   median(rounds.slice(1).map(({ at }, before) => at - rounds[before]!.at)) ?? 0
 
 /** Quotes the clients that answer but do not work, those with the same words together. */
-export function problemTexts({ digests }: RunRound): string[] {
-  const nodes = Map.groupBy(digests.keys(), node => digests.get(node)!.problem)
+export function problemTexts({ views, digests }: RunRound): string[] {
+  const nodes = Map.groupBy(
+    views.map(({ name }) => name),
+    node => digests.get(node)!.problem,
+  )
   return [...nodes].flatMap(([problem, names]) => (problem ? [`${listed(names, 3)}: "${problem}"`] : []))
 }

@@ -5,7 +5,6 @@ import { isCrash, shutdownOf } from '../../../api/node-exit.ts'
 import type { TimeSpan } from '../../connectivity.ts'
 import { chainOf, type NodeChain } from '../../convergence.ts'
 import type { FaultTraits } from '../../faults/traits.ts'
-import { type Halt, haltsOf } from '../../faults/upgrade-halts.ts'
 import type { FaultWindow, NodeExit, StatusDigest } from '../../record.ts'
 import { CLOCK_MS, ENDING_MS, POLL_MS, SPELL_MS } from '../constants.ts'
 import type { RunHistory } from './history.ts'
@@ -49,7 +48,7 @@ export interface NodeTimeline {
   readonly stops: readonly ProcessStop[]
   /** When a fault paused it, or slowed its CPU or its disk. */
   readonly slowed: readonly TimeSpan[]
-  /** When it may end or give up by itself: while its disk fails, after damage to its files, and at the height of an upgrade. */
+  /** When it may end or give up by itself: while its disk fails, after damage to its files, and while it has halted for an upgrade. */
   readonly mayEnd: readonly TimeSpan[]
   /** When a fault kept one of its processes from the others, which may then give up and be started again. */
   readonly incomplete: readonly TimeSpan[]
@@ -70,14 +69,13 @@ export const timelinesOf = oncePerHistory((history): ReadonlyMap<string, NodeTim
     views.map(chain => ({ at: chain.seenAt, round, chain, status: digests.get(chain.name)! })),
   )
   const byNode = Map.groupBy(answers, ({ chain }) => chain.name)
-  const halts = history.windows.flatMap(window => haltsOf(history, window))
-  return new Map(history.names.map(name => [name, timeline(history, name, byNode.get(name) ?? [], halts)]))
+  return new Map(history.names.map(name => [name, timeline(history, name, byNode.get(name) ?? [])]))
 })
 
 export const timelineOf = (history: RunHistory, node: string): NodeTimeline => timelinesOf(history).get(node)!
 
-function timeline(history: RunHistory, name: string, answers: NodeAnswer[], halts: readonly Halt[]): NodeTimeline {
-  const { record, compiled } = history
+function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): NodeTimeline {
+  const { record, compiled, halts } = history
   const own = <T extends { readonly node: string }>(all: readonly T[]): T[] => all.filter(({ node }) => node === name)
   const windows = (trait: keyof FaultTraits): FaultWindow[] =>
     record.windows.filter(({ fault, targets }) => compiled.get(fault)?.traits[trait] && targets.includes(name))

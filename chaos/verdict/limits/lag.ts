@@ -14,10 +14,11 @@ const roundsIn = ({ rounds }: RunHistory, spans: readonly TimeSpan[]): [number, 
 /** Returns the largest distance from the highest head that one of the nodes certainly had; null when none of them answered. */
 export function lagIn(history: RunHistory, spans: readonly TimeSpan[], nodes: readonly string[]): number | null {
   let lag: number | null = null
+  const hasHalted = (node: string, at: number) => history.halts.some(it => it.node === node && isWithin([it], at))
   for (const [index, round] of roundsIn(history, spans)) {
     const highest = highestHead(round)
     for (const { name, height, seenAt } of round.views)
-      if (highest - height > (lag ?? -1) && nodes.includes(name))
+      if (highest - height > (lag ?? -1) && nodes.includes(name) && !hasHalted(name, seenAt))
         lag = Math.max(lag ?? 0, history.blocksBetween(height, highestUntil(history.rounds, index, seenAt)))
   }
   return lag

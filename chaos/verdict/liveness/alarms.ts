@@ -1,7 +1,6 @@
 // Finding: no client reported a defect of its own, or violated one of its assertions.
 
 import { type Alarm, MAX_ALARM_CHARS, PANIC_ALARM } from '../../../api/alarm.ts'
-import { isHaltMessage } from '../../faults/upgrade-halts.ts'
 import type { NodeExit } from '../../record.ts'
 import { alarmLines, alarmText, assertionRemarks } from '../../report/alarm-text.ts'
 import { unlike } from '../../report/wording.ts'
@@ -41,19 +40,13 @@ export const hasEndedWith = ({ reason, sent }: NodeExit, { lines: [first = ''] }
   !sent?.includes('SIGKILL') && reason.includes(first.trim().slice(0, MAX_ALARM_CHARS - 1))
 
 /** A client may give up with a panic wherever it may end. No fault excuses a race or a violated assertion. */
-function whyAllowed(history: RunHistory, node: string, { name, at, text, isUnprovoked }: Alarm): string | undefined {
+function whyAllowed(history: RunHistory, node: string, { name, at, isUnprovoked }: Alarm): string | undefined {
   const { processes, mayEnd, incomplete } = timelineOf(history, node)
   // Tools report each race and assertion once, so an early one counts for as long as its process runs.
   if (at < Math.min(history.began, processes[0]?.startedAt ?? Infinity)) return 'that process had ended before the run'
   if (name !== PANIC_ALARM) return undefined
   if (at < history.began && !isUnprovoked) return 'a fault before this run may have caused it'
+  if (history.halts.some(it => it.node === node && isWithin([it], at))) return 'the release halted for its upgrade'
   if (isWithin(mayEnd, at)) return 'a fault allowed the node to end then'
-  if (isWithin(incomplete, at)) return 'a fault had taken a process from the node'
-  const startedAt = processes.findLast(process => process.startedAt <= at)?.startedAt ?? 0
-  const isOldRelease = [...history.compiled.values()].some(({ fault, traits, targets }) => {
-    const hits = history.record.windows.find(window => window.fault === fault.name)?.hits
-    const swappedAt = hits?.find(hit => hit.node === node)?.at ?? Infinity
-    return traits.changesBuild && targets.includes(node) && startedAt < swappedAt
-  })
-  return isOldRelease && isHaltMessage(text, history.record.testnet) ? 'the release halted for its upgrade' : undefined
+  return isWithin(incomplete, at) ? 'a fault had taken a process from the node' : undefined
 }

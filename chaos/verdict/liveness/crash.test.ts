@@ -76,7 +76,7 @@ describe('upgrades', () => {
     ['it ends before a sample shows its last block', 'passed', '', upgrade({ height: HALT + 1 }), halts()],
     ['it answers once more from a new process', 'passed', '', upgrade({ pid: 500 }), halts(), answersAgain],
     ['it ends unseen, and starts again with the last block', 'passed', '', startsWith(HALT)],
-    ['it starts again without that block', 'proof', 'b crashed', startsWith(HALT - 1)],
+    ['it starts again without the last two blocks', 'proof', 'b crashed', startsWith(HALT - 2)],
     [
       'a crash at the halt height',
       'proof',
@@ -114,7 +114,9 @@ describe('upgrades', () => {
     ['a consensus failure that the swap ends', 'proof', /^b .*: nil/, upgrade(), halts(), givesUp(['b'], 'nil')],
   ])
   testFinding('effect', [
-    ['a planned halt', 'passed', 'the chain stopped at height 19 and went on at 20', upgrade(), halts()],
+    ['a planned halt', 'passed', 'a, b, c, d halted at height 19, and went on with new', upgrade(), halts()],
+    ['a swap without a halt', 'passed', /: no node had halted$/, upgrade({ pid: 101 })],
+    ['a halt of some', 'passed', '; c, d had not halted', upgrade({ pid: 101 }), halts(['a', 'b'])],
     ['one before a sample shows the last block', 'passed', '', upgrade({ height: HALT + 1 }), halts()],
   ])
   testResult([

@@ -10,7 +10,7 @@ import { highestHead } from '../../convergence.ts'
 import { sumOfWeights } from '../../quorum.ts'
 import type { RunRecord } from '../../record.ts'
 import { stateOf } from '../../report/network-state.ts'
-import { moment } from '../../report/wording.ts'
+import { moment, withoutUpgradeText } from '../../report/wording.ts'
 import { type Answer, type CheckResult, doubts, missedLimit, passes } from '../answer.ts'
 import { BLOCK_WITHIN_INTERVALS, BLOCK_WITHIN_MS, CHANCE_INTERVALS, POLL_MS } from '../constants.ts'
 import { healOf } from '../history/heal.ts'
@@ -169,7 +169,7 @@ function crawl(history: RunHistory, { to, healthy }: Core, pauses: readonly Paus
 function haltText(history: RunHistory, height: number, connected: ReadonlySet<string>): string {
   const validators = history.nodes.filter(({ weight }) => weight > 0)
   const count = `${validators.filter(({ name }) => connected.has(name)).length} of ${validators.length} validators`
-  return `the chain halted at height ${height} ${holdsQuorum(history, connected) ? 'although' : 'while just'} ${count} were connected`
+  return `the chain halted at height ${height} ${holdsQuorum(history, connected) ? 'although' : 'while just'} ${count} were connected${withoutUpgradeText(history)}`
 }
 
 /** Nodes that were away are not healthy before their next block. So a chain that has not healed owes it within `heal.within`. */

@@ -8,7 +8,7 @@ import { twinnedSince } from '../../faults/twins/reactions.ts'
 import { JOIN_MS } from '../../newcomers.ts'
 import { healSteps } from '../../report/heal-steps.ts'
 import { haltedHeight, stateOf } from '../../report/network-state.ts'
-import { moment } from '../../report/wording.ts'
+import { moment, withoutUpgradeText } from '../../report/wording.ts'
 import { observeMs } from '../../run-length.ts'
 import { type Answer, type CheckResult, doubts, missedLimit, passes, proofsOf } from '../answer.ts'
 import { POLL_MS, SPELL_MS } from '../constants.ts'
@@ -54,7 +54,7 @@ function inTime(history: RunHistory, { first, last, at, splits }: Heal): Answer 
   const what =
     height === undefined ? 'all nodes were on one chain' : `the chain stood still at height ${height}, and resumed`
   const text = `${what} ${span(at - faults!.to)} after the last fault`
-  if (at <= deadline) return passes(text)
+  if (at <= deadline) return passes(text + withoutUpgradeText(history))
   const before = after.findLast(round => round.at < last.at)
   if (!before || before.at + POLL_MS <= deadline)
     return doubts('missing-data', `${text} at the latest: there are no samples from the end of \`heal.within\``)

@@ -7,7 +7,16 @@ import type { TimeSpan } from '../../connectivity.ts'
 import { nodesBehind } from '../../convergence.ts'
 import { whySilent } from '../../report/process-lines.ts'
 import { moment } from '../../report/wording.ts'
-import { type Answer, type CheckResult, doubts, fails, orPasses, passes, type Statement } from '../answer.ts'
+import {
+  type Answer,
+  type CheckResult,
+  doubts,
+  fails,
+  missedLimit,
+  orPasses,
+  passes,
+  type Statement,
+} from '../answer.ts'
 import { POLL_MS, SPELL_MS } from '../constants.ts'
 import { keptBlocks } from '../history/blocks.ts'
 import { followsWithinMs, healOf, respondsWithinMs, usualPeers } from '../history/heal.ts'
@@ -26,6 +35,7 @@ export function checkResponsive(history: RunHistory): CheckResult {
   const answers = [...timelinesOf(history).values()].flatMap(own => [
     ...judgeSpells(history, own.name, hangsOf(history, own), answerMs, 'hung: it gave no answer'),
     ...judgeSpells(history, own.name, stallsOf(history, own), followMs, 'hung: it was behind and took no block'),
+    ...lateReturns(history, own),
   ])
   return {
     answers: orPasses(
@@ -34,6 +44,18 @@ export function checkResponsive(history: RunHistory): CheckResult {
     ),
     limit: `no node silent for ${span(answerMs)} or stuck behind for ${span(followMs)}; shorter spells add up`,
   }
+}
+
+/** A node that restarts by itself for an upgrade must be back in the declared time, unless a fault stopped or slowed it meanwhile. */
+function lateReturns(history: RunHistory, { name: node, answers, stops, slowed }: NodeTimeline): Answer[] {
+  return history.halts.flatMap(({ from, to: dueAt, height, ...halt }) => {
+    if (halt.node !== node || !halt.restartsItself) return []
+    const to = answers.find(({ at, chain }) => at >= dueAt && chain.height >= height)?.at ?? history.lastRoundAt
+    if (to - dueAt <= SPELL_MS || [...stops, ...slowed].some(it => it.from <= to && from <= it.to)) return []
+    const text = `${node} halted at height ${height}, and was not back for ${span(to - from)}`
+    const limit = `\`upgrade.backWithin\` allows ${span(dueAt - from)}`
+    return missedLimit(history, { from, to, node, missedMs: to - dueAt }, { text, limit })
+  })
 }
 
 function judgeSpells(

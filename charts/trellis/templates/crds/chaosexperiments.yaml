@@ -168,7 +168,7 @@ spec:
                         type: object
                         properties:
                           after:
-                            description: Waits for the end of this fault, or of its last repetition. A `height` or an `event` is awaited from then on. For example `halves`. At most 63 characters.
+                            description: Waits for the end of this fault, or of its last repetition. An `upgrade` ends when all its targets have it. A `height` or an `event` is awaited from then on. For example `halves`. At most 63 characters.
                             type: string
                             maxLength: 63
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
@@ -280,7 +280,7 @@ spec:
                         required:
                           - times
                       duration:
-                        description: How long the fault lasts. Only `kill`, `pause`, `replace` may omit it, and then last until the end of the run. A `run` has a `timeout` instead. A duration, from `100ms` to `24h`.
+                        description: How long the fault lasts. Only `kill`, `pause`, `replace`, `upgrade` may omit it, and then last until the end of the run. A `run` has a `timeout` instead. A duration, from `100ms` to `24h`.
                         type: string
                         maxLength: 32
                         pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -863,7 +863,7 @@ spec:
                             message: always-new is a tactic of the strategy lie
                             fieldPath: .tactic
                       replace:
-                        description: Restarts the selected nodes with another build and the same keys and data, to test an upgrade. They return to their own build when the fault ends. Needs `command`, `image` or `args`.
+                        description: Restarts the selected nodes with another build and the same keys and data, as in a rolling upgrade. They return to their own build when the fault ends. Needs `command`, `image` or `args`.
                         type: object
                         properties:
                           stagger:
@@ -881,7 +881,7 @@ spec:
                             minLength: 1
                             maxLength: 4096
                           image:
-                            description: "On Kubernetes, where it is required: the other container image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                            description: "On Kubernetes: the other container image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
                             type: string
                             minLength: 1
                             maxLength: 512
@@ -908,6 +908,73 @@ spec:
                           - rule: "!has(self.keep) || !self.keep"
                             message: "works on one machine only, because the operator restores the image: change the image of the Testnet"
                             fieldPath: .keep
+                      upgrade:
+                        description: Waits until each selected node has halted at the height of an upgrade, and restarts it with its next release (docs/upgrades.md). Without `command`, `image` and `args`, the nodes restart by themselves. If one does not halt, the run is inconclusive. Not with `duration`.
+                        type: object
+                        properties:
+                          height:
+                            description: "The height at which the old release halts. Default: with `plan`, a few blocks after the voting period; otherwise that of the upgrade in `when.after`. From 1 to 1000000000."
+                            type: integer
+                            minimum: 1
+                            maximum: 1000000000
+                          plan:
+                            description: "On a Cosmos SDK chain: proposes a software upgrade of this name, votes with all validators, and checks at the end that the plan was applied. For example `v2`. At most 63 characters."
+                            type: string
+                            maxLength: 63
+                            pattern: ^[A-Za-z0-9][-A-Za-z0-9_.+]*$
+                          vote:
+                            description: "How all validators vote on the `plan`. Default: `approve`."
+                            type: string
+                            enum:
+                              - approve
+                              - reject
+                          command:
+                            description: "On one machine: the other binary, a name in PATH or a path relative to this file. At most 4096 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          image:
+                            description: "On Kubernetes: the other container image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 512
+                            pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
+                          args:
+                            description: "On one machine only: arguments that replace `client.args`. They follow those of the preset or of `exec.command`. At most 63 items."
+                            maxItems: 63
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                            x-kubernetes-list-type: atomic
+                          within:
+                            description: "Time limit for the vote and for the halt of all targets, after which the run is inconclusive. Default: twice the usual time to `height`, plus the time of the other faults, plus 128 block intervals or `2m`, whichever is longer. A duration, from `1s` to `12h`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('1s')
+                                message: must be at least 1s
+                              - rule: duration(self) <= duration('12h')
+                                message: must be at most 12h
+                          backWithin:
+                            description: "For nodes that restart by themselves: the time from its halt within which each must answer again, with the block at `height`. Not with `command`, `image` or `args`. Default: `1m`. A duration, from `1s` to `12h`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('1s')
+                                message: must be at least 1s
+                              - rule: duration(self) <= duration('12h')
+                                message: must be at most 12h
+                        x-kubernetes-validations:
+                          - rule: has(self.image) || !has(self.command)
+                            message: "is missing: in a cluster, name the image of the other build"
+                            fieldPath: .image
+                          - rule: "!has(self.args)"
+                            message: "works on one machine only, because a pod keeps its arguments: put them into the other image"
+                            fieldPath: .args
                       run:
                         description: Runs your own command as a step (docs/commands.md). Its URLs lead to the first of the selected nodes that runs. If it fails, the run is inconclusive. Not with `duration`.
                         type: object
@@ -947,13 +1014,13 @@ spec:
                     required:
                       - name
                     x-kubernetes-validations:
-                      - rule: "[has(self.partition), has(self.kill), has(self.restart), has(self.pause), has(self.powerLoss), has(self.disk), has(self.clock), has(self.cpu), has(self.latency), has(self.loss), has(self.bandwidth), has(self.corruption), has(self.reorg), has(self.twins), has(self.attack), has(self.replace), has(self.run)].filter(given, given).size() == 1"
-                        message: "a fault does exactly one thing: give one of partition, kill, restart, pause, powerLoss, disk, clock, cpu, latency, loss, bandwidth, corruption, reorg, twins, attack, replace, run"
+                      - rule: "[has(self.partition), has(self.kill), has(self.restart), has(self.pause), has(self.powerLoss), has(self.disk), has(self.clock), has(self.cpu), has(self.latency), has(self.loss), has(self.bandwidth), has(self.corruption), has(self.reorg), has(self.twins), has(self.attack), has(self.replace), has(self.upgrade), has(self.run)].filter(given, given).size() == 1"
+                        message: "a fault does exactly one thing: give one of partition, kill, restart, pause, powerLoss, disk, clock, cpu, latency, loss, bandwidth, corruption, reorg, twins, attack, replace, upgrade, run"
                       - rule: "!has(self.at) || !has(self.when)"
                         message: "cannot be combined with at: keep one of the two"
                         fieldPath: .when
-                      - rule: has(self.duration) || has(self.reorg) || has(self.run) || has(self.kill) || has(self.pause) || has(self.replace)
-                        message: "only kill, pause, replace may last until the end of the run: add a duration"
+                      - rule: has(self.duration) || has(self.reorg) || has(self.run) || has(self.kill) || has(self.pause) || has(self.replace) || has(self.upgrade)
+                        message: "only kill, pause, replace, upgrade may last until the end of the run: add a duration"
                         fieldPath: .duration
                       - rule: "!has(self.repeat) || ((has(self.duration) || has(self.reorg) || has(self.run)) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(has(self.reorg) ? (has(self.duration) ? self.duration : '5m') : has(self.run) ? self.run.timeout : self.duration) : has(self.when) && has(self.when.event)))"
                         message: needs a duration, and a longer period in every; only with when.event the period may be omitted
@@ -964,10 +1031,13 @@ spec:
                       - rule: "!has(self.partition) || self.partition.shape != 'groups' || !has(self.select)"
                         message: does not apply to shape groups, which lists its sides itself
                         fieldPath: .select
+                      - rule: "!has(self.upgrade) || !has(self.duration)"
+                        message: "does not apply to an upgrade, which is not undone: remove it"
+                        fieldPath: .duration
                       - rule: "!has(self.run) || !has(self.duration)"
                         message: "does not apply to a step, which ends with its command: remove it, or set run.timeout"
                         fieldPath: .duration
-                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `run`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
+                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `run`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name

@@ -1,0 +1,41 @@
+// What the runner and a sidecar exchange to take an upgrade through the governance of a chain.
+import { z } from 'zod'
+
+export const planName = z
+  .string()
+  .max(63)
+  .regex(/^[A-Za-z0-9][-A-Za-z0-9_.+]*$/, 'expected letters, digits, dots and dashes')
+  .meta({ examples: ['v2'] })
+
+/** The words are not `yes` and `no`, which the YAML of kubectl turns into booleans. */
+export const proposalVote = z.enum(['approve', 'reject'])
+export type ProposalVote = z.infer<typeof proposalVote>
+
+const validator = z.string().regex(/^[a-z0-9][-a-z0-9]{0,252}$/)
+
+export const upgradeRequestSchema = z.object({
+  plan: planName,
+  /** The validator whose operator submits it and pays the deposit. */
+  proposer: validator,
+  /** Without it, the sidecar chooses a height that the chain reaches soon after the vote. */
+  height: z.int().min(1).optional(),
+  blockIntervalMs: z.number().positive(),
+  /** The time that the vote may take. */
+  withinMs: z.number().min(0),
+})
+export type UpgradeRequest = z.infer<typeof upgradeRequestSchema>
+
+/** `transaction`: the id of the one that submits the proposal. */
+export const sentProposalSchema = z.object({ height: z.int().min(1), transaction: z.string().max(128) })
+export type SentProposal = z.infer<typeof sentProposalSchema>
+
+export const proposalStateSchema = z.discriminatedUnion('state', [
+  z.object({ state: z.enum(['pending', 'passed']) }),
+  z.object({ state: z.literal('voting'), id: z.int().min(0) }),
+  /** `reason` continues a sentence that begins with the proposal. */
+  z.object({ state: z.literal('failed'), reason: z.string() }),
+])
+export type ProposalState = z.infer<typeof proposalStateSchema>
+
+export const ballotSchema = z.object({ validator, vote: proposalVote })
+export type Ballot = z.infer<typeof ballotSchema>

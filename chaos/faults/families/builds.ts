@@ -1,0 +1,95 @@
+// What the faults share that give nodes another build.
+
+import { z } from 'zod'
+import type { Rule } from '../../../api/check/rules.ts'
+import { image } from '../../../api/pod-settings.ts'
+import { span } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import type { Build } from '../../runner/target.ts'
+import type { RunHistory, Window } from '../../verdict/history/history.ts'
+import { timelineOf } from '../../verdict/history/timeline.ts'
+import type { FaultRule, ProgramFinder } from '../fault-type.ts'
+import { haltHeightOf } from '../upgrade/halts.ts'
+
+export const buildFields = {
+  command: z
+    .string()
+    .min(1)
+    .max(4_096)
+    .optional()
+    .describe('On one machine: the other binary, a name in PATH or a path relative to this file.'),
+  image: image.optional().describe('On Kubernetes: the other container image.'),
+  args: z
+    .array(z.string().min(1).max(4_096))
+    .max(63)
+    .optional()
+    .describe(
+      'On one machine only: arguments that replace `client.args`. They follow those of the preset or of `exec.command`.',
+    ),
+}
+
+export const namesBuild = ({ command, image, args }: Build): boolean => Boolean(command ?? image ?? args)
+
+/** Returns the rules of an API server for the build in this field. `needsImage` is in CEL. */
+export const buildServerRules = (field: string, needsImage: string): Rule[] => [
+  {
+    path: `spec.faults[].${field}`,
+    rule: needsImage,
+    message: 'is missing: in a cluster, name the image of the other build',
+    fieldPath: '.image',
+  },
+  {
+    path: `spec.faults[].${field}`,
+    rule: '!has(self.args)',
+    message: 'works on one machine only, because a pod keeps its arguments: put them into the other image',
+    fieldPath: '.args',
+  },
+]
+
+export const localBuildRules = (
+  { kind, command, image }: Build & { readonly kind: string },
+  isSimulated: boolean,
+): FaultRule[] => [
+  isSimulated
+    ? [true, kind, 'runs another build of the nodes, which cannot be simulated', 'leave out --simulated']
+    : [
+        image && !command,
+        kind,
+        'names no program, and nodes on this machine have no images',
+        'add `command: ./build/node`',
+      ],
+]
+
+export const withBuildPrograms = <Fields extends Build>(fields: Fields, find: ProgramFinder): Fields => ({
+  ...fields,
+  ...(fields.args && { args: find.buildArguments(fields.args) }),
+  ...(fields.command && { command: find.build(fields.command) }),
+})
+
+/** Says which targets had halted and where, and what they ran afterwards; undefined when none had, and none was expected to. */
+export function haltStory(history: RunHistory, { compiled, record, from }: Window<Build>): string | undefined {
+  const halts = history.halts.filter(({ fault }) => fault === record.fault)
+  if (halts.length === 0) {
+    if (haltHeightOf(compiled, history.record) === undefined) return undefined
+    return `${history.halts.some(halt => halt.from <= from) ? 'none of them' : 'no node'} had halted`
+  }
+  const waits = halts.map(({ node, height, from }) => {
+    const next = timelineOf(history, node).answers.find(({ at, chain }) => at > from && chain.height > height)
+    return { node, ms: (next?.at ?? Infinity) - from }
+  })
+  const stuck = waits.flatMap(({ node, ms }) => (ms === Infinity ? node : []))
+  const how = halts[0]!.restartsItself ? 'without a swap' : `with ${buildText(compiled.fault.action)}`
+  const then =
+    stuck.length > 0
+      ? `${listed(stuck)} did not go on ${how}`
+      : `went on ${how} within ${span(Math.max(...waits.map(({ ms }) => ms)))}`
+  const halted = halts.map(({ node }) => node)
+  const others = compiled.targets.filter(node => !halted.includes(node))
+  const heights = listed([...new Set(halts.map(({ height }) => `${height}`))])
+  return `${listed(halted)} halted at height ${heights}, and ${then}${others.length > 0 ? `; ${listed(others)} had not halted` : ''}`
+}
+
+function buildText({ command, image, args }: Build): string {
+  const program = [command, image].filter(Boolean).join(' or ')
+  return [program, args && `the arguments [${args.join(' ')}]`].filter(Boolean).join(' and ')
+}

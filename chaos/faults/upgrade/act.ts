@@ -1,0 +1,79 @@
+// Runs an upgrade: finds its height, waits for the first halt, and then gives each target its next release when it has halted.
+
+import { span } from '../../../foundation/format.ts'
+import { highestHead } from '../../convergence.ts'
+import type { CompiledFault } from '../../link-rules.ts'
+import type { FaultStart } from '../../record.ts'
+import { haltWithinMs } from '../../run-length.ts'
+import type { Session } from '../../runner/session.ts'
+import { holdProcesses } from '../families/processes.ts'
+import type { FaultRun } from '../fault-type.ts'
+import { highestHaltedHead } from './halts.ts'
+import { noteAppliedPlan, passProposal } from './proposal.ts'
+import type { UpgradeAction } from './upgrade.ts'
+
+type Upgrade = CompiledFault<UpgradeAction>
+
+/** Resolves when the first target has halted, or with the reason why none has. */
+export async function beginUpgrade(compiled: Upgrade, session: Session): Promise<string | undefined> {
+  const { name, action, when } = compiled.fault
+  const start = session.recorder.start(name)
+  const deadline = deadlineOf(compiled, session, start)
+  if (action.plan !== undefined) {
+    const passing = passProposal(session, { ...action, plan: action.plan }, start, deadline)
+    const failure = await session.showWait(`the vote on the plan ${action.plan}`, deadline, passing)
+    if (failure !== undefined) return failure
+  }
+  start.upgrade ??= action.height ? { height: action.height } : session.recorder.start(when!.after!.fault).upgrade!
+  await session.save()
+  const halting = whyNoHalt(compiled, session, compiled.targets)
+  return await session.showWait(`the halt at height ${start.upgrade.height}, to begin ${name}`, deadline, halting)
+}
+
+export function runUpgrade(compiled: Upgrade, run: FaultRun): Promise<void> {
+  const { session, processes } = run
+  const { name, action } = compiled.fault
+  const { changesBuild } = compiled.traits
+  const { plan } = session.recorder.start(name).upgrade!
+  return holdProcesses(compiled, run, {
+    // Not all together: a node that is cut off reaches the height only through others, which may have to run for that.
+    whyNotDue: async node => {
+      const why = await whyNoHalt(compiled, session, [node])
+      if (why !== undefined || changesBuild) return why
+      const isOver = () => session.halts.every(halt => halt.node !== node || halt.to <= run.now()) || undefined
+      await session.sampler.until(isOver, run.now() + action.backWithinMs!, run.signal)
+      return undefined
+    },
+    inject: async (node, until) =>
+      changesBuild ? await processes.replace(node, until, { ...action, keep: true }) : undefined,
+    // The run is over by then, so even a late node has had its time to apply the plan. Only a pod returns to its own build.
+    lift: async node => {
+      if (plan !== undefined && run.window.injectedAt !== null) await noteAppliedPlan(session, run.window, node, plan)
+      if (changesBuild) await processes.restore(node)
+    },
+  })
+}
+
+const deadlineOf = (compiled: Upgrade, { compiled: all, testnet }: Session, { cause }: FaultStart): number =>
+  cause!.at + compiled.fault.when!.delayMs + haltWithinMs(compiled, all, testnet)
+
+/** Waits until one of the nodes has halted. Resolves with the reason when one has passed the height instead, or the time is over. */
+async function whyNoHalt(compiled: Upgrade, session: Session, nodes: readonly string[]): Promise<string | undefined> {
+  const { sampler, testnet, signal } = session
+  const start = session.recorder.start(compiled.fault.name)
+  const { height } = start.upgrade!
+  const halted = (): string[] => session.halts.flatMap(halt => (halt.height === height ? halt.node : []))
+  const hasHalted = (): boolean => halted().some(node => nodes.includes(node))
+  const beyond = () =>
+    sampler.rounds
+      .at(-1)
+      ?.views.find(view => nodes.includes(view.name) && view.height > highestHaltedHead(height, testnet))
+  await sampler.until(() => hasHalted() || beyond(), deadlineOf(compiled, session, start), signal)
+  if (hasHalted()) return undefined
+  if (signal.aborted) return 'the run ended before its halt'
+  const what = `${halted().length === 0 ? 'no node halted' : 'no halt was seen'} at height ${height}`
+  const view = beyond()
+  if (view) return `${what}, and ${view.name} went on to height ${view.height}`
+  const limit = span(haltWithinMs(compiled, session.compiled, testnet))
+  return `${what} within ${limit} (\`upgrade.within\`), and the highest head is at ${highestHead(sampler.lastAnswered)}`
+}

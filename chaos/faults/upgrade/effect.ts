@@ -1,0 +1,34 @@
+// An upgrade took effect when each target halted, got its next release, and applied the plan if there is one.
+
+import { listed } from '../../../foundation/listed.ts'
+import type { RunHistory, Window } from '../../verdict/history/history.ts'
+import type { FaultEffect } from '../effect.ts'
+import { haltStory } from '../families/builds.ts'
+import { processEffect } from '../families/process-effect.ts'
+import { haltHeightOf } from './halts.ts'
+import type { UpgradeAction } from './upgrade.ts'
+
+export function upgradeEffect(history: RunHistory, window: Window<UpgradeAction>): FaultEffect {
+  const { compiled, record } = window
+  const swap = compiled.traits.changesBuild ? processEffect('replace', history, window) : undefined
+  if (swap && !swap.holds) return swap
+  const effect = (holds: boolean | null, text: string): FaultEffect => ({
+    holds,
+    text,
+    lines: swap?.lines ?? [],
+    figures: { upgrades: compiled.targets.length },
+  })
+  const height = haltHeightOf(compiled, history.record)
+  const story = haltStory(history, window) ?? 'no node had halted'
+  const hasHalted = (node: string): boolean =>
+    history.halts.some(halt => halt.node === node && halt.height === height && halt.fault === record.fault)
+  if (!compiled.targets.every(hasHalted)) return effect(false, story)
+  const plan = history.record.starts?.find(({ fault }) => fault === record.fault)?.upgrade?.plan
+  if (plan === undefined) return effect(true, story)
+  const appliedAt = (node: string) => record.applied?.find(each => each.node === node)?.height
+  const without = compiled.targets.filter(node => (appliedAt(node) ?? height) !== height)
+  if (without.length > 0) return effect(false, `the plan ${plan} was not applied on ${listed(without)}: ${story}`)
+  const silent = compiled.targets.filter(node => appliedAt(node) === undefined)
+  if (silent.length > 0) return effect(null, `${listed(silent)} did not say whether the plan ${plan} was applied`)
+  return effect(true, `${story}, with the plan ${plan} applied`)
+}

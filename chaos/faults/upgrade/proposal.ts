@@ -1,0 +1,87 @@
+// Takes the plan of an upgrade through the governance of the chain. The sidecars know how (clients/sidecar/governance.ts).
+
+import pLimit from 'p-limit'
+import type { ProposalState } from '../../../api/governance.ts'
+import { highestOf } from '../../convergence.ts'
+import type { FaultStart, FaultWindow } from '../../record.ts'
+import type { NodeClient } from '../../runner/node-client.ts'
+import { reasonOf } from '../../runner/reason.ts'
+import type { Session } from '../../runner/session.ts'
+import { POLL_MS, REPEATS } from '../../verdict/constants.ts'
+import type { UpgradeAction } from './upgrade.ts'
+
+/** Each vote is a process of the chain's program. */
+const CONCURRENT_VOTES = 4
+/** A sidecar may have to run the program twice, if a refusal corrects the fee. */
+const SENDING_MS = 28_000
+
+/** Proposes the plan and votes on it. Resolves when it has passed, or with the reason why it has not. */
+export async function passProposal(
+  session: Session,
+  { plan, height, vote = 'approve' }: UpgradeAction & { readonly plan: string },
+  start: FaultStart,
+  deadline: number,
+): Promise<string | undefined> {
+  const { signal, now, testnet } = session
+  const sending = { signal, timeoutMs: SENDING_MS }
+  const voters = testnet.nodes.flatMap(({ name, weight }) => (weight > 0 ? name : []))
+  try {
+    const times = { blockIntervalMs: testnet.blockIntervalMs, withinMs: Math.max(0, deadline - now()) }
+    const request = { plan, proposer: voters[0]!, height, ...times }
+    start.upgrade ??= { plan, ...(await leadingClient(session).proposeUpgrade(request, sending)) }
+  } catch (error) {
+    return `the plan ${plan} could not be proposed: ${reasonOf(error)}`
+  }
+  await session.save()
+  const { height: haltHeight, transaction = '' } = start.upgrade
+  const proposal = `the proposal of the plan ${plan} at height ${haltHeight}`
+  let hasVoted = false
+  let refusal = ''
+  let last = 'it is in no block'
+  // Nodes that end at their halt may not say in time that it has passed.
+  while (!session.halts.some(halt => halt.height === haltHeight)) {
+    if (signal.aborted || now() >= deadline) return `${proposal} was not decided within \`upgrade.within\`: ${last}`
+    const found = await readProposal(session, transaction).catch(error => {
+      last = reasonOf(error)
+    })
+    if (found?.state === 'passed') return undefined
+    if (found?.state === 'failed') return `${proposal} ${found.reason}${refusal}`
+    if (found?.state === 'voting') last = 'its voting period goes on'
+    if (found?.state === 'voting' && !hasVoted) {
+      hasVoted = true
+      const client = leadingClient(session)
+      await pLimit(CONCURRENT_VOTES).map(voters, validator =>
+        client.vote(found.id, { validator, vote }, sending).catch(error => {
+          refusal ||= `; ${validator} could not vote: ${reasonOf(error)}`
+        }),
+      )
+    }
+    await session.elapse(POLL_MS / 2, signal)
+  }
+  return undefined
+}
+
+const readProposal = async (session: Session, transaction: string): Promise<ProposalState> =>
+  await leadingClient(session).proposal(transaction, { signal: session.signal })
+
+/** Returns the client of the node with the highest head, which is the most likely to reach the quorum. */
+function leadingClient(session: Session): NodeClient {
+  const views = session.sampler.lastAnswered!.views
+  const running = views.filter(({ name }) => !session.isStopped(name))
+  return session.clientOf(highestOf(running.length > 0 ? running : views).name)
+}
+
+/** Records at which height the node has applied the plan, if it answers. */
+export async function noteAppliedPlan(session: Session, window: FaultWindow, node: string, plan: string) {
+  const { signal } = session
+  for (let attempt = 0; attempt < REPEATS && !signal.aborted; attempt++) {
+    if (attempt > 0) await session.elapse(POLL_MS, signal)
+    const height = await session
+      .clientOf(node)
+      .appliedHeight(plan, { signal })
+      .catch(() => undefined)
+    if (height === undefined) continue
+    window.applied = [...(window.applied ?? []), { node, height }]
+    return
+  }
+}

@@ -1,0 +1,146 @@
+import { describe } from 'vitest'
+import {
+  all,
+  anotherFault,
+  ends,
+  heal,
+  lastWindow,
+  limited,
+  type RecordChange,
+  reorgsUpTo,
+  reporting,
+  restarted,
+  silent,
+  testnet,
+  withEvent,
+  withoutEvents,
+} from '../../../test/fixtures/chaos/record-changes.ts'
+import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
+import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
+import type { UpgradeAction } from './upgrade.ts'
+
+const [HEIGHT, HALTED_AT, SWAPPED_AT] = [21, 21_000, 23_000]
+const NEEDED = `UPGRADE "v2" NEEDED at height: ${HEIGHT}`
+const three = ['a', 'b', 'c']
+
+/** Takes the partition out of the healthy run, so that all nodes have the chain of a. Its head is at 20 from 20.5 s to 22 s. */
+const uncut = all(reorgsUpTo(undefined), heal({ withinMs: 20_000 }), withoutEvents('reorg'), run => {
+  run.experiment = { ...run.experiment, faults: [] }
+  for (const { round, status } of run.samples) {
+    const { head, recent, finalized, state } = run.samples[round * names.length]!.status!
+    Object.assign(status!, { head, recent, finalized, state, peers: 3 })
+  }
+})
+
+/** Adds an upgrade that acts on its targets at a time. */
+function upgrade(
+  targets: string[],
+  at = SWAPPED_AT,
+  fields: Partial<UpgradeAction> = { command: 'new' },
+): RecordChange {
+  const hits = targets.map(node => ({ node, at, until: null, pid: 100 + names.indexOf(node) }))
+  return all(
+    anotherFault({ kind: 'upgrade', height: HEIGHT, ...fields }, targets, at),
+    lastWindow({ hits, counters: [] }),
+    run => {
+      run.windows = run.windows.filter(({ fault }) => fault !== 'cut')
+    },
+    ...(fields.command ? [restarted(targets, at + 100)] : []),
+  )
+}
+
+/** The nodes stay at the block before the upgrade, and report why. */
+const halted = (nodes: string[], to = SWAPPED_AT, problem = NEEDED): RecordChange =>
+  all(
+    run => {
+      const { head, recent, finalized, state } = run.samples.find(({ at }) => at === 20_500)!.status!
+      reporting(HALTED_AT, to, nodes, { head, recent, finalized, state, problem })(run)
+    },
+    ...nodes.map(node => withEvent(node, { kind: 'alarm', at: HALTED_AT, name: 'panic', text: problem, lines: [] })),
+  )
+
+describe('all nodes are upgraded', () => {
+  const done = all(uncut, halted(names), upgrade(names))
+  const planned =
+    (...heights: number[]): RecordChange =>
+    run => {
+      run.starts = [{ fault: run.windows[0]!.fault, upgrade: { height: HEIGHT, plan: 'v2' } }]
+      run.windows[0]!.applied = heights.map((height, index) => ({ node: names[index]!, height }))
+    }
+  testFinding('effect', [
+    ['each has halted', 'passed', /^a, b, c, d halted at height 21, and went on with new within 3\.5 s$/, done],
+    ['none has', 'no-effect', 'no node had halted', uncut, upgrade(names)],
+    ['one has not', 'no-effect', 'd had not halted', uncut, halted(three), upgrade(names)],
+    ['they name another height', 'no-effect', 'no node', uncut, halted(names, SWAPPED_AT, 'halt at 7'), upgrade(names)],
+    ['the plan is applied', 'passed', 'with the plan v2 applied', done, planned(21, 21, 21, 21)],
+    ['one has skipped it', 'no-effect', 'the plan v2 was not applied on d', done, planned(21, 21, 21, 0)],
+    ['one does not say', 'no-effect', 'd did not say whether', done, planned(21, 21, 21)],
+  ])
+  testFinding('crash', [['the next release ends', 'proof', /^b crashed/, done, ends(['b'], SWAPPED_AT + 200, 0)]])
+})
+
+describe('one node is late', () => {
+  const late = all(uncut, halted(three), halted(['d'], 42_000), upgrade(three), upgrade(['d'], 42_000))
+  testResult([
+    ['it waits, and catches up', 'passed', '', late],
+    ['its old release ends again and again', 'passed', '', late, ends(['d'], 25_000), silent(25_000, 42_000, ['d'])],
+    ['it does not lag meanwhile', 'passed', '', late, limited({ figure: 'lag', atMost: 2 })],
+    [
+      'it never answers after its swap',
+      'failed',
+      'd',
+      late,
+      heal({ withinMs: 5_000 }),
+      silent(42_000, Infinity, ['d']),
+    ],
+    ['another node hangs meanwhile', 'failed', 'b hung', late, silent(30_000, 40_000, ['b'])],
+  ])
+})
+
+describe('a node is not selected', () => {
+  const without = all(uncut, halted(three), upgrade(three))
+  testResult([
+    ['it stays halted', 'passed', '; d halted at height 21 and got no upgrade', without, halted(['d'], Infinity)],
+    ['it has ended', 'passed', 'd halted at', without, ends(['d'], HALTED_AT, 0), silent(HALTED_AT, Infinity, ['d'])],
+    ['it fails in other words', 'failed', 'd logged a panic', without, halted(['d'], Infinity, 'wrong app hash at 21')],
+    ['it ends there, and goes on', 'failed', 'd crashed', without, ends(['d'], HALTED_AT, 0), restarted(['d'], 22_000)],
+    [
+      'the others lack the quorum',
+      'failed',
+      /^the chain halted at height 20 while just 2 of 4 .*; c, d halted at height 21 and got no upgrade$/,
+      all(uncut, testnet({ finality: 'instant' }), halted(['a', 'b']), halted(['c', 'd'], Infinity)),
+      run => {
+        const { head, recent, finalized, state } = run.samples.find(({ at }) => at === 20_500)!.status!
+        reporting(HALTED_AT, Infinity, names, { head, recent, finalized, state })(run)
+      },
+      upgrade(['a', 'b']),
+    ],
+  ])
+})
+
+describe('nodes restart by themselves', () => {
+  const away = (backWithinMs: number, overAt: number) =>
+    all(uncut, halted(names, 22_000), silent(22_000, 32_000, names), upgrade(names, overAt, { backWithinMs }))
+  testResult([
+    ['they are back in time', 'passed', '', away(20_000, 32_000)],
+    [
+      'their processes end meanwhile',
+      'passed',
+      '',
+      away(20_000, 32_000),
+      ends(names, 22_000),
+      restarted(names, 31_000),
+    ],
+    ['one ends afterwards', 'failed', 'b crashed', away(20_000, 32_000), ends(['b'], 35_000)],
+  ])
+  testFinding('responsive', [
+    [
+      'one is not',
+      'promise',
+      /^d halted at height 21, and was not back for 29\.0 s.*backWithin` allows 20/,
+      away(20_000, 41_000),
+      silent(32_000, 50_000, ['d']),
+    ],
+  ])
+  testFinding('effect', [['they went on', 'passed', 'and went on without a swap within 11', away(20_000, 32_000)]])
+})

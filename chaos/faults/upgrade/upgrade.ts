@@ -1,0 +1,117 @@
+// `upgrade` demands that its targets halt at a height, and gives each its next release when it has (docs/upgrades.md).
+
+import { z } from 'zod'
+import { type ProposalVote, planName, proposalVote } from '../../../api/governance.ts'
+import { duration, milliseconds } from '../../../api/units.ts'
+import type { Build } from '../../runner/target.ts'
+import { buildFields, buildServerRules, localBuildRules, namesBuild, withBuildPrograms } from '../families/builds.ts'
+import type { FaultType } from '../fault-type.ts'
+import { beginUpgrade, runUpgrade } from './act.ts'
+import { upgradeEffect } from './effect.ts'
+
+const USUAL_RETURN = '1m'
+
+const schema = z.strictObject({
+  height: z
+    .int()
+    .min(1)
+    .max(1_000_000_000)
+    .optional()
+    .describe(
+      'The height at which the old release halts. Default: with `plan`, a few blocks after the voting period; otherwise that of the upgrade in `when.after`.',
+    ),
+  plan: planName
+    .optional()
+    .describe(
+      'On a Cosmos SDK chain: proposes a software upgrade of this name, votes with all validators, and checks at the end that the plan was applied.',
+    ),
+  vote: proposalVote.optional().describe('How all validators vote on the `plan`. Default: `approve`.'),
+  ...buildFields,
+  within: duration({ min: '1s', max: '12h' })
+    .optional()
+    .describe(
+      'Time limit for the vote and for the halt of all targets, after which the run is inconclusive. Default: twice the usual time to `height`, plus the time of the other faults, plus 128 block intervals or `2m`, whichever is longer.',
+    ),
+  backWithin: duration({ min: '1s', max: '12h' })
+    .optional()
+    .describe(
+      `For nodes that restart by themselves: the time from its halt within which each must answer again, with the block at \`height\`. Not with \`command\`, \`image\` or \`args\`. Default: \`${USUAL_RETURN}\`.`,
+    ),
+})
+
+export interface UpgradeAction extends Build {
+  readonly kind: 'upgrade'
+  readonly height?: number | undefined
+  readonly plan?: string | undefined
+  readonly vote?: ProposalVote | undefined
+  readonly withinMs?: number
+  /** Present when the nodes restart by themselves. */
+  readonly backWithinMs?: number
+}
+
+const NO_DURATION = 'does not apply to an upgrade, which is not undone'
+
+export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
+  meaning:
+    'Waits until each selected node has halted at the height of an upgrade, and restarts it with its next release (docs/upgrades.md). Without `command`, `image` and `args`, the nodes restart by themselves. If one does not halt, the run is inconclusive. Not with `duration`.',
+  schema,
+  resolve: ({ within, backWithin = USUAL_RETURN, ...fields }) => ({
+    kind: 'upgrade',
+    ...fields,
+    ...(within && { withinMs: milliseconds(within) }),
+    ...(!namesBuild(fields) && { backWithinMs: milliseconds(backWithin) }),
+  }),
+  mayLast: true,
+  traits: ({ height, withinMs, backWithinMs }) => ({
+    awaitsHalt: { height, withinMs, backWithinMs },
+    outlastsRun: true,
+    ...(backWithinMs ? { extraMs: backWithinMs } : { endsProcess: true, changesBuild: true }),
+  }),
+  rules: (fields, { duration, when }) => [
+    [duration, 'duration', NO_DURATION, 'remove it; `replace` tests a downgrade'],
+    [
+      !(fields.height ?? fields.plan ?? when?.after),
+      'upgrade',
+      'does not say where the nodes halt',
+      'add `height` or `plan`, or for a late node `when: { after: NAME }` with the name of the first upgrade',
+    ],
+    [fields.vote && !fields.plan, 'upgrade.vote', 'applies only to a `plan`', 'remove it, or add `plan: NAME`'],
+    [
+      fields.backWithin && namesBuild(fields),
+      'upgrade.backWithin',
+      'applies only to nodes that restart by themselves',
+      'remove it; `heal.within` limits the time after a swap',
+    ],
+  ],
+  serverRules: {
+    rules: [
+      ...buildServerRules('upgrade', 'has(self.image) || !has(self.command)'),
+      {
+        path: 'spec.faults[]',
+        rule: '!has(self.upgrade) || !has(self.duration)',
+        message: `${NO_DURATION}: remove it`,
+        fieldPath: '.duration',
+      },
+    ],
+  },
+  localRules: localBuildRules,
+  testnetRules: ({ fault: { action, when } }, { earlier }) => [
+    [
+      !(action.height ?? action.plan) &&
+        !earlier.some(({ fault, traits }) => fault.name === when?.after?.fault && traits.awaitsHalt),
+      'when.after',
+      'names no upgrade above this fault, from which it could take its height',
+      'name that upgrade, or add `upgrade.height`',
+    ],
+  ],
+  whyImpossible: ({ fault }, { takesProposals }) =>
+    fault.action.plan && !takesProposals
+      ? '`upgrade.plan` needs the governance of a Cosmos SDK chain: write the `height` at which these clients halt'
+      : undefined,
+  withPrograms: withBuildPrograms,
+  begin: beginUpgrade,
+  act: runUpgrade,
+  tookEffectWhen:
+    'each target halted at the height, and its next release ran as with `replace`, unless it restarts by itself. With a `plan`, each target also says at the end that it was applied at that height ([upgrades](upgrades.md))',
+  effect: upgradeEffect,
+}
