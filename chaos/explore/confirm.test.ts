@@ -58,6 +58,7 @@ test.each([
   ['has not moved for 40 s', 80_000, 15_000, true],
   ['has not moved for 20 s', 60_000, 15_000, false],
   ['still gets blocks', 80_000, 70_000, false],
+  ['has not moved while the chain stood still too', 95_000, 60_000, false],
 ])('a node that is left behind and %s', (_, end, movedAt, expected) => {
   const behind = [headAt(14_000, movedAt, ['d'], 'm13', 13), headAt(movedAt, Infinity, ['d'], 'm14', 14)]
   const record = runWith(standsStillUntil(end), ...behind)

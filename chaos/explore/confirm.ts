@@ -7,7 +7,9 @@ import { USUAL_HEAL_MS } from '../experiment/schema.ts'
 import { endOf } from '../link-rules.ts'
 import type { RunRecord } from '../record.ts'
 import { usualObserveMs } from '../run-length.ts'
+import { DEEP_BLOCKS } from '../verdict/constants.ts'
 import { historyOf } from '../verdict/history/history.ts'
+import { heightAt } from '../verdict/history/rounds.ts'
 import { timelinesOf } from '../verdict/history/timeline.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import {
@@ -38,17 +40,20 @@ export type Confirmation =
 /** Whether this run alone shows a bug. The judge fails no halt that a late machine explains, but a time lapse may cause one. */
 export const isCertain = ({ verdict, record }: Pick<TrialRun, 'verdict' | 'record'>, finding: string): boolean =>
   failedFindings(verdict).some(({ id, cause, nodes = [] }) => {
-    const isHalt = (): boolean => id === 'halt' || nodes.some(node => record && hasHaltedAlone(record, node))
-    return id === finding && (cause === 'proof' || (!verdict.timeLapse && isHalt()))
+    if (id !== finding || cause === 'proof') return id === finding
+    const isOfNodes = id === 'healed' || id === 'responsive'
+    return !verdict.timeLapse && (id === 'halt' || (isOfNodes && nodes.some(node => record && isStuck(record, node))))
   })
 
-/** Whether the node has shown no new head for all the time that a heal may take, and until the end. One that is only slow has. */
-function hasHaltedAlone(record: RunRecord, node: string): boolean {
+/** Whether the node has had no new head for the usual time of a heal, until the end, while the chain grew. A slow node is not stuck. */
+function isStuck(record: RunRecord, node: string): boolean {
   const history = historyOf(record)
+  const { rounds, faults, lastRoundAt, stopped } = history
   const answers = timelinesOf(history).get(node)?.answers ?? []
   const movedAt = answers.findLast(({ status }, at) => status.head.hash !== answers[at - 1]?.status.head.hash)?.at
-  const since = Math.max(movedAt ?? Infinity, history.faults?.to ?? Infinity)
-  return history.lastRoundAt - since >= Math.max(record.experiment.heal.withinMs, USUAL_HEAL_MS)
+  const since = Math.max(movedAt ?? Infinity, faults?.to ?? Infinity)
+  if (stopped.has(node) || lastRoundAt - since < USUAL_HEAL_MS) return false
+  return history.blocksBetween(heightAt(rounds, since), heightAt(rounds, lastRoundAt)) >= DEEP_BLOCKS
 }
 
 /** Returns the forms in which a failure is tried again: the stage in which it showed, that stage many times, and the whole. */

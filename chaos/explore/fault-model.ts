@@ -122,11 +122,8 @@ function whyBlocksMayLack(
   const { keepers } = storage
   if (storage.needsPower && faults.some(({ traits }) => traits.dropsUnsyncedWrites))
     return 'the nodes do not sync the files of the snapshots that they serve'
-  const first = testnet.nodes.filter(({ joins }) => !joins)
-  if (
-    storage.joinsBySnapshot &&
-    faults.some(({ traits, selected }) => actsOnProcesses(traits) && first.every(({ name }) => selected.has(name)))
-  )
+  const stopped = new Set(faults.flatMap(({ traits, selected }) => (actsOnProcesses(traits) ? [...selected] : [])))
+  if (storage.joinsBySnapshot && testnet.nodes.every(({ name, joins }) => joins || stopped.has(name)))
     return 'a node that joins may give up its state sync while no peer answers'
   if (!keepers) return undefined
   const wiped = new Set(faults.flatMap(({ traits, selected }) => (traits.wipesData ? [...selected] : [])))

@@ -35,6 +35,8 @@ const CLUSTER_SHARE = 0.5
 const MAX_UNSTEADY = { first: 3, later: 20 }
 /** About the time of a real run with one stage. */
 const SHORTEST_RUN_MS = 45_000
+/** How long the search waits for drawn runs after its time limit. A chain that does not heal is observed for minutes. */
+const OVERTIME_MS = 180_000
 const PROGRESS_MS = 1_000
 const MAX_LINE_CHARS = 240
 const TRUE_TIME_RUNS =
@@ -138,6 +140,7 @@ async function searchInFolder(
   }
   let onTick = (): void => {}
   const tick = (): void => {
+    if (leftMs() <= -OVERTIME_MS) ended.abort()
     concurrency.adjust(readMachine())
     limit.concurrency = jobs()
     progress.update(progressText(state, leftMs()))

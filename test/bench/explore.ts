@@ -143,7 +143,9 @@ function bugRows(family: string, searches: ReadonlyMap<string, readonly Searched
   const all = [...searches.values()].flat()
   if (all.length === 0) return []
   const timesOf = (some: readonly Searched[]): number[] =>
-    some.flatMap(({ foundAfterSeconds }) => foundAfterSeconds ?? [])
+    some.flatMap(({ foundAfterSeconds = Infinity }) =>
+      foundAfterSeconds * 1_000 <= milliseconds(searchFor) ? foundAfterSeconds : [],
+    )
   const sizesOf = (some: readonly Searched[]): number[] => some.flatMap(({ sizes }) => sizes)
   const cells = [...searches].flatMap(([bug, own]): Row[] => {
     const cell = (column: string, value: number, text = `${Math.round(value)}`): Row => ({

@@ -114,6 +114,7 @@ testFinding('transactions', [
   ['a limit allows one to stay in its pool', 'passed', '1 in a pool', waiting, heal({ lostTransactions: 1 })],
   ['one is back in the pool', 'promise', `${waits}, although it was in a block`, waiting],
   ['a full node offers it only once', 'passed', '1 in a pool', waiting, offeredOnce, nodeA({ weight: 0 })],
+  ['the same where pools cannot be read', 'passed', '3 of 4', first('missing'), offeredOnce, nodeA({ weight: 0 })],
   ['so did a validator that was then restarted', 'passed', '1 in a pool', waiting, offeredOnce, restart],
   ['a validator that runs must include it itself', 'promise', waits, waiting, offeredOnce],
   ['an offer after the faults must arrive', 'too-short', waits, waitingAt(42_000), offeredOnce, nodeA({ weight: 0 })],

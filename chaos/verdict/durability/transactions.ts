@@ -43,7 +43,9 @@ export function checkTransactions(history: RunHistory): CheckResult {
   const lost = sent.filter(({ fate }) => fate === 'lost' || fate === 'missing')
   // Nodes keep waiting transactions in memory. Without a limit, those that ended with their node are no fault of the network.
   const withNode = lost.filter(canary => hasEndedWithNode(history, canary))
-  const owed = lostTransactions === undefined ? lost.filter(canary => !withNode.includes(canary)) : lost
+  const isExcused = (canary: Canary): boolean =>
+    withNode.includes(canary) || (canary.fate === 'missing' && mayNotReachValidator(history, canary))
+  const owed = lostTransactions === undefined ? lost.filter(canary => !isExcused(canary)) : lost
   const unclear = sent.filter(({ fate }) => fate === 'unknown')
   const allowed = lostTransactions ?? 0
   // A limit also covers those that stay in a pool, because some clients do not offer a transaction twice.
