@@ -18,7 +18,7 @@ while :; do
   wait $try; code=$?
   kill $timer
   if wait $timer && [ $code = 137 ]; then code=late; fi
-  [ $$ != 1 ] || kill -s KILL -- -1
+  [ $$ != 1 ] || kill -9 -1
   [ $code = 0 ] || tail -c ${2 * MAX_OUTPUT_CHARS} "$out" | tail -n 100 | while IFS= read -r line || [ -n "$line" ]; do printf '| %s\\n' "$line"; done
   echo "end $number $code"
   sleep "$every" 2>&3 || exit 125
