@@ -43,12 +43,6 @@ export function roundsOf({ samples, testnet }: RunRecord, names: readonly string
 export const heightAt = (rounds: readonly SampleRound[], time: number): number =>
   highestHead(rounds.findLast(({ at, views }) => at <= time && views.length > 0))
 
-/** Returns a function that gives the greatest height that any node had shown by a time. */
-export function highestSoFar(rounds: readonly RunRound[]): (time: number) => number {
-  const heights = rounds.map(round => ({ at: round.at, height: highestHead(round) }))
-  return time => heights.reduce((most, { at, height }) => (at <= time ? Math.max(most, height) : most), 0)
-}
-
 /** Returns the height of the highest block that a node reported as final in these rounds. */
 export function highestFinalized(rounds: readonly RunRound[]): number {
   let most = 0
