@@ -37,6 +37,7 @@ export type TargetPick = (typeof picks)[number]
 
 const select = z.strictObject({
   ...criteriaFields,
+  names: criteriaFields.names.describe('Only the nodes with these names, such as `miner-0`, or these services.'),
   process: name
     .meta({ examples: ['app'] })
     .optional()

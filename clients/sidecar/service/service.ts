@@ -16,7 +16,6 @@ import { MAX_ANSWER_BYTES } from '../../../runtime/http/request-status.ts'
 import type { NodeControl } from '../../../runtime/http/view.ts'
 import type { LinkRows } from '../../../runtime/links/link-rows.ts'
 import type { ChainApi, ChainApiParts } from '../chain-api.ts'
-import { ClientFolder } from '../client-folder.ts'
 import type { ClientConnections } from '../connections.ts'
 import { QUERY_WITHIN_MS } from '../query-limit.ts'
 import { ServiceReader } from './reader.ts'
@@ -84,7 +83,7 @@ export class ServiceClient {
     // A service has no peers that could hide what it has lost.
     connections.open()
     log.info('waiting for its nodes', { nodes: uses.map(({ name }) => name) })
-    if (this.#relays && new ClientFolder(config).content !== 'none') await pause(ROWS_WITHIN_MS, signal)
+    if (this.#relays) await pause(ROWS_WITHIN_MS, signal)
     const [parameters] = await Promise.all(uses.map(used => this.#untilReady(used, signal)))
     if (!parameters || signal.aborted) return
     const variables = {
