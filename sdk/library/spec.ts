@@ -1884,7 +1884,7 @@ export interface ExperimentDocument {
          */
         regions?: string[]
         /**
-         * Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
+         * Only the nodes with these names, such as `miner-0`, or these services. From 1 to 1024 items.
          *
          * @minItems 1
          * @maxItems 1024

@@ -324,7 +324,7 @@ spec:
                               maxLength: 253
                             x-kubernetes-list-type: atomic
                           names:
-                            description: Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
+                            description: Only the nodes with these names, such as `miner-0`, or these services. From 1 to 1024 items.
                             minItems: 1
                             maxItems: 1024
                             type: array
