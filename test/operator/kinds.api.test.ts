@@ -18,13 +18,13 @@ const plural: Readonly<Record<string, string>> = { Testnet: 'testnets', ChaosExp
 interface Resource {
   readonly kind: string
   readonly metadata: { readonly name: string }
-  readonly spec: { readonly chain?: { readonly protocol?: string } }
+  readonly spec: { readonly chain?: { readonly protocol?: string }; readonly services?: readonly object[] }
 }
 const create = (resource: unknown, kind: string) =>
   askApi(tier.address!, `${base}/${plural[kind]}?dryRun=All&fieldValidation=Strict`, { method: 'POST', body: resource })
 
 const documents = readdirSync(examples, { recursive: true, encoding: 'utf8' })
-  .filter(file => file.endsWith('.yaml'))
+  .filter(file => file.endsWith('.yaml') && !file.includes('node_modules'))
   .flatMap(file =>
     [...parseAllDocuments(readFileSync(join(examples, file), 'utf8'))].map(
       document => [file, document.toJS() as Resource] as const,
@@ -67,6 +67,12 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
       // A cluster replaces images, and these examples replace arguments.
       if (file.startsWith('cosmos/upgrade') && document.kind === 'ChaosExperiment')
         return expect(body.message).toContain('works on one machine only')
+      if (document.spec.services) {
+        expect(body.message).toContain('name the image in which the service runs')
+        const services = document.spec.services.map(each => ({ ...each, image: 'registry.example.com/service:1' }))
+        const named = await create({ ...document, spec: { ...document.spec, services } }, document.kind)
+        return expect(named.status, named.body.message).toBe(201)
+      }
       const lacksImage = ['bitcoin', 'cosmos', 'exec'].includes(document.spec.chain?.protocol ?? '')
       expect(status, body.message).toBe(lacksImage ? 422 : 201)
       if (!lacksImage) return
