@@ -64,9 +64,14 @@ export class ClientProcess {
   constructor(parts: ClientProcessParts) {
     this.#parts = parts
     this.#folder = new ClientFolder(parts.config)
-    const { processes, command, stopTimeoutMs } = parts.config.client
+    const { processes, stopTimeoutMs } = parts.config.client
     const { mainName = MAIN_PROCESS, emit = () => {} } = parts
-    this.#programs = new Map<string, Program>(processes.map(each => [each.name, each])).set(mainName, { command })
+    this.#programs = new Map<string, Program>(processes.map(each => [each.name, each])).set(mainName, {
+      // The command of a service is complete only when its nodes have answered.
+      get command() {
+        return parts.config.client.command
+      },
+    })
     this.faults = new ProcessFaults({
       names: [...this.#programs.keys()],
       state: () => (this.#stopping ? 'over' : this.#isUp ? 'up' : 'changing'),

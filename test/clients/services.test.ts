@@ -65,7 +65,7 @@ test.skipIf(!canRun)(
   async () => {
     const cli = ordinaryUser()
     onTestFinished(() => cli.remove())
-    const poll = 'while sleep 0.1; do curl -sfm 1 $TRELLIS_RPC_URL/status -o new && mv new status; done'
+    const poll = 'while sleep 0.1; do curl -sfm 1 {TRELLIS_RPC_URL}/status -o new && mv new status; done'
     const service = {
       name: 'poller',
       uses: ['node-0'],
