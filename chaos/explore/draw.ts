@@ -25,8 +25,13 @@ const paces = {
 } as const
 const paceOf = ({ isBrief }: SearchSpace) => paces[isBrief ? 'brief' : 'usual']
 
-/** A race shows in few of the crashes that could show it, so they come in series. */
-const seriesActions = { kill: { kill: {} }, powerLoss: { powerLoss: {} }, restart: { restart: {} } } as const
+/** A race shows in few of the crashes and pauses that could show it, so they come in series. */
+const seriesActions = {
+  kill: { kill: {} },
+  powerLoss: { powerLoss: {} },
+  restart: { restart: {} },
+  pause: { pause: {} },
+} as const
 const MAX_SERIES = 16
 /** So many series of one node stay with that node. It falls behind, and ends again while it starts, recovers or catches up. */
 const LOOP_SHARE = 0.4
@@ -62,7 +67,7 @@ export function drawFaults(
   return [...placed.map(({ fault }) => fault), ...series]
 }
 
-/** Returns a fault that ends processes again and again beside the others of its stage, each time on nodes that those leave running. */
+/** Returns a fault that ends or freezes processes again and again beside the others of its stage, each time on nodes that those leave running. */
 function drawSeries(others: readonly Placed[], kinds: readonly SearchKind[], choose: FaultChoices): WrittenFault[] {
   const { chance, present } = choose
   const [kind, action] = chance.pick(Object.entries(seriesActions).filter(([kind]) => kinds.includes(kind))) ?? []
@@ -71,7 +76,8 @@ function drawSeries(others: readonly Placed[], kinds: readonly SearchKind[], cho
   if (!kind || names.length === 0 || others.some(({ traits, fault }) => traits.standsAlone || !fault.duration))
     return []
   const count = chance.is(0.6) ? 1 : chance.whole(1, names.length)
-  const downMs = choose.duration(0, 3) / 2
+  // A pause matters only if it outlasts a timeout.
+  const downMs = kind === 'pause' ? choose.duration(3, 4) : choose.duration(0, 3) / 2
   // In a quick series the chain stands still, and in a slow one the crashes meet its commits.
   const everyMs = downMs + choose.blocks(count === 1 ? chance.logarithmic(0.5, 2.5) : chance.between(2, 3.5))
   const stageMs = Math.max(choose.blocks(6), ...others.map(({ span }) => (span ? endOfSpan(span) : 0)))
