@@ -54,13 +54,14 @@ test.each([
   expect(await confirmed(run, drawn, 'pace')).toMatchObject(expected)
 })
 
-test.each([
+test.each<[string, number, number, boolean, string?]>([
   ['has not moved for 40 s', 80_000, 15_000, true],
   ['has not moved for 20 s', 60_000, 15_000, false],
   ['still gets blocks', 80_000, 70_000, false],
+  ['only gets blocks of a branch of its own', 80_000, 70_000, true, 'own14'],
   ['has not moved while the chain stood still too', 95_000, 60_000, false],
-])('a node that is left behind and %s', (_, end, movedAt, expected) => {
-  const behind = [headAt(14_000, movedAt, ['d'], 'm13', 13), headAt(movedAt, Infinity, ['d'], 'm14', 14)]
+])('a node that is left behind and %s', (_, end, movedAt, expected, hash = 'm14') => {
+  const behind = [headAt(14_000, movedAt, ['d'], 'm13', 13), headAt(movedAt, Infinity, ['d'], hash, 14)]
   const record = runWith(standsStillUntil(end), ...behind)
   const verdict = judge(record)
   expect(verdict.findings.find(({ id }) => id === 'healed')).toMatchObject({ passed: false, nodes: ['d'] })

@@ -45,12 +45,15 @@ export const isCertain = ({ verdict, record }: Pick<TrialRun, 'verdict' | 'recor
     return !verdict.timeLapse && (id === 'halt' || (isOfNodes && nodes.some(node => record && isStuck(record, node))))
   })
 
-/** Whether the node has had no new head for the usual time of a heal, until the end, while the chain grew. A slow node is not stuck. */
+/** Whether the node has had no new block of the chain for the usual time of a heal, until the end, while that grew. A slow node is not stuck. */
 function isStuck(record: RunRecord, node: string): boolean {
   const history = historyOf(record)
-  const { rounds, faults, lastRoundAt, stopped } = history
+  const { rounds, faults, lastRoundAt, stopped, finalChain } = history
   const answers = timelinesOf(history).get(node)?.answers ?? []
-  const movedAt = answers.findLast(({ status }, at) => status.head.hash !== answers[at - 1]?.status.head.hash)?.at
+  const movedAt = answers.findLast(
+    ({ status: { head } }, at) =>
+      head.hash !== answers[at - 1]?.status.head.hash && head.hash === (finalChain.get(head.height) ?? head.hash),
+  )?.at
   const since = Math.max(movedAt ?? Infinity, faults?.to ?? Infinity)
   if (stopped.has(node) || lastRoundAt - since < USUAL_HEAL_MS) return false
   return history.blocksBetween(heightAt(rounds, since), heightAt(rounds, lastRoundAt)) >= DEEP_BLOCKS

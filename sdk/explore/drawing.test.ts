@@ -162,6 +162,11 @@ test("the user's limits win over those that follow from the faults", () => {
   expect(spec.heal).toEqual(limits.heal)
 })
 
+test("every run has the user's probes", () => {
+  const probes = [{ name: 'always', command: ['true'] }]
+  expect(searchOf(miners(4), { limits: { probes } }).plan.draw(0)!.candidate.experiment.spec.probes).toEqual(probes)
+})
+
 test('a kind that the nodes refuse is drawn no more, and is an error if the user has named it', () => {
   const refusal = 'fault power-loss-2: miner-0: the kernel forbids ptrace'
   const { plan, state, onRefusal } = searchOf(cometbft(4))

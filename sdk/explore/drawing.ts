@@ -46,8 +46,11 @@ const USUAL_TIMER_MS = 30_000
 const LONGEST_FAULT_SHARE = 0.1
 /** One of so many simulated runs has the whole testnet, and the others a reduced one. */
 const WHOLE_EVERY = 5
-/** The share of the stages of a real run whose faults are brief. The others then take about two fifths of the time. */
-const BRIEF_SHARE = 0.9
+/**
+ * Only one of so many real runs has long faults, in this share of its stages. The longest stage sets the time limit of every heal in
+ * its run, and a failure is known only when that is over.
+ */
+const LONG_FAULTS = { everyRun: 3, share: 0.3 }
 /** Block intervals that the heal between two stages usually takes. */
 const HEAL_BLOCKS = 6
 /** Nearly every stage adds so many blocks to the chain. */
@@ -61,6 +64,8 @@ const LEAST_FAULTS = 100
 interface DrawnRun {
   readonly variant: WrittenTestnet
   readonly allowed: readonly SearchKind[]
+  /** The share of its stages whose faults are not brief. */
+  readonly longShare: number
 }
 
 type Drawing = Pick<SearchRequest, 'origins' | 'subject' | 'check' | 'goals' | 'planOf' | 'onRefusal'>
@@ -132,14 +137,14 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     }
     /** `position`: the number of stages before it in its run. */
     const drawStage = (
-      { variant, allowed }: DrawnRun,
+      { variant, allowed, longShare }: DrawnRun,
       number: number,
       attempt: number,
       position = 0,
     ): CheckedCandidate | undefined => {
       const space = spaceOf(variant)
       if (!space) return undefined
-      const isBrief = !settings.simulated && new Chance(`${seed}/${number}/brief`).is(BRIEF_SHARE)
+      const isBrief = !new Chance(`${seed}/${number}/long`).is(longShare)
       const height = STAGE_BLOCKS * position
       const checked = check(
         candidateOf(variant, drawFaults({ ...space, isBrief, height }, allowed, { seed, number, attempt })),
@@ -179,6 +184,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       if (kindsLeft().length === 0)
         throw new UsageError(Object.values(state.notDrawn).join('; '), 'choose other faults')
       const allowed = kindsOfRun(number)
+      const longShare = settings.simulated ? 1 : (number + 1) % LONG_FAULTS.everyRun === 0 ? LONG_FAULTS.share : 0
       const [last, ...earlier] = settings.simulated ? [number] : stageNumbers(number)
       for (const attempt of attempts()) {
         // Not every combination of the settings is a valid testnet, or can have the fault that is due.
@@ -187,7 +193,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
           mayReduce && number % WHOLE_EVERY !== 0 && attempt < SETTING_ATTEMPTS,
         )
         const own = settings.simulated ? withSeed(candidateOf(variant, []), `${seed}-${number + 1}`).testnet : variant
-        const run = { variant: own, allowed }
+        const run = { variant: own, allowed, longShare }
         const checked = drawStage(run, last!, attempt)
         if (!checked) continue
         empty = 0

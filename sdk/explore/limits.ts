@@ -47,10 +47,10 @@ export function readLimits(
       ? [{ path: ['spec', 'matrix'], atKey: true, message: 'does not apply to a search', fix: 'use --vary' }]
       : []),
   ])
-  const { steadyState, heal, injector } = (parsed.plain as WrittenExperiment).spec
+  const { steadyState, probes, heal, injector } = (parsed.plain as WrittenExperiment).spec
   const limits = spec.limits && limitsFor(spec.limits, [])
   const alone = { ...parsed.value, spec: { ...spec, faults: [], schedule: undefined, repeat: undefined } }
   if (simulated) assertSimulatedFaults({ ...parsed, value: alone })
   else if (!cluster) withPrograms(alone, testnet, file, process.env)
-  return { spec: JSON.parse(JSON.stringify({ steadyState, limits, heal, injector })), folder: dirname(file) }
+  return { spec: JSON.parse(JSON.stringify({ steadyState, limits, probes, heal, injector })), folder: dirname(file) }
 }
