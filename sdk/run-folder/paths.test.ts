@@ -27,3 +27,14 @@ test('the paths of commands move with their file, and other words stay', () => {
   const moved = withPaths(given, { testnet: '/net', experiment: '/run/deep' }, path => path)
   expect(moved).toEqual(documents('/net', '/run', '/net/'))
 })
+
+test('the path of an exported genesis and the commands of a restart are adjusted too', () => {
+  const candidate = {
+    testnet: { spec: { chain: { cosmos: { genesisFile: 'exported.json' } } } },
+    experiment: { spec: { faults: [{ restart: { run: [['./restore.sh', 'data']] } }] } },
+  }
+  expect(withPaths(candidate as never, { testnet: '/net', experiment: '/tests' }, path => path)).toEqual({
+    testnet: { spec: { chain: { cosmos: { genesisFile: '/net/exported.json' } } } },
+    experiment: { spec: { faults: [{ restart: { run: [['/tests/restore.sh', 'data']] } }] } },
+  })
+})
