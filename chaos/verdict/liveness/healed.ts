@@ -122,12 +122,13 @@ function joined(history: RunHistory): Answer[] {
         : []
     const from = grewAt ?? dueAt
     if (stopped.has(node) || from === undefined) return []
+    const problem = rounds.at(-1)?.digests.get(node)?.problem
     const [limitMs, text] =
       answeredAt === undefined
         ? [JOIN_MS, `${node} ${joinText(joins)}, ${span(to - from)} before the end, and never answered`]
         : [
             record.experiment.heal.withinMs,
-            `${node} joined ${span(to - answeredAt)} before the end, and is at height ${height} only`,
+            `${node} joined ${span(to - answeredAt)} before the end, and is at height ${height} only${problem ? `: "${problem}"` : ''}`,
           ]
     const missedMs = to - Math.max(from + limitMs, deadline)
     return [missedMs > 0 ? missedLimit(history, { from, to, node, missedMs }, text) : doubts('too-short', text)]
