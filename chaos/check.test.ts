@@ -106,6 +106,10 @@ test.each([
     '{name: a, upgrade: {plan: v2, args: []}}\n    - {name: b, when: {after: a}, upgrade: {args: []}}',
     'changes its build',
   ],
+  [
+    '{name: a, upgrade: {plan: v2}}\n    - {name: b, when: {after: a}, upgrade: {plan: v2}}',
+    'is already proposed by a fault above',
+  ],
   ['{name: a, duration: 1s, replace: {}}', 'does not name the other build'],
   [
     '{name: a, replace: {command: x}}\n    - {name: b, duration: 9s, replace: {command: y}}',

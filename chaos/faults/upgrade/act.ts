@@ -24,7 +24,8 @@ export async function beginUpgrade(compiled: Upgrade, session: Session): Promise
     const failure = await session.showWait(`the vote on the plan ${action.plan}`, deadline, passing)
     if (failure !== undefined) return failure
   }
-  start.upgrade ??= action.height ? { height: action.height } : session.recorder.start(when!.after!.fault).upgrade!
+  const before = session.record.starts?.find(({ fault }) => fault === when?.after?.fault)?.upgrade
+  start.upgrade ??= action.height && action.height !== before?.height ? { height: action.height } : before!
   await session.save()
   const halting = whyNoHalt(compiled, session, compiled.targets)
   return await session.showWait(`the halt at height ${start.upgrade.height}, to begin ${name}`, deadline, halting)

@@ -103,6 +103,12 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
       'names no upgrade above this fault, from which it could take its height',
       'name that upgrade, or add `upgrade.height`',
     ],
+    [
+      action.plan && earlier.some(({ fault }) => fault.action.kind === 'upgrade' && fault.action.plan === action.plan),
+      'upgrade.plan',
+      'is already proposed by a fault above',
+      'remove it; for a late node, write `when: { after: NAME }` with the name of that fault',
+    ],
   ],
   whyImpossible: ({ fault }, { takesProposals }) =>
     fault.action.plan && !takesProposals
