@@ -91,6 +91,7 @@ export const oneProcessFault: Pick<
 > = {
   traits: ({ process, staggerMs }) => ({
     oneProcess: process,
+    endsOneProcess: process.does === 'kill' || process.does === 'restart',
     impairsNodes: true,
     leasesHostFault: true,
     isMomentary: process.does === 'restart',

@@ -31,10 +31,12 @@ export interface FaultTraits {
   readonly replacesPod?: boolean
   /** The node runs another build, so its process ends at the start and again at the end of the fault. */
   readonly changesBuild?: boolean
-  /** What it does to each target between two of its processes. The record has that as a step. */
+  /** What it does to each target while that is stopped. The record has that as a step. */
   readonly maintenance?: Maintenance
-  /** It acts on one process of each target, whose others run on, or end for want of it. */
+  /** It acts on one process of each target, whose other processes run on, or end because they need it. */
   readonly oneProcess?: ProcessAim
+  /** It ends that process, which loses what it has in memory. */
+  readonly endsOneProcess?: boolean
   /**
    * It acts on each target when that has halted for an upgrade, and is over when all have it. `height` is absent where only the run
    * shows it. With `backWithinMs` the targets restart by themselves, and have that long for it.

@@ -63,7 +63,9 @@ async function runProbe(session: Session, probe: Probe, run: ProbeRun, ending: A
       run.tries++
       onTry()
       if (exitCode === 0) {
-        const seen = record.windows.flatMap(({ injectedAt, liftedAt }) => [injectedAt, liftedAt]).filter(Boolean).length
+        // A pod reports its tries late, so those from before a fault may arrive after its start.
+        const moments = record.windows.flatMap(({ injectedAt, liftedAt }) => [injectedAt, liftedAt])
+        const seen = moments.filter(at => at && at <= to).length
         if (seen !== edges) [edges, kept] = [seen, 0]
         if (kept++ < KEPT_PASSES && run.passes.length < MAX_PROBE_PASSES) run.passes.push({ from, to })
         run.slowestMs = Math.max(run.slowestMs, to - from)

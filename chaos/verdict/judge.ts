@@ -19,7 +19,7 @@ import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
 import { checkTransactions } from './durability/transactions.ts'
 import { historyOf, type RunHistory, serviceHistoryOf } from './history/history.ts'
-import { checkCommands } from './limits/commands.ts'
+import { checkCommands, unlessSpoiled } from './limits/commands.ts'
 import { checkOwnLimits } from './limits/limits.ts'
 import { phasesOf } from './limits/phases.ts'
 import { checkProbes } from './limits/probes.ts'
@@ -67,24 +67,16 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
   effect: { group: 'validity', title: 'The faults took effect', check: checkEffect },
 }
 
-/** A command that has failed in a stopped node may have left its data in any state. */
-function spoiled({ record: { commands = [] }, compiled }: RunHistory) {
-  const run = commands.find(
-    ({ kind, name, exitCode }) => kind === 'step' && exitCode !== 0 && compiled.get(name)?.traits.maintenance,
-  )
-  return run ? (['failed-command', `${run.name} had failed in ${run.node}`] as const) : []
-}
-
 /** Runs a check. One that throws is unknown, and so is a failure that a change of the testnet can explain. */
 function resultOf(history: RunHistory, id: Finding['id'], check = checks[id as FindingId].check): CheckResult {
   try {
     const result = check(history)
     // A pod that was deleted from outside may have taken its process, its data and its keys' state with it.
-    const [cause, why] =
-      history.changes.length > 0 ? (['changed-testnet', 'the testnet was changed'] as const) : spoiled(history)
-    if (!cause || id === 'fork' || id === 'state') return result
+    if (id === 'fork' || id === 'state') return result
     const doubted = (answer: Answer): Answer =>
-      answer.holds === false ? doubts(cause, `${answer.text}, but ${why}`) : answer
+      answer.holds === false && history.changes.length > 0
+        ? doubts('changed-testnet', `${answer.text}, but the testnet was changed`)
+        : unlessSpoiled(history, answer)
     return { ...result, answers: result.answers.map(doubted) }
   } catch (error) {
     const text = `the check \`${id}\` threw ${error}; please report that with the record of this run`

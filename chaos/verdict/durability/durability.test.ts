@@ -34,6 +34,7 @@ describe('a node keeps its final blocks', () => {
   const commandFailed: RecordChange = run => {
     run.commands = [{ kind: 'step', name: 'fault-1', node: 'b', startedAt: 0, endedAt: 1, exitCode: 1, output: '' }]
   }
+  const laterRollback = stoppedBy({ kind: 'restart', maintenance: { timeoutMs: 1 } }, ['b'], 59_000)
   const again = all(restarted(['b'], 58_000), finalizedAt(58_000, 59_000, ['b'], 'm34', 34))
   const lost = 'b came back from a restart with the final height 12 instead of 36'
   testFinding('durability', [
@@ -52,6 +53,7 @@ describe('a node keeps its final blocks', () => {
     ['a loss at the restart after a rollback', 'proof', 'height 34', back, startedWith(33), rolledBack('b', 3), again],
     ['a restore', 'passed', '', back, startedWith(12), rolledBack('b', 'all')],
     ['a command that failed', 'failed-command', 'had failed in b', lower(), rolledBack('b'), commandFailed],
+    ['a loss before that command', 'proof', lost, lower(), laterRollback, commandFailed],
     ['where nothing survives a crash', 'unmeasured', '`promises.survivesCrash: nothing` allows', lower(), forgetful],
   ])
 })

@@ -57,6 +57,12 @@ const unlimited = heal({ lostTransactions: undefined })
 const short = heal({ withinMs: 30_000 })
 const restart = all(unlimited, stoppedBy({ kind: 'restart' }, ['a'], 30_000))
 const pause = (to: number | null) => anotherFault({ kind: 'pause' }, ['a'], 30_000, to)
+const onApp = (does: 'kill' | 'pause') =>
+  all(
+    unlimited,
+    nodeA({ processes: [{ name: 'app', ports: [] }] }),
+    anotherFault({ kind: does, process: { does, name: 'app' } }, ['a'], 30_000, 35_000),
+  )
 const guessed = testnet({ guessesTransactions: true })
 const offeredOnce = all(unlimited, testnet({ offersTransactionsOnce: true }))
 const doubled = first('doubled', { blocks: [40, 42].map(height => ({ hash: `m${height}`, height })) })
@@ -106,6 +112,8 @@ testFinding('transactions', [
   ['the new process took it', 'promise', 'is lost', lostAt(38_000), restart, restarted(['a'], 37_000)],
   ['a restart excuses no other node', 'promise', /^transaction tx1/, every('lost'), restart],
   ['a pause that ends', 'promise', 'is lost', lost, pause(35_000), unlimited],
+  ['a kill of one process', 'passed', withNode, lost, onApp('kill')],
+  ['a pause of one process', 'promise', 'is lost', lost, onApp('pause')],
   ['a pause until the end', 'passed', withNode, lost, pause(null), unlimited],
   ['the same with a limit', 'promise', 'is lost', lost, pause(null)],
   ['guessed ones, of which none is included', 'unmeasured', 'write `exec.submit`', guessed, every('lost'), unlimited],

@@ -31,7 +31,7 @@ export const setbacksOf = oncePerHistory((history): readonly Setback[] =>
 
 function* setbacksIn(
   history: RunHistory,
-  { name, processes, damagedAt, incomplete }: NodeTimeline,
+  { name, processes, damagedAt, partlyEnded }: NodeTimeline,
 ): Generator<Setback> {
   /** `wasOnChain`: a node that syncs may know of a final block before it has it. */
   let best: { block: BlockRef; isOn: ReturnType<typeof containing>; wasOnChain: boolean; since: number } | undefined
@@ -53,7 +53,7 @@ function* setbacksIn(
           since,
         } = best
         // Its sidecar runs on when a fault ends the client's process.
-        isRestart ||= incomplete.some(({ from, to }) => from <= at && to >= since)
+        isRestart ||= partlyEnded.some(({ from, to }) => from <= at && to >= since)
         const what = isLower
           ? `${isRestart ? 'came back from a restart with' : 'went back to'} the final height ${finalized.height} instead of ${height}`
           : `reverted its final block ${shortHash(hash)} at height ${height}, for a head at ${head.height}`

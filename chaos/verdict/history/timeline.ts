@@ -52,6 +52,8 @@ export interface NodeTimeline {
   readonly mayEnd: readonly TimeSpan[]
   /** When a fault kept one of its processes from the others, which may then give up and be started again. */
   readonly incomplete: readonly TimeSpan[]
+  /** Those of these times in which one of its processes did end, while its sidecar ran on. */
+  readonly partlyEnded: readonly TimeSpan[]
   /** The ends that nobody asked for and nothing allows, and the shutdowns that failed. */
   readonly crashes: readonly NodeExit[]
   /** When a fault first damaged its files; Infinity when none did. */
@@ -102,6 +104,9 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
     from,
     to: (answers.find(({ at }) => at > to + POLL_MS)?.at ?? Infinity) + SPELL_MS,
   }))
+  const consequences = exits.flatMap(({ at, isConsequence }) =>
+    isConsequence ? { from: at - ENDING_MS, to: at + 1 } : [],
+  )
   const joinedAt = history.newcomers.has(name) ? (answers[0]?.at ?? Infinity) + SPELL_MS : Number.NEGATIVE_INFINITY
   return {
     name,
@@ -110,10 +115,8 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
     stops,
     slowed: [...stops.filter(({ how }) => how === 'pause'), ...spans('impairsNodes')],
     mayEnd,
-    incomplete: [
-      ...spans('oneProcess', ENDING_MS),
-      ...exits.flatMap(({ at, isConsequence }) => (isConsequence ? { from: at - ENDING_MS, to: at + 1 } : [])),
-    ],
+    incomplete: [...spans('oneProcess', ENDING_MS), ...consequences],
+    partlyEnded: [...spans('endsOneProcess', ENDING_MS), ...consequences],
     crashes,
     damagedAt: Math.min(...hits('damagesFiles')),
     mayHaveLostWrites: [...windows('failsWrites'), ...windows('dropsUnsyncedWrites'), ...damages].length > 0,
@@ -184,10 +187,10 @@ export const hasEventGap = (history: RunHistory, node: string, time: TimeSpan): 
 
 /** Whether a fault ended the process that the node had at this time, or allowed it to end. It may run until the next one has started. */
 export function wasEndedSince(history: RunHistory, node: string, time: number): boolean {
-  const { stops, mayEnd, incomplete, processes } = timelineOf(history, node)
+  const { stops, mayEnd, partlyEnded, processes } = timelineOf(history, node)
   return (
     stops.some(({ how, from }) => how !== 'pause' && from >= time) ||
-    [...mayEnd, ...incomplete].some(({ to }) => to >= time) ||
+    [...mayEnd, ...partlyEnded].some(({ to }) => to >= time) ||
     processes.some(({ cause, startedAt }) => cause === 'fault' && startedAt >= time)
   )
 }

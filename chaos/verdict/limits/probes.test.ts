@@ -1,5 +1,5 @@
 import type { ProbeRun, ProbeTry } from '../../../api/probes.ts'
-import { lateTimers, type RecordChange } from '../../../test/fixtures/chaos/record-changes.ts'
+import { all, lateTimers, type RecordChange, stoppedBy } from '../../../test/fixtures/chaos/record-changes.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 
 const passesAt = (...times: number[]) => ({ passes: times.map(from => ({ from, to: from + 100 })) })
@@ -19,6 +19,11 @@ const miss = (to: number, exitCode?: number): ProbeTry => ({
 const missed = (...misses: ProbeTry[]) => probe({ misses })
 const busyRunner: RecordChange = run => void Object.assign(run, { contention: [{ at: 29_000, share: 0.8 }] })
 const changed: RecordChange = run => void run.changes.push({ at: 25_000, node: 'a', change: 'restarted' })
+const failedRollback = all(stoppedBy({ kind: 'restart', maintenance: { timeoutMs: 1 } }, ['b'], 35_000), run => {
+  run.commands = [
+    { kind: 'step', name: 'fault-1', node: 'b', startedAt: 35_100, endedAt: 35_200, exitCode: 1, output: '' },
+  ]
+})
 
 testFinding('probe-p', [
   ['it always succeeds', 'passed', 'succeeded 40 times', probe({})],
@@ -28,6 +33,8 @@ testFinding('probe-p', [
   ['it cannot tell', 'failed-command', 'exit code 125', missed(miss(30_000, 125))],
   ['it breaks after it could not tell', 'promise', 'exit code 2', missed(miss(30_000, 125), miss(32_000, 2))],
   ['it breaks in a changed testnet', 'changed-testnet', 'exit code 1', missed(miss(30_000, 1)), changed],
+  ['it breaks after a failed rollback', 'failed-command', 'had failed in b', missed(miss(36_000, 1)), failedRollback],
+  ['it breaks before a failed rollback', 'promise', 'exit code 1', missed(miss(30_000, 1)), failedRollback],
   ['it times out', 'promise', 'took longer than 4.0 s', missed(miss(30_000))],
   ['it times out on a late machine', 'late-machine', 'late', missed(miss(30_000)), lateTimers(25_000, 31_000)],
   ['it needs the CPU', 'late-machine', 'busy', probe({ misses: [miss(30_000)], slowestMs: 1_000 }), busyRunner],

@@ -12,12 +12,16 @@ import { SPELL_MS } from '../constants.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import { partsInside, totalMs } from '../history/spans.ts'
 import type { NamedResult } from '../judge.ts'
+import { unlessSpoiled } from './commands.ts'
 
 export const checkProbes = (history: RunHistory): NamedResult[] =>
   (history.record.experiment.probes ?? []).map(probe => {
     const { name, timeoutMs } = probe
     const run = history.record.probes?.find(other => other.name === name)
-    const misses = (run?.misses ?? []).map(miss => ({ ...miss, answer: judgeMiss(history, probe, run!, miss) }))
+    const misses = (run?.misses ?? []).map(miss => ({
+      ...miss,
+      answer: unlessSpoiled(history, judgeMiss(history, probe, run!, miss), miss.to),
+    }))
     const problem = run ? run.problem : 'did not run'
     const answers = [
       ...misses.map(({ answer }) => answer),
@@ -55,7 +59,7 @@ function judgeMiss(history: RunHistory, { name, request, timeoutMs }: Probe, run
   if (cannotTell) return doubts('failed-command', said)
   if (history.changes.length > 0) return doubts('changed-testnet', `${said.text}, but the testnet was changed`)
   if (exitCode !== undefined) return fails('promise', said)
-  // Nobody knows how much longer it needed. It waits for a CPU as the runner does, and has no fair chance with half of its time.
+  // The record does not show how much longer it needed. It waits for a CPU as the runner does, so losing half of its time explains the miss.
   const shares = (record.contention ?? []).flatMap(({ at, share }) => (at > from && at < to + SPELL_MS ? share : []))
   const missedMs = Math.min((to - from) / 2, to - from - run.slowestMs)
   const isStarved = run.slowestMs * (median(shares) ?? 0) > missedMs * (1 - (median(shares) ?? 0))
