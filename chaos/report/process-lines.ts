@@ -40,6 +40,7 @@ function watchLines({ record }: RunHistory) {
   const text = 'is traced for a power loss from now on, with a seccomp filter and no_new_privs'
   const lines = record.windows
     .flatMap(({ hits = [] }) => hits)
+    .filter(({ node }) => record.testnet.nodes.some(({ name }) => name === node))
     .flatMap(({ node, lost }) => (lost?.watchedSince === undefined ? [] : [{ node, at: lost.watchedSince, text }]))
   return [...new Map(lines.map(line => [`${line.node} ${line.at}`, line])).values()]
 }
