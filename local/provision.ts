@@ -72,7 +72,8 @@ export async function provision(
   { root, testnet: given, file, program, clientCommand, from, timeLapse, signal }: ProvisionOptions,
   progress: (text: string) => void = () => {},
 ): Promise<ProvisionedTestnet> {
-  const testnet = withSavedIdentity(root, withGenesisHash(given, file), from)
+  const stopped = findTestnet(root, given.metadata.name)?.record?.testnet as Testnet | undefined
+  const testnet = withSavedIdentity(root, withGenesisHash(given, file, from?.manifest.testnet ?? stopped), from)
   const { name } = testnet.metadata
   if (testnet.spec.suspend) {
     throw new LocalError(
@@ -135,18 +136,23 @@ function withAddressLock<T>(root: string, choose: () => Promise<T>): Promise<T> 
   })
 }
 
-/** Returns the testnet with the hash of its `genesisFile`, by which a later `up` notices another export under the same name. */
-function withGenesisHash(testnet: Testnet, file: string): Testnet {
+/**
+ * Returns the testnet with the hash of its `genesisFile`, by which a later `up` notices another export under the same name.
+ * If the file is gone, it keeps the hash of the `earlier` testnet, whose data it continues.
+ */
+function withGenesisHash(testnet: Testnet, file: string, earlier: Testnet | undefined): Testnet {
   const { metadata, spec } = testnet
   const path = spec.chain.cosmos?.genesisFile
   if (path === undefined) return testnet
+  let content = earlier?.metadata.annotations?.[GENESIS_FILE_ANNOTATION]
   try {
-    const annotation = { [GENESIS_FILE_ANNOTATION]: hash('sha256', readFileSync(resolve(dirname(file), path))) }
-    return { ...testnet, metadata: { ...metadata, annotations: { ...metadata.annotations, ...annotation } } }
+    content = hash('sha256', readFileSync(resolve(dirname(file), path)))
   } catch {
     // The setup reports it if the file is needed.
-    return testnet
   }
+  if (content === undefined) return testnet
+  const annotations = { ...metadata.annotations, [GENESIS_FILE_ANNOTATION]: content }
+  return { ...testnet, metadata: { ...metadata, annotations } }
 }
 
 /** Returns the testnet as the saved chain needs it, from which it starts now or has started once. Throws LocalError. */

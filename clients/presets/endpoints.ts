@@ -1,7 +1,7 @@
 // The URLs of a client as templates, such as `http://{host}:{port.api}`. Pure.
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
-import type { ChainParameters } from '../../api/access.ts'
+import type { ChainParameters, Endpoints } from '../../api/access.ts'
 import { placeholdersIn } from '../../api/placeholders.ts'
 import type { Client } from './client.ts'
 
@@ -27,6 +27,13 @@ export function hasPort(
 ): boolean {
   const condition = client?.portConditions?.[port]
   return condition === undefined || condition in parameters
+}
+
+/** Returns the URLs without those at ports that the program of a node with these parameters does not have. */
+export function servedEndpoints(urls: Endpoints, client: Client | undefined, parameters: ChainParameters): Endpoints {
+  const isServed = (name: string): boolean =>
+    portsIn(client?.endpoints[name] ?? '').every(port => hasPort(client, port, parameters))
+  return Object.fromEntries(Object.entries(urls).filter(([name]) => isServed(name)))
 }
 
 /** Returns the ports that applications use, by name. */

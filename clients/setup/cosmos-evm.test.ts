@@ -1,6 +1,7 @@
 // The shapes follow the templates and defaults in the sources of cosmos/evm v0.7.
 import { expect, test } from 'vitest'
 import { cosmos } from '../presets/cosmos.ts'
+import { servedEndpoints } from '../presets/endpoints.ts'
 import { evmDenomOf, evmSettings, withCoinMetadata } from './cosmos-evm.ts'
 import { type CosmosGenesis, gasPriceOf } from './cosmos-genesis.ts'
 
@@ -55,4 +56,10 @@ test("its first account is Hardhat's", async () => {
     cosmosAddress: 'cosmos17w0adeg64ky0daxwd2ugyuneellmjgnxramjtq',
     hdPath: "m/44'/60'/0'/0/0",
   })
+})
+
+test('a service gets the URLs of JSON-RPC only from nodes that report an EVM', () => {
+  const urls = { rpc: 'http://a:1', 'evm-rpc': 'http://a:2', 'evm-websocket': 'ws://a:3' }
+  expect(servedEndpoints(urls, cosmos, { prefix: 'cosmos' })).toEqual({ rpc: urls.rpc })
+  expect(servedEndpoints(urls, cosmos, { evmDenom: 'aevm' })).toEqual(urls)
 })

@@ -43,6 +43,8 @@ const USUAL_STAKE = 1_000_000n
 const MAX_EXPORT_MEBIBYTES = 60
 /** A balance in units of the stake: a thousand times the largest weight. */
 const BALANCE_STAKES = 1_000_000_000n
+/** In a chain that begins above height 1, the gas of a gentx is metered. With cosmos/evm it exceeds the default of 200,000. */
+const GENTX_GAS = 1_000_000
 /** `init` takes about a second. A program that needs much longer has probably taken the arguments for something else. */
 const INIT_WITHIN_MS = 10_000
 const KEYRING = ['--keyring-backend', 'test']
@@ -187,6 +189,7 @@ async function signGentx(
     // These two become the memo, which must be the same whenever the setup runs.
     ...['--node-id', '0', '--ip', '0', ...(gasPrice ? ['--gas-prices', gasPrice] : []), ...KEYRING, '--home', folder],
     ...signerFlags(genesis, operator),
+    ...(isExport ? ['--gas', String(GENTX_GAS)] : []),
   ]
   // SDK 0.47 moved the command below `genesis`, and many programs have kept it at the top.
   await run([program, 'genesis', ...words])

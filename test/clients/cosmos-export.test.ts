@@ -40,7 +40,7 @@ describe.skipIf(!program)('an export', () => {
     await cli.up(from(file, validators(count)))
     await reaches(height + 3)
     const url = sidecarUrl(cli, 'validator-0')
-    expect(await getJson(`${url}/v1/blocks?from=1&limit=${height}`)).toMatchObject({ blocks: [{ height }] })
+    expect(await getJson(`${url}/v1/blocks?from=${height - 5}&limit=6`)).toMatchObject({ blocks: [{ height }] })
     expect((await statusOf('validator-0')).validators!.members.map(({ weight }) => weight)).toEqual(weights)
     await expectLoad(url, 5)
   }
@@ -49,12 +49,15 @@ describe.skipIf(!program)('an export', () => {
     await expectContinued('./exported.json', 1, [7])
     await cli.run('down', 'net', '--keep-data')
     const changed = from('./copy.json', validators(1, { client: { args: ['--trace'] } }))
-    cli.file('copy.json', `${text}\n`)
-    const refused = await cli.run('up', cli.file('changed.yaml', changed), '--detach')
-    expect(refused.stderr).toContain('differs in the content of `genesisFile`')
-    cli.file('copy.json', text)
-    expect((await cli.run('up', 'changed.yaml', '--detach')).stderr).toContain('continues from the data')
+    // Only a new chain needs the file, which is not there yet.
+    const continued = await cli.run('up', cli.file('changed.yaml', changed), '--detach')
+    expect(continued.stderr).toContain('continues from the data')
     await reaches((await statusOf('validator-0')).head.height + 1)
+    await cli.run('down', 'net', '--keep-data')
+    cli.file('copy.json', `${text}\n`)
+    expect((await cli.run('up', 'changed.yaml', '--detach')).stderr).toContain(
+      'differs in the content of `genesisFile`',
+    )
   })
 
   test('gets a further validator', () => expectContinued('./exported.json', 2, [100, 7]))

@@ -36,4 +36,9 @@ test.skipIf(!program)('nodes restore a snapshot after a join and a wipe, or say 
   await expectSnapshot()
   const { stdout } = await cli.run('logs', 'net', 'late-0', '--source', 'trellis', '--since', '1h')
   expect(stdout).toMatch(/state sync .*trust_height=\d+.*snapshot state=installed height=\d+0\b/s)
+
+  // A node without a state has no validators, and would log a request for its consensus round as an error.
+  const printed = (await cli.run('logs', 'net', 'hasty-0', '--since', '1h')).stdout
+  expect(printed).toContain('no suitable snapshots found')
+  expect(printed).not.toMatch(/panic/i)
 })

@@ -15,6 +15,8 @@ import { textQuery } from '../../../runtime/http/input.ts'
 import { MAX_ANSWER_BYTES } from '../../../runtime/http/request-status.ts'
 import type { NodeControl } from '../../../runtime/http/view.ts'
 import type { LinkRows } from '../../../runtime/links/link-rows.ts'
+import type { Client } from '../../presets/client.ts'
+import { servedEndpoints } from '../../presets/endpoints.ts'
 import type { ChainApi, ChainApiParts } from '../chain-api.ts'
 import type { ClientConnections } from '../connections.ts'
 import { QUERY_WITHIN_MS } from '../query-limit.ts'
@@ -86,10 +88,15 @@ export class ServiceClient {
     if (this.#relays) await pause(ROWS_WITHIN_MS, signal)
     const [parameters] = await Promise.all(uses.map(used => this.#untilReady(used, signal)))
     if (!parameters || signal.aborted) return
+    const preset = await presetOf(this.#service.chain)
+    const nodes = uses.map(({ name, endpoints }) => ({
+      name,
+      endpoints: servedEndpoints(endpoints, preset, parameters),
+    }))
     const variables = {
       TRELLIS_NODE: uses[0]!.name,
-      ...accessVariables(await accessOf(config, parameters), uses[0]!.endpoints),
-      ...nodeVariables(uses),
+      ...accessVariables(await accessOf(config, preset, parameters), nodes[0]!.endpoints),
+      ...nodeVariables(nodes),
     }
     const { command, prepare, env, files } = config.client
     const { progress, compare } = this.#service
@@ -143,12 +150,20 @@ export class ServiceClient {
   }
 }
 
-/** Returns the chain's id and accounts as `trellis env` does, from the parameters that a node reports. */
-async function accessOf({ testnet, service }: SidecarConfig, reported: ChainParameters): Promise<ChainAccess> {
-  const { client, exec, accounts, ...chain } = service!.chain
-  const { chainId = chain.chainId, ...parameters } = reported
-  if (accounts || !client) return { testnet, chainId, parameters, accounts: accounts ?? [] }
+/** Returns the client of the chain; undefined for Trellis' own node. */
+async function presetOf({ client, exec }: ServiceConfig['chain']): Promise<Client | undefined> {
+  if (!client) return undefined
   const { anyProgram, withExec } = await import('../../presets/exec.ts')
-  const preset = client === 'exec' ? anyProgram({}) : (await import('../../presets/index.ts')).clients[client]
-  return { testnet, chainId, parameters, accounts: (await withExec(preset, exec).accounts?.(reported)) ?? [] }
+  return withExec(client === 'exec' ? anyProgram({}) : (await import('../../presets/index.ts')).clients[client], exec)
+}
+
+/** Returns the chain's id and accounts as `trellis env` does, from the parameters that a node reports. */
+async function accessOf(
+  { testnet, service }: SidecarConfig,
+  preset: Client | undefined,
+  reported: ChainParameters,
+): Promise<ChainAccess> {
+  const { chain } = service!
+  const { chainId = chain.chainId, ...parameters } = reported
+  return { testnet, chainId, parameters, accounts: chain.accounts ?? (await preset?.accounts?.(reported)) ?? [] }
 }
