@@ -40,8 +40,8 @@ export const compareSchema = z.strictObject({
   node: comparedRequest.describe('The request to the endpoint `rpc` of its node.'),
 })
 
-/** Whether the requests name the height that the service has reached. */
-export const isPinned = (compare: z.infer<typeof compareSchema> | undefined): boolean =>
+/** Whether one of these requests names the height that the service has reached. */
+export const isPinned = (compare: Partial<z.infer<typeof compareSchema>> | undefined): boolean =>
   /\$height\b|\{height\}/.test(JSON.stringify(compare ?? {}))
 
 const nodeName = z.string().min(1).max(63)
@@ -139,7 +139,7 @@ export const readingSchema = z.object({
       node: z.string().max(64),
       /** The node's value has nothing in it, so an agreement proves nothing. */
       isEmpty: z.boolean(),
-      /** The requests name the height that the service has reached, so its lag explains no difference. */
+      /** The request to the node names the height that the service has reached, so its lag explains no difference. */
       isPinned: z.boolean(),
       /** The node's value in a few words. */
       summary: text,

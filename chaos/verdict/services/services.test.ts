@@ -152,6 +152,14 @@ testFinding('service-indexer', [
   ['a request that never fitted', 'failed-command', 'was not compared', indexer(() => failure('service', true))],
   ['a request that fitted before the faults', 'promise', 'gave no data', indexer(after(failure('service', true)))],
   ['a node that stays down', 'passed', 'a fault keeps b down', indexer(() => deadBlock), killedForGood(['b'])],
+  [
+    'a start that waits for one of its nodes',
+    'missing-data',
+    'starts only when all its nodes are ready, and a fault keeps b down',
+    indexer(after({ node: 'a', progress: undefined, comparison: undefined, silence: 'busy' }), { uses: ['a', 'b'] }),
+    killedForGood(['b']),
+    downFrom(35_000),
+  ],
 ])
 
 test('the run goes on while the data differs', () => {

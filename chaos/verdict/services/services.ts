@@ -29,6 +29,12 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
   if (down.length > 0) return result([], `a fault keeps ${listed(down)} down`)
   const remark = hasCompare ? undefined : 'it has no `compare`'
   const isSilent = !own.rounds.at(-1)?.digests.has(name)
+  const awaited = uses.filter(node => stopped.has(node))
+  // Trellis itself keeps it from starting, so its silence is no failure.
+  if (isSilent && awaited.length > 0) {
+    const text = `${name} starts only when all its nodes are ready, and a fault keeps ${listed(awaited)} down`
+    return result([doubts('missing-data', text, true)], remark)
+  }
   const running = isSilent ? [doubts('too-short', `${name} did not run at the end`)] : []
   if (!hasProgress && !hasCompare) return result(running, remark)
   const since = record.experiment.expect === 'apart' ? faults.to : healOf(history)?.last.at

@@ -86,7 +86,7 @@ export class ServiceReader {
       // The node is asked last, so that it has all that the service can know of.
       const own = await from('service', 'compare.service', this.#value(this.#requests, 'service', height))
       const theirs = await from('node', 'compare.node', this.#value(this.#requestsTo(node), 'node', height))
-      reading.comparison = { ...compareAnswers(own, theirs), isPinned: isPinned(compare) }
+      reading.comparison = { ...compareAnswers(own, theirs), isPinned: isPinned({ node: compare.node }) }
     } catch (error) {
       reading.compareFailure = failureOf(error)
     }
