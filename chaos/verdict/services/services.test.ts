@@ -106,6 +106,12 @@ testFinding('service-indexer', [
     crashes,
   ],
   ['no process at the end', 'too-short', 'did not run at the end', indexer(), downFrom(55_000)],
+  [
+    'one that stays on a longer dead branch',
+    'promise',
+    'is at height 35',
+    indexer(() => ({ progress: { height: 35 } })),
+  ],
   ['a height that stays', 'promise', 'is at height 25, and b had', indexer(() => ({ progress: { height: 25 } }))],
   [
     'the height of the heal',

@@ -42,7 +42,7 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
   const readings = (record.services?.readings ?? []).filter(each => each.service === name)
   const after = readings.filter(({ at }) => at >= since)
   if (after.length === 0) return result([doubts('too-short', `${name} was not read after the heal`)])
-  const { goal, dueAt } = goalOf(history, after[0]!.node, since)
+  const { goal, dueAt } = goalOf(history, after, since)
   const first = hasProgress ? after.findIndex(reading => !whyBehind(reading, goal)) : 0
   return result(
     [
@@ -66,17 +66,21 @@ function processAnswers(own: RunHistory, name: string): Answer[] {
   return answers.length > 0 || !own.faults ? answers : [passes(`${name} did not crash`)]
 }
 
-/** Returns the height to reach and the time for it. That is the node's first block after the heal, which no earlier state can pass for. */
-function goalOf({ rounds, deadline, record }: RunHistory, node: string, since: number) {
+/**
+ * Returns the height to reach and the time for it. That is the node's first block after the heal, and above the service's first height
+ * since then, which may be that of a dead branch. So no earlier state can pass for it.
+ */
+function goalOf({ rounds, deadline, record }: RunHistory, readings: readonly RecordedReading[], since: number) {
+  const { node } = readings[0]!
   const heights = rounds.flatMap(({ at, digests }) =>
     at >= since && digests.has(node) ? { at, height: digests.get(node)!.head.height } : [],
   )
   const { height = 0 } = heights[0] ?? {}
-  const next = heights.find(later => later.height > height)
-  return {
-    goal: next ? height + 1 : height,
-    dueAt: Math.max(deadline, (next?.at ?? since) + followsWithinMs(record.testnet)),
-  }
+  const own = readings.find(({ progress }) => progress?.height !== undefined)?.progress?.height ?? 0
+  const passed = [Math.max(height, own), height].find(each => heights.some(later => later.height > each))
+  const goal = passed === undefined ? height : passed + 1
+  const reachedAt = heights.find(later => later.height >= goal)?.at ?? since
+  return { goal, dueAt: Math.max(deadline, reachedAt + followsWithinMs(record.testnet)) }
 }
 
 /** `first`: the index of the first reading that has caught up, or -1. */
