@@ -73,6 +73,7 @@ const downFrom =
   run => {
     for (const sample of run.services!.samples) if (sample.at >= from) sample.status = null
   }
+const stopsAt = (from: number) => (at: number) => ({ progress: { height: heightAt(Math.min(at, from)) } })
 const deadBlock = compared({ service: 'y', differences: ['only the service has "r25"'] })
 const failure = (side: 'service' | 'node', isMistake?: true) => ({
   comparison: undefined,
@@ -140,6 +141,16 @@ testFinding('service-indexer', [
   ['work that stays', 'promise', 'has 2 jobs pending', indexer(() => ({ progress: { pending: 2 } }))],
   ['no work', 'passed', 'caught up', indexer(() => ({ progress: { pending: 0 } }))],
   ['a hang', 'promise', 'gives no progress (timeout)', indexer(() => ({ progress: undefined, silence: 'timeout' }))],
+  ['a stop after the catch-up', 'promise', 'had caught up, but then made no progress', indexer(stopsAt(45_000))],
+  ['a stop for less than `heal.within`', 'too-short', 'made no progress', indexer(stopsAt(51_000))],
+  ['a stop in the last moment', 'passed', 'caught up', indexer(stopsAt(57_000))],
+  ['a stop that ends', 'passed', 'caught up', indexer(at => (at < 58_000 ? stopsAt(45_000)(at) : {}))],
+  [
+    'a hang after the catch-up',
+    'promise',
+    'gives no progress (timeout)',
+    indexer(at => (at > 45_000 ? { progress: undefined, silence: 'timeout' } : {}), { hasCompare: false }),
+  ],
   ['a difference that stays', 'promise', 'only the service has "r25"', indexer(() => deadBlock)],
   ['a difference that goes away', 'passed', 'agreed', indexer(at => (at < DUE - 1_000 ? deadBlock : {}))],
   ['a difference after an agreement', 'promise', 'still differed', indexer(at => (at > 45_000 ? deadBlock : {}))],

@@ -47,6 +47,7 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
   return result(
     [
       ...(hasProgress ? [judgeProgress(own, after, { first, goal, dueAt })] : []),
+      ...(hasProgress && first >= 0 ? judgeStall(history, own, after.slice(first)) : []),
       ...(hasCompare && first >= 0 ? [judgeData(own, readings, { since, from: after[first]!.at, dueAt })] : []),
       ...running,
     ],
@@ -81,6 +82,29 @@ function goalOf({ rounds, deadline, record }: RunHistory, readings: readonly Rec
   const goal = passed === undefined ? height : passed + 1
   const reachedAt = heights.find(later => later.height >= goal)?.at ?? since
   return { goal, dueAt: Math.max(deadline, reachedAt + followsWithinMs(record.testnet)) }
+}
+
+/** Returns an answer if the service stands still at the end while its node goes on. `readings` begin where it had caught up. */
+function judgeStall({ rounds, record }: RunHistory, own: RunHistory, readings: readonly RecordedReading[]): Answer[] {
+  const heights = readings.flatMap(({ at, progress }) =>
+    progress?.height === undefined ? [] : { at, height: progress.height },
+  )
+  const last = readings.at(-1)!
+  const height = heights.at(-1)?.height
+  if (height === undefined || last.progressFailure?.side === 'node') return []
+  const reachedAt = heights[heights.findLastIndex(each => each.height !== height) + 1]!.at
+  const ahead = rounds.flatMap(({ at, digests }) => {
+    const head = digests.get(last.node)?.head.height ?? 0
+    return at >= reachedAt && at <= last.at && head > height ? { at, head } : []
+  })
+  const from = ahead[0]?.at ?? last.at
+  const stoodMs = last.at - from
+  if (stoodMs <= followsWithinMs(record.testnet)) return []
+  const text = `${last.service} had caught up, but then made no progress for ${span(stoodMs)}: it ${whyBehind(last, ahead.at(-1)!.head)}`
+  // A service may work in batches, so it gets as much time as it had to catch up.
+  const missedMs = stoodMs - record.experiment.heal.withinMs
+  if (missedMs < 0) return [doubts('too-short', text)]
+  return [missedLimit(own, { from, to: last.at, node: last.service, missedMs }, text)]
 }
 
 /** `first`: the index of the first reading that has caught up, or -1. */
