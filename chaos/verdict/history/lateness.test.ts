@@ -37,6 +37,13 @@ const startsBeside =
       sample.status = sample.at < 48_000 ? null : { ...sample.status!, startedAt: 40_000 }
     run.contention = [42_000, 44_000, 46_000].map(at => ({ at, share }))
   }
+/** No node answers from 40 s to 48 s, while the runner waits for a CPU for this share of its time. */
+const nobodyAnswers =
+  (share: number): RecordChange =>
+  run => {
+    for (const sample of run.samples) if (sample.at > 40_000 && sample.at <= 48_000) sample.status = null
+    run.contention = [42_000, 44_000, 46_000, 48_000].map(at => ({ at, share }))
+  }
 const countersBegin: RecordChange = ({ usage }) => {
   for (const entry of usage) if (entry.at < 42_000) entry.waitMs = 1e6
 }
@@ -47,6 +54,8 @@ test.each<[string, number, ...RecordChange[]]>([
   ['they are late all the time', 5_000, late(0, Infinity)],
   ['they are late in a part of it', 1_000, late(42_000, 44_000)],
   ['they are late before and after it', 0, late(0, 40_000), late(50_500, Infinity)],
+  ['no node answers, and the runner waits for a CPU too', 6_000, nobodyAnswers(0.75)],
+  ['no node answers on a quiet machine', 0, nobodyAnswers(0.05)],
   ['only one node has late timers', 0, late(0, Infinity, ['a'])],
   ['all are late under their CPU limit', 0, late(0, Infinity), cpuLimit(names)],
   ['all are late on slow disks', 0, late(0, Infinity), slowDisks],

@@ -45,6 +45,10 @@ const lostTimes = oncePerHistory(history => {
 const lostPart = ({ from, to }: TimeSpan, lostMs: number): TimeSpan[] =>
   lostMs > USUAL_LATENESS * Math.min(to - from, SPELL_MS) ? [{ from: Math.max(from, to - lostMs), to }] : []
 
+/** Returns the share of a time for which the runner waited for a CPU when it had work. */
+const runnerShare = ({ contention = [] }: RunRecord, { from, to }: TimeSpan): number =>
+  median(contention.flatMap(({ at, share }) => (at > from && at < to + SPELL_MS ? share : []))) ?? 0
+
 /** A node reports its latest timer of the last seconds, and all its timers may have been so late. A single late node has a problem of its own. */
 function lateTimers(history: RunHistory): TimeSpan[] {
   const { rounds } = history
@@ -53,6 +57,8 @@ function lateTimers(history: RunHistory): TimeSpan[] {
   return rounds.slice(1).flatMap(({ at: to, digests }, before) => {
     const from = rounds[before]!.at
     if (to - from > unwatchedMs) return { from, to }
+    // A machine may be so busy that no node can report it.
+    if (digests.size === 0) return lostPart({ from, to }, (to - from) * runnerShare(history.record, { from, to }))
     const isSlowed = (node: string): boolean =>
       timelineOf(history, node).slowed.some(slowed => slowed.from <= to && to <= slowed.to + reportedMs)
     const lagMs =
@@ -76,12 +82,11 @@ function cpuWaits({ record, lastRoundAt }: RunHistory, timeline: NodeTimeline, u
     return lostPart(time, timeLapse * waitMs + (timeLapse - 1) * (now.cpuMs - since.cpuMs))
   })
   // A node reports nothing while it starts. That is all work, so it loses the same share of its time as the runner.
-  const { contention = [] } = record
   const starts = stops.flatMap(({ how, from: endedAt, to: from }) => {
     const first = answers.find(({ at, status }) => at > from && status.startedAt > endedAt - POLL_MS)
     if (how === 'pause' || !Number.isFinite(from)) return []
     const to = first?.at ?? lastRoundAt
-    const share = median(contention.flatMap(({ at, share }) => (at > from && at < to + SPELL_MS ? share : []))) ?? 0
+    const share = runnerShare(record, { from, to })
     return to > from ? lostPart({ from, to }, (to - from) * (1 - (1 - share) / timeLapse)) : []
   })
   return [...waits, ...starts]
