@@ -2,6 +2,7 @@
 
 import { type Condition, testnetConditions } from '../../api/conditions.ts'
 import { joinsText } from '../../api/join-time.ts'
+import { isFinalByVotes } from '../../api/promises.ts'
 import type { NodeView } from '../../api/read-api.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
@@ -144,6 +145,7 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
   const remarks = [joinedAfterGenesis.length === 0 ? '' : afterGenesis(joinedAfterGenesis), joinsText(seen.awaited)]
   const causes = causesOf(world, now)
   const ready = desired - seen.waiting.length
+  const promises = chainPromises({ spec })
   const conditions = assessConditions({
     provision: {
       hold: holdOf(world, blueprint),
@@ -160,8 +162,10 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
     answers: seen.answers,
     terms: {
       blockIntervalMs: seen.blockIntervalMs,
-      checkpointInterval: checkpointBlocks({ ...spec.chain.finality, ...chainPromises({ spec }) }),
-      emptyBlocks: chainPromises({ spec }).emptyBlocks,
+      checkpointInterval: isFinalByVotes(promises.finality)
+        ? checkpointBlocks({ ...spec.chain.finality, ...promises })
+        : null,
+      emptyBlocks: promises.emptyBlocks,
     },
     previous: status?.conditions ?? [],
     generation: metadata.generation ?? 0,
