@@ -123,7 +123,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
       if (!pod) throw new Error('the node has no pod')
       return await changeImage(api, namespace, pod, image, signal)
     },
-    onEnding: (node, signal) => pods.exits.expect(node, Date.now(), signal),
+    onEnding: (node, signal, image) => pods.exits.expect(node, Date.now(), signal, image),
     now: Date.now,
   })
   // The runner before this one may just have ended any of them.

@@ -14,8 +14,9 @@ const end = (containerID: string, more = {}) => ({
 })
 const [clean, killed] = [{ exitCode: 0 }, { exitCode: 137 }]
 const crash = 'ended with exit code 2: no space left'
+const running = (containerID: string, image: string) => ({ containerID, image, state: { running: {} } })
 
-test.each<[string, (Pod | 'SIGTERM' | 'SIGKILL' | 'in vain' | 'takeover')[], string[]]>([
+test.each<[string, (Pod | 'SIGTERM' | 'SIGKILL' | 'in vain' | 'takeover' | 'swap')[], string[]]>([
   ['a crash once', [pod({ state: end('x') }), pod({ lastState: end('x') }), pod({ lastState: end('x') })], [crash]],
   [
     'each of two crashes',
@@ -35,6 +36,16 @@ test.each<[string, (Pod | 'SIGTERM' | 'SIGKILL' | 'in vain' | 'takeover')[], str
     [],
   ],
   ['a crash after a kill that ended nothing', ['in vain', pod({ state: end('x') })], [crash]],
+  [
+    'a crash of the next image after a swap that ended nothing',
+    ['swap', pod(running('y', 'docker.io/library/chain:2')), pod({ state: end('y') })],
+    [crash],
+  ],
+  [
+    'no crash in the swap of an old image that was just started again',
+    ['swap', pod(running('x', 'chain:1')), pod({ ...running('y', 'chain:2'), lastState: end('x', { exitCode: 143 }) })],
+    [],
+  ],
   ['a crash after a takeover', ['takeover', pod({ state: end('x') })], [crash]],
   ['no crash in a kill before a takeover', ['takeover', pod({ state: end('x', killed) })], []],
   ['no crash in a restart before a takeover', ['takeover', pod({ state: end('x', clean) })], []],
@@ -51,6 +62,7 @@ test.each<[string, (Pod | 'SIGTERM' | 'SIGKILL' | 'in vain' | 'takeover')[], str
   for (const [time, step] of steps.entries()) {
     if (step === 'in vain') exits.expect('a', time, 'SIGKILL')()
     else if (step === 'takeover') exits.expect('a', time)
+    else if (step === 'swap') exits.expect('a', time, 'SIGTERM', 'chain:2')
     else if (typeof step === 'string') exits.expect('a', time, step)
     else {
       exits.update('a', before, step, time)

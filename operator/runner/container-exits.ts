@@ -10,10 +10,15 @@ const REPORTED_WITHIN_MS = 45_000
 /** The exit code of a container that SIGKILL has ended. */
 const KILLED = 137
 
+interface PendingEnd extends EndRequest {
+  /** The image that the pod was given. */
+  readonly image?: string | undefined
+}
+
 export class ContainerExits {
   readonly #exits = new Map<string, readonly NodeExit[]>()
   /** Holds for each node the requests whose end has not been reported yet. */
-  readonly #requested = new Map<string, readonly EndRequest[]>()
+  readonly #requested = new Map<string, readonly PendingEnd[]>()
   readonly #stopsWithinMs: number
 
   /** `stopsWithinMs`: how long a client may take to shut down. */
@@ -25,9 +30,12 @@ export class ContainerExits {
     return [...this.#exits.values()].flat()
   }
 
-  /** Notes that the runner is ending the node's process, with this signal if that is known. Returns a function that takes this back. */
-  expect(node: string, now: number, signal?: 'SIGTERM' | 'SIGKILL'): () => void {
-    const request: EndRequest = { askedBy: 'experiment', at: now, sent: signal && [signal] }
+  /**
+   * Notes that the runner is ending the node's process, with this signal if that is known, or by giving it this image. Returns a
+   * function that takes this back.
+   */
+  expect(node: string, now: number, signal?: 'SIGTERM' | 'SIGKILL', image?: string): () => void {
+    const request: PendingEnd = { askedBy: 'experiment', at: now, sent: signal && [signal], image }
     this.#requested.set(node, [...this.#pending(node, now), request])
     return () => this.#forget(node, request)
   }
@@ -38,6 +46,15 @@ export class ContainerExits {
       this.#requested.delete(node)
       return
     }
+    this.#collect(node, before, after, now)
+    const { containerID, image = '', state } = nodeContainer(after) ?? {}
+    if (!state?.running || containerID === nodeContainer(before)?.containerID) return
+    // A swap ends nothing where the old release had ended by itself. It must not explain a crash of the new one.
+    const swap = this.#pending(node, now).find(request => request.image && `/${image}`.endsWith(`/${request.image}`))
+    this.#forget(node, swap)
+  }
+
+  #collect(node: string, before: Pod, after: Pod, now: number): void {
     const known = endsOf(before).map(idOf)
     const end = endsOf(after)[0]
     if (!end || known.includes(idOf(end))) return
@@ -68,7 +85,7 @@ export class ContainerExits {
     this.#requested.set(node, this.#requested.get(node)?.filter(other => other !== request) ?? [])
   }
 
-  #pending(node: string, now: number): EndRequest[] {
+  #pending(node: string, now: number): PendingEnd[] {
     return (this.#requested.get(node) ?? []).filter(({ at }) => now - at < REPORTED_WITHIN_MS + this.#stopsWithinMs)
   }
 }

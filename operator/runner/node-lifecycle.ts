@@ -31,7 +31,7 @@ export interface NodeLifecycleOptions {
   /** Gives the node's present pod another image, or its own again with null. False when it has that image. */
   readonly changeImage: (node: string, image: string | null, signal: AbortSignal) => Promise<boolean>
   /** Called before each request that ends the node's container and leaves its pod. Its result is called if the request ended nothing. */
-  readonly onEnding?: (node: string, signal: 'SIGTERM' | 'SIGKILL') => () => void
+  readonly onEnding?: (node: string, signal: 'SIGTERM' | 'SIGKILL', image?: string) => () => void
   readonly now: () => number
 }
 
@@ -95,7 +95,7 @@ export function nodeLifecycle(options: NodeLifecycleOptions): Lifecycle {
     if (build === undefined) return await ending(node, 'SIGTERM', () => ask(node, 'POST', '/restart', signal))
     if (build && build.image === undefined) throw new Error('in a cluster, another build needs `image`')
     // Another image also ends a container that stands by or does not answer.
-    const takeBack = onEnding?.(node, 'SIGTERM')
+    const takeBack = onEnding?.(node, 'SIGTERM', build?.image)
     const last = await lastOf(node, signal)
     if (!(await changeImage(node, build?.image ?? null, signal))) {
       takeBack?.()
