@@ -40,7 +40,8 @@ export type Confirmation =
 /** Whether this run alone shows a bug. The judge fails no halt that a late machine explains, but a time lapse may cause one. */
 export const isCertain = ({ verdict, record }: Pick<TrialRun, 'verdict' | 'record'>, finding: string): boolean =>
   failedFindings(verdict).some(({ id, cause, nodes = [] }) => {
-    if (id !== finding || cause === 'proof') return id === finding
+    if (id !== finding) return false
+    if (cause === 'proof') return true
     const isOfNodes = id === 'healed' || id === 'responsive'
     return !verdict.timeLapse && (id === 'halt' || (isOfNodes && nodes.some(node => record && isStuck(record, node))))
   })

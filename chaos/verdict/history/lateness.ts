@@ -46,7 +46,7 @@ const lostPart = ({ from, to }: TimeSpan, lostMs: number): TimeSpan[] =>
   lostMs > USUAL_LATENESS * Math.min(to - from, SPELL_MS) ? [{ from: Math.max(from, to - lostMs), to }] : []
 
 /** Returns the share of a time for which the runner waited for a CPU when it had work. */
-const runnerShare = ({ contention = [] }: RunRecord, { from, to }: TimeSpan): number =>
+export const runnerShare = ({ contention = [] }: RunRecord, { from, to }: TimeSpan): number =>
   median(contention.flatMap(({ at, share }) => (at > from && at < to + SPELL_MS ? share : []))) ?? 0
 
 /** A node reports its latest timer of the last seconds, and all its timers may have been so late. A single late node has a problem of its own. */

@@ -4,12 +4,11 @@ import { CANNOT_TELL } from '../../../api/commands.ts'
 import type { Probe, ProbeRun, ProbeTry } from '../../../api/probes.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
-import { median } from '../../../foundation/statistics.ts'
 import { writtenName } from '../../experiment/values.ts'
 import { moment } from '../../report/wording.ts'
 import { type Answer, doubts, fails, missedLimit, orPasses } from '../answer.ts'
-import { SPELL_MS } from '../constants.ts'
 import type { RunHistory, Window } from '../history/history.ts'
+import { runnerShare } from '../history/lateness.ts'
 import { partsInside, totalMs } from '../history/spans.ts'
 import type { NamedResult } from '../judge.ts'
 import { unlessSpoiled } from './commands.ts'
@@ -60,9 +59,9 @@ function judgeMiss(history: RunHistory, { name, request, timeoutMs }: Probe, run
   if (history.changes.length > 0) return doubts('changed-testnet', `${said.text}, but the testnet was changed`)
   if (exitCode !== undefined) return fails('promise', said)
   // The record does not show how much longer it needed. It waits for a CPU as the runner does, so losing half of its time explains the miss.
-  const shares = (record.contention ?? []).flatMap(({ at, share }) => (at > from && at < to + SPELL_MS ? share : []))
+  const share = runnerShare(record, { from, to })
   const missedMs = Math.min((to - from) / 2, to - from - run.slowestMs)
-  const isStarved = run.slowestMs * (median(shares) ?? 0) > missedMs * (1 - (median(shares) ?? 0))
+  const isStarved = run.slowestMs * share > missedMs * (1 - share)
   if (isStarved) return doubts('late-machine', { ...said, text: `${said.text}, but the machine was busy` })
   if (to - lastRoundAt >= missedMs)
     return doubts('missing-data', { ...said, text: `${said.text}, past the last sample` })
