@@ -34,7 +34,7 @@ export interface ClusterNode {
   readonly folder: string
 }
 
-export const defaultState = (): string => join(cacheFolder(), 'cluster')
+export const defaultState = (): string => process.env.TRELLIS_CLUSTER_STATE ?? join(cacheFolder(), 'cluster')
 
 /** Throws when the state folder cannot serve: each node has a /tmp of its own, which would hide it. */
 export function planCluster(state: string, binaries: string, count: number): ClusterPlan {

@@ -33,7 +33,7 @@ else if (command === 'up') {
   const cluster = await up({ nodes: Number(args[0] ?? 1), log })
   console.log(cluster.kubeconfig)
 } else if (command === 'load' && args[0]) {
-  const state = process.env.TRELLIS_CLUSTER_STATE ?? defaultState()
+  const state = defaultState()
   for (const node of await runningNodes(state)) await loadImages({ state }, node, args)
 } else if (command === 'down') await down()
 else if (command === 'test') {
