@@ -5,12 +5,11 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { timeoutsOf } from '../api/exec.ts'
 import { joinTimeOf } from '../api/join-time.ts'
-import { isFinalByVotes } from '../api/promises.ts'
 import { milliCores } from '../api/quantity.ts'
 import { isService } from '../api/roles.ts'
 import { type Testnet, testnetSchema } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
-import { checkpointBlocks } from '../chaos/convergence.ts'
+import { chainTermsOf } from '../testnet/chain-terms.ts'
 import { exclusively, LockBusy } from '../foundation/exclusively.ts'
 import { expand } from '../testnet/expand.ts'
 import { CHAIN_ID_ANNOTATION } from '../testnet/genesis.ts'
@@ -240,13 +239,7 @@ function recordOf(
     // Each `up` starts the ttl again.
     ...(ttl !== undefined && { endsAt: now + milliseconds(ttl) }),
     genesisTime: genesis.time,
-    chain: {
-      blockIntervalMs: genesis.blockIntervalMs,
-      checkpointInterval: isFinalByVotes(expanded.promises.finality)
-        ? checkpointBlocks({ ...genesis, ...expanded.promises })
-        : null,
-      ...(!expanded.promises.emptyBlocks && { emptyBlocks: false }),
-    },
+    chain: chainTermsOf(expanded),
     phase: 'starting',
     program: [...program],
     // The preparing process, until the supervisor replaces it.

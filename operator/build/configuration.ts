@@ -1,4 +1,4 @@
-// ConfigMaps and Secrets: one of each for every group, and one of each for the testnet. Keys of the data are file names.
+// ConfigMaps and Secrets: one of each for every revision of a group, and one of each for the testnet. Keys of the data are file names.
 
 import { createHmac } from 'node:crypto'
 import { type NodeLayers, splitLayers } from '../../api/config-layers.ts'
@@ -6,8 +6,9 @@ import { type Genesis, genesisSchema } from '../../api/node-config.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import type { ConfigMap, Secret } from '../runtime/resource.ts'
 import { type BuildInput, groupsOf } from './input.ts'
-import { commonLabels, groupLabels, groupObject, podName, testnetObject } from './names.ts'
+import { commonLabels, groupLabels, podName, testnetObject } from './names.ts'
 import { podConfigs } from './node-configs.ts'
+import { revisionObject } from './revision.ts'
 
 export const TESTNET_FILE = 'testnet.json'
 export const GROUP_FILE = 'group.json'
@@ -51,8 +52,8 @@ export function configuration(input: BuildInput): Configuration {
     [ADMIN_FILE]: JSON.stringify({ adminToken }),
     [AGENT_KEY]: agentKey(adminToken),
   })
-  const groups = groupsOf(input).map(({ name, role, nodes }) => {
-    const meta = metadata(groupObject(expanded.name, name), groupLabels(expanded.name, name, role))
+  const groups = groupsOf(input).map(({ name, role, nodes, spec }) => {
+    const meta = metadata(revisionObject(expanded.name, input.spec, spec), groupLabels(expanded.name, name, role))
     const file = (node: string) => `${podName(expanded.name, node)}.json`
     const config: ConfigMap = {
       metadata: meta,

@@ -4,6 +4,7 @@
 import { runsClients, type Testnet, type TestnetGroup } from '../../api/testnet.ts'
 import type { ProcessGroup } from '../../testnet/services.ts'
 import { digest } from '../runtime/drift.ts'
+import { groupObject } from './names.ts'
 
 /** Annotation of the pod template: another value makes a new revision of the group. */
 export const REVISION_ANNOTATION = 'trellis.dev/revision'
@@ -38,6 +39,13 @@ export function groupRevision(
     ...(group.client && { client: group.client }),
   })
 }
+
+/**
+ * Returns the name of the ConfigMap and the Secret of the group's revision. A pod that is created again before its turn in a rollout
+ * therefore gets the settings that it had. No group has a dot in its name.
+ */
+export const revisionObject = (testnet: string, spec: Testnet['spec'], group: ProcessGroup): string =>
+  `${groupObject(testnet, group.name)}.${groupRevision(spec, group).slice(0, 10)}`
 
 type Settings = Pick<TestnetGroup, 'region' | 'logLevel' | 'websocket' | 'network'>
 const ofProcess = ({ region, logLevel, websocket, network }: Partial<Settings>) => ({

@@ -22,7 +22,7 @@ import {
 import { netAgent } from './net-agent.ts'
 import { DATA_DIR } from './node-configs.ts'
 import { nodePodOptions, placement } from './pod-options.ts'
-import { groupRevision, REVISION_ANNOTATION, TEMPLATE_ANNOTATION } from './revision.ts'
+import { groupRevision, REVISION_ANNOTATION, revisionObject, TEMPLATE_ANNOTATION } from './revision.ts'
 import { withoutRights } from './security.ts'
 import { type PodSidecar, sidecar } from './sidecar.ts'
 import { type Workload, workloadOf } from './workload.ts'
@@ -104,7 +104,7 @@ function claims(
 function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workload: Workload, pod: PodOptions): PodSpec {
   const { nodes } = settings
   const { serviceAccountName } = pod
-  const name = groupObject(expanded.name, group.name)
+  const name = revisionObject(expanded.name, spec, group.spec)
   const agent = netAgent(spec, settings, ADMIN_VOLUME)
   const client =
     group.spec.service || runsClients(spec) ? sidecar(group.spec.service ? SERVICE_PROGRAM : spec, settings) : undefined

@@ -90,7 +90,7 @@ describe.each([
   const objectsWith = (more: string) => testnetObjects(inputOf(small(miners, chain + more))).map(({ object }) => object)
   const [without, objects] = [objectsWith(''), objectsWith(`services: [${service}]`)]
   const find = <T>(kind: string, name: string) =>
-    objects.find(each => each.kind === kind && each.metadata.name === name) as T
+    objects.find(each => each.kind === kind && each.metadata.name.split('.')[0] === name) as T
 
   test('has a StatefulSet with the sidecar in its image, and changes nothing of the nodes', () => {
     const { replicas, template } = find<StatefulSet>('StatefulSet', 'small-indexer').spec!
@@ -103,7 +103,7 @@ describe.each([
       ports: expect.arrayContaining([{ name: 'api', containerPort: 8000, protocol: 'TCP' }]),
     })
     const others = (all: typeof objects) =>
-      all.filter(({ kind, metadata }) => kind !== 'NetworkPolicy' && metadata.name !== 'small-indexer')
+      all.filter(({ kind, metadata }) => kind !== 'NetworkPolicy' && !metadata.name.startsWith('small-indexer'))
     expect(others(objects)).toEqual(others(without))
   })
 

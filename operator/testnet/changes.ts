@@ -9,6 +9,7 @@ import type { Blueprint } from './blueprint.ts'
 import { waitsWithTemplates } from './experiment-hold.ts'
 import { environmentSecrets } from './exposure.ts'
 import { isRetryDue, withRetry } from './missing-pods.ts'
+import { stillMounted } from './old-revisions.ts'
 import { podsOf } from './pods.ts'
 import type { Rollout } from './rollout.ts'
 import type { TestnetPlan, TestnetWorld } from './world.ts'
@@ -59,9 +60,10 @@ export function planChanges(
   })
   const wantedKeys = new Set(objects.map(({ resource, object }) => keyOf(resource, object)))
   for (const name of secrets.names) wantedKeys.add(`${resources.secrets.plural}/${name}`)
+  const isMounted = stillMounted(world)
   const remove = [...world.stored].flatMap(([key, object]) => {
     const resource = resourceOf(key)
-    const isWanted = wantedKeys.has(key) && !outdated.some(set => set === object)
+    const isWanted = wantedKeys.has(key) ? !outdated.some(set => set === object) : isMounted(key, object)
     if (keep || !resource || isWanted || isForeign(object, owner) || object.metadata.deletionTimestamp) return []
     return [{ resource, name: object.metadata.name, uid: object.metadata.uid ?? '' }]
   })

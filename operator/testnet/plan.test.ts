@@ -14,12 +14,14 @@ const settled = (first = spec(miners())): FakeCluster => {
   return cluster
 }
 
+const withoutRevision = (name: string): string => name.split('.')[0]!
+
 describe('a plan', () => {
   test('creates all objects of a new testnet, the pods last, and then writes nothing', () => {
     const cluster = new FakeCluster(spec(miners()))
     const { apply, remove, expire } = cluster.plan()
     expect([remove, expire]).toEqual([[], false])
-    expect(apply.map(({ object }) => `${object.kind} ${object.metadata.name}`)).toEqual([
+    expect(apply.map(({ object }) => `${object.kind} ${withoutRevision(object.metadata.name)}`)).toEqual([
       'NetworkPolicy t--testnet',
       'Service t--nodes',
       'Service t--bootstrap',
@@ -103,38 +105,38 @@ describe('a plan', () => {
   test('removes only the objects of a removed group', () => {
     const cluster = settled(spec(miners(), { name: 'f', role: 'full' }))
     cluster.edit(spec(miners()))
-    const { apply, remove } = cluster.plan()
-    expect(remove.map(({ resource, name }) => `${resource.kind} ${name}`).sort()).toEqual([
-      'ConfigMap t-f',
-      'Secret t-f',
-      'StatefulSet t-f',
-    ])
-    expect(apply.filter(({ object }) => object.kind === 'StatefulSet')).toEqual([])
+    cluster.writes.length = 0
     cluster.settle()
+    expect(cluster.writes.filter(write => /^remove|StatefulSet/.test(write)).map(withoutRevision)).toEqual([
+      'remove StatefulSet t-f',
+      'remove ConfigMap t-f',
+      'remove Secret t-f',
+    ])
     expect([...cluster.pods.keys()].sort()).toEqual(['t-b-0', 't-m-0', 't-m-1', 't-m-2'])
   })
 
   test.each([
     {
       owner: { kind: 'Testnet', name: 'other', uid: 'u-9' },
-      says: /ConfigMap t-m belongs to Testnet other.*Delete it/,
+      says: /ConfigMap t-m\.\w+ belongs to Testnet other.*Delete it/,
     },
     {
       owner: { kind: 'Testnet', name: 't', uid: 'u-9' },
       says: /belongs to a deleted Testnet of the same name: waiting/,
     },
-    { owner: undefined, says: /ConfigMap t-m has no owner/ },
+    { owner: undefined, says: /ConfigMap t-m\.\w+ has no owner/ },
   ])('does not change objects of other owners ($says)', ({ owner, says }) => {
     const cluster = new FakeCluster(spec(miners()))
     const ownerReferences = owner ? [{ apiVersion: 'trellis.dev/v1alpha1', controller: true, ...owner }] : []
-    cluster.stored.set('configmaps/t-m', { metadata: { name: 't-m', namespace: 'lab', uid: 'u-8', ownerReferences } })
+    const { name } = cluster.plan().apply.findLast(({ object }) => object.kind === 'ConfigMap')!.object.metadata
+    cluster.stored.set(`configmaps/${name}`, { metadata: { name, namespace: 'lab', uid: 'u-8', ownerReferences } })
     for (let ticks = 0; ticks < 5; ticks++) cluster.tick()
-    expect(cluster.stored.get('configmaps/t-m')?.metadata.uid).toBe('u-8')
+    expect(cluster.stored.get(`configmaps/${name}`)?.metadata.uid).toBe('u-8')
     expect([...cluster.stored.keys()]).not.toContain('statefulsets/t-m')
     expect([...cluster.pods.keys()]).toEqual(['t-b-0'])
     const { status, reason, message } = cluster.condition('Ready')!
     expect([status, reason, message]).toEqual(['False', 'NameTaken', expect.stringMatching(says)])
-    cluster.stored.delete('configmaps/t-m')
+    cluster.stored.delete(`configmaps/${name}`)
     cluster.settle()
   })
 
@@ -207,6 +209,27 @@ describe('a plan', () => {
     const again = invalidPlan({ ...old, status: first.status! }, problems, { statusWrittenAt: undefined }, cluster.now)
     expect([again.status, again.notices]).toEqual([undefined, []])
   })
+})
+
+test('a paused rollout keeps the settings of the old pods, and only those that a pod can still get', () => {
+  const cluster = settled()
+  const configs = () => [...cluster.stored].filter(([key]) => /^(configmaps|secrets)\/t-m\./.test(key))
+  const old = structuredClone(configs())
+  for (const logLevel of ['debug', 'warn', 'error']) {
+    cluster.edit(spec(miners({ logLevel, image: 'broken' })))
+    for (let ticks = 0; ticks < 8; ticks++) cluster.tick()
+  }
+  expect(configs()).toHaveLength(4)
+  for (const name of ['t-m-0', 't-m-1']) cluster.pods.delete(name)
+  cluster.tick()
+  expect(configs()).toEqual(expect.arrayContaining(old))
+  const mounted = cluster.pods.get('t-m-0')!.spec!.volumes!.flatMap(({ configMap }) => configMap?.name ?? [])
+  expect(mounted).toContain(old[0]![1].metadata.name)
+
+  cluster.edit(spec(miners({ logLevel: 'error' })))
+  cluster.settle()
+  expect(configs()).toHaveLength(2)
+  expect(configs()).not.toContainEqual(old[0])
 })
 
 describe('a group that joins later', () => {

@@ -2,12 +2,10 @@
 
 import { type Condition, testnetConditions } from '../../api/conditions.ts'
 import { joinsText } from '../../api/join-time.ts'
-import { isFinalByVotes } from '../../api/promises.ts'
 import type { NodeView } from '../../api/read-api.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
-import { checkpointBlocks } from '../../chaos/convergence.ts'
-import { chainPromises } from '../../testnet/promises.ts'
+import { chainTermsOf } from '../../testnet/chain-terms.ts'
 import { processesIn } from '../../testnet/services.ts'
 import type { OperatorConfig } from '../config.ts'
 import { withConditions } from '../runtime/conditions.ts'
@@ -145,7 +143,6 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
   const remarks = [joinedAfterGenesis.length === 0 ? '' : afterGenesis(joinedAfterGenesis), joinsText(seen.awaited)]
   const causes = causesOf(world, now)
   const ready = desired - seen.waiting.length
-  const promises = chainPromises({ spec })
   const conditions = assessConditions({
     provision: {
       hold: holdOf(world, blueprint),
@@ -160,13 +157,7 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
       remark: remarks.filter(remark => remark !== '').join('; '),
     },
     answers: seen.answers,
-    terms: {
-      blockIntervalMs: seen.blockIntervalMs,
-      checkpointInterval: isFinalByVotes(promises.finality)
-        ? checkpointBlocks({ ...spec.chain.finality, ...promises })
-        : null,
-      emptyBlocks: promises.emptyBlocks,
-    },
+    terms: chainTermsOf(blueprint.expanded),
     previous: status?.conditions ?? [],
     generation: metadata.generation ?? 0,
     now,

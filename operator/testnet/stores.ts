@@ -13,6 +13,7 @@ import {
   resources,
 } from '../runtime/resource.ts'
 import { Machines } from './machines.ts'
+import { trimmedVolumes } from './old-revisions.ts'
 import { testnets, withReadableTestnetStatus } from './stored-testnet.ts'
 
 /** Namespace of the kubelets' heartbeat leases. */
@@ -129,7 +130,7 @@ function trimPod({ apiVersion, kind, metadata, spec, status }: Pod): Pod {
       ...(image !== undefined && { image }),
       ...(amounts && { resources: amounts }),
     }))
-  const volumes = (spec?.volumes ?? []).filter(({ persistentVolumeClaim }) => persistentVolumeClaim)
+  const volumes = trimmedVolumes(spec?.volumes ?? [])
   return {
     ...(apiVersion && { apiVersion }),
     ...(kind && { kind }),

@@ -51,14 +51,17 @@ describe.skipIf(tier.missing !== undefined)('a testnet', () => {
 
     await edit(resources.statefulSets, 'net-miners', { spec: { replicas: 0 } })
     await net.until('it has its nodes', async () => (await net.statefulSet('miners'))?.spec?.replicas === 2)
+    const [[ofMiners], [ofBoot]] = [await net.revisions('miners'), await net.revisions('boot')]
     for (const kind of [resources.configMaps, resources.statefulSets]) {
-      await edit(kind, 'net-miners', { metadata: { labels: { 'trellis.dev/testnet': null } } })
+      const name = kind === resources.configMaps ? ofMiners! : 'net-miners'
+      await edit(kind, name, { metadata: { labels: { 'trellis.dev/testnet': null } } })
       await net.until(`${kind.kind} has its label`, async () => {
-        const object = await read(kind as ApiResource<KubeObject>, 'net-miners')
+        const object = await read(kind as ApiResource<KubeObject>, name)
         return object?.metadata.labels?.['trellis.dev/testnet'] === 'net'
       })
     }
-    for (const kind of [resources.configMaps, resources.secrets, resources.statefulSets]) await remove(kind, 'net-boot')
+    for (const kind of [resources.configMaps, resources.secrets]) await remove(kind, ofBoot!)
+    await remove(resources.statefulSets, 'net-boot')
     for (const name of ['net--nodes', 'net--bootstrap']) await remove(resources.services, name)
     await net.until('everything is there', async () => {
       const services = [await read(resources.services, 'net--nodes'), await read(resources.services, 'net--bootstrap')]

@@ -87,15 +87,18 @@ describe.skipIf(tier.missing !== undefined)('a testnet', () => {
     const { net } = await serveNamespace(cluster)
     await net.apply({ ...smallSpec, groups: [smallSpec.groups[0], { ...smallSpec.groups[1], count: 4 }] })
     await net.ready()
-    await net.patch({ image: 'pull-nothing:1' })
+    const [old] = await net.revisions('miners')
+    await net.patch({ image: 'pull-nothing:1', defaults: { logLevel: 'debug' } })
     await net.says('Ready', /ImagePull.*pull-nothing:1/)
     await net.stays('one pod only is broken', 2_000, async () => {
       const others = (await net.images()).filter(image => image !== 'node:1')
       return others.length <= 1 && others.every(image => image === 'pull-nothing:1')
     })
+    expect(await net.revisions('miners')).toContain(old)
     await net.patch({ image: 'node:3' })
     await net.until('all pods are new', async () => (await net.images()).every(image => image === 'node:3'), 60_000)
     await net.ready()
+    await net.until('the old settings are gone', async () => !(await net.revisions('miners')).includes(old!))
   })
 
   test('is suspended and resumed with the same genesis and token', async () => {
@@ -139,14 +142,14 @@ describe.skipIf(tier.missing !== undefined)('a testnet', () => {
     const theirs = {
       apiVersion: 'v1',
       kind: 'ConfigMap',
-      metadata: { name: 'net-miners', namespace },
+      metadata: { name: 'net--testnet', namespace },
       data: { a: '1' },
     }
     await cluster.writer.apply(resources.configMaps, theirs, never)
     await net.apply()
     const { message } = await net.becomes('Provisioned', 'False', 'NameTaken')
-    expect(message).toContain('net-miners')
-    expect((await cluster.get(resources.configMaps, namespace, 'net-miners'))?.data).toEqual({ a: '1' })
+    expect(message).toContain('net--testnet')
+    expect((await cluster.get(resources.configMaps, namespace, 'net--testnet'))?.data).toEqual({ a: '1' })
     await cluster.writer.delete(resources.configMaps, theirs.metadata, {}, never)
     await net.ready(45_000)
   })

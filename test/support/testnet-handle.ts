@@ -119,6 +119,12 @@ export class TestnetHandle {
     return (await this.pods()).map(({ spec }) => spec?.containers[0]?.image ?? '')
   }
 
+  /** Returns the names of the group's ConfigMaps, one for each revision. Its Secrets have the same names. */
+  async revisions(group: string): Promise<string[]> {
+    const names = (await this.#labelled(resources.configMaps)).map(({ metadata }) => metadata.name)
+    return names.filter(name => name.startsWith(`${this.name}-${group}.`))
+  }
+
   async statefulSet(group: string): Promise<StatefulSet | undefined> {
     return await this.cluster.get(resources.statefulSets, this.namespace, `${this.name}-${group}`)
   }
