@@ -242,7 +242,7 @@ describe('a group that joins later', () => {
 
   test('at a height gets its StatefulSet when a node has reached it, and is not expected before', () => {
     const cluster = settled(late({ height: 40 }))
-    expect(cluster.stored.has('configmaps/t-late')).toBe(true)
+    expect([...cluster.stored.keys()].map(withoutRevision)).toContain('configmaps/t-late')
     expect(provisioned(cluster)).toEqual([
       '4/4',
       expect.objectContaining({ status: 'True', message: '4 nodes are ready; late joins at height 40' }),
