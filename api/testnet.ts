@@ -423,9 +423,18 @@ export const seedOf = ({ metadata, spec }: Pick<Testnet, 'metadata' | 'spec'>): 
 export const runsClients = ({ chain }: Pick<Testnet['spec'], 'chain'>): boolean =>
   protocolOf({ chain }) !== 'trellis' || chain.execution !== undefined
 
+/** The `degree` for nodes with seeds that are too many for `full`. Only the nodes in front of execution clients dial these peers. */
+const SEEDED_DEGREE = 8
+
 /** Which nodes are connected. Clients of other projects do not look for peers: by default each is connected to all others. */
-export function topologyOf({ chain, network }: Pick<Testnet['spec'], 'chain' | 'network'>): TestnetNetwork['topology'] {
+export function topologyOf({
+  chain,
+  network,
+  groups,
+}: Pick<Testnet['spec'], 'chain' | 'network' | 'groups'>): TestnetNetwork['topology'] {
   const { topology } = network
-  const isDefault = topology.shape === 'discovered' && runsClients({ chain })
-  return isDefault ? { ...topology, shape: 'full' } : topology
+  if (topology.shape !== 'discovered' || !runsClients({ chain })) return topology
+  const isLarge = groups.reduce((sum, { count }) => sum + count, 0) > MAX_STATIC_PEERS + 1
+  const hasSeeds = groups.some(({ role }) => role === 'bootstrap')
+  return isLarge && hasSeeds ? { shape: 'random', degree: SEEDED_DEGREE } : { ...topology, shape: 'full' }
 }

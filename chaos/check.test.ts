@@ -164,9 +164,9 @@ test('refuses a fault that ends after the run, the kernel injector and another t
 
 test('refuses a testnet with more nodes than a record holds, before the run', () => {
   const [parsed] = parseDocuments(document('{name: a, duration: 1s, pause: {}}'), 'f.yaml', [experimentKind])
-  const many = Array.from({ length: 1_001 }, (_, index) => ({ ...nodes[0]!, name: `miner-${index}` }))
+  const many = Array.from({ length: 1_201 }, (_, index) => ({ ...nodes[0]!, name: `miner-${index}` }))
   expect(checkAgainst(parsed!.value, 'quick', many)).toMatchObject([
-    { message: 'the testnet has 1001 nodes, and the record of a run holds 1000' },
+    { message: 'the testnet has 1201 nodes, and the record of a run holds 1200' },
   ])
 })
 

@@ -29,7 +29,8 @@ import { faultKinds } from './faults/table.ts'
 import { MAX_SAMPLES } from './run-length.ts'
 
 export const RUN_VERSION = 1
-export const MAX_RUN_NODES = 1_000
+/** A thousand validators, with their seeds and other nodes. */
+export const MAX_RUN_NODES = 1_200
 export const MAX_EVENTS = 500_000
 const MAX_CANARIES = 256
 export const MAX_USAGE_SAMPLES = 50_000

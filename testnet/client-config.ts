@@ -14,8 +14,10 @@ import { formsOf } from './direct.ts'
 import type { Placeholders } from './placeholders.ts'
 import type { NodeSpec } from './spec.ts'
 
-export interface PlacedClient {
-  readonly node: NodeSpec
+type ClientOwner = Pick<NodeSpec, 'name' | 'client'>
+
+interface PlacedClient {
+  readonly node: ClientOwner
   readonly place: ClientNode
   readonly launch: Launch
 }
@@ -27,14 +29,14 @@ export interface TestnetParts {
   /** The node that runs the setup; undefined without one. */
   readonly setupNode: string | undefined
   /** Returns a command as it is to be run: on one machine, with absolute paths. */
-  readonly commandOf: (node: NodeSpec, command: readonly string[]) => string[]
+  readonly commandOf: (node: ClientOwner, command: readonly string[]) => string[]
 }
 
 /** Returns the node that runs the testnet's setup: one that knows the most of it and, if possible, starts with the testnet. */
-export function setupNodeOf(clients: readonly PlacedClient[]): string | undefined {
-  const byFile = clients.filter(({ node }) => node.client!.settings.exec?.setup)
-  const able = byFile.length > 0 ? byFile : clients.filter(({ launch }) => launch.setup)
-  return (able.find(({ node }) => !node.joins && !node.twinOf) ?? able[0])?.node.name
+export function setupNodeOf(nodes: readonly NodeSpec[]): string | undefined {
+  const byFile = nodes.filter(({ client }) => client!.settings.exec?.setup)
+  const able = byFile.length > 0 ? byFile : nodes.filter(({ client }) => client!.client.hasSetup)
+  return (able.find(({ joins, twinOf }) => !joins && !twinOf) ?? able[0])?.name
 }
 
 export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<ClientConfig, 'dials'> {
@@ -101,10 +103,10 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
 }
 
 /** Returns the program that runs the commands of a node's preset. */
-const programOf = ({ client }: NodeSpec): string => client!.settings.command ?? client!.client.program
+const programOf = ({ client }: ClientOwner): string => client!.settings.command ?? client!.client.program
 
 /** `client.command` takes the place of the program of `exec.command` in every command that runs it. */
-const withBuild = (node: NodeSpec, [first = '', ...args]: readonly string[]): string[] => [
+const withBuild = (node: ClientOwner, [first = '', ...args]: readonly string[]): string[] => [
   first === node.client!.settings.exec?.command?.[0] ? programOf(node) : first,
   ...args,
 ]

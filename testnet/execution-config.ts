@@ -1,18 +1,20 @@
 // Makes the configurations of nodes with an execution client: that of a node, and the client as its sidecar would run it. Pure.
 import type { ExecutionConfig } from '../api/execution-config.ts'
-import { publicKey } from './identity.ts'
+import type { Planned } from './client-launch.ts'
+import { restoredMembers, storedMembers } from './members.ts'
 import { nodeConfigs } from './node-config.ts'
-import { FROM_RELAYS, type SidecarPlaces, sidecarConfigs } from './sidecar-config.ts'
+import { FROM_RELAYS, plannedSidecars, type SidecarPlaces, withClientsAt } from './sidecar-config.ts'
 import type { ExpandedTestnet } from './spec.ts'
 
-export function executionConfigs(expanded: ExpandedTestnet, places: SidecarPlaces): ExecutionConfig[] {
+export const executionConfigs = (expanded: ExpandedTestnet, places: SidecarPlaces): ExecutionConfig[] =>
+  withClientsAt(plannedExecutions(expanded, places), expanded, places).map(({ genesisHash: _, ...config }) => config)
+
+/** Returns the configurations with the inputs from which client-launch.ts derives the clients. */
+export function plannedExecutions(expanded: ExpandedTestnet, places: SidecarPlaces): Planned<ExecutionConfig>[] {
   const { addresses, dataDirOf } = places
   // Clients know each other by identities of their own. Link rows name those of the nodes.
-  const clients = expanded.nodes.map(node => ({
-    ...node,
-    peerId: node.client!.client.peerId(publicKey(node.keys.network)),
-  }))
-  const sidecars = sidecarConfigs(
+  const clients = expanded.nodes.map(node => ({ ...node, peerId: node.client!.client.peerId(node.client!.publicKey) }))
+  const sidecars = plannedSidecars(
     { ...expanded, nodes: clients },
     { ...places, dataDirOf: node => `${dataDirOf(node)}/execution` },
   )
@@ -20,8 +22,9 @@ export function executionConfigs(expanded: ExpandedTestnet, places: SidecarPlace
     const { host, p2p, client } = addresses.get(name)!
     return { name, peerId, host, p2p: client![FROM_RELAYS] ?? p2p }
   })
+  const members = storedMembers(restoredMembers(sidecars[0]!.members, sidecars[0]!.nodes), nodes)
   return nodeConfigs(expanded, addresses, dataDirOf).map((config, index) => {
-    const { client, dataDir } = sidecars[index]!
-    return { ...config, client, clientDir: dataDir, nodes }
+    const { client, launch, launchSecrets, dataDir } = sidecars[index]!
+    return { ...config, client, launch, launchSecrets, members, clientDir: dataDir, nodes }
   })
 }

@@ -12,9 +12,12 @@ import type { ClientNode } from '../clients/presets/client.ts'
 import { enodeId, nodeKey } from '../clients/presets/ethereum.ts'
 import { CHAIN_FILE } from '../clients/presets/exec.ts'
 import { peerIdOf } from './identity.ts'
+import type { ClientMember } from './members.ts'
 import type { NodeSpec } from './spec.ts'
 
 type Identity = (typeof identityPlaceholders)[number]
+/** The keys of other nodes are empty where the setup does not need them. */
+type KnownNode = ClientMember & Pick<NodeSpec, 'keys' | 'weight'>
 
 /** The private secp256k1 key that belongs to an ed25519 public key, 64 hex digits; empty without one. */
 const secp256k1Key = (publicKey?: string): string => (publicKey ? bytesToHex(nodeKey(publicKey)) : '')
@@ -25,7 +28,7 @@ export const secp256k1Of = (publicKey: string): string => bytesToHex(secp256k1.g
 export const clientKeysOf = ({ keys, validator, client }: NodeSpec): string[] =>
   client ? [keys.network, keys.validator ?? '', secp256k1Key(client.publicKey), secp256k1Key(validator)] : []
 
-const identities: Readonly<Record<Identity, (node: NodeSpec, publicKey: string) => string>> = {
+const identities: Readonly<Record<Identity, (node: KnownNode, publicKey: string) => string>> = {
   id: ({ peerId }) => peerId,
   'id.libp2p': (_, publicKey) => peerIdOf(publicKey),
   'id.secp256k1': (_, publicKey) => secp256k1Of(publicKey),
@@ -38,14 +41,14 @@ type NodePlace = Pick<ClientNode['peers'][number], 'name' | 'host' | 'port' | 'p
 
 /** The values of the nodes of one testnet. */
 export class Placeholders {
-  readonly #nodes: ReadonlyMap<string, NodeSpec>
+  readonly #nodes: ReadonlyMap<string, KnownNode>
   readonly #validators: readonly string[]
   readonly #places: ReadonlyMap<string, NodePlace>
   /** Caches identities by node and form, because every peer of a node asks for them. */
   readonly #identities = new Map<string, string>()
 
   /** @param places the address of each node that all others can use; empty where each has relays of its own */
-  constructor(nodes: readonly NodeSpec[], { validators }: ClientNode['chain'], places: readonly NodePlace[]) {
+  constructor(nodes: readonly KnownNode[], { validators }: ClientNode['chain'], places: readonly NodePlace[]) {
     this.#places = new Map(places.map(place => [place.name, place]))
     this.#nodes = new Map(nodes.map(node => [node.name, node]))
     this.#validators = validators.map(({ name }) => name)
@@ -93,11 +96,11 @@ export class Placeholders {
   /** Returns the identity of a node in this form. */
   identity(name: string, form: Identity): string {
     const node = this.#nodes.get(name)!
-    return this.#identities.getOrInsertComputed(`${name} ${form}`, () => identities[form](node, node.client!.publicKey))
+    return this.#identities.getOrInsertComputed(`${name} ${form}`, () => identities[form](node, node.publicKey))
   }
 
   /** A twin is its validator once more, and no further member. */
-  #members(): (NodePlace | NodeSpec)[] {
+  #members(): (NodePlace | KnownNode)[] {
     return [...this.#nodes.values()].flatMap(node => (node.twinOf ? [] : (this.#places.get(node.name) ?? node)))
   }
 
@@ -107,12 +110,12 @@ export class Placeholders {
     return Object.hasOwn(own, key) ? own[key]!() : undefined
   }
 
-  #own({ name, index, keys, validator, client, twinOf }: NodeSpec) {
+  #own({ name, index, keys, validator, publicKey, twinOf }: KnownNode) {
     return {
       name: () => name,
       index: () => String(index),
       key: () => keys.network,
-      'key.secp256k1': () => secp256k1Key(client!.publicKey),
+      'key.secp256k1': () => secp256k1Key(publicKey),
       'validator.key': () => keys.validator ?? '',
       'validator.key.secp256k1': () => secp256k1Key(validator),
       'validator.index': () => (validator ? String(this.#validators.indexOf(twinOf ?? name)) : ''),
@@ -122,13 +125,13 @@ export class Placeholders {
 }
 
 /** A setup that makes a genesis from all nodes with a key must not get a validator twice. */
-const withoutKey = ({ validator: _, ...node }: NodeSpec): NodeSpec => ({
+const withoutKey = ({ validator: _, ...node }: KnownNode): KnownNode => ({
   ...node,
   keys: { network: node.keys.network },
 })
 
-const addressValues = (node: NodePlace | NodeSpec): Record<string, string> =>
-  'host' in node ? { host: node.host, port: `${node.port}`, ...portValues({ ...node.ports, p2p: node.port }) } : {}
+const addressValues = (node: NodePlace | KnownNode): Record<string, string> =>
+  'host' in node ? { host: node.host, port: `${node.port}`, ...portValues({ p2p: node.port, ...node.ports }) } : {}
 
 const portValues = (ports: Readonly<Record<string, unknown>>): Record<string, string> =>
   Object.fromEntries(Object.entries(ports).map(([name, port]) => [`port.${name}`, String(port)]))

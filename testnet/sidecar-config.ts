@@ -1,17 +1,15 @@
 // Makes the configurations of the sidecars of a testnet whose nodes are clients of other projects. Pure.
 
-import { sha256 } from '@noble/hashes/sha2.js'
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import { placeholdersIn } from '../api/placeholders.ts'
 import { isNodeName } from '../api/service.ts'
 import { type SidecarConfig, sidecarConfigSchema } from '../api/sidecar-config.ts'
-import type { ClientNode, ClientPorts } from '../clients/presets/client.ts'
+import type { ClientPorts } from '../clients/presets/client.ts'
 import { apiPassword } from '../clients/presets/endpoints.ts'
-import { chainDocument } from '../clients/presets/exec.ts'
-import { clientConfig, setupNodeOf } from './client-config.ts'
-import { getsMemberAddresses, udpPortsOf } from './direct.ts'
+import { setupNodeOf } from './client-config.ts'
+import { type Planned, type PlannedClient, withClients } from './client-launch.ts'
+import { getsMemberAddresses } from './direct.ts'
+import { type ClientMember, storedMembers } from './members.ts'
 import { rosterOf } from './node-config.ts'
-import { Placeholders, secp256k1Of } from './placeholders.ts'
 import { discoveryAddress, seedNodesOf } from './seeds.ts'
 import { usedPorts } from './services.ts'
 import type { ExpandedTestnet, NodeSpec, ProcessSpec } from './spec.ts'
@@ -45,6 +43,7 @@ export function clientPorts(
 ): (node: string) => Record<string, number> | undefined {
   const byName = new Map(expanded.nodes.map(node => [node.name, node]))
   const isFixed = seedNodesOf(expanded).length === 0
+  const dialled = dialledIn(expanded)
   return name => {
     const service = expanded.services?.find(each => each.name === name)
     if (service) {
@@ -57,10 +56,7 @@ export function clientPorts(
     const node = byName.get(name)
     if (!node?.client) return undefined
     if (direct) return { ...node.client.client.ports }
-    const relays = (isFixed ? dialled(expanded, node) : []).map((peer, index) => [
-      relayTo(peer),
-      FIRST_RELAY_PORT + index,
-    ])
+    const relays = (isFixed ? dialled(node) : []).map((peer, index) => [relayTo(peer), FIRST_RELAY_PORT + index])
     if (expanded.genesis.execution) relays.push([FROM_RELAYS, FROM_RELAYS_PORT])
     return { ...node.client.client.ports, ...Object.fromEntries(relays) }
   }
@@ -80,28 +76,24 @@ const needsMesh = (expanded: ExpandedTestnet): boolean =>
 export function podClientPorts(expanded: ExpandedTestnet): ReturnType<typeof clientPorts> {
   const usual = clientPorts(expanded)
   if (!needsMesh(expanded)) return usual
-  return own => ({
-    ...usual(own),
-    ...(isNodeName(own) &&
-      Object.fromEntries(
-        expanded.nodes.map(({ name }, index) => [name === own ? 'p2p' : relayTo(name), FIRST_RELAY_PORT + index]),
-      )),
-  })
+  const order = new Map(expanded.nodes.map(({ name }, index) => [name, index]))
+  return own => ({ ...usual(own), ...(isNodeName(own) && { p2p: FIRST_RELAY_PORT + order.get(own)! }) })
 }
 
 /**
- * The peers that a node dials. Of each pair, that is a twin or the one that joins the running testnet, because the other would by then dial only
+ * Returns a function for the peers that a node dials. Of each pair, that is a twin or the one that joins the running testnet, because the other would by then dial only
  * rarely; or else the one that lists the other's group; or else the later one.
  */
-function dialled({ nodes }: Pick<ExpandedTestnet, 'nodes'>, node: NodeSpec): string[] {
+function dialledIn({ nodes }: Pick<ExpandedTestnet, 'nodes'>): (node: NodeSpec) => string[] {
   const order = new Map(nodes.map(({ name }, index) => [name, index]))
   const lists = (a: NodeSpec, b: NodeSpec): boolean => a.peerGroups?.includes(b.group) === true
-  return node.network.static.filter(name => {
-    const peer = nodes[order.get(name)!]!
-    if (node.twinOf && !peer.twinOf) return true
-    if (!node.joins !== !peer.joins) return Boolean(node.joins)
-    return lists(node, peer) === lists(peer, node) ? order.get(name)! < order.get(node.name)! : lists(node, peer)
-  })
+  return node =>
+    node.network.static.filter(name => {
+      const peer = nodes[order.get(name)!]!
+      if (node.twinOf && !peer.twinOf) return true
+      if (!node.joins !== !peer.joins) return Boolean(node.joins)
+      return lists(node, peer) === lists(peer, node) ? order.get(name)! < order.get(node.name)! : lists(node, peer)
+    })
 }
 
 export interface SidecarPlaces {
@@ -116,15 +108,33 @@ export interface SidecarPlaces {
   readonly commandOf: (node: ProcessSpec, command: readonly string[]) => string[]
 }
 
-export function sidecarConfigs(
+export const sidecarConfigs = (expanded: ExpandedTestnet, places: SidecarPlaces): SidecarConfig[] =>
+  withClientsAt(plannedSidecars(expanded, places), expanded, places)
+
+/** Derives the clients of all nodes, with the commands of these places. */
+export function withClientsAt<Config extends PlannedClient>(
+  planned: readonly Config[],
+  { nodes }: ExpandedTestnet,
+  { commandOf }: SidecarPlaces,
+) {
+  const byName = new Map(nodes.map(node => [node.name, node]))
+  return withClients(planned, ({ name }, command) => commandOf(byName.get(name)!, command))
+}
+
+/** Checked for each node, the shared parts would cost the square of the number of nodes. */
+const sharedFields = { testnet: true, genesis: true, nodes: true, roster: true, links: true } as const
+const sharedSchema = sidecarConfigSchema.pick(sharedFields)
+const ownSchema = sidecarConfigSchema.omit({ ...sharedFields, client: true, genesisHash: true })
+
+/** Returns the configurations with the inputs from which client-launch.ts derives the clients. Equal parts are shared objects. */
+export function plannedSidecars(
   expanded: ExpandedTestnet,
-  { addresses, dataDirOf, commandOf, direct = false, inPods = false }: SidecarPlaces,
-): SidecarConfig[] {
+  { addresses, dataDirOf, direct = false, inPods = false }: SidecarPlaces,
+): Planned<SidecarConfig>[] {
   const { name: testnet, genesis, nodes, firstSnapshotHeight: firstHeight } = expanded
   const addressOf = (name: string): SidecarAddresses => addresses.get(name)!
-  const byKey = new Map(nodes.map(({ name, validator, twinOf }) => [validator, twinOf ?? name]))
   const late = new Set(nodes.flatMap(({ name, joins }) => (joins ? [name] : [])))
-  const shared = {
+  const shared = sharedSchema.parse({
     testnet,
     genesis,
     nodes: nodes.map(({ name, peerId, validator, client, network }) => {
@@ -142,106 +152,47 @@ export function sidecarConfigs(
       }
     }),
     ...rosterOf(expanded, name => addressOf(name).host),
-  }
+  })
   const senders = nodes.filter(({ load }) => load)
-  const chain = {
-    id: genesis.chainId,
-    genesisTime: genesis.time,
-    blockIntervalMs: genesis.blockIntervalMs,
-    maxBlockBytes: genesis.maxBlockBytes,
-    validators: genesis.validators.map(each => ({ ...each, name: byKey.get(each.publicKey) ?? '' })),
-    loadKeys: genesis.accounts.slice(0, -expanded.canaries.length).map(({ address }) => address),
-    cosmos: expanded.cosmos,
-  }
   const totalWeight = genesis.validators.reduce((sum, { weight }) => sum + weight, 0)
   // Each node is asked for every block, because any may be the leader.
   const isRegular = expanded.promises.blocks === 'leader'
   const seeds = seedNodesOf(expanded)
-  const directly = (peer: string) => ({ peer, host: addressOf(peer).host, port: addressOf(peer).client!.p2p! })
   const isMesh = inPods && needsMesh(expanded)
-  const toAll = nodes.map(({ name }) => {
-    if (direct) return directly(name)
-    return isMesh ? { ...directly(name), host: addressOf(name).clientHost! } : { peer: name, ...discoveryAddress(name) }
-  })
+  const commonAddress = (name: string): ClientMember['address'] => {
+    const { host, clientHost, client } = addressOf(name)
+    if (direct || isMesh) return { host: direct ? host : clientHost!, port: client!.p2p! }
+    return seeds.length > 0 ? discoveryAddress(name) : undefined
+  }
   const portsOf = ({ name, client }: NodeSpec) =>
     Object.fromEntries(
       Object.keys(client!.client.ports).map(port => [port, addressOf(name).client![port]!]),
     ) as ClientPorts
-  const asPeers = new Map(
-    nodes.map(node => [node.name, { name: node.name, peerId: node.peerId, ports: portsOf(node) }]),
-  )
-  const placeholders = new Placeholders(
-    nodes,
-    chain,
-    direct || isMesh || seeds.length > 0
-      ? toAll.map(({ peer, ...address }) => ({ ...asPeers.get(peer)!, ...address }))
-      : [],
-  )
-  const placed = nodes.map((node, index) => {
-    const { name, keys, validator } = node
-    const { client, publicKey } = node.client!
-    const { host, clientHost = host, outerHost, client: ports = {} } = addressOf(name)
-    const dials =
-      seeds.length > 0
-        ? toAll.toSpliced(index, 1)
-        : dialled(expanded, node).map(peer =>
-            direct ? directly(peer) : { peer, host: clientHost, port: ports[relayTo(peer)]! },
-          )
-    const isOverUdp = udpPortsOf(node.client!, seeds.length > 0).includes('p2p')
-    const place: ClientNode = {
-      name,
-      version: node.client!.settings.version,
-      password: apiPassword(expanded.seed),
-      home: dataDirOf(name),
-      chain,
-      ...(firstHeight && { firstSnapshotHeight: firstHeight }),
-      keys: {
-        network: { seed: keys.network, publicKey },
-        ...(keys.validator && validator && { validator: { seed: keys.validator, publicKey: validator } }),
-      },
-      ...(outerHost !== undefined && { outerHost }),
-      listen: { ...portsOf(node), host: clientHost },
-      peers: dials.map(({ peer, ...relay }) => ({
-        ...asPeers.get(peer)!,
-        ...relay,
-        ...(isOverUdp && { libp2pId: placeholders.identity(peer, 'id.libp2p') }),
-      })),
-      ...(seeds.length > 0 && { discovery: { seeds, announce: `${toAll[index]!.host}:${toAll[index]!.port}` } }),
-    }
-    return { node, dials: isMesh ? toAll.toSpliced(index, 1) : dials, place, launch: client.launch(place) }
+  const members = nodes.map((node): ClientMember => {
+    const { p2p: _, ...ports } = portsOf(node)
+    const address = commonAddress(node.name)
+    return { ...node, publicKey: node.client!.publicKey, ports, ...(address && { address }) }
   })
-  let document: ReturnType<typeof chainDocument> | undefined
-  const parts = {
-    placeholders,
-    chainDocument: () => (document ??= chainDocument(chain, secp256k1Of)),
-    setupNode: setupNodeOf(placed),
-    commandOf,
-  }
-  return placed.map(each => {
-    const { node, dials, launch } = each
+  const stored = storedMembers(members, shared.nodes)
+  const dialled = dialledIn(expanded)
+  const setupNode = setupNodeOf(nodes)
+  const password = apiPassword(expanded.seed)
+  return nodes.map((node, index) => {
     const { name, validator } = node
-    const { client } = node.client!
-    const { host, p2p, http, admin } = addressOf(name)
-    const config = clientConfig(each, parts)
-    const genesisText = config.files[launch.genesis]
-    return sidecarConfigSchema.parse({
+    const { client, settings } = node.client!
+    const { host, p2p, http, admin, clientHost = host, outerHost, client: ports = {} } = addressOf(name)
+    const { address } = members[index]!
+    const peers = seeds.length > 0 ? undefined : dialled(node)
+    const knowsAll = name === setupNode && placeholdersIn(settings.exec?.setup).includes('nodes')
+    const own = ownSchema.parse({
       name,
       group: node.group,
       role: node.role,
       region: node.region,
       peerId: node.peerId,
       logLevel: node.logLevel,
-      genesisHash: genesisText === undefined ? launch.genesis : bytesToHex(sha256(utf8ToBytes(genesisText))),
       dataDir: dataDirOf(name),
       listen: { host, p2p, http, admin },
-      client: {
-        ...config,
-        finality: expanded.promises.finality,
-        ...(expanded.promises.blockTimes === 'other' && { blockTimes: 'other' }),
-        ...(node.sync && firstHeight && { stateSync: { firstHeight, isLate: late.has(name) } }),
-        ...(direct ? { direct, dials: [] } : { dials }),
-        ...(node.load && { load: { ...node.load, index: senders.indexOf(node) } }),
-      },
       ...(client.isTriggered &&
         !node.twinOf &&
         validator && {
@@ -251,7 +202,34 @@ export function sidecarConfigs(
             isRegular,
           },
         }),
-      ...shared,
     })
+    return {
+      ...own,
+      ...shared,
+      client: {
+        finality: expanded.promises.finality,
+        ...(expanded.promises.blockTimes === 'other' && { blockTimes: 'other' }),
+        ...(node.sync && firstHeight && { stateSync: { firstHeight, isLate: late.has(name) } }),
+        ...(direct && { direct, dials: [] }),
+        ...(node.load && { load: { ...node.load, index: senders.indexOf(node) } }),
+      },
+      launch: {
+        preset: client.name,
+        settings,
+        home: dataDirOf(name),
+        listen: { ...portsOf(node), host: clientHost },
+        ...(outerHost !== undefined && { outerHost }),
+        ...(firstHeight && { firstSnapshotHeight: firstHeight }),
+        ...(expanded.cosmos && { cosmos: expanded.cosmos }),
+        ...(setupNode !== undefined && { setupNode }),
+        ...(peers ? { peers } : { discovery: { seeds, announce: `${address!.host}:${address!.port}` } }),
+        ...(peers && !address && { relays: peers.map(peer => ports[relayTo(peer)]!) }),
+      },
+      launchSecrets: {
+        password,
+        keys: Object.fromEntries((knowsAll ? nodes : [node]).map(({ name, keys }) => [name, keys])),
+      },
+      members: stored,
+    }
   })
 }

@@ -4,6 +4,7 @@
 import { z } from 'zod'
 import { isCrash } from '../../api/node-exit.ts'
 import {
+  MAX_RUN_NODES,
   type NodeExit,
   type RunRecord,
   runRecordSchema,
@@ -12,7 +13,7 @@ import {
   testnetFactsSchema,
 } from '../record.ts'
 
-const MAX_KEPT_SAMPLES = 1_000
+const MAX_KEPT_SAMPLES = MAX_RUN_NODES
 
 export const resumeStateSchema = runRecordSchema
   .pick({
