@@ -1,7 +1,7 @@
 # The images of Trellis: `npm run images`, or any builder after `npm run build`:
 #   docker build --target node -t trellis-node:0.1.0 .
 #   docker build --target operator -t trellis-operator:0.1.0 .
-#   docker build --target agent -t trellis-agent:0.1.0 --build-arg BASE=... .   with nft, tc and ip in the base, too
+#   docker build --target agent -t trellis-agent:0.1.0 --build-arg BASE=... .   with nft, tc, ip and nsenter in the base, too
 # Node and the libraries it loads are taken out of the base; nothing else of it is left: no shell, no package manager.
 # Only `npm run images` adds the native tracer, which some faults need (native/README.md).
 # BASE is any Debian image with Node 26 at /usr/local/bin/node and its licence at /usr/local/LICENSE.
@@ -47,20 +47,21 @@ LABEL org.opencontainers.image.title="trellis-operator" \
       org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.revision="${REVISION}"
 
-# Root, because the kernel takes rules from root only; the pod gives it NET_ADMIN and nothing else.
+# Root, because the kernel takes rules from root only; operator/agent/README.md lists the capabilities of its pod.
 FROM runtime AS agent
 COPY --from=files /image/agent/ /
 USER 0:0
 # Fails here when the base had no such program.
 RUN ["/usr/sbin/nft", "--version"]
 RUN ["/usr/sbin/tc", "-V"]
+RUN ["/usr/sbin/nsenter", "--version"]
 ENV PATH=/usr/local/bin:/usr/sbin
 ENTRYPOINT ["/usr/local/bin/node", "/app/agent.js"]
 EXPOSE 7075
 ARG VERSION=unknown
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="trellis-agent" \
-      org.opencontainers.image.description="Makes the faults of Trellis experiments in the network of a node" \
+      org.opencontainers.image.description="Makes the faults of Trellis experiments in the networks of pods" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.revision="${REVISION}"

@@ -187,7 +187,7 @@ export interface ClientStart {
   readonly maintained?: { readonly files: readonly string[]; readonly commands: readonly string[] }
   /** How long traffic with its peers had to wait. */
   readonly heldMs: number
-  /** The hold ended at its limit, so the client may have synced before its first answer. */
+  /** The hold ended at its limit or was not possible, so the client may have synced before its first answer. */
   readonly ranOut: boolean
   /** The nice value of its processes, unless that is 0. */
   readonly nice?: number

@@ -132,6 +132,11 @@ const clientSchema = z.strictObject({
   password: z.string().optional(),
   /** Whether it connects to its peers without relays, in a network namespace of its own. */
   direct: z.boolean().optional(),
+  /**
+   * Present when it connects directly in a pod, where its texts have stand-ins for addresses (pod-address.ts). It cannot start
+   * without the `seeds`, and does not wait for the `late` peers. The sidecar adds the `addresses` that it has found.
+   */
+  inPod: z.strictObject({ seeds: z.array(name), late: z.array(name), addresses: env.optional() }).optional(),
   /** The peers that the client dials, each at a relay of the sidecar. The other peers dial it. */
   dials: z.array(z.strictObject({ peer: name, host: z.string(), port })).max(MAX_ROSTER),
 })

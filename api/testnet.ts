@@ -361,7 +361,7 @@ export const testnetSpecSchema = z.strictObject({
         .boolean()
         .optional()
         .describe(
-          'Lets the kernel inject link faults. On Kubernetes every pod then gets a net agent with the capability NET_ADMIN, and the namespace needs the label `pod-security.kubernetes.io/enforce: privileged`. On one machine, clients of other projects run in namespaces and connect to each other directly, where Linux allows that; with `false` they connect through relays and can reach the internet. Default: `false` on Kubernetes, `true` on one machine.',
+          'Whether the kernel injects link faults, and clients of other projects connect to each other directly, also over UDP. With `false` they connect through relays, and on one machine they can then reach the internet. Default: wherever that is possible, which is on Linux, and in a cluster with net agents (docs/real-packets.md). A cluster without agents refuses `true`.',
         ),
       runnerPod: runnerPodSchema
         .optional()

@@ -66,17 +66,11 @@ export const operatorConfigSchema = z.strictObject({
       /** Name of the admission policy for steps and checks, of its binding, and of the ClusterRole for them. Without it none run. */
       commands: name.optional(),
       resources: resources({ cpu: '100m', memory: '192Mi', memoryLimit: '1Gi' }),
+      /** The port of the net agent on every machine. Without it the cluster has no agents. */
+      agentPort: z.int().min(1).max(65_535).optional(),
       /** With `serviceAccountName`, runs share that account instead of each having its own. */
       pod: pod.optional(),
       scrapeAnnotations: z.boolean().optional(),
-    })
-    .optional(),
-  /** Net agents of nodes whose testnet allows faults by the kernel. Without this field there are none. */
-  agent: z
-    .strictObject({
-      image: z.string().min(1).max(512),
-      imagePullPolicy: z.enum(['Always', 'IfNotPresent', 'Never']).default('IfNotPresent'),
-      resources: resources({ cpu: '10m', memory: '64Mi', memoryLimit: '256Mi' }),
     })
     .optional(),
   /** Pods that may connect to nodes: those of the operator and of the scraper. */

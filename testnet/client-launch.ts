@@ -5,6 +5,7 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import type { ConfigLayer } from '../api/config-layers.ts'
 import type { CosmosSettings } from '../api/cosmos.ts'
+import { addressStandIn } from '../api/pod-address.ts'
 import type { ClientSettings } from '../api/protocols.ts'
 import { type ClientConfig, type SidecarConfig, sidecarConfigSchema } from '../api/sidecar-config.ts'
 import { CANARY_ACCOUNTS } from '../api/testnet.ts'
@@ -18,7 +19,8 @@ import { Placeholders, secp256k1Of } from './placeholders.ts'
 import type { NodeSpec } from './spec.ts'
 
 /** Contains no secret, and nothing that grows with the testnet. */
-interface LaunchInput extends Pick<ClientNode, 'home' | 'listen' | 'outerHost' | 'firstSnapshotHeight' | 'discovery'> {
+interface LaunchInput
+  extends Pick<ClientNode, 'home' | 'listen' | 'outerHost' | 'peerHost' | 'firstSnapshotHeight' | 'discovery'> {
   readonly preset: ClientConfig['name']
   readonly settings: ClientSettings
   readonly cosmos?: CosmosSettings
@@ -83,7 +85,9 @@ export function withClients<Config extends PlannedClient>(
       if (!peer) return []
       const { name, peerId, ports, address = { host: where.listen.host, port: relays![at]! } } = peer
       const libp2p = isOverUdp && { libp2pId: placeholders.identity(name, 'id.libp2p') }
-      return [{ name, peerId, ports, ...address, ...libp2p }]
+      // Members keep the names of their pods, because clients store and compare that list.
+      const present = where.peerHost !== undefined && { host: addressStandIn(name) }
+      return [{ name, peerId, ports, ...address, ...present, ...libp2p }]
     })
     const place: ClientNode = {
       ...where,

@@ -10,6 +10,14 @@ export function udpPortsOf({ client, settings }: GroupClient, hasSeeds: boolean)
   return [...(client.udp ?? []), ...(client.peersOverUdp?.(settings, hasSeeds) ? ['p2p'] : [])]
 }
 
+/** Returns the numbers of the ports at which a client talks to its peers. */
+export const peerPortsOf = ({ client }: GroupClient): number[] =>
+  ['p2p', ...(client.udp ?? []), ...(client.peerPorts ?? [])].flatMap(name => client.ports[name as 'p2p'] ?? [])
+
+/** Returns whether a client can listen for peers at the address of its pod, and for all else on loopback. A file has only `{host}` for both. */
+export const keepsApiOnLoopback = ({ client, settings }: GroupClient): boolean =>
+  client.takesPeerHost === true && !placeholdersIn(settings).includes('host')
+
 /** Names the first group whose client cannot work through relays, and why; undefined when all can. */
 export function whyDirect({ spec }: Pick<Testnet, 'spec'>): string | undefined {
   const hasSeeds = spec.groups.some(({ role }) => role === 'bootstrap')

@@ -19,6 +19,8 @@ interface SidecarAddresses {
   readonly host: string
   /** Where its client listens, when that differs. */
   readonly clientHost?: string
+  /** In a pod with direct connections: the stand-in for the address at which the clients of other nodes reach its client. */
+  readonly peerHost?: string
   /** Where the sidecars of services reach its port `http`, when that differs from `host`. */
   readonly statusHost?: string
   /** Where programs outside of the testnet reach its client, when that differs from where it listens. */
@@ -158,7 +160,9 @@ export function plannedSidecars(
   // Each node is asked for every block, because any may be the leader.
   const isRegular = expanded.promises.blocks === 'leader'
   const seeds = seedNodesOf(expanded)
-  const isMesh = inPods && needsMesh(expanded)
+  // The addresses of pods change, so both nodes of a pair dial (clients/sidecar/pod-addresses.ts).
+  const inPod = inPods && direct ? { seeds, late: [...late] } : undefined
+  const isMesh = inPods && !direct && needsMesh(expanded)
   const commonAddress = (name: string): ClientMember['address'] => {
     const { host, clientHost, client } = addressOf(name)
     if (direct || isMesh) return { host: direct ? host : clientHost!, port: client!.p2p! }
@@ -174,13 +178,13 @@ export function plannedSidecars(
     return { ...node, publicKey: node.client!.publicKey, ports, ...(address && { address }) }
   })
   const stored = storedMembers(members, shared.nodes)
-  const dialled = dialledIn(expanded)
+  const dialled = inPod ? ({ network }: NodeSpec) => network.static : dialledIn(expanded)
   const setupNode = setupNodeOf(nodes)
   const password = apiPassword(expanded.seed)
   return nodes.map((node, index) => {
     const { name, validator } = node
     const { client, settings } = node.client!
-    const { host, p2p, http, admin, clientHost = host, outerHost, client: ports = {} } = addressOf(name)
+    const { host, p2p, http, admin, clientHost = host, outerHost, peerHost, client: ports = {} } = addressOf(name)
     const { address } = members[index]!
     const peers = seeds.length > 0 ? undefined : dialled(node)
     const knowsAll = name === setupNode && placeholdersIn(settings.exec?.setup).includes('nodes')
@@ -211,6 +215,7 @@ export function plannedSidecars(
         ...(expanded.promises.blockTimes === 'other' && { blockTimes: 'other' }),
         ...(node.sync && firstHeight && { stateSync: { firstHeight, isLate: late.has(name) } }),
         ...(direct && { direct, dials: [] }),
+        ...(inPod && { inPod }),
         ...(node.load && { load: { ...node.load, index: senders.indexOf(node) } }),
       },
       launch: {
@@ -219,10 +224,11 @@ export function plannedSidecars(
         home: dataDirOf(name),
         listen: { ...portsOf(node), host: clientHost },
         ...(outerHost !== undefined && { outerHost }),
+        ...(peerHost !== undefined && { peerHost }),
         ...(firstHeight && { firstSnapshotHeight: firstHeight }),
         ...(expanded.cosmos && { cosmos: expanded.cosmos }),
         ...(setupNode !== undefined && { setupNode }),
-        ...(peers ? { peers } : { discovery: { seeds, announce: `${address!.host}:${address!.port}` } }),
+        ...(peers ? { peers } : { discovery: { seeds, announce: `${peerHost ?? address!.host}:${address!.port}` } }),
         ...(peers && !address && { relays: peers.map(peer => ports[relayTo(peer)]!) }),
       },
       launchSecrets: {

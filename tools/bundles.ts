@@ -14,7 +14,7 @@ export const bundleSources = {
   network: ['local/network/main.ts'],
   operator: ['operator/main.ts'],
   runner: ['operator/runner/main.ts'],
-  agent: ['chaos/agent/main.ts'],
+  agent: ['operator/agent/main.ts'],
   sim: ['sim/main.ts', 'sim/stubs'],
   trellis: ['cli/main.ts'],
   'trellis-host': ['sdk/host/main.ts'],

@@ -13,7 +13,7 @@ import { COMMON_LICENSES } from './notices/system.ts'
 
 const packages = ['libc6', 'libstdc++6', 'libgcc-s1', 'libatomic1']
 /** Programs of the net agent; the libraries that they need depend on the release of Debian. */
-const tools = ['nftables', 'iproute2']
+const tools = ['nftables', 'iproute2', 'util-linux']
 
 async function downloads(): Promise<string[]> {
   const { stdout } = await $({ quiet: true })`apt-cache depends --recurse --important ${tools}`

@@ -46,7 +46,7 @@ export const catalogues: readonly Catalogue[] = [
   {
     title: 'Net agent',
     served:
-      'Each net agent serves these on its port `net-agent`, without a token. `testnet`, `group` and `node` come from the scrape.',
+      'The net agent of each machine serves these on its port `net-agent`, without a token. A series about a pod has its `namespace`, `testnet`, `group` and `node`.',
     metrics: agentMetrics,
   },
 ]

@@ -1,18 +1,18 @@
 // The agent: keeps link rows in force while their leases last and removes them afterwards, one change at a time. It writes the
 // state file before it changes the kernel, so that an agent killed in between can bring the kernel to the state in the file.
 import type { Link, LinkRow } from '../../api/link.ts'
+import { gateScript } from './gate.ts'
 import { type RunTool, toolsIn } from './kernel.ts'
 import { KernelRules, type PartCounts, totalOf } from './kernel-rules.ts'
-import { type LeaseRequest, Leases, type LeasesState, type Now } from './leases.ts'
+import { type LeaseRequest, Leases, type LeasesState, type Now, type RunClaim } from './leases.ts'
 import { MAX_CLASSES, MAX_ENDED, MAX_MEMBERS } from './limits.ts'
 import { AgentMeters } from './metrics.ts'
 import { type ActiveRow, partsOf } from './parts.ts'
 import { type KernelPlan, type Numbering, planKernel } from './plan.ts'
-import { missingFor, type Primitive, tryPrimitives } from './preflight.ts'
-import type { PartReport, Preflight, Report, RowReport } from './protocol.ts'
+import { missingFor, type Primitive } from './preflight.ts'
+import type { PartReport, Report, RowReport } from './protocol.ts'
 import { loadState, saveState } from './state-file.ts'
 import { noCount } from './table-content.ts'
-import type { TokenClaim } from './token.ts'
 
 /** Queued changes at most. */
 const MAX_WAITING = 64
@@ -42,8 +42,10 @@ export interface AgentOptions {
   readonly stateFile: string
   /** The file of the network namespace in which it acts; that of this process when absent. */
   readonly namespace?: string
-  /** What the kernel supports, when that is known; otherwise the agent tries it. */
-  readonly primitives?: readonly Primitive[]
+  /** Returns what the kernel supports. */
+  readonly primitives: () => readonly Primitive[]
+  /** Labels of its metrics. */
+  readonly labels?: Readonly<Record<string, string>>
   readonly log: (message: string, fields?: Readonly<Record<string, unknown>>) => void
 }
 
@@ -56,15 +58,12 @@ export class Agent {
   /** Rows the kernel holds. */
   #reported: readonly ActiveRow[] = []
   #numbering: Numbering
-  #primitives: readonly Primitive[] = []
+  #gateUntil = 0
   #timer: NodeJS.Timeout | undefined
   #turn: Promise<unknown> = Promise.resolve()
   #waiting = 0
   #stopped = false
-  readonly meters = new AgentMeters(
-    () => this.#held(),
-    () => this.#exclusively(async () => (await this.#rules.read()).meters),
-  )
+  readonly meters: AgentMeters
 
   private constructor(options: AgentOptions, leases: LeasesState, numbering: Numbering) {
     this.#options = options
@@ -72,6 +71,11 @@ export class Agent {
     this.#rules = new KernelRules(this.#run)
     this.#leases = new Leases(options, leases)
     this.#numbering = numbering
+    this.meters = new AgentMeters(
+      () => this.#held(),
+      () => this.#exclusively(async () => (await this.#rules.read()).meters),
+      options.labels,
+    )
   }
 
   /** Starts an agent that continues the leases of an earlier one. @throws KernelRefused, and errors of reading the file */
@@ -80,32 +84,32 @@ export class Agent {
     const agent = new Agent(options, leases, numbering)
     await agent.#rules.takeUp()
     await agent.#exclusively(() => agent.#sync())
-    agent.#primitives = options.primitives ?? (await tryPrimitives(agent.#run))
     return agent
   }
 
-  /** Results of the last preflight. */
+  /** What the kernel supports. */
   get primitives(): readonly Primitive[] {
-    return this.#primitives
+    return this.#options.primitives()
   }
 
-  /** Stops the agent. Rows stay in force until their leases end. */
-  stop(): void {
+  /** Stops the agent, and resolves when it runs no more tools. Rows stay in force until their leases end. */
+  async stop(): Promise<void> {
     this.#stopped = true
     clearTimeout(this.#timer)
+    await this.#turn
   }
 
   /** @throws LeaseRefused, Unsupported, Busy, KernelRefused, ForeignScheduler; then nothing has changed */
-  async put(claim: TokenClaim, request: LeaseRequest): Promise<Report> {
+  async put(claim: RunClaim, request: LeaseRequest): Promise<Report> {
     await this.hold(claim, request)
     return await this.report(claim)
   }
 
   /** Works like `put`, but reads no counters, which takes a process. */
-  async hold(claim: TokenClaim, request: LeaseRequest): Promise<void> {
+  async hold(claim: RunClaim, request: LeaseRequest): Promise<void> {
     for (const [index, { classes }] of request.rows.entries()) {
       for (const [position, { direction, link }] of classes.entries()) {
-        const missing = missingFor(link, direction, this.#primitives)
+        const missing = missingFor(link, direction, this.primitives)
         if (missing.length > 0) throw new Unsupported(`rows.${index}.classes.${position}.link`, link, missing)
       }
     }
@@ -113,13 +117,13 @@ export class Agent {
   }
 
   /** @throws LeaseRefused, Busy, KernelRefused */
-  async renew(claim: TokenClaim, until: number): Promise<Report> {
+  async renew(claim: RunClaim, until: number): Promise<Report> {
     await this.#change(claim, leases => leases.renew(claim, until, now()))
     return await this.report(claim)
   }
 
   /** Ends the experiment for good; no error if it has no rows. @throws Busy, KernelRefused; the agent then retries */
-  async end(claim: TokenClaim): Promise<Report> {
+  async end(claim: RunClaim): Promise<Report> {
     return await this.#exclusively(async () => {
       this.#leases.end(claim, now())
       try {
@@ -133,18 +137,17 @@ export class Agent {
   }
 
   /** @throws Busy, KernelRefused */
-  async report({ experiment }: TokenClaim): Promise<Report> {
+  async report({ experiment }: RunClaim): Promise<Report> {
     return await this.#exclusively(() => this.#report(experiment))
   }
 
-  async preflight(): Promise<Preflight> {
-    return await this.#exclusively(async () => {
-      this.#primitives = await tryPrimitives(this.#run)
-      return { primitives: this.#primitives }
-    })
+  /** Lets the node's sidecar hold the traffic at these ports, until the end of the last run. @throws Busy, KernelRefused */
+  async gate(ports: readonly number[], notAfter: number): Promise<void> {
+    this.#gateUntil = Math.max(this.#gateUntil, notAfter)
+    await this.#exclusively(() => this.#run('nft', ['-f', '-'], gateScript(ports, this.#gateUntil)))
   }
 
-  async #change(claim: TokenClaim, change: (leases: Leases) => void): Promise<void> {
+  async #change(claim: RunClaim, change: (leases: Leases) => void): Promise<void> {
     await this.#exclusively(async () => {
       const before = this.#leases.state()
       const renews = this.#leases.until(claim.experiment) !== undefined
@@ -239,6 +242,7 @@ export class Agent {
   }
 
   async #exclusively<T>(work: () => Promise<T>): Promise<T> {
+    if (this.#stopped) throw new Busy('the agent has stopped')
     if (this.#waiting >= MAX_WAITING) throw new Busy(`${MAX_WAITING} requests are already waiting`)
     this.#waiting++
     const turn = this.#turn.then(work)

@@ -66,7 +66,7 @@ test('no renewal passes the experiment’s end', () => {
   expect(refusal(() => leases.renew(claim, wall(60_000), at(50_001)))).toBe('done')
 })
 
-test('refuses requests of an ended experiment until its tokens expire', () => {
+test('refuses requests of an ended experiment until its absolute end', () => {
   const leases = start()
   leases.put(claim, { until: wall(10_000), rows: [cut(wall(20_000))] }, at(0))
   leases.end(claim, at(1_000))

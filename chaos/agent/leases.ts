@@ -7,7 +7,14 @@ import type { LinkRow } from '../../api/link.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { MAX_ENDED, MAX_EXPERIMENTS, MAX_MEMBERS } from './limits.ts'
 import type { ActiveRow } from './parts.ts'
-import type { TokenClaim } from './token.ts'
+
+/** Whose rows these are, and how long they may last. */
+export interface RunClaim {
+  /** Identifies the run, not the experiment's object, so that an ended run cannot continue. */
+  readonly experiment: string
+  /** Absolute end of the experiment, milliseconds since the epoch. */
+  readonly notAfter: number
+}
 
 /** The current time of two clocks, milliseconds. */
 export interface Now {
@@ -55,7 +62,7 @@ interface ExperimentLease {
 /** Plain JSON, for the state file. */
 export interface LeasesState {
   readonly held: readonly (readonly [string, ExperimentLease])[]
-  /** Ended experiments, with the monotonic time at which their tokens expire. */
+  /** Ended experiments, with the monotonic time of their absolute ends. */
   readonly ended: readonly (readonly [string, number])[]
 }
 export const noLeases: LeasesState = { held: [], ended: [] }
@@ -75,7 +82,7 @@ export class Leases {
    * Replaces the experiment's rows. Rows that are in force already continue; rows whose end has passed do nothing.
    * @throws LeaseRefused; then nothing has changed
    */
-  put(claim: TokenClaim, { until, rows, startsAt }: LeaseRequest, now: Now): void {
+  put(claim: RunClaim, { until, rows, startsAt }: LeaseRequest, now: Now): void {
     this.#check(claim, until, now)
     for (const [index, { id, endsAt }] of rows.entries()) {
       const field = `rows.${index}.endsAt`
@@ -102,7 +109,7 @@ export class Leases {
   }
 
   /** Extends the lease of the experiment's rows. @throws LeaseRefused, also when it expired, so that the rows must be put again */
-  renew(claim: TokenClaim, until: number, now: Now): void {
+  renew(claim: RunClaim, until: number, now: Now): void {
     this.#check(claim, until, now)
     const held = this.#held.get(claim.experiment)
     if (!held) {
@@ -113,7 +120,7 @@ export class Leases {
   }
 
   /** Ends the experiment for good; requests that arrive later are refused. */
-  end({ experiment, notAfter }: TokenClaim, now: Now): void {
+  end({ experiment, notAfter }: RunClaim, now: Now): void {
     this.#held.delete(experiment)
     this.#ended.delete(experiment)
     this.#ended.set(experiment, monotonic(notAfter, now))
@@ -160,7 +167,7 @@ export class Leases {
     return { held: [...this.#held], ended: [...this.#ended] }
   }
 
-  #check(claim: TokenClaim, until: number, now: Now): void {
+  #check(claim: RunClaim, until: number, now: Now): void {
     const { experiment, notAfter } = claim
     if (this.#ended.has(experiment)) {
       throw new LeaseRefused('ended', 'experiment', `${experiment} was ended; a new run needs a new name`)
@@ -182,7 +189,7 @@ const monotonic = (wall: number, now: Now): number => now.monotonic + (wall - no
 const count = (rows: readonly LinkRow[]): number =>
   rows.reduce((sum, { classes }) => sum + classes.reduce((peers, entry) => peers + entry.peers.length, 0), 0)
 
-function tooLate(field: string, what: string, end: number, { experiment, notAfter }: TokenClaim): LeaseRefused {
-  const message = `${what} would end ${end - notAfter} ms after the end of ${experiment} as its token defines it`
+function tooLate(field: string, what: string, end: number, { experiment, notAfter }: RunClaim): LeaseRefused {
+  const message = `${what} would end ${end - notAfter} ms after the end of ${experiment}`
   return new LeaseRefused('too-late', field, message)
 }

@@ -1,4 +1,5 @@
-// The agent's metrics (api/metrics/agent.ts). /metrics needs no token, so they contain numbers only.
+// The agent's metrics (api/metrics/agent.ts). /metrics needs no token, so they contain only numbers and the names of nodes.
+import { AggregatorRegistry } from 'prom-client'
 import { agentMetrics } from '../../api/metrics/agent.ts'
 import { type MetricsRegistry, registerMetrics } from '../../foundation/metrics-registry.ts'
 import { type PacketCounter, PacketTotals } from './tally.ts'
@@ -13,11 +14,16 @@ export interface AgentLoad {
 }
 
 export class AgentMeters {
-  readonly #metrics: MetricsRegistry<typeof agentMetrics> = registerMetrics(agentMetrics)
+  readonly #metrics: MetricsRegistry<typeof agentMetrics>
   readonly #totals = new PacketTotals()
 
   /** Every scrape calls `held`, and `read` at most once a second. When `read` fails, the counters keep their values. */
-  constructor(held: () => AgentLoad, read: () => Promise<ReadonlyMap<string, PacketCounter>>) {
+  constructor(
+    held: () => AgentLoad,
+    read: () => Promise<ReadonlyMap<string, PacketCounter>>,
+    labels: Readonly<Record<string, string>> = {},
+  ) {
+    this.#metrics = registerMetrics(agentMetrics, { labels })
     let readAt = Number.NEGATIVE_INFINITY
     this.#metrics.onScrape(async () => {
       const { rows, until } = held()
@@ -56,7 +62,14 @@ export class AgentMeters {
     this.#metrics.get('trellis_agent_requests_refused_total').inc({ code })
   }
 
-  scrape(): Promise<string> {
-    return this.#metrics.scrape()
+  /** Returns the text for /metrics with the series of all agents, and those that belong to none of them. */
+  static async scrape(
+    all: readonly AgentMeters[],
+    others: Pick<MetricsRegistry<typeof agentMetrics>, 'registry'>,
+  ): Promise<string> {
+    await Promise.all(all.map(meters => meters.#metrics.scrape()))
+    const registries = [others.registry, ...all.map(meters => meters.#metrics.registry)]
+    const series = await Promise.all(registries.map(registry => registry.getMetricsAsJSON()))
+    return await AggregatorRegistry.aggregate(series).metrics()
   }
 }

@@ -1,12 +1,15 @@
-// The agent's HTTP API. Every request needs `authorization: Bearer TOKEN` (token.ts).
+// The agent's HTTP API. Every request needs `authorization: Bearer TOKEN`; operator/agent/admission.ts says whose tokens count.
+// Paths begin with /v1/pods/:name/:uid, and the name of an experiment with the caller's run.
 //
-//   PUT    /v1/experiments/:experiment         replaces all rows of the experiment              -> Report
-//   POST   /v1/experiments/:experiment/lease   extends the lease of its rows                    -> Report
-//   GET    /v1/experiments/:experiment         its rows, ended ones too, with their counters    -> Report
-//   DELETE /v1/experiments/:experiment         ends it for good: later rows are refused         -> Report
-//   GET    /v1/preflight                       results of the last preflight                    -> Preflight
-//   POST   /v1/preflight                       runs the preflight again                         -> Preflight
-//   GET    /healthz, /metrics                  without a token: they reveal nothing about experiments
+//   PUT    /experiments/:experiment         replaces all rows of the experiment              -> Report
+//   POST   /experiments/:experiment/lease   extends the lease of its rows                    -> Report
+//   GET    /experiments/:experiment         its rows, ended ones too, with their counters    -> Report
+//   DELETE /experiments/:experiment         ends it for good: later rows are refused         -> Report
+//   PUT    /gate                            lets the sidecar hold its client's peers (gate.ts)
+//   GET    /preflight                       results of the last preflight                    -> Preflight
+//   POST   /preflight                       runs the preflight again                         -> Preflight
+//
+// /healthz and /metrics need no token.
 import { z } from 'zod'
 import type { Link } from '../../api/link.ts'
 import { linkRowSchema } from '../../api/node-config.ts'
@@ -61,6 +64,24 @@ export const rowsSchema = z.strictObject({
     .refine(rows => new Set(rows.map(({ id }) => id)).size === rows.length, 'two rows have the same id'),
 })
 export const leaseSchema = z.strictObject({ until: moment })
+
+export const gateSchema = z.strictObject({ ports: z.array(z.int().min(1).max(65_535)).min(1).max(256) })
+
+/** A pod in the caller's namespace. */
+export interface PodReference {
+  readonly name: string
+  readonly uid: string
+}
+
+/** The agent does not know the caller, the caller may not act on the pod, or the agent cannot find that out now. */
+export class AgentRefusal extends Error {
+  override readonly name = 'AgentRefusal'
+  readonly code: 'unauthorized' | 'forbidden' | 'unavailable'
+  constructor(code: AgentRefusal['code'], message: string) {
+    super(message)
+    this.code = code
+  }
+}
 
 export interface Report {
   /** The agent's clock, milliseconds since the epoch, so that clients can compare theirs. */

@@ -1,31 +1,54 @@
-// The agent's HTTP server (protocol.ts). Plain node:http, because it has few routes and runs in every pod.
+// The agent's HTTP server (protocol.ts). Plain node:http, because it has few routes.
 
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
 import type { z } from 'zod'
+import { agentMetrics } from '../../api/metrics/agent.ts'
 import { boundedText } from '../../foundation/bounded-text.ts'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
+import { registerMetrics } from '../../foundation/metrics-registry.ts'
 import { type Agent, Busy, Unsupported } from './agent.ts'
 import { KernelRefused } from './kernel.ts'
 import { LeaseRefused } from './leases.ts'
 import { MAX_AGENT_REQUEST_BYTES } from './limits.ts'
-import { leaseSchema, rowsSchema } from './protocol.ts'
+import { AgentMeters } from './metrics.ts'
+import { AgentRefusal, gateSchema, leaseSchema, type PodReference, rowsSchema } from './protocol.ts'
 import { ForeignScheduler } from './schedulers.ts'
-import { readToken, type TokenClaim } from './token.ts'
 
-const MAX_CONNECTIONS = 64
+/** A runner may have a request under way for each fault in each pod of the machine. */
+const MAX_CONNECTIONS = 4_096
+const ROUTE =
+  /^\/v1\/pods\/([a-z0-9][-a-z0-9.]{0,252})\/([-a-z0-9]{1,64})\/(?:(preflight|gate)|experiments\/([-a-z0-9._]{1,253})(\/lease)?)$/
+
+export interface AgentRequest {
+  readonly token: string
+  readonly pod: PodReference
+  /** False when it only reads or ends rows. */
+  readonly changes: boolean
+}
+
+export interface AgentAdmitted {
+  readonly agent: Agent
+  /** The caller's experiments have this name, or begin with it and a dot. */
+  readonly run: string
+  /** The absolute end of the run, milliseconds since the epoch. */
+  readonly notAfter: number
+}
 
 export interface ServerOptions {
-  /** Every address when absent. */
-  readonly host?: string | undefined
   readonly port: number
-  readonly key: Uint8Array
-  readonly agent: Agent
+  /** Returns the agent of the pod. @throws AgentRefusal */
+  readonly admit: (request: AgentRequest) => Promise<AgentAdmitted>
+  /** Returns all agents, for the metrics. */
+  readonly agents: () => readonly Agent[]
+  /** Runs the preflight again. */
+  readonly retry: () => Promise<void>
+  readonly onRefused: (code: string, message: string) => void
   readonly onDefect: (error: unknown, path: string) => void
 }
 
 /** @throws the system's error: EADDRINUSE, EADDRNOTAVAIL */
 export const startServer = (options: ServerOptions): Promise<RunningServer> =>
-  listen(listener(options), { host: options.host, port: options.port, maxConnections: MAX_CONNECTIONS })
+  listen(listener(options), { port: options.port, maxConnections: MAX_CONNECTIONS })
 
 /** An answer that is an error: {"error": {"code", "message", "field"?}}. */
 class HttpError extends Error {
@@ -41,12 +64,34 @@ class HttpError extends Error {
 }
 
 function listener(options: ServerOptions): RequestListener {
+  const { trellis_agent_requests_refused_total } = agentMetrics
+  const ofMachine = registerMetrics({ trellis_agent_requests_refused_total })
   return (request, response) => {
-    const path = request.url ?? '/'
-    answer(request, options)
+    const [path = ''] = (request.url ?? '').split('?')
+    let agent: Agent | undefined
+    const answer = async (): Promise<unknown> => {
+      const { method = '' } = request
+      if (path === '/healthz') return { status: 'ok' }
+      if (path === '/metrics') {
+        allow(method, 'GET')
+        const meters = options.agents().map(({ meters }) => meters)
+        return new Exposition(await AgentMeters.scrape(meters, ofMachine))
+      }
+      const [, token] = /^Bearer (\S+)$/i.exec(request.headers.authorization ?? '') ?? []
+      if (token === undefined) throw new AgentRefusal('unauthorized', 'needs a token as `authorization: Bearer`')
+      const [, name, uid, ...route] = ROUTE.exec(path) ?? []
+      if (!name || !uid) throw new HttpError(404, 'not-found', `no such route: ${path.slice(0, 200)}`)
+      const admitted = await options.admit({ token, pod: { name, uid }, changes: !['GET', 'DELETE'].includes(method) })
+      agent = admitted.agent
+      return await act(request, route, admitted, options)
+    }
+    answer()
       .catch(error => {
         const refused = asHttpError(error, () => options.onDefect(error, path))
-        options.agent.meters.refused(refused.code)
+        const { code, message } = refused
+        if (agent) agent.meters.refused(code)
+        else ofMachine.get('trellis_agent_requests_refused_total').inc({ code })
+        options.onRefused(code, message)
         return refused
       })
       .then(result => send(response, result))
@@ -54,24 +99,25 @@ function listener(options: ServerOptions): RequestListener {
   }
 }
 
-async function answer(request: IncomingMessage, { agent, key }: ServerOptions): Promise<unknown> {
+async function act(
+  request: IncomingMessage,
+  [fixed, experiment = '', lease]: readonly (string | undefined)[],
+  { agent, run, notAfter }: AgentAdmitted,
+  { retry }: ServerOptions,
+): Promise<unknown> {
   const { method = '' } = request
-  const [path = ''] = (request.url ?? '').split('?')
-  if (path === '/healthz') return { status: 'ok' }
-  if (path === '/metrics') {
-    allow(method, 'GET')
-    return new Exposition(await agent.meters.scrape())
-  }
-  const claim = authorize(request, key)
-  if (path === '/v1/preflight') {
+  if (fixed === 'preflight') {
     allow(method, 'GET', 'POST')
-    return method === 'GET' ? { primitives: agent.primitives } : await agent.preflight()
+    if (method === 'POST') await retry()
+    return { primitives: agent.primitives }
   }
-  const [, experiment, lease] = /^\/v1\/experiments\/([^/]+)(\/lease)?$/.exec(path) ?? []
-  if (experiment === undefined) throw new HttpError(404, 'not-found', `no such route: ${path.slice(0, 200)}`)
-  if (experiment !== claim.experiment) {
-    throw new HttpError(403, 'forbidden', `the token is for ${claim.experiment}`, 'authorization')
+  if (fixed === 'gate') {
+    allow(method, 'PUT')
+    await agent.gate((await body(request, gateSchema)).ports, notAfter)
+    return {}
   }
+  if (!`${experiment}.`.startsWith(`${run}.`)) throw new AgentRefusal('forbidden', `the token is for the run ${run}`)
+  const claim = { experiment, notAfter }
   if (lease) {
     allow(method, 'POST')
     const { until } = await body(request, leaseSchema)
@@ -80,15 +126,6 @@ async function answer(request: IncomingMessage, { agent, key }: ServerOptions): 
   allow(method, 'GET', 'PUT', 'DELETE')
   if (method === 'PUT') return await agent.put(claim, await body(request, rowsSchema))
   return method === 'DELETE' ? await agent.end(claim) : await agent.report(claim)
-}
-
-function authorize(request: IncomingMessage, key: Uint8Array): TokenClaim {
-  const [, token] = /^Bearer (\S+)$/i.exec(request.headers.authorization ?? '') ?? []
-  const claim = token === undefined ? undefined : readToken(token, key)
-  if (!claim) {
-    throw new HttpError(401, 'unauthorized', 'needs the experiment’s token as `authorization: Bearer`', 'authorization')
-  }
-  return claim
 }
 
 /** Prometheus' text format instead of JSON. */
@@ -125,6 +162,8 @@ function json(text: string): unknown {
 
 function asHttpError(error: unknown, onDefect: () => void): HttpError {
   if (error instanceof HttpError) return error
+  if (error instanceof AgentRefusal)
+    return new HttpError({ unauthorized: 401, forbidden: 403, unavailable: 503 }[error.code], error.code, error.message)
   if (error instanceof LeaseRefused) {
     const status = { unknown: 404, ended: 409, 'too-long': 422, 'too-late': 422, 'too-many': 422 }[error.code]
     return new HttpError(status, error.code, error.message, error.field)

@@ -286,7 +286,7 @@ export const experimentSpecSchema = z.strictObject({
     .enum(['auto', 'kernel', 'userspace'])
     .default('auto')
     .describe(
-      'What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their sidecars, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace.',
+      'What injects link faults. `kernel`: packet rules, which in a cluster need net agents (docs/real-packets.md). `userspace`: the nodes or their sidecars, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace.',
     ),
   whenBusy: z
     .enum(['refuse', 'queue'])

@@ -69,8 +69,20 @@ runner:
     limits:
       memory: 1Gi
 
-# The net agent, a second container in the pods of testnets with `spec.chaos.kernel: true`.
+# The net agents, one on each machine, which inject faults into the kernel (docs/real-packets.md).
 agent:
+  # -- Installs them. Clients then connect directly, also over UDP, and faults act on real packets. An agent runs as root with the
+  # machine's processes and the capabilities SYS_ADMIN, SYS_PTRACE and NET_ADMIN. The pods of testnets need no privileges.
+  enabled: false
+  # -- An existing namespace that admits privileged pods. When empty, the chart creates `<fullname>-agents`. `imagePullSecrets` must
+  # exist there too.
+  namespace: ''
+  # -- The port on every machine at which runners reach its agent.
+  port: 7075
+  # -- The machines that get an agent. Every machine that runs nodes of testnets needs one.
+  nodeSelector: {}
+  tolerations:
+    - operator: Exists
   image:
     repository: trellis-agent
     # -- The chart's appVersion when empty.
@@ -79,10 +91,10 @@ agent:
     pullPolicy: IfNotPresent
   resources:
     requests:
-      cpu: 10m
-      memory: 64Mi
+      cpu: 50m
+      memory: 96Mi
     limits:
-      memory: 256Mi
+      memory: 512Mi
 
 crds:
   # -- Installs and upgrades the definitions of Testnet and ChaosExperiment. Enable it for one release in each cluster.
@@ -119,7 +131,7 @@ networkPolicy:
 
 # Needs the Prometheus operator's definitions.
 podMonitor:
-  # -- Lets Prometheus scrape the operator, the nodes and net agents of testnets, and the runners of experiments. For nodes and agents
+  # -- Lets Prometheus scrape the operator, the net agents, the nodes of testnets, and the runners of experiments. For nodes
   # `nodes.scraper` must admit Prometheus too.
   enabled: false
   interval: 15s
@@ -127,7 +139,7 @@ podMonitor:
   labels: {}
 
 # -- For Prometheus without its operator: sets the annotations `prometheus.io/scrape`, `port` and `path` on the pods of the operator, nodes
-# and runners. Net agents are not scraped, because a pod can have only one such port. Has no effect with `podMonitor.enabled`. Changing
+# and runners. Net agents are not scraped. Has no effect with `podMonitor.enabled`. Changing
 # it restarts the nodes of every testnet, one after the other.
 scrapeAnnotations: false
 

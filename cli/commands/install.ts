@@ -32,6 +32,11 @@ export function addInstall(program: Command, terminal: Terminal): void {
     )
     .option('--images <folder>', 'use the image archives of a release in this folder')
     .option('--no-images', 'load and push nothing, because the cluster has the images or can pull them')
+    .option(
+      '--agents',
+      'also run a privileged net agent on each machine, for UDP and real packets; later installs keep that',
+    )
+    .option('--no-agents', 'remove the net agents')
     .option('--values <file>', 'values for the chart, in addition to those of the last install')
     .option('--timeout <seconds>', 'how long to wait for the operator', parseSeconds)
     .option('--dry-run', 'print the commands instead of running them')

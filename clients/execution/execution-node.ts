@@ -22,6 +22,7 @@ import { runLoad } from '../sidecar/load.ts'
 import { maintain } from '../sidecar/maintenance.ts'
 import { maintenanceRoutes } from '../sidecar/maintenance-routes.ts'
 import { holdPeers } from '../sidecar/peer-hold.ts'
+import { PodConnections } from '../sidecar/pod-connections.ts'
 import { EndpointPorts } from '../sidecar/ports.ts'
 import { ClientRelays } from '../sidecar/relays.ts'
 import { Engine } from './engine.ts'
@@ -129,7 +130,11 @@ export class ExecutionNode {
       .watch(() => this.#watch.answers, this.#stopped.signal)
       .catch((error: Error) => this.#parts.onEnd({ wasRunning: false, reason: error.message }))
     await this.#node.start()
-    const connections = config.client.direct ? new DirectConnections(config, thisProcess) : this.#createRelays()
+    const connections = config.client.inPod
+      ? new PodConnections(config, thisProcess, () => this.#nodes)
+      : config.client.direct
+        ? new DirectConnections(config, thisProcess)
+        : this.#createRelays()
     this.#connections = connections
     await connections.start()
     const { signal } = this.#stopped

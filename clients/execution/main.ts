@@ -8,6 +8,7 @@ import { restartWithTracer } from '../../runtime/host/native.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
 import { runProcess } from '../../runtime/run-process.ts'
 import { exitWithClient } from '../sidecar/exit.ts'
+import { withPodAddresses } from '../sidecar/pod-addresses.ts'
 import { ExecutionNode } from './execution-node.ts'
 import { installNode } from './install.ts'
 
@@ -20,9 +21,9 @@ else {
     {
       schema: executionConfigSchema,
       roster: sidecarRosterSchema,
-      create: (config, log) =>
+      create: async (config, log) =>
         new ExecutionNode({
-          config,
+          config: await withPodAddresses(config, log),
           log,
           onEnd: end => exitWithClient(process, config, end, log),
         }),

@@ -35,6 +35,8 @@ export interface ClientNode<Port extends string = never> {
   readonly listen: { readonly host: string } & ClientPorts<Port>
   /** The host at which other programs of the machine reach the same ports. It exists only in namespaces. */
   readonly outerHost?: string
+  /** The address of its pod, where it connects directly in a cluster. Its peers may then get other addresses while it runs. */
+  readonly peerHost?: string
   /** The names of the seeds, if the testnet has any, and the `host:port` at which all others reach this node. */
   readonly discovery?: { readonly seeds: readonly string[]; readonly announce: string }
   /** Peers to dial. Each pair of peers has one that dials; with `discovery` these are all other nodes. */
@@ -111,6 +113,8 @@ export interface Client<Port extends string = never> {
   readonly udp?: readonly string[]
   /** The names of those besides `p2p` at which it dials its peers. Relays carry neither these nor UDP. */
   readonly peerPorts?: readonly string[]
+  /** Whether its launch listens for peers at `peerHost`, so that `listen.host` can stay on loopback, behind the filter of closed methods. */
+  readonly takesPeerHost?: true
   /** How it writes a peer, with placeholders. */
   readonly peer?: string
   /**

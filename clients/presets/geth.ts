@@ -42,6 +42,7 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
   },
   // Its node needs `testing`, which can also commit blocks. The others are served only if the file's arguments ask for them.
   closedMethods: ['testing_*', 'admin_*', 'debug_*', 'miner_*', 'engine_*', 'personal_*'],
+  takesPeerHost: true,
   chainId: String(CHAIN_ID),
   accounts: async () => developerAccounts(),
   peerId: enodeId,
@@ -92,16 +93,25 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
 const enodeOf = ({ peerId, host, port }: ClientNode['peers'][number]): string => `enode://${peerId}@${host}:${port}`
 
 /** Returns the arguments for discovery. With seeds, geth knows only those, and finds its peers over UDP. */
-function discoveryArgs({ discovery, peers, listen }: ClientNode): string[] {
+function discoveryArgs({ name, discovery, peers, listen, peerHost }: ClientNode): string[] {
   if (!discovery) return ['--nodiscover', '--nat', 'none']
-  const seeds = peers.filter(({ name }) => discovery.seeds.includes(name))
-  return ['--bootnodes', seeds.map(enodeOf).join(','), '--discovery.dns', '', '--nat', `extip:${listen.host}`]
+  // Nobody knows the address of a seed in a new pod, so it must find the others.
+  const knowsAll = peerHost !== undefined && discovery.seeds.includes(name)
+  const seeds = peers.filter(peer => knowsAll || discovery.seeds.includes(peer.name))
+  return [
+    '--bootnodes',
+    seeds.map(enodeOf).join(','),
+    '--discovery.dns',
+    '',
+    '--nat',
+    `extip:${peerHost ?? listen.host}`,
+  ]
 }
 
-const config = ({ listen: { host, p2p }, peers, discovery }: ClientNode) => ({
+const config = ({ listen: { host, p2p }, peerHost = host, peers, discovery }: ClientNode) => ({
   Node: {
     P2P: {
-      ListenAddr: `${host}:${p2p}`,
+      ListenAddr: `${peerHost}:${p2p}`,
       MaxPeers: MAX_ROSTER,
       StaticNodes: discovery ? [] : peers.map(enodeOf),
     },

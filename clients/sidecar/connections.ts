@@ -10,6 +10,8 @@ export interface ClientConnections {
   start(): Promise<void>
   /** Lets the peers reach the client; until then they wait. */
   open(): void
+  /** True when nothing makes the peers wait. */
+  readonly cannotHold?: boolean
   /** Whether the client and a peer have begun to talk, so that one of them waits for `open`. */
   readonly hasTraffic: boolean
   /** The identity of the peer at an address that the client reports, as `host:port` or a multiaddress. */

@@ -38,14 +38,14 @@ export class DirectConnections implements ClientConnections {
   /** The hold also keeps a connection from opening or closing, so a socket in any state counts, unless the last process left it. */
   get hasTraffic(): boolean {
     const withPeers = this.#sockets('tcp')
-      .filter(({ remoteHost }) => this.#peerIds.has(remoteHost))
+      .filter(({ remoteHost }) => this.peerWith(remoteHost) !== undefined)
       .map(({ localPort, remoteHost, remotePort }) => `${localPort} ${remoteHost}:${remotePort}`)
     this.#leftovers ??= new Set(withPeers)
     return this.connections?.length !== 0 || !this.#leftovers.isSupersetOf(new Set(withPeers))
   }
 
   peerAt(address: string): string | undefined {
-    return this.#peerIds.get(/\d+(\.\d+){3}/.exec(address)?.[0] ?? '')
+    return this.peerWith(/\d+(\.\d+){3}/.exec(address)?.[0] ?? '')
   }
 
   /** The connections over TCP. Without any, a client that has a UDP socket may still have peers. */
@@ -54,7 +54,7 @@ export class DirectConnections implements ClientConnections {
     const listening = new Set(tcp.flatMap(({ state, localPort }) => (state === 'listening' ? [localPort] : [])))
     const peers = new Map<string, ClientPeer>()
     for (const { state, localPort, remoteHost: address } of tcp) {
-      const id = this.#peerIds.get(address)
+      const id = this.peerWith(address)
       if (id !== undefined && state === 'established')
         peers.set(id, { id, address, direction: listening.has(localPort) ? 'inbound' : 'outbound' })
     }
@@ -68,6 +68,11 @@ export class DirectConnections implements ClientConnections {
   }
 
   async stop(): Promise<void> {}
+
+  /** Returns the identity of the peer that has this IP address. */
+  protected peerWith(address: string): string | undefined {
+    return this.#peerIds.get(address)
+  }
 
   #sockets(protocol: 'tcp' | 'udp'): readonly SocketEntry[] {
     const [at, last] = [performance.now(), this.#read.get(protocol)]

@@ -12,7 +12,7 @@ const STEP_MS = workLimitMs(100)
 const MAX_STEP_MS = 5 * STEP_MS
 
 export interface PeerHoldParts {
-  readonly connections: Pick<ClientConnections, 'hasTraffic' | 'open'>
+  readonly connections: Pick<ClientConnections, 'hasTraffic' | 'open' | 'cannotHold'>
   /** Whether the hold has served its purpose. */
   readonly isDone: () => boolean
   /** Whether Trellis is setting up the client, which would fail with peers. Then only `startTimeoutMs` limits the hold. */
@@ -29,6 +29,7 @@ export async function holdPeers(
   { connections, isDone, isSettingUp, startTimeoutMs, askClient, untilRunning }: PeerHoldParts,
   signal: AbortSignal,
 ): Promise<Pick<ClientStart, 'heldMs' | 'ranOut'>> {
+  const isUnprotected = connections.cannotHold === true && !isDone()
   let [elapsedMs, heldMs] = [0, 0]
   const hasTime = (): boolean => elapsedMs < workLimitMs(startTimeoutMs) && (heldMs < MAX_HELD_MS || isSettingUp())
   while (!isDone() && hasTime() && !signal.aborted) {
@@ -41,5 +42,5 @@ export async function holdPeers(
     if (isWaiting) heldMs += ms
   }
   if (!signal.aborted) connections.open()
-  return { heldMs: Math.round(heldMs), ranOut: !isDone() }
+  return { heldMs: Math.round(heldMs), ranOut: isUnprotected || !isDone() }
 }

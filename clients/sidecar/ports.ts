@@ -75,7 +75,7 @@ export function listenersOf(
   return readSockets(node, 'tcp').filter(socket => socket.state === 'listening' && isOfClient(socket))
 }
 
-/** Knows which ports of the endpoints are open. In a pod, where the client listens on loopback, it opens them to other pods. */
+/** Knows which ports of the endpoints are open. In a pod, where the client listens on loopback, it opens them to other pods. Where the client listens at the pod's address, it opens them on loopback, for `kubectl port-forward`. */
 export class EndpointPorts {
   readonly #config: Pick<SidecarConfig, 'client' | 'listen' | 'dataDir'>
   readonly #closed: Set<string>
@@ -123,11 +123,11 @@ export class EndpointPorts {
 
   async #share(name: string, signal: AbortSignal): Promise<void> {
     const { client, listen } = this.#config
-    if (listen.host !== '0.0.0.0' || client.host !== '127.0.0.1') return
+    if (listen.host !== '0.0.0.0' || (client.host !== '127.0.0.1' && !client.inPod)) return
     const port = client.ports[name]!
     const filter = client.filter?.ports.includes(name) ? client.filter : undefined
     const addresses = Object.values(networkInterfaces()).flatMap((all = []) => all.filter(({ internal }) => !internal))
-    for (const { address } of addresses) {
+    for (const { address } of client.host === '127.0.0.1' ? addresses : [{ address: '127.0.0.1' }]) {
       const server = await this.#proxy(port, filter)
       server.on('error', () => {}).listen({ host: address, port, signal })
       // It fails where the client itself listens on all addresses.

@@ -3,6 +3,7 @@ import type { NodeProcess } from '../../runtime/node-process.ts'
 import { runProcess } from '../../runtime/run-process.ts'
 import { exitWithClient } from './exit.ts'
 import { loadApi } from './load-api.ts'
+import { withPodAddresses } from './pod-addresses.ts'
 import { Sidecar } from './sidecar.ts'
 
 /** Runs the sidecar of a node until the node exits. */
@@ -11,7 +12,8 @@ export const runSidecar = (node: NodeProcess): void =>
     {
       schema: sidecarConfigSchema,
       roster: sidecarRosterSchema,
-      create: async (config, log) => {
+      create: async (written, log) => {
+        const config = await withPodAddresses(written, log)
         const service =
           config.service && new (await import('./service/service.ts')).ServiceClient({ node, config, log })
         return new Sidecar({

@@ -31,6 +31,7 @@ import { runLoad } from './load.ts'
 import type { ChainApiFactory } from './load-api.ts'
 import { maintain } from './maintenance.ts'
 import { holdPeers } from './peer-hold.ts'
+import { PodConnections } from './pod-connections.ts'
 import { EndpointPorts, listenersOf } from './ports.ts'
 import { ClientProblem } from './problem.ts'
 import { Production } from './production.ts'
@@ -124,9 +125,11 @@ export class Sidecar {
         crashIn: line => (this.#stopped.signal.aborted ? undefined : this.#problem.read(line)),
       }),
     })
-    this.#connections = config.client.direct
-      ? new DirectConnections(config, node)
-      : (parts.service?.createRelays(this.#links) ?? this.#createRelays())
+    this.#connections = config.client.inPod
+      ? new PodConnections(config, node, () => this.#nodes)
+      : config.client.direct
+        ? new DirectConnections(config, node)
+        : (parts.service?.createRelays(this.#links) ?? this.#createRelays())
     const api = parts.createApi({
       node,
       config,

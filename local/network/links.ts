@@ -7,7 +7,8 @@ import { Agent } from '../../chaos/agent/agent.ts'
 import { KernelRefused } from '../../chaos/agent/kernel.ts'
 import { isNetem, type Primitive, tryPrimitives, withDelayLine } from '../../chaos/agent/preflight.ts'
 import { agentExperiment, faultStatus } from '../../chaos/injector/agent-links.ts'
-import { plural, span } from '../../foundation/format.ts'
+import { LeaseHistory } from '../../chaos/injector/lease-history.ts'
+import { plural } from '../../foundation/format.ts'
 import type { TestnetRecord } from '../record.ts'
 import { agentStateFile } from '../state-folder.ts'
 import { DelayLine } from './delay-line.ts'
@@ -26,10 +27,7 @@ type Testnet = Pick<TestnetRecord, 'nodes' | 'regionLinks'>
 interface Installed {
   readonly node: string
   readonly id: string
-  /** The end of the last lease that the kernel got. */
-  endsAt: number
-  /** The first time without a lease that a renewal has ended. */
-  gap?: { readonly from: number; readonly to: number }
+  readonly leases: LeaseHistory
   /** What the delay line had dropped before the row began. */
   readonly droppedBefore: number
 }
@@ -84,10 +82,9 @@ export class Links implements LinkCalls {
     const key = `${node} ${id}`
     const droppedBefore = this.#installed.get(key)?.droppedBefore ?? this.#line?.dropped ?? 0
     await this.#apply(node, this.#nameOf(id), row, startsAt)
-    const installed: Installed = this.#installed.get(key) ?? { node, id, endsAt, droppedBefore }
+    const installed = this.#installed.get(key) ?? { node, id, leases: new LeaseHistory(endsAt), droppedBefore }
     this.#installed.set(key, installed)
-    if (Date.now() > installed.endsAt) installed.gap ??= { from: installed.endsAt, to: Date.now() }
-    installed.endsAt = endsAt
+    installed.leases.renewed(endsAt, Date.now())
     if (Date.now() >= endsAt) throw new Error('the kernel got its rules after their end')
   }
 
@@ -101,14 +98,11 @@ export class Links implements LinkCalls {
     return { ...(faultStatus(id, report) ?? { id, endsAt: 0, links: [] }), ...(failure && { failure }) }
   }
 
-  /** Why a row has not done what it says until it was lifted. A lease that runs out while a busy machine lifts it takes nothing away. */
+  /** Why a row has not done what it says until it was lifted. */
   #failureOf(row: Installed | undefined, liftedAt: number): string | undefined {
     if (!row) return 'the kernel never got its rules'
-    const { from, to } = row.gap ?? { from: row.endsAt, to: liftedAt }
-    const gapMs = Math.min(to, liftedAt) - from
-    if (gapMs > 0) return `the kernel was without its rules for ${span(gapMs)}, because they were not renewed in time`
     const dropped = (this.#line?.dropped ?? 0) - row.droppedBefore
-    return dropped > 0 ? overloadText(dropped) : undefined
+    return row.leases.whyLapsed(liftedAt) ?? (dropped > 0 ? overloadText(dropped) : undefined)
   }
 
   #nameOf(id: string): string {
@@ -151,7 +145,7 @@ export class Links implements LinkCalls {
     // It belongs to the namespace of an earlier start.
     const stateFile = agentStateFile('.', node)
     rmSync(stateFile, { force: true })
-    const options = { namespace: namespaceOf(node), primitives: this.#primitives, maxLeaseMs: REGIONS.leaseMs }
+    const options = { namespace: namespaceOf(node), primitives: () => this.#primitives, maxLeaseMs: REGIONS.leaseMs }
     const agent = Agent.start({ ...options, stateFile, log: (text, fields) => console.error(node, text, fields) })
     this.#agents.set(node, agent)
     agent.catch(() => this.#agents.delete(node))

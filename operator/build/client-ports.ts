@@ -7,7 +7,7 @@ import { ports } from './names.ts'
 /** The chart's PodMonitor scrapes the container port of this name, at the path in this annotation of the pod. */
 const METRICS_PORT = 'metrics'
 export const METRICS_PATH_ANNOTATION = 'trellis.dev/metrics-path'
-const takenNames: readonly string[] = [...Object.keys(ports), 'net-agent', METRICS_PORT]
+const takenNames: readonly string[] = [...Object.keys(ports), METRICS_PORT]
 
 export interface PodClientPorts {
   readonly ports: readonly { readonly name: string; readonly containerPort: number }[]

@@ -1,10 +1,10 @@
 // ConfigMaps and Secrets: one of each for every revision of a group, and one of each for the testnet. Keys of the data are file names.
 
-import { createHmac } from 'node:crypto'
 import { type NodeLayers, splitLayers } from '../../api/config-layers.ts'
 import { type Genesis, genesisSchema } from '../../api/node-config.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import type { ConfigMap, Secret } from '../runtime/resource.ts'
+import { DIRECT_ENTRY } from './connections.ts'
 import { type BuildInput, groupsOf } from './input.ts'
 import { commonLabels, groupLabels, podName, testnetObject } from './names.ts'
 import { podConfigs } from './node-configs.ts'
@@ -15,8 +15,6 @@ export const GROUP_FILE = 'group.json'
 export const ADMIN_FILE = 'admin.json'
 /** Key in the testnet's Secret: the token of the nodes' administration ports, as plain text. */
 export const ADMIN_TOKEN = 'adminToken'
-/** Key in the testnet's Secret: signs the tokens for its net agents. */
-export const AGENT_KEY = 'agentKey'
 /** The API server allows 1 MiB of data in a ConfigMap or, decoded, in a Secret. Some of that is left for the metadata. */
 export const MAX_DATA_BYTES = 1_000_000
 
@@ -44,13 +42,12 @@ export function configuration(input: BuildInput): Configuration {
   const own = metadata(testnetObject(expanded.name), commonLabels(expanded.name))
   const config: ConfigMap = {
     metadata: own,
-    data: { [TESTNET_FILE]: JSON.stringify(of(expanded.nodes[0]!.name).testnet) },
+    data: { [TESTNET_FILE]: JSON.stringify(of(expanded.nodes[0]!.name).testnet), ...(input.direct && DIRECT_ENTRY) },
   }
   bounded('ConfigMap', own.name, config.data, 'fewer genesis accounts, validators or nodes')
   const admin = secret(own, {
     [ADMIN_TOKEN]: adminToken,
     [ADMIN_FILE]: JSON.stringify({ adminToken }),
-    [AGENT_KEY]: agentKey(adminToken),
   })
   const groups = groupsOf(input).map(({ name, role, nodes, spec }) => {
     const meta = metadata(revisionObject(expanded.name, input.spec, spec), groupLabels(expanded.name, name, role))
@@ -79,9 +76,6 @@ export function configuration(input: BuildInput): Configuration {
 /** Returns the genesis in the text of TESTNET_FILE; undefined when it has no valid one. */
 export const genesisIn = (text: string | undefined): Genesis | undefined =>
   genesisSchema.safeParse((tryParseJson(text) as { genesis?: unknown } | undefined)?.genesis).data
-
-/** 64 hex digits, derived from the administration token, which gives access to the same nodes. */
-const agentKey = (adminToken: string): string => createHmac('sha256', adminToken).update('net agent').digest('hex')
 
 export const secret = (metadata: Secret['metadata'], texts: Readonly<Record<string, string>>): Secret => ({
   metadata,

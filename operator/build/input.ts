@@ -19,6 +19,8 @@ export interface BuildInput {
   readonly settings: OperatorConfig
   /** Bearer token of the nodes' administration ports. */
   readonly adminToken: string
+  /** Whether its clients connect without relays (connections.ts). That never changes in the life of a testnet. */
+  readonly direct?: boolean
 }
 
 /** What one StatefulSet runs: the nodes of a group, or a service. */

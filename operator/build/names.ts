@@ -13,9 +13,6 @@ export const OWN_IMAGE_ANNOTATION = 'trellis.dev/own-image'
 /** TCP ports of every node; each pod has its own address, so they need not differ. */
 export const ports = { p2p: 4001, websocket: 4002, http: 8080, admin: 8081 } as const
 
-/** Port of the net agent beside a node. */
-export const AGENT_PORT = 7075
-
 /** Annotations by which Prometheus finds pods without its operator: a convention of its example configurations and charts. */
 export const scrapeAnnotations = (port: number): Record<string, string> => ({
   'prometheus.io/scrape': 'true',

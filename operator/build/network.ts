@@ -7,7 +7,6 @@ import type { NetworkPolicy, PodDisruptionBudget, Service } from '../runtime/res
 import { clientPortsOf } from './client-ports.ts'
 import type { BuildInput, PodChoice } from './input.ts'
 import {
-  AGENT_PORT,
   bootstrapService,
   commonLabels,
   headlessService,
@@ -16,7 +15,6 @@ import {
   testnetObject,
   testnetSelector,
 } from './names.ts'
-import { wantsAgent } from './net-agent.ts'
 
 const port = (name: keyof typeof ports) => ({ name, port: ports[name], protocol: 'TCP', targetPort: name })
 
@@ -92,7 +90,8 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
     ...each(expanded.firstSnapshotHeight ? expanded.nodes.map(({ client }) => client!.client.ports.api) : []),
     ...(spec.chain.execution ? [{ protocol: 'TCP', port: FROM_RELAYS_PORT }] : []),
   ]
-  const agent = { protocol: 'TCP', port: AGENT_PORT }
+  // As on one machine, clients that connect directly may use any port of each other, over TCP and UDP.
+  const betweenPeers = input.direct ? {} : { ports: toPeers }
   const clients = spec.groups.map(group => clientPortsOf(spec, group))
   const metrics = each([ports.http, ...clients.flatMap(({ metrics }) => metrics?.port ?? [])])
   const services = { podSelector: { matchLabels: { ...selector.matchLabels, [ROLE_LABEL]: SERVICE_ROLE } } }
@@ -108,16 +107,14 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
       podSelector: selector,
       policyTypes: ['Ingress', 'Egress'],
       ingress: [
-        { from: [{ podSelector: selector }], ports: toPeers },
+        { from: [{ podSelector: selector }], ...betweenPeers },
         ...(expanded.services ? [{ from: [services], ports: toNodes }] : []),
         { from: only(settings.operator), ports: open('http', 'admin') },
-        { from: [runners], ports: [...open('http', 'admin'), agent] },
-        ...(settings.scraper
-          ? [{ from: only(settings.scraper), ports: [...metrics, ...(wantsAgent(spec) ? [agent] : [])] }]
-          : []),
+        { from: [runners], ports: open('http', 'admin') },
+        ...(settings.scraper ? [{ from: only(settings.scraper), ports: metrics }] : []),
       ],
       egress: [
-        { to: [{ podSelector: selector }], ports: toPeers },
+        { to: [{ podSelector: selector }], ...betweenPeers },
         ...(expanded.services ? [{ to: [{ podSelector: selector }], ports: toNodes }] : []),
         { ports: DNS_PORTS.flatMap(port => ['UDP', 'TCP'].map(protocol => ({ protocol, port }))) },
       ],

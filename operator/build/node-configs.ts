@@ -1,10 +1,12 @@
 // The configuration of every node of a testnet as it runs in pods.
 
 import type { NodeConfig } from '../../api/node-config.ts'
+import { addressStandIn } from '../../api/pod-address.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import { keepsApiOnLoopback } from '../../testnet/direct.ts'
 import { processConfigs } from '../../testnet/process-configs.ts'
 import { processesIn } from '../../testnet/services.ts'
-import { podClientPorts } from '../../testnet/sidecar-config.ts'
+import { clientPorts, podClientPorts } from '../../testnet/sidecar-config.ts'
 import type { BuildInput } from './input.ts'
 import { nodeHost, ports } from './names.ts'
 
@@ -12,20 +14,38 @@ import { nodeHost, ports } from './names.ts'
 export const DATA_DIR = '/var/lib/trellis'
 /** A pod's address is not known before it runs, so the node listens on all. */
 const LISTEN_HOST = '0.0.0.0'
-/** Clients of other projects are reached through their sidecars only, and by `kubectl port-forward`. */
+/** Unless they connect directly, clients of other projects are reached through their sidecars only, and by `kubectl port-forward`. */
 const CLIENT_HOST = '127.0.0.1'
 
-export function podConfigs({ expanded, namespace, adminToken }: BuildInput): (NodeConfig | SidecarConfig)[] {
-  const portsOf = podClientPorts(expanded)
+export function podConfigs({
+  expanded,
+  namespace,
+  adminToken,
+  direct = false,
+}: BuildInput): (NodeConfig | SidecarConfig)[] {
+  const portsOf = direct ? clientPorts(expanded, direct) : podClientPorts(expanded)
+  const ownHosts = new Map(
+    (direct ? expanded.nodes : []).map(({ name, client }) => {
+      const peerHost = addressStandIn(name)
+      return [name, { peerHost, clientHost: keepsApiOnLoopback(client!) ? CLIENT_HOST : peerHost }]
+    }),
+  )
   const addresses = new Map(
     processesIn(expanded).map(({ name }) => [
       name,
-      { host: nodeHost(expanded.name, name, namespace), clientHost: CLIENT_HOST, ...ports, client: portsOf(name) },
+      {
+        host: nodeHost(expanded.name, name, namespace),
+        clientHost: CLIENT_HOST,
+        ...ports,
+        client: portsOf(name),
+        ...ownHosts.get(name),
+      },
     ]),
   )
   const dataDirOf = (): string => DATA_DIR
   const configs = processConfigs(expanded, {
     inPods: true,
+    direct,
     addresses,
     dataDirOf,
     commandOf: (_, command) => [...command],

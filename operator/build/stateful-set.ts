@@ -19,7 +19,6 @@ import {
   testnetObject,
   testnetSelector,
 } from './names.ts'
-import { netAgent } from './net-agent.ts'
 import { DATA_DIR } from './node-configs.ts'
 import { nodePodOptions, placement } from './pod-options.ts'
 import { groupRevision, REVISION_ANNOTATION, revisionObject, TEMPLATE_ANNOTATION } from './revision.ts'
@@ -105,10 +104,9 @@ function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workloa
   const { nodes } = settings
   const { serviceAccountName } = pod
   const name = revisionObject(expanded.name, spec, group.spec)
-  const agent = netAgent(spec, settings, ADMIN_VOLUME)
   const client =
     group.spec.service || runsClients(spec) ? sidecar(group.spec.service ? SERVICE_PROGRAM : spec, settings) : undefined
-  const initContainers = [...(agent ? [agent.container] : []), ...(client ? [client.installer] : [])]
+  const initContainers = client ? [client.installer] : []
   return {
     // A process that is the first of its namespace cannot be stopped or killed from inside.
     shareProcessNamespace: true,
@@ -145,7 +143,6 @@ function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workloa
       { name: 'keys', secret: { secretName: name } },
       { name: ADMIN_VOLUME, secret: { secretName: testnetObject(expanded.name) } },
       ...(workload.storage ? [] : [{ name: DATA_VOLUME, emptyDir: {} }]),
-      ...(agent ? [agent.volume] : []),
       ...(client?.volumes ?? []),
     ],
   }

@@ -34,7 +34,6 @@ const inputOf = (yaml: string, more: Partial<BuildInput> = {}): BuildInput => {
     settings: operatorConfigSchema.parse({
       namespace: 'trellis-system',
       nodes: { image: 'trellis/node:0.1.0' },
-      agent: { image: 'trellis/agent:0.1.0' },
       operator: {
         namespace: { 'kubernetes.io/metadata.name': 'trellis-system' },
         pod: { 'app.kubernetes.io/name': 'trellis-operator' },
@@ -62,7 +61,7 @@ const templates = (groups: string, more?: string) =>
   )
 
 test('admits the scraper, and annotates the pods when configured', () => {
-  const { settings, ...input } = inputOf(small('{ name: m, role: miner }', 'chaos: { kernel: true }'))
+  const { settings, ...input } = inputOf(small('{ name: m, role: miner }'))
   const scraper = { namespace: { team: 'eyes' }, pod: { app: 'prometheus' } }
   const seen = (scrapeAnnotations: boolean) => {
     const nodes = { ...settings.nodes, scrapeAnnotations }
@@ -71,7 +70,7 @@ test('admits the scraper, and annotates the pods when configured', () => {
   const policy = seen(false).find(({ kind }) => kind === 'NetworkPolicy') as NetworkPolicy
   expect(policy.spec?.ingress?.at(-1)).toEqual({
     from: [{ namespaceSelector: { matchLabels: scraper.namespace }, podSelector: { matchLabels: scraper.pod } }],
-    ports: [8080, 7075].map(port => ({ protocol: 'TCP', port })),
+    ports: [{ protocol: 'TCP', port: 8080 }],
   })
   const annotations = (objects: ReturnType<typeof seen>) =>
     (objects.find(({ kind }) => kind === 'StatefulSet') as StatefulSet).spec?.template.metadata?.annotations
@@ -167,7 +166,7 @@ describe('a group gets a new revision', () => {
       groups: '{ name: m, role: miner, count: 3, overrides: [{ index: 1, logLevel: debug }] }',
       revised: ['small-m'],
     },
-    { change: 'faults by the kernel', more: 'chaos: { kernel: true }', revised: ['small-b', 'small-m', 'small-l'] },
+    { change: 'faults by the kernel', more: 'chaos: { kernel: true }', revised: [] },
     { change: 'the load', more: 'load: { rate: 3 }', revised: ['small-l'] },
     { change: 'regions', more: 'network: { regions: [{ name: tokyo }] }', revised: ['small-b', 'small-m', 'small-l'] },
   ])('of $change: $revised', ({ groups = miners, more, revised }) => {
@@ -181,14 +180,6 @@ describe('the objects of a testnet', () => {
       stringify(object, { lineWidth: 0, aliasDuplicateObjects: false }),
     )
     await expect(objects.join('---\n')).toMatchFileSnapshot(`golden/${name}.yaml`)
-  })
-
-  test('with net agents', async () => {
-    const [set] = statefulSets(small('{ name: m, role: miner }', 'chaos: { kernel: true }'))
-    const { containers, ...pod } = set!.spec!.template.spec!
-    const text = stringify(pod, { lineWidth: 0, aliasDuplicateObjects: false })
-    await expect(text).toMatchFileSnapshot('golden/net-agent.yaml')
-    expect(containers.map(({ name }) => name)).toEqual(['node'])
   })
 
   test('do not depend on what a search may draw', () => {

@@ -33,8 +33,12 @@ export const runnerLabels = (experiment: string): Record<string, string> => ({
   [EXPERIMENT_LABEL]: experiment,
 })
 
-/** Mount point of the testnet's Secret in the runner's pod. It has `adminToken` and, for net agents, their key. */
+/** Mount point of the testnet's Secret in the runner's pod. It has `adminToken`. */
 export const TESTNET_SECRET_DIR = '/etc/trellis-runner/testnet'
+/** The audience of the token with which a runner proves itself to net agents. The API server accepts it for nothing else. */
+export const AGENT_AUDIENCE = 'trellis.dev/net-agent'
+/** Where the kubelet keeps that token in the runner's pod. */
+export const AGENT_TOKEN = { folder: '/etc/trellis-runner/agent', file: 'token' } as const
 /** Port of a runner's /metrics. */
 export const RUNNER_METRICS_PORT = 8081
 /** Environment variables of the runner's pod: its own name and the experiment's uid. */

@@ -113,7 +113,7 @@ describe('an experiment that waits', () => {
     ['a duration beyond the limit', {}, { faults: [{ ...cut, duration: '25h' }] }, ['Inconclusive', 'Invalid'], /24h/],
     [
       'kernel faults that are not allowed',
-      {},
+      { storedTestnet: { ...testnet(), spec: { ...(testnet().spec as object), chaos: { kernel: false } } } },
       { injector: 'kernel' },
       ['Inconclusive', 'Unsupported'],
       /spec\.chaos\.kernel/,

@@ -13,6 +13,8 @@ import { controlledBy } from '../runtime/owner.ts'
 import { type Job, type NetworkPolicy, type RoleBinding, resources, type ServiceAccount } from '../runtime/resource.ts'
 import { BACKOFF_LIMIT, GRACE_SECONDS } from './deadlines.ts'
 import {
+  AGENT_AUDIENCE,
+  AGENT_TOKEN,
   commandsObject,
   RUNNER_METRICS_PORT,
   runnerEnvironment,
@@ -129,6 +131,7 @@ function job(input: RunnerInput): Job {
 function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['template']['spec']> {
   const { experiment, runner, pod } = input
   const { name, namespace = '', uid = '' } = experiment.metadata
+  const agents = agentAccess(runner)
   const { tolerations = [], ...placed } = placement(pod, { [TARGET_LABEL]: experiment.spec.testnet })
   return {
     // The Job creates a new pod each time, which also works when the machine is lost.
@@ -165,7 +168,15 @@ function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['temp
         imagePullPolicy: runner.imagePullPolicy,
         // The image's default command is the operator; the runner is another program in it.
         command: ['/usr/local/bin/node', '/app/runner.js'],
-        args: ['--namespace', namespace, '--experiment', name, '--metrics-port', String(RUNNER_METRICS_PORT)],
+        args: [
+          '--namespace',
+          namespace,
+          '--experiment',
+          name,
+          '--metrics-port',
+          String(RUNNER_METRICS_PORT),
+          ...agents.args,
+        ],
         ports: [{ name: 'metrics', containerPort: RUNNER_METRICS_PORT, protocol: 'TCP' }],
         env: [
           { name: runnerEnvironment.uid, value: uid },
@@ -174,13 +185,28 @@ function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['temp
             valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.name' } },
           },
         ],
-        volumeMounts: [{ name: 'testnet', mountPath: TESTNET_SECRET_DIR, readOnly: true }],
+        volumeMounts: [{ name: 'testnet', mountPath: TESTNET_SECRET_DIR, readOnly: true }, ...agents.mounts],
         resources: { requests: { ...runner.resources.requests }, limits: { ...runner.resources.limits } },
         // Puts the last log lines into the pod's status, from which the experiment's status quotes them.
         terminationMessagePolicy: 'FallbackToLogsOnError',
         securityContext: withoutRights,
       },
     ],
-    volumes: [{ name: 'testnet', secret: { secretName: testnetObject(experiment.spec.testnet), defaultMode: 0o440 } }],
+    volumes: [
+      { name: 'testnet', secret: { secretName: testnetObject(experiment.spec.testnet), defaultMode: 0o440 } },
+      ...agents.volumes,
+    ],
+  }
+}
+
+/** Returns what the runner's pod needs to call the net agents, if the cluster has them. */
+function agentAccess({ agentPort }: RunnerConfig) {
+  if (agentPort === undefined) return { args: [], mounts: [], volumes: [] }
+  const name = 'agent-token'
+  const serviceAccountToken = { audience: AGENT_AUDIENCE, expirationSeconds: 3_600, path: AGENT_TOKEN.file }
+  return {
+    args: ['--agent-port', String(agentPort)],
+    mounts: [{ name, mountPath: AGENT_TOKEN.folder, readOnly: true }],
+    volumes: [{ name, projected: { sources: [{ serviceAccountToken }] } }],
   }
 }

@@ -31,10 +31,10 @@ export function whyNot(
   const nodes = placements(testnetDocument(testnet))
   const tooLarge = checkNodeCount(nodes)
   if (tooLarge) return { reason: 'TooLarge', message: `${tooLarge.message}: ${tooLarge.fix}` }
-  if (experiment.spec.injector === 'kernel' && !testnet.spec.chaos?.kernel)
+  if (experiment.spec.injector === 'kernel' && testnet.spec.chaos?.kernel === false)
     return {
       reason: 'Unsupported',
-      message: `Testnet ${testnet.metadata.name} does not allow faults through the kernel: set its spec.chaos.kernel to true, or write \`injector: auto\``,
+      message: `Testnet ${testnet.metadata.name} does not allow faults through the kernel: remove its spec.chaos.kernel, or write \`injector: auto\``,
     }
   if (usesEndpoints(experiment) && !testnet.spec.groups.some(({ expose, count }) => expose && count > 0))
     return {

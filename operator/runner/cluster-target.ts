@@ -1,8 +1,8 @@
 // The chaos runner's ChaosTarget for a testnet of pods.
 
 import type { LinkRow } from '../../api/link.ts'
-import { AgentClient } from '../../chaos/injector/agent-client.ts'
-import { agentExperiment, agentLinks } from '../../chaos/injector/agent-links.ts'
+import type { AgentClient } from '../../chaos/injector/agent-client.ts'
+import { agentLinks } from '../../chaos/injector/agent-links.ts'
 import { CommonStart } from '../../chaos/injector/common-start.ts'
 import {
   type AgentStatus,
@@ -10,7 +10,9 @@ import {
   type InjectorChoice,
   missingForAny,
   rowsNeeded,
+  whyUnsupported,
 } from '../../chaos/injector/injector.ts'
+import { reportingLapses } from '../../chaos/injector/lease-history.ts'
 import { rowId } from '../../chaos/link-rules.ts'
 import type { TestnetFacts } from '../../chaos/record.ts'
 import type { NodeEndpoint } from '../../chaos/runner/node-client.ts'
@@ -21,13 +23,15 @@ import { canarySource } from '../../testnet/canary.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
 import { processesIn } from '../../testnet/services.ts'
 import { longestStartMs, longestStopMs } from '../../testnet/start-timeout.ts'
-import { AGENT_PORT, OWN_IMAGE_ANNOTATION, ports } from '../build/names.ts'
+import { INSTALL_AGENTS } from '../build/connections.ts'
+import { OWN_IMAGE_ANNOTATION, ports } from '../build/names.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
 import type { Api } from '../runtime/api.ts'
 import { ifFound } from '../runtime/api-error.ts'
 import { objectPath, resources } from '../runtime/resource.ts'
 import { testnets } from '../testnet/stored-testnet.ts'
 import { doneUntil, heldUntil } from './absolute-end.ts'
+import { agentClients, installGates } from './agent-access.ts'
 import { CoveringLinks } from './covering-links.ts'
 import { nodeLifecycle } from './node-lifecycle.ts'
 import { inUrl, type PodAddress, type PodAddresses } from './pod-addresses.ts'
@@ -48,6 +52,8 @@ export interface ClusterTargetOptions {
   readonly given: RunInput
   readonly secrets: Secrets
   readonly pods: PodAddresses
+  /** The port of the net agent on every machine; undefined in a cluster without agents. */
+  readonly agentPort?: number | undefined
   /**
    * The injector of the previous runner of this run, which must be used again: otherwise rows of both kinds would be in
    * force.
@@ -86,17 +92,31 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     }),
   )
   const run = stored.metadata.uid ?? stored.metadata.name
-  const clientOf = agentClients(url, secrets, endsBy)
+  const {
+    agentPort,
+    given: { direct },
+  } = options
+  const clientOf = agentClients(pods, agentPort ?? NOWHERE_PORT, endsBy)
+  const noAgents =
+    given.testnet.spec.chaos?.kernel === false
+      ? 'the Testnet says `chaos.kernel: false`'
+      : agentPort === undefined && `the cluster has no net agents; ${INSTALL_AGENTS}`
+  if (direct && !noAgents) await installGates(expanded, pods, clientOf, signal)
   const needed = rowsNeeded(experiment, facts)
   const choose = async (): Promise<InjectorChoice> => {
-    // A node that joins later has no agent yet. It will have one if the others do.
+    // A node that joins later has no pod yet. It will have an agent if the others do.
     const late = new Set(facts.nodes.filter(({ name, joins }) => joins && !pods.of(name)).map(({ name }) => name))
     const there = new Map([...needed].filter(([node]) => !late.has(node)))
     const wanted = experiment.injector === 'userspace' ? [] : [...there]
     const found = await Promise.all(
-      wanted.map(([node, rows]) => findAgent(node, rows, run, { pods, clientOf, signal })),
+      wanted.map(([node, rows]) =>
+        noAgents
+          ? { node, primitives: undefined, reason: noAgents }
+          : findAgent(node, rows, { pods, clientOf, signal }),
+      ),
     )
-    return chooseInjector(experiment.injector, there, found)
+    // As on one machine, the fidelity of direct connections is `kernel`, also in a run without faults on links.
+    return chooseInjector(direct && experiment.injector === 'auto' ? 'kernel' : experiment.injector, there, found)
   }
   const asked = performance.now()
   const choice = options.before ? { fidelity: options.before, reasons: [] } : await choose()
@@ -105,7 +125,10 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
   const byKernel = choice.fidelity === 'kernel'
   const start = new CommonStart(needed.size, performance.now() - asked)
   const inner: FaultStore<LinkRow> = byKernel
-    ? onlyWhereNeeded(agentLinks({ clientOf, run, ids, startOf: row => start.of(row) }), needed)
+    ? onlyWhereNeeded(
+        reportingLapses(agentLinks({ clientOf, run, ids, startOf: row => start.of(row) }), node => pods.of(node)?.uid),
+        needed,
+      )
     : holders.links
   const covering = new CoveringLinks(inner, { hostOf, onChange: listener => pods.onChange(listener) }, signal)
   const lifecycle = nodeLifecycle({
@@ -149,32 +172,31 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
   return { target, choice }
 }
 
-function agentClients(
-  url: (node: string, port: number) => string,
-  { agentKey }: Secrets,
-  notAfter: number,
-): (node: string) => AgentClient {
-  return node => new AgentClient({ url: () => url(node, AGENT_PORT), key: agentKey, notAfter })
+/** Returns why the faults of the run cannot be injected; undefined when they can. */
+export function whyNoInjector(
+  {
+    experiment,
+    expanded,
+    direct,
+  }: Pick<RunInput, 'experiment' | 'direct'> & { readonly expanded: { readonly name: string } },
+  choice: InjectorChoice,
+): string | undefined {
+  if (!direct || choice.fidelity === 'kernel') return whyUnsupported(experiment, choice)
+  const reasons = choice.reasons.join('; ') || 'the experiment says `injector: userspace`'
+  const module = reasons.includes('lacks netem') ? 'load the module sch_netem on the machines, or ' : ''
+  const fix = `${module}create the testnet again with \`chaos: { kernel: false }\`, so that relays inject the faults`
+  return `the clients of ${expanded.name} connect directly, so only the kernel can inject faults on links, but ${reasons}; ${fix}`
 }
 
 async function findAgent(
   node: string,
   rows: readonly LinkRow[],
-  run: string,
   from: Pick<ClusterTargetOptions, 'pods' | 'signal'> & { readonly clientOf: (node: string) => AgentClient },
 ): Promise<AgentStatus> {
-  const pod = from.pods.of(node)
-  if (!pod) return { node, primitives: undefined, reason: 'no pod' }
-  if (!pod.agent)
-    return {
-      node,
-      primitives: undefined,
-      reason: 'no net agent: set `spec.chaos.kernel` of the Testnet',
-    }
+  if (!from.pods.of(node)) return { node, primitives: undefined, reason: 'no pod' }
   try {
     const options = { signal: from.signal, timeoutMs: PREFLIGHT_TIMEOUT_MS }
-    const ask = async (afresh: boolean) =>
-      (await from.clientOf(node).preflight(agentExperiment(run, 'preflight'), options, afresh)).primitives
+    const ask = async (afresh: boolean) => (await from.clientOf(node).preflight(options, afresh)).primitives
     const known = await ask(false)
     // A missing kernel module may have been loaded since, so the test is repeated.
     return { node, primitives: missingForAny(rows, known).length === 0 ? known : await ask(true) }

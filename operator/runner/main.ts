@@ -16,7 +16,8 @@ import { StartError } from '../runtime/start-error.ts'
 import { RunnerMeters } from './metrics.ts'
 import { HandOverError, runStored } from './run-experiment.ts'
 
-const USAGE = 'usage: node runner.js --namespace NAMESPACE --experiment NAME [--secret FOLDER] [--metrics-port PORT]'
+const USAGE =
+  'usage: node runner.js --namespace NAMESPACE --experiment NAME [--secret FOLDER] [--metrics-port PORT] [--agent-port PORT]'
 
 const log = new Log({ write: line => process.stdout.write(line) })
 
@@ -35,15 +36,18 @@ function fail(error: unknown): never {
 function options() {
   const text = { type: 'string' } as const
   try {
-    const known = { namespace: text, experiment: text, secret: text, 'metrics-port': text }
+    const known = { namespace: text, experiment: text, secret: text, 'metrics-port': text, 'agent-port': text }
     const {
       namespace,
       experiment,
       secret = TESTNET_SECRET_DIR,
       'metrics-port': port,
+      'agent-port': agent,
     } = parseArgs({ options: known }).values
     if (port !== undefined && !/^\d{1,5}$/.test(port)) throw new Error(`--metrics-port: ${port} is not a port`)
-    if (namespace !== undefined && experiment !== undefined) return { namespace, experiment, secret, port }
+    if (agent !== undefined && !/^\d{1,5}$/.test(agent)) throw new Error(`--agent-port: ${agent} is not a port`)
+    const agentPort = agent === undefined ? undefined : Number(agent)
+    if (namespace !== undefined && experiment !== undefined) return { namespace, experiment, secret, port, agentPort }
   } catch (error) {
     throw new StartError(`${(error as Error).message}; ${USAGE}`)
   }
@@ -51,7 +55,7 @@ function options() {
 }
 
 async function main(): Promise<void> {
-  const { namespace, experiment, secret, port } = options()
+  const { namespace, experiment, secret, port, agentPort } = options()
   const config = credentials()
   const stop = new AbortController()
   const onSignal = (signal: string): void => {
@@ -66,7 +70,7 @@ async function main(): Promise<void> {
   const holder = pod ?? `${hostname()}-${randomUUID()}`
   const meters = new RunnerMeters({ namespace, experiment })
   if (port !== undefined) await serveMetrics(Number(port), meters)
-  await runStored({ api, name, uid, holder, secretFolder: secret, log, meters, stop: stop.signal })
+  await runStored({ api, name, uid, holder, secretFolder: secret, agentPort, log, meters, stop: stop.signal })
   process.exit(0)
 }
 

@@ -5,7 +5,6 @@ import { processesIn } from '../../testnet/services.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
 import { longestStopMs } from '../../testnet/start-timeout.ts'
 import { OWN_IMAGE_ANNOTATION, podName, testnetSelector } from '../build/names.ts'
-import { AGENT_CONTAINER } from '../build/net-agent.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
 import type { Api } from '../runtime/api.ts'
 import { Informer } from '../runtime/informer.ts'
@@ -17,8 +16,8 @@ export interface PodAddress {
   readonly name: string
   readonly uid: string
   readonly ip: string
-  /** Whether the pod has a net agent. */
-  readonly agent: boolean
+  /** The address of its machine. */
+  readonly machineIp: string
   /** Image of the node. */
   readonly image: string
   /** The image with which the pod was made, when a fault has replaced it. */
@@ -78,7 +77,7 @@ function addressOf(pod: Pod): PodAddress | undefined {
     name: metadata.name,
     uid: metadata.uid ?? '',
     ip: status.podIP,
-    agent: spec?.initContainers?.some(({ name }) => name === AGENT_CONTAINER) ?? false,
+    machineIp: status.hostIP ?? '',
     image: spec?.containers.find(({ name }) => name === NODE_CONTAINER)?.image ?? '',
     ownImage: metadata.annotations?.[OWN_IMAGE_ANNOTATION],
   }

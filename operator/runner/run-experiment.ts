@@ -2,7 +2,6 @@
 
 import { endPhases } from '../../api/status.ts'
 import { commandsOf, writtenName } from '../../chaos/experiment/values.ts'
-import { whyUnsupported } from '../../chaos/injector/injector.ts'
 import { rowId } from '../../chaos/link-rules.ts'
 import type { RunRecord } from '../../chaos/record.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
@@ -17,7 +16,7 @@ import type { ObjectName } from '../runtime/resource.ts'
 import { Writer } from '../runtime/writer.ts'
 import { SupersededError } from './claim.ts'
 import { reasonToLeave } from './claim-watch.ts'
-import { clusterTarget } from './cluster-target.ts'
+import { clusterTarget, whyNoInjector } from './cluster-target.ts'
 import { lapses } from './lapses.ts'
 import type { RunnerMeters } from './metrics.ts'
 import { type RunnerStatus, statusOnceJudged, statusRefused, statusWhile } from './outcome.ts'
@@ -47,6 +46,8 @@ export interface StoredRunOptions {
   readonly holder: string
   /** Mount point of the testnet's Secret. */
   readonly secretFolder: string
+  /** The port of the net agent on every machine; undefined in a cluster without agents. */
+  readonly agentPort?: number | undefined
   readonly log: Log
   readonly meters: RunnerMeters
   /**
@@ -145,7 +146,7 @@ interface RunParts {
 }
 
 async function finalStatus(
-  { api, name, holder, secretFolder, log, stop, meters }: StoredRunOptions,
+  { api, name, holder, secretFolder, agentPort, log, stop, meters }: StoredRunOptions,
   { status, storage, writer, signal, abandon, leaving }: RunParts,
 ): Promise<RunnerStatus> {
   // For the time before any fault is in force.
@@ -168,15 +169,16 @@ async function finalStatus(
       given: script ? { ...given, experiment: withAnyCut(experiment) } : given,
       secrets,
       pods,
+      agentPort,
       signal,
       before: resumeState && stored.status?.fidelity,
     })
-    const unsupported = whyUnsupported(experiment, choice)
+    const unsupported = whyNoInjector(given, choice)
     if (unsupported !== undefined) return statusRefused('Unsupported', unsupported, Date.now())
     const windows = resumeState?.windows ?? []
     const lapsed = await lapses(target, experiment.name, windows, signal, Date.now())
     // Without net agents the nodes are expected to inject the faults, and `fidelity` says so.
-    const reasons = expanded.nodes.some(({ name }) => pods.of(name)?.agent) ? choice.reasons : []
+    const reasons = agentPort !== undefined && given.testnet.spec.chaos?.kernel !== false ? choice.reasons : []
     const notes = [
       ...(reasons.length > 0 ? [`faults are not injected by the kernel: ${reasons.join('; ')}`] : []),
       ...lapsed,

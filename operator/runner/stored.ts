@@ -10,7 +10,8 @@ import { tryParseJson } from '../../foundation/json.ts'
 import { expand } from '../../testnet/expand.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
-import { ADMIN_TOKEN, AGENT_KEY, genesisIn, TESTNET_FILE } from '../build/configuration.ts'
+import { ADMIN_TOKEN, genesisIn, TESTNET_FILE } from '../build/configuration.ts'
+import { connectsDirectly } from '../build/connections.ts'
 import { testnetObject } from '../build/names.ts'
 import { checkStoredExperiment, documentOf, experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
@@ -33,6 +34,8 @@ export interface RunInput {
   /** The expanded testnet, with the genesis that it began with. */
   readonly expanded: ExpandedTestnet
   readonly testnet: Testnet
+  /** Whether its clients connect without relays. */
+  readonly direct: boolean
   readonly testnetUid: string
   /** Generation of the Testnet when this runner started. */
   readonly testnetGeneration: number | undefined
@@ -60,7 +63,7 @@ async function readTestnet(
   name: ObjectName,
   planned: NonNullable<ExperimentStatus['plan']>['testnet'],
   signal: AbortSignal,
-): Promise<Pick<RunInput, 'testnet' | 'expanded' | 'testnetUid' | 'testnetGeneration' | 'startedAt'>> {
+): Promise<Pick<RunInput, 'testnet' | 'expanded' | 'direct' | 'testnetUid' | 'testnetGeneration' | 'startedAt'>> {
   const found = await api.get(testnets, name, signal)
   const isPlanned = planned?.spec !== undefined && planned.uid === found.metadata.uid
   const checked = checkStored(isPlanned ? { ...found, spec: tryParseJson(planned.spec) } : found)
@@ -74,6 +77,7 @@ async function readTestnet(
   return {
     testnet: document,
     expanded: expand(document, genesis),
+    direct: connectsDirectly(shared),
     testnetUid: metadata.uid ?? '',
     testnetGeneration: metadata.generation,
     startedAt: madeAt(checked.valid),
@@ -82,13 +86,10 @@ async function readTestnet(
 
 export interface Secrets {
   readonly adminToken: string
-  /** Signs tokens for the net agents. */
-  readonly agentKey: Uint8Array
 }
 
 /** Reads the testnet's Secret, which is mounted at `folder`. @throws file system errors */
 export async function readSecrets(folder: string): Promise<Secrets> {
   const adminToken = await readFile(join(folder, ADMIN_TOKEN), 'utf8')
-  const agentKey = await readFile(join(folder, AGENT_KEY))
-  return { adminToken: adminToken.trim(), agentKey }
+  return { adminToken: adminToken.trim() }
 }

@@ -6,6 +6,7 @@ import { testnetDocument } from '../../api/testnet.ts'
 import { expand } from '../../testnet/expand.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
 import { genesisIn, TESTNET_FILE, TooLargeError } from '../build/configuration.ts'
+import { checkConnections, connectsDirectly, startsDirect } from '../build/connections.ts'
 import { type Group, groupsOf } from '../build/input.ts'
 import { testnetObject } from '../build/names.ts'
 import { TEMPLATE_ANNOTATION } from '../build/revision.ts'
@@ -89,11 +90,14 @@ function draw(world: TestnetWorld, genesis: Genesis | undefined, settings: Opera
   const { name, namespace = '' } = metadata
   const owner = controlledBy({ apiVersion: API_VERSION, kind: 'Testnet', metadata })
   const expanded = expand(testnetDocument(world.testnet), genesis)
-  const input = { spec, expanded, namespace, owner, settings, adminToken: world.adminToken }
+  // A rollout from relays to direct connections would split the chain, so a testnet keeps those with which it began.
+  const pinned = pinnedMap(world)
+  const direct = pinned ? connectsDirectly(pinned) : startsDirect({ spec, expanded, settings })
+  const input = { spec, expanded, namespace, owner, settings, adminToken: world.adminToken, direct }
   let objects: WantedObject[] | undefined
   let blocked: Blueprint['blocked']
   try {
-    const unfit = checkFit(spec, settings)
+    const unfit = [...checkFit(spec, settings), ...checkConnections(input)]
     if (unfit.length > 0) blocked = { reason: 'Invalid', message: problemLines(unfit).join('; ') }
     else objects = testnetObjects(input)
   } catch (error) {
@@ -114,10 +118,12 @@ function draw(world: TestnetWorld, genesis: Genesis | undefined, settings: Opera
 }
 
 /** The stored text with the genesis of this testnet; undefined when nothing is stored yet. */
-function pinnedText({ testnet: { metadata }, stored }: TestnetWorld): string | undefined {
+const pinnedText = (world: TestnetWorld): string | undefined => pinnedMap(world)?.data?.[TESTNET_FILE]
+
+function pinnedMap({ testnet: { metadata }, stored }: TestnetWorld): ConfigMap | undefined {
   const object = stored.get(`${resources.configMaps.plural}/${testnetObject(metadata.name)}`) as ConfigMap | undefined
   const foreign = !object || isForeign(object, controlledBy({ apiVersion: API_VERSION, kind: 'Testnet', metadata }))
-  return foreign ? undefined : object.data?.[TESTNET_FILE]
+  return foreign ? undefined : object
 }
 
 const textOf = ({ expanded, objects }: Blueprint): string | undefined =>

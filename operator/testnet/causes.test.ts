@@ -53,11 +53,11 @@ const warning = (kind: string, name: string, reason: string, note: string): Even
   note,
   regarding: { kind, name },
 })
-/** A pod whose net agent does not run, so that its node waits. */
-const withAgent = (more: Partial<Container>): Pod => {
-  const { containerStatuses = [] } = container({ ...more, name: 'net-agent', image: 'trellis/agent:9' })
+/** A pod whose added container does not run, so that its node waits. */
+const withAdded = (more: Partial<Container>): Pod => {
+  const { containerStatuses = [] } = container({ ...more, name: 'mesh', image: 'mesh:9' })
   const { spec, ...rest } = pod(0, { ...waiting('PodInitializing'), initContainerStatuses: containerStatuses })
-  return { ...rest, spec: { ...spec!, initContainers: [{ name: 'net-agent', image: 'trellis/agent:9' }] } }
+  return { ...rest, spec: { ...spec!, initContainers: [{ name: 'mesh', image: 'mesh:9' }] } }
 }
 const unscheduled = (message: string): Status => ({
   conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }],
@@ -161,21 +161,18 @@ describe('the cause', () => {
       says: /unauthorized\. Create the missing image pull secrets.*: regcred$/,
     },
     {
-      name: "of a net agent's image that cannot be pulled",
+      name: "of an added container's image that cannot be pulled",
       input: {
-        pods: [
-          withAgent({ state: { waiting: { reason: 'ErrImagePull', message: 'trellis/agent:9: not found' } } }),
-          ...others,
-        ],
+        pods: [withAdded({ state: { waiting: { reason: 'ErrImagePull', message: 'mesh:9: not found' } } }), ...others],
       },
       reason: 'ImagePull',
-      says: /^Pod t-m-0: container net-agent: image trellis\/agent:9 cannot be pulled: .*not found\. Correct agent\.image/,
+      says: /^Pod t-m-0: container mesh: image mesh:9 cannot be pulled: .*not found\. Correct it in the webhook/,
     },
     {
-      name: 'of a net agent that crashes',
+      name: 'of an added container that crashes',
       input: {
         pods: [
-          withAgent({
+          withAdded({
             restartCount: 3,
             state: { waiting: { reason: 'CrashLoopBackOff' } },
             lastState: { terminated: { exitCode: 1, message: 'no key' } },
@@ -184,10 +181,10 @@ describe('the cause', () => {
         ],
       },
       reason: 'CrashLoop',
-      says: /^Pod t-m-0: container net-agent: ends with exit code 1.* no key\. See `kubectl logs -p t-m-0 -c net-agent`/,
+      says: /^Pod t-m-0: container mesh: ends with exit code 1.* no key\. See `kubectl logs -p t-m-0 -c mesh`/,
     },
     {
-      name: 'of a node that crashes beside an agent that once did',
+      name: 'of a node that crashes beside an added container that once did',
       input: {
         pods: [
           {
@@ -196,7 +193,7 @@ describe('the cause', () => {
               initContainerStatuses: [
                 {
                   ...container({ ready: true, started: true, restartCount: 2 }).containerStatuses![0]!,
-                  name: 'net-agent',
+                  name: 'mesh',
                   state: { running: { startedAt: ago(50) } },
                   lastState: { terminated: { exitCode: 1 } },
                 },
@@ -520,23 +517,6 @@ describe('the cause', () => {
       reason: 'AdmissionRefused',
       pods: 3,
       says: /violates PodSecurity.*Let the namespace admit pods of the restricted profile/,
-    },
-    {
-      name: 'of the net agent in a namespace that takes harmless pods only',
-      input: {
-        pods: [],
-        warnings: [
-          warning(
-            'StatefulSet',
-            't-m',
-            'FailedCreate',
-            'create Pod t-m-0 in StatefulSet t-m failed error: pods "t-m-0" is forbidden: violates PodSecurity "restricted:latest": unrestricted capabilities (container "net-agent" must not include "NET_ADMIN" in securityContext.capabilities.add)',
-          ),
-        ],
-      },
-      reason: 'AdmissionRefused',
-      pods: 3,
-      says: /pod-security\.kubernetes\.io\/enforce=privileged/,
     },
     {
       name: 'of a right that the operator does not have',

@@ -97,10 +97,6 @@ function refusal(message: string, place: string | undefined): PodProblem {
 }
 
 const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
-  [
-    /PodSecurity.*NET_ADMIN/s,
-    'For `spec.chaos.kernel` label the namespace pod-security.kubernetes.io/enforce=privileged, or remove the field so that the nodes inject the faults',
-  ],
   [/PodSecurity/, 'Let the namespace admit pods of the restricted profile'],
   [
     /updates to statefulset spec/,

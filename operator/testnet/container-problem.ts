@@ -1,6 +1,5 @@
-// Finds out why a container of a pod does not run: the node's, its net agent, or one that a webhook of the cluster added.
+// Finds out why a container of a pod does not run: the node's, or one that a webhook of the cluster added.
 import { lastWords } from '../../api/json-log.ts'
-import { AGENT_CONTAINER } from '../build/net-agent.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
 import { type PodProblem, type PodView, quote } from './pod-problem.ts'
 import { type ContainerStatus, containersOf, madeAt } from './pods.ts'
@@ -63,8 +62,6 @@ function imagePull(view: ContainerView): PodProblem | undefined {
 
 const imageFixes: Readonly<Record<string, string>> = {
   [NODE_CONTAINER]: "Correct spec.image or the group's, or give the operator the registry's imagePullSecrets",
-  [AGENT_CONTAINER]:
-    "Correct agent.image in the values of the operator's chart, or remove spec.chaos.kernel so that the nodes inject the faults",
 }
 
 /** States of a container that is still starting. */
@@ -98,11 +95,10 @@ function outOfMemory(view: ContainerView): PodProblem | undefined {
   const last = lastEnd(view)
   if (last?.end.reason !== 'OOMKilled') return undefined
   const limit = specOf(view)?.resources?.limits?.memory
-  const isAgent = view.container.name === AGENT_CONTAINER
   return {
     reason: 'OOMKilled',
     what: `killed because it needed more memory than ${limit ? `its limit of ${limit}` : 'its machine has'}, ${times(last.restartCount)}`,
-    fix: `Raise ${isAgent ? 'agent.' : ''}resources.limits.memory${isAgent ? " in the values of the operator's chart" : ''}`,
+    fix: 'Raise resources.limits.memory',
   }
 }
 

@@ -1,7 +1,4 @@
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { parse } from 'yaml'
 import { FakeCluster } from '../../test/fixtures/operator/cluster.ts'
 import { invalidPlan } from './plan.ts'
 import { checkStored, StoredTestnets, withReadableTestnetStatus } from './stored-testnet.ts'
@@ -70,20 +67,4 @@ test.each<[string, unknown, unknown]>([
   cluster.testnet = { ...readable, spec: cluster.testnet.spec }
   expect(cluster.plan().status?.conditions).toHaveLength(5)
   expect(invalidPlan(readable, ['x'], { statusWrittenAt: undefined }, cluster.now).status).toBeDefined()
-})
-
-const problemsOf = (example: string) =>
-  checkStored(parse(readFileSync(join(import.meta.dirname, `../../examples/clients/${example}.yaml`), 'utf8'))).problems
-
-test.each([
-  ['cometbft-libp2p', 'validator'],
-  ['geth-discovery', 'boot'],
-])('a cluster refuses %s, because its pods relay only TCP', (example, group) => {
-  expect(problemsOf(example)).toEqual([
-    expect.stringMatching(`group ${group} needs UDP on its port p2p.*run it on one`),
-  ])
-})
-
-test('a cluster takes seeds, which work through relays', () => {
-  expect(problemsOf('cometbft-seeds')).toBeUndefined()
 })

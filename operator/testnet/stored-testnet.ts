@@ -3,7 +3,6 @@ import { testnetKind } from '../../api/check/testnet.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { testnetStatusSchema } from '../../api/status.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
-import { whyDirect } from '../../testnet/direct.ts'
 import { resource } from '../runtime/resource.ts'
 import { type CheckedObject, checkStoredObject, withReadableStatus as readable } from '../stored-document.ts'
 import type { StoredTestnet, ValidTestnet } from './world.ts'
@@ -12,14 +11,7 @@ export const testnets = resource<StoredTestnet>(API_VERSION, 'Testnet', 'testnet
 
 export type CheckedTestnet = CheckedObject<ValidTestnet>
 
-export function checkStored(stored: StoredTestnet): CheckedTestnet {
-  const checked = checkStoredObject(testnetKind, stored)
-  const need = checked.valid && whyDirect(checked.valid)
-  if (need === undefined) return checked
-  return {
-    problems: [`${need}, but pods connect through TCP relays: run it on one Linux machine, with \`trellis up\``],
-  }
-}
+export const checkStored = (stored: StoredTestnet): CheckedTestnet => checkStoredObject(testnetKind, stored)
 
 /** The Testnet with the readable fields of its status. */
 export const withReadableTestnetStatus = (stored: StoredTestnet): StoredTestnet => readable(stored, testnetStatusSchema)

@@ -5,19 +5,20 @@ import { parse } from 'yaml'
 import { API_VERSION } from '../../api/metadata.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
+import { INSTALL_AGENTS } from '../../operator/build/connections.ts'
 import { ApiError } from '../../operator/runtime/api-error.ts'
 import { objectPath, resources } from '../../operator/runtime/resource.ts'
 import type { Cluster } from '../cluster/connect.ts'
 import { operatorServices } from '../cluster/operator-service.ts'
 import { installHint } from '../cluster/testnet-objects.ts'
 import { fetchText } from '../cluster/text.ts'
+import { clusterAgents } from '../install/agent-start.ts'
 import { compareSchemas } from './definitions.ts'
 import { rightRows, rights } from './rights.ts'
 import { type CheckRow, missing, ok, without } from './row.ts'
 
 /** This must match the chart's kubeVersion. */
 const MIN_MINOR = 30
-const PRIVILEGED = 'pod-security.kubernetes.io/enforce'
 
 /** An unreachable server is a row, not an error. @throws only the signal's reason */
 export async function clusterRows(cluster: Cluster, env: NodeJS.ProcessEnv, signal: AbortSignal): Promise<CheckRow[]> {
@@ -40,6 +41,7 @@ export async function clusterRows(cluster: Cluster, env: NodeJS.ProcessEnv, sign
       row(`CRD ${plural}.trellis.dev`, () => definitionRow(cluster, plural, signal)),
     ),
     row('operator', () => operatorRow(cluster, env, signal)),
+    row('net agents', () => agentRow(cluster, signal)),
     row('permissions', async () => {
       const allowed = await Promise.all(rights.map(right => mayI(cluster, right, signal)))
       return rightRows(rights, allowed, cluster.namespace)
@@ -149,26 +151,19 @@ async function mayI(
   return (status as { allowed?: boolean } | undefined)?.allowed === true
 }
 
+async function agentRow(cluster: Cluster, signal: AbortSignal): Promise<CheckRow[]> {
+  const name = 'net agents'
+  const agents = await clusterAgents(cluster, signal)
+  if (!agents)
+    return [without(name, 'none, so clients connect through TCP relays', `for real packets and UDP, ${INSTALL_AGENTS}`)]
+  return [agents.isReady ? ok(name, agents.state) : without(name, agents.state, agents.fix)]
+}
+
 async function namespaceRow({ api, namespace }: Cluster, signal: AbortSignal): Promise<CheckRow[]> {
   const name = `namespace ${namespace}`
   try {
-    const { metadata } = await api.get(resources.namespaces, { name: namespace }, signal)
-    const level = metadata.labels?.[PRIVILEGED]
-    if (level === 'privileged') return [ok(name, 'its Pod Security level allows faults through the kernel')]
-    if (level === undefined)
-      return [
-        ok(
-          name,
-          "has no Pod Security level; whether faults through the kernel are allowed depends on the cluster's default",
-        ),
-      ]
-    return [
-      without(
-        name,
-        `its Pod Security level is ${level}`,
-        `faults through the kernel need the label ${PRIVILEGED}=privileged; the nodes can inject faults themselves`,
-      ),
-    ]
+    await api.get(resources.namespaces, { name: namespace }, signal)
+    return [ok(name, 'exists')]
   } catch (error) {
     if (error instanceof ApiError && error.status === 404)
       return [missing(name, 'does not exist', `kubectl create namespace ${namespace}`)]

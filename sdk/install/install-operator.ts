@@ -5,6 +5,7 @@ import type { Cluster } from '../cluster/connect.ts'
 import { UsageError } from '../errors.ts'
 import { findInPath, runShellLine } from '../shell-line.ts'
 import { shownPath } from '../shown-path.ts'
+import { waitForAgents } from './agent-start.ts'
 import { type HelmPlace, helmLine, INSTALL_NAMESPACE, imageValues, RELEASE } from './helm.ts'
 import { candidatePrograms, chooseDelivery } from './image-delivery.ts'
 import { builtImages, type ImagesByName, imageOrigin } from './image-origin.ts'
@@ -20,6 +21,8 @@ export interface InstallOptions extends HelmPlace {
   readonly loadWith?: string
   /** A folder with archives; false when the cluster has the images. */
   readonly images?: string | false
+  /** Whether each machine gets a net agent; as in the last install when absent. */
+  readonly agents?: boolean
   /** A file. */
   readonly values?: string
   readonly timeout?: number
@@ -75,6 +78,7 @@ export async function installOperator(
   const images = options.images === false ? undefined : await deliver(options.images)
   const values = [
     ...(options.values === undefined ? [] : ['--values', options.values]),
+    ...(options.agents === undefined ? [] : ['--set', `agent.enabled=${options.agents}`]),
     ...(images || registry !== undefined ? imageValues(version, registry) : []),
     // Replaces the operator's pod: its image may have changed under the same name, or it may wait for minutes before it
     // looks again for an image that was missing.
@@ -86,4 +90,5 @@ export async function installOperator(
   const upgrade = ['upgrade', '--install', RELEASE, chart, '--create-namespace', '--reset-then-reuse-values']
   await run(helmLine(options, [...upgrade, ...values]), `operator installed in namespace ${namespace}`)
   if (!dryRun) await waitForOperator(cluster, { namespace, release: RELEASE, timeoutMs }, output.update, signal)
+  if (!dryRun && options.agents) await waitForAgents(cluster, timeoutMs, output.update, signal)
 }

@@ -1394,7 +1394,7 @@ export interface TestnetDocument {
      */
     chaos?: {
       /**
-       * Lets the kernel inject link faults. On Kubernetes every pod then gets a net agent with the capability NET_ADMIN, and the namespace needs the label `pod-security.kubernetes.io/enforce: privileged`. On one machine, clients of other projects run in namespaces and connect to each other directly, where Linux allows that; with `false` they connect through relays and can reach the internet. Default: `false` on Kubernetes, `true` on one machine.
+       * Whether the kernel injects link faults, and clients of other projects connect to each other directly, also over UDP. With `false` they connect through relays, and on one machine they can then reach the internet. Default: wherever that is possible, which is on Linux, and in a cluster with net agents (docs/real-packets.md). A cluster without agents refuses `true`.
        */
       kernel?: boolean
       /**
@@ -2471,7 +2471,7 @@ export interface ExperimentDocument {
       }[]
     }
     /**
-     * What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their sidecars, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`.
+     * What injects link faults. `kernel`: packet rules, which in a cluster need net agents (docs/real-packets.md). `userspace`: the nodes or their sidecars, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`.
      */
     injector?: 'auto' | 'kernel' | 'userspace'
     /**

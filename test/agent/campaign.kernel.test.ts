@@ -8,7 +8,6 @@ import type { FaultAction } from '../../chaos/faults/table.ts'
 import { ALLOWANCE_MS } from '../../chaos/run-length.ts'
 import { seededRng } from '../../foundation/random.ts'
 import { until } from '../cluster/until.ts'
-import { key } from './running-agent.ts'
 import { RunningRunner } from './running-runner.ts'
 import { setStage, skipped } from './stage.ts'
 import { passes } from './traffic.ts'
@@ -49,7 +48,7 @@ describe.skipIf(skipped)('the net agent', () => {
         { name: 'a', host: a.host.v4, url: agentA.url },
         { name: 'b', host: b.host.v4, url: agentB.url },
       ],
-      key: key.toString('base64'),
+      hasAgents: true,
       lease,
       notAfter: Date.now() + 40_000,
     })

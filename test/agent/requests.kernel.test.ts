@@ -1,6 +1,7 @@
 // What the agent answers: its metrics, what this kernel can do, and whose requests it obeys.
 // @module-tag full
 import { describe, expect, test } from 'vitest'
+import { GATE } from '../../api/gate.ts'
 import { until } from '../cluster/until.ts'
 import { EXPERIMENT_MS, tokenFor } from './running-agent.ts'
 import { setStage, skipped } from './stage.ts'
@@ -79,6 +80,29 @@ describe.skipIf(skipped)('the net agent', () => {
     }
   })
 
+  test('gives the sidecar a gate, which it closes and opens, and which opens by itself', async () => {
+    const { a, b, agentA } = stage
+    const order = async (content: string): Promise<string> => {
+      const program = `const socket = dgram.createSocket('udp4')
+        socket.send('${content}', ${GATE.port}, '${GATE.host}', error => socket.close(() => console.log(error?.code ?? 'sent')))`
+      return (await a.host.run(process.execPath, '-e', program)).trim()
+    }
+    /** Clients in pods use only IPv4. */
+    const HELD = '0,5 of 5'
+    expect(await order(GATE.close)).toBe('sent')
+    expect((await agentA.gate([9_000])).status).toBe(200)
+    expect(await passes(b, a)).toBe('all')
+    expect(await order(GATE.close)).toBe('EPERM')
+    await agentA.gate([9_000])
+    expect(await passes(b, a)).toBe(HELD)
+    await order(GATE.open)
+    expect(await passes(b, a)).toBe('all')
+    await order(GATE.close)
+    expect(await passes(b, a)).toBe(HELD)
+    await until('it has opened', { withinMs: 2 * GATE.closedForMs }, async () => (await passes(b, a)) === 'all')
+    await a.host.run('nft', 'flush', 'ruleset')
+  })
+
   describe('refuses', () => {
     const text = (value: object) => JSON.stringify(value)
     const good = () => ({ until: Date.now() + 5_000, rows: [rowTo('cut', stage.b.host, bothWays)] })
@@ -88,9 +112,8 @@ describe.skipIf(skipped)('the net agent', () => {
 
     test.each<[string, () => string | undefined, number]>([
       ['no token', () => '', 401],
-      ['a token of another key', () => tokenFor('run', undefined, Buffer.alloc(48)), 401],
       ['another experiment’s token', () => tokenFor('other'), 403],
-      ['a token of which a letter changed', () => tokenFor('run').replace(/^(.{20})./, '$1_'), 401],
+      ['the token of a run whose name only begins alike', () => tokenFor('ru'), 403],
       ['the right token', () => tokenFor('run'), 200],
     ])('%s', async (_name, token, status) => {
       const { agentA } = stage

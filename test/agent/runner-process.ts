@@ -15,19 +15,26 @@ import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
 import { Processes } from '../../chaos/runner/processes.ts'
 import type { Session } from '../../chaos/runner/session.ts'
 import type { FaultStore } from '../../chaos/runner/target.ts'
+import { ANY_POD, tokenFor } from './running-agent.ts'
 
 export interface RunnerOrders {
   readonly run: string
   readonly fault: ExperimentFault
-  /** Each with the address of its net agent, or of its own administration port where there is no key. */
+  /** Each with the address of its net agent, or of its own administration port without agents. */
   readonly nodes: readonly { readonly name: string; readonly host: string; readonly url: string }[]
-  /** Of the agents, base64. */
-  readonly key?: string
+  readonly hasAgents?: true
   readonly lease: LeaseTiming
   readonly notAfter: number
 }
 
-export async function runFaultOf({ run, fault, nodes, key, lease, notAfter }: RunnerOrders): Promise<FaultWindow> {
+export async function runFaultOf({
+  run,
+  fault,
+  nodes,
+  hasAgents,
+  lease,
+  notAfter,
+}: RunnerOrders): Promise<FaultWindow> {
   const id = `campaign.${fault.name}`
   const facts = nodes.map(({ name, host }) => ({
     name,
@@ -52,7 +59,7 @@ export async function runFaultOf({ run, fault, nodes, key, lease, notAfter }: Ru
     failures: [],
     counters: [],
   }
-  const links = key === undefined ? overNodes(nodes) : overAgents(nodes, { run, id, key, notAfter })
+  const links = hasAgents ? overAgents(nodes, { run, id, notAfter }) : overNodes(nodes)
   await runFault(
     compiled!,
     window,
@@ -69,7 +76,7 @@ export async function runFaultOf({ run, fault, nodes, key, lease, notAfter }: Ru
         },
         nodes: [],
         machines: nodeFaultStores([]).machines,
-        fidelity: key === undefined ? 'userspace' : 'kernel',
+        fidelity: hasAgents ? 'kernel' : 'userspace',
         links,
       },
       // Faults of links need nothing of the session.
@@ -98,11 +105,11 @@ const overNodes = (nodes: RunnerOrders['nodes']): FaultStore<LinkRow> =>
 
 function overAgents(
   nodes: RunnerOrders['nodes'],
-  { run, id, key, notAfter }: { run: string; id: string; key: string; notAfter: number },
+  { run, id, notAfter }: { run: string; id: string; notAfter: number },
 ): FaultStore<LinkRow> {
-  const secret = Buffer.from(key, 'base64')
+  const token = async () => tokenFor(run, notAfter)
   const clients = new Map(
-    nodes.map(({ name, url }) => [name, new AgentClient({ url: () => url, key: secret, notAfter })]),
+    nodes.map(({ name, url }) => [name, new AgentClient({ place: () => ({ url, pod: ANY_POD }), token, notAfter })]),
   )
   return agentLinks({ clientOf: node => clients.get(node)!, run, ids: [id] })
 }

@@ -1,21 +1,20 @@
 // The agent's process in a namespace, asked over HTTP from another one.
 import { type ChildProcess, spawn } from 'node:child_process'
-import { randomBytes } from 'node:crypto'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import type { LinkRow } from '../../api/link.ts'
-import { mintToken } from '../../chaos/agent/token.ts'
 import type { Answer, Endpoint } from './endpoint.ts'
 import type { Host } from './namespaces.ts'
 
-const program = fileURLToPath(new URL('../../dist/agent.js', import.meta.url))
+const program = fileURLToPath(new URL('agent-process.ts', import.meta.url))
 const PORT = 7_075
-/** Root with one capability, as in the agent's pod. */
+/** Root with the one capability that rules need. */
 const onlyNetAdmin = ['setpriv', '--bounding-set=-all,+net_admin', '--inh-caps=-all', '--no-new-privs']
-export const key = randomBytes(48)
+/** The test's agent serves only its own network, whichever pod a request names. */
+export const ANY_POD = { name: 'pod', uid: '1' }
 
 export interface RequestOptions {
   /** Instead of the experiment's own. */
@@ -37,7 +36,6 @@ export class RunningAgent {
 
   static async start(host: Host, asker: Endpoint): Promise<RunningAgent> {
     const folder = await mkdtemp(join(tmpdir(), 'trellis-agent-'))
-    await writeFile(join(folder, 'key'), key)
     const agent = new RunningAgent(host, asker, folder)
     await agent.launch()
     return agent
@@ -45,7 +43,6 @@ export class RunningAgent {
 
   /** Starts the process, again after `kill`, and waits until it listens. */
   async launch(): Promise<void> {
-    const files = ['--key-file', join(this.#folder, 'key'), '--state-file', join(this.#folder, 'state')]
     const args = [
       'netns',
       'exec',
@@ -53,8 +50,7 @@ export class RunningAgent {
       ...onlyNetAdmin,
       process.execPath,
       program,
-      ...files,
-      '--port',
+      join(this.#folder, 'state'),
       `${PORT}`,
     ]
     const child = spawn('ip', args, { stdio: ['ignore', 'pipe', 'inherit'] })
@@ -63,7 +59,7 @@ export class RunningAgent {
     const said: string[] = []
     createInterface({ input: child.stdout }).on('line', line => {
       said.push(line)
-      if (JSON.parse(line).message === 'listening') resolve()
+      if (line === 'listening') resolve()
     })
     child.once('close', code => reject(new Error(`the agent ended with ${code}: ${said.join('\n')}`)))
     await promise
@@ -99,15 +95,17 @@ export class RunningAgent {
     this.ask('POST', experiment, '/lease', { body: JSON.stringify({ until: Date.now() + leaseMs }) })
   report = (experiment: string): Promise<Answer> => this.ask('GET', experiment)
   end = (experiment: string): Promise<Answer> => this.ask('DELETE', experiment)
-  preflight = (options: RequestOptions = {}): Promise<Answer> => this.#request('POST', '/v1/preflight', options)
+  gate = (ports: readonly number[]): Promise<Answer> =>
+    this.#request('PUT', '/gate', { body: JSON.stringify({ ports }) })
+  preflight = (options: RequestOptions = {}): Promise<Answer> => this.#request('POST', '/preflight', options)
 
   ask(method: string, experiment: string, rest = '', options: RequestOptions = {}): Promise<Answer> {
-    return this.#request(method, `/v1/experiments/${experiment}${rest}`, { token: tokenFor(experiment), ...options })
+    return this.#request(method, `/experiments/${experiment}${rest}`, { token: tokenFor(experiment), ...options })
   }
 
   #request(method: string, path: string, { token = tokenFor('any'), body }: RequestOptions): Promise<Answer> {
     const headers = { authorization: `Bearer ${token}` }
-    const url = `${this.url}${path}`
+    const url = `${this.url}/v1/pods/${ANY_POD.name}/${ANY_POD.uid}${path}`
     return this.#asker.request({ url, method, headers, ...(body !== undefined && { body }) })
   }
 
@@ -122,5 +120,5 @@ export class RunningAgent {
 /** How long the tests' experiments may take. */
 export const EXPERIMENT_MS = 50_000
 
-export const tokenFor = (experiment: string, notAfter = Date.now() + EXPERIMENT_MS, other = key): string =>
-  mintToken({ experiment, notAfter }, other)
+export const tokenFor = (experiment: string, notAfter = Date.now() + EXPERIMENT_MS): string =>
+  `${experiment}:${notAfter}`

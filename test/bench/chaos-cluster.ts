@@ -58,8 +58,8 @@ export const chaosCluster: Bench = async options => {
 }
 
 async function onCluster(plan: ClusterPlan, options: BenchOptions): Promise<Row[]> {
-  const { installed } = await import('../cluster/chart.ts')
-  await installed()
+  const { setAgents } = await import('../cluster/chart.ts')
+  await setAgents(true)
   const rows: Row[] = []
   for (const count of options.long ? sizes.long : sizes.short)
     try {
@@ -75,11 +75,11 @@ async function onCluster(plan: ClusterPlan, options: BenchOptions): Promise<Row[
 async function ofSize(plan: ClusterPlan, count: number, options: BenchOptions): Promise<Row[]> {
   const { boot, miners, TestNamespace } = await import('../cluster/testnets.ts')
   const { Experiments } = await import('../cluster/experiments.ts')
-  const space = await TestNamespace.create(`chaos-${count}`, 'privileged')
+  const space = await TestNamespace.create(`chaos-${count}`)
   try {
     const groups = [boot, miners(4), { name: 'full', role: 'full', count: count - 5 }]
     const chain = { blockInterval: blockIntervals[count], finality: { checkpointInterval: 4 } }
-    const testnet = await space.testnet('net', groups, { chaos: { kernel: true }, chain })
+    const testnet = await space.testnet('net', groups, { chain })
     await testnet.untilReady(400_000)
     const ground = { plan, space, testnet, chaos: new Experiments(testnet), count }
     const rows = await injected(ground, options)
@@ -218,14 +218,14 @@ async function recreated({ testnet, chaos }: Ground): Promise<Row> {
 }
 
 async function expired({ plan, testnet, chaos, space }: Ground, { say }: BenchOptions): Promise<Row> {
-  const { operatorPod, release } = await import('../cluster/chart.ts')
+  const { agentPods, operatorPod, release } = await import('../cluster/chart.ts')
   const { change, remove } = await import('../cluster/cluster-api.ts')
   await testnet.untilReady(120_000)
   const pods = await testnet.pods()
   const watched = await watchPods(plan, pods, peerAcross(pods))
   await chaos.apply('expiry', cutGroups(120))
   await chaos.untilInForce('expiry')
-  const victims = [...(await chaos.runners('expiry')), ...pods, await operatorPod()]
+  const victims = [...(await chaos.runners('expiry')), ...pods, ...(await agentPods()), await operatorPod()]
   const deployments = resource('apps/v1', 'Deployment', 'deployments')
   const operators = (replicas: number) =>
     change(deployments, { namespace: release.namespace, name: release.deployment }, { spec: { replicas } })

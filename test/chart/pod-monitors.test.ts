@@ -21,7 +21,6 @@ const node = { labels: groupLabels('net', 'miners', 'miner'), name: podName('net
 const runner = { labels: { ...runnerLabels('cut'), [TARGET_LABEL]: 'net' }, name: `${runnerObject('cut')}-x7` }
 const pods: Readonly<Record<string, { readonly labels: Labels; readonly name: string }>> = {
   'trellis-nodes': node,
-  'trellis-agents': node,
   'trellis-clients': node,
   'trellis-runners': runner,
 }
@@ -76,7 +75,7 @@ describe.skipIf(missing)('the PodMonitors', () => {
   test('give the labels that a local testnet’s targets have', async () => {
     const targets = await until('its targets', { withinMs: 30_000, everyMs: 100 }, async () => {
       const found = (await prometheus?.targets()) ?? []
-      return found.length === 4 && found
+      return found.length === 3 && found
     })
     const own = (job: string) => {
       const { job: _, instance: __, ...labels } = targets.find(({ labels }) => labels.job === job)?.labels ?? {}
@@ -84,7 +83,6 @@ describe.skipIf(missing)('the PodMonitors', () => {
     }
     const labels = { namespace: 'team', testnet: 'net', group: 'miners', node: 'miners-12' }
     expect(own('trellis-nodes')).toEqual(labels)
-    expect(own('trellis-agents')).toEqual(labels)
     expect(own('trellis-clients')).toEqual({ ...labels, component: 'client' })
     const ofClient = targets.filter(({ scrapeUrl }) => scrapeUrl.endsWith('/debug/metrics'))
     expect(ofClient.map(({ labels }) => labels.job)).toEqual(['trellis-clients'])

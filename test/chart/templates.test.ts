@@ -98,6 +98,22 @@ function testChart(helm: string, line: (typeof helmLines)[number]): void {
     expect([pods.length, selected.length]).toEqual([2, 1])
   })
 
+  test('has net agents only with consent, and then lets them read only the served namespaces', async () => {
+    const ofAgents = async (...options: string[]) =>
+      objectsOf(await rendered('namespaced', '--set', 'podMonitor.enabled=true', ...options)).filter(({ metadata }) =>
+        metadata.name.startsWith('trellis-agent'),
+      )
+    expect(await ofAgents()).toEqual([])
+    const objects = Object.groupBy(await ofAgents('--set', 'agent.enabled=true'), ({ kind }) => kind)
+    expect(objects.ClusterRole![0]!.rules).toMatchObject([{ resources: ['tokenreviews'] }])
+    expect(objects.Role!.map(({ metadata }) => metadata.namespace)).toEqual(['team-a', 'team-b'])
+    const [{ metadata, spec }, monitor] = [objects.DaemonSet![0]!, objects.PodMonitor![0]!]
+    expect(monitor.spec).toMatchObject({
+      namespaceSelector: { matchNames: [metadata.namespace] },
+      selector: spec.selector,
+    })
+  })
+
   test('keeps names within their limits, however long the name of the release is', async () => {
     const long = 'a'.repeat(53)
     const yaml = (await $({ quiet: true })`${helm} template ${long} ${chart} ${templateOptions}`).stdout

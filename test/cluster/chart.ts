@@ -53,6 +53,17 @@ export async function installed(): Promise<void> {
   })
 }
 
+/**
+ * Installs the chart with or without net agents. The other cases run without them, so a case that calls this must run alone
+ * (vitest.config.ts).
+ */
+export async function setAgents(wanted: boolean): Promise<void> {
+  const flag = wanted ? '--agents' : '--no-agents'
+  await helm()({ input: JSON.stringify(values()) })`${trellis} install ${flag} --no-images --values - --timeout 120`
+}
+
+export const agentPods = (): Promise<Pod[]> => list(resources.pods, undefined, 'app.kubernetes.io/name=trellis-agent')
+
 export async function uninstalled(): Promise<void> {
   await helm()`${given.helm} uninstall ${release.name} -n ${release.namespace} --wait --timeout 120s`
 }

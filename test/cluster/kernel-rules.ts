@@ -1,16 +1,17 @@
-// The rules of the kernel in pods that have a net agent.
+// The rules of the kernel in pods, read from their machine. For clusters that the harness made.
 import { $ } from 'zx'
-import { AGENT_CONTAINER } from '../../operator/build/net-agent.ts'
 import { resources } from '../../operator/runtime/resource.ts'
-import { remove } from './cluster-api.ts'
+import { get, remove } from './cluster-api.ts'
+import { insidePod } from './pod-network.ts'
 import type { RunningTestnet } from './testnets.ts'
 import { given } from './under-test.ts'
 
 /** Returns the output of `nft -j list ruleset` in the pod. */
-export async function readRuleset(namespace: string, pod: string): Promise<string> {
-  const kubectl = $({ quiet: true, env: { ...process.env, KUBECONFIG: given.kubeconfig } })
-  const inAgent = ['exec', '-n', namespace, pod, '-c', AGENT_CONTAINER, '--']
-  return (await kubectl`${given.kubectl} ${inAgent} /usr/sbin/nft -j list ruleset`).stdout
+export async function readRuleset(namespace: string, name: string): Promise<string> {
+  const pod = await get(resources.pods, { namespace, name })
+  const inside = pod && (await insidePod(given.machines!, pod.metadata.uid!))
+  if (!inside) throw new Error(`pod ${name} has no process`)
+  return (await $({ quiet: true })`${inside} nft -j list ruleset`).stdout
 }
 
 /** Counts the members of the kernel's maps in the pod: the addresses that rules act on. */

@@ -17,9 +17,6 @@ const quick = { chain: { blockInterval: '500ms', finality: { checkpointInterval:
 export const boot = { name: 'boot', role: 'bootstrap' } as const
 export const miners = (count: number, more: Changes = {}) => ({ name: 'miner', role: 'miner', count, ...more })
 
-/** Pods that the namespace takes: as harmless as Kubernetes can ask for, unless a case needs others. */
-type Profile = 'restricted' | 'privileged'
-
 /** On the namespaces of cases. */
 export const CASE_LABEL = 'trellis.test/case'
 
@@ -30,9 +27,9 @@ export class TestNamespace {
     this.name = name
   }
 
-  static async create(name: string, profile: Profile = 'restricted'): Promise<TestNamespace> {
+  static async create(name: string): Promise<TestNamespace> {
     const full = `trellis-${name}-${process.pid}`
-    const labels = { 'pod-security.kubernetes.io/enforce': profile, [CASE_LABEL]: name }
+    const labels = { 'pod-security.kubernetes.io/enforce': 'restricted', [CASE_LABEL]: name }
     await create(resources.namespaces, { metadata: { name: full, labels } })
     await until(
       `the service account of ${full}`,

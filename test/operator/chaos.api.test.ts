@@ -124,9 +124,6 @@ describe.skipIf(tier.missing !== undefined)('an experiment', () => {
     await wrong.apply({ faults: [{ name: 'cut', duration: '10s', partition: { shape: 'halves' }, select }] })
     const { message } = await wrong.becomes('Inconclusive', 'Invalid')
     expect(message).toContain('did you mean `miners`')
-    const kernel = experiment('kernel')
-    await kernel.apply({ injector: 'kernel' })
-    expect((await kernel.becomes('Inconclusive', 'Unsupported')).message).toContain('spec.chaos.kernel')
     expect(await wrong.job()).toBeUndefined()
   })
 

@@ -359,8 +359,8 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
     const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' }
     await cluster.writer.create(resources.namespaces, { ...namespaces, metadata: { name: 'strict', labels } }, never)
     const strict = await run('check', '-n', 'strict')
-    expect(strict).toMatchObject({ code: 0, stdout: expect.stringMatching(/namespace strict +▲ limited/) })
-    expect(strict.stdout).toMatch(/need the label pod-security\.kubernetes\.io\/enforce=privileged/)
+    expect(strict).toMatchObject({ code: 0, stdout: expect.stringMatching(/net agents +▲ limited/) })
+    expect(strict.stdout).toMatch(/trellis\s+install\s+--agents/)
   })
 
   test('streams events through the service proxy', async () => {

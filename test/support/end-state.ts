@@ -1,6 +1,6 @@
 // The objects of a testnet without what differs between runs: equal end states give equal text.
 
-import { ADMIN_TOKEN, AGENT_KEY } from '../../operator/build/configuration.ts'
+import { ADMIN_TOKEN } from '../../operator/build/configuration.ts'
 import { INTENT_ANNOTATION } from '../../operator/runtime/drift.ts'
 import { type KubeObject, resources, type Secret } from '../../operator/runtime/resource.ts'
 import type { TestnetHandle } from './testnet-handle.ts'
@@ -14,7 +14,7 @@ export async function endState(net: TestnetHandle): Promise<string[]> {
   const own = objects.find(({ kind, metadata }) => kind === 'Secret' && metadata.name === `${net.name}--testnet`) as
     | Secret
     | undefined
-  const drawn = [ADMIN_TOKEN, AGENT_KEY].map(field => Buffer.from(own?.data?.[field] ?? '', 'base64').toString('utf8'))
+  const drawn = [ADMIN_TOKEN].map(field => Buffer.from(own?.data?.[field] ?? '', 'base64').toString('utf8'))
   const conditions = stored?.status?.conditions?.map(({ type, status, reason }) => `${type} ${status} ${reason}`)
   const { nodes, groups } = stored?.status ?? {}
   const lines = [

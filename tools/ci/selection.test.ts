@@ -56,7 +56,7 @@ describe('a change', () => {
       'test/chart/values',
     ],
     ['sim stubs tcp.ts', 'test/everyday/story test/process/simulated-attacks', 'test/clients/cometbft'],
-    ['chaos agent main.ts', 'test/agent/lease.kernel test/cluster/cases/chaos-partition', 'test/process/hostile'],
+    ['chaos agent server.ts', 'test/agent/lease.kernel test/cluster/cases/chaos-partition', 'test/process/hostile'],
     ['operator main.ts', 'test/operator/process.api test/cluster/cases/life', 'test/clients/cometbft'],
     ['tui dashboard.ts', 'test/watch/watch test/watch/terminal', 'test/clients/cometbft test/process/kill'],
     ['charts trellis values.yaml', 'test/chart/templates test/cluster/cases/quickstart', 'test/process/kill'],

@@ -7,7 +7,6 @@ import { operatorConfigSchema } from '../../operator/config.ts'
 const config = operatorConfigSchema.shape
 const nodes = config.nodes.shape
 const runner = config.runner.unwrap().shape
-const agent = config.agent.unwrap().shape
 
 /** Empty, or a DNS label that leaves room for the chart's suffixes. */
 const namePrefix = z
@@ -66,7 +65,15 @@ export const chartValuesSchema = z.strictObject({
     scraper: z.union([z.strictObject({}), config.scraper.unwrap()]),
   }),
   runner: z.strictObject({ resources: runner.resources, pod: runner.pod.unwrap() }),
-  agent: z.strictObject({ image, resources: agent.resources }),
+  agent: z.strictObject({
+    enabled: z.boolean(),
+    namespace: z.union([z.literal(''), namespaceName]),
+    port: runner.agentPort.unwrap(),
+    nodeSelector: selector,
+    tolerations: z.array(kubernetes),
+    image,
+    resources: z.strictObject({ requests: quantities.optional(), limits: quantities.optional() }),
+  }),
   crds: z.strictObject({ enabled: z.boolean(), keep: z.boolean() }),
   rbac: z.strictObject({ create: z.boolean(), userRoles: z.boolean(), commands: z.boolean() }),
   serviceAccount: z.strictObject({ create: z.boolean(), name: objectName, annotations: texts }),

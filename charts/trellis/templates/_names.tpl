@@ -67,7 +67,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
 
 {{/*
-A PodMonitor. `own`: selects pods in the release's namespace, otherwise those of all served testnets. `testnet`: the trellis.dev label
+A PodMonitor. `own`: selects pods in the release's namespace, `namespace` in that one, otherwise those of all served testnets. `testnet`: the trellis.dev label
 with the name of the testnet. `node`: the pods are nodes, so their names are `<testnet>-<group>-<index>`.
 */}}
 {{- define "trellis.podMonitor" -}}
@@ -83,7 +83,9 @@ metadata:
 spec:
   {{- if not .own }}
   namespaceSelector:
-    {{- if .root.Values.watch.namespaces }}
+    {{- if .namespace }}
+    matchNames: [{{ .namespace }}]
+    {{- else if .root.Values.watch.namespaces }}
     matchNames: {{- toYaml .root.Values.watch.namespaces | nindent 6 }}
     {{- else }}
     any: true

@@ -26,10 +26,6 @@
     "pod" (include "trellis.selector" . | fromYaml))
   "concurrency" (int .Values.concurrency)
   "logLevel" .Values.logLevel -}}
-{{- $_ := set $config "agent" (dict
-  "image" (include "trellis.image" (dict "image" .Values.agent.image "version" .Chart.AppVersion))
-  "imagePullPolicy" .Values.agent.image.pullPolicy
-  "resources" .Values.agent.resources) }}
 {{- $_ := set $config "runner" (dict
   "image" (include "trellis.image" (dict "image" .Values.image "version" .Chart.AppVersion))
   "imagePullPolicy" .Values.image.pullPolicy
@@ -41,6 +37,9 @@
 {{- end }}
 {{- if and .Values.rbac.create .Values.rbac.commands }}
 {{- $_ := set $config.runner "commands" (include "trellis.commands" .) }}
+{{- end }}
+{{- if .Values.agent.enabled }}
+{{- $_ := set $config.runner "agentPort" (int .Values.agent.port) }}
 {{- end }}
 {{- with .Values.runner.pod }}
 {{- $_ := set $config.runner "pod" . }}

@@ -7,10 +7,12 @@
 {{- $nodes := dict "app.kubernetes.io/name" "trellis-node" "app.kubernetes.io/managed-by" "trellis-operator" }}
 {{ include $monitor (dict "root" . "name" "nodes" "port" "http" "selector" $nodes "testnet" "testnet" "node" true) }}
 ---
-{{ include $monitor (dict "root" . "name" "agents" "port" "net-agent" "selector" $nodes "testnet" "testnet" "node" true) }}
----
 {{ include $monitor (dict "root" . "name" "clients" "port" "metrics" "selector" $nodes "testnet" "testnet" "node" true "client" true) }}
 ---
 {{- $runners := dict "app.kubernetes.io/name" "trellis-runner" "app.kubernetes.io/managed-by" "trellis-operator" }}
 {{ include $monitor (dict "root" . "name" "runners" "port" "metrics" "selector" $runners "testnet" "target") }}
+{{- if .Values.agent.enabled }}
+---
+{{ include $monitor (dict "root" . "name" "agents" "port" "net-agent" "namespace" (include "trellis.agentNamespace" .) "selector" (include "trellis.agentSelector" . | fromYaml)) }}
+{{- end }}
 {{- end }}

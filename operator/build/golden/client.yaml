@@ -138,10 +138,10 @@ volumes:
       name: cometbft--testnet
   - name: group
     configMap:
-      name: cometbft-validator
+      name: cometbft-validator.eed2100ef5
   - name: keys
     secret:
-      secretName: cometbft-validator
+      secretName: cometbft-validator.eed2100ef5
   - name: admin
     secret:
       secretName: cometbft--testnet

@@ -16,7 +16,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: ccf9fd405f7a710701ce714b27a1dcf9
+    trellis.dev/intent: 2f26c3f4ead56e8893b4499db3a034d1
 spec:
   podSelector:
     matchLabels:
@@ -55,8 +55,6 @@ spec:
           port: 8080
         - protocol: TCP
           port: 8081
-        - protocol: TCP
-          port: 7075
   egress:
     - to:
         - podSelector:
@@ -219,17 +217,16 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 8445e21ffbfd2abc9cd804083d16e29f
+    trellis.dev/intent: e055f425a55fb5c87876b2b7d9c5b17c
 type: Opaque
 data:
   adminToken: YS10b2tlbi1vZi10aGUtdGVzdA==
   admin.json: eyJhZG1pblRva2VuIjoiYS10b2tlbi1vZi10aGUtdGVzdCJ9
-  agentKey: NTIwMjMyZmRiZTIxOWUyZDMwZjkyNjg0NjhlMzhkM2EwOTFkZjY4NTdhZTU3NTk2NTc0OTg4ZGUzYjEwYzk5MQ==
 ---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: quickstart-boot
+  name: quickstart-boot.90aa01e269
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-node
@@ -246,7 +243,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 74b69efbea4c13d58434c473c65ec12c
+    trellis.dev/intent: 1a8577736795b8d98acd852359af153e
 data:
   group.json: '{"name":"boot-0","group":"boot","role":"bootstrap","region":"east","dataDir":"/var/lib/trellis","logLevel":"info","listen":{"host":"0.0.0.0","p2p":4001,"http":8080,"admin":8081},"network":{"stack":"gossipsub","bootstrap":[],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}},"announce":"quickstart-boot-0.quickstart--nodes.lab.svc"}'
   quickstart-boot-0.json: "{}"
@@ -254,7 +251,7 @@ data:
 apiVersion: v1
 kind: Secret
 metadata:
-  name: quickstart-boot
+  name: quickstart-boot.90aa01e269
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-node
@@ -271,7 +268,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: d995c5218a18a688e9080893ceb0f264
+    trellis.dev/intent: 6959a6170b0e4e0357bfa82a0db6ebd3
 type: Opaque
 data:
   quickstart-boot-0.json: eyJrZXlzIjp7Im5ldHdvcmsiOiIzZGQ4MzUzMTBjNTcyNTljODI5ZTYzZTZkOWZiOWI1NDNiNTgzNDRmOWUxY2U4ZjQ2ZTI1N2E1N2EyZWI5YjY2In19
@@ -290,8 +287,8 @@ metadata:
     trellis.dev/group: boot
     trellis.dev/role: bootstrap
   annotations:
-    trellis.dev/template: a7e77cdd0443e4e833c559455af608d1
-    trellis.dev/intent: 45d5fffe3000ffe674219d8b2cc520b7
+    trellis.dev/template: 989fad80f146ece1ee90b81e4c7eb77b
+    trellis.dev/intent: 0394add4595f00c2c36ec9f54369b1de
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -438,10 +435,10 @@ spec:
             name: quickstart--testnet
         - name: group
           configMap:
-            name: quickstart-boot
+            name: quickstart-boot.90aa01e269
         - name: keys
           secret:
-            secretName: quickstart-boot
+            secretName: quickstart-boot.90aa01e269
         - name: admin
           secret:
             secretName: quickstart--testnet
@@ -451,7 +448,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: quickstart-miner
+  name: quickstart-miner.5b5cc931bd
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-node
@@ -468,7 +465,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: b758979f6db96970b445f022a4bc33da
+    trellis.dev/intent: d442b7886b1608a95ed6aed41c669e5b
 data:
   group.json: '{"group":"miner","role":"miner","dataDir":"/var/lib/trellis","logLevel":"info","listen":{"host":"0.0.0.0","p2p":4001,"http":8080,"admin":8081},"network":{"stack":"gossipsub","bootstrap":[{"name":"boot-0","peerId":"12D3KooWSw6cRbC9GMPgnpzfFPZqZGnBdq1CXUYvoCrvAXNwNzEA","addresses":["/dns/quickstart-boot-0.quickstart--nodes.lab.svc/tcp/4001/p2p/12D3KooWSw6cRbC9GMPgnpzfFPZqZGnBdq1CXUYvoCrvAXNwNzEA"]}],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}}}'
   quickstart-miner-0.json: '{"name":"miner-0","region":"east","announce":"quickstart-miner-0.quickstart--nodes.lab.svc"}'
@@ -481,7 +478,7 @@ data:
 apiVersion: v1
 kind: Secret
 metadata:
-  name: quickstart-miner
+  name: quickstart-miner.5b5cc931bd
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-node
@@ -498,7 +495,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 0af407d926f5af00f3dca6b3afc00ec3
+    trellis.dev/intent: 77d0049c70599af8287d27e7406894d7
 type: Opaque
 data:
   quickstart-miner-0.json: eyJrZXlzIjp7Im5ldHdvcmsiOiJlZjI4ODFlOTI4ZDYzZmIzZTJjZjNiZTFmMjA0MTE2ZDY4YmE2N2U3ODliMTNiZGVkNDFhNTU0YTNjYWFjOTFlIiwidmFsaWRhdG9yIjoiZDQ4M2Q4MGJkY2YyOTJlMWEwYTI3YzhjMDJkMjljZGVhZWZhMzExYWFiZjk5MTYwZTM5NzcwODRjNTFlODc1MSJ9fQ==
@@ -522,8 +519,8 @@ metadata:
     trellis.dev/group: miner
     trellis.dev/role: miner
   annotations:
-    trellis.dev/template: c9e35595b45f485a4d62b903948be18d
-    trellis.dev/intent: 5f155cbd3287a35c5e0130a79ec90276
+    trellis.dev/template: 3532bc96301a5460ff357a8abbc3db02
+    trellis.dev/intent: 29d26c58b8e9e1f606988326e0a6ca95
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -670,10 +667,10 @@ spec:
             name: quickstart--testnet
         - name: group
           configMap:
-            name: quickstart-miner
+            name: quickstart-miner.5b5cc931bd
         - name: keys
           secret:
-            secretName: quickstart-miner
+            secretName: quickstart-miner.5b5cc931bd
         - name: admin
           secret:
             secretName: quickstart--testnet
@@ -683,7 +680,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: quickstart-load
+  name: quickstart-load.1dfa7b58c1
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-node
@@ -700,7 +697,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 37bc6006ec2b2a012d7831e031ef4f8a
+    trellis.dev/intent: 2b6ad1db72260c0c97a9019ec9d21130
 data:
   group.json: '{"name":"load-0","group":"load","role":"load","region":"west","dataDir":"/var/lib/trellis","logLevel":"info","listen":{"host":"0.0.0.0","p2p":4001,"http":8080,"admin":8081},"network":{"stack":"gossipsub","bootstrap":[{"name":"boot-0","peerId":"12D3KooWSw6cRbC9GMPgnpzfFPZqZGnBdq1CXUYvoCrvAXNwNzEA","addresses":["/dns/quickstart-boot-0.quickstart--nodes.lab.svc/tcp/4001/p2p/12D3KooWSw6cRbC9GMPgnpzfFPZqZGnBdq1CXUYvoCrvAXNwNzEA"]}],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}},"announce":"quickstart-load-0.quickstart--nodes.lab.svc","load":{"rate":20,"payloadBytes":128}}'
   quickstart-load-0.json: "{}"
@@ -708,7 +705,7 @@ data:
 apiVersion: v1
 kind: Secret
 metadata:
-  name: quickstart-load
+  name: quickstart-load.1dfa7b58c1
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-node
@@ -725,7 +722,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 0e4f3c84b7e9a7c68383ddc8502ad562
+    trellis.dev/intent: e642463e9e282e24d36b5d4cbff4af96
 type: Opaque
 data:
   quickstart-load-0.json: eyJrZXlzIjp7Im5ldHdvcmsiOiJmZGMzZjI0ZDM2MmUyOTY3ZGM5ZTk0MTljNjg0YWM3MjRlMzE5MDIyN2I1OWVlYWFhMzA5NmYyZTA0MGJjN2M4In0sImxvYWQiOnsiYWNjb3VudHMiOlsiNzhlZjk2YjE2ZGE5YTU3OTZjNmU3NTY1N2M4N2IwMmNiNWIzY2E5NTM3NjUxOWYwZWQ0MzgxMjM3M2M1OTYzNiIsImRmMmExZGM3NTQ5ZTAxMGYxZTBmZDNjNTZhMWI5YmZkYmJlZDZkMjdiYzU1Y2IxZmFjZDI3NjQ4NzNkYmY4MmEiLCJhOGM1ZTc0NWEzNTliNWY5NGEzYjg5M2E2NTE2MzlkM2ViYjFlNzc3ZjlhOTI0ZGU1MzNmMjk0YzJmZDEwNzk2IiwiNzY4YTg2M2NhM2I4NTYzNDhmMThiNDRiZTE0NWUwMzA1MjE2YTc4YjU5OGM1YWI0NDE2ODZiNDg3NDM0ZjBlNyIsImU3ZGZlYTJjODY5YjU5ZTM2ZTI4MTE3MjQ0NTczZDZmM2JjODMxN2FkNzA5ZmYyNzliZGU5YzE4YjM3NjY4ZDIiLCI0MjM0OGY4YzlkMzljNzViMDdhZTJhMmRlNTI5MTYwZTM0ODQ1YmUzOTE4ZTlkZTUyN2M5NThhM2VjMGIxNWI4IiwiNjRkZGY1NWFjNjA0MTJkNWVhNTk4NTA1NmE0ZWQ3ZmJhOWE4MzUyNDg5YWYwOGI1ZmUwZWY3ODE4ODBjODUzOCIsIjc0ZGFmZmU3OWU5OWNjZDRlMGNkZWEwODRjNTAzZWQzYWNhNGYyYjkzMWJiNDA1MWY5YzBjMTQ1NzQ5ZDhmYTkiLCI0YTg0Y2RiN2RlYzBiZTI4Zjk3NmU2NjlmYTAxZWZkMzg5MTY2OTA2ZjMzNDFiZTc3NzMyZTJmM2IwZDE2MTkwIiwiM2RiODBhMTFkNzBmYmIwM2FlNDk5YzYxZmZjNzk2N2UzYjM2YTQyZjE0ZjI2NTliNDVjMGI3NmEwMGI4MDIwOSIsImMxNjUzMDhkYTlhOTlkODZlMTdmZTNlNTNlNGMzZDdmNjMwNGI5YzRkYjhhMGQxM2Y2N2I2MDNmNmUwMjJhYmMiLCIwY2Q2NWMzOTQ1NTAzMGY0MWIxOTA1Y2QxNjdiZGM0M2I0YjY4ODA0ODg0OGFmY2E5MTkwZDY5Nzk0MTAzMGY0IiwiODJlMTg1YTQ4MjVmYjgyNmExNDZkMTcxNjQ2YTExYzhlYmU2NzM2YzM5NjU4MzQ3ODJkYTBjYmE0Y2IzYWY3NyIsImUxNWRiYjMxYTI3ZWRiNmNjODRhNzY4MjNhZDdjNTZmMzk0ZGJlODNkMGUxMmNmYmFkOGQ1OTBmY2IxNDRlMDIiLCIxZGQ5MzVhNDA5ZmI5NDQyY2U0MjY2MzI0Y2EyOWFiNzk0MjMzZGZlZmRhYWJkZmQxNWUwOWExMjJkYjdmMWJlIiwiYzliYTU0Y2M2NzYxNzA2MjI1ZDUxMzQ4NjQxYTYxN2IxOTYzM2U1Mjg2NzQyODBmN2ZmYzc2ZTM2ZTExNWVmMyIsIjEyNGJjZTcwZDllODdlNzg2YzhkODAzZjcxYTc2MGIxZDc1NWVjZjNhNTVkMWQ5MDEzZjlkMDkyMGNiMjA2MzkiLCJlMzdlOGI5MDVmZTM3OGU4Njc4NDc3M2NkYWJjZDdiM2QwZTAxZjE2MmEyMjY5MjUyYjc4ZDNhOGNiZjkyYzE3IiwiOTI2YTdkZDY2NDE2MmIwNjZlOTNmM2RhMDRlOGVjZWVhODFjNmUxMmRlY2M3Zjg2YWM2YTVkMjFjMWNhNDk4ZSIsIjU1OTU1Mjk3YjhjYzg3NzhmMmMzZmI4Njk5YzQ3ZWJjOTNkNjExNjhmN2JlYmYyNThkOTc4YzZlMjljZmNlYmEiLCIwMjVmMWRjNWUwNjA0NjE2N2MyNGVkODU2YzVlMzBkOTIxZTdmNWI4MWEzOTMzMjRkMTA2NGFlNDk4ODIzNDcwIiwiOTU4MWZiYzY1ZDQ0ODZmZThmNzQwYWJkNmUyZDg1MTRmM2ViZWEwOTU0ZWUwNjlhZmIxNDNiM2M2ZTc4MmE2NyIsIjViZjQyYzg4NDMyNWE3Y2RkMzk1ZDM0MWE1YjhiODMyOGE1ZjZiYTRmODE1OWVlNzA0NjcyMDUyYzc4YjVhNmQiLCJmOTE3NTI1ODM5ODdiYjAyMWQwYzhhOTg4NmU4M2UyNTA4Y2Q4MzEyMzJjMjFiNGJiYWIxYThhODFkZjY5YzEyIiwiYTJjNjllYmYwNzBkYTFkODZiNDcyNGM5MmRkOWFkYzZjNWY4NTJmMTgwYTEyMWFhNTBhMzZiOGM2YWE1OTM0ZSIsIjViNjE2ZGE2MjkwOGE2NTk0MmRhOTlmZDdkNmNjMzA2ZTgwNDIzM2Q2ZDQ5ZDg0OTFhOTgwYjUxYmVlZDhiMDEiLCJjNDY1MDc0NGRjY2RlYjcyMmU5ZWY2ZWNiOTJiMTM3MjY1MWMwZmEyZWU2MDExNGJjYzllOGMzMGM3ZDI0NTZlIiwiNWY3ZTk2OThkNjJlNzllNTQ2ODI4MGQ4MDE0OWIyYzI3NDE5NTg0MzI3NWViNmQxNjcwNzVhOTBkMzI5Yjk1ZCIsImNjNWM2ZDJkZDY4Yzg2N2ZhYjJjYTBmODI0Y2ZkZmUxYzE4YmVlMjA4M2E4ZGE2MWQzOTVkOTM3MGVlMTA2MWMiLCJlNjdlODljNDZkZjkyNmE2ZmU4YWE2ODMwYzc5NTY4YTQ1OWE3YmE5OGNjNzUwZmUzODVjZmYxODkwM2MzMjY4IiwiYzE0MmY2NGQ1ZDJkOWRlMTdhNTg2MTg3NDAwYTAxZmZhZTBkZjUzMjEwZDFiOWQyNWY3MmFmMmEwMWJkNjUxMyIsIjk4MTBhMThhNmNkYTJkODFlNjgzZWVlNTEyYTVlMGJjODVhZGUyYWZiZWYwMWJjNTQyOWFmODNhNzc3NTg5Y2YiXX19
@@ -744,8 +741,8 @@ metadata:
     trellis.dev/group: load
     trellis.dev/role: load
   annotations:
-    trellis.dev/template: bff9f974f17838abf4ad0567333f8f7f
-    trellis.dev/intent: 09fd0aa6ea07b8cdcccfe2167364fe75
+    trellis.dev/template: 51475b3adc2c884ce2b18d1698608066
+    trellis.dev/intent: a2c96f4dc9cabba68adbf0804cd8812c
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -892,10 +889,10 @@ spec:
             name: quickstart--testnet
         - name: group
           configMap:
-            name: quickstart-load
+            name: quickstart-load.1dfa7b58c1
         - name: keys
           secret:
-            secretName: quickstart-load
+            secretName: quickstart-load.1dfa7b58c1
         - name: admin
           secret:
             secretName: quickstart--testnet

@@ -16,7 +16,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: ef541df9b1f22cbcb782b6753fab2216
+    trellis.dev/intent: 44a6951fe5c98d60c833fafaf7904742
 spec:
   podSelector:
     matchLabels:
@@ -55,8 +55,6 @@ spec:
           port: 8080
         - protocol: TCP
           port: 8081
-        - protocol: TCP
-          port: 7075
   egress:
     - to:
         - podSelector:
@@ -181,17 +179,16 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 3217893329959b52428f576cba65499c
+    trellis.dev/intent: 2c095aa3656a8928a3baa01081ce99fa
 type: Opaque
 data:
   adminToken: YS10b2tlbi1vZi10aGUtdGVzdA==
   admin.json: eyJhZG1pblRva2VuIjoiYS10b2tlbi1vZi10aGUtdGVzdCJ9
-  agentKey: NTIwMjMyZmRiZTIxOWUyZDMwZjkyNjg0NjhlMzhkM2EwOTFkZjY4NTdhZTU3NTk2NTc0OTg4ZGUzYjEwYzk5MQ==
 ---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: static-ring-miner
+  name: static-ring-miner.03b3609cf6
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-node
@@ -208,7 +205,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: c09f436ecb9a0b59ecd5b1552cabd161
+    trellis.dev/intent: a98fa3e782641981eb94b0cd681a65f6
 data:
   group.json: '{"group":"miner","role":"miner","region":"default","dataDir":"/var/lib/trellis","logLevel":"info","listen":{"host":"0.0.0.0","p2p":4001,"http":8080,"admin":8081},"network":{"stack":"gossipsub","bootstrap":[],"discovery":{"dht":false,"exchange":false},"limits":{"outbound":0,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}}}'
   static-ring-miner-0.json: '{"name":"miner-0","network":{"static":[{"name":"miner-1","peerId":"12D3KooWG4G6e1N4ktPcakR4CbmGQA4gDeRE6PTDicJCKTGvQrZs","addresses":["/dns/static-ring-miner-1.static-ring--nodes.lab.svc/tcp/4001/p2p/12D3KooWG4G6e1N4ktPcakR4CbmGQA4gDeRE6PTDicJCKTGvQrZs"]},{"name":"miner-7","peerId":"12D3KooWQfbWxymR1BHqPcfhGpb8ezoJY1G4pmQEAo5dTbnGfPHT","addresses":["/dns/static-ring-miner-7.static-ring--nodes.lab.svc/tcp/4001/p2p/12D3KooWQfbWxymR1BHqPcfhGpb8ezoJY1G4pmQEAo5dTbnGfPHT"]}]},"announce":"static-ring-miner-0.static-ring--nodes.lab.svc"}'
@@ -223,7 +220,7 @@ data:
 apiVersion: v1
 kind: Secret
 metadata:
-  name: static-ring-miner
+  name: static-ring-miner.03b3609cf6
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-node
@@ -240,7 +237,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 09630be52bfcdcd0222c15d9e80aef85
+    trellis.dev/intent: 23496ba4de13a437e47ccb189eae8c55
 type: Opaque
 data:
   static-ring-miner-0.json: eyJrZXlzIjp7Im5ldHdvcmsiOiIxMzhlZTQzYzAzZjM3Y2FjMzJhNmE3NTNlYzdjNzdhZjQxMTkyNDI2ZWUzOTc5OWZmOTA4NWQyYmFlMTMxZDY1IiwidmFsaWRhdG9yIjoiMzQ5NTFiOGFhYmZkNGMwMDdmODY3NjQ0ZGNkNTkwMWYxOTQ2NGVkMTQwYzgyMjhiYjFmNGU2ZDQ4M2I5MWI3NCJ9fQ==
@@ -266,8 +263,8 @@ metadata:
     trellis.dev/group: miner
     trellis.dev/role: miner
   annotations:
-    trellis.dev/template: e12ed2d61066b800fcdbd1451042efbe
-    trellis.dev/intent: 5e760997b8da90c44bc20c3fca4ffdaf
+    trellis.dev/template: 14216d9957e76c3e384bab225333afaa
+    trellis.dev/intent: be0b6205d11c381da3d23f22c497b8b1
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -414,10 +411,10 @@ spec:
             name: static-ring--testnet
         - name: group
           configMap:
-            name: static-ring-miner
+            name: static-ring-miner.03b3609cf6
         - name: keys
           secret:
-            secretName: static-ring-miner
+            secretName: static-ring-miner.03b3609cf6
         - name: admin
           secret:
             secretName: static-ring--testnet

@@ -16,7 +16,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 6bd406c6a9b859c7cc95e90507dee847
+    trellis.dev/intent: ab8e2b8d45835a916ac3bcce2fc46738
 spec:
   podSelector:
     matchLabels:
@@ -55,8 +55,6 @@ spec:
           port: 8080
         - protocol: TCP
           port: 8081
-        - protocol: TCP
-          port: 7075
   egress:
     - to:
         - podSelector:
@@ -219,17 +217,16 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 39477ad6168f732ec6e5bcdb93465207
+    trellis.dev/intent: 8dd0f1bdd3bc6f0361ddd1002053ff71
 type: Opaque
 data:
   adminToken: YS10b2tlbi1vZi10aGUtdGVzdA==
   admin.json: eyJhZG1pblRva2VuIjoiYS10b2tlbi1vZi10aGUtdGVzdCJ9
-  agentKey: NTIwMjMyZmRiZTIxOWUyZDMwZjkyNjg0NjhlMzhkM2EwOTFkZjY4NTdhZTU3NTk2NTc0OTg4ZGUzYjEwYzk5MQ==
 ---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: three-regions-boot
+  name: three-regions-boot.87043725c1
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-node
@@ -246,7 +243,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 4e139c08df6546da2d4b5670a9cce9e1
+    trellis.dev/intent: 18cba0a06ed18cb6766658c1377b7281
 data:
   group.json: '{"group":"boot","role":"bootstrap","dataDir":"/var/lib/trellis","logLevel":"warn","listen":{"host":"0.0.0.0","p2p":4001,"http":8080,"admin":8081},"network":{"stack":"gossipsub","static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}}}'
   three-regions-boot-0.json: '{"name":"boot-0","region":"frankfurt","network":{"bootstrap":[{"name":"boot-1","peerId":"12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY","addresses":["/dns/three-regions-boot-1.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY"]},{"name":"boot-2","peerId":"12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7","addresses":["/dns/three-regions-boot-2.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7"]}]},"announce":"three-regions-boot-0.three-regions--nodes.lab.svc"}'
@@ -256,7 +253,7 @@ data:
 apiVersion: v1
 kind: Secret
 metadata:
-  name: three-regions-boot
+  name: three-regions-boot.87043725c1
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-node
@@ -273,7 +270,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 4ae83a6f1016a90f2cc39113e557225d
+    trellis.dev/intent: 5bcf5b05f1bd399c7efede89e6a7da06
 type: Opaque
 data:
   three-regions-boot-0.json: eyJrZXlzIjp7Im5ldHdvcmsiOiIxMTZjY2EzNTBmNzQ3MjdiOWQ1NWQzZDU5NzNmNGJiNWRhODU5YzhlZjc3YjA0OGVkMjY2M2RhMWU5ZTllOGFmIn19
@@ -294,8 +291,8 @@ metadata:
     trellis.dev/group: boot
     trellis.dev/role: bootstrap
   annotations:
-    trellis.dev/template: 1acca4aac250d0225d5159fce7a805bd
-    trellis.dev/intent: a16d2bd54fbc2760c80d0a983a35a3bd
+    trellis.dev/template: add946a4db264b398e23f516f9565bcf
+    trellis.dev/intent: 17c7003a7e9d7e8d4e8d67bee7c51ed0
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -442,10 +439,10 @@ spec:
             name: three-regions--testnet
         - name: group
           configMap:
-            name: three-regions-boot
+            name: three-regions-boot.87043725c1
         - name: keys
           secret:
-            secretName: three-regions-boot
+            secretName: three-regions-boot.87043725c1
         - name: admin
           secret:
             secretName: three-regions--testnet
@@ -455,7 +452,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: three-regions-frankfurt
+  name: three-regions-frankfurt.be62a2515f
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-node
@@ -472,7 +469,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: ba069fa92763d99b5a7d943b5d684570
+    trellis.dev/intent: d2d47ec556fb7aaeb1da7d3edd1471da
 data:
   group.json: '{"group":"frankfurt","role":"miner","region":"frankfurt","dataDir":"/var/lib/trellis","logLevel":"warn","listen":{"host":"0.0.0.0","p2p":4001,"http":8080,"admin":8081},"network":{"stack":"gossipsub","bootstrap":[{"name":"boot-0","peerId":"12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3","addresses":["/dns/three-regions-boot-0.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3"]},{"name":"boot-1","peerId":"12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY","addresses":["/dns/three-regions-boot-1.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY"]},{"name":"boot-2","peerId":"12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7","addresses":["/dns/three-regions-boot-2.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7"]}],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}}}'
   three-regions-frankfurt-0.json: '{"name":"frankfurt-0","announce":"three-regions-frankfurt-0.three-regions--nodes.lab.svc"}'
@@ -482,7 +479,7 @@ data:
 apiVersion: v1
 kind: Secret
 metadata:
-  name: three-regions-frankfurt
+  name: three-regions-frankfurt.be62a2515f
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-node
@@ -499,7 +496,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: e011a3d7c1d5edee3db0c3b8807f631f
+    trellis.dev/intent: 5c91bc1fea1b49fe1ffc4c63589c7f75
 type: Opaque
 data:
   three-regions-frankfurt-0.json: eyJrZXlzIjp7Im5ldHdvcmsiOiI3MGFlNWE4ZDY3NmQxNTQ1ODkxOWRlYzJmNzljODc5Yzc1ZDVhODA4MTkzYTRmM2YxNjkwOWZjNzk5YWQxZDg1IiwidmFsaWRhdG9yIjoiZDAwYzBlNGM4OTMzNGY1ZjQyNzM3OGIyYmFjODVmOWI3NTA0NGQ0M2ZhNGQwNWE1ZGQ0NDlhZWFmN2Q3MDY3NyJ9fQ==
@@ -520,8 +517,8 @@ metadata:
     trellis.dev/group: frankfurt
     trellis.dev/role: miner
   annotations:
-    trellis.dev/template: 35ac4aab5c245c59348cd9278cc02806
-    trellis.dev/intent: 7706ffb90da804d7378891e13af24272
+    trellis.dev/template: 0e939277d71c6c92251654a1472c935c
+    trellis.dev/intent: 85fd341328a99398e5d89fce19fee936
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -668,10 +665,10 @@ spec:
             name: three-regions--testnet
         - name: group
           configMap:
-            name: three-regions-frankfurt
+            name: three-regions-frankfurt.be62a2515f
         - name: keys
           secret:
-            secretName: three-regions-frankfurt
+            secretName: three-regions-frankfurt.be62a2515f
         - name: admin
           secret:
             secretName: three-regions--testnet
@@ -681,7 +678,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: three-regions-virginia
+  name: three-regions-virginia.0c7af243d5
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-node
@@ -698,7 +695,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 07422e96a952eb2d08d76b7782abff62
+    trellis.dev/intent: 0657a73ac05bffc72b952347a138f32c
 data:
   group.json: '{"group":"virginia","role":"miner","region":"virginia","dataDir":"/var/lib/trellis","logLevel":"warn","listen":{"host":"0.0.0.0","p2p":4001,"http":8080,"admin":8081},"network":{"stack":"gossipsub","bootstrap":[{"name":"boot-0","peerId":"12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3","addresses":["/dns/three-regions-boot-0.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3"]},{"name":"boot-1","peerId":"12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY","addresses":["/dns/three-regions-boot-1.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY"]},{"name":"boot-2","peerId":"12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7","addresses":["/dns/three-regions-boot-2.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7"]}],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}}}'
   three-regions-virginia-0.json: '{"name":"virginia-0","announce":"three-regions-virginia-0.three-regions--nodes.lab.svc"}'
@@ -707,7 +704,7 @@ data:
 apiVersion: v1
 kind: Secret
 metadata:
-  name: three-regions-virginia
+  name: three-regions-virginia.0c7af243d5
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-node
@@ -724,7 +721,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 47ad90f17ce0a686bc6239644196f77b
+    trellis.dev/intent: dc0dd1327b3add30616a4ba005618d74
 type: Opaque
 data:
   three-regions-virginia-0.json: eyJrZXlzIjp7Im5ldHdvcmsiOiJiMWYzODI0MTI0MWE2NTNkNTg1NmFmNjRjNGFjMjQwNGUwY2ExNGZkNjA3MmZjNzY1MDczNGU2ZmY2ZWM5ODAxIiwidmFsaWRhdG9yIjoiYTMzMzE0NzFmYjFhMWQ0ZjkwYmZlMDRlNDFjM2U0MTY4M2VkZGNkMWQzYjI3YmRjYWZhZDIwYmY3MDg1ODQ4MiJ9fQ==
@@ -744,8 +741,8 @@ metadata:
     trellis.dev/group: virginia
     trellis.dev/role: miner
   annotations:
-    trellis.dev/template: 077211fead5ac8b7a90add0391f3a556
-    trellis.dev/intent: 1e9d0cfb76b325839a317f55c20dc099
+    trellis.dev/template: 6a15d54fecf601d43029e346c5af103c
+    trellis.dev/intent: 590fe6b177c2020a0c3ab1bf64a495dc
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -892,10 +889,10 @@ spec:
             name: three-regions--testnet
         - name: group
           configMap:
-            name: three-regions-virginia
+            name: three-regions-virginia.0c7af243d5
         - name: keys
           secret:
-            secretName: three-regions-virginia
+            secretName: three-regions-virginia.0c7af243d5
         - name: admin
           secret:
             secretName: three-regions--testnet
@@ -905,7 +902,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: three-regions-far
+  name: three-regions-far.6082aee2e7
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-node
@@ -922,7 +919,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: ffa6cca6d425fc2c6b4bc5fe426ff276
+    trellis.dev/intent: 8250ed9a52fac571ec24a52542bad23f
 data:
   group.json: '{"name":"far-0","group":"far","role":"full","region":"reykjavik","dataDir":"/var/lib/trellis","logLevel":"warn","listen":{"host":"0.0.0.0","p2p":4001,"http":8080,"admin":8081},"network":{"stack":"gossipsub","bootstrap":[{"name":"boot-0","peerId":"12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3","addresses":["/dns/three-regions-boot-0.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3"]},{"name":"boot-1","peerId":"12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY","addresses":["/dns/three-regions-boot-1.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY"]},{"name":"boot-2","peerId":"12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7","addresses":["/dns/three-regions-boot-2.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7"]}],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}},"announce":"three-regions-far-0.three-regions--nodes.lab.svc"}'
   three-regions-far-0.json: "{}"
@@ -930,7 +927,7 @@ data:
 apiVersion: v1
 kind: Secret
 metadata:
-  name: three-regions-far
+  name: three-regions-far.6082aee2e7
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-node
@@ -947,7 +944,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: c4485fd380523bdd7ce418ff25f80a77
+    trellis.dev/intent: acaf3540adc84b52bb6a208974b5fe26
 type: Opaque
 data:
   three-regions-far-0.json: eyJrZXlzIjp7Im5ldHdvcmsiOiJkZmM0ODc2M2IzYjgyNDA2NjhlMTZlYjY4OTM5ODg2YTA0NTEwYmQxYWE1NDgxMTcxNGM1YWE0OWY4YzU4ZTI3In19
@@ -966,8 +963,8 @@ metadata:
     trellis.dev/group: far
     trellis.dev/role: full
   annotations:
-    trellis.dev/template: 96de535fe4289e0812b599000fb1da7f
-    trellis.dev/intent: 200b3293b02d727c3ee89fa013098c25
+    trellis.dev/template: e5e8dc4bc47cfa9f4bb77c3679aab478
+    trellis.dev/intent: 28a6822c67b420d19951484d244b221b
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -1114,10 +1111,10 @@ spec:
             name: three-regions--testnet
         - name: group
           configMap:
-            name: three-regions-far
+            name: three-regions-far.6082aee2e7
         - name: keys
           secret:
-            secretName: three-regions-far
+            secretName: three-regions-far.6082aee2e7
         - name: admin
           secret:
             secretName: three-regions--testnet
@@ -1127,7 +1124,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: three-regions-load
+  name: three-regions-load.2e291f46f1
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-node
@@ -1144,7 +1141,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 98d4736828ac3c87386ee6913fed7f9e
+    trellis.dev/intent: 41ec40a856ffec0996094d448a6bb907
 data:
   group.json: '{"group":"load","role":"load","dataDir":"/var/lib/trellis","logLevel":"warn","listen":{"host":"0.0.0.0","p2p":4001,"http":8080,"admin":8081},"network":{"stack":"gossipsub","bootstrap":[{"name":"boot-0","peerId":"12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3","addresses":["/dns/three-regions-boot-0.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3"]},{"name":"boot-1","peerId":"12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY","addresses":["/dns/three-regions-boot-1.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY"]},{"name":"boot-2","peerId":"12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7","addresses":["/dns/three-regions-boot-2.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7"]}],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}},"load":{"rate":10,"payloadBytes":128}}'
   three-regions-load-0.json: '{"name":"load-0","region":"frankfurt","announce":"three-regions-load-0.three-regions--nodes.lab.svc"}'
@@ -1154,7 +1151,7 @@ data:
 apiVersion: v1
 kind: Secret
 metadata:
-  name: three-regions-load
+  name: three-regions-load.2e291f46f1
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-node
@@ -1171,7 +1168,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 04f50af76c168db611c4fb4f7e4d3b95
+    trellis.dev/intent: b9d98efe30449d41569eea567b745902
 type: Opaque
 data:
   three-regions-load-0.json: eyJrZXlzIjp7Im5ldHdvcmsiOiI0Yzk3ZTJmMjgwZDhjODJlYzNmY2IyMWJjOTZlZTgzOTIzYTJlOWNhMWJjMDA3MDgyNmEwYjA0YjljOTJkNTdhIn0sImxvYWQiOnsiYWNjb3VudHMiOlsiY2IzYTQ1Mzk4YjQ1ZTRkZDE3M2IxNzQ1NDVkNDY3MjZjZDAxOWE3ZTkyYThmYzUxNTIxYzhmYzNmNmIzYTI1MCIsImFkNDllMjg3NjY0ZjQzZjg0MjUwODgxNGY3NjNiNDNiMjYyMjE3Y2U0MmVjZWMwNDdmODRiNzNjYzY3ZGEwZTYiLCJiNDExM2ZhMmNhYTU2YTI3MWRjMDhiNzdiOTNkNWMwMzE2Zjc2MDE0ZGIyNWYyMzg5NGE0OGJiN2E4ODM1OGYyIiwiMDViOWM5M2NhMWNlNDFiODgzY2YxNzk2NTc4MDlhODZmOGNmNmVlYWViY2Q4ZGQ2OTMwMjZlZTAwODQwZmNjMCIsImY2MzdhOWY0MTdmMzhhMDhmNzZlMTA1YzFmOWU4ZjNhZWMwYTNkYjk0MzE4MDhjNGJkMmUwOTE2OGU2MDM5ZWIiLCJkNGY4M2FhMTcyYTU2OWM4ZWQ3N2FkMmY3ODMwZDc4MjdmMTM4M2ViZjQwM2E2ODgyMmFiZDhjOWIyZTMzNTk4IiwiYWE4YzQ2ODQzMDBjY2UwMDM5ZWE2NjRkZDA1MDRhODE5OWQ2MmU5ZDA5NzEzMmNjN2YyMWZjNTczYjliZDQyMCIsImMzZjExYjdkZjFhODc4YzkxMmNiMzNjY2RmZWE3MDg3ZTk3OGRiN2E3ODBiMDQwMjljZTQzOWQyZDNhN2IyMmQiLCIxMTg0MGJjNzAwOTM2NWE3OTIxYzYxYzhiNDMwNzEwZDQxODAyZjg3ZTJjYTlkOTIwOGI3M2E4MDg3MDc0ZDRmIiwiNWZhOWZhMzBjOWFhZWY2NjhlNWVjYWNmZDQ3OGI0OWNjNmI3MGFkZTI4NjUwOTk5ZGJkODgxMWNkYTVmN2MwNCIsIjcyNDA2MDliMDJhM2QwMTVkMGFhYTI3NjgwMTUxNTJhZjQ4NGIzMDYzYWMzMjIwNmU5Mzg4ZGI4YTYyOTU3YTkiLCI3ZDkyNzIxOWUyMTEwODdmYjFjZDI3NWRhMDQ0ZWFiNjZkYTBjMGU5NjlkNTVlNjNkZjc4ZTc1NWViZWMzNDIwIiwiMjBiNThhZjExMmI2ZDAyYmMwZTA1M2JmMGZkZjJiZGVhZjlmYzA3NzI2ZDVmNDM0YzVkNGViYjliYTFlMWU4NyIsIjk5ZmQzODRlN2U3OTE4YzlkMjU2ZTMwOGQ5N2NhZjJjZWQ3ZTVlNjBjOTVlMDlhMDY2OGM5NWYyYTFjZjdiNTUiLCJjZTZmYWM3NGEzNjQxYzY2NzgzMTVhMTcxNWE3MmMzMjA1OTBhZTViYjM5ZDYyYmZhMzg0ZDM0NWMwNjhkYTYyIiwiNDdkNDI2YTVlODFkMmViMjE0OWRhMWQ4YjRlYmRiYWQ3NzA4MWQyOGE3NWM5NjI4YTRkOWZmYjJjZjlhYTQyZSIsIjU4NzI4YjUyOTg2MWZmZDU4YmQ4ZGQxODA1OTRmOTcyYjM1OTQ0MWZjMzYyNzcyNjQ5NzdjNDlkZTdlZjExNTciLCIxNDIxNzk2MWEwYjgyMTgxMWVhMjk0NmM1ZDJiMTM5NGRhNzU1NzQzODJjNDJiYmZmNzk1NDhjNzgxNWRlMmRhIiwiNDU2YTg2MTdjMTI2OWEzMWMzYWJjNTFjMTBhZDczNzY3YmQ0OGE2OTY0NDlkMDMzNGRhOTJlM2M0MWNmNDRjNyIsImI4ZWE4NjY5NmZhNDBmMTU2MGM4OTMwM2JlNzI4ZGNmYmY1YmM2YzYyNjU5OGNlMWJiMWNjNzM5ZTU5YTM0ZTciLCIxZmQzYTE2YWNiYTMyYWJhYTFhOWI3Y2FmNWE0NGExYWM4ODk3NjBmY2VjMWIyODNhYzhlOTI1Y2JhOGJhNWMzIiwiN2YzY2MzODQ2NDMwM2ZkNjAxMDUwYTJjNzBkNzM4NzY3MWM1M2JhYzRjMTE0ZGI1OWVlZTMwN2VmMDM2ZDcxMSIsIjQwODlkYjczMTBhMTNmODU0ODU5MTgzNDUwNjZiMDdkYjYwNjg3ZWZlYjExYjVlMzU2ZWNhZDVhMWVkOWYyYWMiLCJjM2UyMjY2MzRlNWZlMWM1ZWQxNmZkOTAyMmM4YjljNThjM2NjNzQ2NzQ5NWI2NmM0ZDU4MmE4Yzg1YjhkMDgwIiwiMjdiMmZjNGVjZTMwNTlkM2I2NGNlMjM0NGI5NzEzYmRkZjA4NjZlZjI3MWI1MWVhNTY0YWJkODI5N2MyNGVmNSIsIjEwMzE2NzU5YzUwYmIzMzQ5NDdjNzgyYjVkNTdhZTk2ZGY0ODY3YjY5MGU0YjEwYTRkZWY0NTUyZjBkNDJmMmIiLCI0ZTE0ZDg5ZDFhODQ4YWEyNmFlNDNhMjMzN2EwOTQ2MTlkNTdlZTg5ZmIzMzhkNWNjNjdhMDQwMzAyYTAzY2RmIiwiZDA2MjFlMDg3YzAwMGUzZjRkYmExZGY3NTMwOTY0M2MxYTg1YzIwZGMwMjNkNjgwMWIyMDkzYjM4ZDNmZDdkYyIsIjFmMjg3MDIyMTY0MzgzYmQ1N2IzYzExZjI2OTkzYTU5MzE3MDZlYzkyODUyMzVjYzJjYmM4ZjZiZTc0YTNiNWQiLCJiNTIyYmNlODM2ZWZjZjA4NWM5NGNkOWI3NjM3OWNlMTA1YTJiNjQ3OWQ1MTczZjFiY2U4MTk0Zjc0ODAzOTVhIiwiNzAzNWE3NjUxMTQ5YzVhMGIwZGE2YzRhMzUzNTg0YjYxNmNmMTJkOTYzOTRjYjJkMmNkMGQxZjhkNTM0MDhmYiIsIjQ4OGRhOTYwOGE0OGQ5ZjZhZGI3ZTVjMDdlMTgzNTI1MjY5M2IxYWU0MWM4ODZkNGI3N2VkNmJmNTRiZWRlZjciLCI0MWUwMzhlNDI1M2U5M2ViM2M4NmRlYTliMGI3YzVkMjI1MzdjY2FlM2Q3ZmM4OWE1MDEyNzljZGY2YmMxODhjIiwiZTYzYjg3ZmRlMTU4OTdhOTdlMWJiNmEwNzJmODc2ZDA0ODQzZDVkZjQ4YTk3NDVhYTllMmYyMTQ1OWQzYjg3NCIsIjdjZWU3YjYyMDM5ZjU2MzU2ZmJiMzdmOWRmMzAzNzBmYjdhYTkwOWI1YmExOTcwZTllZGJjMjNlNTgwOWZhYzciLCJjNDNjNzJhYTc2ZTliZTEzMzA0ZTU5YTZiYmY3ZDc4Yzc4ZTFkNjdmNzc1ZGZiYzgxNGZlMzllNGUwMWUzNTZiIiwiMjdkMDhlYmZiYjVjYjIzNWM5MGNhMTA2YTdlNTk4YjU1NTYwNjM5ZmQwYjUzMDFhMTdkYjA5NGJjMWFkYWUzNSIsImMwZjM5NGMxZWQ2Njg3MWYxNWZjY2ZmNDUwZTY0ODQ5NTM4ZWE3ZDRiM2Q3OTY1ODYyNjY3NGE3YTFhMjNlM2YiLCI4ZDBhMGE0ZTliMWMxNDUyZDIxMmQ0MjAxOWY2ODlkNmEzOTUwZDczN2ViMDQ4NDNkMWU1MzJhNDQxYzVjZTIwIiwiMzY4MjcxMGVlMzQyODY1NTk4NTQ0NTgzMjg3MzE0MGM5NDA5NjdhMzc4Y2RlNmNiYWY4MmE1NzAxMDk3MzNiNCIsIjc4NjBjYzVkNDcxYjc4NjBkMGI3NGI5NDI3YTdkM2FlNDgxOWFhYWY5ODNmODg5ZDVhMGU2ZmIzNmM2ZmI5YTIiLCJkMjhhNmMzNzA2MjhkZmI4YTczMjAyOWNlNGM3NDhjNDU3M2QyYzEzMTQ5ZTk5MGY5ZmZjODY1ZDAwMWQyNDZkIiwiM2IwYzQ4MjFmNDViNjQ1MmIyNmExNTk4YWRkNDI3MGNhYmEyOTFhOGFlMTdhZTlmNjJjNmVlMDZlMWM2ZTU4MyIsImRiMDA2Mjk3ODEwMTY3YjA2ZDA2NGUwNWY5ZjQ3Mjk2Y2I5MDQzNDk1Zjc3YTU3N2QxNjM3MDdhZmFhM2FjNGQiLCI2Y2VmYzg5OWY5ZWJiZTgzNzhhNDg2YjVmMzRlZDhjYmRkNGUwNGNkZTExNDA5N2UzMTE1NjE5MDg4MTRmMDg1IiwiNWY4YWEwYzg3ZTM2M2RhYmE5M2VkNjIzM2VlNTZiZTFmMGUyMmViYjAwNzUwNDU2OTllMGE5YzA4MGM3ZjFiOCIsIjJiOGUyMDI5ZGExMGJkMDM1NzgwZmEzYWVkMzA5ZDdkMjFhM2I3M2Y5ZmE5MWJlZGJkY2UzYzc1N2M2NjhjZDIiLCI3YTBkZTM2ZmIwODA0NzA5YTNmZmM0ODE2YTQ3ZTdkYjU0YTBlNjIzY2VlMDE4OTg1MGFjMjAyYTdhYzU4ZjVjIiwiMTYyOTIzMmU0Y2I3OTFjMWQ2YTFhYmI0MmE2ZWI3NjJkMDFkNjg2Zjc2ODY4ZjA2Njc2ZWViMjM2N2ZlMzk2MiIsImVkMTBiMzU4ZWMzZTYxM2Q1ZGIxYzZlMWFkNzczNGUxMmRkOTE4N2JjZWY2NTYyMTc2ODY4ODNjNGFkZjI2MDAiLCIyNTk1MTFiMzM1YWViYzMyNzE4ODk4YzVhYzM5ODQ0ZDk5YWZjZmJlN2ZjNzY4NDg2Njk0M2VhNjYyYjUxNWI3IiwiMzJiOTE0YmRiMmZiYTk4ZjBlMDUwYzhlMGU5NmNhNGFhMGZlOTBmYzQ4MmU2ODUyYTRkOWUyNTA3MGUxOGZlMCIsImY0MDI3YmI0N2NjMTM5YThhY2Q0ZDhkMTgxNGUyOWI1MzRkNWJkOTQyNGMzYmVjMWYxOTMyZjQ4NWRlMWM4NDIiLCJhMzQyOWNlYTZmODUxOGU1MmZiNjFmM2I4NzYxZGU5NjZiOTYwYWQ4OGZlNGU1OTA4YTQ2Y2VlZDcxOGVlYmY5IiwiMDkyMGVlOWI3NzlmNDI5OWI3N2JjZDdiYzk5MTY2Mjk4NWJhMjk3OWExZDQxNDI1NThiZmMxMjAxOTg0M2U4MSIsIjQzYTNkNzNlMTVhYTViYjAwMjEyMzI5MThjYjZjYzljYmMzOTQ5ZmMyOGZhNWNhNWFjYTcwYTM5NzcxYTkwMDYiLCJkYWMzMTVlZmRkMzEyYjk3ZWE0MDc1NmI5MGY4ZTNhZmZkZTYwY2FkN2Y3YjYxMTIzNWQxOGNhNWI5MzQ5YTNmIiwiMDY4ZTQwZTg4Mjk0ZDIwZjgyZjZjNjBlMzBjZWIyOGUxMGMxNjUxOTY3OWUxNjA3YmNhMDU5MzdhMGU4MTQxNyIsIjIyYzNkNDFiYTlmZjVkOGM5MDE0Zjc5MDkzZDU5NGI5MmYyYzhkNzc5MDcxZjQ3MWE0MjNkYWJjOWQwMDAxZjMiLCI0YzlmZmQ5YjEzZDk2OTY4ZjY1NTY5MDhlMmNmNWZhMmNhMDUyZTg2MzkxYTc0OGJmOTY1M2U4OGFhMDg4NDk2IiwiOGEyNWYxOTAzZjFhZGNmMGUzZDhhNDg2ZTVlOWE0Yjg1ZWRiNDJmM2I3NjI0ZjMzZjIwYjA0NGY2MDU0YzgzOCIsIjEzOTZkZDM3MjViMWQzOWQ2YWUwNTZjOWY0YzMxMmM1YzAxNjM0ZDE1MzFiMzc2NjEzMmU3MzcxZTRjYzU2YWMiLCJhZDEwNmNmN2JkMTM4ZDJkMDNmN2YwZDUzYzM2ZWNlYTNhMzQ5NzEwNzIxZjFmZTlmZmQzNGIyZDM1OTVlNTRmIiwiNTRmZjQ5ZjNhMWQzMjg4MjM5YTc3ZmVhYzEwYWFhMzA5MGRmOGY0MTZmYmIwMGFhZWJhOTYwYzdiYWMwMzAwYSJdfX0=
@@ -1192,8 +1189,8 @@ metadata:
     trellis.dev/group: load
     trellis.dev/role: load
   annotations:
-    trellis.dev/template: bce3a28166e7da925f06796c6ef909c1
-    trellis.dev/intent: ddccfa5348ea3dcddeb0fdfa12382ba3
+    trellis.dev/template: 2f55feb3ed40145c7ac6b86c7884305c
+    trellis.dev/intent: e7a2359ef96d7b1585961ac399706edb
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -1340,10 +1337,10 @@ spec:
             name: three-regions--testnet
         - name: group
           configMap:
-            name: three-regions-load
+            name: three-regions-load.2e291f46f1
         - name: keys
           secret:
-            secretName: three-regions-load
+            secretName: three-regions-load.2e291f46f1
         - name: admin
           secret:
             secretName: three-regions--testnet

@@ -83,19 +83,6 @@ metadata:
 data:
   config.json: |
     {
-      "agent": {
-        "image": "trellis-agent:0.1.0",
-        "imagePullPolicy": "IfNotPresent",
-        "resources": {
-          "limits": {
-            "memory": "256Mi"
-          },
-          "requests": {
-            "cpu": "10m",
-            "memory": "64Mi"
-          }
-        }
-      },
       "concurrency": 4,
       "lease": "trellis-operator",
       "listen": {
@@ -564,7 +551,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # The operator reads its configuration only at start: a change must replace the pod.
-        checksum/configuration: 30a0073e424022db1923d013892fe41fbbc736f89051e4cb57a60df698a7db49
+        checksum/configuration: 498ef9fb566b9c5aefc9cf3312378240ad9b946cd21069dc60c7a76dd37cea98
         example.org/scrape: "no"
     spec:
       serviceAccountName: trellis-operator
@@ -706,6 +693,46 @@ spec:
       reason: Forbidden
       message: 'steps, checks and probes run as pods with the keys of the testnet: remove them, or ask for the permission to get secrets in this namespace'
 ---
+# Source: trellis/templates/without-agents.yaml
+# Refuses a client that needs UDP when its Testnet is created, so that a dry run shows it. The operator has the complete rule
+# (operator/build/connections.ts), and reports the other cases in the status.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: trellis-without-agents
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+    team: protocol
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [trellis.dev]
+        apiVersions: ['*']
+        operations: [CREATE]
+        resources: [testnets]
+  variables:
+    - name: spec
+      expression: dyn(object.spec)
+    - name: overUdp
+      expression: >-
+        variables.spec.groups.filter(group,
+          (group.role == 'bootstrap' && variables.spec.?chain.?execution.orValue('') == 'geth') ||
+          group.?client.?exec.?ports.orValue({}).exists(port, string(group.client.exec.ports[port]).endsWith('/udp')) ||
+          (variables.spec.?chain.?protocol.orValue('') in ['cometbft', 'cosmos'] &&
+            group.?client.?files.orValue({}).exists(path, path == 'config/config.toml' && type(group.client.files[path]) == map &&
+              group.client.files[path].?p2p.?libp2p.?enabled.orValue(false) == true)))
+  validations:
+    - expression: size(variables.overUdp) == 0
+      messageExpression: >-
+        'the client of group ' + string(variables.overUdp[0].name) + ' needs UDP, but pods connect through relays, which carry only TCP, because the
+        cluster has no net agents: have an administrator install them with `trellis install --agents`, or with `agent.enabled` of the chart'
+---
 # Source: trellis/templates/commands.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -721,6 +748,23 @@ metadata:
     team: protocol
 spec:
   policyName: trellis-commands
+  validationActions: [Deny]
+---
+# Source: trellis/templates/without-agents.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: trellis-without-agents
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+    team: protocol
+spec:
+  policyName: trellis-without-agents
   validationActions: [Deny]
 ---
 # Source: trellis/templates/tests/testnet.yaml

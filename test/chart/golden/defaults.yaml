@@ -58,19 +58,6 @@ metadata:
 data:
   config.json: |
     {
-      "agent": {
-        "image": "trellis-agent:0.1.0",
-        "imagePullPolicy": "IfNotPresent",
-        "resources": {
-          "limits": {
-            "memory": "256Mi"
-          },
-          "requests": {
-            "cpu": "10m",
-            "memory": "64Mi"
-          }
-        }
-      },
       "concurrency": 4,
       "lease": "trellis-operator",
       "listen": {
@@ -516,7 +503,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # The operator reads its configuration only at start: a change must replace the pod.
-        checksum/configuration: e4632887e57c621e32d168379feb269dd2f25a8631ab57eec3ed34b59bf4bfae
+        checksum/configuration: ecec0560eebeecaadca1e51efde2d5b9b2a3d5c780996ab577b2398883d17551
     spec:
       serviceAccountName: trellis-operator
       automountServiceAccountToken: true
@@ -631,6 +618,45 @@ spec:
       reason: Forbidden
       message: 'steps, checks and probes run as pods with the keys of the testnet: remove them, or ask for the permission to get secrets in this namespace'
 ---
+# Source: trellis/templates/without-agents.yaml
+# Refuses a client that needs UDP when its Testnet is created, so that a dry run shows it. The operator has the complete rule
+# (operator/build/connections.ts), and reports the other cases in the status.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: trellis-without-agents
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [trellis.dev]
+        apiVersions: ['*']
+        operations: [CREATE]
+        resources: [testnets]
+  variables:
+    - name: spec
+      expression: dyn(object.spec)
+    - name: overUdp
+      expression: >-
+        variables.spec.groups.filter(group,
+          (group.role == 'bootstrap' && variables.spec.?chain.?execution.orValue('') == 'geth') ||
+          group.?client.?exec.?ports.orValue({}).exists(port, string(group.client.exec.ports[port]).endsWith('/udp')) ||
+          (variables.spec.?chain.?protocol.orValue('') in ['cometbft', 'cosmos'] &&
+            group.?client.?files.orValue({}).exists(path, path == 'config/config.toml' && type(group.client.files[path]) == map &&
+              group.client.files[path].?p2p.?libp2p.?enabled.orValue(false) == true)))
+  validations:
+    - expression: size(variables.overUdp) == 0
+      messageExpression: >-
+        'the client of group ' + string(variables.overUdp[0].name) + ' needs UDP, but pods connect through relays, which carry only TCP, because the
+        cluster has no net agents: have an administrator install them with `trellis install --agents`, or with `agent.enabled` of the chart'
+---
 # Source: trellis/templates/commands.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -645,6 +671,22 @@ metadata:
     helm.sh/chart: trellis-0.1.0
 spec:
   policyName: trellis-commands
+  validationActions: [Deny]
+---
+# Source: trellis/templates/without-agents.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: trellis-without-agents
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+spec:
+  policyName: trellis-without-agents
   validationActions: [Deny]
 ---
 # Source: trellis/templates/tests/testnet.yaml

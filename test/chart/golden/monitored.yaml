@@ -58,19 +58,6 @@ metadata:
 data:
   config.json: |
     {
-      "agent": {
-        "image": "trellis-agent:0.1.0",
-        "imagePullPolicy": "IfNotPresent",
-        "resources": {
-          "limits": {
-            "memory": "256Mi"
-          },
-          "requests": {
-            "cpu": "10m",
-            "memory": "64Mi"
-          }
-        }
-      },
       "concurrency": 4,
       "lease": "trellis-operator",
       "listen": {
@@ -548,7 +535,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # The operator reads its configuration only at start: a change must replace the pod.
-        checksum/configuration: 3d17cb60ee0d1ed4d15b1f9c60a46af75dfd581c9a88abd49446fd4ec41610b2
+        checksum/configuration: 08dde54afe25ec4094cc83953304847e9dc98715849f13147a69f2186af1cff1
     spec:
       serviceAccountName: trellis-operator
       automountServiceAccountToken: true
@@ -659,43 +646,6 @@ spec:
       app.kubernetes.io/name: trellis-node
   podMetricsEndpoints:
     - port: http
-      interval: 5s
-      honorLabels: true
-      relabelings:
-        - sourceLabels: [__meta_kubernetes_pod_label_trellis_dev_testnet]
-          targetLabel: testnet
-        - sourceLabels: [__meta_kubernetes_pod_label_trellis_dev_group]
-          targetLabel: group
-        - sourceLabels: [__meta_kubernetes_pod_name]
-          regex: '.*-([0-9]+)'
-          targetLabel: __tmp_index
-        - sourceLabels: [__meta_kubernetes_pod_label_trellis_dev_group, __tmp_index]
-          separator: '-'
-          targetLabel: node
----
-# Source: trellis/templates/pod-monitors.yaml
-apiVersion: monitoring.coreos.com/v1
-kind: PodMonitor
-metadata:
-  name: trellis-agents
-  namespace: trellis-system
-  labels:
-    app.kubernetes.io/name: trellis-operator
-    app.kubernetes.io/instance: trellis
-    app.kubernetes.io/version: "0.1.0"
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/part-of: trellis
-    helm.sh/chart: trellis-0.1.0
-    release: prometheus
-spec:
-  namespaceSelector:
-    any: true
-  selector:
-    matchLabels:
-      app.kubernetes.io/managed-by: trellis-operator
-      app.kubernetes.io/name: trellis-node
-  podMetricsEndpoints:
-    - port: net-agent
       interval: 5s
       honorLabels: true
       relabelings:
@@ -986,6 +936,45 @@ spec:
       reason: Forbidden
       message: 'steps, checks and probes run as pods with the keys of the testnet: remove them, or ask for the permission to get secrets in this namespace'
 ---
+# Source: trellis/templates/without-agents.yaml
+# Refuses a client that needs UDP when its Testnet is created, so that a dry run shows it. The operator has the complete rule
+# (operator/build/connections.ts), and reports the other cases in the status.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: trellis-without-agents
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [trellis.dev]
+        apiVersions: ['*']
+        operations: [CREATE]
+        resources: [testnets]
+  variables:
+    - name: spec
+      expression: dyn(object.spec)
+    - name: overUdp
+      expression: >-
+        variables.spec.groups.filter(group,
+          (group.role == 'bootstrap' && variables.spec.?chain.?execution.orValue('') == 'geth') ||
+          group.?client.?exec.?ports.orValue({}).exists(port, string(group.client.exec.ports[port]).endsWith('/udp')) ||
+          (variables.spec.?chain.?protocol.orValue('') in ['cometbft', 'cosmos'] &&
+            group.?client.?files.orValue({}).exists(path, path == 'config/config.toml' && type(group.client.files[path]) == map &&
+              group.client.files[path].?p2p.?libp2p.?enabled.orValue(false) == true)))
+  validations:
+    - expression: size(variables.overUdp) == 0
+      messageExpression: >-
+        'the client of group ' + string(variables.overUdp[0].name) + ' needs UDP, but pods connect through relays, which carry only TCP, because the
+        cluster has no net agents: have an administrator install them with `trellis install --agents`, or with `agent.enabled` of the chart'
+---
 # Source: trellis/templates/commands.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -1000,6 +989,22 @@ metadata:
     helm.sh/chart: trellis-0.1.0
 spec:
   policyName: trellis-commands
+  validationActions: [Deny]
+---
+# Source: trellis/templates/without-agents.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: trellis-without-agents
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+spec:
+  policyName: trellis-without-agents
   validationActions: [Deny]
 ---
 # Source: trellis/templates/tests/testnet.yaml

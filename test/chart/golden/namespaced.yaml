@@ -58,19 +58,6 @@ metadata:
 data:
   config.json: |
     {
-      "agent": {
-        "image": "trellis-agent:0.1.0",
-        "imagePullPolicy": "IfNotPresent",
-        "resources": {
-          "limits": {
-            "memory": "256Mi"
-          },
-          "requests": {
-            "cpu": "10m",
-            "memory": "64Mi"
-          }
-        }
-      },
       "concurrency": 4,
       "lease": "trellis-operator",
       "listen": {
@@ -496,7 +483,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # The operator reads its configuration only at start: a change must replace the pod.
-        checksum/configuration: 3108bfde427722a6768544ba9f1366119f3137b38c54f489969f85c720a9344f
+        checksum/configuration: 06c7a1840b68ff8e9b844c7461ce82dd49fb37378096f97d471cc02ce96d42c5
     spec:
       serviceAccountName: trellis-operator
       automountServiceAccountToken: true

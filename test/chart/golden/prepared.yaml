@@ -15,19 +15,6 @@ metadata:
 data:
   config.json: |
     {
-      "agent": {
-        "image": "trellis-agent:0.1.0",
-        "imagePullPolicy": "IfNotPresent",
-        "resources": {
-          "limits": {
-            "memory": "256Mi"
-          },
-          "requests": {
-            "cpu": "10m",
-            "memory": "64Mi"
-          }
-        }
-      },
       "concurrency": 16,
       "lease": "testnets-operator",
       "listen": {
@@ -158,7 +145,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # The operator reads its configuration only at start: a change must replace the pod.
-        checksum/configuration: 2fed05c1831214fc886592a895153939b6c4e35f28a3334580140ca59b96ba19
+        checksum/configuration: b8835a92bcd652cea275fade168eda10cde1dd4ca87bd96d46a4d837b23b9df0
     spec:
       serviceAccountName: prepared
       automountServiceAccountToken: true

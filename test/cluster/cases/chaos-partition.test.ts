@@ -1,19 +1,29 @@
-// The verdict in pods: two halves that the kernel keeps apart, run by the command and finished by a second runner.
+// The net agents. The verdict in pods: two halves that the kernel keeps apart, run by the command and finished by a second runner.
+// Then a client that talks over QUIC. The other cases run without agents.
 // @module-tag full
+import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { $ } from 'zx'
 import type { Verdict } from '../../../api/verdict.ts'
+import { LEASE_MS } from '../../../chaos/run-length.ts'
+import { clients } from '../../../clients/presets/index.ts'
+import { goProgram } from '../../../foundation/go-tool.ts'
 import { podName } from '../../../operator/build/names.ts'
-import { recordObject } from '../../../operator/chaos/names.ts'
-import { resources } from '../../../operator/runtime/resource.ts'
-import { withoutWaiting } from '../../clients/experiment.ts'
+import { AGENT_AUDIENCE, recordObject } from '../../../operator/chaos/names.ts'
+import { type Pod, resource, resources } from '../../../operator/runtime/resource.ts'
+import { faultOn, withoutWaiting } from '../../clients/experiment.ts'
+import { NEWEST_COMETBFT } from '../../clients/testnet.ts'
 import { expectResult } from '../../support/overload.ts'
-import { installed } from '../chart.ts'
+import { agentPods, setAgents } from '../chart.ts'
+import { loadClient } from '../client-image.ts'
 import { remove } from '../cluster-api.ts'
+import { inNetworkOf, nodePid } from '../cluster-nodes.ts'
 import { Experiments } from '../experiments.ts'
 import { countRuleMembers, readRuleset, recreateUnderCut } from '../kernel-rules.ts'
+import { crashAll } from '../pod-processes.ts'
 import { miners, type RunningTestnet, TestNamespace } from '../testnets.ts'
 import { type Shell, shellIn } from '../typed.ts'
-import { notInstallable } from '../under-test.ts'
+import { given, notOurMachines } from '../under-test.ts'
 
 const halves = (name: string) => `<<'EOF'
 apiVersion: trellis.dev/v1alpha1
@@ -27,7 +37,10 @@ spec:
   heal: { within: 60s, lostTransactions: 0 }
 EOF`
 
-describe.skipIf(notInstallable)('a partition by the kernel', () => {
+beforeAll(() => (notOurMachines ? undefined : setAgents(true)))
+afterAll(() => (notOurMachines ? undefined : setAgents(false)))
+
+describe.skipIf(notOurMachines)('a partition by the kernel', () => {
   let space: TestNamespace
   let testnet: RunningTestnet
   let chaos: Experiments
@@ -37,9 +50,8 @@ describe.skipIf(notInstallable)('a partition by the kernel', () => {
   let runs = 0
 
   beforeAll(async () => {
-    await installed()
-    space = await TestNamespace.create('chaos-partition', 'privileged')
-    const spec = { network: { topology: { shape: 'full' } }, chaos: { kernel: true } }
+    space = await TestNamespace.create('chaos-partition')
+    const spec = { network: { topology: { shape: 'full' } } }
     testnet = await space.testnet('net', [miners(4)], spec)
     chaos = new Experiments(testnet)
     shell = await shellIn(space.name)
@@ -100,5 +112,97 @@ describe.skipIf(notInstallable)('a partition by the kernel', () => {
     expect(await chaos.untilOver('covered')).toMatchObject({ phase: 'Aborted' })
     await testnet.until('no rule is left', 20_000, async () => (await members()).every(count => count === 0))
     await testnet.until('its runner is gone', 60_000, async () => (await chaos.runners('covered')).length === 0)
+  })
+})
+
+const { program, module } = clients.cometbft
+const withQuic = notOurMachines
+  ? { missing: notOurMachines }
+  : await goProgram(program, { ...module, version: NEWEST_COMETBFT }, console.error)
+if ('missing' in withQuic) console.error(`QUIC in pods is skipped: ${withQuic.missing}`)
+
+describe.skipIf('missing' in withQuic)('two validators that talk over QUIC, in a restricted namespace', () => {
+  let space: TestNamespace
+  let testnet: RunningTestnet
+  let chaos: Experiments
+
+  beforeAll(async () => {
+    const image = 'trellis.test/cometbft:quic'
+    await loadClient(withQuic, program, image)
+    space = await TestNamespace.create('quic')
+    const client = { files: { 'config/config.toml': { p2p: { libp2p: { enabled: true } } } } }
+    const groups = given.machines!.nodes.slice(0, 2).map(({ name }, index) => {
+      const pod = { nodeSelector: { 'kubernetes.io/hostname': name } }
+      return { name: 'ab'[index], role: 'validator', client, pod }
+    })
+    testnet = await space.testnet('quic', groups, { chain: { protocol: 'cometbft', blockInterval: '500ms' }, image })
+    chaos = new Experiments(testnet)
+    await testnet.untilReady(180_000)
+  })
+  afterAll(() => space?.remove())
+
+  const height = () => testnet.nodeStatus('a-0').then(({ head }) => head.height)
+  /** Every block needs both validators. */
+  async function untilConnected(): Promise<void> {
+    const from = await height()
+    await testnet.until('the chain grows', 90_000, async () => (await height()) > from + 1)
+  }
+  const members = () => Promise.all(['a-0', 'b-0'].map(node => countRuleMembers(space.name, podName('quic', node))))
+
+  test('find each other again when a pod gets another address', async () => {
+    const before = (await testnet.pod('a-0'))!
+    await remove(resources.pods, before.metadata, { gracePeriodSeconds: 1 })
+    const from = (await testnet.nodeStatus('b-0')).head.height
+    await testnet.until('the new pod has the chain, which grows', 90_000, async () => {
+      const { podIP = before.status!.podIP } = (await testnet.pod('a-0'))?.status ?? {}
+      return podIP !== before.status!.podIP && (await height().catch(() => 0)) > from + 5
+    })
+  })
+
+  test('are held after a kill, and cut apart by agents that refuse another pod, can be replaced, and leave no fault when they die', async () => {
+    const faults = [
+      faultOn('b-0', 'kill', { duration: '1s', kill: {} }),
+      { name: 'cut', when: { after: 'kill', delay: '4s' }, duration: '10m', partition: { shape: 'halves' } },
+    ]
+    await chaos.apply('cut', { ...withoutWaiting, faults })
+    await testnet.until('the cut is in force', 90_000, async () => {
+      return (await chaos.status('cut')).faults?.find(({ name }) => name === 'cut')?.injected === 2
+    })
+
+    const [runner] = await chaos.runners('cut')
+    const kubectl = [given.kubectl, '--kubeconfig', given.kubeconfig, '-n', space.name]
+    const bound = ['--bound-object-kind=Pod', `--bound-object-name=${runner!.metadata.name}`]
+    const token =
+      await $`${kubectl} create token ${runner!.spec!.serviceAccountName} --audience ${AGENT_AUDIENCE} ${bound}`
+    const inCluster = inNetworkOf(await nodePid(given.machines!, 'switch'))
+    const preflight = ({ metadata: { name, uid }, status }: Pod) =>
+      $`${inCluster} curl -s -H ${`authorization: Bearer ${token.valueOf()}`} ${`http://${status!.hostIP}:7075/v1/pods/${name}/${uid}/preflight`}`.text()
+    expect(await preflight((await testnet.pod('a-0'))!)).toContain('"primitives"')
+    expect(await preflight(runner!)).toContain('does not belong to Testnet quic')
+
+    const stalledAt = await height()
+    await remove(resources.pods, (await agentPods())[0]!.metadata, { gracePeriodSeconds: 1 })
+    // After this time, the leases of the old agent have ended.
+    await delay(LEASE_MS + 1_000)
+    await expect.poll(members, { timeout: 30_000 }).toEqual([2, 2])
+    expect(await height()).toBeLessThanOrEqual(stalledAt + 1)
+
+    const agents = await agentPods()
+    const daemonSet = { namespace: agents[0]!.metadata.namespace, name: 'trellis-agent' }
+    await crashAll(
+      given.machines!,
+      agents.map(({ metadata }) => metadata.uid!),
+    )
+    await remove(resource('apps/v1', 'DaemonSet', 'daemonsets'), daemonSet)
+    await testnet.until('no rule is left', 2 * LEASE_MS, async () => (await members()).every(count => count === 0))
+    await chaos.abort('cut')
+    const { injector, windows, events } = await testnet.until('the run is recorded', 60_000, () =>
+      chaos.record('cut').catch(() => undefined),
+    )
+    expect(injector).toBe('kernel')
+    expect(windows.at(-1)!.failures[0]?.message).toContain('the kernel was without its rules')
+    const starts = events.flatMap(({ node, event }) => (node === 'b-0' && event.kind === 'start' ? event : []))
+    expect(starts.at(-1)).toMatchObject({ data: 'kept', ranOut: false })
+    await untilConnected()
   })
 })

@@ -1412,7 +1412,7 @@ spec:
                         - name
                 injector:
                   default: auto
-                  description: "What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their sidecars, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`."
+                  description: "What injects link faults. `kernel`: packet rules, which in a cluster need net agents (docs/real-packets.md). `userspace`: the nodes or their sidecars, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`."
                   type: string
                   enum:
                     - auto

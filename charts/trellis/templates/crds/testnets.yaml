@@ -2029,7 +2029,7 @@ spec:
                   type: object
                   properties:
                     kernel:
-                      description: "Lets the kernel inject link faults. On Kubernetes every pod then gets a net agent with the capability NET_ADMIN, and the namespace needs the label `pod-security.kubernetes.io/enforce: privileged`. On one machine, clients of other projects run in namespaces and connect to each other directly, where Linux allows that; with `false` they connect through relays and can reach the internet. Default: `false` on Kubernetes, `true` on one machine."
+                      description: "Whether the kernel injects link faults, and clients of other projects connect to each other directly, also over UDP. With `false` they connect through relays, and on one machine they can then reach the internet. Default: wherever that is possible, which is on Linux, and in a cluster with net agents (docs/real-packets.md). A cluster without agents refuses `true`."
                       type: boolean
                     runnerPod:
                       description: "On Kubernetes: the placement, labels and annotations of the pods that run experiments on this testnet. Default: `runner.pod` of the operator's chart, and then `spec.defaults.pod` (docs/platform.md)."

@@ -1,0 +1,32 @@
+// The rules with which a sidecar in a pod can hold the traffic of its client with peers (api/gate.ts). Pure.
+import { GATE } from '../../api/gate.ts'
+
+const TABLE = 'ip trellis_gate'
+const UDP_HEADER_BYTES = 8
+/** The same key for every packet, so that the set is a switch. */
+const ANY = 'ip daddr & 0.0.0.0'
+
+/**
+ * Returns the script for `nft -f`. A closed gate stays closed when it is applied again. Peers can connect meanwhile, and TCP sends
+ * their first bytes again.
+ * @param ports those at which clients listen for peers
+ * @param until when the gate stops taking orders, milliseconds since the epoch
+ */
+export function gateScript(ports: readonly number[], until: number): string {
+  const order = (content: string): string =>
+    `ip daddr ${GATE.host} udp dport ${GATE.port} udp length ${UDP_HEADER_BYTES + content.length}`
+  const withPeers = (end: string): string => `meta l4proto { tcp, udp } th ${end} { ${[...new Set(ports)].join(', ')} }`
+  return `add table ${TABLE}
+add set ${TABLE} closed { type ipv4_addr; flags dynamic, timeout; size 8; }
+add chain ${TABLE} orders { type filter hook output priority filter; policy accept; }
+add chain ${TABLE} in { type filter hook input priority filter; policy accept; }
+flush chain ${TABLE} orders
+flush chain ${TABLE} in
+add rule ${TABLE} orders ${order(GATE.open)} delete @closed { ${ANY} }
+add rule ${TABLE} orders ${order(GATE.close)} meta time < ${Math.ceil(until / 1_000)} update @closed { ${ANY} timeout ${GATE.closedForMs}ms } drop
+add rule ${TABLE} in iif lo accept
+add rule ${TABLE} in tcp flags & (syn | rst) != 0 accept
+add rule ${TABLE} in ${withPeers('dport')} ${ANY} @closed drop
+add rule ${TABLE} in ${withPeers('sport')} ${ANY} @closed drop
+`
+}

@@ -1,0 +1,69 @@
+import { expect, test } from 'vitest'
+import { reportingLapses } from './lease-history.ts'
+
+const options = { signal: new AbortController().signal }
+
+interface Story {
+  /** When each lease of 10 s was requested, and in which pod. */
+  readonly puts: readonly (readonly [atSeconds: number, pod: string])[]
+  readonly liftedAt: number
+  readonly answers?: boolean
+}
+
+async function failureOf({ puts, liftedAt, answers = true }: Story): Promise<string | undefined> {
+  let [now, pod] = [0, '']
+  const end = async () => (answers ? undefined : Promise.reject(new Error('no answer')))
+  const store = reportingLapses(
+    { put: async () => {}, end, inForce: async () => [] },
+    () => pod,
+    () => now,
+  )
+  for (const [at, place] of puts) {
+    ;[now, pod] = [at * 1_000, place]
+    await store.put('a', { id: 'cut', endsAt: now + 10_000, classes: [] }, options)
+  }
+  return (await store.end('a', 'cut', { ...options, liftedAt: liftedAt * 1_000 }))?.failure
+}
+
+test.each<[string, Story, RegExp | undefined]>([
+  [
+    'renewals in time',
+    {
+      puts: [
+        [0, 'p'],
+        [9, 'p'],
+      ],
+      liftedAt: 18,
+    },
+    undefined,
+  ],
+  [
+    'a late renewal',
+    {
+      puts: [
+        [0, 'p'],
+        [13, 'p'],
+      ],
+      liftedAt: 15,
+    },
+    /without its rules for 3/,
+  ],
+  ['an agent that never came back', { puts: [[0, 'p']], liftedAt: 14, answers: false }, /without its rules for 4/],
+  [
+    'a node that had no pod in between',
+    {
+      puts: [
+        [0, 'p'],
+        [13, 'q'],
+      ],
+      liftedAt: 15,
+    },
+    undefined,
+  ],
+])('reports whether the kernel lacked a row after %s', async (_, story, failure) => {
+  expect(await failureOf(story)).toEqual(failure && expect.stringMatching(failure))
+})
+
+test('lets the runner retry the end of a row whose lease lasts', async () => {
+  await expect(failureOf({ puts: [[0, 'p']], liftedAt: 5, answers: false })).rejects.toThrow('no answer')
+})

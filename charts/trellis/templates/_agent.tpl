@@ -1,0 +1,29 @@
+{{/* The DaemonSet of the net agents, its service account and its roles. */}}
+{{- define "trellis.agent" -}}
+{{- include "trellis.fullname" . }}-agent
+{{- end -}}
+
+{{- define "trellis.agentNamespace" -}}
+{{- default (printf "%s-agents" (include "trellis.fullname" .)) .Values.agent.namespace -}}
+{{- end -}}
+
+{{- define "trellis.agentSelector" -}}
+app.kubernetes.io/name: trellis-agent
+app.kubernetes.io/instance: {{ .Release.Name }}
+{{- end -}}
+
+{{/* An agent reads single objects, to follow the owners of a caller's pod and of the pod that it names. */}}
+{{- define "trellis.agentRules" -}}
+- apiGroups: ['']
+  resources: [pods]
+  verbs: [get]
+- apiGroups: [batch]
+  resources: [jobs]
+  verbs: [get]
+- apiGroups: [apps]
+  resources: [statefulsets]
+  verbs: [get]
+- apiGroups: [trellis.dev]
+  resources: [chaosexperiments, testnets]
+  verbs: [get]
+{{- end -}}

@@ -1,0 +1,124 @@
+// Decides with the API server who calls the agent, and on which pods that caller may act. Labels prove nothing, because anybody can
+// set them. It follows the owners instead:
+//
+//   token -> its pod -> Job -> ChaosExperiment -(spec.testnet)-> Testnet <- StatefulSet <- the pod of the request
+import { endPhases } from '../../api/status.ts'
+import { AgentRefusal, type PodReference } from '../../chaos/agent/protocol.ts'
+import { AGENT_AUDIENCE } from '../chaos/names.ts'
+import { experiments } from '../chaos/stored-experiment.ts'
+import type { Api } from '../runtime/api.ts'
+import { ApiError, ConnectionError } from '../runtime/api-error.ts'
+import { type ApiResource, type KubeObject, type ObjectName, type Pod, resources } from '../runtime/resource.ts'
+import { testnets } from '../testnet/stored-testnet.ts'
+
+const ANSWER_WITHIN_MS = 10_000
+
+/** A runner whose experiment is in progress. */
+export interface AgentCaller {
+  readonly namespace: string
+  readonly experiment: string
+  /** The uid of the experiment. */
+  readonly run: string
+  /** The absolute end of its faults, milliseconds since the epoch. */
+  readonly notAfter: number
+  readonly testnet: { readonly name: string; readonly uid: string }
+}
+
+interface ReviewStatus {
+  readonly authenticated?: boolean
+  readonly audiences?: readonly string[]
+  readonly user?: { readonly username?: string; readonly extra?: Readonly<Record<string, readonly string[]>> }
+}
+
+const forbidden = (message: string): AgentRefusal => new AgentRefusal('forbidden', message)
+
+/** Methods throw AgentRefusal, with the code `unavailable` when the API server does not answer. */
+export class Admission {
+  readonly #api: Api
+  readonly #machine: string
+
+  /** `machine`: the name of the Kubernetes node on which the agent runs. */
+  constructor(api: Api, machine: string) {
+    this.#api = api
+    this.#machine = machine
+  }
+
+  /** Returns the runner that has this token. */
+  async callerOf(token: string): Promise<AgentCaller> {
+    const { namespace, account, pod: reference } = await this.#review(token)
+    const pod = await this.#get(resources.pods, { namespace, ...reference })
+    const job = pod && (await this.#ownerOf(pod, resources.jobs))
+    const isItsAccount = job?.spec?.template.spec?.serviceAccountName === account
+    const experiment = job && isItsAccount ? await this.#ownerOf(job, experiments) : undefined
+    if (!experiment) throw forbidden(`pod ${namespace}/${reference.name} is not the runner of an experiment`)
+    const { metadata, spec, status } = experiment
+    const notAfter = Date.parse(status?.plan?.endsBy ?? '')
+    if (!(notAfter > Date.now()) || endPhases.some(phase => phase === status?.phase))
+      throw forbidden(`experiment ${namespace}/${metadata.name} is not in progress`)
+    const { testnet: name } = spec as { testnet: string }
+    const testnet = await this.#get(testnets, { namespace, name })
+    if (!testnet) throw forbidden(`there is no Testnet ${namespace}/${name}`)
+    const run = metadata.uid!
+    return { namespace, experiment: metadata.name, run, notAfter, testnet: { name, uid: testnet.metadata.uid! } }
+  }
+
+  /** Returns the pod, if the caller may act on it. Only the caller's namespace is searched. */
+  async targetOf({ namespace, testnet }: AgentCaller, reference: PodReference): Promise<Pod> {
+    const name = `pod ${namespace}/${reference.name}`
+    const pod = await this.#get(resources.pods, { namespace, ...reference })
+    if (!pod) throw forbidden(`there is no ${name} with this uid`)
+    const set = await this.#ownerOf(pod, resources.statefulSets)
+    // A runner may change the owners of a pod, but nobody can change its name.
+    const isOfSet = set !== undefined && /^(.*)-\d+$/.exec(reference.name)?.[1] === set.metadata.name
+    if (!isOfSet || controllerOf(set, testnets)?.uid !== testnet.uid)
+      throw forbidden(`${name} does not belong to Testnet ${testnet.name}`)
+    if (pod.spec?.hostNetwork) throw forbidden(`${name} uses the network of its machine`)
+    if (pod.spec?.nodeName !== this.#machine) throw forbidden(`${name} is not on machine ${this.#machine}`)
+    return pod
+  }
+
+  async #review(token: string): Promise<{ namespace: string; account: string; pod: PodReference }> {
+    const body = {
+      apiVersion: 'authentication.k8s.io/v1',
+      kind: 'TokenReview',
+      spec: { token, audiences: [AGENT_AUDIENCE] },
+    }
+    const path = '/apis/authentication.k8s.io/v1/tokenreviews'
+    const signal = AbortSignal.timeout(ANSWER_WITHIN_MS)
+    const answer = await this.#api.send({ method: 'POST', path, body, signal }).catch(unavailable)
+    const { authenticated, audiences, user } = (answer.status ?? {}) as ReviewStatus
+    if (!authenticated || !audiences?.includes(AGENT_AUDIENCE))
+      throw new AgentRefusal('unauthorized', `the API server does not accept the token for ${AGENT_AUDIENCE}`)
+    const [, namespace, account] = /^system:serviceaccount:([^:]+):([^:]+)$/.exec(user?.username ?? '') ?? []
+    const [name, uid] = ['name', 'uid'].map(part => user?.extra?.[`authentication.kubernetes.io/pod-${part}`]?.[0])
+    if (!namespace || !account || !name || !uid) throw forbidden('the token does not belong to a pod')
+    return { namespace, account, pod: { name, uid } }
+  }
+
+  async #ownerOf<T extends KubeObject>(object: KubeObject, kind: ApiResource<T>): Promise<T | undefined> {
+    const owner = controllerOf(object, kind)
+    return owner && (await this.#get(kind, { namespace: object.metadata.namespace, ...owner }))
+  }
+
+  /** Returns undefined when there is no object of this name, or when it has another uid. */
+  async #get<T extends KubeObject>(kind: ApiResource<T>, name: ObjectName & { uid?: string }): Promise<T | undefined> {
+    try {
+      const found = await this.#api.get(kind, name, AbortSignal.timeout(ANSWER_WITHIN_MS))
+      return name.uid === undefined || found.metadata.uid === name.uid ? found : undefined
+    } catch (error) {
+      if (error instanceof ApiError && error.status === 404) return undefined
+      if (error instanceof ApiError && error.status === 403)
+        throw forbidden(`the net agent does not serve namespace ${name.namespace}: ${error.message}`)
+      return unavailable(error)
+    }
+  }
+}
+
+const controllerOf = ({ metadata }: KubeObject, { apiVersion, kind }: Pick<ApiResource, 'apiVersion' | 'kind'>) =>
+  metadata.ownerReferences?.find(owner => owner.controller && owner.apiVersion === apiVersion && owner.kind === kind)
+
+function unavailable(error: unknown): never {
+  const isOutside = [ApiError, ConnectionError, DOMException].some(kind => error instanceof kind)
+  if (!isOutside) throw error
+  throw new AgentRefusal('unavailable', `the net agent cannot use the API server: ${(error as Error).message}`)
+}

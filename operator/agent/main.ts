@@ -1,0 +1,58 @@
+// The process of the net agent on a machine of the cluster (README.md). Logs one JSON line for each event on stdout.
+// Exit codes: 0 after SIGTERM or SIGINT, 3 for wrong arguments or an unsuitable environment, 1 for a defect.
+import { parseArgs } from 'node:util'
+import { tryPrimitives } from '../../chaos/agent/preflight.ts'
+import { startServer } from '../../chaos/agent/server.ts'
+import { Log } from '../../runtime/observe/log.ts'
+import { Api } from '../runtime/api.ts'
+import { credentials } from '../runtime/credentials.ts'
+import { StartError } from '../runtime/start-error.ts'
+import { Admission } from './admission.ts'
+import { PodAgents } from './pod-agents.ts'
+
+const USAGE = 'usage: node agent.js --machine NODE_NAME --state FOLDER --port PORT'
+
+const log = new Log({ write: line => process.stdout.write(line) })
+
+function fail(error: unknown): never {
+  const outside = error instanceof StartError || (error instanceof Error && 'syscall' in error)
+  if (outside) log.error('cannot run', { error: (error as Error).message })
+  else log.error('defect', { error: error instanceof Error ? (error.stack ?? error.message) : String(error) })
+  process.exit(outside ? 3 : 1)
+}
+
+function options() {
+  const text = { type: 'string' } as const
+  try {
+    const { machine, state, port = '' } = parseArgs({ options: { machine: text, state: text, port: text } }).values
+    if (machine && state && /^\d{1,5}$/.test(port)) return { machine, state, port: Number(port) }
+  } catch (error) {
+    throw new StartError(`${(error as Error).message}; ${USAGE}`)
+  }
+  throw new StartError(USAGE)
+}
+
+async function main(): Promise<void> {
+  const { machine, state, port } = options()
+  const admission = new Admission(new Api(credentials(), { userAgent: 'trellis-agent' }), machine)
+  // All pods share the kernel, so the trials run in the agent's own network.
+  const primitives = await tryPrimitives()
+  const pods = new PodAgents({ admission, stateFolder: state, primitives, log })
+  const server = await startServer({
+    port,
+    admit: request => pods.admit(request),
+    agents: () => pods.agents,
+    retry: () => pods.retryPrimitives(),
+    onRefused: (code, message) => log.warn('refused', { code, error: message }),
+    onDefect: (error, path) => log.error('defect', { path, error: String(error) }),
+  })
+  log.info('listening', { machine, port, lacks: primitives.flatMap(({ name, present }) => (present ? [] : name)) })
+  // Rows stay in force until their leases end, and the next agent continues them.
+  const stop = (): void => void server.close().then(() => process.exit(0), fail)
+  process.on('SIGTERM', stop)
+  process.on('SIGINT', stop)
+}
+
+process.on('uncaughtException', fail)
+process.on('unhandledRejection', fail)
+main().catch(fail)

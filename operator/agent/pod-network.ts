@@ -1,0 +1,88 @@
+// Finds the network namespace of a pod in /proc, without the help of the container runtime: the kubelet names the cgroup of each pod
+// after its uid. It needs the machine's process namespace and the capability SYS_PTRACE.
+import { closeSync, fstatSync, openSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { toolsIn } from '../../chaos/agent/kernel.ts'
+import { AgentRefusal } from '../../chaos/agent/protocol.ts'
+
+/** The requests for all pods of a machine come together, and share one walk through /proc. */
+const WALK_LASTS_MS = 1_000
+/** The position of `starttime` among the fields after the command's name (proc_pid_stat(5)). */
+const START_TIME_FIELD = 19
+
+/** An open namespace. It is never another one, whatever becomes of the pids. */
+export interface PodNetwork {
+  /** The file for `nsenter`. */
+  readonly file: string
+  /** Returns whether the pod's oldest process still runs in it. */
+  isCurrent(): boolean
+  close(): void
+}
+
+/** Returns the uids of the pods in the text of /proc/PID/cgroup. The systemd driver writes them with underscores. */
+export const podUidsIn = (cgroups: string): Set<string> =>
+  new Set(
+    cgroups
+      .matchAll(/pod([0-9a-f]{8}(?:[-_][0-9a-f]{4}){3}[-_][0-9a-f]{12})/g)
+      .map(([, uid]) => uid!.replaceAll('_', '-')),
+  )
+
+/** Returns undefined when the process has ended, or may not be inspected. */
+function attempt<T>(read: () => T): T | undefined {
+  try {
+    return read()
+  } catch {
+    return undefined
+  }
+}
+
+const textOf = (pid: string, file: string): string => attempt(() => readFileSync(`/proc/${pid}/${file}`, 'utf8')) ?? ''
+const namespaceOf = (pid: string): number | undefined => attempt(() => statSync(`/proc/${pid}/ns/net`).ino)
+const startOf = (pid: string): number => Number(textOf(pid, 'stat').split(') ').at(-1)!.split(' ')[START_TIME_FIELD])
+
+let walked: { readonly at: number; readonly pids: ReadonlyMap<string, readonly string[]> } | undefined
+
+/** Returns the processes of the pod, the oldest first. */
+function processesOf(uid: string): string[] {
+  if (!walked?.pids.has(uid) || performance.now() - walked.at > WALK_LASTS_MS) {
+    const pids = new Map<string, string[]>()
+    for (const pid of readdirSync('/proc').filter(name => /^\d+$/.test(name)))
+      for (const pod of podUidsIn(textOf(pid, 'cgroup'))) pids.getOrInsert(pod, []).push(pid)
+    walked = { at: performance.now(), pids }
+  }
+  const started = (walked.pids.get(uid) ?? []).map(pid => ({ pid, at: startOf(pid) }))
+  return started
+    .flatMap(each => (Number.isNaN(each.at) ? [] : each))
+    .sort((a, b) => a.at - b.at)
+    .map(({ pid }) => pid)
+}
+
+/**
+ * Opens the namespace of the pod's processes that has the pod's address. Some runtimes have helpers in the pod's cgroup that run
+ * in the network of the machine. @throws AgentRefusal, KernelRefused
+ */
+export async function openPodNetwork(uid: string, address: string | undefined): Promise<PodNetwork> {
+  const tried = new Set([namespaceOf('1'), namespaceOf('self')])
+  for (const pid of processesOf(uid)) {
+    const descriptor = attempt(() => openSync(`/proc/${pid}/ns/net`, 'r'))
+    if (descriptor === undefined) continue
+    const { ino } = fstatSync(descriptor)
+    const file = `/proc/${process.pid}/fd/${descriptor}`
+    let isFound = false
+    try {
+      // The pid may have passed to another process since the walk.
+      if (tried.has(ino) || !podUidsIn(textOf(pid, 'cgroup')).has(uid)) continue
+      tried.add(ino)
+      isFound = (await addressesIn(file)).some(each => each === address)
+      if (isFound) return { file, isCurrent: () => namespaceOf(pid) === ino, close: () => closeSync(descriptor) }
+    } finally {
+      if (!isFound) closeSync(descriptor)
+    }
+  }
+  const reason = 'the pod is starting or ending, or its runtime is a sandbox with a kernel of its own'
+  throw new AgentRefusal('unavailable', `no process of the pod has its address: ${reason}`)
+}
+
+async function addressesIn(namespace: string): Promise<string[]> {
+  const devices = JSON.parse(await toolsIn(namespace)('ip', ['-j', 'address'])) as { addr_info?: { local: string }[] }[]
+  return devices.flatMap(({ addr_info = [] }) => addr_info.map(({ local }) => local))
+}

@@ -1,0 +1,82 @@
+// Decides whether the clients of a testnet connect to each other directly, or through the relays of their sidecars. Pure.
+import { apiSettingsOf } from '../../api/client-api.ts'
+import type { RuleViolation } from '../../api/errors.ts'
+import { runsClients } from '../../api/testnet.ts'
+import { keepsApiOnLoopback, whyDirect } from '../../testnet/direct.ts'
+import { clientOf } from '../../testnet/expand.ts'
+import type { ConfigMap } from '../runtime/resource.ts'
+import type { BuildInput } from './input.ts'
+
+/** The entry that the testnet's ConfigMap has if its clients connect directly. */
+export const DIRECT_ENTRY = { connections: 'direct' } as const
+export const connectsDirectly = ({ data }: ConfigMap): boolean => data?.connections === DIRECT_ENTRY.connections
+
+export const INSTALL_AGENTS =
+  "have an administrator install them with `trellis install --agents`, or with `agent.enabled` of the operator's chart"
+
+type Input = Pick<BuildInput, 'spec' | 'expanded' | 'settings'>
+
+interface RelayReason {
+  readonly path: readonly (string | number)[]
+  readonly reason: string
+  readonly fix: string
+}
+
+const hasAgents = ({ settings }: Input): boolean => settings.runner?.agentPort !== undefined
+
+/** Returns whether the clients of a new testnet connect directly. */
+export const startsDirect = (input: Input): boolean =>
+  runsClients(input.spec) && hasAgents(input) && relayReasonOf(input) === undefined
+
+/** Returns what in the spec needs relays. */
+function relayReasonOf({ spec, expanded }: Input): RelayReason | undefined {
+  if (spec.chaos?.kernel === false)
+    return { path: ['chaos', 'kernel'], reason: 'the Testnet says `chaos.kernel: false`', fix: 'remove that line' }
+  // An agent acts only for an experiment, and these links outlast every run.
+  if (expanded.links.length > 0)
+    return {
+      path: ['network'],
+      reason: 'in a cluster only relays apply permanent delays and limits',
+      fix: 'remove `network.regions` and `network.links`',
+    }
+  for (const [index, group] of spec.groups.entries()) {
+    const found = clientOf({ spec }, group)
+    if (!found) continue
+    const path = ['groups', index, 'client']
+    if (found.client.api === 'btcd' || apiSettingsOf(found.settings.exec?.api).startingBlocks)
+      return {
+        path,
+        reason: `the peers of group ${group.name} must wait for its starting blocks`,
+        fix: 'run it on one Linux machine',
+      }
+    if (found.client.closedMethods?.length && !keepsApiOnLoopback(found))
+      return {
+        path,
+        reason: `other pods could call the closed methods of group ${group.name} at the address of its pod`,
+        fix: 'set `client.exec.closedMethods: []`',
+      }
+  }
+  return undefined
+}
+
+/** Checks that the testnet can work with the connections that it has. */
+export function checkConnections(input: Input & Pick<BuildInput, 'direct'>): RuleViolation[] {
+  const { spec, direct } = input
+  const [relays, need] = [relayReasonOf(input), whyDirect({ spec })]
+  const again = 'delete the Testnet and create it again'
+  if (direct) {
+    if (!relays) return []
+    const message = `needs relays, because ${relays.reason}, but the clients were started with direct connections`
+    return [{ path: ['spec', ...relays.path], message, fix: `undo the change, or ${again}` }]
+  }
+  const noAgents = { reason: 'the cluster has no net agents', fix: INSTALL_AGENTS }
+  if (need !== undefined) {
+    const { reason, fix } =
+      relays ?? (hasAgents(input) ? { reason: 'the testnet was started with them', fix: again } : noAgents)
+    const message = `${need}, but pods connect through relays, which carry only TCP, because ${reason}`
+    return [{ path: ['spec', 'groups'], message, fix }]
+  }
+  if (spec.chaos?.kernel !== true || hasAgents(input)) return []
+  const fix = `remove the field, or ${noAgents.fix}`
+  return [{ path: ['spec', 'chaos', 'kernel'], message: `is true, but ${noAgents.reason}`, fix }]
+}

@@ -1,0 +1,27 @@
+// The agent's server for the network of its own process: `node agent-process.ts STATE_FILE PORT`. It has no API server, so a token is
+// the name of a run and its end, with a colon between them. test/operator/agent.api.test.ts tests the real admission.
+import { Agent } from '../../chaos/agent/agent.ts'
+import { DEFAULT_MAX_LEASE_MS } from '../../chaos/agent/limits.ts'
+import { tryPrimitives } from '../../chaos/agent/preflight.ts'
+import { AgentRefusal } from '../../chaos/agent/protocol.ts'
+import { startServer } from '../../chaos/agent/server.ts'
+
+const [stateFile = '', port] = process.argv.slice(2)
+let primitives = await tryPrimitives()
+const options = { stateFile, maxLeaseMs: DEFAULT_MAX_LEASE_MS, primitives: () => primitives, log: console.error }
+const agent = await Agent.start(options)
+await startServer({
+  port: Number(port),
+  admit: async ({ token }) => {
+    const [run = '', notAfter] = token.split(':')
+    if (notAfter === undefined) throw new AgentRefusal('unauthorized', 'not a token')
+    return { agent, run, notAfter: Number(notAfter) }
+  },
+  agents: () => [agent],
+  retry: async () => {
+    primitives = await tryPrimitives()
+  },
+  onRefused: () => {},
+  onDefect: console.error,
+})
+console.log('listening')
