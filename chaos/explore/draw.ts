@@ -35,6 +35,8 @@ const seriesActions = {
 const MAX_SERIES = 16
 /** So many series of one node stay with that node. It falls behind, and ends again while it starts, recovers or catches up. */
 const LOOP_SHARE = 0.4
+/** A block takes some ten writes, so a node then spends much of its time in them, and the chain still moves. */
+const SERIES_DISK_DELAY_MS = [20, 300] as const
 
 /** The variants of these kinds, each as often as its weight says. */
 const deckOf = (kinds: readonly SearchKind[]): Variant[] =>
@@ -63,35 +65,56 @@ export function drawFaults(
   for (const count = chance.pick(FAULT_COUNTS); faultsIn(chosen) < count; )
     chosen.unshift(chance.pick(swarm.filter(variant => faultsIn([variant, ...chosen]) <= count)))
   const placed = schedule(chosen, space, chance)
-  const series = space.isBrief ? drawSeries(placed, swarmKinds, new FaultChoices(chance, space)) : []
-  return [...placed.map(({ fault }) => fault), ...series]
+  const faults = placed.map(({ fault }) => fault)
+  if (!space.isBrief) return faults
+  const choose = new FaultChoices(chance, space)
+  // The other faults nearly always take a sole validator, so it would hardly ever get a series beside them.
+  const alone = nodesLeftBy(placed, choose).length === 0 && chance.is(0.5) ? drawSeries([], swarmKinds, choose) : []
+  return alone.length > 0 ? alone : [...faults, ...drawSeries(placed, swarmKinds, choose)]
 }
 
-/** Returns a fault that ends or freezes processes again and again beside the others of its stage, each time on nodes that those leave running. */
+/** Returns the nodes that these faults leave running, with a true clock and a disk that works. */
+function nodesLeftBy(faults: readonly Placed[], { present }: FaultChoices): string[] {
+  const taken = faults.filter(({ traits }) => actsOnProcesses(traits) || traits.clockOffsetMs || traits.failsWrites)
+  return present.flatMap(({ name }) => (taken.some(({ nodes }) => nodes?.includes(name) ?? true) ? [] : name))
+}
+
+/** Returns a fault that ends or freezes processes again and again beside the others of its stage, each time on nodes that those leave running, and often a slow disk for them. */
 function drawSeries(others: readonly Placed[], kinds: readonly SearchKind[], choose: FaultChoices): WrittenFault[] {
-  const { chance, present } = choose
+  const { chance } = choose
   const [kind, action] = chance.pick(Object.entries(seriesActions).filter(([kind]) => kinds.includes(kind))) ?? []
-  const taken = others.filter(({ traits }) => actsOnProcesses(traits) || traits.clockOffsetMs || traits.failsWrites)
-  const names = present.flatMap(({ name }) => (taken.some(({ nodes }) => nodes?.includes(name) ?? true) ? [] : name))
+  const names = nodesLeftBy(others, choose)
   if (!kind || names.length === 0 || others.some(({ traits, fault }) => traits.standsAlone || !fault.duration))
     return []
   const count = chance.is(0.6) ? 1 : chance.whole(1, names.length)
   // A pause matters only if it outlasts a timeout.
   const downMs = kind === 'pause' ? choose.duration(3, 4) : choose.duration(0, 3) / 2
   // In a quick series the chain stands still, and in a slow one the crashes meet its commits.
-  const everyMs = downMs + choose.blocks(count === 1 ? chance.logarithmic(0.5, 2.5) : chance.between(2, 3.5))
-  const stageMs = Math.max(choose.blocks(6), ...others.map(({ span }) => (span ? endOfSpan(span) : 0)))
+  const isOneOfMany = count === 1 && choose.present.length > 1
+  const everyMs = downMs + choose.blocks(isOneOfMany ? chance.logarithmic(0.5, 2.5) : chance.between(2, 3.5))
+  const stageMs = Math.max(
+    choose.blocks(others.length > 0 ? 6 : 16),
+    ...others.map(({ span }) => (span ? endOfSpan(span) : 0)),
+  )
   const times = Math.max(2, Math.min(MAX_SERIES, Math.floor(stageMs / everyMs)))
-  return [
-    {
-      name: `${nameOfKind(kind)}-${others.length + 1}`,
-      at: tenthsText(chance.between(100, everyMs)),
-      duration: tenthsText(downMs),
-      repeat: { times, every: tenthsText(everyMs), ...(count === 1 && chance.is(LOOP_SHARE) && { targets: 'same' }) },
-      select: { names, count },
-      ...action,
-    },
-  ]
+  const firstMs = chance.between(100, everyMs)
+  const series: WrittenFault = {
+    name: `${nameOfKind(kind)}-${others.length + 1}`,
+    at: tenthsText(firstMs),
+    duration: tenthsText(downMs),
+    repeat: { times, every: tenthsText(everyMs), ...(count === 1 && chance.is(LOOP_SHARE) && { targets: 'same' }) },
+    select: { names, count },
+    ...action,
+  }
+  if (kind === 'pause' || !kinds.includes('disk') || others.some(({ fault }) => fault.disk)) return [series]
+  // On a fast disk hardly any crash falls between two writes, or between an answer and the write that it depends on.
+  const slowDisk: WrittenFault = {
+    name: `disk-${others.length + 2}`,
+    duration: tenthsText(firstMs + times * everyMs),
+    select: { names },
+    disk: { delay: `${Math.round(chance.logarithmic(...SERIES_DISK_DELAY_MS))}ms` },
+  }
+  return [series, slowDisk]
 }
 
 /** Returns one fault of this kind, to find out whether the testnet can have any. */

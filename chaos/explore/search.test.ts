@@ -29,6 +29,7 @@ async function explore(
     timeLapse = 0,
     leftMs = 0,
     finds = 10,
+    value = '',
   } = {},
 ) {
   const {
@@ -54,7 +55,7 @@ async function explore(
       ].flat() as [string | false, Doubt?]
       const ground = id === 'pace' || id === 'halt' ? 'promise' : 'proof'
       const findings = [...new Set(['conditions', 'healed', id || 'healed'])].map(each =>
-        each === id ? { id, passed: doubt ? null : false, cause: doubt ?? ground } : { id: each, passed: true },
+        each === id ? { id, value, passed: doubt ? null : false, cause: doubt ?? ground } : { id: each, passed: true },
       )
       const result = doubt ? 'inconclusive' : id ? 'failed' : 'passed'
       const cause = id && { finding: id, kind: doubt ?? ground }
@@ -142,6 +143,12 @@ test('two bugs get two finds, and a bug that two kinds of faults show gets one',
   expect(finds.find(({ finding }) => finding === 'durability')!.faults).toEqual([
     expect.stringMatching(/^kill-\d: on miner-\d for [23]s$/),
   ])
+})
+
+test('crashes with the same error are one find, whatever faults came before them', async () => {
+  const value = 'miner-0 crashed: it ended with exit code 2: panic: the index is damaged'
+  const { state } = await explore(() => 'crash', { jobs: 6, timeLimitAt: 6, value })
+  expect(state.finds.map(({ seen }) => seen)).toEqual([6])
 })
 
 test('a smaller form that fails once by chance does not replace a find', async () => {

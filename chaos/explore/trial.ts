@@ -65,6 +65,9 @@ export function failsLike({ verdict }: Pick<TrialRun, 'verdict'>, { finding, ver
   return failuresOf(verdict).includes(finding) && own.intersection(others).size >= Math.min(own.size, others.size) / 2
 }
 
+/** Whether the finding quotes an error of the client. */
+export const quotesError = ({ verdict, finding }: Symptom): boolean => errorWords(verdict, finding).size > 0
+
 /** Returns the words of the error with which a client crashed or raised an alarm; none if it named no error. */
 function errorWords({ findings }: Verdict, finding: string): Set<string> {
   const { value = '' } = findings.find(({ id, cause }) => id === finding && cause === 'proof') ?? {}

@@ -66,16 +66,30 @@ test('processes end in series beside other faults, on changing nodes, and a node
     return new Set(crashes.map(({ targets }) => `${targets}`)).size > 2 && stage.some(({ traits }) => traits.link)
   }
   expect(stages.some(hasSeries)).toBe(true)
-  const hitsLate = stages.map(stage =>
-    stage.some(({ traits, targets }) => traits.endsProcess && targets.includes('late-0')),
+  const hitsLate = [stages, stagesOf(plan.draw(11)!.faults), stagesOf(plan.draw(12)!.faults)].flatMap(run =>
+    run.flatMap((stage, index) =>
+      stage.some(({ traits, targets }) => traits.endsProcess && targets.includes('late-0')) ? index : [],
+    ),
   )
-  expect(hitsLate.indexOf(true)).toBeGreaterThanOrEqual(3)
+  expect(hitsLate).not.toEqual([])
+  expect(Math.min(...hitsLate)).toBeGreaterThanOrEqual(3)
 })
 
 test('some series are a crash loop of one node', () => {
   const { plan } = searchOf(miners(4), { faults: ['kill'] }, 3_600_000)
   const series = plan.draw(10)!.candidate.experiment.spec.faults.filter(({ select }) => select?.count === 1)
   expect(new Set(series.map(({ repeat }) => repeat!.targets))).toEqual(new Set(['same', undefined]))
+})
+
+test.each([1, 4])('series of crashes meet a slow disk, with %i validators', count => {
+  const { plan } = searchOf(miners(count), { faults: ['kill', 'disk'] }, 3_600_000)
+  const crashesOnSlowDisks = stagesOf(plan.draw(10)!.faults).map(stage => {
+    const slow = stage.filter(({ traits }) => traits.needs === 'disk' && !traits.failsWrites)
+    const isOnSlowDisk = (crash: CompiledFault): boolean =>
+      slow.some(disk => crash.selected.isSubsetOf(disk.selected) && endOf([crash]) < endOf([disk]))
+    return stage.filter(fault => fault.traits.killsProcess && fault.fault.repetition && isOnSlowDisk(fault)).length
+  })
+  expect(crashesOnSlowDisks.filter(crashes => crashes >= 3).length).toBeGreaterThanOrEqual(2)
 })
 
 test('a clock may be hours off, and the heal does not get that time', () => {
