@@ -1,9 +1,6 @@
 // A node's configuration in layers: fields of the whole testnet, of its group, of the node, and its keys. Stored in full for
 // every node, the genesis alone would fill a cluster's database. Pure.
 
-import type { NodeConfig } from './node-config.ts'
-import type { SidecarConfig } from './sidecar-config.ts'
-
 /** Some of the fields of a configuration. */
 export type ConfigLayer = Readonly<Record<string, unknown>>
 
@@ -11,7 +8,7 @@ export interface NodeLayers {
   readonly testnet: ConfigLayer
   readonly group: ConfigLayer
   readonly node: ConfigLayer
-  /** Secret: keys, accounts of load nodes, files of clients, the administration token. */
+  /** Secret: keys, accounts of load nodes, the password of a client, the administration token. */
   readonly keys: ConfigLayer
 }
 
@@ -30,20 +27,26 @@ export function mergeLayers(...layers: readonly ConfigLayer[]): ConfigLayer {
  * The fields of the testnet's layer. They are fixed, not those that happen to be equal in all nodes: pods receive changes of
  * the testnet's layer and of their group's layer at different times, and a field that moved between them could be in neither.
  */
-const testnetFields: readonly (keyof NodeConfig | keyof SidecarConfig)[] = [
-  'testnet',
-  'genesis',
-  'roster',
-  'links',
-  'nodes',
-]
+const testnetFields = ['testnet', 'genesis', 'roster', 'links', 'nodes', 'members', 'peerIds']
+
+/** The fields of a configuration that decide how it is split. */
+interface WholeConfig {
+  readonly name: string
+  readonly group: string
+  readonly genesis: unknown
+  readonly keys?: unknown
+  readonly client?: unknown
+  readonly launchSecrets?: unknown
+  readonly adminToken?: string | undefined
+  readonly load?: { readonly accounts: unknown } | undefined
+}
 
 /** The layers of every node by its name; merging them gives the configuration again. */
-export function splitLayers(all: readonly (NodeConfig | SidecarConfig)[]): Map<string, NodeLayers> {
+export function splitLayers(all: readonly WholeConfig[]): Map<string, NodeLayers> {
   // A service replaces the lists in the testnet's layer, which must not depend on it. All else may contain its secrets.
   const services = all.filter(config => 'service' in config)
   const configs = all.filter(config => !('service' in config))
-  const open = new Map<string, { config: NodeConfig | SidecarConfig; plain: ConfigLayer; keys: ConfigLayer }>()
+  const open = new Map<string, { config: WholeConfig; plain: ConfigLayer; keys: ConfigLayer }>()
   for (const config of configs) open.set(config.name, { config, ...withoutSecrets(config) })
   const testnet = shared([...open.values()].map(({ plain }) => only(plain, testnetFields)))
   const groups = new Map<string, ConfigLayer>()
@@ -64,21 +67,16 @@ export function splitLayers(all: readonly (NodeConfig | SidecarConfig)[]): Map<s
   ])
 }
 
-function withoutSecrets(config: NodeConfig | SidecarConfig): { plain: ConfigLayer; keys: ConfigLayer } {
-  // The keys of a client are in its files and arguments. A node with an execution client has both kinds.
-  const {
-    keys,
-    client,
-    adminToken,
-    load,
-    ...open
-  }: Partial<Pick<NodeConfig, 'keys' | 'adminToken' | 'load'> & Pick<SidecarConfig, 'client'>> = config
+function withoutSecrets(config: WholeConfig): { plain: ConfigLayer; keys: ConfigLayer } {
+  // `client` has the accounts that send load. A node with an execution client has both kinds of keys.
+  const { keys, client, launchSecrets, adminToken, load, ...open } = config
   const { accounts, ...openLoad } = load ?? {}
   return {
     plain: { ...open, ...(load && { load: openLoad }) },
     keys: {
-      ...(keys && { keys }),
-      ...(client && { client }),
+      ...(keys !== undefined && { keys }),
+      ...(client !== undefined && { client }),
+      ...(launchSecrets !== undefined && { launchSecrets }),
       ...(adminToken !== undefined && { adminToken }),
       ...(load && { load: { accounts } }),
     },

@@ -74,6 +74,8 @@ const roster = {
     .array(z.strictObject({ from: z.string().max(63), to: z.string().max(63), link: linkSchema }))
     .max(MAX_REGION_LINKS)
     .default([]),
+  /** The peer id of each node by its name, for packed link rows (compact.ts). Only large testnets in pods have it. */
+  peerIds: z.record(z.string().max(63), z.string().max(128)).optional(),
 }
 /** The part of the configuration that a node reloads while it runs; other fields are ignored. */
 export const rosterSchema = z.object(roster)

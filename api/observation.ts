@@ -151,6 +151,8 @@ export interface PeerStatus {
 export interface ValidatorReports {
   /** The validators whose signature of the block the node does not have, where blocks have such signatures. */
   readonly unsigned?: readonly string[]
+  /** The same in a large testnet, as hex digits with a bit for each validator of the genesis (signers.ts). */
+  readonly unsignedBits?: string
   /** The empty slots between the block and its parent, as far as the node knows their proposers. */
   readonly missed?: readonly MissedSlot[]
   /** The participation in an earlier epoch, for which this is the first block that can take no more votes. */

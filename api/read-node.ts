@@ -85,6 +85,11 @@ const nodeStatusSchema = z.object({
 export function readNodeStatus(body: string): NodeStatus {
   const value = tryParseJson(body)
   if (value === undefined) throw new Error('its status is not JSON')
+  return checkedNodeStatus(value)
+}
+
+/** The same for a body that is parsed already. */
+export function checkedNodeStatus(value: unknown): NodeStatus {
   const { data, error } = nodeStatusSchema.safeParse(value)
   if (data) return data
   const { path, message } = error.issues[0]!

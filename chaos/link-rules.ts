@@ -115,6 +115,8 @@ export function rowsOf(
   const all = [...nodes, ...twins, ...services].map(({ name, host, peerId }) => ({ name, host, peerId }))
   const isUsed = (node: string, service: string): boolean =>
     nodes.some(({ name, services }) => name === node && services?.some(each => each.name === service))
+  /** The nodes of a side share their classes, so that a target can prepare them once. */
+  const distinct = new Map<string, LinkClass[]>()
   for (const { name } of all) {
     // A service has links only to the nodes that it uses.
     const peers = compiled.isOnServices ? all.filter(peer => isUsed(name, peer.name) || isUsed(peer.name, name)) : all
@@ -125,7 +127,8 @@ export function rowsOf(
       { direction: 'in', link, peers: from },
     ]
     const named = classes.filter(entry => entry.peers.length > 0)
-    if (named.length > 0) rows.set(name, { id, endsAt, classes: named })
+    const key = classes.map(entry => entry.peers.map(peer => peer.name).join()).join(' ')
+    if (named.length > 0) rows.set(name, { id, endsAt, classes: distinct.getOrInsert(key, named) })
   }
   return rows
 }

@@ -27,6 +27,7 @@ import type { Experiment } from './experiment/values.ts'
 import { MAX_HOST_COUNTERS } from './faults/families/host.ts'
 import { faultKinds } from './faults/table.ts'
 import { MAX_SAMPLES } from './run-length.ts'
+import { sharedSamplesSchema } from './shared-lists.ts'
 
 export const RUN_VERSION = 1
 /** A thousand validators, with their seeds and other nodes. */
@@ -78,6 +79,8 @@ const runNodeSchema = z.object({
   host: text,
   /** Public key of the validator, hex: what blocks name as their producer. */
   validator: text.optional(),
+  /** Its position in the genesis, where events have a bit for each validator (api/signers.ts). */
+  validatorIndex: z.int().min(0).optional(),
   /** In a static topology, names of the nodes it can be connected to; absent when nodes find each other. */
   peers: z.array(node).max(MAX_RUN_NODES).optional(),
   /** The processes of its client, with the ports between them. */
@@ -431,6 +434,12 @@ export type RunRecord = z.infer<typeof runRecordSchema>
 export type NodeExit = NonNullable<RunRecord['exits']>[number]
 export type RecordedEvent = RunRecord['events'][number]
 
+const largeRecordSchema = () =>
+  runRecordSchema
+    .omit({ samples: true })
+    .extend({ shared: sharedSamplesSchema(runRecordSchema.shape.samples, digestSchema.shape.recent.unwrap()) })
+    .transform(({ shared, ...rest }): RunRecord => ({ ...rest, samples: shared }))
+
 /** The record in the text of a run file. Throws Error with the first problems and their paths. */
 export function parseRunRecord(json: string): RunRecord {
   if (json.length > MAX_RUN_BYTES)
@@ -441,7 +450,8 @@ export function parseRunRecord(json: string): RunRecord {
   } catch (error) {
     throw new Error(`the run file is not JSON: ${(error as Error).message}`)
   }
-  const result = runRecordSchema.safeParse(plain)
+  const isLarge = typeof plain === 'object' && plain !== null && 'shared' in plain
+  const result = (isLarge ? largeRecordSchema() : runRecordSchema).safeParse(plain)
   if (result.success) return result.data
   const problems = result.error.issues
     .slice(0, 5)

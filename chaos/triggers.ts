@@ -1,6 +1,7 @@
 // What a fault can wait for, and how it picks its targets when it begins: one entry for each event. Pure.
 
 import type { NodeEvent } from '../api/observation.ts'
+import { hasSignatureOf } from '../api/signers.ts'
 import { span } from '../foundation/format.ts'
 import { listed } from '../foundation/listed.ts'
 import type { TriggerEvent } from './experiment/schema.ts'
@@ -40,12 +41,12 @@ export const eventTypes: Readonly<Record<TriggerEvent, EventType>> = {
   signed: {
     did: 'signed',
     recurs: true,
-    heightIn: (report, { validator }) => {
+    heightIn: (report, node) => {
+      const { validator } = node
       if (report.kind === 'voted') return report.height
       if (report.kind !== 'block' || isSynced(report) || validator === undefined) return undefined
       // A client whose blocks name no producer is known to have made those that its sidecar asked for.
-      const hasSigned =
-        report.from === 'self' || report.producer === validator || report.unsigned?.includes(validator) === false
+      const hasSigned = report.from === 'self' || report.producer === validator || hasSignatureOf(report, node)
       return hasSigned ? report.height : undefined
     },
     whyNever: (_, nodes) =>

@@ -89,6 +89,8 @@ export class Node {
   readonly #servers: RunningServer[] = []
   readonly #links: LinkRows
   readonly #stopped = new AbortController()
+  /** Those of the last changed roster. */
+  #peerIds: Roster['peerIds']
   #parts: Parts | undefined
   #browsers: BrowserPeers | undefined
   #maintenance: NodeJS.Timeout | undefined
@@ -185,6 +187,7 @@ export class Node {
   updateRoster(roster: Roster): void {
     const { config, log } = this.#context
     this.#links.stand(standingLinks(config, roster))
+    this.#peerIds = roster.peerIds
     log.info('roster changed', { nodes: roster.roster.length, links: roster.links.length })
   }
 
@@ -356,6 +359,7 @@ export class Node {
         ...(config.adminToken !== undefined && { token: config.adminToken }),
         control: {
           faults: this.#links,
+          peerIds: () => new Map(Object.entries(this.#peerIds ?? config.peerIds ?? {})),
           hostFaults: this.#hostFaults,
           lifecycle: ownProcess({
             dataDir: config.dataDir,

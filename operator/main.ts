@@ -9,6 +9,7 @@ import { Log } from '../runtime/observe/log.ts'
 import { type OperatorConfig, operatorConfigSchema } from './config.ts'
 import { startOperator } from './operator.ts'
 import { credentials } from './runtime/credentials.ts'
+import { LeaderThread } from './runtime/leader-thread.ts'
 import { StartError } from './runtime/start-error.ts'
 
 const USAGE = 'usage: node main.ts --config FILE'
@@ -70,7 +71,14 @@ async function main(): Promise<void> {
   }
   process.on('SIGTERM', () => onSignal('SIGTERM'))
   process.on('SIGINT', () => onSignal('SIGINT'))
-  const operator = await startOperator({ config, kubeConfig, log, identity, stop: stop.signal }).catch(error => {
+  const operator = await startOperator({
+    config,
+    kubeConfig,
+    log,
+    identity,
+    stop: stop.signal,
+    createLeader: options => new LeaderThread(options),
+  }).catch(error => {
     const { code } = error as NodeJS.ErrnoException
     if (code === 'EADDRINUSE' || code === 'EACCES')
       throw new StartError(`${(error as Error).message}; choose other ports under \`listen\``)

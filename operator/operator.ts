@@ -19,7 +19,7 @@ import { EventRecorder } from './runtime/events.ts'
 import { serveHealth } from './runtime/health.ts'
 import type { InformerNote } from './runtime/informer.ts'
 import type { InformerSet, WatchTimes } from './runtime/informer-set.ts'
-import { Leader, type LeaderNote } from './runtime/leader.ts'
+import { Leader, type LeaderNote, type LeaderOptions, type Leadership } from './runtime/leader.ts'
 import { countAnswers, countNotes, observeInformer, runtimeMetrics, showLeader } from './runtime/metrics.ts'
 import { informerChecks, operate } from './runtime/operate.ts'
 import type { ApiResource } from './runtime/resource.ts'
@@ -40,6 +40,8 @@ export interface OperatorOptions {
   /** Aborted for an orderly shutdown. */
   readonly stop: AbortSignal
   readonly electionTimes?: ElectionTimes
+  /** Without it the election runs in this thread. */
+  readonly createLeader?: (options: LeaderOptions) => Leadership
   readonly pollTimes?: PollTimes
   /** Duration and grace period of watches; for tests. */
   readonly watchTimes?: WatchTimes
@@ -47,7 +49,7 @@ export interface OperatorOptions {
 
 export interface RunningOperator {
   readonly ports: { readonly health: number; readonly api: number }
-  readonly leader: Leader
+  readonly leader: Leadership
   /** `lost`: another process leads, and this one should exit. */
   readonly ended: Promise<'lost' | 'stopped'>
 }
@@ -63,7 +65,8 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
   const { namespace, lease } = config
 
   const show = showLeader(metrics, lease)
-  const leader = new Leader(api, {
+  const { createLeader = (own: LeaderOptions) => new Leader(api, own) } = options
+  const leader = createLeader({
     lease: { namespace, name: lease },
     identity,
     ...(electionTimes && { times: electionTimes }),
@@ -185,6 +188,7 @@ const nothing: OutsideView = { testnets: [], experiments: [] }
 function logElection(log: Log, note: LeaderNote): void {
   if (note.kind === 'leading') log.info('leading', { transitions: note.transitions })
   else if (note.kind === 'following') log.info('following', { leader: note.holder })
+  else if (note.kind === 'lapsed') log.warn('could not renew the lease in time: writes wait until it is renewed')
   else if (note.kind === 'lost') log.warn('lost the lease: another process may lead')
   else log.warn('the lease could not be read or written', { error: note.message })
 }

@@ -4,6 +4,7 @@
 import { flushCompileCache } from 'node:module'
 import { parseArgs } from 'node:util'
 import type { z } from 'zod'
+import { type ConfigLayer, mergeLayers } from '../api/config-layers.ts'
 import type { NodeConfig, Roster } from '../api/node-config.ts'
 import { isTwin } from '../api/roles.ts'
 import { workLimitMs } from '../foundation/time-lapse.ts'
@@ -29,6 +30,8 @@ interface Runnable<R extends Roster> {
 
 export interface ProcessParts<Config extends Roster, R extends Roster> {
   readonly schema: z.ZodType<Config>
+  /** Completes the configuration of a pod with a client, which has the field `members` (testnet/client-launch.ts). */
+  readonly complete?: (merged: ConfigLayer) => Promise<ConfigLayer>
   /** The part of the configuration that is read again while the process runs. */
   readonly roster: z.ZodType<R>
   readonly create: (config: Config, log: Log) => Runnable<R> | Promise<Runnable<R>>
@@ -56,7 +59,7 @@ export function runProcess<Config extends Common & Roster, R extends Roster>(
 }
 
 async function run<Config extends Common & Roster, R extends Roster>(
-  { schema, roster, create }: ProcessParts<Config, R>,
+  { schema, complete, roster, create }: ProcessParts<Config, R>,
   node: NodeProcess,
   log: Log,
   fail: (error: unknown) => void,
@@ -65,7 +68,10 @@ async function run<Config extends Common & Roster, R extends Roster>(
   let stop = (_signal: string): void => node.exit(0)
   node.onSignal(signal => stop(signal))
   const files = configFiles(node.args)
-  const config = parseLayers(schema, await readLayers(files))
+  const layers = await readLayers(files)
+  const merged = mergeLayers(...layers.map(({ layer }) => layer))
+  const derived = complete && 'members' in merged && { file: files.join(', '), layer: await complete(merged) }
+  const config = parseLayers(schema, derived ? [derived] : layers)
   const own = log.child({ node: config.name }, config.logLevel)
   await standBy(config, (message, fields) => own.info(message, fields))
   if (isTwin(config)) {

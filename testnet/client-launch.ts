@@ -12,18 +12,20 @@ import { CANARY_ACCOUNTS } from '../api/testnet.ts'
 import type { ClientNode } from '../clients/presets/client.ts'
 import { anyProgram, chainDocument, withExec } from '../clients/presets/exec.ts'
 import { clients } from '../clients/presets/index.ts'
+import { CannotRunError } from '../foundation/cannot-run-error.ts'
 import { clientConfig, type TestnetParts } from './client-config.ts'
 import { udpPortsOf } from './direct.ts'
 import { type ClientMember, restoredMembers, type StoredMember } from './members.ts'
 import { Placeholders, secp256k1Of } from './placeholders.ts'
 import type { NodeSpec } from './spec.ts'
 
-/** Contains no secret, and nothing that grows with the testnet. */
+/** Contains no secret. What differs between the nodes of a group does not grow with the testnet. */
 interface LaunchInput
   extends Pick<ClientNode, 'home' | 'listen' | 'outerHost' | 'peerHost' | 'firstSnapshotHeight' | 'discovery'> {
   readonly preset: ClientConfig['name']
   readonly settings: ClientSettings
   readonly cosmos?: CosmosSettings
+  readonly inPod?: ClientConfig['inPod']
   /** The node that runs the testnet's setup. */
   readonly setupNode?: string
   /** The peers that its client dials; absent when these are all other nodes. */
@@ -74,7 +76,7 @@ export function withClients<Config extends PlannedClient>(
   const parts = { placeholders, chainDocument: () => (document ??= chainDocument(chain, secp256k1Of)), commandOf }
   return planned.map(({ launch: input, launchSecrets, members: _, client: own, ...config }) => {
     const { name } = config
-    const { preset, settings, cosmos: __, setupNode, peers: named, relays, ...where } = input
+    const { preset, settings, cosmos: __, inPod, setupNode, peers: named, relays, ...where } = input
     const { publicKey, validator } = byName.get(name)!
     const { network: seed, validator: validatorSeed } = keys.get(name)!
     const client = withExec(preset === 'exec' ? anyProgram(settings) : clients[preset], settings.exec)
@@ -112,7 +114,7 @@ export function withClients<Config extends PlannedClient>(
     return {
       ...config,
       genesisHash: genesisText === undefined ? launch.genesis : bytesToHex(sha256(utf8ToBytes(genesisText))),
-      client: sidecarConfigSchema.shape.client.parse({ ...derived, dials, ...own }),
+      client: sidecarConfigSchema.shape.client.parse({ ...derived, dials, ...(inPod && { inPod }), ...own }),
     }
   })
 }
@@ -123,7 +125,7 @@ export function launchedLayer(layer: ConfigLayer): ConfigLayer {
   if (!('launch' in layer)) return rest
   const planned = layer as unknown as PlannedClient
   if (!planned.nodes.some(({ name }) => name === planned.name))
-    throw new RangeError(`the testnet's files do not list ${planned.name}; a new pod gets them within a minute`)
+    throw new CannotRunError(`the testnet's files do not list ${planned.name}; a new pod gets them within a minute`)
   const { genesisHash, ...config } = withClients([planned])[0]!
   // A node with an execution client has a genesis of its own.
   return 'clientDir' in config ? config : { ...config, genesisHash }

@@ -4,6 +4,7 @@ import { isHonest } from '../api/attack.ts'
 import { apiSettingsOf } from '../api/client-api.ts'
 import { joinTimeOf } from '../api/join-time.ts'
 import { usedNodesOf } from '../api/service.ts'
+import { MAX_LISTED_VALIDATORS, validatorPositions } from '../api/signers.ts'
 import type { TestnetFacts } from '../chaos/record.ts'
 import { namedProcesses } from './node-processes.ts'
 import { seedNodesOf } from './seeds.ts'
@@ -32,6 +33,7 @@ export function testnetFacts(
 ): TestnetFacts {
   const { blockIntervalMs, checkpointInterval, quorum } = genesis
   const attackers = nodes.filter(node => !isHonest(node))
+  const positions = validatorPositions(genesis)
   const hasSeeds = seedNodesOf({ nodes }).length > 0
   const twins = new Map(nodes.flatMap(node => (node.twinOf ? [[node.twinOf, node]] : [])))
   const reach = ({ name, peerId, network }: NodeSpec) => ({
@@ -82,6 +84,7 @@ export function testnetFacts(
           peerId,
           host,
           ...(validator !== undefined && { validator }),
+          ...(validator && positions.size > MAX_LISTED_VALIDATORS && { validatorIndex: positions.get(validator)! }),
           ...(joins && { joins: joinTimeOf(joins, startedAt) }),
           ...(peers && { peers }),
           ...(client && { processes: namedProcesses(client, genesis.execution === true, portsOf?.(name)) }),

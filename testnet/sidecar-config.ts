@@ -215,7 +215,6 @@ export function plannedSidecars(
         ...(expanded.promises.blockTimes === 'other' && { blockTimes: 'other' }),
         ...(node.sync && firstHeight && { stateSync: { firstHeight, isLate: late.has(name) } }),
         ...(direct && { direct, dials: [] }),
-        ...(inPod && { inPod }),
         ...(node.load && { load: { ...node.load, index: senders.indexOf(node) } }),
       },
       launch: {
@@ -225,6 +224,7 @@ export function plannedSidecars(
         listen: { ...portsOf(node), host: clientHost },
         ...(outerHost !== undefined && { outerHost }),
         ...(peerHost !== undefined && { peerHost }),
+        ...(inPod && { inPod }),
         ...(firstHeight && { firstSnapshotHeight: firstHeight }),
         ...(expanded.cosmos && { cosmos: expanded.cosmos }),
         ...(setupNode !== undefined && { setupNode }),

@@ -135,6 +135,7 @@ await bundleInParts('node')
 await bundle({
   entryPoints: {
     'node-webrtc': '@libp2p/webrtc',
+    ...entryPointsOf('lease-worker'),
     ...entryPointsOf('pause-child', 'throttle-child', 'signature-worker', 'execution', 'operator', 'runner', 'agent'),
   },
 })

@@ -125,7 +125,7 @@ const tracer = join(source, 'dist/for-images/trellis-native')
 if (existsSync(tracer)) copy(tracer, join(target, 'node/trellis-native'))
 writeNotices('node', join(target, 'node'), [...nodePrograms, ...NATIVE_PACKAGES], runtimeLibraries)
 
-const operatorPrograms = ['operator', 'runner']
+const operatorPrograms = ['operator', 'lease-worker', 'runner']
 bundle(operatorPrograms, join(target, 'operator'))
 writeNotices('operator', join(target, 'operator'), operatorPrograms, runtimeLibraries)
 

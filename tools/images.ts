@@ -27,7 +27,7 @@ export type ImageName = (typeof imageNames)[number]
 /** Bundles in each image (tools/image-files.ts). */
 const programs: Readonly<Record<ImageName, readonly string[]>> = {
   node: ['node', 'sidecar', 'execution', 'pause-child', 'throttle-child', 'signature-worker'],
-  operator: ['operator', 'runner'],
+  operator: ['operator', 'lease-worker', 'runner'],
   agent: ['agent'],
 }
 

@@ -11,6 +11,7 @@ import { KernelRefused } from './kernel.ts'
 import { LeaseRefused } from './leases.ts'
 import { MAX_AGENT_REQUEST_BYTES } from './limits.ts'
 import { AgentMeters } from './metrics.ts'
+import { PackedClasses } from './packed-classes.ts'
 import { AgentRefusal, gateSchema, leaseSchema, type PodReference, rowsSchema } from './protocol.ts'
 import { ForeignScheduler } from './schedulers.ts'
 
@@ -66,6 +67,7 @@ class HttpError extends Error {
 function listener(options: ServerOptions): RequestListener {
   const { trellis_agent_requests_refused_total } = agentMetrics
   const ofMachine = registerMetrics({ trellis_agent_requests_refused_total })
+  const packed = new PackedClasses()
   return (request, response) => {
     const [path = ''] = (request.url ?? '').split('?')
     let agent: Agent | undefined
@@ -83,7 +85,7 @@ function listener(options: ServerOptions): RequestListener {
       if (!name || !uid) throw new HttpError(404, 'not-found', `no such route: ${path.slice(0, 200)}`)
       const admitted = await options.admit({ token, pod: { name, uid }, changes: !['GET', 'DELETE'].includes(method) })
       agent = admitted.agent
-      return await act(request, route, admitted, options)
+      return await act(request, route, admitted, options, packed)
     }
     answer()
       .catch(error => {
@@ -104,6 +106,7 @@ async function act(
   [fixed, experiment = '', lease]: readonly (string | undefined)[],
   { agent, run, notAfter }: AgentAdmitted,
   { retry }: ServerOptions,
+  packed: PackedClasses,
 ): Promise<unknown> {
   const { method = '' } = request
   if (fixed === 'preflight') {
@@ -124,7 +127,7 @@ async function act(
     return await agent.renew(claim, until)
   }
   allow(method, 'GET', 'PUT', 'DELETE')
-  if (method === 'PUT') return await agent.put(claim, await body(request, rowsSchema))
+  if (method === 'PUT') return await agent.put(claim, await body(request, rowsSchema, sent => packed.expand(sent)))
   return method === 'DELETE' ? await agent.end(claim) : await agent.report(claim)
 }
 
@@ -141,12 +144,12 @@ function allow(method: string, ...methods: string[]): void {
   throw new HttpError(405, 'method-not-allowed', `${method} is not possible here; use ${methods.join(' or ')}`)
 }
 
-async function body<T extends z.ZodType>(request: IncomingMessage, schema: T): Promise<z.output<T>> {
+async function body<T extends z.ZodType>(request: IncomingMessage, schema: T, expand = (sent: unknown) => sent): Promise<z.output<T>> {
   const tooLarge = new HttpError(413, 'too-large', `the body is larger than ${MAX_AGENT_REQUEST_BYTES} bytes`, 'body')
   if (Number(request.headers['content-length'] ?? 0) > MAX_AGENT_REQUEST_BYTES) throw tooLarge
   // Reads and discards the rest of a body that is too large: a client that is still sending would not read the answer.
   const chunks = request.iterator({ destroyOnReturn: false })
-  const parsed = schema.safeParse(json(await boundedText({ body: chunks }, MAX_AGENT_REQUEST_BYTES, () => tooLarge)))
+  const parsed = schema.safeParse(expand(json(await boundedText({ body: chunks }, MAX_AGENT_REQUEST_BYTES, () => tooLarge))))
   if (parsed.success) return parsed.data
   const [issue] = parsed.error.issues
   throw new HttpError(400, 'bad-request', issue?.message ?? 'invalid body', issue?.path.join('.') || 'body')

@@ -1,10 +1,22 @@
 // Client of the net agent for one node (chaos/agent/protocol.ts).
 
+import { isWorthPacking, withoutPeerIds } from '../../api/compact.ts'
 import type { LinkRow } from '../../api/link.ts'
+import { packText, textDigest } from '../../foundation/packed-text.ts'
+import type { ClassesReference } from '../agent/packed-classes.ts'
 import type { PodReference, Preflight, Report } from '../agent/protocol.ts'
-import { callNode, type NodeCallOptions } from '../runner/node-client.ts'
+import { callNode, type NodeCallOptions, NodeRefused } from '../runner/node-client.ts'
 
 const MAX_ANSWER_BYTES = 8 * 1024 * 1024
+
+/** The packed form of long classes, and the URLs of the agents that have it. */
+const packedClasses = new WeakMap<LinkRow['classes'], ReturnType<typeof pack>>()
+
+function pack(classes: LinkRow['classes']) {
+  if (!isWorthPacking(classes)) return undefined
+  const packed = packText(JSON.stringify(withoutPeerIds(classes)))
+  return { packed, digest: textDigest(packed), agents: new Set<string>() }
+}
 
 export interface AgentAccess {
   /** Returns the node's pod, and the base URL of the agent on its machine. @throws when the node has no pod */
@@ -32,7 +44,23 @@ export class AgentClient {
     const { notAfter } = this.#access
     const bounded = rows.map(row => ({ ...row, endsAt: Math.min(row.endsAt, notAfter) }))
     const until = Math.max(...bounded.map(({ endsAt }) => endsAt))
-    return (await this.#call(`experiments/${experiment}`, 'PUT', options, { until, startsAt, rows: bounded })) as Report
+    const send = async (classes?: ClassesReference): Promise<Report> => {
+      const body = { until, startsAt, rows: classes ? [{ ...bounded[0], classes }] : bounded }
+      return (await this.#call(`experiments/${experiment}`, 'PUT', options, body)) as Report
+    }
+    const long = rows.length === 1 && packedClasses.getOrInsertComputed(rows[0]!.classes, pack)
+    if (!long) return await send()
+    const { packed, digest, agents } = long
+    const { url } = this.#access.place()
+    try {
+      if (agents.has(url)) return await send({ digest })
+    } catch (error) {
+      // The agent was restarted, or has made room for other classes.
+      if (!(error instanceof NodeRefused && error.status === 404)) throw error
+    }
+    const report = await send({ digest, packed })
+    agents.add(url)
+    return report
   }
 
   async report(experiment: string, options: NodeCallOptions): Promise<Report> {

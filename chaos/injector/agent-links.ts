@@ -20,12 +20,16 @@ export interface AgentLinksOptions {
 
 export function agentLinks({ clientOf, run, ids, startOf }: AgentLinksOptions): FaultStore<LinkRow> {
   const nameOf = (id: string): string => agentExperiment(run, id)
+  /** The same classes stay the same object, by which the client recognises a renewal. */
+  const addressed = new WeakMap<LinkRow['classes'], LinkRow['classes']>()
   return {
     put: async (node, row, options) => {
       // A peer without an address has no traffic yet; the row is put again when it has one.
-      const classes = row.classes
-        .map(({ peers, ...same }) => ({ ...same, peers: peers.filter(({ host, port }) => host !== '' || port) }))
-        .filter(({ peers }) => peers.length > 0)
+      const classes = addressed.getOrInsertComputed(row.classes, all =>
+        all
+          .map(({ peers, ...same }) => ({ ...same, peers: peers.filter(({ host, port }) => host !== '' || port) }))
+          .filter(({ peers }) => peers.length > 0),
+      )
       await clientOf(node).put(nameOf(row.id), [{ ...row, classes }], options, startOf?.(row))
     },
     end: async (node, id, options) => faultStatus(id, await clientOf(node).end(nameOf(id), options)),

@@ -3,9 +3,10 @@
 import type { SearchReport } from '../../api/search.ts'
 import type { Comparison, Verdict } from '../../api/verdict.ts'
 import type { RunRecord } from '../record.ts'
+import { withSharedLists } from '../shared-lists.ts'
 
 export const verdictJson = (verdict: Verdict | Comparison | SearchReport): string =>
   `${JSON.stringify(verdict, null, 2)}\n`
 
 /** What `parseRunRecord` reads back. */
-export const runJson = (record: RunRecord): string => `${JSON.stringify(record)}\n`
+export const runJson = (record: RunRecord): string => `${JSON.stringify(withSharedLists(record))}\n`

@@ -35,10 +35,12 @@ export interface NodeEndpoint {
   readonly adminToken?: string | undefined
   /** Takes the place of `requestText` for a node that is not on a real network. */
   readonly request?: ((url: string, options: BoundedRequest) => Promise<Omit<TextAnswer, 'headers'>>) | undefined
+  /** Takes the place of a plain GET /status. */
+  readonly readStatus?: ((options: NodeCallOptions) => Promise<NodeStatus>) | undefined
 }
 
 const MAX_ANSWER_BYTES = 16 * 1_024 * 1_024
-const CALL_TIMEOUT_MS = 5_000
+export const CALL_TIMEOUT_MS = 5_000
 
 /** The node answered with an error. `status` is the HTTP status. */
 export class NodeRefused extends Error {
@@ -94,7 +96,7 @@ export class NodeClient {
   }
 
   async status(options: NodeCallOptions): Promise<NodeStatus> {
-    return readNodeStatus(await this.#public('GET', '/status', options))
+    return (await this.endpoint.readStatus?.(options)) ?? readNodeStatus(await this.#public('GET', '/status', options))
   }
 
   /** Rows in force. */

@@ -1,5 +1,6 @@
 // Collects the record of a run, within the record's bounds.
 
+import { isDeepStrictEqual } from 'node:util'
 import { type Alarm, alarmSchema, assertionSchema, MAX_ASSERTIONS, placeOfAlarm } from '../../api/alarm.ts'
 import { exitSchema, isCrash } from '../../api/node-exit.ts'
 import type { NodeEvent, NodeStatus } from '../../api/observation.ts'
@@ -225,7 +226,7 @@ export class Recorder {
     this.#previous.set(node, digest)
     const { recent, heights, state, validators, consensus, startedWith, ...rest } = digest
     const isNew = (field: 'state' | 'validators' | 'consensus'): boolean =>
-      JSON.stringify(digest[field]) !== JSON.stringify(previous?.[field])
+      !isDeepStrictEqual(digest[field], previous?.[field])
     return {
       ...rest,
       ...(previous?.head.hash !== digest.head.hash && { recent, ...(heights && { heights }) }),
@@ -243,7 +244,7 @@ function digestOf(status: NodeStatus): StatusDigest | null {
     const { pid, startedAt, now, lagMs, head, finalized, peers, mesh, pool, reorgs, state, validators } = status
     const chain = chainInStatus(status)
     const [recent, heights] = [chain.recent.slice(0, MAX_RECENT), chain.heights?.slice(0, MAX_RECENT)]
-    return digestSchema.parse({
+    const digest = digestSchema.parse({
       pid,
       startedAt,
       head,
@@ -251,8 +252,6 @@ function digestOf(status: NodeStatus): StatusDigest | null {
       mesh,
       reorgs,
       state,
-      validators,
-      ...(status.consensus && { consensus: status.consensus }),
       startedWith: status.startedWith,
       ...((status.problem ?? status.storeFailure) !== undefined && { problem: status.problem ?? status.storeFailure }),
       clock: now,
@@ -263,6 +262,9 @@ function digestOf(status: NodeStatus): StatusDigest | null {
       ...(peers && { peers: peers.inbound + peers.outbound }),
       pool: pool.count,
     })
+    // These were checked with the status. A copy for each node would take memory by the square of their number.
+    const lists = { validators, ...(status.consensus && { consensus: status.consensus }) }
+    return { ...digest, ...(lists as Pick<StatusDigest, 'validators' | 'consensus'>) }
   } catch {
     return null
   }

@@ -101,7 +101,7 @@ function lastRounds({ samples, windows }: RunRecord): Sample[] {
     if (sample.status?.recent) recents.set(sample.node, sample.status)
     const listed = blocksListedIn(recents.get(sample.node))
     const whole = { ...sample, status: sample.status && { ...sample.status, ...listed } }
-    rounds.set(sample.round, [...(rounds.get(sample.round) ?? []), whole])
+    rounds.getOrInsert(sample.round, []).push(whole)
   }
   const inOrder = [...rounds].sort(([a], [b]) => a - b)
   const chosen = new Map<number, Sample[]>()

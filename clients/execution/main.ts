@@ -20,6 +20,7 @@ else {
   runProcess(
     {
       schema: executionConfigSchema,
+      complete: async merged => (await import('../../testnet/client-launch.ts')).launchedLayer(merged),
       roster: sidecarRosterSchema,
       create: async (config, log) =>
         new ExecutionNode({

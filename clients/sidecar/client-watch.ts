@@ -1,6 +1,7 @@
 // Keeps what the client reports of its chain, peers and pool, and turns changes into events. Asks at every new block, and every
 // second without one.
 import { type BlockRef, type NodeStatus, type PeerStatus, UNKNOWN_SENDER, UNSEEN } from '../../api/observation.ts'
+import { unsignedField } from '../../api/signers.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
@@ -50,6 +51,8 @@ export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
   readonly blockTimes?: 'other' | undefined
   /** The time until its first answer. */
   readonly startTimeoutMs: number
+  /** The positions of the validators in the genesis, by key. */
+  readonly validators?: ReadonlyMap<string, number>
   /** Name of the node with this identity; empty when it is not one of the testnet. */
   readonly nameOf: (peerId: string) => string
 }
@@ -460,7 +463,9 @@ export class ClientWatch {
       if (last === undefined && isOld) continue
       const madeAt = production?.madeAt(block.hash)
       const sender = madeAt === undefined ? this.#senderOf(block, receivedAt) : 'self'
-      observer.block(block, block.transactionCount, sender, madeAt ?? receivedAt)
+      const { unsigned, ...rest } = block
+      const signers = unsigned && unsignedField(unsigned, this.#parts.validators ?? new Map())
+      observer.block({ ...rest, ...signers }, block.transactionCount, sender, madeAt ?? receivedAt)
       for (const proof of block.equivocations ?? []) observer.equivocation(proof)
     }
   }

@@ -11,6 +11,7 @@ export const runSidecar = (node: NodeProcess): void =>
   runProcess(
     {
       schema: sidecarConfigSchema,
+      complete: async merged => (await import('../../testnet/client-launch.ts')).launchedLayer(merged),
       roster: sidecarRosterSchema,
       create: async (written, log) => {
         const config = await withPodAddresses(written, log)

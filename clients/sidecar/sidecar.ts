@@ -3,6 +3,7 @@
 
 import { type HostFault, mayProduce } from '../../api/host-faults.ts'
 import type { SidecarConfig, SidecarRoster } from '../../api/sidecar-config.ts'
+import { validatorPositions } from '../../api/signers.ts'
 import type { RunningServer } from '../../foundation/http-listener.ts'
 import { steadyNow } from '../../runtime/clock.ts'
 import { HostLeases } from '../../runtime/host/leases.ts'
@@ -157,6 +158,7 @@ export class Sidecar {
       now: Date.now,
       blockIntervalMs: config.genesis.blockIntervalMs,
       blockTimes: config.client.blockTimes,
+      validators: validatorPositions(config.genesis),
       startTimeoutMs: config.client.startTimeoutMs,
       nameOf: peer => this.#nameOf(peer),
     })
@@ -321,6 +323,7 @@ export class Sidecar {
     }
     return {
       faults: this.#parts.service?.linkControl(this.#links) ?? this.#links,
+      peerIds: () => new Map(this.#nodes.map(({ name, peerId }) => [name, peerId])),
       hostFaults: this.#hostFaults,
       lifecycle:
         adminToken === undefined || node.remote

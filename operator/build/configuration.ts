@@ -67,7 +67,12 @@ export function configuration(input: BuildInput): Configuration {
       }),
     )
     bounded('ConfigMap', meta.name, config.data, `split group ${name} into several`)
-    bounded('Secret', meta.name, keys, `split group ${name} into several, or give its nodes fewer accounts`)
+    bounded(
+      'Secret',
+      meta.name,
+      keys,
+      `split group ${name} into several${nodes.some(node => 'load' in node) ? ', or lower `load.accounts`' : ''}`,
+    )
     return [name, { config, keys: secret(meta, keys) }] as const
   })
   return { testnet: { config, admin }, groups: new Map(groups) }

@@ -1,10 +1,10 @@
 // The configuration of every node of a testnet as it runs in pods.
 
-import type { NodeConfig } from '../../api/node-config.ts'
+import { MAX_SHORT_LIST } from '../../api/compact.ts'
 import { addressStandIn } from '../../api/pod-address.ts'
-import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import { MAX_RUN_NODES } from '../../chaos/record.ts'
 import { keepsApiOnLoopback } from '../../testnet/direct.ts'
-import { processConfigs } from '../../testnet/process-configs.ts'
+import { type PodConfig, plannedConfigs } from '../../testnet/process-configs.ts'
 import { processesIn } from '../../testnet/services.ts'
 import { clientPorts, podClientPorts } from '../../testnet/sidecar-config.ts'
 import type { BuildInput } from './input.ts'
@@ -22,7 +22,7 @@ export function podConfigs({
   namespace,
   adminToken,
   direct = false,
-}: BuildInput): (NodeConfig | SidecarConfig)[] {
+}: BuildInput): PodConfig[] {
   const portsOf = direct ? clientPorts(expanded, direct) : podClientPorts(expanded)
   const ownHosts = new Map(
     (direct ? expanded.nodes : []).map(({ name, client }) => {
@@ -43,15 +43,22 @@ export function podConfigs({
     ]),
   )
   const dataDirOf = (): string => DATA_DIR
-  const configs = processConfigs(expanded, {
+  const configs = plannedConfigs(expanded, {
     inPods: true,
     direct,
     addresses,
     dataDirOf,
     commandOf: (_, command) => [...command],
   })
+  // For packed link rows. The sidecars of clients find the ids in `nodes`.
+  const { protocol, nodes } = expanded
+  const peerIds =
+    protocol === 'trellis' && nodes.length > MAX_SHORT_LIST && nodes.length <= MAX_RUN_NODES
+      ? Object.fromEntries(nodes.map(({ name, peerId }) => [name, peerId]))
+      : undefined
   return configs.map(config => ({
     ...config,
+    ...(peerIds && !('service' in config) && { peerIds }),
     listen: { ...config.listen, host: LISTEN_HOST },
     announce: config.listen.host,
     adminToken,

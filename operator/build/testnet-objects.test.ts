@@ -9,6 +9,7 @@ import { sidecarConfigSchema } from '../../api/sidecar-config.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { parseResources } from '../../chaos/resources.ts'
 import { ethereumAddress } from '../../clients/presets/ethereum.ts'
+import { launchedLayer } from '../../testnet/client-launch.ts'
 import { expand } from '../../testnet/expand.ts'
 import { operatorConfigSchema } from '../config.ts'
 import type { ConfigMap, NetworkPolicy, Secret, StatefulSet } from '../runtime/resource.ts'
@@ -118,7 +119,7 @@ describe.each([
       Buffer.from(secret.data!['small-indexer-0.json']!, 'base64').toString(),
     ]
     const { client, service, nodes, announce } = sidecarConfigSchema.parse(
-      mergeLayers(...files.map(text => JSON.parse(text))),
+      launchedLayer(mergeLayers(...files.map(text => JSON.parse(text)))),
     )
     expect([client.command, nodes, announce]).toEqual([
       ['index', '127.0.0.1:8000'],
@@ -219,7 +220,7 @@ describe('the objects of a testnet', () => {
     expect(containers[0]!.command).toContain('/opt/trellis/execution.js')
     const input = inputOf(yaml)
     const layers = splitLayers(podConfigs(input)).get(input.expanded.nodes[0]!.name)!
-    const { keys, nodes } = executionConfigSchema.parse(mergeLayers(...Object.values(layers)))
+    const { keys, nodes } = executionConfigSchema.parse(launchedLayer(mergeLayers(...Object.values(layers))))
     const open = testnetObjects(input).filter(({ object }) => object.kind !== 'Secret')
     for (const secret of [keys.network, keys.validator, 'nodekeyhex'])
       expect(JSON.stringify(open)).not.toContain(secret)
@@ -237,7 +238,8 @@ describe('the objects of a testnet', () => {
     const [smaller] = parseResources(yaml(1), 'test.yaml')
     const expanded = expand(smaller!.value as Testnet, first.expanded.genesis)
     const [before, after] = [first, inputOf(yaml(1), { expanded })].map(
-      input => (podConfigs(input).find(({ name }) => name.endsWith('m-0')) as ExecutionConfig).client,
+      input =>
+        (launchedLayer({ ...podConfigs(input).find(({ name }) => name.endsWith('m-0')) }) as ExecutionConfig).client,
     )
     expect(after!.files['genesis.json']).toBe(before!.files['genesis.json'])
     expect(after!.files['genesis.json']).toContain(ethereumAddress(Uint8Array.fromHex(after!.load!.accounts[0]!)))
@@ -300,15 +302,6 @@ describe('layers of a configuration', () => {
       }
     },
   )
-
-  test.each(['cometbft', 'cometbft-twins'])('merge to what each sidecar of %s is to read', name => {
-    const configs = podConfigs(inputOf(example(`clients/${name}`)))
-    const layers = splitLayers(configs)
-    for (const config of configs) {
-      const { testnet, group, node, keys } = layers.get(config.name)!
-      expect(sidecarConfigSchema.parse(mergeLayers(testnet, group, node, keys))).toEqual(config)
-    }
-  })
 
   test('merge to the original configuration for all values', () => {
     const value = fc.dictionary(

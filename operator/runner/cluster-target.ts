@@ -15,6 +15,7 @@ import {
 import { reportingLapses } from '../../chaos/injector/lease-history.ts'
 import { rowId } from '../../chaos/link-rules.ts'
 import type { TestnetFacts } from '../../chaos/record.ts'
+import { CompactReaders, withCompactRows } from '../../chaos/runner/compact-nodes.ts'
 import type { NodeEndpoint } from '../../chaos/runner/node-client.ts'
 import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
 import { reasonOf } from '../../chaos/runner/reason.ts'
@@ -78,6 +79,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     return pod ? `http://${inUrl(pod.ip)}:${port}` : `http://${NOWHERE}:${NOWHERE_PORT}`
   }
   const facts = testnetFacts(expanded, hostOf, given.startedAt)
+  const readers = new CompactReaders()
   const nodes = processesIn(expanded).map(
     ({ name }): NodeEndpoint => ({
       name,
@@ -89,6 +91,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
         return url(name, ports.admin)
       },
       adminToken: secrets.adminToken,
+      ...readers.forNode(() => url(name, ports.http)),
     }),
   )
   const run = stored.metadata.uid ?? stored.metadata.name
@@ -129,7 +132,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
         reportingLapses(agentLinks({ clientOf, run, ids, startOf: row => start.of(row) }), node => pods.of(node)?.uid),
         needed,
       )
-    : holders.links
+    : withCompactRows(holders.links, nodes)
   const covering = new CoveringLinks(inner, { hostOf, onChange: listener => pods.onChange(listener) }, signal)
   const lifecycle = nodeLifecycle({
     adminUrl: node => url(node, ports.admin),

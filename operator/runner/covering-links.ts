@@ -28,12 +28,16 @@ export class CoveringLinks implements FaultStore<LinkRow> {
   /** Counts the changes of addresses in each node's rows, so that an outdated attempt stops. */
   readonly #versions = new Map<string, number>()
 
+  /** The same classes stay the same object until an address changes, by which the inner store recognises a renewal. */
+  #withAddresses = new WeakMap<LinkRow['classes'], LinkRow['classes']>()
+
   /** Works until the signal aborts. */
   constructor(inner: FaultStore<LinkRow>, addresses: NodeHosts, signal: AbortSignal) {
     this.#inner = inner
     this.#addresses = addresses
     this.#signal = signal
     addresses.onChange(node => {
+      this.#withAddresses = new WeakMap()
       for (const [holder, rows] of this.#rows)
         if (holder === node || [...rows.values()].some(row => names(row, node))) void this.#again(holder)
     })
@@ -79,10 +83,12 @@ export class CoveringLinks implements FaultStore<LinkRow> {
   #addressed({ classes, ...row }: LinkRow): LinkRow {
     return {
       ...row,
-      classes: classes.map(({ peers, ...same }) => ({
-        ...same,
-        peers: peers.map(peer => ({ ...peer, host: this.#addresses.hostOf(peer.name) })),
-      })),
+      classes: this.#withAddresses.getOrInsertComputed(classes, () =>
+        classes.map(({ peers, ...same }) => ({
+          ...same,
+          peers: peers.map(peer => ({ ...peer, host: this.#addresses.hostOf(peer.name) })),
+        })),
+      ),
     }
   }
 

@@ -2,6 +2,8 @@ import { isTerminal, NotLeaderError } from './api-error.ts'
 import type { RuntimeMetrics } from './metrics.ts'
 import { QueueState } from './queue-state.ts'
 
+/** The wait of a key whose writes were refused because the lease had lapsed. */
+const LAPSED_RETRY_MS = 2_000
 /** Keys processed at the same time. */
 const DEFAULT_CONCURRENCY = 4
 /** A reconciliation that takes longer is aborted; otherwise one lost answer could block its key forever. */
@@ -132,7 +134,9 @@ export class Controller {
       metrics.reconciles.inc({ controller, result: requeueAfterMs === undefined ? 'success' : 'requeue_after' })
     } catch (error) {
       // The new leader does the work, and an abort at the end of the process is not a failure.
-      if (error instanceof NotLeaderError || signal.aborted) return
+      if (signal.aborted) return
+      // This process may get its lease back.
+      if (error instanceof NotLeaderError) return void this.#queue.addAt(key, performance.now() + LAPSED_RETRY_MS)
       metrics.reconciles.inc({ controller, result: 'error' })
       metrics.reconcileErrors.inc({ controller })
       if (isTerminal(error)) {

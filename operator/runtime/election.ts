@@ -11,9 +11,12 @@ export interface ElectionTimes {
    * leads.
    */
   readonly renewMs: number
+  /** The time from one request for the lease to the next. */
   readonly retryMs: number
+  /** The same while this process leads, if that is shorter. */
+  readonly renewEveryMs?: number
 }
-export const electionTimes: ElectionTimes = { leaseMs: 15_000, renewMs: 10_000, retryMs: 2_000 }
+export const electionTimes: ElectionTimes = { leaseMs: 15_000, renewMs: 10_000, retryMs: 2_000, renewEveryMs: 400 }
 
 /** The spec of a Lease; times are RFC 3339 with microseconds. */
 export interface LeaseRecord {

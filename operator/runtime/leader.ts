@@ -1,5 +1,6 @@
 // Acquires and renews the Lease. election.ts decides; this file has the requests and the clock.
-// A process that loses the lease never leads again: the signal of its term aborts, and it should exit.
+// A leader that cannot renew in time stops writing. It goes on if the lease is then still its own, because a slow machine or API server
+// is no reason for a restart. Once another process has had the lease, the signal of its term aborts, and it should exit.
 // One write can still arrive late: the one that was being sent when the whole process was stopped. The API server cannot
 // refuse it; the next leader sees the change and corrects it.
 
@@ -31,6 +32,7 @@ const now = (): number => performance.now()
 export type LeaderNote =
   | { readonly kind: 'leading'; readonly transitions: number }
   | { readonly kind: 'following'; readonly holder: string }
+  | { readonly kind: 'lapsed' }
   | { readonly kind: 'lost' }
   | { readonly kind: 'failed'; readonly message: string }
 
@@ -40,7 +42,12 @@ export interface LeaderOptions {
   readonly identity: string
   readonly times?: ElectionTimes
   readonly onNote?: (note: LeaderNote) => void
+  /** Called when the time until which this process may write has changed, with a function that returns the milliseconds left. */
+  readonly onDeadline?: (leftMs: () => number) => void
 }
+
+/** What an operator needs of its election. */
+export type Leadership = Pick<Leader, 'elected' | 'term' | 'isLeader' | 'check' | 'run' | 'release'>
 
 export class Leader implements WriteGuard {
   readonly #api: Api
@@ -49,6 +56,9 @@ export class Leader implements WriteGuard {
   readonly #term = new AbortController()
   readonly #elected = Promise.withResolvers<void>()
   #state: Election
+  /** Present while this process may write. */
+  #writes: AbortController | undefined
+  /** True from its election until the end of its term. */
   #leading = false
   #holder: string | undefined
   #watchdog: NodeJS.Timeout | undefined
@@ -67,7 +77,7 @@ export class Leader implements WriteGuard {
     return this.#elected.promise
   }
 
-  /** Aborts when this process must not write any more. */
+  /** Aborts when this process must never write again. */
   get term(): AbortSignal {
     return this.#term.signal
   }
@@ -78,14 +88,14 @@ export class Leader implements WriteGuard {
 
   /**
    * To be called before every write; returns the signal for it. It reads the clock too, because after a pause of the whole
-   * process other code may run before the timer that ends the term.
+   * process other code may run before the timer that stops the writes.
    * @throws NotLeaderError
    */
   check(): AbortSignal {
     this.#expire()
     if (this.#term.signal.aborted) throw this.#term.signal.reason
-    if (!this.#leading) throw new NotLeaderError('this process does not lead')
-    return this.#term.signal
+    if (!this.#writes) throw new NotLeaderError('this process does not lead')
+    return this.#writes.signal
   }
 
   /**
@@ -95,7 +105,9 @@ export class Leader implements WriteGuard {
   async run(signal: AbortSignal): Promise<void> {
     const { onNote } = this.#options
     const until = AbortSignal.any([signal, this.#term.signal])
+    const { retryMs, renewEveryMs = retryMs } = this.#times
     while (!until.aborted) {
+      const began = now()
       try {
         await this.#step(until)
       } catch (error) {
@@ -103,15 +115,15 @@ export class Leader implements WriteGuard {
         if (!until.aborted && !isConflict(error)) onNote?.({ kind: 'failed', message: (error as Error).message })
       }
       this.#expire()
-      const pause = this.#times.retryMs * (this.#leading ? 1 : 1 + (JITTER - 1) * Math.random())
-      await delay(pause, undefined, { signal: until }).catch(() => {})
+      const pause = this.#writes ? began + renewEveryMs - now() : retryMs * (1 + (JITTER - 1) * Math.random())
+      await delay(Math.max(0, pause), undefined, { signal: until }).catch(() => {})
     }
   }
 
   /** Releases the lease, so that another process can lead at once. Nothing may be written afterwards. */
   async release(): Promise<void> {
     const record = released(this.#state, new Date())
-    const held = this.isLeader
+    const held = this.#leading
     this.#lose('this process released the lease')
     if (!held || !record || !this.#state.seen) return
     const signal = AbortSignal.timeout(this.#times.renewMs / 2)
@@ -133,12 +145,11 @@ export class Leader implements WriteGuard {
       if (this.#leading && this.#state.heldSince === undefined) return this.#lose()
     }
     const sentAt = now()
-    if (this.#leading && !mayWrite(this.#state, sentAt)) return this.#lose()
+    this.#expire()
     const step = decide(this.#state, sentAt, new Date())
     if (step.kind === 'wait') return this.#follow(step.holder)
     const seen = await this.#write(step.record, this.#state.seen, signal)
-    // A leader whose answer came too late has lost, even if it is still the holder.
-    if (this.#leading && !mayWrite(this.#state, now())) return this.#lose()
+    this.#expire()
     this.#state = afterWrite(this.#state, seen, sentAt, now())
     if (mayWrite(this.#state, now())) this.#lead()
   }
@@ -147,15 +158,26 @@ export class Leader implements WriteGuard {
     clearTimeout(this.#watchdog)
     this.#watchdog = setTimeout(() => this.#expire(), Math.max(0, mayWriteUntil(this.#state) - now()) + 1)
     this.#watchdog.unref()
-    if (this.#leading) return
+    this.#options.onDeadline?.(() => mayWriteUntil(this.#state) - now())
+    if (this.#writes || this.#term.signal.aborted) return
+    this.#writes = new AbortController()
     this.#leading = true
     this.#options.onNote?.({ kind: 'leading', transitions: this.#state.seen?.record.leaseTransitions ?? 0 })
     this.#elected.resolve()
   }
 
-  /** Ends the term when its time is over. */
+  /** Aborts the writes when the last renewal is too old. */
   #expire(): void {
-    if (this.#leading && !mayWrite(this.#state, now())) this.#lose()
+    if (!this.#writes || mayWrite(this.#state, now())) return
+    this.#endWrites('the lease was not renewed in time')
+    this.#options.onNote?.({ kind: 'lapsed' })
+  }
+
+  #endWrites(message: string): void {
+    const writes = this.#writes
+    this.#writes = undefined
+    this.#options.onDeadline?.(() => -1)
+    writes?.abort(new NotLeaderError(message))
   }
 
   #follow(holder: string): void {
@@ -169,6 +191,7 @@ export class Leader implements WriteGuard {
     if (this.#term.signal.aborted) return
     const was = this.#leading
     this.#leading = false
+    this.#endWrites(message)
     this.#term.abort(new NotLeaderError(message))
     if (was) this.#options.onNote?.({ kind: 'lost' })
   }

@@ -58,5 +58,5 @@ export function observeInformer<T extends KubeObject>(metrics: RuntimeMetrics, i
 export const showLeader =
   ({ leader }: RuntimeMetrics, name: string) =>
   ({ kind }: LeaderNote): void => {
-    if (kind === 'leading' || kind === 'lost') leader.set({ name }, kind === 'leading' ? 1 : 0)
+    if (kind === 'leading' || kind === 'lapsed' || kind === 'lost') leader.set({ name }, kind === 'leading' ? 1 : 0)
   }

@@ -6,7 +6,7 @@ import type { Controller } from './controller.ts'
 import type { EventRecorder } from './events.ts'
 import type { HealthCheck } from './health.ts'
 import { DEAF_AFTER_MS, type Informer } from './informer.ts'
-import type { Leader } from './leader.ts'
+import type { Leadership } from './leader.ts'
 import type { KubeObject } from './resource.ts'
 
 /** Shutdown waits so long for reconciliations. Later writes of theirs are refused. */
@@ -24,7 +24,7 @@ export interface OperatorParts {
   /** Also run, but the start does not wait for them. */
   readonly optionalInformers?: Informers
   readonly controllers: readonly Controller[]
-  readonly leader: Leader
+  readonly leader: Leadership
   readonly recorder: EventRecorder
 }
 

@@ -3,14 +3,17 @@
 import { BlockList, isIP } from 'node:net'
 import express, { type Express, type Router } from 'express'
 import type { z } from 'zod'
+import { rowLeaseSchema } from '../../api/compact.ts'
 import { hostFaultSchema } from '../../api/host-faults.ts'
 import type { LinkRow } from '../../api/link.ts'
 import { linkRowSchema } from '../../api/node-config.ts'
+import { RecentMap } from '../../foundation/bounded-map.ts'
 import { CannotRunError } from '../../foundation/cannot-run-error.ts'
 import { type ListenOptions, listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { answerLifecycle, isLifecycle } from '../lifecycle/requests.ts'
-import { RowRefused } from '../links/table.ts'
+import { MAX_ROWS, RowRefused } from '../links/table.ts'
 import { authorizer } from './authorization.ts'
+import { countersFor, unpackedRow } from './compact.ts'
 import { errorHandler, HttpError, onlyMethods, unknownRoute } from './errors.ts'
 import { onlyQuery, parameter, textQuery } from './input.ts'
 import type { NodeControl } from './view.ts'
@@ -64,32 +67,50 @@ function adminApp({ token, control, routes, onDefect }: AdminOptions): Express {
 
   app.get('/v1/faults', (request, response) => {
     onlyQuery(request, 'ended')
-    response.json({ faults: control.faults.status({ ended: textQuery(request, 'ended') === 'true' }) })
+    const faults = control.faults.status({ ended: textQuery(request, 'ended') === 'true' })
+    response.json({ faults: faults.map(fault => countersFor(request, fault)) })
   })
   app.get('/v1/faults/:id', (request, response) => {
     onlyQuery(request)
     const id = parameter(request, 'id')
     const fault = control.faults.find(id)
     if (!fault) throw unknownRow(id)
-    response.json(fault)
+    response.json(countersFor(request, fault))
   })
-  app.put('/v1/faults/:id', express.json({ limit: MAX_ROW_BODY_BYTES }), (request, response) => {
-    onlyQuery(request)
-    const row: LinkRow = bodyOf(linkRowSchema, 'a row', request.body, parameter(request, 'id'))
+  const rows = new RecentMap<string, LinkRow>(MAX_ROWS)
+  const apply = (row: LinkRow): 'applied' | 'replaced' => {
     try {
       const change = control.faults.apply(row)
-      response.status(change === 'applied' ? 201 : 200).json({ id: row.id, change, endsAt: row.endsAt })
+      rows.set(row.id, row)
+      return change
     } catch (error) {
       if (error instanceof RowRefused) throw new HttpError('refused', error.message, fieldOf(error))
       throw error
     }
+  }
+  app.put('/v1/faults/:id', express.json({ limit: MAX_ROW_BODY_BYTES }), (request, response) => {
+    onlyQuery(request)
+    const body = unpackedRow(request.body, control.peerIds ?? (() => new Map()), MAX_ROW_BODY_BYTES)
+    const row: LinkRow = bodyOf(linkRowSchema, 'a row', body, parameter(request, 'id'))
+    const change = apply(row)
+    response.status(change === 'applied' ? 201 : 200).json({ id: row.id, change, endsAt: row.endsAt })
+  })
+  app.post('/v1/faults/:id/lease', express.json({ limit: MAX_FAULT_BODY_BYTES }), (request, response) => {
+    onlyQuery(request)
+    const id = parameter(request, 'id')
+    const lease = rowLeaseSchema.safeParse(request.body).data
+    if (!lease) throw new HttpError('bad-request', 'endsAt: expected milliseconds since the epoch', 'endsAt')
+    const row = rows.get(id)
+    if (!row || (control.faults.find(id)?.endsAt ?? 0) <= Date.now()) throw unknownRow(id)
+    apply({ ...row, ...lease })
+    response.status(204).end()
   })
   app.delete('/v1/faults/:id', (request, response) => {
     onlyQuery(request)
     const id = parameter(request, 'id')
     const fault = control.faults.remove(id)
     if (!fault) throw unknownRow(id)
-    response.json(fault)
+    response.json(countersFor(request, fault))
   })
   app.delete('/v1/faults', (request, response) => {
     onlyQuery(request)

@@ -2,7 +2,9 @@
 // client has a position in it and is closed when the ring overtakes it, so a slow client costs a number and a socket buffer.
 import type { Request, RequestHandler, Response } from 'express'
 import type { NodeEventKind } from '../../api/observation.ts'
+import { streamPacker } from '../../foundation/packed-text.ts'
 import type { Events } from '../observe/events.ts'
+import { compactHeaderOf } from './compact.ts'
 import { HttpError } from './errors.ts'
 import { onlyQuery, textQuery } from './input.ts'
 
@@ -62,18 +64,20 @@ export function eventStream(options: EventStreamOptions): RequestHandler {
     const from = startOf(request, startedAt, events.last)
     if (clients >= maxClients) throw new HttpError('busy', `${maxClients} event streams are open; no more are served`)
     count(1)
+    const pack = compactHeaderOf(request) === undefined ? undefined : streamPacker()
+    const write = (text: string): void => void response.write(pack ? pack(text) : text)
     response.writeHead(200, {
-      'content-type': 'text/event-stream',
+      'content-type': pack ? 'text/plain' : 'text/event-stream',
       'cache-control': 'no-store',
       'x-accel-buffering': 'no',
     })
-    response.write(': events\n\n')
+    write(': events\n\n')
     for (const event of kinds?.has('alarm') ? events.standing() : [])
-      if (kinds?.has(event.kind)) response.write(frame(event.kind, undefined, event))
+      if (kinds?.has(event.kind)) write(frame(event.kind, undefined, event))
 
     let next = Math.min(from, events.last) + 1
     if (next < events.oldest) {
-      response.write(frame('gap', `${startedAt}-${events.oldest - 1}`, { kind: 'gap', missed: events.oldest - next }))
+      write(frame('gap', `${startedAt}-${events.oldest - 1}`, { kind: 'gap', missed: events.oldest - next }))
       next = events.oldest
     }
     const pump = (): void => {
@@ -84,11 +88,11 @@ export function eventStream(options: EventStreamOptions): RequestHandler {
       while (next <= events.last && !response.writableNeedDrain && !response.destroyed) {
         const numbered = events.at(next++)
         if (!numbered || (kinds && !kinds.has(numbered.event.kind))) continue
-        response.write(frame(numbered.event.kind, `${startedAt}-${numbered.number}`, numbered.event))
+        write(frame(numbered.event.kind, `${startedAt}-${numbered.number}`, numbered.event))
       }
     }
     const heartbeat = setInterval(() => {
-      if (!response.writableNeedDrain) response.write(': alive\n\n')
+      if (!response.writableNeedDrain) write(': alive\n\n')
     }, heartbeatMs)
     const unsubscribe = events.subscribe(pump)
     response.on('drain', pump)

@@ -5,6 +5,7 @@ import type { Registry } from 'prom-client'
 import { MAX_HASH_CHARS } from '../../api/hash.ts'
 import type { NodeUsage } from '../../api/observation.ts'
 import { type ListenOptions, listen, type RunningServer } from '../../foundation/http-listener.ts'
+import { CompactStatus, compactHeaderOf } from './compact.ts'
 import { errorHandler, HttpError, onlyMethods, unknownRoute } from './errors.ts'
 import { type EventStreamOptions, eventStream } from './event-stream.ts'
 import { hashOrHeight, hexParameter, integerQuery, onlyQuery, parameter } from './input.ts'
@@ -60,8 +61,15 @@ function publicApp({ view, sync, usage, metrics, events, onDefect }: PublicOptio
     const waitsFor = ready || reason ? undefined : view.waitsFor?.()
     response.status(ready ? 200 : 503).json({ ready, ...(reason && { reason }), ...(waitsFor && { waitsFor }) })
   })
-  get('/status', (_request, response) => {
-    response.json(view.status())
+  const compact = new CompactStatus()
+  get('/status', (request, response) => {
+    const known = compactHeaderOf(request)
+    if (known === undefined) return void response.json(view.status())
+    response.sendDate = false
+    response.end(compact.answer(view.status(), known))
+  })
+  get('/v1/lists/:digest', (request, response) => {
+    response.type('json').send(found(compact.list(parameter(request, 'digest')), 'no recent status names this list'))
   })
   get('/metrics', async (_request, response) => {
     const text = await metrics.scrape()

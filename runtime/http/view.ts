@@ -103,6 +103,8 @@ export interface NodeControl {
     find(id: string): FaultStatus | undefined
     status(options?: { readonly ended?: boolean }): FaultStatus[]
   }
+  /** Returns the peer ids of the testnet's nodes by name, as far as it knows them. */
+  readonly peerIds?: () => ReadonlyMap<string, string>
   readonly hostFaults: Pick<HostLeases, 'report' | 'put' | 'end'>
   /** runtime/lifecycle/own-process.ts */
   readonly lifecycle: LifecycleActions

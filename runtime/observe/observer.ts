@@ -53,10 +53,11 @@ export class Observer {
     receivedAt: number,
   ): void {
     const delayMs = receivedAt - record.timestamp
-    const { hash, parent, height, producer, unsigned, missed, participation, nextProposer } = record
+    const { hash, parent, height, producer, unsigned, unsignedBits, missed, participation, nextProposer } = record
     const fields = { hash, parent, height, producer, receivedAt, delayMs, transactions, from }
     const reports = {
       ...(unsigned && { unsigned }),
+      ...(unsignedBits && { unsignedBits }),
       ...(missed && { missed }),
       ...(participation && { participation }),
       ...(nextProposer && { nextProposer }),

@@ -1,5 +1,5 @@
 // `npm run bench -- [--long] NAME...`: runs benchmarks and prints their tables. A table that a page shows is replaced there.
-// `clients`, its part `cosmos`, `time-lapse`, `mutants`, `verdicts` and `explore` also take `--only REGEX` and `--trials N`, and `versus`, `validators` and `attacks` take `--only REGEX`. A selection
+// `clients`, its part `cosmos`, `time-lapse`, `mutants`, `verdicts` and `explore` also take `--only REGEX` and `--trials N`, and `versus`, `validators`, `cluster-size` and `attacks` take `--only REGEX`. A selection
 // of rows is only printed, and so is everything with `--dry-run`.
 
 import { loadavg } from 'node:os'
@@ -13,6 +13,7 @@ import { overheadBench } from './clients/overhead.ts'
 import { powerLossBench } from './clients/power-loss.ts'
 import { savedBench } from './clients/saved.ts'
 import { timeLapseBench } from './clients/time-lapse.ts'
+import { clusterSize } from './cluster-size/index.ts'
 import { explore } from './explore.ts'
 import { following } from './following.ts'
 import { commit, machine } from './machine.ts'
@@ -41,6 +42,7 @@ const benches: Readonly<Record<string, Bench>> = {
   page: pageBench,
   'report-page': reportPageBench,
   'chaos-cluster': chaosCluster,
+  'cluster-size': clusterSize,
   attacks,
   mutants,
   verdicts,

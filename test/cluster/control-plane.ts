@@ -13,10 +13,13 @@ const controllers = [
   'persistentvolumeclaim-protection-controller',
 ]
 
-export async function startControlPlane(options: ApiTierOptions = {}): Promise<ApiTier> {
+export async function startControlPlane(
+  options: ApiTierOptions = {},
+  definitions?: Parameters<typeof installDefinitions>[1],
+): Promise<ApiTier> {
   const tier = await apiTier.up(options)
   // Before the garbage collector starts: it looks for kinds when it does, and then every 30 s.
-  await installDefinitions(tier).catch(async error => {
+  await installDefinitions(tier, definitions).catch(async error => {
     await tier.down()
     throw error
   })

@@ -7,8 +7,11 @@ import { until } from './until.ts'
 const path = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'
 
 /** Applies them and waits until the server serves their kinds; several tests may do so at once. Throws with what the server refused. */
-export async function installDefinitions(address: ApiAddress): Promise<void> {
-  for (const definition of customResourceDefinitions()) {
+export async function installDefinitions(
+  address: ApiAddress,
+  definitions = customResourceDefinitions(),
+): Promise<void> {
+  for (const definition of definitions) {
     const at = `${path}/${definition.metadata.name}`
     const { status, body } = await askApi(address, `${at}?fieldManager=tests&force=true&fieldValidation=Strict`, {
       method: 'PATCH',

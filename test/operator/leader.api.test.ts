@@ -45,7 +45,7 @@ describe.skipIf(tier.missing !== undefined)('leader election', () => {
     expect(proxy.requests).toHaveLength(1)
   })
 
-  test('ends the term of a leader that is cut off before another one leads', async () => {
+  test('ends the writes of a leader that is cut off before another one leads', async () => {
     const { namespace, proxy, api, direct } = space
     const lease = { namespace, name: 'leader' }
     const one = new Leader(api, { lease, identity: 'one', times: candidateTimes })
@@ -62,21 +62,43 @@ describe.skipIf(tier.missing !== undefined)('leader election', () => {
         stop.signal,
       )
     await write()
-    proxy.inject({ match: () => true, fault: { kind: 'silence' } })
+    const heal = proxy.inject({ match: () => true, fault: { kind: 'silence' } })
     const started = performance.now()
-    const hanging = expect(write()).rejects.toThrow(NotLeaderError)
     let lostAt = 0
-    one.term.addEventListener('abort', () => {
-      lostAt = performance.now() - started
-    })
+    const hanging = expect(
+      write().finally(() => {
+        lostAt = performance.now() - started
+      }),
+    ).rejects.toThrow(NotLeaderError)
     await two.elected
     const takenAt = performance.now() - started
     await hanging
     expect(lostAt).toBeGreaterThan(0)
     expect(lostAt).toBeLessThan(takenAt)
-    const before = proxy.requests.length
+    const writes = () => proxy.requests.filter(({ path }) => path.includes('configmaps')).length
+    const before = writes()
     await expect(write()).rejects.toThrow(NotLeaderError)
-    expect(proxy.requests.length).toBe(before)
+    expect(writes()).toBe(before)
+    heal()
+    await expect.poll(() => one.term.aborted).toBe(true)
+    expect([one.isLeader, await holderOf()]).toEqual([false, 'two'])
+  })
+
+  test('leads again after a lapse in which no other process took the lease', async () => {
+    const { namespace, proxy, api } = space
+    const times = { leaseMs: 3_000, renewMs: 1_500, retryMs: 100 }
+    const one = new Leader(api, { lease: { namespace, name: 'leader' }, identity: 'one', times })
+    const stop = new AbortController()
+    stops.push(stop)
+    one.run(stop.signal)
+    await one.elected
+    const before = one.check()
+    const heal = proxy.inject({ match: () => true, fault: { kind: 'silence' } })
+    await expect.poll(() => before.aborted).toBe(true)
+    expect(() => one.check()).toThrow(NotLeaderError)
+    heal()
+    await expect.poll(() => one.isLeader).toBe(true)
+    expect([one.check().aborted, one.term.aborted]).toEqual([false, false])
   })
 
   test('elects the next leader at once when the lease is released', async () => {

@@ -45,6 +45,8 @@ export class SimulatedKubelet {
   readonly silent = new Set<string>()
   /** Pods for which this returns true are not started. */
   hold: (pod: Pod) => boolean = () => false
+  /** Starts what answers at the address of a pod, in the place of a simulated node. The caller ends it. */
+  serve: ((pod: Pod, address: string) => Promise<void>) | undefined
 
   /** It leaves the pods of the namespaces that it does not serve to the kubelets of other test files. */
   constructor(api: Api, machines: readonly string[], serves: (namespace: string) => boolean) {
@@ -159,7 +161,10 @@ export class SimulatedKubelet {
     if (image.startsWith('pull'))
       return await this.#say(pod, statusOf(pod, '', waiting('ImagePullBackOff', `Back-off pulling image "${image}"`)))
     if (image.startsWith('crash')) return await this.#say(pod, statusOf(pod, '127.0.0.1', crashing))
-    await this.#listen(pod, entry)
+    if (this.serve) {
+      entry.address = randomLoopbackAddress()
+      await this.serve(pod, entry.address)
+    } else await this.#listen(pod, entry)
     await this.#say(pod, statusOf(pod, entry.address, image.startsWith('never') ? unready : ready))
   }
 

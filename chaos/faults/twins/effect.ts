@@ -1,5 +1,6 @@
 // Twins took effect when their partition did, and both copies of each validator ran and signed.
 
+import { hasSignatureOf } from '../../../api/signers.ts'
 import { plural } from '../../../foundation/format.ts'
 import { CLOCK_MS } from '../../verdict/constants.ts'
 import { proposedAfter } from '../../verdict/history/blocks.ts'
@@ -18,14 +19,13 @@ export function proofsAgainst({ events, nodeOf, rounds }: RunHistory, name: stri
 /** Counts the blocks that a side made while it was cut off, and those of them that the validator's key proposed or signed. */
 function workOn(history: RunHistory, { from, to }: Window, side: readonly string[], name: string) {
   const { events, blocks, nodeOf } = history
-  const key = nodeOf(name)?.validator ?? ''
   const [made, signed] = [new Set<string>(), new Set<string>()]
   for (const { node, event } of events('block')) {
     const block = blocks.known.get(event.hash)!
     const begunAt = proposedAfter(history, block)
     if (!side.includes(node) || begunAt < from + CLOCK_MS || event.at >= to) continue
     made.add(block.hash)
-    if (block.maker === name || event.unsigned?.includes(key) === false) signed.add(block.hash)
+    if (block.maker === name || hasSignatureOf(event, nodeOf(name) ?? {})) signed.add(block.hash)
   }
   return { made: made.size, signed: signed.size }
 }

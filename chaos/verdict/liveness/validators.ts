@@ -1,6 +1,7 @@
 // Finding: after the heal every validator proposes and signs again, and the validator set changed only as the experiment allows.
 
 import { hasRotation } from '../../../api/promises.ts'
+import { hasSignatureOf } from '../../../api/signers.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { highestHead } from '../../convergence.ts'
@@ -182,12 +183,14 @@ function missedBy(history: RunHistory, name: string, chain: readonly BlockFacts[
 /** A validator that was missing in most signatures before the faults may only be slow, and owes none. */
 function signing(history: RunHistory, { since, due, chain }: Work): CheckResult {
   const { events, blocks, injecting } = history
-  /** Holds for each block the validators whose signature no node had. */
-  const unsigned = new Map<string, ReadonlySet<string>>()
+  /** Holds for each block those of `due` whose signature no node had. */
+  const missing = new Map<string, readonly RunNode[]>()
   for (const { event } of events('block')) {
-    const keys = event.unsigned && new Set(event.unsigned)
-    if (keys) unsigned.set(event.hash, keys.intersection(unsigned.get(event.hash) ?? keys))
+    if (!event.unsigned && event.unsignedBits === undefined) continue
+    const left = (missing.get(event.hash) ?? due).filter(node => hasSignatureOf(event, node) === false)
+    missing.set(event.hash, left)
   }
+  const unsigned = new Map([...missing].map(([hash, nodes]) => [hash, new Set(nodes.map(node => node.validator))]))
   const calm = [...unsigned].flatMap(([hash, keys]) => (blocks.known.get(hash)!.madeAt < injecting ? [keys] : []))
   const later = chain.filter(({ hash }) => unsigned.has(hash))
   if (calm.length === 0 || later.length === 0) return { answers: [] }

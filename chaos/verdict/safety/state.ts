@@ -62,10 +62,11 @@ function divergence(
  * new set shortly before or after the block that begins it, but not on REPEATS heads in a row.
  */
 function findOtherValidatorSets(history: RunHistory): Violation[] {
-  const sets = new Map<string, string>()
+  const [sets, texts] = [new Map<string, string>(), new Map<unknown, string>()]
   const reports = history.record.samples.flatMap(({ round, at, node, status }) => {
-    if (status?.validators)
-      sets.set(node, `${status.validators.members.map(({ key, weight }) => [key, weight]).sort()}`)
+    const { members } = status?.validators ?? {}
+    const textOf = (): string => `${members!.map(({ key, weight }) => [key, weight]).sort()}`
+    if (members) sets.set(node, texts.getOrInsertComputed(members, textOf))
     const set = sets.get(node)
     return status && set !== undefined ? [{ round, at, node, set, ...status.head }] : []
   })

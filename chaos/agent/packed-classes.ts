@@ -1,0 +1,44 @@
+// A row with many peers names its classes by a digest, in the place of the list. `packed` has them as api/compact.ts packs them, and
+// is left out once the agent has it, so that a renewal has no content.
+import { z } from 'zod'
+import { namedClassesSchema } from '../../api/compact.ts'
+import { RecentMap } from '../../foundation/bounded-map.ts'
+import { textDigest, unpackText } from '../../foundation/packed-text.ts'
+import { LeaseRefused } from './leases.ts'
+import { MAX_AGENT_REQUEST_BYTES } from './limits.ts'
+
+/** The classes of 1,200 nodes take about 10 kB. A machine has some hundred pods at most. */
+const MAX_PACKED_CHARS = 32_768
+const MAX_KEPT = 512
+
+const referenceSchema = z.strictObject({ digest: z.string(), packed: z.string().max(MAX_PACKED_CHARS).optional() })
+export type ClassesReference = z.infer<typeof referenceSchema>
+/** A request with such a row has no other. */
+const requestSchema = z.looseObject({ rows: z.tuple([z.looseObject({ classes: referenceSchema })]) })
+
+export class PackedClasses {
+  readonly #packed = new RecentMap<string, string>(MAX_KEPT)
+
+  /** Returns the body of a request with its list of classes, still unchecked. @throws LeaseRefused for an unknown digest */
+  expand(body: unknown): unknown {
+    const { data } = requestSchema.safeParse(body)
+    if (!data) return body
+    const [row] = data.rows
+    const { digest, packed = this.#packed.get(digest) } = row.classes
+    if (packed === undefined || textDigest(packed) !== digest)
+      throw new LeaseRefused('unknown', 'rows.0.classes', 'this agent has no classes with that digest; send them')
+    try {
+      const named = namedClassesSchema.parse(JSON.parse(unpackText(packed, MAX_AGENT_REQUEST_BYTES)))
+      this.#packed.set(digest, packed)
+      // The kernel knows peers by their addresses alone.
+      const classes = named.map(({ names, hosts, ...rest }) => ({
+        ...rest,
+        peers: names.map((name, at) => ({ name, host: hosts[at], peerId: '' })),
+      }))
+      return { ...data, rows: [{ ...row, classes }] }
+    } catch {
+      // The check of the request refuses it, and names the field.
+      return body
+    }
+  }
+}
