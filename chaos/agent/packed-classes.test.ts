@@ -8,7 +8,10 @@ test('an agent gets the peers of a long row once, and again after its restart', 
   const classes = [{ direction: 'out', link: { drop: true }, peers }] as const
   const got: unknown[] = []
   const sizes: number[] = []
-  const agent = { put: async (_: unknown, { rows }: { rows: unknown[] }) => got.push(...rows), meters: { refused() {} } }
+  const agent = {
+    put: async (_: unknown, { rows }: { rows: unknown[] }) => got.push(...rows),
+    meters: { refused() {} },
+  }
   const start = async (port: number) => {
     const server = await startServer({
       port,

@@ -144,12 +144,18 @@ function allow(method: string, ...methods: string[]): void {
   throw new HttpError(405, 'method-not-allowed', `${method} is not possible here; use ${methods.join(' or ')}`)
 }
 
-async function body<T extends z.ZodType>(request: IncomingMessage, schema: T, expand = (sent: unknown) => sent): Promise<z.output<T>> {
+async function body<T extends z.ZodType>(
+  request: IncomingMessage,
+  schema: T,
+  expand = (sent: unknown) => sent,
+): Promise<z.output<T>> {
   const tooLarge = new HttpError(413, 'too-large', `the body is larger than ${MAX_AGENT_REQUEST_BYTES} bytes`, 'body')
   if (Number(request.headers['content-length'] ?? 0) > MAX_AGENT_REQUEST_BYTES) throw tooLarge
   // Reads and discards the rest of a body that is too large: a client that is still sending would not read the answer.
   const chunks = request.iterator({ destroyOnReturn: false })
-  const parsed = schema.safeParse(expand(json(await boundedText({ body: chunks }, MAX_AGENT_REQUEST_BYTES, () => tooLarge))))
+  const parsed = schema.safeParse(
+    expand(json(await boundedText({ body: chunks }, MAX_AGENT_REQUEST_BYTES, () => tooLarge))),
+  )
   if (parsed.success) return parsed.data
   const [issue] = parsed.error.issues
   throw new HttpError(400, 'bad-request', issue?.message ?? 'invalid body', issue?.path.join('.') || 'body')

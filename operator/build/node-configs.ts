@@ -17,12 +17,7 @@ const LISTEN_HOST = '0.0.0.0'
 /** Unless they connect directly, clients of other projects are reached through their sidecars only, and by `kubectl port-forward`. */
 const CLIENT_HOST = '127.0.0.1'
 
-export function podConfigs({
-  expanded,
-  namespace,
-  adminToken,
-  direct = false,
-}: BuildInput): PodConfig[] {
+export function podConfigs({ expanded, namespace, adminToken, direct = false }: BuildInput): PodConfig[] {
   const portsOf = direct ? clientPorts(expanded, direct) : podClientPorts(expanded)
   const ownHosts = new Map(
     (direct ? expanded.nodes : []).map(({ name, client }) => {

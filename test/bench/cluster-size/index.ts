@@ -6,8 +6,8 @@ import type { Bench, Row } from '../row.ts'
 import { checkoutOf } from '../versus/builds.ts'
 import { onSizeGround, type SizeGround, stopOperator } from './ground.ts'
 import { PARTITION_SECONDS, partitionTraffic, type RunnerTraffic } from './partition.ts'
-import { realPodRows } from './pods.ts'
 import { cometbftSpec, fits, mostValidators, withLeaseGap } from './planning.ts'
+import { realPodRows } from './pods.ts'
 
 const BEFORE = 'f90a954c'
 const VALIDATORS = 1_000

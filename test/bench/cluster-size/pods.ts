@@ -26,13 +26,17 @@ export async function realPodRows(count: number, say: BenchOptions['say']): Prom
     await Promise.all([installed(), loadClient(found, program, IMAGE)])
     say(`${count} pods start`)
     const began = performance.now()
-    const testnet = await (await TestNamespace.create('size')).testnet('net', [{ name: 'v', role: 'validator', count }], {
-      chain: { protocol: 'cometbft', blockInterval: '3s' },
-      network: { topology: { shape: 'random', degree: 4 } },
-      // All pods share the cores of one machine.
-      defaults: { resources: { requests: { cpu: '10m', memory: '64Mi' } } },
-      image: IMAGE,
-    })
+    const testnet = await (await TestNamespace.create('size')).testnet(
+      'net',
+      [{ name: 'v', role: 'validator', count }],
+      {
+        chain: { protocol: 'cometbft', blockInterval: '3s' },
+        network: { topology: { shape: 'random', degree: 4 } },
+        // All pods share the cores of one machine.
+        defaults: { resources: { requests: { cpu: '10m', memory: '64Mi' } } },
+        image: IMAGE,
+      },
+    )
     await testnet.untilReady(READY_WITHIN_MS)
     const seconds = (performance.now() - began) / 1_000
     say(`ready after ${seconds.toFixed(0)} s, at a load of ${loadavg()[0]}`)
@@ -44,7 +48,12 @@ export async function realPodRows(count: number, say: BenchOptions['say']): Prom
     })
     say(`${JSON.stringify(status)}, at a load of ${loadavg()[0]}`)
     return [
-      { name: `${count} real validators of CometBFT on two kubelets: until Ready`, column: 'now', value: seconds, unit: 's' },
+      {
+        name: `${count} real validators of CometBFT on two kubelets: until Ready`,
+        column: 'now',
+        value: seconds,
+        unit: 's',
+      },
       { name: '… their partition', column: 'now', value: Number.NaN, unit: '', text: status.phase! },
     ]
   } finally {
