@@ -4,6 +4,7 @@ import { stringify } from 'yaml'
 import { addressStandIn, standInsIn } from '../../api/pod-address.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { parseResources } from '../../chaos/resources.ts'
+import { launchedLayer } from '../../testnet/client-launch.ts'
 import { expand } from '../../testnet/expand.ts'
 import { operatorConfigSchema } from '../config.ts'
 import { problemLines } from '../stored-document.ts'
@@ -84,7 +85,8 @@ test.each<[string, BuildInput, RegExp]>([
   expect(problemOf(input)).toMatch(says)
 })
 
-const clientsOf = (source: string | object) => podConfigs(inputOf(source)).map(each => (each as SidecarConfig).client)
+const clientsOf = (source: string | object) =>
+  podConfigs(inputOf(source)).map(each => (launchedLayer({ ...each }) as SidecarConfig).client)
 
 test('both nodes of a pair dial each other at the addresses of their pods', () => {
   for (const [index, client] of clientsOf(cometbft).entries()) {
