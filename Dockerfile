@@ -1,7 +1,7 @@
 # The images of Trellis: `npm run images`, or any builder after `npm run build`:
 #   docker build --target node -t trellis-node:0.1.0 .
 #   docker build --target operator -t trellis-operator:0.1.0 .
-#   docker build --target agent -t trellis-agent:0.1.0 --build-arg BASE=... .   with nft, tc, ip and nsenter in the base, too
+#   docker build --target agent -t trellis-agent:0.1.0 --build-arg BASE=... .   with nft, tc, ip, nsenter and unshare in the base, too
 # Node and the libraries it loads are taken out of the base; nothing else of it is left: no shell, no package manager.
 # Only `npm run images` adds the native tracer, which some faults need (native/README.md).
 # BASE is any Debian image with Node 26 at /usr/local/bin/node and its licence at /usr/local/LICENSE.

@@ -74,7 +74,7 @@ function bundle(names: readonly string[], folder: string): void {
 /** The programs of the net agent with their libraries, and the tables of delay distributions. Returns programs and libraries. */
 function kernelTools(folder: string): string[] {
   const copied: string[] = []
-  for (const name of ['nft', 'tc', 'ip', 'nsenter']) {
+  for (const name of ['nft', 'tc', 'ip', 'nsenter', 'unshare']) {
     const program = ['/usr/sbin', '/sbin', '/usr/bin', '/bin'].map(path => join(path, name)).find(existsSync)
     // Only the agent's image needs them; the Dockerfile checks for them when it builds that image.
     if (program === undefined) return copied

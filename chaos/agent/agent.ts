@@ -1,6 +1,7 @@
 // The agent: keeps link rows in force while their leases last and removes them afterwards, one change at a time. It writes the
 // state file before it changes the kernel, so that an agent killed in between can bring the kernel to the state in the file.
 import type { Link, LinkRow } from '../../api/link.ts'
+import { splitForLine } from './delay-line.ts'
 import { gateScript } from './gate.ts'
 import { type RunTool, toolsIn } from './kernel.ts'
 import { KernelRules, type PartCounts, totalOf } from './kernel-rules.ts'
@@ -36,6 +37,16 @@ export class Unsupported extends Error {
 /** The agent has too much to do to accept the request. */
 export class Busy extends Error {}
 
+/** Does for the agent's node what netem would, with a delay line. Its methods get all rows in force. */
+export interface AgentDelays {
+  /** Adds its devices, before these get their schedulers. */
+  prepare(rows: readonly ActiveRow[]): Promise<void>
+  /** `clock`: milliseconds, monotonic. */
+  apply(rows: readonly ActiveRow[], clock: () => number): Promise<void>
+  /** Returns why it has not done what the row says. */
+  failureOf(row: ActiveRow): string | undefined
+}
+
 export interface AgentOptions {
   /** Longest lease. */
   readonly maxLeaseMs: number
@@ -44,6 +55,7 @@ export interface AgentOptions {
   readonly namespace?: string
   /** Returns what the kernel supports. */
   readonly primitives: () => readonly Primitive[]
+  readonly delays?: AgentDelays | undefined
   /** Labels of its metrics. */
   readonly labels?: Readonly<Record<string, string>>
   readonly log: (message: string, fields?: Readonly<Record<string, unknown>>) => void
@@ -170,20 +182,33 @@ export class Agent {
     const before = this.#leases.size
     this.#leases.expire(now().monotonic)
     const lapsed = before - this.#leases.size
-    const plan = planKernel(this.#leases.active(), this.#numbering)
+    const plan = planKernel(this.#inKernel(), this.#numbering)
     if (plan.steering.length > MAX_CLASSES) {
       throw new Busy(`the fault rules need ${plan.steering.length} traffic classes; ${MAX_CLASSES} at most`)
     }
     await saveState(this.#options.stateFile, { leases: this.#leases.state(), numbering: plan.numbering })
     const over = await this.#over(plan)
+    const { delays } = this.#options
+    await delays?.prepare(this.#leases.active())
     await this.#rules.apply(plan, () => now().monotonic)
+    await delays?.apply(this.#leases.active(), () => now().monotonic)
     this.#numbering = plan.numbering
-    this.#reported = this.#leases.active()
+    this.#reported = this.#inKernel()
     this.meters.lapsed(lapsed)
     for (const { experiment, row } of over) this.#remember(experiment, row)
     const next = this.#leases.nextEnd()
     if (Number.isFinite(next)) this.#sweepAfter(next - now().monotonic + SWEEP_AFTER_MS)
     else clearTimeout(this.#timer)
+  }
+
+  /** Returns the rows in force, without the properties that a delay line applies. */
+  #inKernel(): ActiveRow[] {
+    const rows = this.#leases.active()
+    if (!this.#options.delays) return rows
+    return rows.map(({ row, ...rest }) => {
+      const classes = row.classes.map(each => ({ ...each, link: splitForLine(each.link).kernel }))
+      return { ...rest, row: { ...row, classes } }
+    })
   }
 
   #sweepAfter(ms: number): void {
@@ -209,10 +234,11 @@ export class Agent {
     if (gone.length === 0 && this.#rules.plan.parts.every(({ key }) => stays.has(key))) return []
     const { counts, meters } = await this.#rules.read()
     this.meters.counted(meters)
-    return gone.map(({ experiment, row }) => ({
-      experiment,
-      row: reportRow(experiment, row, counts, true),
-    }))
+    return gone.map(each => {
+      const { experiment, row } = each
+      const failure = this.#options.delays?.failureOf(each)
+      return { experiment, row: { ...reportRow(experiment, row, counts, true), ...(failure && { failure }) } }
+    })
   }
 
   #held(): { rows: number; until: number } {
@@ -234,7 +260,7 @@ export class Agent {
 
   async #report(experiment: string): Promise<Report> {
     const counts = await this.#rules.counts()
-    const active = this.#leases.active().filter(row => row.experiment === experiment)
+    const active = this.#inKernel().filter(row => row.experiment === experiment)
     const rows = active.map(({ row }) => reportRow(experiment, row, counts))
     const names = new Set(rows.map(({ id }) => id))
     const ended = [...this.#ended.values()].filter(entry => entry.experiment === experiment && !names.has(entry.row.id))

@@ -78,7 +78,7 @@ export async function tryPrimitives(run: RunTool = toolsIn()): Promise<Primitive
 
 export const isNetem = ({ name }: Primitive): boolean => name.startsWith('netem')
 
-/** Counts netem as present, for a testnet whose delay line does the same (local/network/). */
+/** Counts netem as present, where a delay line does the same (delay-line.ts). */
 export const withDelayLine = (primitives: readonly Primitive[]): Primitive[] =>
   primitives.map(primitive => (isNetem(primitive) ? { ...primitive, present: true } : primitive))
 

@@ -96,6 +96,8 @@ export interface RowReport {
   readonly endsAt: number
   /** True when its rules are removed and the counts are final. */
   readonly ended: boolean
+  /** In a final report: why the row has not done what it says. */
+  readonly failure?: string
   readonly parts: readonly PartReport[]
 }
 

@@ -61,5 +61,5 @@ export function faultStatus(id: string, { rows }: Pick<Report, 'rows'>): FaultSt
       }),
     ),
   )
-  return { id, endsAt: row.endsAt, links }
+  return { id, endsAt: row.endsAt, links, ...(row.failure && { failure: row.failure }) }
 }

@@ -1,18 +1,18 @@
 // Applies link rows in the network process: those of a run, and the permanent links between regions. A net agent for each node
 // writes the kernel's rules, and the delay line does what netem would.
 import { rmSync } from 'node:fs'
-import { isOpen, type Link, type LinkRow, linkWith } from '../../api/link.ts'
+import { isOpen, type LinkRow } from '../../api/link.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import { Agent } from '../../chaos/agent/agent.ts'
+import { type DelayLine, overloadText, splitForLine } from '../../chaos/agent/delay-line.ts'
+import { pair } from '../../chaos/agent/frames.ts'
 import { KernelRefused } from '../../chaos/agent/kernel.ts'
 import { isNetem, type Primitive, tryPrimitives, withDelayLine } from '../../chaos/agent/preflight.ts'
 import { agentExperiment, faultStatus } from '../../chaos/injector/agent-links.ts'
 import { LeaseHistory } from '../../chaos/injector/lease-history.ts'
-import { plural } from '../../foundation/format.ts'
 import type { TestnetRecord } from '../record.ts'
 import { agentStateFile } from '../state-folder.ts'
-import { DelayLine } from './delay-line.ts'
-import { pair } from './frames.ts'
+import { startHubLine } from './hub-line.ts'
 import { namespaceOf } from './plan.ts'
 import type { LinkCalls, LinkSupport } from './protocol.ts'
 
@@ -55,7 +55,7 @@ export class Links implements LinkCalls {
     const primitives = await tryPrimitives()
     const lacksNetem = primitives.some(primitive => isNetem(primitive) && !primitive.present)
     const line = lacksNetem
-      ? await DelayLine.start(testnet.nodes.length).catch(error => {
+      ? await startHubLine(testnet.nodes.length).catch(error => {
           if (!(error instanceof KernelRefused)) throw error
           console.error(`no delay line in the place of netem: ${error.message}`)
           return undefined
@@ -111,12 +111,12 @@ export class Links implements LinkCalls {
 
   async #apply(node: string, name: string, row: LinkRow, startsAt?: number): Promise<void> {
     const { endsAt } = row
-    const classes = row.classes.map(each => (this.#line ? { ...each, link: split(each.link).kernel } : each))
+    const classes = row.classes.map(each => (this.#line ? { ...each, link: splitForLine(each.link).kernel } : each))
     const agent = await this.#agentOf(node)
     await agent.hold(claimOf(name), { until: endsAt, startsAt, rows: [{ ...row, classes }] })
     const from = this.#testnet.nodes.find(({ name }) => name === node)!.inside!.host
     const links = row.classes.flatMap(({ direction, link, peers }) => {
-      const { line } = split(link)
+      const { line } = splitForLine(link)
       return direction === 'in' || isOpen(line) ? [] : peers.map(({ host }) => [pair(from, host), line] as const)
     })
     // The line goes by the wall clock, which passes the end of any lease while a laptop sleeps.
@@ -161,12 +161,4 @@ function reportDrops(line: DelayLine): void {
     if (dropped > reported) console.error(overloadText(dropped - reported))
     reported = dropped
   }, REPORT_DROPS_MS)
-}
-
-const overloadText = (dropped: number): string =>
-  `the delay line was overloaded and dropped ${plural(dropped, 'packet')}; use less load, or a kernel with netem`
-
-/** The properties that the delay line applies, and the others. The kernel's rules count the packets of both. */
-function split({ delayMs = 0, jitterMs = 0, correlation = 0, reordering = 0, corruption = 0, ...kernel }: Link) {
-  return { kernel, line: linkWith({ delayMs, jitterMs, correlation, reordering, corruption }) }
 }

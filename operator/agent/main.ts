@@ -1,7 +1,7 @@
 // The process of the net agent on a machine of the cluster (README.md). Logs one JSON line for each event on stdout.
 // Exit codes: 0 after SIGTERM or SIGINT, 3 for wrong arguments or an unsuitable environment, 1 for a defect.
 import { parseArgs } from 'node:util'
-import { tryPrimitives } from '../../chaos/agent/preflight.ts'
+import { isNetem, tryPrimitives } from '../../chaos/agent/preflight.ts'
 import { startServer } from '../../chaos/agent/server.ts'
 import { Log } from '../../runtime/observe/log.ts'
 import { Api } from '../runtime/api.ts'
@@ -9,6 +9,7 @@ import { credentials } from '../runtime/credentials.ts'
 import { StartError } from '../runtime/start-error.ts'
 import { Admission } from './admission.ts'
 import { PodAgents } from './pod-agents.ts'
+import { startMachineLine } from './pod-delays.ts'
 
 const USAGE = 'usage: node agent.js --machine NODE_NAME --state FOLDER --port PORT'
 
@@ -37,7 +38,12 @@ async function main(): Promise<void> {
   const admission = new Admission(new Api(credentials(), { userAgent: 'trellis-agent' }), machine)
   // All pods share the kernel, so the trials run in the agent's own network.
   const primitives = await tryPrimitives()
-  const pods = new PodAgents({ admission, stateFolder: state, primitives, log })
+  const line = primitives.some(primitive => isNetem(primitive) && !primitive.present)
+    ? await startMachineLine().catch(
+        error => void log.warn('no delay line in the place of netem', { error: String(error) }),
+      )
+    : undefined
+  const pods = new PodAgents({ admission, stateFolder: state, primitives, line, log })
   const server = await startServer({
     port,
     admit: request => pods.admit(request),
@@ -46,7 +52,12 @@ async function main(): Promise<void> {
     onRefused: (code, message) => log.warn('refused', { code, error: message }),
     onDefect: (error, path) => log.error('defect', { path, error: String(error) }),
   })
-  log.info('listening', { machine, port, lacks: primitives.flatMap(({ name, present }) => (present ? [] : name)) })
+  log.info('listening', {
+    machine,
+    port,
+    hasDelayLine: line !== undefined,
+    lacks: primitives.flatMap(({ name, present }) => (present ? [] : name)),
+  })
   // Rows stay in force until their leases end, and the next agent continues them.
   const stop = (): void => void server.close().then(() => process.exit(0), fail)
   process.on('SIGTERM', stop)

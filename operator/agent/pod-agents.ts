@@ -1,15 +1,17 @@
 // Keeps one `Agent` for each pod of this machine that a runner has named, and remembers what the API server has confirmed.
 import { readdir, rm, stat } from 'node:fs/promises'
+import { isIPv4 } from 'node:net'
 import { join } from 'node:path'
 import { Agent } from '../../chaos/agent/agent.ts'
 import { DEFAULT_MAX_LEASE_MS } from '../../chaos/agent/limits.ts'
-import { type Primitive, tryPrimitives } from '../../chaos/agent/preflight.ts'
+import { type Primitive, tryPrimitives, withDelayLine } from '../../chaos/agent/preflight.ts'
 import { AgentRefusal, type PodReference } from '../../chaos/agent/protocol.ts'
 import type { AgentAdmitted, AgentRequest } from '../../chaos/agent/server.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import { GROUP_LABEL, nodeOfPod } from '../build/names.ts'
 import type { Admission, AgentCaller } from './admission.ts'
+import { type MachineLine, PodDelays } from './pod-delays.ts'
 import { openPodNetwork, type PodNetwork } from './pod-network.ts'
 
 /** A caller that changes rules is checked again after this time. */
@@ -26,6 +28,7 @@ const STATE_LASTS_MS = 2 * DEFAULT_MAX_LEASE_MS
 interface ServedPod {
   readonly agent: Agent
   readonly network: PodNetwork
+  readonly delays: PodDelays | undefined
   /** The uid of its Testnet. */
   readonly testnet: string
   /** The latest end of the runs that have named it. */
@@ -37,6 +40,8 @@ export interface PodAgentsParts {
   /** Outlasts the agent's process and pod. */
   readonly stateFolder: string
   readonly primitives: readonly Primitive[]
+  /** Present where it takes the place of netem. */
+  readonly line: MachineLine | undefined
   readonly log: Log
 }
 
@@ -115,7 +120,7 @@ export class PodAgents {
   }
 
   async #open(caller: AgentCaller, reference: PodReference): Promise<ServedPod> {
-    const { admission, stateFolder, log } = this.#parts
+    const { admission, stateFolder, line, log } = this.#parts
     const { metadata, status } = await admission.targetOf(caller, reference)
     const uid = metadata.uid!
     const open = async (): Promise<ServedPod> => {
@@ -123,7 +128,8 @@ export class PodAgents {
       if (known) return known
       await this.#release(uid)
       if (this.#served.size >= MAX_PODS) throw new AgentRefusal('unavailable', `${MAX_PODS} pods are already served`)
-      const network = await openPodNetwork(uid, status?.podIP)
+      const network = await openPodNetwork(uid, status?.podIP ?? '')
+      const delays = line && isIPv4(network.address) ? new PodDelays(line, network) : undefined
       const { namespace, experiment, testnet } = caller
       const own = log.child({ namespace, pod: metadata.name })
       const [group = '', node] = [metadata.labels?.[GROUP_LABEL], nodeOfPod(testnet.name, metadata)]
@@ -132,15 +138,17 @@ export class PodAgents {
           namespace: network.file,
           stateFile: join(stateFolder, uid),
           maxLeaseMs: DEFAULT_MAX_LEASE_MS,
-          primitives: () => this.#primitives,
+          primitives: () => (delays ? withDelayLine(this.#primitives) : this.#primitives),
+          delays,
           labels: { namespace, testnet: testnet.name, group, node },
           log: (message, fields) => own.warn(message, fields),
         })
-        const served = { agent, network, testnet: testnet.uid, until: caller.notAfter }
+        const served = { agent, network, delays, testnet: testnet.uid, until: caller.notAfter }
         this.#served.set(uid, served)
         own.info('serving a pod', { experiment })
         return served
       } catch (error) {
+        await delays?.close()
         network.close()
         throw error
       }
@@ -154,6 +162,7 @@ export class PodAgents {
     this.#served.delete(uid)
     // No tool may run after the descriptor is closed, because its number may then mean another pod.
     await served.agent.stop()
+    await served.delays?.close()
     served.network.close()
   }
 

@@ -3,6 +3,7 @@
 import { closeSync, fstatSync, openSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { toolsIn } from '../../chaos/agent/kernel.ts'
 import { AgentRefusal } from '../../chaos/agent/protocol.ts'
+import type { Device } from '../../chaos/agent/tc-commands.ts'
 
 /** The requests for all pods of a machine come together, and share one walk through /proc. */
 const WALK_LASTS_MS = 1_000
@@ -13,6 +14,9 @@ const START_TIME_FIELD = 19
 export interface PodNetwork {
   /** The file for `nsenter`. */
   readonly file: string
+  readonly address: string
+  /** The device that has this address. */
+  readonly device: Device
   /** Returns whether the pod's oldest process still runs in it. */
   isCurrent(): boolean
   close(): void
@@ -60,29 +64,33 @@ function processesOf(uid: string): string[] {
  * Opens the namespace of the pod's processes that has the pod's address. Some runtimes have helpers in the pod's cgroup that run
  * in the network of the machine. @throws AgentRefusal, KernelRefused
  */
-export async function openPodNetwork(uid: string, address: string | undefined): Promise<PodNetwork> {
+export async function openPodNetwork(uid: string, address: string): Promise<PodNetwork> {
   const tried = new Set([namespaceOf('1'), namespaceOf('self')])
   for (const pid of processesOf(uid)) {
     const descriptor = attempt(() => openSync(`/proc/${pid}/ns/net`, 'r'))
     if (descriptor === undefined) continue
     const { ino } = fstatSync(descriptor)
     const file = `/proc/${process.pid}/fd/${descriptor}`
-    let isFound = false
+    let device: Device | undefined
     try {
       // The pid may have passed to another process since the walk.
       if (tried.has(ino) || !podUidsIn(textOf(pid, 'cgroup')).has(uid)) continue
       tried.add(ino)
-      isFound = (await addressesIn(file)).some(each => each === address)
-      if (isFound) return { file, isCurrent: () => namespaceOf(pid) === ino, close: () => closeSync(descriptor) }
+      device = await deviceWith(address, file)
+      if (device)
+        return { file, address, device, isCurrent: () => namespaceOf(pid) === ino, close: () => closeSync(descriptor) }
     } finally {
-      if (!isFound) closeSync(descriptor)
+      if (!device) closeSync(descriptor)
     }
   }
   const reason = 'the pod is starting or ending, or its runtime is a sandbox with a kernel of its own'
   throw new AgentRefusal('unavailable', `no process of the pod has its address: ${reason}`)
 }
 
-async function addressesIn(namespace: string): Promise<string[]> {
-  const devices = JSON.parse(await toolsIn(namespace)('ip', ['-j', 'address'])) as { addr_info?: { local: string }[] }[]
-  return devices.flatMap(({ addr_info = [] }) => addr_info.map(({ local }) => local))
+async function deviceWith(address: string, namespace: string): Promise<Device | undefined> {
+  const text = await toolsIn(namespace)('ip', ['-j', 'address'])
+  const devices = JSON.parse(text) as { ifname: string; mtu: number; addr_info?: { local: string }[] }[]
+  const found = devices.find(({ addr_info = [] }) => addr_info.some(({ local }) => local === address))
+  // The name becomes part of scripts.
+  return found && /^[\w.-]+$/.test(found.ifname) ? { name: found.ifname, mtu: found.mtu } : undefined
 }

@@ -37,8 +37,8 @@ export async function kernelRows(): Promise<CheckRow[]> {
 /** Runs in the new namespaces. */
 export async function tryKernel(): Promise<Primitive[]> {
   const primitives = await tryPrimitives()
-  const { DelayLine } = await import('../../local/network/delay-line.ts')
-  return (await DelayLine.isPossible()) ? withDelayLine(primitives) : primitives
+  const { isHubLinePossible } = await import('../../local/network/hub-line.ts')
+  return (await isHubLinePossible()) ? withDelayLine(primitives) : primitives
 }
 
 /** Pure. */

@@ -149,20 +149,22 @@ describe.skipIf('missing' in withQuic)('two validators that talk over QUIC, in a
   }
   const members = () => Promise.all(['a-0', 'b-0'].map(node => countRuleMembers(space.name, podName('quic', node))))
 
-  test('find each other again when a pod gets another address', async () => {
-    const before = (await testnet.pod('a-0'))!
-    await remove(resources.pods, before.metadata, { gracePeriodSeconds: 1 })
-    const from = (await testnet.nodeStatus('b-0')).head.height
-    await testnet.until('the new pod has the chain, which grows', 90_000, async () => {
-      const { podIP = before.status!.podIP } = (await testnet.pod('a-0'))?.status ?? {}
-      return podIP !== before.status!.podIP && (await height().catch(() => 0)) > from + 5
+  test('find each other again when their pods get other addresses', async () => {
+    const before = await testnet.pods()
+    for (const { metadata } of before) await remove(resources.pods, metadata, { gracePeriodSeconds: 1 })
+    const old = before.map(({ status }) => status!.podIP)
+    await testnet.until('the new pods have made blocks', 90_000, async () => {
+      const moved = (await testnet.pods()).filter(({ status }) => status?.podIP && !old.includes(status.podIP))
+      return moved.length === 2 && (await height().catch(() => 0)) > 2
     })
+    await testnet.untilReady()
   })
 
-  test('are held after a kill, and cut apart by agents that refuse another pod, can be replaced, and leave no fault when they die', async () => {
+  test('are held after a kill, delayed, and cut apart by agents that refuse another pod, can be replaced, and leave no fault when they die', async () => {
     const faults = [
       faultOn('b-0', 'kill', { duration: '1s', kill: {} }),
-      { name: 'cut', when: { after: 'kill', delay: '4s' }, duration: '10m', partition: { shape: 'halves' } },
+      { name: 'slow', when: { after: 'kill', delay: '3s' }, duration: '3s', latency: { delay: '200ms' } },
+      { name: 'cut', when: { after: 'slow' }, duration: '10m', partition: { shape: 'halves' } },
     ]
     await chaos.apply('cut', { ...withoutWaiting, faults })
     await testnet.until('the cut is in force', 90_000, async () => {
@@ -200,6 +202,9 @@ describe.skipIf('missing' in withQuic)('two validators that talk over QUIC, in a
       chaos.record('cut').catch(() => undefined),
     )
     expect(injector).toBe('kernel')
+    const slow = windows.find(({ fault }) => fault === 'slow')!
+    expect(slow.failures).toEqual([])
+    expect(slow.counters.flatMap(({ links }) => links).some(({ delayedBytes }) => delayedBytes > 0)).toBe(true)
     expect(windows.at(-1)!.failures[0]?.message).toContain('the kernel was without its rules')
     const starts = events.flatMap(({ node, event }) => (node === 'b-0' && event.kind === 'start' ? event : []))
     expect(starts.at(-1)).toMatchObject({ data: 'kept', ranOut: false })

@@ -23,7 +23,7 @@ const agent: Expectation = {
   files: [
     // Left by the builder, which runs the tools once.
     ...['/etc/hostname', '/etc/hosts', '/etc/resolv.conf'],
-    ...['ip', 'nft', 'nsenter', 'tc'].map(tool => `/usr/sbin/${tool}`),
+    ...['ip', 'nft', 'nsenter', 'tc', 'unshare'].map(tool => `/usr/sbin/${tool}`),
   ],
   libraries: 25,
   user: '0:0',

@@ -1,20 +1,41 @@
-// Delays, reorders and corrupts packets where the kernel lacks netem. A rule of the hub sends the packets of slow links into a VXLAN
-// tunnel that ends at UDP sockets of this process, which returns each packet when it is due. Other packets never leave the kernel.
+// Delays, reorders and corrupts packets where the kernel lacks netem. A rule sends the packets of slow links into a VXLAN tunnel
+// that ends at UDP sockets of this process, which returns each packet when it is due. Other packets never leave the kernel.
+// local/network/hub-line.ts and operator/agent/pod-delays.ts make the tunnel and the rule.
 import { createSocket, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import TinyQueue from 'tinyqueue'
-import { composeLinks, type Link, openLink } from '../../api/link.ts'
-import { runIp, toolsIn } from '../../chaos/agent/kernel.ts'
+import { composeLinks, type Link, linkWith, openLink } from '../../api/link.ts'
+import { plural } from '../../foundation/format.ts'
 import { completeChecksum, corrupt, pairOf } from './frames.ts'
-import { HUB_NAMESPACE, LINE, lineCommands, portAt } from './plan.ts'
 
 /** A second of 500 Mbit/s. */
 const MAX_HELD_BYTES = 64 * 1_024 * 1_024
 /** An ordinary user gets small receive buffers on many systems, so the kernel spreads the flows over several sockets. */
 const SOCKETS = 16
 const BUFFER_BYTES = 8 * 1_024 * 1_024
-const TABLE = 'netdev trellis_line'
+
+/** The addresses of the tunnel's ends: that of this process, and the one at which the kernel takes the packets back. */
+export interface LineEnds {
+  readonly host: string
+  readonly hub: string
+  readonly port: number
+}
+
+/** Returns the properties of a link that the delay line applies, and the others. The kernel's rules count the packets of both. */
+export function splitForLine({
+  delayMs = 0,
+  jitterMs = 0,
+  correlation = 0,
+  reordering = 0,
+  corruption = 0,
+  ...kernel
+}: Link) {
+  return { kernel, line: linkWith({ delayMs, jitterMs, correlation, reordering, corruption }) }
+}
+
+export const overloadText = (dropped: number): string =>
+  `the delay line was overloaded and dropped ${plural(dropped, 'packet')}; use less load, or a kernel with netem`
 
 /** Links by pair of hosts (frames.ts), until `endsAt`: milliseconds since the epoch, or Infinity. */
 export interface LineRow {
@@ -28,10 +49,11 @@ interface HeldFrame {
   readonly dueAt: number
 }
 
-const nft = (script: string): Promise<string> => toolsIn(HUB_NAMESPACE)('nft', ['-f', '-'], script)
 const normal = (): number => Math.sqrt(-2 * Math.log(1 - Math.random())) * Math.cos(2 * Math.PI * Math.random())
 
 export class DelayLine {
+  readonly #ends: LineEnds
+  readonly #steer: (pairs: readonly string[]) => Promise<void>
   readonly #rows = new Map<string, LineRow>()
   readonly #held = new TinyQueue<HeldFrame>([], (a, b) => a.dueAt - b.dueAt)
   readonly #out = createSocket('udp4')
@@ -41,45 +63,26 @@ export class DelayLine {
   #dropped = 0
   #sendTimer: NodeJS.Timeout | undefined
   #endTimer: NodeJS.Timeout | undefined
-  /** The pairs that the hub sends here. */
-  #steered = ''
   #steering: Promise<void> = Promise.resolve()
 
-  /** @throws KernelRefused when the kernel lacks VXLAN, or rules for devices */
-  static async start(nodes: number): Promise<DelayLine> {
-    await runIp(undefined, lineCommands.gateway)
-    await runIp(HUB_NAMESPACE, lineCommands.hub)
-    const ports = Array.from({ length: nodes }, (_, index) => portAt(index))
-    await nft(`table ${TABLE} {
-      set slow { type ipv4_addr . ipv4_addr; }
-      chain in {
-        type filter hook ingress devices = { ${ports.join(', ')} } priority filter;
-        ip saddr . ip daddr @slow fwd to ${LINE.device}
-      }
-    }\n`)
-    const line = new DelayLine()
-    line.#out.on('error', () => line.#dropped++).connect(LINE.port, LINE.hub)
+  private constructor(ends: LineEnds, steer: (pairs: readonly string[]) => Promise<void>) {
+    this.#ends = ends
+    this.#steer = steer
+  }
+
+  /** `steer` is called after each change, with the pairs of hosts whose packets must come here. */
+  static async start(ends: LineEnds, steer: (pairs: readonly string[]) => Promise<void>): Promise<DelayLine> {
+    const line = new DelayLine(ends, steer)
+    line.#out.on('error', () => line.#dropped++).connect(ends.port, ends.hub)
     await once(line.#out, 'connect')
     for (let count = 0; count < SOCKETS; count++) await once(line.#listen(), 'listening')
     return line
   }
 
-  /** Whether the kernel has what `start` needs. To be called in a network namespace that ends afterwards. */
-  static async isPossible(): Promise<boolean> {
-    const rule = `table ${TABLE} { chain in { type filter hook ingress device lo priority filter; fwd to lo; }; }\n`
-    try {
-      await runIp(undefined, [`link add type vxlan id 1 dstport ${LINE.port}`])
-      await toolsIn()('nft', ['-c', '-f', '-'], rule)
-      return true
-    } catch {
-      return false
-    }
-  }
-
   /** Packets that were lost so far because they came faster than this process could take them. */
   get dropped(): number {
     const sockets = readFileSync('/proc/net/udp', 'utf8').trim().split('\n').slice(1)
-    const port = `:${LINE.port.toString(16).toUpperCase()}`
+    const port = `:${this.#ends.port.toString(16).toUpperCase()}`
     const own = sockets.map(line => line.trim().split(/\s+/)).filter(([, local]) => local?.endsWith(port))
     return own.reduce((sum, fields) => sum + Number(fields.at(-1)), this.#dropped)
   }
@@ -107,15 +110,12 @@ export class DelayLine {
     // If the rule cannot be changed, packets pass without delay.
     if (Number.isFinite(next))
       this.#endTimer = setTimeout(() => this.set('', undefined).catch(() => {}), next - Date.now())
-    const pairs = [...links.keys()].join(', ')
-    if (pairs === this.#steered) return
-    await nft(`flush set ${TABLE} slow\n${pairs && `add element ${TABLE} slow { ${pairs} }\n`}`)
-    this.#steered = pairs
+    await this.#steer([...links.keys()])
   }
 
   #listen(): Socket {
     const socket = createSocket({ type: 'udp4', reusePort: true, recvBufferSize: BUFFER_BYTES })
-    return socket.on('message', frame => this.#take(frame)).bind(LINE.port, LINE.host)
+    return socket.on('message', frame => this.#take(frame)).bind(this.#ends.port, this.#ends.host)
   }
 
   #take(frame: Buffer): void {

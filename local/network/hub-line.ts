@@ -1,0 +1,41 @@
+// Connects the delay line (chaos/agent/delay-line.ts) to the hub, where a rule sends the packets of slow links into its tunnel.
+import { DelayLine } from '../../chaos/agent/delay-line.ts'
+import { runIp, toolsIn } from '../../chaos/agent/kernel.ts'
+import { HUB_NAMESPACE, LINE, lineCommands, portAt } from './plan.ts'
+
+const TABLE = 'netdev trellis_line'
+
+const nft = (script: string): Promise<string> => toolsIn(HUB_NAMESPACE)('nft', ['-f', '-'], script)
+
+/** @throws KernelRefused when the kernel lacks VXLAN, or rules for devices */
+export async function startHubLine(nodes: number): Promise<DelayLine> {
+  await runIp(undefined, lineCommands.gateway)
+  await runIp(HUB_NAMESPACE, lineCommands.hub)
+  const ports = Array.from({ length: nodes }, (_, index) => portAt(index))
+  await nft(`table ${TABLE} {
+    set slow { type ipv4_addr . ipv4_addr; }
+    chain in {
+      type filter hook ingress devices = { ${ports.join(', ')} } priority filter;
+      ip saddr . ip daddr @slow fwd to ${LINE.device}
+    }
+  }\n`)
+  let steered = ''
+  return await DelayLine.start(LINE, async slow => {
+    const pairs = slow.join(', ')
+    if (pairs === steered) return
+    await nft(`flush set ${TABLE} slow\n${pairs && `add element ${TABLE} slow { ${pairs} }\n`}`)
+    steered = pairs
+  })
+}
+
+/** Returns whether the kernel has what `startHubLine` needs. To be called in a network namespace that ends afterwards. */
+export async function isHubLinePossible(): Promise<boolean> {
+  const rule = `table ${TABLE} { chain in { type filter hook ingress device lo priority filter; fwd to lo; }; }\n`
+  try {
+    await runIp(undefined, [`link add type vxlan id 1 dstport ${LINE.port}`])
+    await toolsIn()('nft', ['-c', '-f', '-'], rule)
+    return true
+  } catch {
+    return false
+  }
+}
