@@ -27,7 +27,9 @@ const peer = z.strictObject({
 
 const hosts = z
   .record(z.string().max(15), subdomainName('rpc.example.com'))
-  .describe('The host name for each endpoint that is routed, such as `{ rpc: rpc.example.com }`.')
+  .describe(
+    'The host name for each endpoint that is routed, such as `{ rpc: rpc.example.com }`. The chart must allow it in `limits.hosts`.',
+  )
 
 const ingress = z.strictObject({
   hosts,
@@ -55,7 +57,9 @@ export const exposeSchema = z
     type: z
       .enum(['ClusterIP', 'NodePort', 'LoadBalancer'])
       .optional()
-      .describe('Type of the Service. The latter two need an `ipBlock` in `from`. Default: `ClusterIP`.'),
+      .describe(
+        "Type of the Service. The latter two need an `ipBlock` in `from`, and the operator's chart must allow them in `limits.serviceTypes`. Default: `ClusterIP`.",
+      ),
     annotations: annotationsSchema.optional().describe('Annotations of the Service.'),
     from: z
       .array(peer)

@@ -23,10 +23,18 @@ const toleration = z.strictObject({
 
 /** The options of a runner's pod. Only the chart may name its service account, because the operator gives that account rights. */
 export const runnerPodSchema = z.strictObject({
-  labels: labelsSchema.optional().describe('Further labels. Those that Trellis and Kubernetes set are refused.'),
-  annotations: annotationsSchema.optional().describe('Further annotations. Those of `trellis.dev` are refused.'),
+  labels: labelsSchema
+    .optional()
+    .describe("Further labels. The operator's chart must allow their keys in `limits.podLabels`."),
+  annotations: annotationsSchema
+    .optional()
+    .describe('Further annotations. The chart must allow their keys in `limits.podAnnotations`.'),
   nodeSelector: labelsSchema.optional().describe('Labels that the machine of a pod must have.'),
-  tolerations: z.array(toleration).max(32).optional().describe('Taints of machines that the pods tolerate.'),
+  tolerations: z
+    .array(toleration)
+    .max(32)
+    .optional()
+    .describe('Taints of machines that the pods tolerate. The chart must allow their keys in `limits.tolerations`.'),
   affinity: kubernetesObject.optional().describe('As `spec.affinity` of a pod.'),
   topologySpreadConstraints: z
     .array(kubernetesObject)
@@ -35,14 +43,16 @@ export const runnerPodSchema = z.strictObject({
     .describe(
       "As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible.",
     ),
-  priorityClassName: subdomainName('testnets').optional().describe('The PriorityClass of the pods.'),
+  priorityClassName: subdomainName('testnets')
+    .optional()
+    .describe('The PriorityClass of the pods. The chart must allow it in `limits.priorityClasses`.'),
 })
 
 export const podSchema = runnerPodSchema.extend({
   serviceAccountName: subdomainName('testnet-nodes')
     .optional()
     .describe(
-      "The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `nodes.serviceAccounts`. Default: `default`.",
+      "The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `limits.serviceAccounts`. Default: `default`.",
     ),
 })
 export type PodOptions = z.infer<typeof podSchema>

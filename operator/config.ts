@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { checkPod } from '../api/check/platform.ts'
 import { podSchema } from '../api/pod-options.ts'
 import { canonicalCpu, canonicalMemory, cpu, memory } from '../api/quantity.ts'
+import { chartLimitsSchema } from './limits.ts'
 
 const name = z.string().min(1).max(253)
 const labels = z.record(z.string().max(317), z.string().max(63))
@@ -49,11 +50,10 @@ export const operatorConfigSchema = z.strictObject({
     imagePullSecrets: z.array(name).max(16).default([]),
     resources: resources({ cpu: '50m', memory: '192Mi', memoryLimit: '512Mi' }),
     pod: pod.optional(),
-    /** The service accounts that a Testnet may name for its nodes. */
-    serviceAccounts: z.array(name).max(64).default([]),
     /** Adds annotations to the pods with the address of their metrics. */
     scrapeAnnotations: z.boolean().optional(),
   }),
+  limits: chartLimitsSchema.prefault({}),
   /** Runners of ChaosExperiments. Without this field experiments are ignored. */
   runner: z
     .strictObject({
@@ -63,7 +63,7 @@ export const operatorConfigSchema = z.strictObject({
       imagePullSecrets: z.array(name).max(16).default([]),
       /** The role with a runner's rights, which the operator binds. A Role must exist in every served namespace. */
       role: z.strictObject({ kind: z.enum(['ClusterRole', 'Role']), name }),
-      /** Name of the admission policy for steps and checks, of its binding, and of the ClusterRole for them. Without it none run. */
+      /** Name of the admission policy for privileged fields, of its binding, and of the ClusterRole for steps. Without it none run. */
       commands: name.optional(),
       resources: resources({ cpu: '100m', memory: '192Mi', memoryLimit: '1Gi' }),
       /** The port of the net agent on every machine. Without it the cluster has no agents. */

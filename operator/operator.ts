@@ -43,6 +43,8 @@ export interface OperatorOptions {
   /** Without it the election runs in this thread. */
   readonly createLeader?: (options: LeaderOptions) => Leadership
   readonly pollTimes?: PollTimes
+  /** Time between two checks of a Secret; for tests. */
+  readonly recheckSecretsMs?: number
   /** Duration and grace period of watches; for tests. */
   readonly watchTimes?: WatchTimes
 }
@@ -106,6 +108,7 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
     stores,
     poller,
     pollTimes,
+    recheckSecretsMs: options.recheckSecretsMs,
     experimentOn: key => chaos?.reconciler.experimentOn(key),
   })
   const source = new TestnetReadSource(stores, testnets, poller)
@@ -129,6 +132,7 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
     })
     const reconciler: ChaosController = new ChaosController({
       runner,
+      limits: config.limits,
       api,
       writer,
       recorder,

@@ -15,7 +15,7 @@ import { NEWEST_COMETBFT } from './clients/testnet.ts'
 import { installedKubeBinaries, kubeBinaries } from './cluster/kube-binary.ts'
 import { findChromium } from './support/chromium.ts'
 import { pythonWith } from './support/python-library.ts'
-import { helmLines, testTool } from './support/test-tools.ts'
+import { argoCdPrograms, helmLines, testTool } from './support/test-tools.ts'
 import { tmuxMissing } from './watch/tmux.ts'
 
 const log = (line: string): void => console.error(line)
@@ -64,6 +64,7 @@ const forFullTier = [
   ...Object.values(assertingPrograms).map(build => async () => report(await build())),
   () => buildClient('cometbft', NEWEST_COMETBFT),
   ...(['kubeconform', 'kube-score', 'health'] as const).map(name => () => testTool(name)),
+  argoCdPrograms,
 ]
 
 const [tier = 'full'] = process.argv.slice(2)

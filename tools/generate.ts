@@ -9,6 +9,7 @@ import { crdTemplates } from './generate/crds.ts'
 import { editorFiles } from './generate/editor-schemas.ts'
 import { grpcProtocol } from './generate/grpc-protocol.ts'
 import { metricsPage } from './generate/metrics-page.ts'
+import { privilegedFieldsInCel } from './generate/privileged-fields.ts'
 import { referencePage } from './generate/reference-page.ts'
 import { reportScript } from './generate/report-script.ts'
 
@@ -17,6 +18,7 @@ const rules = ruleFile()
 const files: Record<string, string> = {
   'dashboards/alerts/trellis.rules.yaml': rules,
   'charts/trellis/files/alerts/trellis.rules.yaml': rules,
+  'charts/trellis/files/privileged-fields.cel': privilegedFieldsInCel(),
   'chaos/report/html/timeline-script.ts': reportScript(),
   'docs/command.md': commandPage(),
   'docs/metrics.md': metricsPage(),

@@ -88,7 +88,7 @@ async function runOnce(
   run.output = recordedText(commands, end.output, outputRoom(session.experiment))
   if (end.exitCode !== undefined) return Object.assign(run, { exitCode: end.exitCode })
   const stopped = timeUp.signal.aborted
-    ? `was killed after its timeout of ${span(command.timeoutMs)}`
+    ? `was killed after its timeout of ${span(command.timeoutMs)}${commands.timeoutHint ? ` (${commands.timeoutHint})` : ''}`
     : 'was killed, because the run was aborted'
   return Object.assign(run, {
     problem: recordedText(commands, end.problem ?? stopped, Infinity).slice(0, MAX_PROBLEM_CHARS),

@@ -24,6 +24,8 @@ export interface ScriptSource {
   readonly everyMs: number
   /** Returns the values of the experiment with these faults. */
   resolve(faults: FaultSpec[]): Experiment
+  /** Returns why a script may not inject the fault here, with the fix. */
+  whyForbidden?(fault: FaultSpec): string | undefined
 }
 
 interface Step {
@@ -58,6 +60,8 @@ export async function injectScript(
 
   async function play(written: FaultSpec): Promise<void> {
     const { name } = written
+    const forbidden = script.whyForbidden?.(written)
+    if (forbidden !== undefined) return abort(forbidden)
     // A runner that takes over finds the windows of the one before it.
     const atMs = (windowOf(name)?.plannedStart ?? now()) - startedAt
     let spec = { ...written, at: asDuration(atMs), duration: written.duration ?? asDuration(limitMs) }

@@ -132,6 +132,8 @@ export interface Commands {
   reaches(node: string): boolean
   /** Why a step with these targets cannot run, with the fix. */
   whyNoStep?(targets: readonly string[]): string | undefined
+  /** What may explain that a command reaches its timeout here. */
+  readonly timeoutHint?: string
   /** Called before the first fault, and not by a runner that takes over. Rejects when one of the commands cannot run. */
   prepare(commands: readonly UserCommand[], signal: AbortSignal): Promise<void>
   /** Resolves when the command has ended. Rejects with the reason when it cannot be started. */

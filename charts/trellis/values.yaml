@@ -51,11 +51,43 @@ nodes:
   # -- `labels`, `annotations`, `nodeSelector`, `tolerations`, `affinity`, `topologySpreadConstraints`, `priorityClassName` and
   # `serviceAccountName` of the nodes' pods (docs/platform.md). Changing it restarts the nodes of every testnet, one after the other.
   pod: {}
-  # -- Names of the service accounts that a Testnet may give its nodes. Any user who can write a Testnet can act as these accounts.
-  serviceAccounts: []
   # -- Pods that may scrape the metrics of nodes, by the labels of their namespace and their own; none when empty. For example
   # `{ namespace: { kubernetes.io/metadata.name: monitoring }, pod: { app.kubernetes.io/name: prometheus } }`.
   scraper: {}
+
+# What a Testnet may ask for (docs/platform.md). Each list has the allowed values: `'*'` allows all, and a `*` within an entry stands for
+# any characters but `/`. The operator refuses a Testnet with another value. `nodes.pod` and `runner.pod` are not limited.
+limits:
+  # -- Keys of the labels of pods. Allow none by which a Service or a network policy selects.
+  podLabels: [user.trellis.dev/*]
+  # -- Keys of the annotations of pods. Webhooks add containers, volumes and credentials by annotations.
+  podAnnotations: [user.trellis.dev/*]
+  # -- Names of PriorityClasses.
+  priorityClasses: []
+  # -- Keys of the taints that pods may tolerate.
+  tolerations: []
+  # -- Names of the service accounts of nodes. Any user who can write a Testnet can act as these accounts.
+  serviceAccounts: []
+  # -- Names of the Secrets that pods may use: as pull secrets, variables or volumes. Any user who can write a Testnet can read them.
+  secrets: [trellis-user-*]
+  # -- The same for ConfigMaps.
+  configMaps: [trellis-user-*]
+  # -- The same for PersistentVolumeClaims, and for what an ephemeral volume copies.
+  volumeClaims: [trellis-user-*]
+  # -- Destinations of `pod.egress`: `namespace` for the pods of the testnet's namespace, `cluster` for those of others, and ranges of addresses.
+  egress: [namespace]
+  # -- Types of the Services of `expose`: ClusterIP, NodePort, LoadBalancer.
+  serviceTypes: [ClusterIP]
+  # -- Ranges within which the callers of a NodePort or a LoadBalancer must be.
+  sourceRanges: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 'fc00::/7']
+  # -- Keys of the annotations of Services, Ingresses and HTTPRoutes.
+  exposeAnnotations: [user.trellis.dev/*]
+  # -- Hosts of Ingresses and HTTPRoutes, such as `'*.testnets.example.com'`.
+  hosts: []
+  # -- Names of the Secrets with the certificates of Ingresses.
+  tlsSecrets: []
+  # -- Images that anyone who may create experiments can use in `replace` and `upgrade`, such as `'registry.example.com/chain/node:*'`.
+  experimentImages: []
 
 # The runner of a ChaosExperiment: a Job in the namespace of the testnet, with the operator's image and `nodes.imagePullSecrets`.
 runner:
@@ -107,9 +139,12 @@ rbac:
   create: true
   # -- Adds Testnets and ChaosExperiments to the cluster's roles view, edit and admin. Enable it for one release in each cluster.
   userRoles: true
-  # -- Lets experiments run their steps and checks as pods, if their authors may run pods. It needs `create`, and adds an admission policy
+  # -- Lets experiments run commands and other images, if their authors may run pods. It needs `create`, and adds an admission policy
   # and roles to the whole cluster.
   commands: true
+  # -- Keeps the operator and the runners away from the Secrets, pods and other objects of other applications, by an admission policy
+  # for the whole cluster. It needs `create`, and can be turned off only together with `watch.namespaces`.
+  confine: true
 
 serviceAccount:
   create: true

@@ -11,6 +11,7 @@ import { fill } from '../../api/placeholders.ts'
 import type { Testnet, TestnetGroup } from '../../api/testnet.ts'
 import { apiPassword, hasPort, portsIn } from '../../clients/presets/endpoints.ts'
 import { clientOf } from '../../testnet/expand.ts'
+import { COMMAND_APP, RUNNER_APP } from '../chaos/names.ts'
 import type { HttpRoute, Ingress, NetworkPolicy, Secret, Service } from '../runtime/resource.ts'
 import { secret } from './configuration.ts'
 import type { BuildInput, Group } from './input.ts'
@@ -102,13 +103,25 @@ const portsOf = ({ spec }: Input, group: Group): ExposedEndpoint[] => [
   ...new Map([...exposedEndpoints(spec, group.spec).values()].map(each => [each.port, each])).values(),
 ]
 
+/** The pods that run the steps, checks and probes of experiments. */
+const experimentPods = {
+  podSelector: {
+    matchExpressions: [{ key: 'app.kubernetes.io/name', operator: 'In', values: [COMMAND_APP, RUNNER_APP] }],
+  },
+}
+
 /** Adds to the testnet's policy. It admits callers to each pod too, so that an application can choose a side of a partition. */
-export const exposePolicy = (input: Input, group: Group, { from = [{ podSelector: {} }] }: Expose): NetworkPolicy => ({
+export const exposePolicy = (input: Input, group: Group, { from }: Expose): NetworkPolicy => ({
   metadata: metadataOf(input, group),
   spec: {
     podSelector: { matchLabels: groupSelector(input.expanded.name, group.name) },
     policyTypes: ['Ingress'],
-    ingress: [{ from: from as object[], ports: portsOf(input, group).map(({ port }) => ({ protocol: 'TCP', port })) }],
+    ingress: [
+      {
+        from: from ? [...(from as object[]), experimentPods] : [{ podSelector: {} }],
+        ports: portsOf(input, group).map(({ port }) => ({ protocol: 'TCP', port })),
+      },
+    ],
   },
 })
 

@@ -50,7 +50,8 @@ export const groupSelector = (testnet: string, group: string): Record<string, st
 /** Labels of every object of a testnet. */
 export const commonLabels = (testnet: string): Record<string, string> => ({
   'app.kubernetes.io/name': 'trellis-node',
-  'app.kubernetes.io/instance': testnet,
+  // Another application's Service may select by the name of its release, which has no underscore.
+  'app.kubernetes.io/instance': `testnet_${testnet}`,
   'app.kubernetes.io/managed-by': 'trellis-operator',
   'app.kubernetes.io/part-of': 'trellis',
   ...testnetSelector(testnet),

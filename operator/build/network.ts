@@ -69,6 +69,7 @@ export function disruptionBudget(input: BuildInput): PodDisruptionBudget {
 
 /** The ports of the pods that serve DNS: OpenShift's listen on 5353, and some network plugins compare that port. */
 const DNS_PORTS = [53, 5353]
+export const dnsEgress = { ports: DNS_PORTS.flatMap(port => ['UDP', 'TCP'].map(protocol => ({ protocol, port }))) }
 
 /**
  * Opens the p2p ports to peers, and the other ports to the operator, the runners of experiments and the scraper only; expose.ts
@@ -116,7 +117,7 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
       egress: [
         { to: [{ podSelector: selector }], ...betweenPeers },
         ...(expanded.services ? [{ to: [{ podSelector: selector }], ports: toNodes }] : []),
-        { ports: DNS_PORTS.flatMap(port => ['UDP', 'TCP'].map(protocol => ({ protocol, port }))) },
+        dnsEgress,
       ],
     },
   }

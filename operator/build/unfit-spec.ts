@@ -2,30 +2,15 @@
 import type { RuleViolation } from '../../api/errors.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import type { OperatorConfig } from '../config.ts'
+import { checkChartLimits } from '../limits.ts'
 import { exposedEndpoints } from './expose.ts'
 
 type Spec = Testnet['spec']
 
 export const checkFit = (spec: Spec, settings: OperatorConfig): RuleViolation[] => [
-  ...checkAccounts(spec, settings),
+  ...checkChartLimits(spec, settings.limits),
   ...checkEndpoints(spec),
 ]
-
-/** A Testnet runs its author's programs, and webhooks give pods the cloud credentials of their account even without its token. */
-function checkAccounts({ defaults, groups }: Spec, { nodes }: OperatorConfig): RuleViolation[] {
-  const layers = [
-    { at: ['defaults'], pod: defaults.pod },
-    ...groups.map(({ pod }, index) => ({ at: ['groups', index], pod })),
-  ]
-  const allowed = [undefined, nodes.pod?.serviceAccountName, ...nodes.serviceAccounts]
-  return layers
-    .filter(({ pod }) => !allowed.includes(pod?.serviceAccountName))
-    .map(({ at, pod }) => ({
-      path: ['spec', ...at, 'pod', 'serviceAccountName'],
-      message: `names ${pod?.serviceAccountName}, which the operator does not allow`,
-      fix: "add it to `nodes.serviceAccounts` in the values of the operator's chart",
-    }))
-}
 
 const checkEndpoints = (spec: Spec): RuleViolation[] =>
   spec.groups.flatMap((group, index): RuleViolation[] => {

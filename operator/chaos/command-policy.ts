@@ -1,6 +1,6 @@
-// Whether the author of an experiment was allowed to run its steps and checks as pods. Only the API server knows the author, and
+// Whether the author of an experiment was allowed to write its privileged fields. Only the API server knows the author, and
 // checks that by the chart's admission policy. So the operator accepts only experiments that are younger than the policy (ADR 52).
-import { hasCommands } from '../../chaos/experiment/schema.ts'
+import { privilegedPlaces } from '../../chaos/experiment/privileges.ts'
 import type { Api } from '../runtime/api.ts'
 import { ApiError } from '../runtime/api-error.ts'
 import { type KubeObject, resource } from '../runtime/resource.ts'
@@ -34,14 +34,22 @@ export async function enforcedSince(api: Api, name: string, signal: AbortSignal)
   }
 }
 
-/** Returns why the commands of the experiment must not run; undefined when they may, or when it has none. */
-export function whyNoCommands(experiment: ValidExperiment, since: number | undefined): string | undefined {
-  if (!hasCommands(experiment)) return undefined
+/**
+ * Returns why the privileged fields of the experiment must not run; undefined when they may, or when it has none. `images`: those
+ * that everyone may use.
+ */
+export function whyNoCommands(
+  experiment: ValidExperiment,
+  images: readonly string[],
+  since: number | undefined,
+): string | undefined {
+  const [place] = privilegedPlaces(experiment.spec, images)
+  if (place === undefined) return undefined
   if (since === undefined)
-    return "steps and checks need the admission policy that checks their author: install the operator's chart with `rbac.commands: true`, and create the experiment again"
+    return `${place} needs the admission policy that checks its author: install the operator's chart with \`rbac.commands: true\`, and create the experiment again`
   return createdAt(experiment) >= since
     ? undefined
-    : 'it was created before the admission policy for steps and checks was in force: delete it, and create it again'
+    : `it was created before the admission policy that checks the author of ${place} was in force: delete it, and create it again`
 }
 
 const createdAt = ({ metadata }: KubeObject): number => Date.parse(metadata.creationTimestamp ?? '')

@@ -1,6 +1,6 @@
 // The ChaosExperiment controller. A key is a testnet: all experiments on it are reconciled together.
 
-import { hasCommands } from '../../chaos/experiment/schema.ts'
+import { privilegedPlaces } from '../../chaos/experiment/privileges.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import type { RunOutcome } from '../../testnet/outside-metrics.ts'
 import { OWN_IMAGE_ANNOTATION } from '../build/names.ts'
@@ -38,6 +38,7 @@ const MAX_REFUSALS = 1_024
 
 export interface ChaosControllerParts {
   readonly runner: NonNullable<OperatorConfig['runner']>
+  readonly limits: OperatorConfig['limits']
   readonly api: Api
   readonly writer: Writer
   readonly recorder: EventRecorder
@@ -60,7 +61,7 @@ export class ChaosController {
 
   /** Brings the experiments on the testnet nearer to their specs. */
   async reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult> {
-    const { stores, testnetStores, runner } = this.#parts
+    const { stores, testnetStores, runner, limits } = this.#parts
     const { namespace = '', name } = nameOf(key)
     if (!stores.hasListed(namespace)) return { requeueAfterMs: NOT_SYNCED_MS }
     const world = observeChaos(
@@ -74,7 +75,7 @@ export class ChaosController {
       },
     )
     const policySince = await this.#policySince(world, signal)
-    const { experiments: plans, requeueAfterMs } = planChaos({ ...world, policySince }, { runner }, Date.now())
+    const { experiments: plans, requeueAfterMs } = planChaos({ ...world, policySince }, { runner, limits }, Date.now())
     let refused = false
     for (const plan of plans) refused = (await this.#carryOut(plan, signal)) || refused
     if (!this.#runningOn(key)) await this.#restoreImages(key, signal)
@@ -98,10 +99,11 @@ export class ChaosController {
   }
 
   async #policySince(world: ChaosWorld, signal: AbortSignal): Promise<number | undefined> {
-    const { api, runner } = this.#parts
+    const { api, runner, limits } = this.#parts
     if (runner.commands === undefined) return undefined
     const open = world.experiments.flatMap(each => (isOver(each) ? [] : (checkStoredExperiment(each).valid ?? [])))
-    return open.some(hasCommands) ? await enforcedSince(api, runner.commands, signal) : undefined
+    const isNeeded = open.some(({ spec }) => privilegedPlaces(spec, limits.experimentImages).length > 0)
+    return isNeeded ? await enforcedSince(api, runner.commands, signal) : undefined
   }
 
   /** Gives pods their own image again, where a runner that replaced it is gone. */

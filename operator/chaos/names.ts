@@ -13,11 +13,13 @@ export const TARGET_LABEL = 'trellis.dev/target'
 const APP_LABEL = 'app.kubernetes.io/name'
 /** Value of APP_LABEL for runners. The network policy of the nodes admits such pods. */
 export const RUNNER_APP = 'trellis-runner'
+/** Value of APP_LABEL for steps, checks and probes. */
+export const COMMAND_APP = 'trellis-command'
 
 // Two dashes, as in build/names.ts: no object of a testnet can have such a name.
 /** Name of the Job, the ServiceAccount, the RoleBinding and the NetworkPolicy. */
 export const runnerObject = (experiment: string): string => `${experiment}--runner`
-/** Name of the RoleBinding that lets the runner start steps and checks. */
+/** Name of the RoleBinding that lets the runner start steps and checks, and of their NetworkPolicy. */
 export const commandsObject = (experiment: string): string => `${experiment}--commands`
 /** Name of the ConfigMap with the resume state for the runner's successor. */
 export const resumeStateObject = (experiment: string): string => `${experiment}--resume`
@@ -26,11 +28,18 @@ export const recordObject = (experiment: string): string => `${experiment}--reco
 
 /** The testnet's label is left out, because its services and policies select by that. */
 export const runnerLabels = (experiment: string): Record<string, string> => ({
+  ...commandLabels(experiment),
   [APP_LABEL]: RUNNER_APP,
-  'app.kubernetes.io/instance': experiment,
+  [EXPERIMENT_LABEL]: experiment,
+})
+
+/** The labels of the pods of steps, checks and probes. Those of a runner would open the administration ports to them. */
+export const commandLabels = (experiment: string): Record<string, string> => ({
+  [APP_LABEL]: COMMAND_APP,
+  // With an underscore, as in build/names.ts.
+  'app.kubernetes.io/instance': `experiment_${experiment}`,
   'app.kubernetes.io/managed-by': 'trellis-operator',
   'app.kubernetes.io/part-of': 'trellis',
-  [EXPERIMENT_LABEL]: experiment,
 })
 
 /** Mount point of the testnet's Secret in the runner's pod. It has `adminToken`. */
@@ -41,5 +50,5 @@ export const AGENT_AUDIENCE = 'trellis.dev/net-agent'
 export const AGENT_TOKEN = { folder: '/etc/trellis-runner/agent', file: 'token' } as const
 /** Port of a runner's /metrics. */
 export const RUNNER_METRICS_PORT = 8081
-/** Environment variables of the runner's pod: its own name and the experiment's uid. */
-export const runnerEnvironment = { pod: 'POD_NAME', uid: 'EXPERIMENT_UID' } as const
+/** Environment variables of the runner's pod: its own name, the experiment's uid, and the chart's `limits.experimentImages`. */
+export const runnerEnvironment = { pod: 'POD_NAME', uid: 'EXPERIMENT_UID', images: 'EXPERIMENT_IMAGES' } as const

@@ -1,21 +1,24 @@
 // Plans the writes for the experiments of a testnet. Pure: the same world gives the same plan.
 import { isSeries } from '../../chaos/experiment/schema.ts'
 import type { OperatorConfig } from '../config.ts'
+import { chartLimitsSchema } from '../limits.ts'
 import type { Pod } from '../runtime/resource.ts'
 import { whyNoCommands } from './command-policy.ts'
 import { GONE_WITHIN_MS } from './deadlines.ts'
 import { noticesOf, statusOf } from './experiment-status.ts'
 import { EXPERIMENT_LABEL } from './names.ts'
-import { afterwards, type Decision, decideRun, isOver, isRunning, storedStatus } from './run.ts'
+import { afterwards, type Decision, decideRun, isOver, isRunning, jobOf, storedStatus } from './run.ts'
 import { decideInvalid, decideSeries } from './series.ts'
 import { checkStoredExperiment, type StoredExperiment, type ValidExperiment } from './stored-experiment.ts'
 import { whyNoMatrix } from './validate.ts'
 import type { ChaosPlan, ChaosWorld, ExperimentChanges } from './world.ts'
 
-type Settings = Required<Pick<OperatorConfig, 'runner'>>
+type Settings = Required<Pick<OperatorConfig, 'runner'>> & Partial<Pick<OperatorConfig, 'limits'>>
+
+const usualLimits = chartLimitsSchema.parse({})
 
 /** `now`: milliseconds since the epoch. */
-export function planChaos(world: ChaosWorld, { runner }: Settings, now: number): ChaosPlan {
+export function planChaos(world: ChaosWorld, { runner, limits = usualLimits }: Settings, now: number): ChaosPlan {
   const inOrder = [...world.experiments].sort(byAge)
   const seriesByUid = new Map<string, { series: StoredExperiment; runs: StoredExperiment[] }>()
   for (const series of inOrder) seriesByUid.set(series.metadata.uid ?? '', { series, runs: [] })
@@ -49,9 +52,9 @@ export function planChaos(world: ChaosWorld, { runner }: Settings, now: number):
     const checked = checkStoredExperiment(experiment)
     if (!checked.valid) return invalid(experiment, checked.problems, now)
     const { valid } = checked
-    const forbidden = whyNoCommands(valid, world.policySince)
-    // The runs of a series are created with the operator's rights, so no status may excuse the series.
-    if (forbidden && (isSeries(valid) || !isRunning(valid)) && !valid.metadata.deletionTimestamp)
+    const forbidden = whyNoCommands(valid, limits.experimentImages, world.policySince)
+    // A runner that exists may finish. A status proves nothing about the author, so it gets no runner and no run of a series.
+    if (forbidden && (isSeries(valid) || !jobOf(valid, world)) && !valid.metadata.deletionTimestamp)
       return decideInvalid(valid, 'CommandsForbidden', forbidden, now)
     if (isSeries(valid)) {
       const isNew = valid.spec.matrix !== undefined && !valid.status?.runs?.made
@@ -61,9 +64,7 @@ export function planChaos(world: ChaosWorld, { runner }: Settings, now: number):
     }
     const waits = !valid.metadata.deletionTimestamp
     const aborted = isAborted(seriesOf(valid)?.series)
-    // A status that says that it runs proves nothing about its author.
-    const allowed = forbidden ? { ...runner, commands: undefined } : runner
-    const decision = decideRun(valid, { world, runner: allowed, now, aborted, busy: waits ? busy(valid) : undefined })
+    const decision = decideRun(valid, { world, runner, limits, now, aborted, busy: waits ? busy(valid) : undefined })
     if (waits && !isOver({ status: decision.said })) holder ??= name
     return decision
   }

@@ -4,6 +4,7 @@ import { type EndPhase, type ExperimentStatus, endPhases } from '../../api/statu
 import { milliseconds } from '../../api/units.ts'
 import { runnerPodOptions } from '../build/pod-options.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
+import { type ChartLimits, checkChartLimits } from '../limits.ts'
 import { withRunnerPlace } from '../refused-place.ts'
 import { type ApiResource, type Job, type KubeObject, resources } from '../runtime/resource.ts'
 import { checkStored } from '../testnet/stored-testnet.ts'
@@ -38,6 +39,7 @@ export interface Decision {
 export interface RunContext {
   readonly world: ChaosWorld
   readonly runner: RunnerConfig
+  readonly limits: ChartLimits
   /** Why it cannot start; undefined when it can. `refuse`: it ends instead of waiting. */
   readonly busy: { readonly message: string; readonly refuse: boolean } | undefined
   /** Its series was aborted. */
@@ -114,7 +116,7 @@ function decideAbort(said: OperatorStatus, job: Job | undefined, now: number): D
   return nothing(ended(said, 'Aborted', 'RunnerLost', message, now))
 }
 
-function decideWaiting(experiment: ValidExperiment, { world, runner, busy, now }: RunContext): Decision {
+function decideWaiting(experiment: ValidExperiment, { world, runner, limits, busy, now }: RunContext): Decision {
   const before = storedStatus(experiment)
   const standing = standingOf(experiment, world.storedTestnet)
   if (standing.is === 'stalled') return nothing(ended(before, 'Inconclusive', 'TestnetStalled', standing.message, now))
@@ -129,13 +131,7 @@ function decideWaiting(experiment: ValidExperiment, { world, runner, busy, now }
     const message = 'the runner is starting'
     return {
       ...nothing({ ...pending(before, 'RunnerStarting', message), plan }),
-      create: runnerObjects({
-        experiment,
-        plan,
-        runner,
-        pod: runnerPodOptions(standing.testnet.spec, runner.pod),
-        now,
-      }),
+      create: runnerObjects({ experiment, plan, runner, ...allowedOf(standing.testnet.spec, runner, limits), now }),
       requeueAfterMs: REQUEUE_MS,
     }
   }
@@ -143,6 +139,12 @@ function decideWaiting(experiment: ValidExperiment, { world, runner, busy, now }
 }
 
 const specOf = ({ storedTestnet }: ChaosWorld) => storedTestnet && checkStored(storedTestnet).valid?.spec
+
+/** A Testnet may have left its limits since the run began. The runner then gets none of its options. */
+const allowedOf = (spec: ReturnType<typeof specOf>, runner: RunnerConfig, limits: ChartLimits) => ({
+  pod: runnerPodOptions(spec && checkChartLimits(spec, limits).length === 0 ? spec : undefined, runner.pod),
+  images: limits.experimentImages,
+})
 
 function waitForTestnet(
   { spec }: ValidExperiment,
@@ -172,7 +174,7 @@ function decideRunning(
   experiment: ValidExperiment,
   plan: NonNullable<OperatorStatus['plan']>,
   job: Job | undefined,
-  { world, runner, now }: RunContext,
+  { world, runner, limits, now }: RunContext,
 ): Decision {
   const said = storedStatus(experiment)
   const endsBy = Date.parse(plan.endsBy)
@@ -188,7 +190,7 @@ function decideRunning(
       ...nothing(
         refused === undefined ? said : pending(said, 'RunnerRefused', withRunnerPlace(refused, spec, runner.pod)),
       ),
-      create: runnerObjects({ experiment, plan, runner, pod: runnerPodOptions(spec, runner.pod), now }),
+      create: runnerObjects({ experiment, plan, runner, ...allowedOf(spec, runner, limits), now }),
       requeueAfterMs: REQUEUE_MS,
     }
   }
@@ -234,7 +236,7 @@ export const removal = (resource: ApiResource, { metadata }: KubeObject): Remova
   uid: metadata.uid ?? '',
 })
 
-const jobOf = ({ metadata }: StoredExperiment, { jobs }: ChaosWorld): Job | undefined =>
+export const jobOf = ({ metadata }: StoredExperiment, { jobs }: ChaosWorld): Job | undefined =>
   jobs.find(job => job.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid))
 
 /** When and how it ended; undefined while it runs. */

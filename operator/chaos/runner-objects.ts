@@ -2,7 +2,7 @@
 
 import type { PodOptions } from '../../api/pod-options.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
-import { hasCommands } from '../../chaos/experiment/schema.ts'
+import { usesEndpoints } from '../../chaos/experiment/schema.ts'
 import { scrapeAnnotations, testnetObject } from '../build/names.ts'
 import { placement } from '../build/pod-options.ts'
 import { withoutRights } from '../build/security.ts'
@@ -11,6 +11,7 @@ import { typed } from '../build/testnet-objects.ts'
 import type { OperatorConfig } from '../config.ts'
 import { controlledBy } from '../runtime/owner.ts'
 import { type Job, type NetworkPolicy, type RoleBinding, resources, type ServiceAccount } from '../runtime/resource.ts'
+import { commandNetwork } from './command-network.ts'
 import { BACKOFF_LIMIT, GRACE_SECONDS } from './deadlines.ts'
 import {
   AGENT_AUDIENCE,
@@ -39,19 +40,27 @@ export interface RunnerInput {
   readonly runner: RunnerConfig
   /** The options of the chart and the testnet together. */
   readonly pod: PodOptions
+  /** The patterns of the images that a script may give nodes. */
+  readonly images?: readonly string[]
   /** Milliseconds since the epoch. Needed because a Job's deadline is relative to its start. */
   readonly now: number
 }
 
 export function runnerObjects(input: RunnerInput): WantedObject[] {
   const { experiment, runner } = input
-  const forCommands = hasCommands(experiment) ? runner.commands : undefined
+  const forCommands = usesEndpoints(experiment) ? runner.commands : undefined
   return [
     typed(resources.networkPolicies, networkPolicy(input)),
     ...(runner.pod?.serviceAccountName ? [] : [typed(resources.serviceAccounts, serviceAccount(input))]),
     typed(resources.roleBindings, roleBinding(input, runnerObject, runner.role)),
     ...(forCommands
-      ? [typed(resources.roleBindings, roleBinding(input, commandsObject, { kind: 'ClusterRole', name: forCommands }))]
+      ? [
+          typed(resources.networkPolicies, {
+            metadata: { ...metadata(input), name: commandsObject(experiment.metadata.name) },
+            spec: commandNetwork(experiment.metadata.name, experiment.spec.testnet),
+          }),
+          typed(resources.roleBindings, roleBinding(input, commandsObject, { kind: 'ClusterRole', name: forCommands })),
+        ]
       : []),
     typed(resources.jobs, job(input)),
   ]
@@ -180,6 +189,7 @@ function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['temp
         ports: [{ name: 'metrics', containerPort: RUNNER_METRICS_PORT, protocol: 'TCP' }],
         env: [
           { name: runnerEnvironment.uid, value: uid },
+          ...(input.images?.length ? [{ name: runnerEnvironment.images, value: input.images.join(' ') }] : []),
           {
             name: runnerEnvironment.pod,
             valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.name' } },

@@ -20,7 +20,7 @@ export interface ChaosWorld {
   readonly warnings: readonly Event[]
   /** Why the server refused an object of a run, by uid of the experiment. */
   readonly refusals: Pick<ReadonlyMap<string, string>, 'get'>
-  /** The time since when the API server checks the authors of steps and checks; read only while an experiment has some. */
+  /** The time since when the API server checks the authors of privileged fields; read only while an experiment has some. */
   readonly policySince?: number | undefined
 }
 

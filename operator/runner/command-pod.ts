@@ -7,6 +7,7 @@ import type { CommandEnd } from '../../chaos/runner/target.ts'
 import { knownEndpoints } from '../build/expose.ts'
 import { environmentSecret } from '../build/names.ts'
 import { withoutRights } from '../build/security.ts'
+import { commandLabels, EXPERIMENT_LABEL } from '../chaos/names.ts'
 import type { Pod } from '../runtime/resource.ts'
 import type { Intent } from '../runtime/writer.ts'
 
@@ -46,12 +47,7 @@ export function commandPod({ name, command, testnet, node, runner }: CommandPodI
     metadata: {
       name,
       namespace: runner.metadata.namespace!,
-      // Not those of the runner, by which the network policy opens the administration ports.
-      labels: {
-        ...spec.defaults.pod?.labels,
-        'app.kubernetes.io/name': 'trellis-command',
-        'app.kubernetes.io/part-of': 'trellis',
-      },
+      labels: { ...spec.defaults.pod?.labels, ...commandLabels(runner.metadata.labels?.[EXPERIMENT_LABEL] ?? '') },
       annotations: { ...spec.defaults.pod?.annotations },
       ownerReferences: [{ apiVersion: 'v1', kind: 'Pod', name: runner.metadata.name, uid: runner.metadata.uid! }],
     },

@@ -70,7 +70,8 @@ async function main(): Promise<void> {
   const holder = pod ?? `${hostname()}-${randomUUID()}`
   const meters = new RunnerMeters({ namespace, experiment })
   if (port !== undefined) await serveMetrics(Number(port), meters)
-  await runStored({ api, name, uid, holder, secretFolder: secret, agentPort, log, meters, stop: stop.signal })
+  const images = process.env[runnerEnvironment.images]?.split(' ')
+  await runStored({ api, name, uid, holder, images, secretFolder: secret, agentPort, log, meters, stop: stop.signal })
   process.exit(0)
 }
 

@@ -26,8 +26,6 @@ const POLL_MS = 500
 const PROBE_POLL_MS = 1_000
 const REQUEST_WITHIN_MS = 15_000
 const LOG_LINES = 200
-/** Anyone who may annotate the experiment can change its script, without the check of the admission policy. */
-const NO_SCRIPTED_STEPS = 'a script cannot add a step to a run in a cluster'
 
 export interface PodCommandsOptions {
   readonly api: Api
@@ -37,7 +35,6 @@ export interface PodCommandsOptions {
   readonly runner: ObjectName
   /** Begins the names of the pods. It is the same for all runners of one run, and for no other run. */
   readonly prefix: string
-  readonly isScripted: boolean
   /** The absolute end of the run, milliseconds since the epoch. */
   readonly endsBy: number
   /** Ends all requests, also those that clean up after an abort. */
@@ -45,7 +42,7 @@ export interface PodCommandsOptions {
 }
 
 export async function podCommands(options: PodCommandsOptions): Promise<Commands> {
-  const { api, writer, testnet, runner, prefix, isScripted, signal } = options
+  const { api, writer, testnet, runner, prefix, signal } = options
   const byGroup = Map.groupBy(placements(testnet), ({ group }) => group)
   const nodes = testnet.spec.groups.flatMap(({ name, expose }) =>
     expose ? (byGroup.get(name) ?? []).slice(0, MAX_LISTED_NODES) : [],
@@ -132,10 +129,9 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
     // The keys do not depend on the prefix of addresses, which only a node knows.
     secrets: commandSecrets(testnet, await chainAccess(testnet, { prefix: 'any' })),
     reaches,
-    whyNoStep: targets => {
-      if (isScripted) return NO_SCRIPTED_STEPS
-      return targets.some(reaches) ? undefined : 'a step reaches only exposed nodes: give their group `expose: {}`'
-    },
+    whyNoStep: targets =>
+      targets.some(reaches) ? undefined : 'a step reaches only exposed nodes: give their group `expose: {}`',
+    timeoutHint: 'its network policy allows only the pods of the testnet and DNS',
     prepare: async commands => {
       const path = collectionPath(resources.pods, runner.namespace)
       // Quotas and policies of the namespace refuse a pod now, and not in the middle of the faults.
@@ -146,7 +142,6 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
     },
     run: async (command, request) => {
       const { id, node } = request
-      if (isScripted && id.startsWith('step-')) throw new Error(NO_SCRIPTED_STEPS)
       const wanted = await podOf(id, command, node)
       try {
         const { metadata } = await retried(() => writer.create(resources.pods, wanted, signal)).catch(async error => {

@@ -48,6 +48,8 @@ export interface StoredRunOptions {
   readonly secretFolder: string
   /** The port of the net agent on every machine; undefined in a cluster without agents. */
   readonly agentPort?: number | undefined
+  /** The patterns of the images that a script may give nodes. */
+  readonly images?: readonly string[] | undefined
   readonly log: Log
   readonly meters: RunnerMeters
   /**
@@ -146,7 +148,7 @@ interface RunParts {
 }
 
 async function finalStatus(
-  { api, name, holder, secretFolder, agentPort, log, stop, meters }: StoredRunOptions,
+  { api, name, holder, secretFolder, agentPort, images = [], log, stop, meters }: StoredRunOptions,
   { status, storage, writer, signal, abandon, leaving }: RunParts,
 ): Promise<RunnerStatus> {
   // For the time before any fault is in force.
@@ -159,7 +161,7 @@ async function finalStatus(
     void reasonToLeave(storage, leaving, signal).then(abandon)
     if (!resumeState && Date.now() >= endsBy)
       throw new InvalidInputError(`the run did not begin before its deadline, ${stored.status?.plan?.endsBy}`)
-    const script = storedScript(api, given)
+    const script = storedScript(api, given, images)
     const pods = new PodAddresses(api, name.namespace ?? '', expanded)
     await pods.start(signal)
     const secrets = await readSecrets(secretFolder)
@@ -198,7 +200,6 @@ async function finalStatus(
             testnet: given.testnet,
             runner: { namespace: name.namespace, name: holder },
             prefix: `${name.name}--${stored.metadata.uid?.slice(0, 8)}`,
-            isScripted: script !== undefined,
             endsBy,
             signal,
           })
@@ -208,8 +209,6 @@ async function finalStatus(
       target: {
         ...target,
         commands,
-        // The admission policy does not read a script.
-        maintenance: script ? undefined : target.maintenance,
         links: meters.metered(target.links, held),
         machines: meters.metered(target.machines, held),
         gone: async () => {

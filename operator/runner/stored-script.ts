@@ -1,4 +1,5 @@
 // The script of an experiment in a cluster, which its program publishes in an annotation.
+import { privilegedPlaces } from '../../chaos/experiment/privileges.ts'
 import { SCRIPT_ANNOTATION, type ScriptState, scriptStateSchema } from '../../chaos/experiment/script.ts'
 import type { ScriptSource } from '../../chaos/runner/script.ts'
 import { experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
@@ -8,13 +9,30 @@ import { InvalidInputError, type RunInput } from './stored.ts'
 const READ_EVERY_MS = 200
 const ANSWER_WITHIN_MS = 2_000
 
-/** Returns undefined for an experiment without a script. @throws InvalidInputError when the annotation is not one */
-export function storedScript(api: Api, { stored, resolve }: RunInput): ScriptSource | undefined {
+/**
+ * Returns undefined for an experiment without a script. `images`: those that everyone may use.
+ * @throws InvalidInputError when the annotation is not a script
+ */
+export function storedScript(
+  api: Api,
+  { stored, resolve }: Pick<RunInput, 'stored' | 'resolve'>,
+  images: readonly string[],
+): ScriptSource | undefined {
   if (stored.metadata.annotations?.[SCRIPT_ANNOTATION] === undefined) return undefined
   let state = stateOf(stored)
   return {
     everyMs: READ_EVERY_MS,
     resolve,
+    // Anyone who may annotate the experiment can change its script, and the admission policy does not read it.
+    whyForbidden: fault => {
+      const field = privilegedPlaces({ faults: [fault] }, images)[0]?.replace('spec.faults[0].', '')
+      const fix = field?.endsWith('.image')
+        ? ", or list the image in `limits.experimentImages` of the operator's chart"
+        : ''
+      return (
+        field && `a script in a cluster cannot use \`${field}\`: write the fault ${fault.name} in an experiment${fix}`
+      )
+    },
     read: async signal => {
       const limit = AbortSignal.any([signal, AbortSignal.timeout(ANSWER_WITHIN_MS)])
       state = await api

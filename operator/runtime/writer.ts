@@ -68,6 +68,16 @@ export class Writer {
     return (await this.#send({ method: 'POST', path, query, body: object, signal })) as unknown as T
   }
 
+  /** Sends the dry run of a patch that changes nothing, and resolves with the stored object. */
+  async tryEmptyPatch<T extends KubeObject>(kind: ApiResource<T>, name: ObjectName, signal: AbortSignal): Promise<T> {
+    const request = {
+      path: objectPath(kind, name),
+      query: { dryRun: 'All' },
+      contentType: 'application/merge-patch+json',
+    }
+    return (await this.#send({ method: 'PATCH', ...request, body: {}, signal })) as unknown as T
+  }
+
   /** Deletes the object with the name, and with the uid if one is given. False when there was none. */
   async delete(
     kind: ApiResource,

@@ -5,6 +5,7 @@ import { ApiError, isConflict, isNotFound, NotLeaderError } from '../runtime/api
 import { matchesIntent } from '../runtime/drift.ts'
 import { type ApiResource, type KubeObject, resources } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
+import type { OwnSecrets } from './own-secrets.ts'
 import type { TestnetPlan, TestnetWorld } from './world.ts'
 import type { WriteMemory } from './write-memory.ts'
 
@@ -48,6 +49,7 @@ const isUnknownKind = ({ plural }: ApiResource, error: unknown): error is ApiErr
 export interface ApplyContext {
   readonly writer: Writer
   readonly memory: WriteMemory
+  readonly secrets?: OwnSecrets
   readonly world: TestnetWorld
   /** The last result for exactly this version of the object. */
   readonly standing: (wanted: WantedObject) => LastResult
@@ -61,6 +63,7 @@ export async function applyPlan(
 ): Promise<ApplyOutcome> {
   const { writer, memory, world, standing, signal } = execution
   const { name: testnet, namespace } = world.testnet.metadata
+  const secretsFor = ({ plural }: ApiResource) => (plural === resources.secrets.plural ? execution.secrets : undefined)
   const refused: RefusedObject[] = []
   const taken: WantedObject[] = []
   const altered: WantedObject[] = []
@@ -83,11 +86,14 @@ export async function applyPlan(
     try {
       if (before === 'due') {
         const known = world.stored.has(`${resource.plural}/${object.metadata.name}`)
+        const secrets = secretsFor(resource)
+        secrets?.doubt(object.metadata.name)
         const stored =
           !known && isMadeOnce(wanted, testnet)
             ? await writer.create(resource as ApiResource<KubeObject>, object, signal)
             : await writer.apply(resource as ApiResource<KubeObject>, object, signal)
-        memory.wrote(resource, stored)
+        if (secrets) secrets.saw(object.metadata.name, stored)
+        else memory.wrote(resource, stored)
         if (matchesIntent(stored, object)) taken.push(wanted)
         else altered.push(wanted)
         continue
@@ -101,6 +107,7 @@ export async function applyPlan(
   }
   for (const { resource, name, uid } of remove) {
     try {
+      secretsFor(resource)?.doubt(name)
       await writer.delete(resource, { namespace, name }, { uid }, signal)
     } catch (error) {
       // Another object has the name now.

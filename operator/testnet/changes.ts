@@ -129,9 +129,8 @@ function nameTaken(foreign: readonly WantedObject[], { testnet, stored }: Testne
   const [first] = foreign
   if (!first) return undefined
   const { kind, metadata } = first.object
-  const owner = stored
-    .get(keyOf(first.resource, first.object))
-    ?.metadata.ownerReferences?.find(({ controller }) => controller)
+  const other = stored.get(keyOf(first.resource, first.object))
+  const owner = other?.metadata.ownerReferences?.find(({ controller }) => controller)
   const more = foreign.length > 1 ? ` (and ${foreign.length - 1} more)` : ''
   const what = `${kind} ${metadata.name}${more}`
   if (owner?.kind === 'Testnet' && owner.name === testnet.metadata.name)
@@ -139,7 +138,9 @@ function nameTaken(foreign: readonly WantedObject[], { testnet, stored }: Testne
       reason: 'NameTaken',
       message: `${what} belongs to a deleted Testnet of the same name: waiting for its deletion`,
     }
-  const of = owner ? `belongs to ${owner.kind} ${owner.name}` : 'has no owner'
+  // The operator cannot read the owner of another application's Secret.
+  const unowned = kind === resources.secrets.kind ? 'belongs to no Testnet' : 'has no owner'
+  const of = owner ? `belongs to ${owner.kind} ${owner.name}` : unowned
   return {
     reason: 'NameTaken',
     message: `${what} ${of} and is left alone. Delete it, or give the testnet or its group another name`,

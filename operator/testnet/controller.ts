@@ -10,12 +10,13 @@ import type { Api } from '../runtime/api.ts'
 import { ifFound, isNotFound } from '../runtime/api-error.ts'
 import type { ReconcileResult } from '../runtime/controller.ts'
 import type { EventRecorder } from '../runtime/events.ts'
-import { type ApiResource, type KubeObject, nameOf } from '../runtime/resource.ts'
+import { type ApiResource, type KubeObject, nameOf, resources } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
 import { applyPlan, isRefusal } from './apply.ts'
 import { HeldSpecs } from './experiment-hold.ts'
 import { ChainAccesses } from './exposure.ts'
 import { drawToken, observeTestnet, worldKey } from './observe.ts'
+import { OwnSecrets, readSecret, secretsBeside } from './own-secrets.ts'
 import { earliest, invalidPlan, Planner } from './plan.ts'
 import { isUp } from './pods.ts'
 import { type NodePoller, type PollAssignment, type PollTimes, pollIntervalMs } from './poller.ts'
@@ -36,6 +37,7 @@ export interface ControllerParts {
   readonly stores: Stores
   readonly poller: NodePoller
   readonly pollTimes?: PollTimes | undefined
+  readonly recheckSecretsMs?: number | undefined
   /** The experiment that runs on a testnet; `unknown` until the experiments have been listed. */
   readonly experimentOn: (key: string) => ExperimentHold | 'unknown' | undefined
 }
@@ -46,6 +48,7 @@ interface Memory {
   /** The last stored token, so that deleting its Secret does not change it; a random one while none is stored. */
   token: string
   readonly refusals: Refusals
+  readonly secrets: OwnSecrets
   statusWrittenAt: number | undefined
 }
 
@@ -93,6 +96,7 @@ export class TestnetController {
     const outcome = await applyPlan(plan, {
       writer: this.#parts.writer,
       memory: this.memory,
+      secrets: of.secrets,
       world,
       standing: wanted => of.refusals.standing(wanted, performance.now()),
       signal,
@@ -165,7 +169,13 @@ export class TestnetController {
   #memoryOf(key: string, { metadata: { uid = '' } }: StoredTestnet): Memory {
     const known = this.#remembered.get(key)
     if (known?.uid === uid) return known
-    const fresh = { uid, token: drawToken(), refusals: new Refusals(), statusWrittenAt: undefined }
+    const fresh = {
+      uid,
+      token: drawToken(),
+      refusals: new Refusals(),
+      secrets: new OwnSecrets(),
+      statusWrittenAt: undefined,
+    }
     this.#remembered.set(key, fresh)
     return fresh
   }
@@ -186,7 +196,8 @@ export class TestnetController {
       refusals: of.refusals.list(),
       statusWrittenAt: of.statusWrittenAt,
       token: of.token,
-      found,
+      // First, so that a plan removes them before the objects by which the next process finds them.
+      found: [...of.secrets.list().map(object => ({ resource: resources.secrets, object })), ...found],
       now: Date.now(),
       monotonic: performance.now(),
     })
@@ -203,6 +214,19 @@ export class TestnetController {
     of: Memory,
     signal: AbortSignal,
   ): Promise<{ world: TestnetWorld; plan: TestnetPlan }> {
+    const { namespace, name, uid } = testnet.metadata
+    const ifOwn = (secret: KubeObject | undefined) =>
+      secret?.metadata.ownerReferences?.some(owner => owner.uid === uid) ? secret : undefined
+    // No store takes over the Secrets that were written outside of a plan.
+    for (const secret of this.memory.all(resources.secrets, namespace ?? '').filter(ifOwn)) {
+      of.secrets.saw(secret.metadata.name, secret)
+      this.memory.removed(resources.secrets, secret)
+    }
+    await of.secrets.refresh(
+      () => secretsBeside(name, this.#observe(testnet, of, []).stored),
+      async secret => ifOwn(await readSecret(this.#parts.writer, { namespace, name: secret }, signal)),
+      this.#parts.recheckSecretsMs,
+    )
     const observed = this.#observe(testnet, of, [])
     const chain = await this.#chains.of(observed)
     const world = { ...observed, chain }
@@ -211,6 +235,8 @@ export class TestnetController {
       plan.apply.filter(({ resource, object }) => !world.stored.has(worldKey(resource, object.metadata.name))),
       signal,
     )
+    for (const { resource, object } of found)
+      if (isSecret(resource)) of.secrets.saw(object.metadata.name, ifOwn(object))
     if (found.length === 0) return { world, plan }
     const whole = { ...this.#observe(testnet, of, found), chain }
     return { world: whole, plan: this.planner.plan(whole, Date.now()) }
@@ -222,6 +248,10 @@ export class TestnetController {
     signal: AbortSignal,
   ): Promise<{ resource: ApiResource; object: KubeObject }[]> {
     const answers = wanted.map(async ({ resource, object }) => {
+      if (isSecret(resource)) {
+        const secret = await readSecret(this.#parts.writer, object.metadata, signal)
+        return secret ? [{ resource, object: secret }] : []
+      }
       try {
         return [{ resource, object: await this.#parts.api.get(resource, object.metadata, signal) }]
       } catch (error) {
@@ -255,6 +285,8 @@ export class TestnetController {
     for (const notice of notices) recorder.record({ ...testnet, apiVersion, kind }, { ...notice, action: 'Reconcile' })
   }
 }
+
+const isSecret = ({ plural }: ApiResource): boolean => plural === resources.secrets.plural
 
 const alteration = ({ object: { kind, metadata } }: WantedObject): Notice => ({
   type: 'Warning',

@@ -120,7 +120,6 @@ describe('pods', () => {
   test('get the settings of the chart, the testnet and the group', () => {
     const nodes = {
       ...settings.nodes,
-      serviceAccounts: ['mine'],
       pod: { labels: { a: 'chart' }, priorityClassName: 'low' },
     }
     const { template } = (applied(plan(cluster, {}, { ...settings, nodes }), 'StatefulSet') as StatefulSet).spec!
@@ -132,10 +131,9 @@ describe('pods', () => {
   })
 
   test('are not made with an account that the chart does not allow', () => {
-    expect(plan(cluster).apply).toEqual([])
-    expect(provisioned(plan(cluster))).toMatch(
-      /^Invalid: spec\.defaults\.pod\.serviceAccountName .*nodes\.serviceAccounts/,
-    )
+    const limited = plan(cluster, {}, { ...settings, limits: { ...settings.limits, serviceAccounts: [] } })
+    expect(limited.apply).toEqual([])
+    expect(provisioned(limited)).toMatch(/^Invalid: spec\.defaults\.pod\.serviceAccountName .*limits\.serviceAccounts/)
   })
 
   test("of runners follow the nodes, without the nodes' account and their distance", () => {

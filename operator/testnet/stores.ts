@@ -29,13 +29,12 @@ export interface Stores extends Pick<InformerSet, 'of'> {
   readonly machines: Machines
 }
 
-/** Kinds of objects that have the label of their testnet. */
+/** Kinds of objects that have the label of their testnet. Secrets have it too, but are not watched (own-secrets.ts). */
 export const labelled = [
   resources.statefulSets,
   resources.pods,
   resources.services,
   resources.configMaps,
-  resources.secrets,
   resources.persistentVolumeClaims,
   resources.podDisruptionBudgets,
   resources.networkPolicies,

@@ -5,11 +5,12 @@ import { tryParseJson } from '../../foundation/json.ts'
 import { holdBy } from '../../operator/chaos/hold.ts'
 import { experiments, type StoredExperiment, testnetOf } from '../../operator/chaos/stored-experiment.ts'
 import { type OperatorConfig, operatorConfigSchema } from '../../operator/config.ts'
+import { openLimits } from '../../operator/limits.ts'
 import { type ConfigMap, type KubeObject, resources } from '../../operator/runtime/resource.ts'
 import { awaitedGroups } from '../../operator/testnet/joining.ts'
 import { Planner } from '../../operator/testnet/plan.ts'
 import { checkStored, testnets } from '../../operator/testnet/stored-testnet.ts'
-import type { TestnetWorld, ValidTestnet } from '../../operator/testnet/world.ts'
+import type { TestnetWorld } from '../../operator/testnet/world.ts'
 import type { TestnetFile } from '../documents.ts'
 import { UsageError } from '../errors.ts'
 import { changesOf, type ObjectChange, shown } from '../model/object-changes.ts'
@@ -21,16 +22,12 @@ import { listAll } from './testnet-objects.ts'
 
 /** Key of the operator's ConfigMap that holds its configuration. */
 const CONFIG_FILE = 'config.json'
-/** It allows the accounts that the testnet names. */
-const unknownConfig = ({ spec: { defaults, groups } }: ValidTestnet) =>
-  operatorConfigSchema.parse({
-    namespace: 'unknown',
-    nodes: {
-      image: 'unknown',
-      serviceAccounts: [...new Set([defaults, ...groups].flatMap(({ pod }) => pod?.serviceAccountName ?? []))],
-    },
-    operator: { pod: {} },
-  })
+const unknownConfig = operatorConfigSchema.parse({
+  namespace: 'unknown',
+  nodes: { image: 'unknown' },
+  limits: openLimits,
+  operator: { pod: {} },
+})
 
 /** Reasons of notices that follow from the file, not from the present state. */
 const lasting: ReadonlySet<string> = new Set(['AfterGenesis', 'Invalid', 'TooLarge', 'NameTaken'])
@@ -56,9 +53,11 @@ export async function planAhead(
   if (!config && before)
     // Without the operator's image and resources every object would seem to change.
     return { objects: [own], notes: [`${unreadable(place)}; its changes are unknown`, ...waits] }
-  const notes = config ? [] : [`${unreadable(place)}; the nodes' image and resources may differ`]
+  const notes = config
+    ? []
+    : [`${unreadable(place)}; the nodes' image and resources may differ, and its limits may refuse the file`]
   const { world, hidden } = await observedWorld(cluster, valid, before ? 'all' : 'pods', signal)
-  const { apply, remove, notices } = new Planner(config ?? unknownConfig(valid)).plan(world, Date.now())
+  const { apply, remove, notices } = new Planner(config ?? unknownConfig).plan(world, Date.now())
   const awaited = joinsText(awaitedGroups(world, Date.now()))
   const storedOf = (plural: string, name: string): KubeObject | undefined => world.stored.get(`${plural}/${name}`)
   const applied = apply.map(({ resource: { plural, kind }, object }): ObjectChange => {

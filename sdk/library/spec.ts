@@ -1090,7 +1090,7 @@ export interface TestnetDocument {
        */
       expose?: {
         /**
-         * Type of the Service. The latter two need an `ipBlock` in `from`. Default: `ClusterIP`.
+         * Type of the Service. The latter two need an `ipBlock` in `from`, and the operator's chart must allow them in `limits.serviceTypes`. Default: `ClusterIP`.
          */
         type?: 'ClusterIP' | 'NodePort' | 'LoadBalancer'
         /**
@@ -1139,7 +1139,7 @@ export interface TestnetDocument {
          */
         ingress?: {
           /**
-           * The host name for each endpoint that is routed, such as `{ rpc: rpc.example.com }`.
+           * The host name for each endpoint that is routed, such as `{ rpc: rpc.example.com }`. The chart must allow it in `limits.hosts`.
            */
           hosts: {
             [k: string]: string
@@ -1164,7 +1164,7 @@ export interface TestnetDocument {
          */
         httpRoute?: {
           /**
-           * The host name for each endpoint that is routed, such as `{ rpc: rpc.example.com }`.
+           * The host name for each endpoint that is routed, such as `{ rpc: rpc.example.com }`. The chart must allow it in `limits.hosts`.
            */
           hosts: {
             [k: string]: string
@@ -1402,13 +1402,13 @@ export interface TestnetDocument {
        */
       runnerPod?: {
         /**
-         * Further labels. Those that Trellis and Kubernetes set are refused.
+         * Further labels. The operator's chart must allow their keys in `limits.podLabels`.
          */
         labels?: {
           [k: string]: string
         }
         /**
-         * Further annotations. Those of `trellis.dev` are refused.
+         * Further annotations. The chart must allow their keys in `limits.podAnnotations`.
          */
         annotations?: {
           [k: string]: string
@@ -1420,7 +1420,7 @@ export interface TestnetDocument {
           [k: string]: string
         }
         /**
-         * Taints of machines that the pods tolerate. At most 32 items.
+         * Taints of machines that the pods tolerate. The chart must allow their keys in `limits.tolerations`. At most 32 items.
          *
          * @maxItems 32
          */
@@ -1440,7 +1440,7 @@ export interface TestnetDocument {
           [k: string]: unknown
         }[]
         /**
-         * The PriorityClass of the pods. A name, such as `testnets`. At most 253 characters.
+         * The PriorityClass of the pods. The chart must allow it in `limits.priorityClasses`. A name, such as `testnets`. At most 253 characters.
          */
         priorityClassName?: string
       }
@@ -1612,13 +1612,13 @@ interface SpecDefaultsPodTolerations {
 
 interface SpecDefaultsPod {
   /**
-   * Further labels. Those that Trellis and Kubernetes set are refused.
+   * Further labels. The operator's chart must allow their keys in `limits.podLabels`.
    */
   labels?: {
     [k: string]: string
   }
   /**
-   * Further annotations. Those of `trellis.dev` are refused.
+   * Further annotations. The chart must allow their keys in `limits.podAnnotations`.
    */
   annotations?: {
     [k: string]: string
@@ -1630,7 +1630,7 @@ interface SpecDefaultsPod {
     [k: string]: string
   }
   /**
-   * Taints of machines that the pods tolerate. At most 32 items.
+   * Taints of machines that the pods tolerate. The chart must allow their keys in `limits.tolerations`. At most 32 items.
    *
    * @maxItems 32
    */
@@ -1650,11 +1650,11 @@ interface SpecDefaultsPod {
     [k: string]: unknown
   }[]
   /**
-   * The PriorityClass of the pods. A name, such as `testnets`. At most 253 characters.
+   * The PriorityClass of the pods. The chart must allow it in `limits.priorityClasses`. A name, such as `testnets`. At most 253 characters.
    */
   priorityClassName?: string
   /**
-   * The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `nodes.serviceAccounts`. Default: `default`. A name, such as `testnet-nodes`. At most 253 characters.
+   * The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `limits.serviceAccounts`. Default: `default`. A name, such as `testnet-nodes`. At most 253 characters.
    */
   serviceAccountName?: string
 }

@@ -18,7 +18,7 @@ test('values.yaml has every value, each as in the schema', () => {
 test('the defaults in values.yaml are those of the operator', () => {
   const { nodes, ...values } = parse(readText('values.yaml'))
   const own = operatorConfigSchema.parse({ namespace: 'a', nodes: { image: 'a' }, operator: { pod: {} } })
-  const shared = ({ concurrency, logLevel }: typeof own) => ({ concurrency, logLevel })
+  const shared = ({ concurrency, logLevel, limits }: typeof own) => ({ concurrency, logLevel, limits })
   expect(shared(values)).toEqual(shared(own))
   expect(nodes.resources).toEqual(own.nodes.resources)
   expect(nodes.image.pullPolicy).toBe(own.nodes.imagePullPolicy)

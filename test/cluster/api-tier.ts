@@ -169,7 +169,7 @@ const apiServerArgs = (etcdPort: number, port: number, { apiServerArgs = [] }: A
   ...apiServerArgs,
 ]
 
-async function freePorts(count: number): Promise<number[]> {
+export async function freePorts(count: number): Promise<number[]> {
   const servers = Array.from({ length: count }, () => createServer())
   try {
     // All are held at once, so that they differ.

@@ -24,6 +24,8 @@ const environment = () => ({
   PATH: [dirname(given.helm), process.env.PATH].join(delimiter),
 })
 const helm = () => $({ quiet: true, env: environment() })
+/** What the cases need beyond the defaults. */
+const limits = { hosts: ['*.example.com'], secrets: ['*'], configMaps: ['*'], volumeClaims: ['*'], egress: ['*'] }
 /** The names of our images; everything else is as users get it. */
 export const values = (): Record<string, unknown> => {
   const image = (reference: string) => {
@@ -37,6 +39,7 @@ export const values = (): Record<string, unknown> => {
     agent: { image: { ...image(given.agentImage), pullPolicy: 'IfNotPresent' } },
     // Prometheus finds pods by them (cases/life.test.ts).
     scrapeAnnotations: true,
+    limits,
   }
 }
 

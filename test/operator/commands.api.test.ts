@@ -1,14 +1,15 @@
-// Who may write steps and checks, and what their pods may do: the chart's policy and roles on a real API server, with the operator
+// What the pods of steps and checks may do (security.api.test.ts has who may write them): the chart's policy and roles on a real API server, with the operator
 // and the runner under their own permissions. The test plays the kubelet of these pods.
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
 import { testnetDocument } from '../../api/testnet.ts'
-import { enforcedSince, policyBindings } from '../../operator/chaos/command-policy.ts'
+import { enforcedSince } from '../../operator/chaos/command-policy.ts'
 import { experiments } from '../../operator/chaos/stored-experiment.ts'
 import { podCommands } from '../../operator/runner/pod-commands.ts'
-import { collectionPath, objectPath, resource, resources } from '../../operator/runtime/resource.ts'
+import { collectionPath, objectPath, resources } from '../../operator/runtime/resource.ts'
 import { Writer } from '../../operator/runtime/writer.ts'
 import { checkStored, testnets } from '../../operator/testnet/stored-testnet.ts'
+import { applyObject, grant } from '../chart/apply.ts'
 import { type ChartObject, objectsOf, render } from '../chart/chart.ts'
 import { until } from '../cluster/until.ts'
 import { alwaysLeader, apiOf, never } from '../support/api-server.ts'
@@ -26,20 +27,14 @@ const runnerOf = (experiment: string): string => `system:serviceaccount:${namesp
 const rule = (group: string, kind: string, ...verbs: string[]) => ({ apiGroups: [group], resources: [kind], verbs })
 const [pods, secrets] = [rule('', 'pods', 'create'), rule('', 'secrets', 'get')]
 /** All of them may do anything with experiments. */
-const users = { nobody: [], pods: [pods], secrets: [secrets], author: [pods, secrets] }
+const users = { nobody: [], author: [pods, secrets] }
 
 const command = { command: ['sh', '-c', 'echo $$'], image: 'tools:1' }
 const cut = { name: 'cut', duration: '10s', partition: { shape: 'halves' } }
 const withStep = { faults: [{ name: 'deploy', run: command }] }
 const withCheck = { faults: [cut], heal: { checks: [{ name: 'mine', ...command }] } }
-const withProbe = { faults: [cut], probes: [{ name: 'mine', node: 'miners-0', request: { rpc: 'a', params: [1] } }] }
-const restarting = (restart: object) => ({ faults: [{ name: 'back', duration: '1s', restart }] })
-const inNodes = [
-  { run: [['true']], loses: { blocks: 3 } },
-  { files: { 'a.toml': { b: 1 }, c: '' }, loses: { blocks: 'all' } },
-].map(restarting)
 const schedule = { cron: '0 0 1 1 *' }
-const REFUSED = /steps, checks and probes run as pods/
+const REFUSED = /runs your own program or request/
 
 describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('steps and checks in a cluster', () => {
   let cluster: SimulatedCluster
@@ -67,12 +62,7 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('s
     const request = { path: objectPath(experiments, { namespace, name }), contentType: 'application/merge-patch+json' }
     return as(user, api => api.send({ method: 'PATCH', ...request, body, signal: never }))
   }
-  async function apply(object: ChartObject): Promise<void> {
-    const { apiVersion, kind, metadata } = object
-    const plural = `${kind.toLowerCase().replace(/y$/, 'ie')}s`
-    const namespaced = metadata.namespace !== undefined
-    await cluster.writer.apply(resource(apiVersion, kind, plural, { namespaced }), object as never, never)
-  }
+  const apply = (object: ChartObject) => applyObject(cluster, object)
 
   beforeAll(async () => {
     const names = [...Object.keys(users), OPERATOR, runnerOf('allowed'), runnerOf('plain')]
@@ -83,18 +73,8 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('s
     const chart = objectsOf(await render('program' in helm ? helm.program : '', []))
     policy = chart.filter(({ kind }) => kind.startsWith('ValidatingAdmissionPolicy'))
     for (const object of chart.filter(({ kind }) => kind.includes('Role'))) await apply(object)
-    const apiVersion = 'rbac.authorization.k8s.io/v1'
-    for (const [name, rules] of Object.entries(users)) {
-      const metadata = { name, namespace }
-      await apply({ apiVersion, kind: 'Role', metadata, rules: [rule('trellis.dev', '*', '*'), ...rules] })
-      await apply({
-        apiVersion,
-        kind: 'RoleBinding',
-        metadata,
-        roleRef: { kind: 'Role', name },
-        subjects: [{ kind: 'User', name }],
-      })
-    }
+    for (const [name, rules] of Object.entries(users))
+      await grant(cluster, namespace, name, [rule('trellis.dev', '*', '*'), ...rules])
     const config = testConfig(namespace, { namespace: 'trellis-system', runner: { ...testRunner, commands: POLICY } })
     operator = await startTestOperator(cluster.tier.kubeconfigOf(OPERATOR), config)
     const net = new TestnetHandle(cluster, namespace, 'net', operator.tail)
@@ -125,21 +105,16 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('s
     await sleeper.until('it is refused', async () => (await sleeper.status()).message?.includes('created before'))
     await sleeper.remove()
 
-    // A forged status gets a runner, but not the permission to create pods.
+    // A forged status gets no runner.
     const forged = handle('unchecked')
     const plan = { seed: 's', endsBy: new Date(Date.now() + 600_000).toISOString(), faults: [] }
     await forged.say({ phase: 'Pending', plan })
-    await forged.runner()
-    expect(await cluster.get(resources.roleBindings, namespace, 'unchecked--commands')).toBeUndefined()
+    await forged.becomes('Inconclusive', 'CommandsForbidden')
+    expect(await forged.job()).toBeUndefined()
     await forged.remove()
   })
 
-  test('may be written only by users who may create pods and read Secrets', async () => {
-    for (const spec of [withStep, withCheck, withProbe, ...inNodes, { ...withStep, schedule }]) {
-      for (const user of ['nobody', 'pods', 'secrets']) await expect(tryOut(user, spec), user).rejects.toThrow(REFUSED)
-      await tryOut('author', spec)
-    }
-    await tryOut('nobody', { faults: [cut] })
+  test('need an image', async () => {
     await expect(tryOut('author', { faults: [{ name: 'a', run: { command: ['true'] } }] })).rejects.toThrow(
       /name the image/,
     )
@@ -166,7 +141,7 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('s
     await handle('twice').remove()
   })
 
-  async function commandsOf(experiment: string, spec: object, isScripted = false) {
+  async function commandsOf(experiment: string, spec: object) {
     const stored = handle(experiment)
     if (!(await stored.stored())) await create('author', experiment, { ...spec, whenBusy: 'queue' })
     const { metadata: runner } = await stored.runner()
@@ -180,7 +155,6 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('s
       testnet,
       runner,
       prefix: experiment,
-      isScripted,
       endsBy: Date.now() + 600_000,
       signal: never,
     })
@@ -204,6 +178,8 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('s
     const pod = await created('step-deploy')
     expect(pod.metadata.labels).toEqual({
       'app.kubernetes.io/name': 'trellis-command',
+      'app.kubernetes.io/instance': 'experiment_allowed',
+      'app.kubernetes.io/managed-by': 'trellis-operator',
       'app.kubernetes.io/part-of': 'trellis',
     })
     expect(pod.spec).toMatchObject({
@@ -234,11 +210,6 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('s
     expect(await podOf('step-deploy')).toBeUndefined()
   })
 
-  test('cannot be added by a script, which anyone may annotate', async () => {
-    const commands = await commandsOf('allowed', withStep, true)
-    await expect(commands.run(timed, request('step-mine'))).rejects.toThrow('a script cannot add a step')
-  })
-
   test('end with an abort, and with the pod of their runner', async () => {
     const commands = await commandsOf('allowed', withStep)
     const stop = new AbortController()
@@ -252,11 +223,5 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('s
     await created('step-b')
     await handle('allowed').leave(await handle('allowed').runner())
     expect(await lost).toMatch(/not found/)
-  })
-
-  test('do not run once the policy only warns', async () => {
-    await cluster.patch(policyBindings, { name: POLICY }, { spec: { validationActions: ['Warn'] } })
-    await create('author', 'late', withStep)
-    await handle('late').becomes('Inconclusive', 'CommandsForbidden')
   })
 })

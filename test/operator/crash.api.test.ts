@@ -66,7 +66,8 @@ interface Crash {
   readonly side: 'before' | 'after'
 }
 
-const isWrite = ({ method, path }: Seen) => method !== 'GET' && !path.includes('/leases') && !path.includes('/events')
+const isWrite = ({ method, path, query }: Seen) =>
+  method !== 'GET' && !query.has('dryRun') && !path.includes('/leases') && !path.includes('/events')
 
 /** Returns the end state and how many writes the change took. */
 async function run({ before, change, done }: Scenario, crash: Crash | undefined, expected?: readonly string[]) {

@@ -5,6 +5,7 @@ import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js'
 import { type OperatorConfig, operatorConfigSchema } from '../../operator/config.ts'
+import { openLimits } from '../../operator/limits.ts'
 import { type OperatorOptions, type RunningOperator, startOperator } from '../../operator/operator.ts'
 import { Log } from '../../runtime/observe/log.ts'
 
@@ -32,6 +33,7 @@ export const testConfig = (namespace: string, more: Partial<OperatorConfig> = {}
     namespace,
     listen: { host: '127.0.0.1', health: 0, api: 0 },
     nodes: { image: 'node:1' },
+    limits: openLimits,
     operator: { pod: { app: 'operator' } },
     logLevel: 'debug',
     ...more,
@@ -69,6 +71,7 @@ export async function startTestOperator(
     stop: stop.signal,
     electionTimes: patientElection,
     pollTimes: quickPolls,
+    recheckSecretsMs: 2_000,
     ...more,
   })
   return {

@@ -3,6 +3,7 @@ import { hash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type FoundTool, type GoModule, goProgram } from '../../foundation/go-tool.ts'
+import type { FoundPackages } from './cached-packages.ts'
 import { condaPrograms } from './conda-packages.ts'
 
 interface TestTool extends GoModule {
@@ -59,6 +60,13 @@ const testTools = {
 export type TestToolName = keyof typeof testTools
 
 export const helmLines = ['Helm 3', 'Helm 4'] as const
+
+/** Returns the folder with Argo CD and the Redis that it needs. `go install` refuses Argo CD's module, so only conda-forge has it. */
+export async function argoCdPrograms(): Promise<FoundPackages> {
+  const found = await condaPrograms(['argocd-cli=3.4.3', 'redis-server=8.8.0'], console.error)
+  if ('missing' in found) console.error(`the test with Argo CD is skipped: ${found.missing}`)
+  return found
+}
 
 /** Returns the path of the tool, and installs it if necessary. Prints why it is missing, for the tests that then skip. */
 export async function testTool(name: TestToolName): Promise<FoundTool> {

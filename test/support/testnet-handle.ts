@@ -131,7 +131,11 @@ export class TestnetHandle {
 
   /** Everything that carries the testnet's label. */
   async objects(): Promise<KubeObject[]> {
-    return (await Promise.all(labelled.map(resource => this.#labelled(resource as ApiResource<KubeObject>)))).flat()
+    return (
+      await Promise.all(
+        [...labelled, resources.secrets].map(resource => this.#labelled(resource as ApiResource<KubeObject>)),
+      )
+    ).flat()
   }
 
   async describe(): Promise<string> {

@@ -61,9 +61,9 @@ export const chartValuesSchema = z.strictObject({
     imagePullSecrets: pullSecrets,
     resources: nodes.resources,
     pod: nodes.pod.unwrap(),
-    serviceAccounts: nodes.serviceAccounts.unwrap(),
     scraper: z.union([z.strictObject({}), config.scraper.unwrap()]),
   }),
+  limits: config.limits.unwrap(),
   runner: z.strictObject({ resources: runner.resources, pod: runner.pod.unwrap() }),
   agent: z.strictObject({
     enabled: z.boolean(),
@@ -75,7 +75,7 @@ export const chartValuesSchema = z.strictObject({
     resources: z.strictObject({ requests: quantities.optional(), limits: quantities.optional() }),
   }),
   crds: z.strictObject({ enabled: z.boolean(), keep: z.boolean() }),
-  rbac: z.strictObject({ create: z.boolean(), userRoles: z.boolean(), commands: z.boolean() }),
+  rbac: z.strictObject({ create: z.boolean(), userRoles: z.boolean(), commands: z.boolean(), confine: z.boolean() }),
   serviceAccount: z.strictObject({ create: z.boolean(), name: objectName, annotations: texts }),
   readApi: z.strictObject({
     subjects: z.array(

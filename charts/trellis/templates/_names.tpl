@@ -56,6 +56,11 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end }}
 {{- end -}}
 
+{{/* A regular expression for a list of patterns, by the rule of foundation/wildcard.ts. */}}
+{{- define "trellis.wildcards" -}}
+^({{ range $index, $pattern := . }}{{ if $index }}|{{ end }}{{ if eq $pattern "*" }}.*{{ else }}{{ regexQuoteMeta $pattern | replace "\\*" "[^/]*" }}{{ end }}{{ end }})$
+{{- end -}}
+
 {{/* An image reference, from `image` of the values and the chart's version. */}}
 {{- define "trellis.image" -}}
 {{- $tag := default .version .image.tag -}}

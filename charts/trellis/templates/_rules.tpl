@@ -14,8 +14,12 @@ The operator's permissions in the namespaces it serves. `get`: to check the owne
   resources: [statefulsets]
   verbs: [get, list, watch, create, patch, delete]
 - apiGroups: ['']
-  resources: [services, configmaps, secrets]
+  resources: [services, configmaps]
   verbs: [get, list, watch, create, patch, delete]
+# No get, list or watch. The policy in confinement.yaml limits these verbs to its own.
+- apiGroups: ['']
+  resources: [secrets]
+  verbs: [create, patch, delete]
 # The objects of a testnet.
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
@@ -28,8 +32,8 @@ The operator's permissions in the namespaces it serves. `get`: to check the owne
   verbs: [get, list, watch, create, patch, delete]
 - apiGroups: ['']
   resources: [pods]
-  # delete: one that its StatefulSet would not replace.
-  verbs: [list, watch, delete]
+  # delete: one that its StatefulSet would not replace. patch: gives a pod its own image again when a runner has not.
+  verbs: [list, watch, delete, patch]
 - apiGroups: ['']
   resources: [persistentvolumeclaims]
   verbs: [list, watch]

@@ -1,6 +1,6 @@
 {{- if and .Values.rbac.create .Values.rbac.commands }}
 {{- $name := include "trellis.commands" . }}
-# Steps and checks of experiments run as pods, so only those who may run pods themselves may write them (docs/commands.md).
+# Only those who may run pods themselves may write the fields by which an experiment runs a program (SECURITY.md).
 # It covers all namespaces, because the operator may serve more of them later.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -14,35 +14,49 @@ spec:
       - apiGroups: [trellis.dev]
         apiVersions: ['*']
         operations: [CREATE, UPDATE]
-        resources: [chaosexperiments]
+        resources: [chaosexperiments, chaosexperiments/status]
   variables:
     - name: spec
       expression: dyn(object.spec)
-    - name: hasCommands
-      expression: >-
-        variables.spec.faults.exists(fault, has(fault.run)) ||
-        variables.spec.faults.exists(fault, has(fault.restart) && (has(fault.restart.run) || has(fault.restart.files))) ||
-        (has(variables.spec.probes) && size(variables.spec.probes) > 0) ||
-        (has(variables.spec.heal) && has(variables.spec.heal.checks) && size(variables.spec.heal.checks) > 0)
+    - name: matrix
+      expression: 'has(variables.spec.matrix) ? variables.spec.matrix : dyn([])'
+    - name: images
+      expression: {{ include "trellis.wildcards" .Values.limits.experimentImages | toJson | toJson }}
+    - name: privileged
+      expression: |-
+        {{- .Files.Get "files/privileged-fields.cel" | trim | nindent 8 }}
     - name: onlyStops
       expression: >-
         oldObject != null &&
         dyn(oldObject.spec).all(field, field in variables.spec) &&
         variables.spec.all(field, field == 'abort' || (field == 'suspend' && variables.spec.suspend) ||
           (field in dyn(oldObject.spec) && variables.spec[field] == dyn(oldObject.spec)[field]))
-  # The operator has these permissions too, and needs them for the runs of a schedule. One expression may ask for only two.
+    - name: advice
+      expression: >-
+        variables.privileged[0] + ' runs your own program or request beside the keys of the testnet: remove it, ' +
+        (variables.privileged[0].endsWith('.image') ? "use an image of limits.experimentImages in the operator's chart, " : '') +
+        'or ask for the permission to '
+  # The operator passes by its own permissions, for the runs of a schedule. One expression may ask for only two.
   validations:
     - expression: >-
-        !variables.hasCommands || variables.onlyStops ||
+        size(variables.privileged) == 0 || variables.onlyStops ||
         authorizer.group('').resource('pods').namespace(request.namespace).check('create').allowed() ||
         authorizer.group('batch').resource('jobs').namespace(request.namespace).check('create').allowed()
       reason: Forbidden
-      message: 'steps, checks and probes run as pods: remove them, or ask for the permission to create pods or jobs in this namespace'
+      messageExpression: variables.advice + 'create pods or jobs in this namespace'
+    # The answer to a patch contains the Secret.
     - expression: >-
-        !variables.hasCommands || variables.onlyStops ||
-        authorizer.group('').resource('secrets').namespace(request.namespace).check('get').allowed()
+        size(variables.privileged) == 0 || variables.onlyStops ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).check('get').allowed() ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).check('patch').allowed()
       reason: Forbidden
-      message: 'steps, checks and probes run as pods with the keys of the testnet: remove them, or ask for the permission to get secrets in this namespace'
+      messageExpression: variables.advice + 'get secrets in this namespace'
+    # While the experiment runs, the operator makes the nodes from the Testnet's spec in the plan.
+    - expression: >-
+        oldObject == null || !dyn(object).?status.?plan.hasValue() || dyn(object).?status.?plan == dyn(oldObject).?status.?plan ||
+        authorizer.group('apps').resource('statefulsets').namespace(request.namespace).check('create').allowed()
+      reason: Forbidden
+      message: status.plan is written by the operator only
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

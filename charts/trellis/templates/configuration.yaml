@@ -6,10 +6,8 @@
 {{- range .Values.nodes.imagePullSecrets }}
 {{- $_ := set $nodes "imagePullSecrets" (append $nodes.imagePullSecrets .name) }}
 {{- end }}
-{{- range $key := list "pod" "serviceAccounts" }}
-{{- with get $.Values.nodes $key }}
-{{- $_ := set $nodes $key . }}
-{{- end }}
+{{- with .Values.nodes.pod }}
+{{- $_ := set $nodes "pod" . }}
 {{- end }}
 {{- $annotated := and .Values.scrapeAnnotations (not .Values.podMonitor.enabled) }}
 {{- if $annotated }}
@@ -21,6 +19,7 @@
   "lease" (include "trellis.operator" .)
   "listen" (dict "health" 8081 "api" 8082)
   "nodes" $nodes
+  "limits" .Values.limits
   "operator" (dict
     "namespace" (dict "kubernetes.io/metadata.name" .Release.Namespace)
     "pod" (include "trellis.selector" . | fromYaml))

@@ -5,7 +5,7 @@ metadata:
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-runner
-    app.kubernetes.io/instance: halves
+    app.kubernetes.io/instance: experiment_halves
     app.kubernetes.io/managed-by: trellis-operator
     app.kubernetes.io/part-of: trellis
     trellis.dev/experiment: halves
@@ -20,7 +20,7 @@ spec:
   podSelector:
     matchLabels:
       app.kubernetes.io/name: trellis-runner
-      app.kubernetes.io/instance: halves
+      app.kubernetes.io/instance: experiment_halves
       app.kubernetes.io/managed-by: trellis-operator
       app.kubernetes.io/part-of: trellis
       trellis.dev/experiment: halves
@@ -41,7 +41,7 @@ metadata:
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-runner
-    app.kubernetes.io/instance: halves
+    app.kubernetes.io/instance: experiment_halves
     app.kubernetes.io/managed-by: trellis-operator
     app.kubernetes.io/part-of: trellis
     trellis.dev/experiment: halves
@@ -61,7 +61,7 @@ metadata:
   namespace: lab
   labels:
     app.kubernetes.io/name: trellis-runner
-    app.kubernetes.io/instance: halves
+    app.kubernetes.io/instance: experiment_halves
     app.kubernetes.io/managed-by: trellis-operator
     app.kubernetes.io/part-of: trellis
     trellis.dev/experiment: halves
@@ -94,7 +94,7 @@ metadata:
       controller: true
   labels:
     app.kubernetes.io/name: trellis-runner
-    app.kubernetes.io/instance: halves
+    app.kubernetes.io/instance: experiment_halves
     app.kubernetes.io/managed-by: trellis-operator
     app.kubernetes.io/part-of: trellis
     trellis.dev/experiment: halves
@@ -108,7 +108,7 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: trellis-runner
-        app.kubernetes.io/instance: halves
+        app.kubernetes.io/instance: experiment_halves
         app.kubernetes.io/managed-by: trellis-operator
         app.kubernetes.io/part-of: trellis
         trellis.dev/experiment: halves

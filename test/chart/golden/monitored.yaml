@@ -60,6 +60,44 @@ data:
     {
       "concurrency": 4,
       "lease": "trellis-operator",
+      "limits": {
+        "configMaps": [
+          "trellis-user-*"
+        ],
+        "egress": [
+          "namespace"
+        ],
+        "experimentImages": [],
+        "exposeAnnotations": [
+          "user.trellis.dev/*"
+        ],
+        "hosts": [],
+        "podAnnotations": [
+          "user.trellis.dev/*"
+        ],
+        "podLabels": [
+          "user.trellis.dev/*"
+        ],
+        "priorityClasses": [],
+        "secrets": [
+          "trellis-user-*"
+        ],
+        "serviceAccounts": [],
+        "serviceTypes": [
+          "ClusterIP"
+        ],
+        "sourceRanges": [
+          "10.0.0.0/8",
+          "172.16.0.0/12",
+          "192.168.0.0/16",
+          "fc00::/7"
+        ],
+        "tlsSecrets": [],
+        "tolerations": [],
+        "volumeClaims": [
+          "trellis-user-*"
+        ]
+      },
       "listen": {
         "api": 8082,
         "health": 8081
@@ -186,8 +224,12 @@ rules:
     resources: [statefulsets]
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: ['']
-    resources: [services, configmaps, secrets]
+    resources: [services, configmaps]
     verbs: [get, list, watch, create, patch, delete]
+  # No get, list or watch. The policy in confinement.yaml limits these verbs to its own.
+  - apiGroups: ['']
+    resources: [secrets]
+    verbs: [create, patch, delete]
   # The objects of a testnet.
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
@@ -200,8 +242,8 @@ rules:
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: ['']
     resources: [pods]
-    # delete: one that its StatefulSet would not replace.
-    verbs: [list, watch, delete]
+    # delete: one that its StatefulSet would not replace. patch: gives a pod its own image again when a runner has not.
+    verbs: [list, watch, delete, patch]
   - apiGroups: ['']
     resources: [persistentvolumeclaims]
     verbs: [list, watch]
@@ -535,7 +577,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # The operator reads its configuration only at start: a change must replace the pod.
-        checksum/configuration: 08dde54afe25ec4094cc83953304847e9dc98715849f13147a69f2186af1cff1
+        checksum/configuration: c16137e83c688afc70e2ea7ddcb21b5ea6b9b373b036ef8a967d4e30aac004bc
     spec:
       serviceAccountName: trellis-operator
       automountServiceAccountToken: true
@@ -886,7 +928,7 @@ spec:
             runbook_url: https://runbooks.example.org/trellis/OperatorAbsent.md
 ---
 # Source: trellis/templates/commands.yaml
-# Steps and checks of experiments run as pods, so only those who may run pods themselves may write them (docs/commands.md).
+# Only those who may run pods themselves may write the fields by which an experiment runs a program (SECURITY.md).
 # It covers all namespaces, because the operator may serve more of them later.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -906,35 +948,191 @@ spec:
       - apiGroups: [trellis.dev]
         apiVersions: ['*']
         operations: [CREATE, UPDATE]
-        resources: [chaosexperiments]
+        resources: [chaosexperiments, chaosexperiments/status]
   variables:
     - name: spec
       expression: dyn(object.spec)
-    - name: hasCommands
-      expression: >-
-        variables.spec.faults.exists(fault, has(fault.run)) ||
-        variables.spec.faults.exists(fault, has(fault.restart) && (has(fault.restart.run) || has(fault.restart.files))) ||
-        (has(variables.spec.probes) && size(variables.spec.probes) > 0) ||
-        (has(variables.spec.heal) && has(variables.spec.heal.checks) && size(variables.spec.heal.checks) > 0)
+    - name: matrix
+      expression: 'has(variables.spec.matrix) ? variables.spec.matrix : dyn([])'
+    - name: images
+      expression: "\"^()$\""
+    - name: privileged
+      expression: |-
+        // Generated from chaos/experiment/privileges.ts by `npm run generate`.
+        [
+          (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.run) && true) ||
+            variables.matrix.exists(entry, entry.field.matches('^faults[.][^.]+[.]run([.]|$)') && entry.values.exists(value, true))) ? 'spec.faults[].run' : '',
+          (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.restart) && has(item.restart.run) && true) ||
+            variables.matrix.exists(entry, entry.field.matches('^faults[.][^.]+[.]restart[.]run([.]|$)') && entry.values.exists(value, true))) ? 'spec.faults[].restart.run' : '',
+          (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.restart) && has(item.restart.files) && true) ||
+            variables.matrix.exists(entry, entry.field.matches('^faults[.][^.]+[.]restart[.]files([.]|$)') && entry.values.exists(value, true))) ? 'spec.faults[].restart.files' : '',
+          (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.replace) && has(item.replace.command) && true) ||
+            variables.matrix.exists(entry, entry.field.matches('^faults[.][^.]+[.]replace[.]command([.]|$)') && entry.values.exists(value, true))) ? 'spec.faults[].replace.command' : '',
+          (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.replace) && has(item.replace.args) && true) ||
+            variables.matrix.exists(entry, entry.field.matches('^faults[.][^.]+[.]replace[.]args([.]|$)') && entry.values.exists(value, true))) ? 'spec.faults[].replace.args' : '',
+          (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.upgrade) && has(item.upgrade.command) && true) ||
+            variables.matrix.exists(entry, entry.field.matches('^faults[.][^.]+[.]upgrade[.]command([.]|$)') && entry.values.exists(value, true))) ? 'spec.faults[].upgrade.command' : '',
+          (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.upgrade) && has(item.upgrade.args) && true) ||
+            variables.matrix.exists(entry, entry.field.matches('^faults[.][^.]+[.]upgrade[.]args([.]|$)') && entry.values.exists(value, true))) ? 'spec.faults[].upgrade.args' : '',
+          (has(variables.spec.probes) && variables.spec.probes.exists(item, true) ||
+            variables.matrix.exists(entry, entry.field.matches('^probes[.][^.]+([.]|$)') && entry.values.exists(value, true))) ? 'spec.probes[]' : '',
+          (has(variables.spec.heal) && has(variables.spec.heal.checks) && variables.spec.heal.checks.exists(item, true) ||
+            variables.matrix.exists(entry, entry.field.matches('^heal[.]checks[.][^.]+([.]|$)') && entry.values.exists(value, true))) ? 'spec.heal.checks[]' : '',
+          (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.replace) && has(item.replace.image) && !string(item.replace.image).matches(variables.images)) ||
+            variables.matrix.exists(entry, entry.field.matches('^faults[.][^.]+[.]replace[.]image([.]|$)') && entry.values.exists(value, !string(value).matches(variables.images)))) ? 'spec.faults[].replace.image' : '',
+          (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.upgrade) && has(item.upgrade.image) && !string(item.upgrade.image).matches(variables.images)) ||
+            variables.matrix.exists(entry, entry.field.matches('^faults[.][^.]+[.]upgrade[.]image([.]|$)') && entry.values.exists(value, !string(value).matches(variables.images)))) ? 'spec.faults[].upgrade.image' : ''
+        ].filter(field, field != '')
     - name: onlyStops
       expression: >-
         oldObject != null &&
         dyn(oldObject.spec).all(field, field in variables.spec) &&
         variables.spec.all(field, field == 'abort' || (field == 'suspend' && variables.spec.suspend) ||
           (field in dyn(oldObject.spec) && variables.spec[field] == dyn(oldObject.spec)[field]))
-  # The operator has these permissions too, and needs them for the runs of a schedule. One expression may ask for only two.
+    - name: advice
+      expression: >-
+        variables.privileged[0] + ' runs your own program or request beside the keys of the testnet: remove it, ' +
+        (variables.privileged[0].endsWith('.image') ? "use an image of limits.experimentImages in the operator's chart, " : '') +
+        'or ask for the permission to '
+  # The operator passes by its own permissions, for the runs of a schedule. One expression may ask for only two.
   validations:
     - expression: >-
-        !variables.hasCommands || variables.onlyStops ||
+        size(variables.privileged) == 0 || variables.onlyStops ||
         authorizer.group('').resource('pods').namespace(request.namespace).check('create').allowed() ||
         authorizer.group('batch').resource('jobs').namespace(request.namespace).check('create').allowed()
       reason: Forbidden
-      message: 'steps, checks and probes run as pods: remove them, or ask for the permission to create pods or jobs in this namespace'
+      messageExpression: variables.advice + 'create pods or jobs in this namespace'
+    # The answer to a patch contains the Secret.
     - expression: >-
-        !variables.hasCommands || variables.onlyStops ||
-        authorizer.group('').resource('secrets').namespace(request.namespace).check('get').allowed()
+        size(variables.privileged) == 0 || variables.onlyStops ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).check('get').allowed() ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).check('patch').allowed()
       reason: Forbidden
-      message: 'steps, checks and probes run as pods with the keys of the testnet: remove them, or ask for the permission to get secrets in this namespace'
+      messageExpression: variables.advice + 'get secrets in this namespace'
+    # While the experiment runs, the operator makes the nodes from the Testnet's spec in the plan.
+    - expression: >-
+        oldObject == null || !dyn(object).?status.?plan.hasValue() || dyn(object).?status.?plan == dyn(oldObject).?status.?plan ||
+        authorizer.group('apps').resource('statefulsets').namespace(request.namespace).check('create').allowed()
+      reason: Forbidden
+      message: status.plan is written by the operator only
+---
+# Source: trellis/templates/confinement.yaml
+# Roles cannot select objects by label, so this policy keeps the operator and the runners away from those of others (SECURITY.md).
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: trellis-confinement
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: ['', apps, batch, policy, networking.k8s.io, gateway.networking.k8s.io, rbac.authorization.k8s.io]
+        apiVersions: ['*']
+        operations: [CREATE, UPDATE, DELETE]
+        resources: ['*']
+        scope: Namespaced
+      - apiGroups: [trellis.dev]
+        apiVersions: ['*']
+        operations: [UPDATE]
+        resources: [chaosexperiments/status]
+  matchConditions:
+    - name: operator-or-runner
+      expression: >-
+        request.userInfo.username == "system:serviceaccount:trellis-system:trellis-operator" ||
+        request.userInfo.username.matches('^system:serviceaccount:[^:]+:.+--runner$')
+  variables:
+    - name: isOperator
+      expression: request.userInfo.username == "system:serviceaccount:trellis-system:trellis-operator"
+    - name: kind
+      expression: request.resource.resource
+    - name: old
+      expression: dyn(oldObject).metadata
+    - name: labels
+      expression: variables.old.?labels.orValue({})
+    - name: isOurs
+      expression: >-
+        variables.labels[?'app.kubernetes.io/managed-by'].orValue('') == 'trellis-operator' ||
+        variables.old.?ownerReferences.orValue([]).exists(owner, owner.apiVersion.startsWith('trellis.dev/'))
+    # The experiment of a runner that has an account of its own.
+    - name: experiment
+      expression: >-
+        request.userInfo.username.endsWith('--runner') ?
+        request.userInfo.username.substring(request.userInfo.username.lastIndexOf(':') + 1, size(request.userInfo.username) - 8) : ''
+    # The pod that is created, or the template of pods. A change of a pod can add nothing of what follows.
+    - name: pods
+      expression: >-
+        object == null ? dyn([]) : variables.kind in ['jobs', 'statefulsets'] ? dyn([dyn(object).spec.template.spec]) :
+        variables.kind == 'pods' && oldObject == null ? dyn([dyn(object).spec]) : dyn([])
+    # What the chart's own values name is allowed.
+    - name: ofChart
+      expression: "\"[{},[],{}]\""
+    # The names of the Secrets of testnets (operator/build), and those that Testnets may use.
+    - name: secrets
+      expression: "\"(--testnet|--setup[.]\\\\w+|-[^.]+[.]([0-9a-f]{10}|env))$|^(trellis-user-[^/]*)$\""
+    - name: accounts
+      expression: "\"^default$|^()$\""
+    - name: runnerAccount
+      expression: "\"--runner$|^()$\""
+    - name: containers
+      expression: >-
+        variables.pods.map(pod, pod.containers + pod.?initContainers.orValue([]))[?0].orValue([])
+    - name: volumes
+      expression: variables.pods[?0].?volumes.orValue([])
+  validations:
+    # This also protects Secrets from being read, because the answer to a patch or a deletion contains the object.
+    - expression: oldObject == null || variables.kind == 'chaosexperiments' || variables.isOurs
+      reason: Forbidden
+      message: this is not an object of Trellis
+    # Kubernetes would fill a Secret of another type with the token of a service account.
+    - expression: object == null || variables.kind != 'secrets' || dyn(object).type == 'Opaque'
+      reason: Forbidden
+      message: the Secrets of Trellis have the type Opaque
+    - expression: >-
+        variables.isOperator || oldObject == null ||
+        (variables.kind == 'pods' ?
+          'trellis.dev/testnet' in variables.labels || variables.labels[?'app.kubernetes.io/name'].orValue('') == 'trellis-command' :
+          variables.kind == 'chaosexperiments' ? variables.experiment in ['', string(variables.old.name)] :
+          'trellis.dev/experiment' in variables.labels && variables.experiment in ['', string(variables.labels['trellis.dev/experiment'])])
+      reason: Forbidden
+      message: a runner may change only the pods of nodes and steps, and the objects of its own experiment
+    # The remaining rules keep them from getting more through the pods that they create. Kubernetes gives a pod the pull secrets of its account.
+    - expression: >-
+        (variables.volumes.filter(volume, has(volume.secret)).map(volume, [volume.secret.secretName]) +
+          variables.pods.filter(pod, variables.kind != 'pods').map(pod, pod.?imagePullSecrets.orValue([]).map(secret, secret.name)) +
+          variables.containers.map(container, container.?envFrom.orValue([]).filter(from, has(from.secretRef)).map(from, from.secretRef.name)) +
+          variables.containers.map(container,
+            container.?env.orValue([]).filter(env, env.?valueFrom.?secretKeyRef.hasValue()).map(env, env.valueFrom.secretKeyRef.name))
+        ).all(names, names.all(name, string(name).matches(variables.secrets) || variables.ofChart.contains('ame":"' + string(name) + '"')))
+      reason: Forbidden
+      message: the pods of Trellis use only the Secrets of testnets, and those in limits.secrets of its chart
+    - expression: >-
+        variables.pods.all(pod, [string(pod.?serviceAccountName.orValue('default'))].all(name,
+          name.matches(variables.runnerAccount) ||
+          (!pod.?automountServiceAccountToken.orValue(true) && !variables.volumes.exists(volume, has(volume.projected)) &&
+            (name.matches(variables.accounts) || variables.ofChart.contains('AccountName":"' + name + '"')))))
+      reason: Forbidden
+      message: only runners get a token, and other pods only the service accounts in limits.serviceAccounts of the chart
+    - expression: >-
+        variables.pods.all(pod, !pod.?hostNetwork.orValue(false) && !pod.?hostPID.orValue(false) && !pod.?hostIPC.orValue(false)) &&
+        variables.volumes.all(volume,
+          volume.all(field, field in ['name', 'configMap', 'secret', 'emptyDir', 'persistentVolumeClaim', 'ephemeral', 'projected']) &&
+          !volume.?projected.?sources.orValue([]).exists(source, has(source.secret))) &&
+        variables.containers.all(container, !container.?securityContext.?privileged.orValue(false) &&
+          !container.?securityContext.?capabilities.?add.hasValue())
+      reason: Forbidden
+      message: the pods of Trellis get no access to their machine, and no other kinds of volumes
+    - expression: >-
+        object == null || variables.kind != 'rolebindings' ||
+        dyn(object).subjects.all(subject, subject.kind == 'ServiceAccount' && string(subject.name).matches(variables.runnerAccount))
+      reason: Forbidden
+      message: the operator gives roles only to runners
 ---
 # Source: trellis/templates/without-agents.yaml
 # Refuses a client that needs UDP when its Testnet is created, so that a dry run shows it. The operator has the complete rule
@@ -989,6 +1187,22 @@ metadata:
     helm.sh/chart: trellis-0.1.0
 spec:
   policyName: trellis-commands
+  validationActions: [Deny]
+---
+# Source: trellis/templates/confinement.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: trellis-confinement
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+spec:
+  policyName: trellis-confinement
   validationActions: [Deny]
 ---
 # Source: trellis/templates/without-agents.yaml

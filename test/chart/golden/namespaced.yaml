@@ -60,6 +60,44 @@ data:
     {
       "concurrency": 4,
       "lease": "trellis-operator",
+      "limits": {
+        "configMaps": [
+          "trellis-user-*"
+        ],
+        "egress": [
+          "namespace"
+        ],
+        "experimentImages": [],
+        "exposeAnnotations": [
+          "user.trellis.dev/*"
+        ],
+        "hosts": [],
+        "podAnnotations": [
+          "user.trellis.dev/*"
+        ],
+        "podLabels": [
+          "user.trellis.dev/*"
+        ],
+        "priorityClasses": [],
+        "secrets": [
+          "trellis-user-*"
+        ],
+        "serviceAccounts": [],
+        "serviceTypes": [
+          "ClusterIP"
+        ],
+        "sourceRanges": [
+          "10.0.0.0/8",
+          "172.16.0.0/12",
+          "192.168.0.0/16",
+          "fc00::/7"
+        ],
+        "tlsSecrets": [],
+        "tolerations": [],
+        "volumeClaims": [
+          "trellis-user-*"
+        ]
+      },
       "listen": {
         "api": 8082,
         "health": 8081
@@ -162,8 +200,12 @@ rules:
     resources: [statefulsets]
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: ['']
-    resources: [services, configmaps, secrets]
+    resources: [services, configmaps]
     verbs: [get, list, watch, create, patch, delete]
+  # No get, list or watch. The policy in confinement.yaml limits these verbs to its own.
+  - apiGroups: ['']
+    resources: [secrets]
+    verbs: [create, patch, delete]
   # The objects of a testnet.
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
@@ -176,8 +218,8 @@ rules:
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: ['']
     resources: [pods]
-    # delete: one that its StatefulSet would not replace.
-    verbs: [list, watch, delete]
+    # delete: one that its StatefulSet would not replace. patch: gives a pod its own image again when a runner has not.
+    verbs: [list, watch, delete, patch]
   - apiGroups: ['']
     resources: [persistentvolumeclaims]
     verbs: [list, watch]
@@ -263,8 +305,12 @@ rules:
     resources: [statefulsets]
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: ['']
-    resources: [services, configmaps, secrets]
+    resources: [services, configmaps]
     verbs: [get, list, watch, create, patch, delete]
+  # No get, list or watch. The policy in confinement.yaml limits these verbs to its own.
+  - apiGroups: ['']
+    resources: [secrets]
+    verbs: [create, patch, delete]
   # The objects of a testnet.
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
@@ -277,8 +323,8 @@ rules:
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: ['']
     resources: [pods]
-    # delete: one that its StatefulSet would not replace.
-    verbs: [list, watch, delete]
+    # delete: one that its StatefulSet would not replace. patch: gives a pod its own image again when a runner has not.
+    verbs: [list, watch, delete, patch]
   - apiGroups: ['']
     resources: [persistentvolumeclaims]
     verbs: [list, watch]
@@ -483,7 +529,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # The operator reads its configuration only at start: a change must replace the pod.
-        checksum/configuration: 06c7a1840b68ff8e9b844c7461ce82dd49fb37378096f97d471cc02ce96d42c5
+        checksum/configuration: abfe73d9d0dc7b350d01404c9c95288f678d99ba55bd00f0b263d7382341f044
     spec:
       serviceAccountName: trellis-operator
       automountServiceAccountToken: true

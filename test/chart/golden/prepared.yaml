@@ -17,6 +17,44 @@ data:
     {
       "concurrency": 16,
       "lease": "testnets-operator",
+      "limits": {
+        "configMaps": [
+          "trellis-user-*"
+        ],
+        "egress": [
+          "namespace"
+        ],
+        "experimentImages": [],
+        "exposeAnnotations": [
+          "user.trellis.dev/*"
+        ],
+        "hosts": [],
+        "podAnnotations": [
+          "user.trellis.dev/*"
+        ],
+        "podLabels": [
+          "user.trellis.dev/*"
+        ],
+        "priorityClasses": [],
+        "secrets": [
+          "trellis-user-*"
+        ],
+        "serviceAccounts": [],
+        "serviceTypes": [
+          "ClusterIP"
+        ],
+        "sourceRanges": [
+          "10.0.0.0/8",
+          "172.16.0.0/12",
+          "192.168.0.0/16",
+          "fc00::/7"
+        ],
+        "tlsSecrets": [],
+        "tolerations": [],
+        "volumeClaims": [
+          "trellis-user-*"
+        ]
+      },
       "listen": {
         "api": 8082,
         "health": 8081
@@ -145,7 +183,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # The operator reads its configuration only at start: a change must replace the pod.
-        checksum/configuration: b8835a92bcd652cea275fade168eda10cde1dd4ca87bd96d46a4d837b23b9df0
+        checksum/configuration: 3e13afb7b91f22796a1065914af805fc7985ccd9875b690ad151774c9ed44649
     spec:
       serviceAccountName: prepared
       automountServiceAccountToken: true

@@ -6,3 +6,4 @@ crds:
 rbac:
   userRoles: false
   commands: false
+  confine: false

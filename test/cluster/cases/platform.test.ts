@@ -8,6 +8,7 @@ import { parse } from 'yaml'
 import { $ } from 'zx'
 import { clients } from '../../../clients/presets/index.ts'
 import { goProgram } from '../../../foundation/go-tool.ts'
+import { OWN_IMAGE_ANNOTATION } from '../../../operator/build/names.ts'
 import { type Job, resources } from '../../../operator/runtime/resource.ts'
 import { definitions, httpRouteDefinition } from '../../support/gateway-api.ts'
 import { installed } from '../chart.ts'
@@ -88,6 +89,14 @@ describe.skipIf(notOurMachines)('on a platform', () => {
       return !secret && (await Promise.all(left)).flat().length === 0
     })
     expect(await uids()).toEqual(before)
+
+    // As after a runner that was lost during a `replace`. The operator's role must allow this.
+    const metadata = { annotations: { [OWN_IMAGE_ANNOTATION]: given.nodeImage } }
+    const replaced = { metadata, spec: { containers: [{ name: 'node', image: given.nextNodeImage }] } }
+    await kubectl('patch', 'pod', 'shop-boot-0', '-n', space.name, '--patch', JSON.stringify(replaced))
+    await testnet.until('the pod has its own image again', 60_000, async () => {
+      return (await testnet.pod('boot-0'))?.spec?.containers[0]?.image === given.nodeImage
+    })
   })
 
   test.skipIf('missing' in geth)('viem sends ether through the Service, and cannot administer geth', async () => {

@@ -889,13 +889,13 @@ spec:
                       type: object
                       properties:
                         labels:
-                          description: Further labels. Those that Trellis and Kubernetes set are refused.
+                          description: Further labels. The operator's chart must allow their keys in `limits.podLabels`.
                           type: object
                           additionalProperties:
                             type: string
                             maxLength: 63
                         annotations:
-                          description: Further annotations. Those of `trellis.dev` are refused.
+                          description: Further annotations. The chart must allow their keys in `limits.podAnnotations`.
                           type: object
                           additionalProperties:
                             type: string
@@ -907,7 +907,7 @@ spec:
                             type: string
                             maxLength: 63
                         tolerations:
-                          description: Taints of machines that the pods tolerate. At most 32 items.
+                          description: Taints of machines that the pods tolerate. The chart must allow their keys in `limits.tolerations`. At most 32 items.
                           maxItems: 32
                           type: array
                           items:
@@ -953,13 +953,13 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-list-type: atomic
                         priorityClassName:
-                          description: The PriorityClass of the pods. A name, such as `testnets`. At most 253 characters.
+                          description: The PriorityClass of the pods. The chart must allow it in `limits.priorityClasses`. A name, such as `testnets`. At most 253 characters.
                           type: string
                           minLength: 1
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         serviceAccountName:
-                          description: "The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `nodes.serviceAccounts`. Default: `default`. A name, such as `testnet-nodes`. At most 253 characters."
+                          description: "The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `limits.serviceAccounts`. Default: `default`. A name, such as `testnet-nodes`. At most 253 characters."
                           type: string
                           minLength: 1
                           maxLength: 253
@@ -1185,13 +1185,13 @@ spec:
                         type: object
                         properties:
                           labels:
-                            description: Further labels. Those that Trellis and Kubernetes set are refused.
+                            description: Further labels. The operator's chart must allow their keys in `limits.podLabels`.
                             type: object
                             additionalProperties:
                               type: string
                               maxLength: 63
                           annotations:
-                            description: Further annotations. Those of `trellis.dev` are refused.
+                            description: Further annotations. The chart must allow their keys in `limits.podAnnotations`.
                             type: object
                             additionalProperties:
                               type: string
@@ -1203,7 +1203,7 @@ spec:
                               type: string
                               maxLength: 63
                           tolerations:
-                            description: Taints of machines that the pods tolerate. At most 32 items.
+                            description: Taints of machines that the pods tolerate. The chart must allow their keys in `limits.tolerations`. At most 32 items.
                             maxItems: 32
                             type: array
                             items:
@@ -1249,13 +1249,13 @@ spec:
                               x-kubernetes-preserve-unknown-fields: true
                             x-kubernetes-list-type: atomic
                           priorityClassName:
-                            description: The PriorityClass of the pods. A name, such as `testnets`. At most 253 characters.
+                            description: The PriorityClass of the pods. The chart must allow it in `limits.priorityClasses`. A name, such as `testnets`. At most 253 characters.
                             type: string
                             minLength: 1
                             maxLength: 253
                             pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           serviceAccountName:
-                            description: "The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `nodes.serviceAccounts`. Default: `default`. A name, such as `testnet-nodes`. At most 253 characters."
+                            description: "The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `limits.serviceAccounts`. Default: `default`. A name, such as `testnet-nodes`. At most 253 characters."
                             type: string
                             minLength: 1
                             maxLength: 253
@@ -1264,7 +1264,7 @@ spec:
                         type: object
                         properties:
                           type:
-                            description: "Type of the Service. The latter two need an `ipBlock` in `from`. Default: `ClusterIP`."
+                            description: "Type of the Service. The latter two need an `ipBlock` in `from`, and the operator's chart must allow them in `limits.serviceTypes`. Default: `ClusterIP`."
                             type: string
                             enum:
                               - ClusterIP
@@ -1324,7 +1324,7 @@ spec:
                                   minLength: 1
                                   maxLength: 253
                                   pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                                description: "The host name for each endpoint that is routed, such as `{ rpc: rpc.example.com }`."
+                                description: "The host name for each endpoint that is routed, such as `{ rpc: rpc.example.com }`. The chart must allow it in `limits.hosts`."
                               className:
                                 description: "The IngressClass. Default: the cluster's default class. A name, such as `nginx`. At most 253 characters."
                                 type: string
@@ -1356,7 +1356,7 @@ spec:
                                   minLength: 1
                                   maxLength: 253
                                   pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                                description: "The host name for each endpoint that is routed, such as `{ rpc: rpc.example.com }`."
+                                description: "The host name for each endpoint that is routed, such as `{ rpc: rpc.example.com }`. The chart must allow it in `limits.hosts`."
                               parentRefs:
                                 minItems: 1
                                 maxItems: 8
@@ -2036,13 +2036,13 @@ spec:
                       type: object
                       properties:
                         labels:
-                          description: Further labels. Those that Trellis and Kubernetes set are refused.
+                          description: Further labels. The operator's chart must allow their keys in `limits.podLabels`.
                           type: object
                           additionalProperties:
                             type: string
                             maxLength: 63
                         annotations:
-                          description: Further annotations. Those of `trellis.dev` are refused.
+                          description: Further annotations. The chart must allow their keys in `limits.podAnnotations`.
                           type: object
                           additionalProperties:
                             type: string
@@ -2054,7 +2054,7 @@ spec:
                             type: string
                             maxLength: 63
                         tolerations:
-                          description: Taints of machines that the pods tolerate. At most 32 items.
+                          description: Taints of machines that the pods tolerate. The chart must allow their keys in `limits.tolerations`. At most 32 items.
                           maxItems: 32
                           type: array
                           items:
@@ -2100,7 +2100,7 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-list-type: atomic
                         priorityClassName:
-                          description: The PriorityClass of the pods. A name, such as `testnets`. At most 253 characters.
+                          description: The PriorityClass of the pods. The chart must allow it in `limits.priorityClasses`. A name, such as `testnets`. At most 253 characters.
                           type: string
                           minLength: 1
                           maxLength: 253

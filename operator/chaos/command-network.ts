@@ -1,0 +1,15 @@
+// The network policy of the pods of steps, checks and probes. Pure.
+import { testnetSelector } from '../build/names.ts'
+import { dnsEgress } from '../build/network.ts'
+import type { NetworkPolicy } from '../runtime/resource.ts'
+import { commandLabels } from './names.ts'
+
+/**
+ * Lets commands reach the pods of their testnet and DNS, also where the namespace denies all egress. The policies of those pods
+ * decide which ports are open. Nothing connects to a command.
+ */
+export const commandNetwork = (experiment: string, testnet: string): NonNullable<NetworkPolicy['spec']> => ({
+  podSelector: { matchLabels: commandLabels(experiment) },
+  policyTypes: ['Ingress', 'Egress'],
+  egress: [{ to: [{ podSelector: { matchLabels: testnetSelector(testnet) } }] }, dnsEgress],
+})
