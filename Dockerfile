@@ -26,7 +26,7 @@ COPY --from=files /image/node/ /app/
 # The settings that local nodes have (testnet/program.ts). NODE_OPTIONS refuses the first flag.
 ENV MALLOC_ARENA_MAX=2
 ENTRYPOINT ["/usr/local/bin/node", "--min-semi-space-size=2", "--max-semi-space-size=16", "/app/node.js"]
-EXPOSE 4001 4002 8080 8081
+EXPOSE 17400 17401 17402 17403
 ARG VERSION=unknown
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="trellis-node" \

@@ -5,6 +5,7 @@ import { alarmSettings } from './alarm.ts'
 import { apiSettings, apiSettingsOf, produceRequest, standardApis, submitRequest } from './client-api.ts'
 import { stopSignals } from './node-exit.ts'
 import { listPlaceholders, nodePlaceholders, peerPlaceholders, setupPlaceholders } from './placeholders.ts'
+import { image } from './pod-settings.ts'
 import { duration, milliseconds } from './units.ts'
 
 /** A client starts within seconds, on a busy machine within tens of seconds. */
@@ -60,6 +61,11 @@ const sideProcess = z.strictObject({
     "The name of the process in errors, in faults (`NODE/NAME`), and before its lines in the node's log.",
   ),
   command: command.describe('The program and its arguments, as in `exec.command`.'),
+  image: image
+    .optional()
+    .describe(
+      "On Kubernetes: the image of this process, which then has a container of its own. Other commands of the same program run there too (docs/own-image.md). One machine looks for the program in PATH. Default: the node's image.",
+    ),
   env: environment.optional().describe('Environment variables besides those of `client.env`.'),
   peer: clientText
     .optional()
@@ -80,7 +86,7 @@ export const execSettings = z.strictObject({
   command: command
     .optional()
     .describe(
-      `The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets its \`stopSignal\`. A word that begins with \`./\` or \`../\` is a path relative to this file. All commands may contain ${inBraces([...nodePlaceholders, 'port.NAME', ...listPlaceholders])} (docs/any-program.md).`,
+      `The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets its \`stopSignal\`. A word that begins with \`./\` or \`../\` is a path relative to this file, and the program \`{node}\` is Trellis' own Node.js. All commands may contain ${inBraces([...nodePlaceholders, 'port.NAME', ...listPlaceholders])} (docs/any-program.md).`,
     ),
   processes: z
     .array(sideProcess)
@@ -93,7 +99,7 @@ export const execSettings = z.strictObject({
     .record(shortName, port)
     .optional()
     .describe(
-      'Ports by name, from 1024 to 50000: a number for TCP, or a text such as `9000/udp`. Commands get them as `{port.NAME}`, because Trellis may move them. Default: those of the preset, or `p2p: 17450` and `api: 17451`.',
+      'Ports by name, outside of 17400 to 17999: a number for TCP, or a text such as `9000/udp`. Commands get them as `{port.NAME}`, because on one machine Trellis may move them. Default: those of the preset, or `p2p: 17450` and `api: 17451`.',
     ),
   endpoints: z
     .record(shortName, z.string().max(512))

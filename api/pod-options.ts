@@ -2,6 +2,7 @@
 // simulator there are no pods, and these settings are ignored.
 import { z } from 'zod'
 import { annotationsSchema, labelsSchema, subdomainName } from './metadata.ts'
+import { podContents } from './pod-contents.ts'
 import { ANY_VALUE } from './protocols.ts'
 
 /** An object of Kubernetes, whose whole schema would double the size of our definitions. The API server checks it in the pod. */
@@ -48,13 +49,15 @@ export const runnerPodSchema = z.strictObject({
     .describe('The PriorityClass of the pods. The chart must allow it in `limits.priorityClasses`.'),
 })
 
-export const podSchema = runnerPodSchema.extend({
+export const accountPodSchema = runnerPodSchema.extend({
   serviceAccountName: subdomainName('testnet-nodes')
     .optional()
     .describe(
       "The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `limits.serviceAccounts`. Default: `default`.",
     ),
 })
+
+export const podSchema = accountPodSchema.extend(podContents)
 export type PodOptions = z.infer<typeof podSchema>
 
 /** Returns the options of all layers. Labels and annotations add up; every other field is that of the last layer that has it. */

@@ -72,7 +72,7 @@ export const serviceSchema = z.strictObject({
     .record(shortName, z.int())
     .optional()
     .describe(
-      'Its TCP ports by name, from 1024 to 50000. It must listen at `{host}` and `{port.NAME}`, because Trellis may move them. Requests go to the port `api`, or to the only one.',
+      'Its TCP ports by name, outside of 17400 to 17999. It must listen at `{host}` and `{port.NAME}`, because Trellis may move them. Requests go to the port `api`, or to the only one.',
     ),
   prepare: prepare.describe('Commands that run in order before its first start, and again after a wipe.'),
   progress: progressSchema

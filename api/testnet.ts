@@ -13,6 +13,7 @@ import { image, podSettings } from './pod-settings.ts'
 import { promisesSpec } from './promises.ts'
 import { client, executionClients, type Protocol, protocols } from './protocols.ts'
 import { roleNames } from './roles.ts'
+import { scriptsSchema } from './scripts.ts'
 import { MAX_SERVICES, serviceSchema } from './service.ts'
 import { discovery, gossipsub, limitsSchema, nodeNetwork, nodeSettings } from './settings.ts'
 import { casper, kademlia, type StackName, stacks } from './stacks.ts'
@@ -232,7 +233,7 @@ const joins = z.strictObject({
 const pod = podSchema
   .optional()
   .describe(
-    "On Kubernetes: the placement, labels and annotations of the pods (docs/platform.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs.",
+    "On Kubernetes: the placement, labels and annotations of the pods (docs/platform.md), and what their images need (docs/own-image.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs.",
   )
 
 const group = z.strictObject({
@@ -349,6 +350,11 @@ export const testnetSpecSchema = z.strictObject({
     .optional()
     .describe(
       'Programs that run beside the chain and use its nodes, such as indexers. Faults can hit them, and the verdict has a finding for each (docs/services.md).',
+    ),
+  scripts: scriptsSchema
+    .optional()
+    .describe(
+      'On Kubernetes: the files beside this one that commands need. `trellis up` and `trellis plan --resolved` add those that commands name and that JavaScript imports, so list only further ones (docs/own-image.md). One machine uses the files themselves.',
     ),
   load: load
     .optional()

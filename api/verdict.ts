@@ -164,6 +164,10 @@ export interface Verdict {
   readonly timeLapse?: number | undefined
   /** The seed and hash of a simulated run, as in its record. */
   readonly simulation?: { readonly seed: string; readonly hash: string } | undefined
+  /** In a cluster: each image that ran, with its digest and the nodes, services and commands that used it. */
+  readonly images?:
+    | readonly { readonly image: string; readonly digest: string; readonly users: readonly string[] }[]
+    | undefined
   readonly targets: readonly FaultTargets[]
   /** The ends of processes and the starts of clients during the run, in order, for people; absent without any. */
   readonly processes?: readonly string[] | undefined

@@ -10,6 +10,7 @@ import { exitSchema } from '../api/node-exit.ts'
 import type { NodeEvent } from '../api/observation.ts'
 import { MAX_PROBES, probeRunSchema } from '../api/probes.ts'
 import { promiseFields } from '../api/promises.ts'
+import { ranImagesSchema } from '../api/ran-images.ts'
 import {
   consensusRoundSchema,
   isNodeEvent,
@@ -318,6 +319,8 @@ const nodeRecordSchema = z.object({
   timeLapse: z.int().min(2).optional(),
   /** The seed and hash of a simulated run. Runs of one seed are the same, and then have the same hash. */
   simulation: z.object({ seed: text, hash: text }).optional(),
+  /** In a cluster: all images that the pods ran. */
+  images: ranImagesSchema.optional(),
   phases: z.array(z.object({ phase: z.enum(phaseNames), at: millis })).max(64),
   /** The intended time between rounds before the faults, where the experiment does not tell it: that of a script. */
   sampleMs: millis.optional(),

@@ -1,5 +1,6 @@
 // Measures the memory, the CPU time and the waits for a CPU of a process with its descendants. Needs Linux's /proc.
 import { readdirSync, readFileSync } from 'node:fs'
+import { readAdoptions } from './adopted.ts'
 import { dropOldest } from './bounded-map.ts'
 
 export interface ProcessUsage {
@@ -38,9 +39,11 @@ function threadsOf(pid: number): string[] {
 /** Returns the processes and their descendants, parents first. */
 export function processTree(roots: readonly number[]): number[] {
   const pids = [...roots]
+  const [adopter, ...adopted] = readAdoptions()
   for (const pid of pids) {
     const children = threadsOf(pid).flatMap(task => readProcFile(pid, `task/${task}/children`).match(/\d+/g) ?? [])
-    pids.push(...children.map(Number).slice(0, MAX_PROCESSES - pids.length))
+    const others = pid === adopter ? adopted.filter(each => !pids.includes(each)) : []
+    pids.push(...[...children.map(Number), ...others].slice(0, MAX_PROCESSES - pids.length))
   }
   return pids
 }

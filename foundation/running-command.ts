@@ -5,7 +5,8 @@ import type { EventEmitter } from 'node:events'
 import { OutputTail } from './output-tail.ts'
 import { sendSignal } from './signals.ts'
 
-type CommandChild = Pick<EventEmitter, 'once'> & Pick<ChildProcess, 'pid' | 'kill' | 'stdin' | 'stdout' | 'stderr'>
+export type CommandChild = Pick<EventEmitter, 'once'> &
+  Pick<ChildProcess, 'pid' | 'kill' | 'stdin' | 'stdout' | 'stderr'>
 
 interface CommandOptions {
   /** Whether it was spawned with `detached`, so that the programs that it starts can be killed with it. */

@@ -20,6 +20,12 @@ test('every node has its own host in 127.16.0.0 to 127.239.255.255, also at the 
   }
 })
 
+test('a port that needs root, or could not be moved, gets another number', () => {
+  const ports = { web: 80, api: 8080, high: 65_000 }
+  const { client } = addressesIn(0, 18_400, ['a'], () => ports).get('a')!
+  expect(client).toEqual({ web: 18_999, api: 9080, high: 18_998 })
+})
+
 test.runIf(process.platform === 'linux')(
   'takes the first range of the name, and another when that is used or taken',
   async () => {

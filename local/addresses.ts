@@ -15,6 +15,9 @@ const MAX_ATTEMPTS = 64
 const portNames = ['p2p', 'websocket', 'http', 'admin'] as const
 /** First port of each node. The next base is used when a program occupies one of the ports on all addresses. */
 const PORT_BASES = [17_400, 18_400, 19_400, 27_400]
+/** A lower port needs root, and a higher one could not move with the base. Both get a number from the end of Trellis' own range. */
+const MOVABLE = { least: 1_024, most: 50_000 }
+const LAST_OWN_PORT = 17_999
 /** Concurrently open sockets while ports are probed. */
 const PROBE_PARALLEL = 64
 
@@ -43,7 +46,8 @@ export function addressesIn(
   names.forEach((name, index) => {
     const block = (range + Math.floor(index / HOSTS_PER_RANGE)) % TOTAL_RANGES
     const host = `127.${FIRST_X + Math.floor(block / 256)}.${block % 256}.${(index % HOSTS_PER_RANGE) + 1}`
-    const client = mapPorts(portsOf(name), moved)
+    let spare = LAST_OWN_PORT
+    const client = mapPorts(portsOf(name), port => moved(port < MOVABLE.least || port > MOVABLE.most ? spare-- : port))
     addresses.set(name, {
       host,
       p2p: portBase,

@@ -1,11 +1,13 @@
 // The operator's configuration, which the chart writes and the operator reads once, when it starts.
 import { z } from 'zod'
 import { checkPod } from '../api/check/platform.ts'
-import { podSchema } from '../api/pod-options.ts'
+import { accountPodSchema, type PodOptions, podSchema } from '../api/pod-options.ts'
 import { canonicalCpu, canonicalMemory, cpu, memory } from '../api/quantity.ts'
 import { chartLimitsSchema } from './limits.ts'
 
 const name = z.string().min(1).max(253)
+/** The only architecture that the image has. */
+const architecture = z.string().min(1).max(63).optional()
 const labels = z.record(z.string().max(317), z.string().max(63))
 const podChoice = z.strictObject({ namespace: labels.default({}), pod: labels })
 // Converts quantities to the API server's own notation; otherwise each stored object would seem to have been changed.
@@ -22,10 +24,10 @@ const resources = (usual: { readonly cpu: string; readonly memory: string; reado
     })
     .prefault({})
 
-const pod = podSchema.superRefine((options, context) => {
+function checkOptions(options: PodOptions, context: z.RefinementCtx): void {
   for (const { path, message, fix } of checkPod(options, []))
     context.addIssue({ code: 'custom', path: [...path], message: `${message}: ${fix}` })
-})
+}
 
 export const operatorConfigSchema = z.strictObject({
   /** Namespaces whose Testnets are served; all when empty. */
@@ -48,8 +50,9 @@ export const operatorConfigSchema = z.strictObject({
     image: z.string().min(1).max(512),
     imagePullPolicy: z.enum(['Always', 'IfNotPresent', 'Never']).default('IfNotPresent'),
     imagePullSecrets: z.array(name).max(16).default([]),
+    architecture,
     resources: resources({ cpu: '50m', memory: '192Mi', memoryLimit: '512Mi' }),
-    pod: pod.optional(),
+    pod: podSchema.superRefine(checkOptions).optional(),
     /** Adds annotations to the pods with the address of their metrics. */
     scrapeAnnotations: z.boolean().optional(),
   }),
@@ -61,6 +64,7 @@ export const operatorConfigSchema = z.strictObject({
       image: z.string().min(1).max(512),
       imagePullPolicy: z.enum(['Always', 'IfNotPresent', 'Never']).default('IfNotPresent'),
       imagePullSecrets: z.array(name).max(16).default([]),
+      architecture,
       /** The role with a runner's rights, which the operator binds. A Role must exist in every served namespace. */
       role: z.strictObject({ kind: z.enum(['ClusterRole', 'Role']), name }),
       /** Name of the admission policy for privileged fields, of its binding, and of the ClusterRole for steps. Without it none run. */
@@ -69,7 +73,7 @@ export const operatorConfigSchema = z.strictObject({
       /** The port of the net agent on every machine. Without it the cluster has no agents. */
       agentPort: z.int().min(1).max(65_535).optional(),
       /** With `serviceAccountName`, runs share that account instead of each having its own. */
-      pod: pod.optional(),
+      pod: accountPodSchema.superRefine(checkOptions).optional(),
       scrapeAnnotations: z.boolean().optional(),
     })
     .optional(),

@@ -11,6 +11,11 @@ const podFields: readonly (readonly [says: RegExp, field: keyof PodOptions])[] =
   [/spec\.tolerations/, 'tolerations'],
   [/spec\.affinity/, 'affinity'],
   [/spec\.topologySpreadConstraints/, 'topologySpreadConstraints'],
+  [/spec\.volumes/, 'volumes'],
+  [/\.volumeMounts/, 'volumeMounts'],
+  [/\.env\[/, 'env'],
+  [/runAsNonRoot|runAsUser/, 'securityContext'],
+  [/spec\.egress/, 'egress'],
   [/PriorityClass/, 'priorityClassName'],
   [/serviceaccount "[^"]*" not found/, 'serviceAccountName'],
   [/(metadata|template)\.labels/, 'labels'],
@@ -46,6 +51,7 @@ export function refusedPlace(spec: Spec, group: string, kind: string, message: s
     [['spec', 'defaults', 'pod'], spec.defaults.pod],
   ]
   if (kind === 'StatefulSet') return podPlace(message, layers, 'nodes.pod')
+  if (kind === 'NetworkPolicy' && message.includes('spec.egress')) return podPlace(message, layers, 'nodes.pod')
   const field = exposeFields[kind]
   return field && formatPath([...path, 'expose', ...field])
 }

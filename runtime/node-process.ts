@@ -4,6 +4,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import type { EventEmitter } from 'node:events'
 import { NODE_PID_VARIABLE } from '../api/sidecar-config.ts'
 import type { ListenOptions } from '../foundation/http-listener.ts'
+import { withNode } from '../foundation/node-command.ts'
 import { type AskTracer, askOwnTracer, groupLeader } from './host/native.ts'
 
 /** It has the events `spawn`, `error`, `exit` and `close` of a ChildProcess. Its pid may be unknown before `spawn`. */
@@ -17,6 +18,10 @@ export interface ChildOptions {
   readonly env: NodeJS.ProcessEnv
   /** Without it the child reads /dev/null, and `stdin` is null. */
   readonly hasInput?: boolean
+  /** The name of the client's process that it is. In a pod, that process may have a container of its own. */
+  readonly process?: string | undefined
+  /** Whether it gets a process group of its own. A launcher ignores this. */
+  readonly detached?: boolean
 }
 
 export interface NodeProcess {
@@ -51,12 +56,16 @@ export const thisProcess: NodeProcess = {
   askTracer: askOwnTracer,
   write: output => void process.stdout.write(output),
   writeOutput: lines => void process.stdout.write(lines),
-  spawn: ([program = '', ...args], { cwd, env, hasInput }) =>
-    spawn(program, args, {
+  spawn: (command, { cwd, env: changes, hasInput, detached }) => {
+    const env = { ...process.env, ...changes }
+    const [program = '', ...args] = withNode(command, env)
+    return spawn(program, args, {
       cwd,
-      env: { ...process.env, ...env },
+      env,
+      detached,
       stdio: [hasInput ? 'pipe' : 'ignore', 'pipe', 'pipe'],
-    }) as NodeChild,
+    }) as NodeChild
+  },
   exit: code => process.exit(code),
   onExit: listener => void process.once('exit', listener),
   onSignal: listener => void process.on('SIGTERM', listener).on('SIGINT', listener),

@@ -60,7 +60,7 @@ export interface Driver {
   ): Promise<{ readonly height: number }>
 
   /** Returns what `up` would create or change. */
-  preview(file: TestnetFile): Promise<WithNotes<TestnetPreview>>
+  preview(document: TestnetFile, file: string): Promise<WithNotes<TestnetPreview>>
   /** Finds the named testnet, or the only one, for `trellis dump`. */
   dump(name: string | undefined, signal: AbortSignal): Promise<DumpSource>
   /** Returns the running experiments, and in a cluster also those that have ended. */

@@ -58,7 +58,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
   return {
     name: client.name,
     command: absolute([...(exec.command ?? [program, ...launch.args]), ...args]),
-    processes: processes.map(({ peer: ownPeer = peer, ...process }) => {
+    processes: processes.map(({ peer: ownPeer = peer, image: _image, ...process }) => {
       const { command, ...rest } = fill(process, parts.placeholders.of(place, ownPeer, member))
       return { ...rest, command: absolute(command) }
     }),

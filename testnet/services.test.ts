@@ -35,7 +35,7 @@ test.each([
   [{ name: 'v' }, 'name: `v` is already a name'],
   [{ uses: 'v' }, 'uses: the testnet has no node `v`'],
   [{ uses: ['v-0', 'late-0'] }, 'uses[1]: late-0 is a twin or an attacker, or joins later'],
-  [{ ports: { api: 80 } }, 'ports.api: 80 is out of range'],
+  [{ ports: { api: 0 } }, 'ports.api: 0 is out of range'],
   [{ env: { PEERS: '{peers}' } }, 'env.PEERS: contains {peers}, which is not a placeholder'],
   [{ progress: { get: '/' } }, 'ports: has no port `api`'],
   [{ progress: { command: ['height'], get: '/' } }, 'progress.get: does not apply with `command`'],

@@ -136,6 +136,7 @@ await bundle({
   entryPoints: {
     'node-webrtc': '@libp2p/webrtc',
     ...entryPointsOf('lease-worker'),
+    ...entryPointsOf('keeper'),
     ...entryPointsOf('pause-child', 'throttle-child', 'signature-worker', 'execution', 'operator', 'runner', 'agent'),
   },
 })

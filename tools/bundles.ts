@@ -10,6 +10,7 @@ export const bundleSources = {
   'throttle-child': ['runtime/host/throttle-child.ts'],
   'signature-worker': ['node/validation/signature-worker.ts'],
   execution: ['clients/execution/main.ts'],
+  keeper: ['clients/sidecar/containers/keeper.ts'],
   sidecar: ['clients/sidecar/main.ts'],
   network: ['local/network/main.ts'],
   operator: ['operator/main.ts', 'operator/runtime/lease-worker.ts'],

@@ -13,8 +13,7 @@ import { checkTexts } from './placeholders.ts'
 
 type Spec = Testnet['spec']
 
-/** When a port is taken, Trellis moves all ports up by as much as 10,000. */
-const PORTS = { least: 1_024, most: 50_000 }
+const PORTS = { least: 1, most: 65_535 }
 /** Whether the port belongs to a sidecar or its relays. */
 const isReserved = (port: number): boolean => (port >= 17_400 && port < 17_410) || (port >= 17_499 && port < 18_000)
 

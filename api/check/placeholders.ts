@@ -1,4 +1,5 @@
 // Finds unknown and misplaced placeholders in the texts of a client.
+import { OWN_NODE } from '../../foundation/own-node-word.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { nearestOf } from '../explain.ts'
 import { isRepeating, placeholdersIn } from '../placeholders.ts'
@@ -9,6 +10,7 @@ export function checkTexts(path: Path, document: unknown, known: readonly string
     return Object.entries(document).flatMap(([part, each]) =>
       checkTexts([...path, Array.isArray(document) ? Number(part) : part], each, known),
     )
+  if (document === OWN_NODE && path.at(-1) === 0 && path.at(-2) !== 'args') return []
   const names = [...new Set(placeholdersIn(document))]
   const unknown = names.filter(name => !known.includes(name))
   if (unknown.length === 0) return checkRepetition(path, String(document), names.filter(isRepeating))
@@ -37,6 +39,8 @@ const wordsOf = (name: string): string =>
     .join('.')
 
 function fixOf(name: string, known: readonly string[]): string {
+  if (`{${name}}` === OWN_NODE)
+    return 'it is Node.js only as the first word of a command; the name of the node is {name}'
   const all = (names: readonly string[]): string => `{${names.join('}, {')}}`
   // Every short name is near `id`.
   const similar = name.length > 'id'.length + 1 ? nearestOf(name.toLowerCase(), known) : undefined

@@ -3,6 +3,7 @@ import type { Path, RuleViolation } from '../errors.ts'
 import { type Expose, MAX_EXPOSED_HOSTS } from '../expose.ts'
 import type { PodOptions } from '../pod-options.ts'
 import type { Testnet } from '../testnet.ts'
+import { checkPodContents } from './pod-contents.ts'
 
 /** Services, network policies and controllers select pods by these. */
 const RESERVED_LABEL =
@@ -21,6 +22,7 @@ export const checkPlatform = ({ spec }: Testnet): RuleViolation[] => [
 export const checkPod = (pod: PodOptions | undefined, path: Path): RuleViolation[] => [
   ...reserved(pod?.labels, RESERVED_LABEL, [...path, 'labels']),
   ...reserved(pod?.annotations, RESERVED_ANNOTATION, [...path, 'annotations']),
+  ...checkPodContents(pod, path),
 ]
 
 const reserved = (values: object | undefined, pattern: RegExp, path: Path): RuleViolation[] =>

@@ -17,6 +17,7 @@ import { checkPlatform } from './platform.ts'
 import { checkProtocol } from './protocol.ts'
 import { checkReachable } from './reachable.ts'
 import { checkResolved } from './resolved.ts'
+import { checkScripts } from './scripts.ts'
 import { checkServiceSettings } from './services.ts'
 import { checkStack } from './stack.ts'
 import { checkSync } from './sync.ts'
@@ -44,6 +45,7 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkExec(testnet),
     ...checkExecution(testnet),
     ...checkServiceSettings(testnet),
+    ...checkScripts(testnet),
     ...checkPlatform(testnet),
     ...checkVariations(testnet),
   ]

@@ -1,8 +1,10 @@
 // Verdicts as JUnit XML: one test suite a run, one case a finding. CI systems read failures, skips and errors from it, and
 // follow a case over time by its name. docs/reports.md lists the names.
+
 import type { SearchReport } from '../../api/search.ts'
 import type { ComparedRun, Finding, Verdict } from '../../api/verdict.ts'
 import { failedFindings } from '../verdict/judge.ts'
+import { imageLines } from './image-lines.ts'
 import { causeSuffix, remarkTexts } from './outcome.ts'
 import { clockText, sentenceOf } from './wording.ts'
 
@@ -88,7 +90,7 @@ function testSuite({ verdict, seconds, values }: JudgedRun, attributes: string):
   return [
     `  <testsuite name=${quoted(suite)} ${attributes}>`,
     `    <properties>${properties.map(([name, value]) => `<property name=${quoted(name)} value=${quoted(String(value))}/>`).join('')}</properties>`,
-    `    <testcase classname=${quoted(suite)} name="verdict" time="${seconds.toFixed(3)}">${outcome}${systemOut([verdict.reason, ...remarkTexts(verdict)])}</testcase>`,
+    `    <testcase classname=${quoted(suite)} name="verdict" time="${seconds.toFixed(3)}">${outcome}${systemOut([verdict.reason, ...remarkTexts(verdict), ...imageLines(verdict)])}</testcase>`,
     ...[...new Set([...failedFindings(verdict), ...verdict.findings])].map(finding => testCase(suite, finding)),
     '  </testsuite>',
   ]

@@ -3,6 +3,7 @@
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import { wrap } from '../../foundation/width.ts'
 import { fidelityDetails, fidelityLines } from './fidelity.ts'
+import { imageLines } from './image-lines.ts'
 import { aligned, type LineOptions, page, type ResultTone } from './lines.ts'
 import { causeSuffix, groupedFindings, REMARKS_TITLE, remarkTexts } from './outcome.ts'
 import { PHASES_NOTE, phaseTable, targetTexts } from './phase-table.ts'
@@ -56,6 +57,7 @@ function allLines(verdict: Verdict, options: LineOptions): string[] {
     ...figures(verdict, columns),
     '',
     ...wrap(`${fidelityLines[verdict.fidelity]}${fidelityDetails(verdict)}`, columns),
+    ...imageLines(verdict),
   ]
 }
 

@@ -28,6 +28,7 @@ export const resumeStateSchema = runRecordSchema
     notes: true,
     exits: true,
     historyBefore: true,
+    images: true,
   })
   .extend({
     serviceExits: runRecordSchema.shape.exits,
@@ -65,6 +66,7 @@ export function resumeStateOf(record: RunRecord): ResumeState {
     ...(exits && { exits: keptExits(exits) }),
     ...(record.services?.exits && { serviceExits: keptExits(record.services.exits) }),
     ...(historyBefore && { historyBefore }),
+    ...(record.images && { images: record.images }),
     ...(blockIntervalError !== undefined && { interval: { blockIntervalMs, blockIntervalError } }),
     baseline: baselineOf(record),
     during: lastRounds(record),

@@ -154,6 +154,7 @@ async function record(
     await endProbes()
     await session.noteChanges()
     if (isComplete) await runChecks(session)
+    session.noteImages()
     if (signal.aborted) recorder.record.aborted = reasonOf(signal.reason)
     session.enter('done', '', null)
     await Promise.all(session.lasting.map(end => end()))

@@ -1,5 +1,6 @@
 // The state that the phases of one run share: the clients of its nodes, the record, and the progress for display.
 
+import { mergeRanImages } from '../../api/ran-images.ts'
 import { BranchNames } from '../branches.ts'
 import { compile } from '../compile.ts'
 import { Reachability } from '../connectivity.ts'
@@ -268,13 +269,16 @@ export class Session {
 
   /** Handles a new round, of the nodes or of the services. A node that restarted or was silent may have lost its rows and gets them again. */
   sampled({ digests, silent }: RunRound): void {
+    let isNew = false
     for (const [node, { startedAt }] of digests) {
       const known = this.#starts.get(node)
       this.#starts.set(node, startedAt)
       const restarted = known !== undefined && known !== startedAt
       if (restarted) this.recorder.note(`${node} restarted`)
+      isNew ||= known !== startedAt
       if (restarted || this.#silent.has(node)) for (const renew of this.renewals.values()) void renew(node)
     }
+    if (isNew) this.noteImages()
     if (silent.length + this.#silent.size > 0 && this.now() - this.#exitsAt >= EXITS_MS) this.noteExits()
     this.#silent = new Set([...this.#silent.difference(digests), ...silent])
     this.halts = haltsOf(this.record, this.compiled)
@@ -283,6 +287,12 @@ export class Session {
     if (!lasting || this.now() - this.#notedAt < NOTE_MS) return
     this.#notedAt = this.now()
     this.#note?.(resumeStateOf(this.record))
+  }
+
+  /** Records the images that have run, beside those that an earlier runner has seen. */
+  noteImages(): void {
+    const images = mergeRanImages([...(this.record.images ?? []), ...(this.target.images?.() ?? [])])
+    if (images.length > 0) this.recorder.record.images = images
   }
 
   /** Records the processes that have ended since the wait for a steady state began. */

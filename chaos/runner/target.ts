@@ -16,6 +16,7 @@ import type { LinkRow } from '../../api/link.ts'
 import type { MaintenanceOrder, MaintenanceReport } from '../../api/maintenance.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import type { ProbeRequest, ProbeTry } from '../../api/probes.ts'
+import type { RanImage } from '../../api/ran-images.ts'
 import type { TimeLapse } from '../../foundation/time-lapse.ts'
 import type { NodeExit, TestnetChange, TestnetFacts } from '../record.ts'
 import type { NodeCallOptions, NodeEndpoint } from './node-client.ts'
@@ -48,6 +49,8 @@ export interface ChaosTarget {
   readonly changes?: ((signal: AbortSignal) => Promise<readonly Omit<TestnetChange, 'at'>[]>) | undefined
   /** Lists the latest ends of processes, also those that it has listed before. */
   readonly exits?: (() => readonly NodeExit[]) | undefined
+  /** Lists the images that have run so far. Absent where the nodes have none. */
+  readonly images?: (() => readonly RanImage[]) | undefined
   /** Why the testnet no longer exists; undefined while it does. Called when no node answers. */
   readonly gone?: (() => Promise<string | undefined>) | undefined
 }

@@ -139,6 +139,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
     fidelity: record.injector,
     ...(record.timeLapse && { timeLapse: record.timeLapse }),
     ...(record.simulation && { simulation: record.simulation }),
+    ...(record.images && { images: record.images }),
     targets: record.windows.map(({ fault, targets, sides }) => {
       const repetitionOf = history.compiled.get(fault)?.fault.repetition?.of
       return { fault, ...(repetitionOf !== undefined && { repetitionOf }), nodes: targets, sides }

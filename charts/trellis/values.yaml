@@ -17,6 +17,9 @@ image:
   pullPolicy: IfNotPresent
 # -- Secrets in the release's namespace: `[{ name: registry }]`.
 imagePullSecrets: []
+# -- The architecture of Trellis' images, such as `amd64`. All pods then select such machines; `trellis install` sets it. Leave it
+# empty for images that have every architecture of the cluster.
+architecture: ''
 
 # -- Number of operator pods. One leads, the others are standbys. With more than one there is a PodDisruptionBudget, and they are spread
 # over machines.
@@ -49,7 +52,8 @@ nodes:
     limits:
       memory: 512Mi
   # -- `labels`, `annotations`, `nodeSelector`, `tolerations`, `affinity`, `topologySpreadConstraints`, `priorityClassName` and
-  # `serviceAccountName` of the nodes' pods (docs/platform.md). Changing it restarts the nodes of every testnet, one after the other.
+  # `serviceAccountName` of the nodes' pods (docs/platform.md), and the fields of docs/own-image.md.
+  # Changing it restarts the nodes of every testnet, one after the other.
   pod: {}
   # -- Pods that may scrape the metrics of nodes, by the labels of their namespace and their own; none when empty. For example
   # `{ namespace: { kubernetes.io/metadata.name: monitoring }, pod: { app.kubernetes.io/name: prometheus } }`.
@@ -91,7 +95,7 @@ limits:
 
 # The runner of a ChaosExperiment: a Job in the namespace of the testnet, with the operator's image and `nodes.imagePullSecrets`.
 runner:
-  # -- As `nodes.pod`. With `serviceAccountName`, which must exist in each namespace, that account gets the rights of a runner; otherwise
+  # -- As `nodes.pod`, without the fields for images. With `serviceAccountName`, which must exist in each namespace, that account gets the rights of a runner; otherwise
   # each run has an account of its own.
   pod: {}
   resources:

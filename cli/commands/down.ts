@@ -12,7 +12,7 @@ interface DownOptions extends PlaceOptions {
 export function addDown(program: Command, terminal: Terminal): void {
   addPlaceOptions(program.command('down [name]').description('stop a testnet and delete its data'))
     .option('--keep-data', 'keep the data of the nodes, so that `up` continues from it')
-    .option('--timeout <seconds>', 'how long to wait until its pods are gone (in a cluster)', parseSeconds)
+    .option('--timeout <duration>', 'how long to wait until its pods are gone (in a cluster)', parseSeconds)
     .action((name: string | undefined, options: DownOptions) => down(name, options, terminal))
 }
 

@@ -38,7 +38,7 @@ export function addInstall(program: Command, terminal: Terminal): void {
     )
     .option('--no-agents', 'remove the net agents')
     .option('--values <file>', 'values for the chart, in addition to those of the last install')
-    .option('--timeout <seconds>', 'how long to wait for the operator', parseSeconds)
+    .option('--timeout <duration>', 'how long to wait for the operator', parseSeconds)
     .option('--dry-run', 'print the commands instead of running them')
     .action((options: InstallOptions) => install(options, terminal))
 }

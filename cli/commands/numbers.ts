@@ -1,11 +1,13 @@
 // Options that are numbers.
 import { InvalidArgumentError, Option } from 'commander'
+import { duration, milliseconds } from '../../api/units.ts'
 import { MAX_TIME_LAPSE } from '../../foundation/time-lapse.ts'
 
-/** Milliseconds. @throws InvalidArgumentError */
+/** Returns the milliseconds of a number of seconds, or of a duration such as `90s`. @throws InvalidArgumentError */
 export function parseSeconds(text: string): number {
-  const seconds = Number(text)
-  if (!(seconds > 0 && seconds <= 3_600)) throw new InvalidArgumentError('Expected seconds from 1 to 3600.')
+  const seconds = duration().safeParse(text).success ? milliseconds(text) / 1_000 : Number(text)
+  if (!(seconds > 0 && seconds <= 3_600))
+    throw new InvalidArgumentError('Expected seconds from 1 to 3600, or a duration such as 90s or 3m.')
   return seconds * 1_000
 }
 

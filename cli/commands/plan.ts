@@ -9,6 +9,7 @@ import { readDocuments, readExperiment, readTestnetFile, readTestnetOrName } fro
 import { UsageError } from '../../sdk/errors.ts'
 import { planRuns } from '../../sdk/experiment-plan.ts'
 import { localTestnetUnderTest } from '../../sdk/local/run.ts'
+import { withScripts } from '../../sdk/scripts.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
 import { encode, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
@@ -34,7 +35,10 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
       ),
   )
     .option('--name <name>', 'use another name, as with `up`')
-    .option('--resolved', 'only print the Testnet with the fields of its presets, for kubectl, Helm or Argo CD')
+    .option(
+      '--resolved',
+      'only print the Testnet with the fields of its presets and its scripts, for kubectl, Helm or Argo CD',
+    )
     .option('--on <testnet>', 'the testnet for an experiment: a file, or the name of one on this machine')
     .option('--report <file>', 'check that `chaos run` could write its HTML report there')
     .option('--report-json <file>', 'the same for the verdict as JSON')
@@ -43,8 +47,8 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
     .action(async (file: string, options: PlanOptions) => {
       const documents = readDocuments(file)
       if (options.resolved) {
-        const { testnet, written } = readTestnetFile(file, options.name, documents)
-        const { apiVersion, kind } = testnet
+        const document = readTestnetFile(file, options.name, documents)
+        const [{ apiVersion, kind }, written] = [document.testnet, withScripts(document, file)]
         return terminal.out(encode({ apiVersion, kind, ...written }, options.output === 'json' ? 'json' : 'yaml'))
       }
       checkReports(options)
@@ -54,7 +58,7 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
       const cluster = await clusterOf(options, terminal)
       const testnet = readTestnetFile(file, options.name, documents)
       const driver = await driverOf(cluster?.withNamespaceOf(testnet.written), terminal)
-      const { value: result, notes } = await driver.preview(testnet).finally(() => driver.close())
+      const { value: result, notes } = await driver.preview(testnet, file).finally(() => driver.close())
       const format = options.output ?? 'table'
       if (format === 'json' || format === 'yaml') terminal.out(encode(result, format))
       else terminal.out(planText(result, { wide: format === 'wide', columns: terminal.columns }))

@@ -9,12 +9,12 @@ import { WIPE_FILE } from '../../api/wipe.ts'
 import { Node } from '../../node/node.ts'
 import { processHost } from '../../runtime/host/process-host.ts'
 import type { NodeReader } from '../../runtime/http/view.ts'
-import { thisProcess } from '../../runtime/node-process.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import { Alarms } from '../sidecar/alarms/alarms.ts'
 import { askDateHeader, ClientClock } from '../sidecar/client-clock.ts'
 import { type ClientEnd, ClientProcess, launchFields } from '../sidecar/client-process.ts'
 import type { ClientConnections } from '../sidecar/connections.ts'
+import { podProcess } from '../sidecar/containers/spawn.ts'
 import { DirectConnections } from '../sidecar/direct.ts'
 import { EthereumRpc } from '../sidecar/ethereum-rpc.ts'
 import { logShutdown } from '../sidecar/exit.ts'
@@ -69,7 +69,7 @@ export class ExecutionNode {
     const rpc = new EthereumRpc({ client, dataDir: clientDir }, () => Date.now() + clock.offsetMs)
     this.#rpc = rpc
     const faultHost = processHost({
-      node: thisProcess,
+      node: podProcess,
       config,
       client: {
         isAlone: false,
@@ -106,7 +106,7 @@ export class ExecutionNode {
     })
     this.#client = new ClientProcess({
       ...parts,
-      node: thisProcess,
+      node: podProcess,
       config: { client, dataDir: clientDir },
       onPrograms: faultHost.setPrograms,
       mainName: client.name,
@@ -131,9 +131,9 @@ export class ExecutionNode {
       .catch((error: Error) => this.#parts.onEnd({ wasRunning: false, reason: error.message }))
     await this.#node.start()
     const connections = config.client.inPod
-      ? new PodConnections(config, thisProcess, () => this.#nodes)
+      ? new PodConnections(config, podProcess, () => this.#nodes)
       : config.client.direct
-        ? new DirectConnections(config, thisProcess)
+        ? new DirectConnections(config, podProcess)
         : this.#createRelays()
     this.#connections = connections
     await connections.start()

@@ -6,7 +6,7 @@ import { USUAL_COMMAND_TIMEOUT_MS } from '../../api/exec.ts'
 import { fill } from '../../api/placeholders.ts'
 import type { ClientConfig, SetupSteps } from '../../api/sidecar-config.ts'
 import { endText } from '../../foundation/process-end.ts'
-import { RunningCommand } from '../../foundation/running-command.ts'
+import { type CommandChild, RunningCommand } from '../../foundation/running-command.ts'
 import { pack, type SetupArchive } from './archive.ts'
 import { SetupError } from './error.ts'
 import type { RecipeParts } from './recipe.ts'
@@ -20,6 +20,11 @@ export interface SetupOptions extends Pick<ClientConfig, 'env' | 'commandTimeout
   /** Where the temporary folder is made. */
   readonly below: string
   readonly signal?: AbortSignal | undefined
+  /** Starts a command where its program is, as in a pod. `env` changes the environment there. */
+  readonly spawn?: (
+    command: readonly string[],
+    options: { cwd: string; env: NodeJS.ProcessEnv; hasInput: true; detached: true },
+  ) => CommandChild
 }
 
 /** Resolves with the files that the steps made. Leaves no folder and no process. @throws SetupError */
@@ -48,16 +53,18 @@ async function runStep(
   stdin: string | undefined,
   cwd: string,
   withinMs: number,
-  { env, signal }: SetupOptions,
+  { env, signal, spawn: spawnInPod }: SetupOptions,
 ): ReturnType<RecipeParts['run']> {
   const line = [basename(program), ...args].join(' ')
   const name = `the setup command \`${line.length > MAX_SHOWN_CHARS ? `${line.slice(0, MAX_SHOWN_CHARS)}...` : line}\``
   signal?.throwIfAborted()
   // In a process group of its own, so that what it starts ends with it.
-  const child = spawn(program, args, { cwd, env: { ...process.env, ...env }, detached: true })
+  const child: CommandChild =
+    spawnInPod?.([program, ...args], { cwd, env, hasInput: true, detached: true }) ??
+    spawn(program, args, { cwd, env: { ...process.env, ...env }, detached: true })
   const command = new RunningCommand(child, { leadsGroup: true, maxChars: MAX_CHARS })
   child.once('exit', () => command.kill())
-  child.stdin.end(stdin)
+  child.stdin!.end(stdin)
   const end = await command.within(withinMs, command.ended, signal)
   command.close()
   signal?.throwIfAborted()

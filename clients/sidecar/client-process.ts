@@ -221,6 +221,7 @@ export class ClientProcess {
     const { config, node, alarms, onPrograms } = this.#parts
     const watch = this.#isPreparing ? undefined : alarms?.watch(name, node.remote?.signal)
     const child = node.spawn(command, {
+      process: name,
       cwd: config.dataDir,
       env: { ...clientEnvironment(config.dataDir, config.client), ...env, ...watch?.env },
     })

@@ -16,6 +16,7 @@ import {
 } from '../setup/archive.ts'
 import { SetupError } from '../setup/error.ts'
 import { runSetup } from '../setup/run.ts'
+import { podProcess } from './containers/spawn.ts'
 
 const PATH = '/v1/setup'
 const ASK_EVERY_MS = 1_000
@@ -42,7 +43,7 @@ export async function obtainSetup(config: SidecarConfig, log: Log, signal: Abort
       // Also the node of the setup asks first: it may have lost its disk, and a second run could make another genesis.
       const archive =
         (await fromOthers(config, node, round, signal)) ??
-        (steps && (await runSetup(steps, { ...client, below: dataDir, signal })))
+        (steps && (await runSetup(steps, { ...client, below: dataDir, signal, spawn: podProcess.spawn })))
       if (archive) return writeSetupArchive(dataDir, archive)
       await pause(ASK_EVERY_MS, signal)
     }

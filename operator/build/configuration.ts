@@ -9,6 +9,7 @@ import { type BuildInput, groupsOf } from './input.ts'
 import { commonLabels, groupLabels, podName, testnetObject } from './names.ts'
 import { podConfigs } from './node-configs.ts'
 import { revisionObject } from './revision.ts'
+import { scriptData, scriptsOf } from './scripts.ts'
 
 export const TESTNET_FILE = 'testnet.json'
 export const GROUP_FILE = 'group.json'
@@ -55,6 +56,7 @@ export function configuration(input: BuildInput): Configuration {
     const config: ConfigMap = {
       metadata: meta,
       data: {
+        ...scriptData(scriptsOf(input.spec, name)),
         [GROUP_FILE]: JSON.stringify(of(nodes[0]!.name).group),
         ...Object.fromEntries(nodes.map(node => [file(node.name), JSON.stringify(of(node.name).node)])),
       },

@@ -7,16 +7,20 @@ import type { Pod } from '../runtime/resource.ts'
 type PodSpec = NonNullable<Pod['spec']>
 
 export const nodePodOptions = (spec: Testnet['spec'], group: TestnetGroup, { nodes }: OperatorConfig): PodOptions =>
-  mergePodOptions(nodes.pod, spec.defaults.pod, group.pod)
+  onArchitecture(mergePodOptions(nodes.pod, spec.defaults.pod, group.pod), nodes.architecture)
+
+/** Returns the options with a selector for the machines that can run Trellis' images, unless they choose an architecture themselves. */
+export const onArchitecture = (options: PodOptions, architecture: string | undefined): PodOptions =>
+  architecture ? { ...options, nodeSelector: { 'kubernetes.io/arch': architecture, ...options.nodeSelector } } : options
 
 /**
  * Returns the options of a testnet's runners. They follow the nodes into their pool, and get their labels. They do not get the nodes'
- * account, nor the rules that keep nodes apart, which could leave no machine for a runner.
+ * account, variables and volumes, nor the rules that keep nodes apart, which could leave no machine for a runner.
  */
 export function runnerPodOptions(spec: Testnet['spec'] | undefined, ofChart: PodOptions | undefined): PodOptions {
-  const { serviceAccountName: _, topologySpreadConstraints: __, affinity, ...shared } = spec?.defaults.pod ?? {}
+  const { labels, annotations, nodeSelector, tolerations, priorityClassName, affinity } = spec?.defaults.pod ?? {}
   const inherited = {
-    ...shared,
+    ...{ labels, annotations, nodeSelector, tolerations, priorityClassName },
     ...(affinity?.nodeAffinity ? { affinity: { nodeAffinity: affinity.nodeAffinity } } : {}),
   }
   return mergePodOptions(inherited, ofChart, spec?.chaos?.runnerPod)

@@ -5,6 +5,7 @@ import { runsClients, type Testnet, type TestnetGroup } from '../../api/testnet.
 import type { ProcessGroup } from '../../testnet/services.ts'
 import { digest } from '../runtime/drift.ts'
 import { groupObject } from './names.ts'
+import { scriptsOf } from './scripts.ts'
 
 /** Annotation of the pod template: another value makes a new revision of the group. */
 export const REVISION_ANNOTATION = 'trellis.dev/revision'
@@ -17,10 +18,13 @@ export const TEMPLATE_ANNOTATION = 'trellis.dev/template'
  * The digest of a group's settings as they are written. It does not cover names, counts, keys and weights: weights are fixed
  * with the genesis. An override for one node changes the revision of its whole group, also when the node does not exist yet.
  */
-export function groupRevision(
-  { chain, network, defaults, load, groups }: Testnet['spec'],
-  group: ProcessGroup,
-): string {
+export function groupRevision(spec: Testnet['spec'], group: ProcessGroup): string {
+  const scripts = scriptsOf(spec, group.name)
+  const settings = settingsRevision(spec, group)
+  return scripts.length > 0 ? digest({ settings, scripts }) : settings
+}
+
+function settingsRevision({ chain, network, defaults, load, groups }: Testnet['spec'], group: ProcessGroup): string {
   // A service also has the ports of the clients that it uses.
   if (group.service)
     return digest({ service: group.service, ports: groups.map(({ client }) => client?.exec?.ports ?? {}) })

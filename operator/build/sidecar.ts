@@ -1,8 +1,10 @@
 // The sidecar of a client in a pod. It runs in the client's image, which may contain nothing but the client: an init container
 // copies the sidecar there, with Node.js and its libraries (clients/sidecar/install.ts).
+import { keeperSocket } from '../../api/pod-layout.ts'
 import { bundleOf, flagsOf, nodeEnvironment, type ProgramSpec } from '../../testnet/program.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { StatefulSet } from '../runtime/resource.ts'
+import type { scriptVolume } from './scripts.ts'
 import { withoutRights } from './security.ts'
 
 type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>
@@ -14,6 +16,16 @@ const TEMPORARY_VOLUME = 'tmp'
 /** In an image of Alpine, such as geth's, the loader of native packages would look for builds for musl. */
 const withOurLibc = { LIBC: 'glibc' }
 
+const NODE = [`${FOLDER}/loader`, '--library-path', `${FOLDER}/lib`, `${FOLDER}/node`]
+
+/** Returns the command of the container of a process that has an image of its own. */
+export const keeperCommand = (process: string): string[] => [
+  ...NODE,
+  '--max-semi-space-size=1',
+  `${FOLDER}/keeper.js`,
+  keeperSocket(process),
+]
+
 export interface PodSidecar {
   readonly installer: Container
   /** The fields of the client's container. */
@@ -21,7 +33,11 @@ export interface PodSidecar {
   readonly volumes: NonNullable<PodSpec['volumes']>
 }
 
-export const sidecar = (spec: ProgramSpec, { nodes }: Pick<OperatorConfig, 'nodes'>): PodSidecar => ({
+export const sidecar = (
+  spec: ProgramSpec,
+  { nodes }: Pick<OperatorConfig, 'nodes'>,
+  scripts: ReturnType<typeof scriptVolume>,
+): PodSidecar => ({
   installer: {
     name: 'install-sidecar',
     image: nodes.image,
@@ -33,24 +49,16 @@ export const sidecar = (spec: ProgramSpec, { nodes }: Pick<OperatorConfig, 'node
     securityContext: withoutRights,
   },
   container: {
-    command: [
-      `${FOLDER}/loader`,
-      ...['--library-path', `${FOLDER}/lib`],
-      `${FOLDER}/node`,
-      ...flagsOf(spec),
-      `${FOLDER}/${bundleOf(spec)}.js`,
-    ],
-    env: Object.entries(nodeEnvironment(spec.chain.execution ? withOurLibc : {})).map(([name, value]) => ({
-      name,
-      value: value!,
-    })),
+    command: [...NODE, ...flagsOf(spec), `${FOLDER}/${bundleOf(spec)}.js`],
+    // The client gets its own folder as HOME. This one is for the setup, and for `kubectl exec`.
+    env: Object.entries(nodeEnvironment({ HOME: '/tmp', ...(spec.chain.execution && withOurLibc) })).map(
+      ([name, value]) => ({ name, value: value! }),
+    ),
     volumeMounts: [
       { name: VOLUME, mountPath: FOLDER, readOnly: true },
       { name: TEMPORARY_VOLUME, mountPath: '/tmp' },
+      ...scripts.volumeMounts,
     ],
   },
-  volumes: [
-    { name: VOLUME, emptyDir: {} },
-    { name: TEMPORARY_VOLUME, emptyDir: {} },
-  ],
+  volumes: [{ name: VOLUME, emptyDir: {} }, { name: TEMPORARY_VOLUME, emptyDir: {} }, ...scripts.volumes],
 })

@@ -20,15 +20,15 @@ import {
   testnetSelector,
 } from './names.ts'
 import { DATA_DIR } from './node-configs.ts'
+import { withContents } from './pod-contents.ts'
 import { nodePodOptions, placement } from './pod-options.ts'
 import { groupRevision, REVISION_ANNOTATION, revisionObject, TEMPLATE_ANNOTATION } from './revision.ts'
+import { scriptsOf, scriptVolume } from './scripts.ts'
 import { withoutRights } from './security.ts'
 import { type PodSidecar, sidecar } from './sidecar.ts'
 import { type Workload, workloadOf } from './workload.ts'
 
 const CONFIG_DIR = '/etc/trellis'
-/** The numeric user of the node image. */
-const NODE_USER = 65_532
 /** A node closes its store within 4 s; the rest allows for a slow disk. A client gets its `stopTimeout` on top. */
 const GRACE_SECONDS = 15
 export const NODE_CONTAINER = 'node'
@@ -53,7 +53,7 @@ export function statefulSet(input: BuildInput, group: Group): StatefulSet {
   }
   const template = {
     metadata: { labels: { ...pod.labels, ...labels }, annotations },
-    spec: podSpec(input, group, workload, pod),
+    spec: withContents(podSpec(input, group, workload, pod), input, group),
   }
   return {
     metadata: {
@@ -104,8 +104,9 @@ function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workloa
   const { nodes } = settings
   const { serviceAccountName } = pod
   const name = revisionObject(expanded.name, spec, group.spec)
-  const client =
-    group.spec.service || runsClients(spec) ? sidecar(group.spec.service ? SERVICE_PROGRAM : spec, settings) : undefined
+  const scripts = scriptVolume(scriptsOf(spec, group.name), name)
+  const program = group.spec.service ? SERVICE_PROGRAM : spec
+  const client = group.spec.service || runsClients(spec) ? sidecar(program, settings, scripts) : undefined
   const initContainers = client ? [client.installer] : []
   return {
     // A process that is the first of its namespace cannot be stopped or killed from inside.
@@ -120,9 +121,6 @@ function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workloa
     }),
     securityContext: {
       runAsNonRoot: true,
-      runAsUser: NODE_USER,
-      runAsGroup: NODE_USER,
-      fsGroup: NODE_USER,
       fsGroupChangePolicy: 'OnRootMismatch',
       seccompProfile: { type: 'RuntimeDefault' },
     },

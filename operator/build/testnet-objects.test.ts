@@ -71,16 +71,16 @@ test('admits the scraper, and annotates the pods when configured', () => {
   const policy = seen(false).find(({ kind }) => kind === 'NetworkPolicy') as NetworkPolicy
   expect(policy.spec?.ingress?.at(-1)).toEqual({
     from: [{ namespaceSelector: { matchLabels: scraper.namespace }, podSelector: { matchLabels: scraper.pod } }],
-    ports: [{ protocol: 'TCP', port: 8080 }],
+    ports: [{ protocol: 'TCP', port: 17_402 }],
   })
   const annotations = (objects: ReturnType<typeof seen>) =>
     (objects.find(({ kind }) => kind === 'StatefulSet') as StatefulSet).spec?.template.metadata?.annotations
-  expect(annotations(seen(true))).toMatchObject({ 'prometheus.io/scrape': 'true', 'prometheus.io/port': '8080' })
+  expect(annotations(seen(true))).toMatchObject({ 'prometheus.io/scrape': 'true', 'prometheus.io/port': '17402' })
   expect(annotations(seen(false))).not.toHaveProperty(['prometheus.io/scrape'])
 })
 
 describe.each([
-  ['our node', '', 8080],
+  ['our node', '', 17_402],
   ['geth', 'chain: { execution: geth },', 8545],
   ['CometBFT', 'chain: { protocol: cometbft },', 26_657],
 ])('a service beside %s', (_, chain, rpc) => {
@@ -128,11 +128,11 @@ describe.each([
     ])
     const host = 'small-m-1.small--nodes.lab.svc'
     expect(service!.uses).toMatchObject([
-      { statusUrl: `http://${host}:8080`, endpoints: { rpc: 'http://127.0.0.1:17500' } },
+      { statusUrl: `http://${host}:17402`, endpoints: { rpc: 'http://127.0.0.1:17500' } },
     ])
     expect(service!.relays[0]).toEqual({ port: 17_500, node: 'm-1', to: { host, port: rpc } })
     const { ingress, egress } = find<NetworkPolicy>('NetworkPolicy', 'small--testnet').spec!
-    const ports = expect.arrayContaining([8080, rpc].map(port => ({ protocol: 'TCP', port })))
+    const ports = expect.arrayContaining([17_402, rpc].map(port => ({ protocol: 'TCP', port })))
     const matchLabels = { 'trellis.dev/testnet': 'small', 'trellis.dev/role': 'service' }
     expect(ingress).toContainEqual({ from: [{ podSelector: { matchLabels } }], ports })
     expect(egress).toContainEqual({ to: [{ podSelector: { matchLabels: { 'trellis.dev/testnet': 'small' } } }], ports })

@@ -5,6 +5,7 @@ import { configuration } from './configuration.ts'
 import { exposeIngress, exposePolicy, exposeRoutes, exposeService } from './expose.ts'
 import { type BuildInput, type Group, groupsOf } from './input.ts'
 import { bootstrapEntry, disruptionBudget, networkPolicy, nodesService } from './network.ts'
+import { egressPolicies } from './pod-contents.ts'
 import { statefulSet } from './stateful-set.ts'
 
 export interface WantedObject {
@@ -27,6 +28,7 @@ export function testnetObjects(input: BuildInput): WantedObject[] {
     ...groupsOf(input).flatMap(group => {
       const { config, keys } = groups.get(group.name)!
       return [
+        ...egressPolicies(input, group).map(policy => want(resources.networkPolicies, policy)),
         want(resources.configMaps, config),
         want(resources.secrets, keys),
         want(resources.statefulSets, statefulSet(input, group)),

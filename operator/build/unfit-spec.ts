@@ -1,4 +1,5 @@
 // What a valid Testnet may ask for and this operator still refuses, because it depends on the chart's values or on the client.
+import { checkShipped } from '../../api/check/scripts.ts'
 import type { RuleViolation } from '../../api/errors.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import type { OperatorConfig } from '../config.ts'
@@ -10,6 +11,7 @@ type Spec = Testnet['spec']
 export const checkFit = (spec: Spec, settings: OperatorConfig): RuleViolation[] => [
   ...checkChartLimits(spec, settings.limits),
   ...checkEndpoints(spec),
+  ...checkShipped(spec),
 ]
 
 const checkEndpoints = (spec: Spec): RuleViolation[] =>

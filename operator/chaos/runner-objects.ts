@@ -4,7 +4,7 @@ import type { PodOptions } from '../../api/pod-options.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { usesEndpoints } from '../../chaos/experiment/schema.ts'
 import { scrapeAnnotations, testnetObject } from '../build/names.ts'
-import { placement } from '../build/pod-options.ts'
+import { onArchitecture, placement } from '../build/pod-options.ts'
 import { withoutRights } from '../build/security.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import { typed } from '../build/testnet-objects.ts'
@@ -26,8 +26,6 @@ import {
 } from './names.ts'
 import { experiments, type ValidExperiment } from './stored-experiment.ts'
 
-/** The numeric user of the operator's image. */
-const RUNNER_USER = 65_532
 /** Kubernetes replaces a runner on a lost machine after this time, which is also the lease of its faults. */
 const LOST_AFTER_SECONDS = 10
 const UNREACHABLE = ['node.kubernetes.io/unreachable', 'node.kubernetes.io/not-ready']
@@ -141,7 +139,9 @@ function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['temp
   const { experiment, runner, pod } = input
   const { name, namespace = '', uid = '' } = experiment.metadata
   const agents = agentAccess(runner)
-  const { tolerations = [], ...placed } = placement(pod, { [TARGET_LABEL]: experiment.spec.testnet })
+  const { tolerations = [], ...placed } = placement(onArchitecture(pod, runner.architecture), {
+    [TARGET_LABEL]: experiment.spec.testnet,
+  })
   return {
     // The Job creates a new pod each time, which also works when the machine is lost.
     restartPolicy: 'Never',
@@ -152,11 +152,9 @@ function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['temp
     ...(runner.imagePullSecrets.length > 0 && {
       imagePullSecrets: runner.imagePullSecrets.map(secret => ({ name: secret })),
     }),
+    // The image has a numeric user, which a platform such as OpenShift may replace.
     securityContext: {
       runAsNonRoot: true,
-      runAsUser: RUNNER_USER,
-      runAsGroup: RUNNER_USER,
-      fsGroup: RUNNER_USER,
       seccompProfile: { type: 'RuntimeDefault' },
     },
     ...placed,
@@ -203,7 +201,7 @@ function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['temp
       },
     ],
     volumes: [
-      { name: 'testnet', secret: { secretName: testnetObject(experiment.spec.testnet), defaultMode: 0o440 } },
+      { name: 'testnet', secret: { secretName: testnetObject(experiment.spec.testnet), defaultMode: 0o444 } },
       ...agents.volumes,
     ],
   }

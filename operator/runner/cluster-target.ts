@@ -170,6 +170,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     changes: async changesSignal =>
       changesSince(begun, await api.get(testnets, { namespace, name: facts.name }, changesSignal)),
     exits: () => pods.exits.all,
+    images: () => pods.images.all,
     gone: () => whyGone(api, namespace, facts, given.testnetUid, signal),
   }
   return { target, choice }

@@ -60,7 +60,8 @@ export function commandPod({ name, command, testnet, node, runner }: CommandPodI
       enableServiceLinks: false,
       securityContext: {
         runAsNonRoot: true,
-        runAsUser: COMMAND_USER,
+        // A platform that assigns users has given the runner one.
+        runAsUser: containers[0]!.securityContext?.runAsUser ?? COMMAND_USER,
         runAsGroup: COMMAND_USER,
         seccompProfile: { type: 'RuntimeDefault' },
       },

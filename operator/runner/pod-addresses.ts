@@ -11,6 +11,7 @@ import { Informer } from '../runtime/informer.ts'
 import { keyOf, type Pod, resources } from '../runtime/resource.ts'
 import { isTerminating } from '../testnet/pods.ts'
 import { ContainerExits } from './container-exits.ts'
+import { PodImages } from './pod-images.ts'
 
 export interface PodAddress {
   readonly name: string
@@ -27,6 +28,7 @@ export interface PodAddress {
 export class PodAddresses {
   /** Fed by the same watch. */
   readonly exits: ContainerExits
+  readonly images = new PodImages()
   readonly #informer: Informer<Pod>
   readonly #names: ReadonlyMap<string, string>
   readonly #keys: ReadonlyMap<string, string>
@@ -42,6 +44,7 @@ export class PodAddresses {
       selection: { namespace, labelSelector: `${label}=${value}` },
       onChange: change => {
         const node = this.#names.get(change.object.metadata.name)
+        if (node !== undefined) this.images.note(node, change.object)
         if (node !== undefined && change.kind === 'updated')
           this.exits.update(node, change.before, change.object, Date.now())
         const before = change.kind === 'updated' ? addressOf(change.before) : undefined

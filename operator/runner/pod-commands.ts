@@ -16,7 +16,7 @@ import { MAX_LISTED_NODES, urlsAt } from '../build/expose.ts'
 import { nodeHost } from '../build/names.ts'
 import type { Api } from '../runtime/api.ts'
 import { isConflict } from '../runtime/api-error.ts'
-import { collectionPath, type ObjectName, objectPath, resources } from '../runtime/resource.ts'
+import { collectionPath, type ObjectName, objectPath, type Pod, resources } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
 import { COMMAND_CONTAINER, commandPod, commandStateOf } from './command-pod.ts'
 import { persistently } from './persistently.ts'
@@ -35,6 +35,8 @@ export interface PodCommandsOptions {
   readonly runner: ObjectName
   /** Begins the names of the pods. It is the same for all runners of one run, and for no other run. */
   readonly prefix: string
+  /** Gets each state of a command's pod. */
+  readonly onPod?: (id: string, pod: Pod) => void
   /** The absolute end of the run, milliseconds since the epoch. */
   readonly endsBy: number
   /** Ends all requests, also those that clean up after an abort. */
@@ -74,6 +76,7 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
     for (let hasStarted = false; ; await pause(POLL_MS, request.signal)) {
       const pod = await retried(() => api.get(resources.pods, nameOf(id), signal))
       if (pod.metadata.uid !== uid) throw new Error('its pod was replaced')
+      options.onPod?.(id, pod)
       const state = commandStateOf(pod)
       if (state.is === 'stuck') throw new Error(state.reason)
       if (state.is === 'waiting' && !hasStarted && Date.now() > deadline)

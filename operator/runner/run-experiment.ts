@@ -200,6 +200,7 @@ async function finalStatus(
             testnet: given.testnet,
             runner: { namespace: name.namespace, name: holder },
             prefix: `${name.name}--${stored.metadata.uid?.slice(0, 8)}`,
+            onPod: (id, pod) => pods.images.note(id, pod),
             endsBy,
             signal,
           })

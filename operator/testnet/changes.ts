@@ -7,7 +7,7 @@ import { isForeign } from '../runtime/owner.ts'
 import { type ApiResource, type KubeObject, resources, type StatefulSet } from '../runtime/resource.ts'
 import type { Blueprint } from './blueprint.ts'
 import { waitsWithTemplates } from './experiment-hold.ts'
-import { environmentSecrets } from './exposure.ts'
+import { environmentSecrets, withServedPorts } from './exposure.ts'
 import { isRetryDue, withRetry } from './missing-pods.ts'
 import { stillMounted } from './old-revisions.ts'
 import { podsOf } from './pods.ts'
@@ -34,7 +34,7 @@ export function planChanges(
   if (!blueprint.objects) return { apply: [], remove: [], blocked }
   const secrets = environmentSecrets(world, blueprint)
   // Before the routes, so that a cluster that refuses those does not hold them back.
-  const objects = [...secrets.wanted, ...blueprint.objects]
+  const objects = [...secrets.wanted, ...blueprint.objects.map(wanted => withServedPorts(world, blueprint, wanted))]
   const testnet = world.testnet.metadata.name
   const foreign = objects.filter(wanted => {
     const stored = world.stored.get(keyOf(wanted.resource, wanted.object))

@@ -1,5 +1,6 @@
 // Finds out why a container of a pod does not run: the node's, or one that a webhook of the cluster added.
 import { lastWords } from '../../api/json-log.ts'
+import { processContainer } from '../../api/pod-layout.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
 import { type PodProblem, type PodView, quote } from './pod-problem.ts'
 import { type ContainerStatus, containersOf, madeAt } from './pods.ts'
@@ -56,12 +57,16 @@ function imagePull(view: ContainerView): PodProblem | undefined {
     what: `image ${specOf(view)?.image ?? container.image} cannot be pulled: ${quote(detail ?? waiting.reason ?? '')}`,
     fix: secrets
       ? `Create the missing image pull secrets in the testnet's namespace: ${secrets}`
-      : (imageFixes[container.name] ?? 'Correct it in the webhook of the cluster that adds this container'),
+      : (imageFixes[isOfProcess(container) ? NODE_CONTAINER : container.name] ??
+        'Correct it in the webhook of the cluster that adds this container'),
   }
 }
 
+const isOfProcess = ({ name }: ContainerStatus): boolean => name.startsWith(processContainer(''))
+
 const imageFixes: Readonly<Record<string, string>> = {
-  [NODE_CONTAINER]: "Correct spec.image or the group's, or give the operator the registry's imagePullSecrets",
+  [NODE_CONTAINER]:
+    "Correct spec.image or the group's, or name the registry's Secret in pod.imagePullSecrets. An image that was loaded into the machines may need pod.imagePullPolicy: IfNotPresent",
 }
 
 /** States of a container that is still starting. */
@@ -77,9 +82,11 @@ function cannotStart({ container, pod }: ContainerView): PodProblem | undefined 
     what: `${waiting.reason}: ${quote(message)}`,
     fix: isMissing
       ? `Create the missing object in namespace ${pod.metadata.namespace}`
-      : container.name === NODE_CONTAINER
-        ? 'Use an image that starts a Trellis node as a user other than root'
-        : `See \`kubectl describe pod ${pod.metadata.name}\``,
+      : message.includes('runAsNonRoot') && pod.spec?.securityContext?.runAsUser === undefined
+        ? 'Set pod.securityContext.runAsUser, or runAsNonRoot: false where the namespace allows that'
+        : container.name === NODE_CONTAINER
+          ? 'Use an image that starts a Trellis node as a user other than root'
+          : `See \`kubectl describe pod ${pod.metadata.name}\``,
   }
 }
 

@@ -5,11 +5,11 @@ import { MAX_EXTERNAL_ADDRESSES, type TestnetStatus } from '../../api/status.ts'
 import { testnetDocument } from '../../api/testnet.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { chainAccess } from '../../testnet/endpoints.ts'
-import { environmentOf, serviceUrls } from '../build/expose.ts'
+import { environmentOf, exposedEndpoints, knownEndpoints, serviceUrls } from '../build/expose.ts'
 import { environmentSecret, GROUP_LABEL, groupObject } from '../build/names.ts'
 import { type WantedObject, want } from '../build/testnet-objects.ts'
 import { isForeign } from '../runtime/owner.ts'
-import { type ApiResource, type KubeObject, resources } from '../runtime/resource.ts'
+import { type ApiResource, type KubeObject, resources, type Service } from '../runtime/resource.ts'
 import type { Blueprint } from './blueprint.ts'
 import type { TestnetWorld } from './world.ts'
 
@@ -55,6 +55,27 @@ export function environmentSecrets(
       ? groups.map(group => want(resources.secrets, environmentOf(inputOf(world, blueprint), group, chain)))
       : [],
   }
+}
+
+/**
+ * Returns the object without the ports that the program of an exposed group is not known to have, if it is that group's Service. A port
+ * that the stored Service has stays, because nodes report nothing while they are down.
+ */
+export function withServedPorts(world: TestnetWorld, blueprint: Blueprint, wanted: WantedObject): WantedObject {
+  if (wanted.resource.plural !== resources.services.plural) return wanted
+  const { metadata, spec } = wanted.object as Service
+  const group = blueprint.groups.find(({ name }) => name === metadata.labels?.[GROUP_LABEL])?.spec
+  if (!group?.expose || !spec?.ports) return wanted
+  const endpoints = exposedEndpoints(world.testnet.spec, group)
+  const stored = world.stored.get(`${resources.services.plural}/${metadata.name}`) as Service | undefined
+  const served = [
+    ...knownEndpoints(world.testnet.spec, group, world.chain?.parameters).map(name => endpoints.get(name)!.port),
+    ...(stored?.spec?.ports ?? []).map(({ port }) => port),
+  ]
+  const ports = spec.ports.filter(({ port }) => served.includes(port))
+  // A Service must have a port.
+  if (ports.length === 0 || ports.length === spec.ports.length) return wanted
+  return want<Service>(resources.services, { metadata, spec: { ...spec, ports } })
 }
 
 type GroupAddresses = Pick<NonNullable<TestnetStatus['groups']>[number], 'endpoints' | 'externalAddresses' | 'secret'>

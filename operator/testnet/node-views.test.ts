@@ -31,7 +31,7 @@ test('a view combines the state of the pod and the status of the node', () => {
     head: `a${cluster.height}`,
     inbound: 2,
     restarts: 0,
-    url: 'http://10.0.0.1:8080',
+    url: 'http://10.0.0.1:17402',
     pod: 't-m-0',
     machine: 'machine-1',
     reason: '',

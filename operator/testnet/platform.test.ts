@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { FakeCluster, settings } from '../../test/fixtures/operator/cluster.ts'
 import { runnerPodOptions } from '../build/pod-options.ts'
 import { withRunnerPlace } from '../refused-place.ts'
-import type { Secret, StatefulSet } from '../runtime/resource.ts'
+import type { Secret, Service, StatefulSet } from '../runtime/resource.ts'
 import { ChainAccesses } from './exposure.ts'
 import { Planner } from './plan.ts'
 import { checkStored } from './stored-testnet.ts'
@@ -40,7 +40,7 @@ describe('an exposed group', () => {
     endpoints: { admin: '' },
   }
 
-  test.each<[name: string, chain: object, ports: number[], client?: object]>([
+  test.each<[name: string, chain: Record<string, string>, ports: number[], client?: object]>([
     ['geth', { execution: 'geth' }, [8545, 8546]],
     ['CometBFT', { protocol: 'cometbft' }, [26_657]],
     ['Cosmos', { protocol: 'cosmos' }, [26_657, 9090, 1317, 8545, 8546]],
@@ -49,7 +49,8 @@ describe('an exposed group', () => {
   ])('of %s opens only the ports of applications', (_, chain, numbers, ...[client]) => {
     const first = plan(ofClient(chain, client))
     const ports = numbers.map(port => ({ port }))
-    expect(applied(first, 'Service')).toMatchObject({ spec: { ports } })
+    const served = chain.protocol === 'cosmos' ? ports.slice(0, 3) : ports
+    expect(applied(first, 'Service')).toMatchObject({ spec: { ports: served } })
     expect(applied(first, 'NetworkPolicy')).toMatchObject({
       spec: { ingress: [{ from: [{ podSelector: {} }], ports }] },
     })
@@ -68,6 +69,19 @@ describe('an exposed group', () => {
     const { remove, status } = plan(cluster)
     expect(remove).toEqual([])
     expect(status?.groups).toMatchObject([{ endpoints: { rpc: 'https://t-m.lab.svc:18556' }, secret: 't-m.env' }])
+  })
+
+  test('of a Cosmos chain gets the ports of an EVM when a node reports one, and keeps them while none answers', async () => {
+    const cluster = ofClient({ protocol: 'cosmos' })
+    const portsAfter = async (parameters?: object) => {
+      const rounds = answering({ chainId: 'mine-1', prefix: 'mine', ...parameters })
+      const chain = parameters && (await new ChainAccesses().of({ ...cluster.world(), rounds }))
+      cluster.execute(plan(cluster, chain ? { chain } : {}))
+      return (cluster.world().stored.get('services/t-m') as Service).spec!.ports!.map(({ port }) => port)
+    }
+    expect(await portsAfter({})).toEqual([26_657, 9090, 1317])
+    expect(await portsAfter({ evmDenom: 'atest' })).toEqual([26_657, 9090, 1317, 8545, 8546])
+    expect(await portsAfter()).toContain(8545)
   })
 
   test('of a Cosmos chain has the accounts of the prefix that its nodes report', async () => {

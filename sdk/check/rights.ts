@@ -39,11 +39,10 @@ export const rights: readonly Right[] = [
     'get create',
     '',
     'pods/portforward',
-    'the endpoints of the library, and `nodes` without the read API',
+    'the endpoints of the library, metrics in `dump`, and `nodes` without the read API',
     'endpoints refuse connections, and `nodes` needs the read API for heights',
   ),
   ...right('get', '', 'configmaps', 'the record of `chaos run` and `chaos report`', 'there is no report'),
-  ...right('get', '', 'pods/proxy', 'metrics in `dump`', 'the archive has none'),
   ...right('list', 'events.k8s.io', 'events', 'events in `dump`', 'the archive has none'),
 ]
 

@@ -14,6 +14,7 @@ import { clusterRow } from '../model/experiment-rows.ts'
 import { podRows } from '../model/node-rows.ts'
 import { previewTestnet } from '../model/testnet-preview.ts'
 import { rootOfRunFolders } from '../run-folder/store.ts'
+import { withScripts } from '../scripts.ts'
 import { clusterAccess } from './access.ts'
 import { applyTestnet, waitReady } from './bring-up.ts'
 import { chooseExperiment, listExperiments, runningExperimentOn } from './chaos-experiments.ts'
@@ -50,11 +51,12 @@ export function clusterDriver(
     ...clusterLiveDriver(cluster, operator, env),
     place: `${cluster.context}/${cluster.namespace}`,
     runsFolder: rootOfRunFolders(env),
-    up: async ({ written, lifetime, timeoutMs, forceConflicts: force = false }, progress, stop) => {
+    up: async ({ file, lifetime, timeoutMs, forceConflicts: force = false, ...document }, progress, stop) => {
+      const written = withScripts({ testnet: document.testnet, written: document.written! }, file)
       // An abort must not leave a temporary testnet behind that nobody knows of.
       const { testnet, applied } = await applyTestnet(
         cluster,
-        written!,
+        written,
         { force },
         lifetime === 'detached' ? stop : signal,
       )
@@ -87,9 +89,9 @@ export function clusterDriver(
       return status.phase === 'Aborted' ? { name } : { name, ended: status }
     },
     experiments: async stop => (await listExperiments(cluster, listed, stop)).map(each => clusterRow(each, Date.now())),
-    preview: async ({ testnet, written }) => {
+    preview: async ({ testnet, written }, file) => {
       const { planAhead } = await import('./plan-ahead.ts')
-      const { objects, notes } = await planAhead(cluster, written, env, signal)
+      const { objects, notes } = await planAhead(cluster, withScripts({ testnet, written }, file), env, signal)
       const expanded = expand(testnet)
       return { value: { ...previewTestnet(expanded, podAddresses(expanded, cluster.namespace)), objects }, notes }
     },

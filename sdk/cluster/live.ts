@@ -2,9 +2,9 @@
 
 import { judge } from '../../chaos/verdict/judge.ts'
 import { genesisIn, TESTNET_FILE } from '../../operator/build/configuration.ts'
-import { ports, testnetObject } from '../../operator/build/names.ts'
+import { testnetObject } from '../../operator/build/names.ts'
 import { testnetOf } from '../../operator/chaos/stored-experiment.ts'
-import { objectPath, resources } from '../../operator/runtime/resource.ts'
+import { resources } from '../../operator/runtime/resource.ts'
 import type { LiveDriver } from '../driver.ts'
 import { library } from '../watch/library.ts'
 import { requestAbort, startInCluster } from '../watch/start-experiment.ts'
@@ -13,9 +13,9 @@ import { findExperiment } from './chaos-experiments.ts'
 import { fetchRecord } from './chaos-record.ts'
 import type { Cluster } from './connect.ts'
 import { clusterFeed } from './feed.ts'
+import { nodeText } from './node-text.ts'
 import type { ReadApiClient } from './read-api.ts'
 import { chooseClusterTestnet, clusterTestnetUnderTest, listClusterTestnets } from './testnet-objects.ts'
-import { fetchText } from './text.ts'
 
 /** How long the server may take to answer before the dashboard opens. */
 const FIRST_ANSWER_MS = 30_000
@@ -48,10 +48,9 @@ export function clusterLiveDriver(cluster: Cluster, operator: ReadApiClient, env
     feed: emit => clusterFeed(cluster, env, emit),
     peers: (testnet, node, signal) => operator.peers({ namespace, name: testnetNameOf(testnet) }, node.name, signal),
     read: async (node, path, signal) => {
-      const pod = objectPath(resources.pods, { namespace, name: node.pod })
-      const response = await fetchText(cluster, { path: `${pod}:${ports.http}/proxy${path}`, signal })
+      const response = await nodeText(cluster, node.pod, path, signal)
       if (response.status === 403)
-        throw new Error(`the API server requires permission to \`get\` pods/proxy in ${namespace}`)
+        throw new Error(`the API server requires permission to \`get\` pods/portforward or pods/proxy in ${namespace}`)
       return response
     },
     genesis: async (testnet, signal) => {

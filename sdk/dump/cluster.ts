@@ -5,12 +5,13 @@ import pLimit from 'p-limit'
 import { testnetDocument } from '../../api/testnet.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { secretsIn } from '../../foundation/redaction.ts'
-import { ports, TESTNET_LABEL } from '../../operator/build/names.ts'
+import { TESTNET_LABEL } from '../../operator/build/names.ts'
 import { experiments, testnetOf } from '../../operator/chaos/stored-experiment.ts'
 import { type ApiResource, objectPath, resources } from '../../operator/runtime/resource.ts'
 import { checkStored } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import type { Cluster } from '../cluster/connect.ts'
+import { nodeText } from '../cluster/node-text.ts'
 import { OPERATOR_LABEL, operatorServices } from '../cluster/operator-service.ts'
 import { listTestnetPods, type TestnetPod } from '../cluster/pods.ts'
 import { listAll } from '../cluster/testnet-objects.ts'
@@ -131,7 +132,7 @@ async function addPod(
     }
   }
   if (pod.status?.phase !== 'Running') return archive.lacks(`nodes/${node}: the node's answers`, 'its pod does not run')
-  const ask: Ask = at => textFrom(cluster, `${path}:${ports.http}/proxy${at}`, {}, signal)
+  const ask: Ask = async at => bodyOf(await nodeText(cluster, pod.metadata.name, at, signal))
   // No event streams: the API server would hold them open.
   await addAnswers(archive, `nodes/${node}`, ask, { streams: false })
 }
@@ -179,7 +180,10 @@ async function textFrom(
   query: Readonly<Record<string, string | undefined>>,
   signal: AbortSignal,
 ): Promise<string> {
-  const { status, text } = await fetchText(cluster, { path, query, signal })
+  return bodyOf(await fetchText(cluster, { path, query, signal }))
+}
+
+function bodyOf({ status, text }: { readonly status: number; readonly text: string }): string {
   // 204: the log is empty.
   if (status === 200 || status === 204) return text
   throw new Error((tryParseJson(text) as { message?: string } | undefined)?.message ?? `code ${status}`)

@@ -15,18 +15,20 @@ export interface ImageOrigin {
   readonly build: string | undefined
   /** The images after a build. Without one, the names of its archives are not known: `NODE.tar`. */
   readonly images: ImagesByName
+  /** The images run only on machines of this architecture. */
+  readonly architecture: string
 }
 
 interface ImageRequirements {
   readonly version: string
-  /** The architecture of the cluster's machines, as images name it: `amd64`. */
-  readonly architecture: string
+  /** The architectures of the cluster's machines, as images name them: `amd64`. The first that has images is chosen. */
+  readonly architectures: readonly string[]
   /** A folder with the archives of a release. */
   readonly folder: string | undefined
 }
 
-/** @throws UsageError when there are no images for this architecture */
-export function imageOrigin({ version, architecture, folder }: ImageRequirements): ImageOrigin {
+/** @throws UsageError when there are no images for any of the architectures */
+export function imageOrigin({ version, architectures, folder }: ImageRequirements): ImageOrigin {
   const images = (archive: (name: string) => string): ImagesByName => {
     const entries = imageNames.map(name => [name, { reference: `trellis-${name}:${version}`, archive: archive(name) }])
     return Object.fromEntries(entries) as ImagesByName
@@ -34,21 +36,28 @@ export function imageOrigin({ version, architecture, folder }: ImageRequirements
   const script = join(packageFolder(), 'tools/images.ts')
   if (folder === undefined && existsSync(script)) {
     const own = process.arch === 'x64' ? 'amd64' : process.arch
-    if (own !== architecture)
+    if (!architectures.includes(own))
       throw new UsageError(
-        `the cluster's machines are ${architecture}, and this one builds images for ${own}`,
-        'pass a release directory with --images FOLDER',
+        `the cluster's machines are ${architectures.join(' and ')}, and this one builds images for ${own}`,
+        `pass a release directory with --images FOLDER, or run this on a machine with ${architectures[0]}`,
       )
-    return { build: shellLine(process.execPath, script), images: images(name => `${name.toUpperCase()}.tar`) }
+    return {
+      build: shellLine(process.execPath, script),
+      images: images(name => `${name.toUpperCase()}.tar`),
+      architecture: own,
+    }
   }
-  const found = images(name => resolve(folder ?? '', `trellis-${name}-${version}-linux-${architecture}.tar`))
-  const missing = Object.values(found).find(({ archive }) => !existsSync(archive))
+  const choices = architectures.map(architecture => {
+    const found = images(name => resolve(folder ?? '', `trellis-${name}-${version}-linux-${architecture}.tar`))
+    return { architecture, found, missing: Object.values(found).find(({ archive }) => !existsSync(archive)) }
+  })
+  const { architecture, found, missing } = choices.find(choice => !choice.missing) ?? choices[0]!
   if (missing)
     throw new UsageError(
       `${shownPath(missing.archive)} does not exist`,
       'pass the release directory with --images FOLDER, or use --no-images if the cluster can pull the images',
     )
-  return { build: undefined, images: found }
+  return { build: undefined, images: found, architecture }
 }
 
 /** Runs the build, if there is one. */

@@ -8,7 +8,7 @@ import { shownPath } from '../shown-path.ts'
 import { waitForAgents } from './agent-start.ts'
 import { type HelmPlace, helmLine, INSTALL_NAMESPACE, imageValues, RELEASE } from './helm.ts'
 import { candidatePrograms, chooseDelivery } from './image-delivery.ts'
-import { builtImages, type ImagesByName, imageOrigin } from './image-origin.ts'
+import { builtImages, imageOrigin } from './image-origin.ts'
 import { clusterMachines } from './machines.ts'
 import { waitForOperator } from './operator-start.ts'
 
@@ -57,8 +57,8 @@ export async function installOperator(
     output.done(text)
   }
 
-  const deliver = async (folder: string | undefined): Promise<ImagesByName> => {
-    const { machines, architecture } = await clusterMachines(cluster, signal)
+  const deliver = async (folder: string | undefined): Promise<{ architecture: string }> => {
+    const { machines, architectures } = await clusterMachines(cluster, signal)
     const programs = new Map<string, string>()
     for (const program of candidatePrograms) {
       const path = findInPath(program, env)
@@ -67,12 +67,12 @@ export async function installOperator(
     const asRoot = process.getuid?.() === 0
     const delivery = chooseDelivery({ machines, programs, asRoot, registry, loadWith: options.loadWith })
     if ('problem' in delivery) throw new UsageError(delivery.problem, delivery.fix)
-    const origin = imageOrigin({ version, architecture, folder })
+    const origin = imageOrigin({ version, architectures, folder })
     if (dryRun && origin.build !== undefined) output.print(`${origin.build}  # prints the archives that follow`)
     const images = dryRun ? origin.images : await builtImages(origin, shell('building the images'))
     for (const image of Object.values(images))
       await run(delivery.commandFor(image), `${image.reference} to ${delivery.to}`)
-    return images
+    return origin
   }
 
   const images = options.images === false ? undefined : await deliver(options.images)
@@ -80,6 +80,8 @@ export async function installOperator(
     ...(options.values === undefined ? [] : ['--values', options.values]),
     ...(options.agents === undefined ? [] : ['--set', `agent.enabled=${options.agents}`]),
     ...(images || registry !== undefined ? imageValues(version, registry) : []),
+    // These images have one architecture, and the cluster may have or get machines of another.
+    ...(images ? ['--set', `architecture=${images.architecture}`] : []),
     // Replaces the operator's pod: its image may have changed under the same name, or it may wait for minutes before it
     // looks again for an image that was missing.
     ...(images && !dryRun

@@ -5,11 +5,13 @@ import type { Cluster } from '../cluster/connect.ts'
 import { listAll } from '../cluster/testnet-objects.ts'
 import type { ClusterMachine } from './image-delivery.ts'
 
-/** @throws ApiError, ConnectionError */
+const isForControlPlane = ({ key }: { readonly key: string }): boolean => key.startsWith('node-role.kubernetes.io/')
+
+/** `architectures`: those of the machines that take pods, the most frequent first. @throws ApiError, ConnectionError */
 export async function clusterMachines(
   cluster: Cluster,
   signal: AbortSignal,
-): Promise<{ readonly machines: ClusterMachine[]; readonly architecture: string }> {
+): Promise<{ readonly machines: ClusterMachine[]; readonly architectures: string[] }> {
   const nodes = await listAll(cluster, resources.nodes, {}, signal)
   const own = new Set([
     hostname(),
@@ -23,5 +25,7 @@ export async function clusterMachines(
     labels: metadata.labels ?? {},
     isHere: (status?.addresses ?? []).some(({ address }) => own.has(address)),
   }))
-  return { machines, architecture: nodes[0]?.status?.nodeInfo?.architecture || 'amd64' }
+  const open = nodes.filter(({ spec }) => !spec?.unschedulable && !spec?.taints?.some(isForControlPlane))
+  const alike = Map.groupBy(open.length > 0 ? open : nodes, ({ status }) => status?.nodeInfo?.architecture || 'amd64')
+  return { machines, architectures: [...alike].sort(([, a], [, b]) => b.length - a.length).map(([name]) => name) }
 }

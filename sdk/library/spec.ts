@@ -493,7 +493,7 @@ export interface TestnetDocument {
        */
       storage?: SpecDefaultsStorage
       /**
-       * On Kubernetes: the placement, labels and annotations of the pods (docs/platform.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs.
+       * On Kubernetes: the placement, labels and annotations of the pods (docs/platform.md), and what their images need (docs/own-image.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs.
        */
       pod?: SpecDefaultsPod
     }
@@ -581,7 +581,7 @@ export interface TestnetDocument {
              */
             exec?: {
               /**
-               * The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets its `stopSignal`. A word that begins with `./` or `../` is a path relative to this file. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{password}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.index}`, `{validator.name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{port.NAME}`, `{peers}`, `{members}`, `{peer}`, `{member}` (docs/any-program.md). From 1 to 64 items.
+               * The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets its `stopSignal`. A word that begins with `./` or `../` is a path relative to this file, and the program `{node}` is Trellis' own Node.js. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{password}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.index}`, `{validator.name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{port.NAME}`, `{peers}`, `{members}`, `{peer}`, `{member}` (docs/any-program.md). From 1 to 64 items.
                *
                * @minItems 1
                * @maxItems 64
@@ -605,6 +605,10 @@ export interface TestnetDocument {
                  */
                 command: string[]
                 /**
+                 * On Kubernetes: the image of this process, which then has a container of its own. Other commands of the same program run there too (docs/own-image.md). One machine looks for the program in PATH. Default: the node's image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+                 */
+                image?: string
+                /**
                  * Environment variables besides those of `client.env`.
                  */
                 env?: {
@@ -624,7 +628,7 @@ export interface TestnetDocument {
                 connects?: string
               }[]
               /**
-               * Ports by name, from 1024 to 50000: a number for TCP, or a text such as `9000/udp`. Commands get them as `{port.NAME}`, because Trellis may move them. Default: those of the preset, or `p2p: 17450` and `api: 17451`.
+               * Ports by name, outside of 17400 to 17999: a number for TCP, or a text such as `9000/udp`. Commands get them as `{port.NAME}`, because on one machine Trellis may move them. Default: those of the preset, or `p2p: 17450` and `api: 17451`.
                */
               ports?: {
                 [k: string]: number | string
@@ -1082,7 +1086,7 @@ export interface TestnetDocument {
        */
       storage?: SpecDefaultsStorage
       /**
-       * On Kubernetes: the placement, labels and annotations of the pods (docs/platform.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs.
+       * On Kubernetes: the placement, labels and annotations of the pods (docs/platform.md), and what their images need (docs/own-image.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs.
        */
       pod?: SpecDefaultsPod
       /**
@@ -1271,7 +1275,7 @@ export interface TestnetDocument {
         [k: string]: string
       }
       /**
-       * Its TCP ports by name, from 1024 to 50000. It must listen at `{host}` and `{port.NAME}`, because Trellis may move them. Requests go to the port `api`, or to the only one.
+       * Its TCP ports by name, outside of 17400 to 17999. It must listen at `{host}` and `{port.NAME}`, because Trellis may move them. Requests go to the port `api`, or to the only one.
        */
       ports?: {
         [k: string]: number
@@ -1371,6 +1375,25 @@ export interface TestnetDocument {
        * On Kubernetes: a persistent volume for each node. Default: none, so a node's data is deleted with its pod.
        */
       storage?: SpecDefaultsStorage
+    }[]
+    /**
+     * On Kubernetes: the files beside this one that commands need. `trellis up` and `trellis plan --resolved` add those that commands name and that JavaScript imports, so list only further ones (docs/own-image.md). One machine uses the files themselves. At most 128 items.
+     *
+     * @maxItems 128
+     */
+    scripts?: {
+      /**
+       * The path relative to this file, as commands write it. Without `text` it may be that of a folder. At most 512 characters.
+       */
+      path: string
+      /**
+       * The content. Default: `trellis up` and `trellis plan --resolved` read it from the file. At most 200000 characters.
+       */
+      text?: string
+      /**
+       * Whether it can be run as a program. Default: `false`.
+       */
+      executable?: boolean
     }[]
     /**
      * The transactions that the nodes of role `load` send. Trellis' own chain needs such a group. Among clients of other projects without one, the first 16 nodes send them (docs/applications.md).
@@ -1610,6 +1633,206 @@ interface SpecDefaultsPodTolerations {
   tolerationSeconds?: number
 }
 
+interface SpecDefaultsPodSecurityContext {
+  /**
+   * The user's number. Default: the one that the platform assigns, or else the image's. From 0 to 2147483647.
+   */
+  runAsUser?: number
+  /**
+   * The group's number. Default: the image's. From 0 to 2147483647.
+   */
+  runAsGroup?: number
+  /**
+   * The group that owns the volumes. A user other than root usually needs one for `storage`. From 0 to 2147483647.
+   */
+  fsGroup?: number
+  /**
+   * `false` allows root, and an image that names its user instead of giving a number. A `restricted` namespace refuses that. Default: `true`.
+   */
+  runAsNonRoot?: boolean
+  /**
+   * With `false` a client may write wherever its user may. Default: `true`.
+   */
+  readOnlyRootFilesystem?: boolean
+}
+
+interface SpecDefaultsPodImagePullSecrets {
+  /**
+   * A Secret in the namespace of the testnet. A name, such as `registry`. At most 253 characters.
+   */
+  name: string
+}
+
+interface SpecDefaultsPodEnvValueFromSecretKeyRef {
+  /**
+   * A Secret in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+   */
+  name: string
+  /**
+   * With `true` the pod also starts without it.
+   */
+  optional?: boolean
+  /**
+   * The key whose value the variable gets. At most 253 characters.
+   */
+  key: string
+}
+
+interface SpecDefaultsPodEnvValueFromConfigMapKeyRef {
+  /**
+   * A ConfigMap in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+   */
+  name: string
+  /**
+   * With `true` the pod also starts without it.
+   */
+  optional?: boolean
+  /**
+   * The key whose value the variable gets. At most 253 characters.
+   */
+  key: string
+}
+
+interface SpecDefaultsPodEnvValueFrom {
+  /**
+   * A key of a Secret.
+   */
+  secretKeyRef?: SpecDefaultsPodEnvValueFromSecretKeyRef
+  /**
+   * A key of a ConfigMap.
+   */
+  configMapKeyRef?: SpecDefaultsPodEnvValueFromConfigMapKeyRef
+}
+
+interface SpecDefaultsPodEnv {
+  /**
+   * Name of the variable. At most 256 characters.
+   */
+  name: string
+  /**
+   * Its value. Not with `valueFrom`. At most 4096 characters.
+   */
+  value?: string
+  /**
+   * Where the kubelet reads the value.
+   */
+  valueFrom?: SpecDefaultsPodEnvValueFrom
+}
+
+interface SpecDefaultsPodEnvFromSecretRef {
+  /**
+   * A Secret in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+   */
+  name: string
+  /**
+   * With `true` the pod also starts without it.
+   */
+  optional?: boolean
+}
+
+interface SpecDefaultsPodEnvFromConfigMapRef {
+  /**
+   * A ConfigMap in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+   */
+  name: string
+  /**
+   * With `true` the pod also starts without it.
+   */
+  optional?: boolean
+}
+
+interface SpecDefaultsPodEnvFrom {
+  /**
+   * Put before each name. At most 64 characters.
+   */
+  prefix?: string
+  /**
+   * A Secret whose keys become variables.
+   */
+  secretRef?: SpecDefaultsPodEnvFromSecretRef
+  /**
+   * A ConfigMap whose keys become variables.
+   */
+  configMapRef?: SpecDefaultsPodEnvFromConfigMapRef
+}
+
+interface SpecDefaultsPodVolumes {
+  /**
+   * The name by which `volumeMounts` refers to it. A name, such as `certificates`. At most 50 characters.
+   */
+  name: string
+  /**
+   * As in a volume of a pod.
+   */
+  configMap?: {
+    [k: string]: unknown
+  }
+  /**
+   * As in a volume of a pod.
+   */
+  secret?: {
+    [k: string]: unknown
+  }
+  /**
+   * As in a volume of a pod.
+   */
+  emptyDir?: {
+    [k: string]: unknown
+  }
+  /**
+   * As in a volume of a pod.
+   */
+  persistentVolumeClaim?: {
+    [k: string]: unknown
+  }
+  /**
+   * As in a volume of a pod.
+   */
+  ephemeral?: {
+    [k: string]: unknown
+  }
+}
+
+interface SpecDefaultsPodVolumeMounts {
+  /**
+   * One of `volumes`. A name, such as `certificates`. At most 50 characters.
+   */
+  name: string
+  /**
+   * Where it appears. It must lie outside of the node's folder. At most 512 characters.
+   */
+  mountPath: string
+  /**
+   * The file or folder of the volume. Default: all of it. At most 512 characters.
+   */
+  subPath?: string
+  /**
+   * Default: `false`.
+   */
+  readOnly?: boolean
+}
+
+interface SpecDefaultsPodEgress {
+  /**
+   * The destinations: `podSelector`, `namespaceSelector` or `ipBlock`, as in a NetworkPolicy. From 1 to 16 items.
+   *
+   * @minItems 1
+   * @maxItems 16
+   */
+  to: {
+    [k: string]: unknown
+  }[]
+  /**
+   * As in a NetworkPolicy. Default: all. From 1 to 16 items.
+   *
+   * @minItems 1
+   * @maxItems 16
+   */
+  ports?: {
+    [k: string]: unknown
+  }[]
+}
+
 interface SpecDefaultsPod {
   /**
    * Further labels. The operator's chart must allow their keys in `limits.podLabels`.
@@ -1657,6 +1880,50 @@ interface SpecDefaultsPod {
    * The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `limits.serviceAccounts`. Default: `default`. A name, such as `testnet-nodes`. At most 253 characters.
    */
   serviceAccountName?: string
+  /**
+   * The user of the pods. It replaces the default, in which `runAsUser`, `runAsGroup` and `fsGroup` are 65532; `{}` leaves them to the platform or the image. On one machine the nodes have Trellis' user.
+   */
+  securityContext?: SpecDefaultsPodSecurityContext
+  /**
+   * The credentials of registries, besides those of the operator's chart. One machine runs no images. At most 16 items.
+   *
+   * @maxItems 16
+   */
+  imagePullSecrets?: SpecDefaultsPodImagePullSecrets[]
+  /**
+   * When machines pull the images of a node and its processes. Default: `Always` for a name with a slash and no digest, if Trellis' own images come from a registry; otherwise the policy of the operator's chart. One machine runs no images.
+   */
+  imagePullPolicy?: 'Always' | 'IfNotPresent' | 'Never'
+  /**
+   * Variables from Secrets and ConfigMaps, for all commands of a node. On one machine the commands have the variables of `trellis up` instead. At most 64 items.
+   *
+   * @maxItems 64
+   */
+  env?: SpecDefaultsPodEnv[]
+  /**
+   * Whole Secrets and ConfigMaps as variables. One machine ignores them, as it does `env`. At most 16 items.
+   *
+   * @maxItems 16
+   */
+  envFrom?: SpecDefaultsPodEnvFrom[]
+  /**
+   * Further volumes, each with one of configMap, secret, emptyDir, persistentVolumeClaim, ephemeral. One machine ignores them. At most 16 items.
+   *
+   * @maxItems 16
+   */
+  volumes?: SpecDefaultsPodVolumes[]
+  /**
+   * Where the commands of a node find these volumes. On one machine they see the files of that machine. At most 16 items.
+   *
+   * @maxItems 16
+   */
+  volumeMounts?: SpecDefaultsPodVolumeMounts[]
+  /**
+   * What the pods may connect to besides their peers and DNS, such as another chain or a signer. One machine ignores it; `chaos.kernel` says what clients reach there. At most 16 items.
+   *
+   * @maxItems 16
+   */
+  egress?: SpecDefaultsPodEgress[]
 }
 
 interface SpecGroupsClientExecAlarms {

@@ -6,6 +6,7 @@ import { placeholdersOf } from '../../api/check/exec.ts'
 import { placeholdersIn } from '../../api/placeholders.ts'
 import { isReleased, presetAlone } from '../../api/protocols.ts'
 import { isService } from '../../api/roles.ts'
+import { SCRIPT_NAME } from '../../api/scripts.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import type { ProgramFinder } from '../../chaos/faults/fault-type.ts'
@@ -14,13 +15,13 @@ import { clients } from '../../clients/presets/index.ts'
 import { releaseOf } from '../../clients/presets/releases.ts'
 import { builtProgram } from '../../foundation/cache-folder.ts'
 import type { GoModule } from '../../foundation/go-tool.ts'
+import { withNode } from '../../foundation/node-command.ts'
 import { nodeProgram } from '../../local/program.ts'
 import type { ProvisionOptions } from '../../local/provision.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import { UsageError } from '../errors.ts'
 import { findInPath, isExecutable } from '../shell-line.ts'
 
-const SCRIPT = /\.([cm]?[jt]s|jar|p[ly]|rb|sh)$/
 /** These take the exact path of a script as their first argument. */
 const INTERPRETER = /^((ba|da|z)?sh|perl|python[\d.]*|ruby)$/
 
@@ -34,7 +35,7 @@ function whyNoProgram(path: string): string | undefined {
 /** Returns a script that a command names and that does not exist. Other relative paths may be those of files that it creates. */
 function missingScript([program = '', ...args]: readonly string[], file: string): string | undefined {
   const isScript = (word: string, index: number): boolean =>
-    isRelativeWord(word) && (SCRIPT.test(word) || (index === 0 && INTERPRETER.test(basename(program))))
+    isRelativeWord(word) && (SCRIPT_NAME.test(word) || (index === 0 && INTERPRETER.test(basename(program))))
   return args
     .filter(isScript)
     .map(word => absoluteWord(word, file))
@@ -162,7 +163,10 @@ export const programsOf = (
     program: nodeProgram(env, spec),
     clientCommand: ({ group, role, client }, command) => {
       const place = `${isService({ role }) ? role : 'group'} ${group}`
-      const [program = '', ...words] = command
+      const [first = '', ...args] = command
+      const path = first.includes('/') ? resolve(dirname(file), first) : undefined
+      const [program = '', ...words] =
+        path === undefined || existsSync(path) ? withNode([path ?? first, ...args], env) : command
       const script = missingScript(command, file)
       if (script)
         throw new UsageError(

@@ -137,7 +137,7 @@ export class RunningTestnet {
 
   /** JSON of a node's HTTP API, through the API server. */
   async node<T>(node: string, path: string, withinMs?: number): Promise<T> {
-    const pod = `${podName(this.name, node)}:8080`
+    const pod = `${podName(this.name, node)}:17402`
     return await ask<T>(`/api/v1/namespaces/${this.namespace}/pods/${pod}/proxy${path}`, withinMs)
   }
 

@@ -193,7 +193,7 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('s
       value: '$(TRELLIS_MINERS_1_RPC_URL)',
     })
     const { data } = (await cluster.get(resources.secrets, namespace, 'net-miners.env'))!
-    expect(atob(data!.TRELLIS_MINERS_1_RPC_URL!)).toBe('http://net-miners-1.net--nodes.lab.svc:8080')
+    expect(atob(data!.TRELLIS_MINERS_1_RPC_URL!)).toBe('http://net-miners-1.net--nodes.lab.svc:17402')
     expect(commands.secrets).toContain(atob(data!.TRELLIS_ACCOUNT_0_PRIVATE_KEY!))
     for (const secret of commands.secrets) expect(JSON.stringify(pod)).not.toContain(secret)
 

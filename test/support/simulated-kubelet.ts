@@ -9,7 +9,7 @@ import { Informer } from '../../operator/runtime/informer.ts'
 import { keyOf, objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'
 import { type ForkOf, SimulatedChain } from './simulated-chain.ts'
 
-const HTTP_PORT = 8080
+const HTTP_PORT = 17_402
 const LEASE_MS = 10_000
 const MAX_TRIES = 20
 

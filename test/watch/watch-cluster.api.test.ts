@@ -183,7 +183,7 @@ test.skipIf(missing !== undefined)('`trellis open` reads genesis, peers and node
   // The operator would poll the new address.
   await operator.stop()
   const ip = '192.0.2.3'
-  egress.routes.set(`${ip}:8080`, echo.port)
+  egress.routes.set(`${ip}:17402`, echo.port)
   await cluster.api.send({
     method: 'PATCH',
     path: `/api/v1/namespaces/${namespace}/pods/net-boot-0/status`,

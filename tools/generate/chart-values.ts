@@ -52,6 +52,7 @@ export const chartValuesSchema = z.strictObject({
   global: kubernetes,
   image,
   imagePullSecrets: pullSecrets,
+  architecture: z.string().regex(/^[a-z0-9]{0,63}$/),
   replicas: z.int().min(0).max(16),
   watch: z.strictObject({ namespaces: z.array(namespaceName).max(64).meta({ uniqueItems: true }) }),
   concurrency: config.concurrency.unwrap(),

@@ -8,6 +8,7 @@ import type { RunRecord } from '../../record.ts'
 import { historyOf, type RunHistory } from '../../verdict/history/history.ts'
 import { attackFiguresOf } from '../attack-figures.ts'
 import { fidelityDetails } from '../fidelity.ts'
+import { imageLines } from '../image-lines.ts'
 import { figureOf, resultWords } from '../outcome.ts'
 import { timeAxis } from './axes.ts'
 import { branchesOf } from './branches.ts'
@@ -76,6 +77,7 @@ function header(verdict: Verdict, lead: Finding | undefined, { record, ended }: 
         `, ${new Date(began).toISOString().replace('T', ' ').slice(0, 19)} UTC, ${span(ended - began)} in all. Fidelity ${fidelities[fidelity]}${fidelityDetails(verdict)}.`,
       ),
     ),
+    ...imageLines(verdict).map(line => textElement('p', { class: 'note' }, `${line}.`)),
   )
 }
 

@@ -50,7 +50,7 @@ spec:
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ . }}
       {{- end }}
-      nodeSelector: {{- toYaml (merge (dict "kubernetes.io/os" "linux") .Values.agent.nodeSelector) | nindent 8 }}
+      nodeSelector: {{- include "trellis.machines" (list . (merge (dict "kubernetes.io/os" "linux") .Values.agent.nodeSelector)) | nindent 8 }}
       {{- with .Values.agent.tolerations }}
       tolerations: {{- toYaml . | nindent 8 }}
       {{- end }}

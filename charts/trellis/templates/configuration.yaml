@@ -40,6 +40,10 @@
 {{- if .Values.agent.enabled }}
 {{- $_ := set $config.runner "agentPort" (int .Values.agent.port) }}
 {{- end }}
+{{- with .Values.architecture }}
+{{- $_ := set $nodes "architecture" . }}
+{{- $_ := set $config.runner "architecture" . }}
+{{- end }}
 {{- with .Values.runner.pod }}
 {{- $_ := set $config.runner "pod" . }}
 {{- end }}

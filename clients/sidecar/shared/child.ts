@@ -60,10 +60,10 @@ export class RemoteChild extends EventEmitter implements NodeChild {
     this.emit('spawn')
   }
 
-  failed(errno: number): void {
+  failed(errno: number, message?: string): void {
     const code = getSystemErrorName(-errno)
     this.exitCode = -errno
-    this.emit('error', Object.assign(new Error(`spawn ${this.#parts.program} ${code}`), { code }))
+    this.emit('error', Object.assign(new Error(message ?? `spawn ${this.#parts.program} ${code}`), { code }))
     this.#settle()
     this.closeStreams()
   }

@@ -26,7 +26,7 @@ initContainers:
 containers:
   - name: node
     image: cometbft/cometbft:v0.38.26
-    imagePullPolicy: IfNotPresent
+    imagePullPolicy: Always
     command:
       - /opt/trellis/loader
       - --library-path
@@ -53,18 +53,20 @@ containers:
             fieldPath: metadata.name
       - name: MALLOC_ARENA_MAX
         value: "2"
+      - name: HOME
+        value: /tmp
     ports:
       - name: p2p
-        containerPort: 4001
+        containerPort: 17400
         protocol: TCP
       - name: websocket
-        containerPort: 4002
+        containerPort: 17401
         protocol: TCP
       - name: http
-        containerPort: 8080
+        containerPort: 17402
         protocol: TCP
       - name: admin
-        containerPort: 8081
+        containerPort: 17403
         protocol: TCP
       - name: api
         containerPort: 26657

@@ -16,7 +16,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 9f451a1020f1c0e12b01f7198ad40da4
+    trellis.dev/intent: da63a7fc2e7711f4e19258cb7182f4ce
 spec:
   podSelector:
     matchLabels:
@@ -31,9 +31,9 @@ spec:
               trellis.dev/testnet: quickstart
       ports:
         - protocol: TCP
-          port: 4001
+          port: 17400
         - protocol: TCP
-          port: 4002
+          port: 17401
     - from:
         - namespaceSelector:
             matchLabels:
@@ -43,18 +43,18 @@ spec:
               app.kubernetes.io/name: trellis-operator
       ports:
         - protocol: TCP
-          port: 8080
+          port: 17402
         - protocol: TCP
-          port: 8081
+          port: 17403
     - from:
         - podSelector:
             matchLabels:
               app.kubernetes.io/name: trellis-runner
       ports:
         - protocol: TCP
-          port: 8080
+          port: 17402
         - protocol: TCP
-          port: 8081
+          port: 17403
   egress:
     - to:
         - podSelector:
@@ -62,9 +62,9 @@ spec:
               trellis.dev/testnet: quickstart
       ports:
         - protocol: TCP
-          port: 4001
+          port: 17400
         - protocol: TCP
-          port: 4002
+          port: 17401
     - ports:
         - protocol: UDP
           port: 53
@@ -93,7 +93,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: ca70235e11023a871a30e03d6306251b
+    trellis.dev/intent: 2f07feae14889bf7a2fcd934392c8098
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -101,15 +101,15 @@ spec:
     trellis.dev/testnet: quickstart
   ports:
     - name: p2p
-      port: 4001
+      port: 17400
       protocol: TCP
       targetPort: p2p
     - name: websocket
-      port: 4002
+      port: 17401
       protocol: TCP
       targetPort: websocket
     - name: http
-      port: 8080
+      port: 17402
       protocol: TCP
       targetPort: http
 ---
@@ -131,7 +131,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 831760101842d429f7c66d18dc0c4c81
+    trellis.dev/intent: ae3a5b0ef84514118cd714468569565c
 spec:
   type: ClusterIP
   selector:
@@ -139,15 +139,15 @@ spec:
     trellis.dev/role: bootstrap
   ports:
     - name: p2p
-      port: 4001
+      port: 17400
       protocol: TCP
       targetPort: p2p
     - name: websocket
-      port: 4002
+      port: 17401
       protocol: TCP
       targetPort: websocket
     - name: http
-      port: 8080
+      port: 17402
       protocol: TCP
       targetPort: http
 ---
@@ -243,9 +243,9 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: e67f4d531ce6102c412950dd18afcdc0
+    trellis.dev/intent: cd332abc085b57872617c4e30ca5d013
 data:
-  group.json: '{"name":"boot-0","group":"boot","role":"bootstrap","region":"east","dataDir":"/var/lib/trellis","logLevel":"info","listen":{"host":"0.0.0.0","p2p":4001,"http":8080,"admin":8081},"network":{"stack":"gossipsub","bootstrap":[],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}},"announce":"quickstart-boot-0.quickstart--nodes.lab.svc"}'
+  group.json: '{"name":"boot-0","group":"boot","role":"bootstrap","region":"east","dataDir":"/var/lib/trellis","logLevel":"info","listen":{"host":"0.0.0.0","p2p":17400,"http":17402,"admin":17403},"network":{"stack":"gossipsub","bootstrap":[],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}},"announce":"quickstart-boot-0.quickstart--nodes.lab.svc"}'
   quickstart-boot-0.json: "{}"
 ---
 apiVersion: v1
@@ -287,8 +287,8 @@ metadata:
     trellis.dev/group: boot
     trellis.dev/role: bootstrap
   annotations:
-    trellis.dev/template: 2a8608c26c5c2acc59c7939abad6da1c
-    trellis.dev/intent: 0db73fa92ce910bf85c1930b9ac92954
+    trellis.dev/template: 8829045b760032964a446ac4f3a79d71
+    trellis.dev/intent: 331bb63303798e4617e3567c397cf3f4
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -327,12 +327,12 @@ spec:
       terminationGracePeriodSeconds: 15
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -363,16 +363,16 @@ spec:
                   fieldPath: metadata.name
           ports:
             - name: p2p
-              containerPort: 4001
+              containerPort: 17400
               protocol: TCP
             - name: websocket
-              containerPort: 4002
+              containerPort: 17401
               protocol: TCP
             - name: http
-              containerPort: 8080
+              containerPort: 17402
               protocol: TCP
             - name: admin
-              containerPort: 8081
+              containerPort: 17403
               protocol: TCP
           volumeMounts:
             - name: testnet
@@ -465,9 +465,9 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 4a7b514a7bb733a1641b7e4645f090fc
+    trellis.dev/intent: 70728cb0319c979313244b475b6a865c
 data:
-  group.json: '{"group":"miner","role":"miner","dataDir":"/var/lib/trellis","logLevel":"info","listen":{"host":"0.0.0.0","p2p":4001,"http":8080,"admin":8081},"network":{"stack":"gossipsub","bootstrap":[{"name":"boot-0","peerId":"12D3KooWSw6cRbC9GMPgnpzfFPZqZGnBdq1CXUYvoCrvAXNwNzEA","addresses":["/dns/quickstart-boot-0.quickstart--nodes.lab.svc/tcp/4001/p2p/12D3KooWSw6cRbC9GMPgnpzfFPZqZGnBdq1CXUYvoCrvAXNwNzEA"]}],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}}}'
+  group.json: '{"group":"miner","role":"miner","dataDir":"/var/lib/trellis","logLevel":"info","listen":{"host":"0.0.0.0","p2p":17400,"http":17402,"admin":17403},"network":{"stack":"gossipsub","bootstrap":[{"name":"boot-0","peerId":"12D3KooWSw6cRbC9GMPgnpzfFPZqZGnBdq1CXUYvoCrvAXNwNzEA","addresses":["/dns/quickstart-boot-0.quickstart--nodes.lab.svc/tcp/17400/p2p/12D3KooWSw6cRbC9GMPgnpzfFPZqZGnBdq1CXUYvoCrvAXNwNzEA"]}],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}}}'
   quickstart-miner-0.json: '{"name":"miner-0","region":"east","announce":"quickstart-miner-0.quickstart--nodes.lab.svc"}'
   quickstart-miner-1.json: '{"name":"miner-1","region":"west","announce":"quickstart-miner-1.quickstart--nodes.lab.svc"}'
   quickstart-miner-2.json: '{"name":"miner-2","region":"east","announce":"quickstart-miner-2.quickstart--nodes.lab.svc"}'
@@ -519,8 +519,8 @@ metadata:
     trellis.dev/group: miner
     trellis.dev/role: miner
   annotations:
-    trellis.dev/template: 4fe4b014919e06176463d508e826a42b
-    trellis.dev/intent: 22fb0f080b8dd73925db7b4de2bf5997
+    trellis.dev/template: 9abb7d6e481bc0de6f376b758dec8736
+    trellis.dev/intent: defef1ffc569fe9c19298a1102ca6764
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -559,12 +559,12 @@ spec:
       terminationGracePeriodSeconds: 15
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -595,16 +595,16 @@ spec:
                   fieldPath: metadata.name
           ports:
             - name: p2p
-              containerPort: 4001
+              containerPort: 17400
               protocol: TCP
             - name: websocket
-              containerPort: 4002
+              containerPort: 17401
               protocol: TCP
             - name: http
-              containerPort: 8080
+              containerPort: 17402
               protocol: TCP
             - name: admin
-              containerPort: 8081
+              containerPort: 17403
               protocol: TCP
           volumeMounts:
             - name: testnet
@@ -697,9 +697,9 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: c38e25e1d22e4a4b92f4a68342ec96c0
+    trellis.dev/intent: 4458ce6bc6e711bfafe08f0bf36ae993
 data:
-  group.json: '{"name":"load-0","group":"load","role":"load","region":"west","dataDir":"/var/lib/trellis","logLevel":"info","listen":{"host":"0.0.0.0","p2p":4001,"http":8080,"admin":8081},"network":{"stack":"gossipsub","bootstrap":[{"name":"boot-0","peerId":"12D3KooWSw6cRbC9GMPgnpzfFPZqZGnBdq1CXUYvoCrvAXNwNzEA","addresses":["/dns/quickstart-boot-0.quickstart--nodes.lab.svc/tcp/4001/p2p/12D3KooWSw6cRbC9GMPgnpzfFPZqZGnBdq1CXUYvoCrvAXNwNzEA"]}],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}},"announce":"quickstart-load-0.quickstart--nodes.lab.svc","load":{"rate":20,"payloadBytes":128}}'
+  group.json: '{"name":"load-0","group":"load","role":"load","region":"west","dataDir":"/var/lib/trellis","logLevel":"info","listen":{"host":"0.0.0.0","p2p":17400,"http":17402,"admin":17403},"network":{"stack":"gossipsub","bootstrap":[{"name":"boot-0","peerId":"12D3KooWSw6cRbC9GMPgnpzfFPZqZGnBdq1CXUYvoCrvAXNwNzEA","addresses":["/dns/quickstart-boot-0.quickstart--nodes.lab.svc/tcp/17400/p2p/12D3KooWSw6cRbC9GMPgnpzfFPZqZGnBdq1CXUYvoCrvAXNwNzEA"]}],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}},"announce":"quickstart-load-0.quickstart--nodes.lab.svc","load":{"rate":20,"payloadBytes":128}}'
   quickstart-load-0.json: "{}"
 ---
 apiVersion: v1
@@ -741,8 +741,8 @@ metadata:
     trellis.dev/group: load
     trellis.dev/role: load
   annotations:
-    trellis.dev/template: a23499e03dcf70a249ec9d827739f05e
-    trellis.dev/intent: dc42f9928fa3f189fc225a788efae03d
+    trellis.dev/template: 041240b734fb954d0582687a4214f2ae
+    trellis.dev/intent: e1a0e2831d051872f3f37c53c59e68c8
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -781,12 +781,12 @@ spec:
       terminationGracePeriodSeconds: 15
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -817,16 +817,16 @@ spec:
                   fieldPath: metadata.name
           ports:
             - name: p2p
-              containerPort: 4001
+              containerPort: 17400
               protocol: TCP
             - name: websocket
-              containerPort: 4002
+              containerPort: 17401
               protocol: TCP
             - name: http
-              containerPort: 8080
+              containerPort: 17402
               protocol: TCP
             - name: admin
-              containerPort: 8081
+              containerPort: 17403
               protocol: TCP
           volumeMounts:
             - name: testnet

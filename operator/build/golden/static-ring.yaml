@@ -16,7 +16,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: ac29e8711921bb38fea7907e5e90c660
+    trellis.dev/intent: fedb6a6bc041d5a02a9f394f5e3f69da
 spec:
   podSelector:
     matchLabels:
@@ -31,9 +31,9 @@ spec:
               trellis.dev/testnet: static-ring
       ports:
         - protocol: TCP
-          port: 4001
+          port: 17400
         - protocol: TCP
-          port: 4002
+          port: 17401
     - from:
         - namespaceSelector:
             matchLabels:
@@ -43,18 +43,18 @@ spec:
               app.kubernetes.io/name: trellis-operator
       ports:
         - protocol: TCP
-          port: 8080
+          port: 17402
         - protocol: TCP
-          port: 8081
+          port: 17403
     - from:
         - podSelector:
             matchLabels:
               app.kubernetes.io/name: trellis-runner
       ports:
         - protocol: TCP
-          port: 8080
+          port: 17402
         - protocol: TCP
-          port: 8081
+          port: 17403
   egress:
     - to:
         - podSelector:
@@ -62,9 +62,9 @@ spec:
               trellis.dev/testnet: static-ring
       ports:
         - protocol: TCP
-          port: 4001
+          port: 17400
         - protocol: TCP
-          port: 4002
+          port: 17401
     - ports:
         - protocol: UDP
           port: 53
@@ -93,7 +93,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: b642466766415ffb022043719ceaa046
+    trellis.dev/intent: 25866513e66822caff813992fca71bda
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -101,15 +101,15 @@ spec:
     trellis.dev/testnet: static-ring
   ports:
     - name: p2p
-      port: 4001
+      port: 17400
       protocol: TCP
       targetPort: p2p
     - name: websocket
-      port: 4002
+      port: 17401
       protocol: TCP
       targetPort: websocket
     - name: http
-      port: 8080
+      port: 17402
       protocol: TCP
       targetPort: http
 ---
@@ -205,17 +205,17 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: b3cc7890120f82ac50262e0cb79fb097
+    trellis.dev/intent: 6132bd8065e8ae99751d2b0a70a01473
 data:
-  group.json: '{"group":"miner","role":"miner","region":"default","dataDir":"/var/lib/trellis","logLevel":"info","listen":{"host":"0.0.0.0","p2p":4001,"http":8080,"admin":8081},"network":{"stack":"gossipsub","bootstrap":[],"discovery":{"dht":false,"exchange":false},"limits":{"outbound":0,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}}}'
-  static-ring-miner-0.json: '{"name":"miner-0","network":{"static":[{"name":"miner-1","peerId":"12D3KooWG4G6e1N4ktPcakR4CbmGQA4gDeRE6PTDicJCKTGvQrZs","addresses":["/dns/static-ring-miner-1.static-ring--nodes.lab.svc/tcp/4001/p2p/12D3KooWG4G6e1N4ktPcakR4CbmGQA4gDeRE6PTDicJCKTGvQrZs"]},{"name":"miner-7","peerId":"12D3KooWQfbWxymR1BHqPcfhGpb8ezoJY1G4pmQEAo5dTbnGfPHT","addresses":["/dns/static-ring-miner-7.static-ring--nodes.lab.svc/tcp/4001/p2p/12D3KooWQfbWxymR1BHqPcfhGpb8ezoJY1G4pmQEAo5dTbnGfPHT"]}]},"announce":"static-ring-miner-0.static-ring--nodes.lab.svc"}'
-  static-ring-miner-1.json: '{"name":"miner-1","network":{"static":[{"name":"miner-0","peerId":"12D3KooWLNA9h5t1VbdA9v4SYzZPYiF6Q7KU9xkGfyy3vbZct5Ct","addresses":["/dns/static-ring-miner-0.static-ring--nodes.lab.svc/tcp/4001/p2p/12D3KooWLNA9h5t1VbdA9v4SYzZPYiF6Q7KU9xkGfyy3vbZct5Ct"]},{"name":"miner-2","peerId":"12D3KooWHFsWPCC2srTwxjqPKfbTdWpLxQoY2pyeZLg66KA4MW6j","addresses":["/dns/static-ring-miner-2.static-ring--nodes.lab.svc/tcp/4001/p2p/12D3KooWHFsWPCC2srTwxjqPKfbTdWpLxQoY2pyeZLg66KA4MW6j"]}]},"announce":"static-ring-miner-1.static-ring--nodes.lab.svc"}'
-  static-ring-miner-2.json: '{"name":"miner-2","network":{"static":[{"name":"miner-1","peerId":"12D3KooWG4G6e1N4ktPcakR4CbmGQA4gDeRE6PTDicJCKTGvQrZs","addresses":["/dns/static-ring-miner-1.static-ring--nodes.lab.svc/tcp/4001/p2p/12D3KooWG4G6e1N4ktPcakR4CbmGQA4gDeRE6PTDicJCKTGvQrZs"]},{"name":"miner-3","peerId":"12D3KooWN38xKk3TVLqPYWeAv3LyE4SPNe8J1S3CPZjhvaBhd3Q1","addresses":["/dns/static-ring-miner-3.static-ring--nodes.lab.svc/tcp/4001/p2p/12D3KooWN38xKk3TVLqPYWeAv3LyE4SPNe8J1S3CPZjhvaBhd3Q1"]}]},"announce":"static-ring-miner-2.static-ring--nodes.lab.svc"}'
-  static-ring-miner-3.json: '{"name":"miner-3","network":{"static":[{"name":"miner-2","peerId":"12D3KooWHFsWPCC2srTwxjqPKfbTdWpLxQoY2pyeZLg66KA4MW6j","addresses":["/dns/static-ring-miner-2.static-ring--nodes.lab.svc/tcp/4001/p2p/12D3KooWHFsWPCC2srTwxjqPKfbTdWpLxQoY2pyeZLg66KA4MW6j"]},{"name":"miner-4","peerId":"12D3KooWG2gywnhUrn8HQbY12S8asCyVdPh9U1zdU2gTi29HYmNS","addresses":["/dns/static-ring-miner-4.static-ring--nodes.lab.svc/tcp/4001/p2p/12D3KooWG2gywnhUrn8HQbY12S8asCyVdPh9U1zdU2gTi29HYmNS"]}]},"announce":"static-ring-miner-3.static-ring--nodes.lab.svc"}'
-  static-ring-miner-4.json: '{"name":"miner-4","network":{"static":[{"name":"miner-3","peerId":"12D3KooWN38xKk3TVLqPYWeAv3LyE4SPNe8J1S3CPZjhvaBhd3Q1","addresses":["/dns/static-ring-miner-3.static-ring--nodes.lab.svc/tcp/4001/p2p/12D3KooWN38xKk3TVLqPYWeAv3LyE4SPNe8J1S3CPZjhvaBhd3Q1"]},{"name":"miner-5","peerId":"12D3KooWPTRKcbdm8JnoTET7KQVJpQsL7VnUfTRP6pmpCPmvzvwc","addresses":["/dns/static-ring-miner-5.static-ring--nodes.lab.svc/tcp/4001/p2p/12D3KooWPTRKcbdm8JnoTET7KQVJpQsL7VnUfTRP6pmpCPmvzvwc"]}]},"announce":"static-ring-miner-4.static-ring--nodes.lab.svc"}'
-  static-ring-miner-5.json: '{"name":"miner-5","network":{"static":[{"name":"miner-4","peerId":"12D3KooWG2gywnhUrn8HQbY12S8asCyVdPh9U1zdU2gTi29HYmNS","addresses":["/dns/static-ring-miner-4.static-ring--nodes.lab.svc/tcp/4001/p2p/12D3KooWG2gywnhUrn8HQbY12S8asCyVdPh9U1zdU2gTi29HYmNS"]},{"name":"miner-6","peerId":"12D3KooWLABPDhTXa4HnaJSuVKnwFY2ayEgprm4YNhFHrH4g2U8H","addresses":["/dns/static-ring-miner-6.static-ring--nodes.lab.svc/tcp/4001/p2p/12D3KooWLABPDhTXa4HnaJSuVKnwFY2ayEgprm4YNhFHrH4g2U8H"]}]},"announce":"static-ring-miner-5.static-ring--nodes.lab.svc"}'
-  static-ring-miner-6.json: '{"name":"miner-6","network":{"static":[{"name":"miner-5","peerId":"12D3KooWPTRKcbdm8JnoTET7KQVJpQsL7VnUfTRP6pmpCPmvzvwc","addresses":["/dns/static-ring-miner-5.static-ring--nodes.lab.svc/tcp/4001/p2p/12D3KooWPTRKcbdm8JnoTET7KQVJpQsL7VnUfTRP6pmpCPmvzvwc"]},{"name":"miner-7","peerId":"12D3KooWQfbWxymR1BHqPcfhGpb8ezoJY1G4pmQEAo5dTbnGfPHT","addresses":["/dns/static-ring-miner-7.static-ring--nodes.lab.svc/tcp/4001/p2p/12D3KooWQfbWxymR1BHqPcfhGpb8ezoJY1G4pmQEAo5dTbnGfPHT"]}]},"announce":"static-ring-miner-6.static-ring--nodes.lab.svc"}'
-  static-ring-miner-7.json: '{"name":"miner-7","network":{"static":[{"name":"miner-0","peerId":"12D3KooWLNA9h5t1VbdA9v4SYzZPYiF6Q7KU9xkGfyy3vbZct5Ct","addresses":["/dns/static-ring-miner-0.static-ring--nodes.lab.svc/tcp/4001/p2p/12D3KooWLNA9h5t1VbdA9v4SYzZPYiF6Q7KU9xkGfyy3vbZct5Ct"]},{"name":"miner-6","peerId":"12D3KooWLABPDhTXa4HnaJSuVKnwFY2ayEgprm4YNhFHrH4g2U8H","addresses":["/dns/static-ring-miner-6.static-ring--nodes.lab.svc/tcp/4001/p2p/12D3KooWLABPDhTXa4HnaJSuVKnwFY2ayEgprm4YNhFHrH4g2U8H"]}]},"announce":"static-ring-miner-7.static-ring--nodes.lab.svc"}'
+  group.json: '{"group":"miner","role":"miner","region":"default","dataDir":"/var/lib/trellis","logLevel":"info","listen":{"host":"0.0.0.0","p2p":17400,"http":17402,"admin":17403},"network":{"stack":"gossipsub","bootstrap":[],"discovery":{"dht":false,"exchange":false},"limits":{"outbound":0,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}}}'
+  static-ring-miner-0.json: '{"name":"miner-0","network":{"static":[{"name":"miner-1","peerId":"12D3KooWG4G6e1N4ktPcakR4CbmGQA4gDeRE6PTDicJCKTGvQrZs","addresses":["/dns/static-ring-miner-1.static-ring--nodes.lab.svc/tcp/17400/p2p/12D3KooWG4G6e1N4ktPcakR4CbmGQA4gDeRE6PTDicJCKTGvQrZs"]},{"name":"miner-7","peerId":"12D3KooWQfbWxymR1BHqPcfhGpb8ezoJY1G4pmQEAo5dTbnGfPHT","addresses":["/dns/static-ring-miner-7.static-ring--nodes.lab.svc/tcp/17400/p2p/12D3KooWQfbWxymR1BHqPcfhGpb8ezoJY1G4pmQEAo5dTbnGfPHT"]}]},"announce":"static-ring-miner-0.static-ring--nodes.lab.svc"}'
+  static-ring-miner-1.json: '{"name":"miner-1","network":{"static":[{"name":"miner-0","peerId":"12D3KooWLNA9h5t1VbdA9v4SYzZPYiF6Q7KU9xkGfyy3vbZct5Ct","addresses":["/dns/static-ring-miner-0.static-ring--nodes.lab.svc/tcp/17400/p2p/12D3KooWLNA9h5t1VbdA9v4SYzZPYiF6Q7KU9xkGfyy3vbZct5Ct"]},{"name":"miner-2","peerId":"12D3KooWHFsWPCC2srTwxjqPKfbTdWpLxQoY2pyeZLg66KA4MW6j","addresses":["/dns/static-ring-miner-2.static-ring--nodes.lab.svc/tcp/17400/p2p/12D3KooWHFsWPCC2srTwxjqPKfbTdWpLxQoY2pyeZLg66KA4MW6j"]}]},"announce":"static-ring-miner-1.static-ring--nodes.lab.svc"}'
+  static-ring-miner-2.json: '{"name":"miner-2","network":{"static":[{"name":"miner-1","peerId":"12D3KooWG4G6e1N4ktPcakR4CbmGQA4gDeRE6PTDicJCKTGvQrZs","addresses":["/dns/static-ring-miner-1.static-ring--nodes.lab.svc/tcp/17400/p2p/12D3KooWG4G6e1N4ktPcakR4CbmGQA4gDeRE6PTDicJCKTGvQrZs"]},{"name":"miner-3","peerId":"12D3KooWN38xKk3TVLqPYWeAv3LyE4SPNe8J1S3CPZjhvaBhd3Q1","addresses":["/dns/static-ring-miner-3.static-ring--nodes.lab.svc/tcp/17400/p2p/12D3KooWN38xKk3TVLqPYWeAv3LyE4SPNe8J1S3CPZjhvaBhd3Q1"]}]},"announce":"static-ring-miner-2.static-ring--nodes.lab.svc"}'
+  static-ring-miner-3.json: '{"name":"miner-3","network":{"static":[{"name":"miner-2","peerId":"12D3KooWHFsWPCC2srTwxjqPKfbTdWpLxQoY2pyeZLg66KA4MW6j","addresses":["/dns/static-ring-miner-2.static-ring--nodes.lab.svc/tcp/17400/p2p/12D3KooWHFsWPCC2srTwxjqPKfbTdWpLxQoY2pyeZLg66KA4MW6j"]},{"name":"miner-4","peerId":"12D3KooWG2gywnhUrn8HQbY12S8asCyVdPh9U1zdU2gTi29HYmNS","addresses":["/dns/static-ring-miner-4.static-ring--nodes.lab.svc/tcp/17400/p2p/12D3KooWG2gywnhUrn8HQbY12S8asCyVdPh9U1zdU2gTi29HYmNS"]}]},"announce":"static-ring-miner-3.static-ring--nodes.lab.svc"}'
+  static-ring-miner-4.json: '{"name":"miner-4","network":{"static":[{"name":"miner-3","peerId":"12D3KooWN38xKk3TVLqPYWeAv3LyE4SPNe8J1S3CPZjhvaBhd3Q1","addresses":["/dns/static-ring-miner-3.static-ring--nodes.lab.svc/tcp/17400/p2p/12D3KooWN38xKk3TVLqPYWeAv3LyE4SPNe8J1S3CPZjhvaBhd3Q1"]},{"name":"miner-5","peerId":"12D3KooWPTRKcbdm8JnoTET7KQVJpQsL7VnUfTRP6pmpCPmvzvwc","addresses":["/dns/static-ring-miner-5.static-ring--nodes.lab.svc/tcp/17400/p2p/12D3KooWPTRKcbdm8JnoTET7KQVJpQsL7VnUfTRP6pmpCPmvzvwc"]}]},"announce":"static-ring-miner-4.static-ring--nodes.lab.svc"}'
+  static-ring-miner-5.json: '{"name":"miner-5","network":{"static":[{"name":"miner-4","peerId":"12D3KooWG2gywnhUrn8HQbY12S8asCyVdPh9U1zdU2gTi29HYmNS","addresses":["/dns/static-ring-miner-4.static-ring--nodes.lab.svc/tcp/17400/p2p/12D3KooWG2gywnhUrn8HQbY12S8asCyVdPh9U1zdU2gTi29HYmNS"]},{"name":"miner-6","peerId":"12D3KooWLABPDhTXa4HnaJSuVKnwFY2ayEgprm4YNhFHrH4g2U8H","addresses":["/dns/static-ring-miner-6.static-ring--nodes.lab.svc/tcp/17400/p2p/12D3KooWLABPDhTXa4HnaJSuVKnwFY2ayEgprm4YNhFHrH4g2U8H"]}]},"announce":"static-ring-miner-5.static-ring--nodes.lab.svc"}'
+  static-ring-miner-6.json: '{"name":"miner-6","network":{"static":[{"name":"miner-5","peerId":"12D3KooWPTRKcbdm8JnoTET7KQVJpQsL7VnUfTRP6pmpCPmvzvwc","addresses":["/dns/static-ring-miner-5.static-ring--nodes.lab.svc/tcp/17400/p2p/12D3KooWPTRKcbdm8JnoTET7KQVJpQsL7VnUfTRP6pmpCPmvzvwc"]},{"name":"miner-7","peerId":"12D3KooWQfbWxymR1BHqPcfhGpb8ezoJY1G4pmQEAo5dTbnGfPHT","addresses":["/dns/static-ring-miner-7.static-ring--nodes.lab.svc/tcp/17400/p2p/12D3KooWQfbWxymR1BHqPcfhGpb8ezoJY1G4pmQEAo5dTbnGfPHT"]}]},"announce":"static-ring-miner-6.static-ring--nodes.lab.svc"}'
+  static-ring-miner-7.json: '{"name":"miner-7","network":{"static":[{"name":"miner-0","peerId":"12D3KooWLNA9h5t1VbdA9v4SYzZPYiF6Q7KU9xkGfyy3vbZct5Ct","addresses":["/dns/static-ring-miner-0.static-ring--nodes.lab.svc/tcp/17400/p2p/12D3KooWLNA9h5t1VbdA9v4SYzZPYiF6Q7KU9xkGfyy3vbZct5Ct"]},{"name":"miner-6","peerId":"12D3KooWLABPDhTXa4HnaJSuVKnwFY2ayEgprm4YNhFHrH4g2U8H","addresses":["/dns/static-ring-miner-6.static-ring--nodes.lab.svc/tcp/17400/p2p/12D3KooWLABPDhTXa4HnaJSuVKnwFY2ayEgprm4YNhFHrH4g2U8H"]}]},"announce":"static-ring-miner-7.static-ring--nodes.lab.svc"}'
 ---
 apiVersion: v1
 kind: Secret
@@ -263,8 +263,8 @@ metadata:
     trellis.dev/group: miner
     trellis.dev/role: miner
   annotations:
-    trellis.dev/template: 6c496e55cec4de79082f7db3051db7a3
-    trellis.dev/intent: b0e80d0576a000d9a1501f0750c83e98
+    trellis.dev/template: 175e7af8033e2bc689fe535e848750c5
+    trellis.dev/intent: cdbcc069438cace8fd76626f8fa1299b
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -303,12 +303,12 @@ spec:
       terminationGracePeriodSeconds: 15
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -339,16 +339,16 @@ spec:
                   fieldPath: metadata.name
           ports:
             - name: p2p
-              containerPort: 4001
+              containerPort: 17400
               protocol: TCP
             - name: websocket
-              containerPort: 4002
+              containerPort: 17401
               protocol: TCP
             - name: http
-              containerPort: 8080
+              containerPort: 17402
               protocol: TCP
             - name: admin
-              containerPort: 8081
+              containerPort: 17403
               protocol: TCP
           volumeMounts:
             - name: testnet

@@ -16,7 +16,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: fa6143866dc75df18a7585085afa8626
+    trellis.dev/intent: fe4f2832d6382be5e19188fc4e755be9
 spec:
   podSelector:
     matchLabels:
@@ -31,9 +31,9 @@ spec:
               trellis.dev/testnet: three-regions
       ports:
         - protocol: TCP
-          port: 4001
+          port: 17400
         - protocol: TCP
-          port: 4002
+          port: 17401
     - from:
         - namespaceSelector:
             matchLabels:
@@ -43,18 +43,18 @@ spec:
               app.kubernetes.io/name: trellis-operator
       ports:
         - protocol: TCP
-          port: 8080
+          port: 17402
         - protocol: TCP
-          port: 8081
+          port: 17403
     - from:
         - podSelector:
             matchLabels:
               app.kubernetes.io/name: trellis-runner
       ports:
         - protocol: TCP
-          port: 8080
+          port: 17402
         - protocol: TCP
-          port: 8081
+          port: 17403
   egress:
     - to:
         - podSelector:
@@ -62,9 +62,9 @@ spec:
               trellis.dev/testnet: three-regions
       ports:
         - protocol: TCP
-          port: 4001
+          port: 17400
         - protocol: TCP
-          port: 4002
+          port: 17401
     - ports:
         - protocol: UDP
           port: 53
@@ -93,7 +93,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: d37b40dd86fb87c69d5aaa4ebbff1729
+    trellis.dev/intent: 99c950f46dd71ba13eb66cbb8e3fd6bb
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -101,15 +101,15 @@ spec:
     trellis.dev/testnet: three-regions
   ports:
     - name: p2p
-      port: 4001
+      port: 17400
       protocol: TCP
       targetPort: p2p
     - name: websocket
-      port: 4002
+      port: 17401
       protocol: TCP
       targetPort: websocket
     - name: http
-      port: 8080
+      port: 17402
       protocol: TCP
       targetPort: http
 ---
@@ -131,7 +131,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 70cf63ce7c2856cc2d16839f096170f4
+    trellis.dev/intent: b18a94f3714f960cf511f1c1a42de991
 spec:
   type: ClusterIP
   selector:
@@ -139,15 +139,15 @@ spec:
     trellis.dev/role: bootstrap
   ports:
     - name: p2p
-      port: 4001
+      port: 17400
       protocol: TCP
       targetPort: p2p
     - name: websocket
-      port: 4002
+      port: 17401
       protocol: TCP
       targetPort: websocket
     - name: http
-      port: 8080
+      port: 17402
       protocol: TCP
       targetPort: http
 ---
@@ -243,12 +243,12 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 56c00b1fac3c2f152152fdca764d3fc4
+    trellis.dev/intent: b3b1a0ce6103499bdd019149c0f0dfff
 data:
-  group.json: '{"group":"boot","role":"bootstrap","dataDir":"/var/lib/trellis","logLevel":"warn","listen":{"host":"0.0.0.0","p2p":4001,"http":8080,"admin":8081},"network":{"stack":"gossipsub","static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}}}'
-  three-regions-boot-0.json: '{"name":"boot-0","region":"frankfurt","network":{"bootstrap":[{"name":"boot-1","peerId":"12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY","addresses":["/dns/three-regions-boot-1.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY"]},{"name":"boot-2","peerId":"12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7","addresses":["/dns/three-regions-boot-2.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7"]}]},"announce":"three-regions-boot-0.three-regions--nodes.lab.svc"}'
-  three-regions-boot-1.json: '{"name":"boot-1","region":"virginia","network":{"bootstrap":[{"name":"boot-0","peerId":"12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3","addresses":["/dns/three-regions-boot-0.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3"]},{"name":"boot-2","peerId":"12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7","addresses":["/dns/three-regions-boot-2.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7"]}]},"announce":"three-regions-boot-1.three-regions--nodes.lab.svc"}'
-  three-regions-boot-2.json: '{"name":"boot-2","region":"reykjavik","network":{"bootstrap":[{"name":"boot-0","peerId":"12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3","addresses":["/dns/three-regions-boot-0.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3"]},{"name":"boot-1","peerId":"12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY","addresses":["/dns/three-regions-boot-1.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY"]}]},"announce":"three-regions-boot-2.three-regions--nodes.lab.svc"}'
+  group.json: '{"group":"boot","role":"bootstrap","dataDir":"/var/lib/trellis","logLevel":"warn","listen":{"host":"0.0.0.0","p2p":17400,"http":17402,"admin":17403},"network":{"stack":"gossipsub","static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}}}'
+  three-regions-boot-0.json: '{"name":"boot-0","region":"frankfurt","network":{"bootstrap":[{"name":"boot-1","peerId":"12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY","addresses":["/dns/three-regions-boot-1.three-regions--nodes.lab.svc/tcp/17400/p2p/12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY"]},{"name":"boot-2","peerId":"12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7","addresses":["/dns/three-regions-boot-2.three-regions--nodes.lab.svc/tcp/17400/p2p/12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7"]}]},"announce":"three-regions-boot-0.three-regions--nodes.lab.svc"}'
+  three-regions-boot-1.json: '{"name":"boot-1","region":"virginia","network":{"bootstrap":[{"name":"boot-0","peerId":"12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3","addresses":["/dns/three-regions-boot-0.three-regions--nodes.lab.svc/tcp/17400/p2p/12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3"]},{"name":"boot-2","peerId":"12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7","addresses":["/dns/three-regions-boot-2.three-regions--nodes.lab.svc/tcp/17400/p2p/12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7"]}]},"announce":"three-regions-boot-1.three-regions--nodes.lab.svc"}'
+  three-regions-boot-2.json: '{"name":"boot-2","region":"reykjavik","network":{"bootstrap":[{"name":"boot-0","peerId":"12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3","addresses":["/dns/three-regions-boot-0.three-regions--nodes.lab.svc/tcp/17400/p2p/12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3"]},{"name":"boot-1","peerId":"12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY","addresses":["/dns/three-regions-boot-1.three-regions--nodes.lab.svc/tcp/17400/p2p/12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY"]}]},"announce":"three-regions-boot-2.three-regions--nodes.lab.svc"}'
 ---
 apiVersion: v1
 kind: Secret
@@ -291,8 +291,8 @@ metadata:
     trellis.dev/group: boot
     trellis.dev/role: bootstrap
   annotations:
-    trellis.dev/template: 6414cc7b4397ff6d6d57f0529e83f325
-    trellis.dev/intent: b08fd0fd8b7c5a8a105b1fc2f0758f94
+    trellis.dev/template: f95cd12480249f207b16af76f92cb579
+    trellis.dev/intent: 9f6bbde9e08597bc85be027250abb58f
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -331,12 +331,12 @@ spec:
       terminationGracePeriodSeconds: 15
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -367,16 +367,16 @@ spec:
                   fieldPath: metadata.name
           ports:
             - name: p2p
-              containerPort: 4001
+              containerPort: 17400
               protocol: TCP
             - name: websocket
-              containerPort: 4002
+              containerPort: 17401
               protocol: TCP
             - name: http
-              containerPort: 8080
+              containerPort: 17402
               protocol: TCP
             - name: admin
-              containerPort: 8081
+              containerPort: 17403
               protocol: TCP
           volumeMounts:
             - name: testnet
@@ -469,9 +469,9 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 6799a97c6e9c218c440ffa503cc52db3
+    trellis.dev/intent: 5c281cf06aa8c80c409c1e9fc8fa3d02
 data:
-  group.json: '{"group":"frankfurt","role":"miner","region":"frankfurt","dataDir":"/var/lib/trellis","logLevel":"warn","listen":{"host":"0.0.0.0","p2p":4001,"http":8080,"admin":8081},"network":{"stack":"gossipsub","bootstrap":[{"name":"boot-0","peerId":"12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3","addresses":["/dns/three-regions-boot-0.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3"]},{"name":"boot-1","peerId":"12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY","addresses":["/dns/three-regions-boot-1.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY"]},{"name":"boot-2","peerId":"12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7","addresses":["/dns/three-regions-boot-2.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7"]}],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}}}'
+  group.json: '{"group":"frankfurt","role":"miner","region":"frankfurt","dataDir":"/var/lib/trellis","logLevel":"warn","listen":{"host":"0.0.0.0","p2p":17400,"http":17402,"admin":17403},"network":{"stack":"gossipsub","bootstrap":[{"name":"boot-0","peerId":"12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3","addresses":["/dns/three-regions-boot-0.three-regions--nodes.lab.svc/tcp/17400/p2p/12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3"]},{"name":"boot-1","peerId":"12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY","addresses":["/dns/three-regions-boot-1.three-regions--nodes.lab.svc/tcp/17400/p2p/12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY"]},{"name":"boot-2","peerId":"12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7","addresses":["/dns/three-regions-boot-2.three-regions--nodes.lab.svc/tcp/17400/p2p/12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7"]}],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}}}'
   three-regions-frankfurt-0.json: '{"name":"frankfurt-0","announce":"three-regions-frankfurt-0.three-regions--nodes.lab.svc"}'
   three-regions-frankfurt-1.json: '{"name":"frankfurt-1","announce":"three-regions-frankfurt-1.three-regions--nodes.lab.svc"}'
   three-regions-frankfurt-2.json: '{"name":"frankfurt-2","announce":"three-regions-frankfurt-2.three-regions--nodes.lab.svc"}'
@@ -517,8 +517,8 @@ metadata:
     trellis.dev/group: frankfurt
     trellis.dev/role: miner
   annotations:
-    trellis.dev/template: 26bbf1d2de438c67888fe4e1de88175a
-    trellis.dev/intent: 98a929ea89fe1f86fa44f09091da1927
+    trellis.dev/template: 1dbca88ea2194ad6020ab9573dc95247
+    trellis.dev/intent: 6813683294220550ed47989d396afc7d
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -557,12 +557,12 @@ spec:
       terminationGracePeriodSeconds: 15
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -593,16 +593,16 @@ spec:
                   fieldPath: metadata.name
           ports:
             - name: p2p
-              containerPort: 4001
+              containerPort: 17400
               protocol: TCP
             - name: websocket
-              containerPort: 4002
+              containerPort: 17401
               protocol: TCP
             - name: http
-              containerPort: 8080
+              containerPort: 17402
               protocol: TCP
             - name: admin
-              containerPort: 8081
+              containerPort: 17403
               protocol: TCP
           volumeMounts:
             - name: testnet
@@ -695,9 +695,9 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 21660421a70d3b5767c338559cb59058
+    trellis.dev/intent: d45986709e323d23156aa592e957abd5
 data:
-  group.json: '{"group":"virginia","role":"miner","region":"virginia","dataDir":"/var/lib/trellis","logLevel":"warn","listen":{"host":"0.0.0.0","p2p":4001,"http":8080,"admin":8081},"network":{"stack":"gossipsub","bootstrap":[{"name":"boot-0","peerId":"12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3","addresses":["/dns/three-regions-boot-0.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3"]},{"name":"boot-1","peerId":"12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY","addresses":["/dns/three-regions-boot-1.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY"]},{"name":"boot-2","peerId":"12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7","addresses":["/dns/three-regions-boot-2.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7"]}],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}}}'
+  group.json: '{"group":"virginia","role":"miner","region":"virginia","dataDir":"/var/lib/trellis","logLevel":"warn","listen":{"host":"0.0.0.0","p2p":17400,"http":17402,"admin":17403},"network":{"stack":"gossipsub","bootstrap":[{"name":"boot-0","peerId":"12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3","addresses":["/dns/three-regions-boot-0.three-regions--nodes.lab.svc/tcp/17400/p2p/12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3"]},{"name":"boot-1","peerId":"12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY","addresses":["/dns/three-regions-boot-1.three-regions--nodes.lab.svc/tcp/17400/p2p/12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY"]},{"name":"boot-2","peerId":"12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7","addresses":["/dns/three-regions-boot-2.three-regions--nodes.lab.svc/tcp/17400/p2p/12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7"]}],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}}}'
   three-regions-virginia-0.json: '{"name":"virginia-0","announce":"three-regions-virginia-0.three-regions--nodes.lab.svc"}'
   three-regions-virginia-1.json: '{"name":"virginia-1","announce":"three-regions-virginia-1.three-regions--nodes.lab.svc"}'
 ---
@@ -741,8 +741,8 @@ metadata:
     trellis.dev/group: virginia
     trellis.dev/role: miner
   annotations:
-    trellis.dev/template: 4a364865e35cf3cd4b63634e09543d58
-    trellis.dev/intent: dffca8149538007712fb40b08b5bb95a
+    trellis.dev/template: 6c9bc4e4b27784df0ec93e8ff14846c3
+    trellis.dev/intent: cc9f5b9140151057defc8b3c489a21fe
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -781,12 +781,12 @@ spec:
       terminationGracePeriodSeconds: 15
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -817,16 +817,16 @@ spec:
                   fieldPath: metadata.name
           ports:
             - name: p2p
-              containerPort: 4001
+              containerPort: 17400
               protocol: TCP
             - name: websocket
-              containerPort: 4002
+              containerPort: 17401
               protocol: TCP
             - name: http
-              containerPort: 8080
+              containerPort: 17402
               protocol: TCP
             - name: admin
-              containerPort: 8081
+              containerPort: 17403
               protocol: TCP
           volumeMounts:
             - name: testnet
@@ -919,9 +919,9 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 4ef98458280ae2262b4fb726d37cf7cd
+    trellis.dev/intent: ed5f3358e37401c88902835a605d9e20
 data:
-  group.json: '{"name":"far-0","group":"far","role":"full","region":"reykjavik","dataDir":"/var/lib/trellis","logLevel":"warn","listen":{"host":"0.0.0.0","p2p":4001,"http":8080,"admin":8081},"network":{"stack":"gossipsub","bootstrap":[{"name":"boot-0","peerId":"12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3","addresses":["/dns/three-regions-boot-0.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3"]},{"name":"boot-1","peerId":"12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY","addresses":["/dns/three-regions-boot-1.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY"]},{"name":"boot-2","peerId":"12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7","addresses":["/dns/three-regions-boot-2.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7"]}],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}},"announce":"three-regions-far-0.three-regions--nodes.lab.svc"}'
+  group.json: '{"name":"far-0","group":"far","role":"full","region":"reykjavik","dataDir":"/var/lib/trellis","logLevel":"warn","listen":{"host":"0.0.0.0","p2p":17400,"http":17402,"admin":17403},"network":{"stack":"gossipsub","bootstrap":[{"name":"boot-0","peerId":"12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3","addresses":["/dns/three-regions-boot-0.three-regions--nodes.lab.svc/tcp/17400/p2p/12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3"]},{"name":"boot-1","peerId":"12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY","addresses":["/dns/three-regions-boot-1.three-regions--nodes.lab.svc/tcp/17400/p2p/12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY"]},{"name":"boot-2","peerId":"12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7","addresses":["/dns/three-regions-boot-2.three-regions--nodes.lab.svc/tcp/17400/p2p/12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7"]}],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}},"announce":"three-regions-far-0.three-regions--nodes.lab.svc"}'
   three-regions-far-0.json: "{}"
 ---
 apiVersion: v1
@@ -963,8 +963,8 @@ metadata:
     trellis.dev/group: far
     trellis.dev/role: full
   annotations:
-    trellis.dev/template: 2153b6fd21dee316d296c04a75ef4e28
-    trellis.dev/intent: cd9bf5589294d2f8fe059165d4648aff
+    trellis.dev/template: 8f75c92a42384f81818e99a20c7d0087
+    trellis.dev/intent: c370de5822412d9f1a85ab03b804539f
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -1003,12 +1003,12 @@ spec:
       terminationGracePeriodSeconds: 15
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -1039,16 +1039,16 @@ spec:
                   fieldPath: metadata.name
           ports:
             - name: p2p
-              containerPort: 4001
+              containerPort: 17400
               protocol: TCP
             - name: websocket
-              containerPort: 4002
+              containerPort: 17401
               protocol: TCP
             - name: http
-              containerPort: 8080
+              containerPort: 17402
               protocol: TCP
             - name: admin
-              containerPort: 8081
+              containerPort: 17403
               protocol: TCP
           volumeMounts:
             - name: testnet
@@ -1141,9 +1141,9 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: d9c0907eb83b7d8bb5bcac9f14c9bffb
+    trellis.dev/intent: a2799971ee8a5fbb19b2fb240677591a
 data:
-  group.json: '{"group":"load","role":"load","dataDir":"/var/lib/trellis","logLevel":"warn","listen":{"host":"0.0.0.0","p2p":4001,"http":8080,"admin":8081},"network":{"stack":"gossipsub","bootstrap":[{"name":"boot-0","peerId":"12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3","addresses":["/dns/three-regions-boot-0.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3"]},{"name":"boot-1","peerId":"12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY","addresses":["/dns/three-regions-boot-1.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY"]},{"name":"boot-2","peerId":"12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7","addresses":["/dns/three-regions-boot-2.three-regions--nodes.lab.svc/tcp/4001/p2p/12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7"]}],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}},"load":{"rate":10,"payloadBytes":128}}'
+  group.json: '{"group":"load","role":"load","dataDir":"/var/lib/trellis","logLevel":"warn","listen":{"host":"0.0.0.0","p2p":17400,"http":17402,"admin":17403},"network":{"stack":"gossipsub","bootstrap":[{"name":"boot-0","peerId":"12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3","addresses":["/dns/three-regions-boot-0.three-regions--nodes.lab.svc/tcp/17400/p2p/12D3KooWGJCuf6UGFFYwvRXnG1t9WLebd1FNph9x9jMLKwc5FAA3"]},{"name":"boot-1","peerId":"12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY","addresses":["/dns/three-regions-boot-1.three-regions--nodes.lab.svc/tcp/17400/p2p/12D3KooWFz8jLeUbeeN37qw5CBRN89EcX9YMJydwwZ1SmCsViCBY"]},{"name":"boot-2","peerId":"12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7","addresses":["/dns/three-regions-boot-2.three-regions--nodes.lab.svc/tcp/17400/p2p/12D3KooWNQMqEq9tufoxZEoXFHYFK2YX2d3kTE3kfs6eQ6GnSbo7"]}],"static":[],"discovery":{"dht":true,"exchange":true},"limits":{"outbound":8,"inbound":125,"perHost":8},"gossipsub":{"d":6,"dLow":5,"dHigh":12,"dLazy":6,"dOut":2,"dScore":4,"heartbeatMs":700,"fanoutTtlMs":60000}},"load":{"rate":10,"payloadBytes":128}}'
   three-regions-load-0.json: '{"name":"load-0","region":"frankfurt","announce":"three-regions-load-0.three-regions--nodes.lab.svc"}'
   three-regions-load-1.json: '{"name":"load-1","region":"virginia","announce":"three-regions-load-1.three-regions--nodes.lab.svc"}'
   three-regions-load-2.json: '{"name":"load-2","region":"reykjavik","announce":"three-regions-load-2.three-regions--nodes.lab.svc"}'
@@ -1189,8 +1189,8 @@ metadata:
     trellis.dev/group: load
     trellis.dev/role: load
   annotations:
-    trellis.dev/template: b2fe551b65886d44b589fbface65d888
-    trellis.dev/intent: b5fa224ae580947987779acea2c89074
+    trellis.dev/template: 26ea07d5dd92010a8c815ae347d23b6c
+    trellis.dev/intent: 3c2d2ed7b946e0172b2b0db1138fddff
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -1229,12 +1229,12 @@ spec:
       terminationGracePeriodSeconds: 15
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -1265,16 +1265,16 @@ spec:
                   fieldPath: metadata.name
           ports:
             - name: p2p
-              containerPort: 4001
+              containerPort: 17400
               protocol: TCP
             - name: websocket
-              containerPort: 4002
+              containerPort: 17401
               protocol: TCP
             - name: http
-              containerPort: 8080
+              containerPort: 17402
               protocol: TCP
             - name: admin
-              containerPort: 8081
+              containerPort: 17403
               protocol: TCP
           volumeMounts:
             - name: testnet

@@ -121,9 +121,6 @@ spec:
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
         seccompProfile:
           type: RuntimeDefault
       tolerations:
@@ -182,4 +179,4 @@ spec:
         - name: testnet
           secret:
             secretName: net--testnet
-            defaultMode: 288
+            defaultMode: 292

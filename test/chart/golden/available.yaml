@@ -628,8 +628,6 @@ spec:
               app.kubernetes.io/instance: trellis
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         seccompProfile:
           type: RuntimeDefault
       containers:
@@ -1187,8 +1185,6 @@ spec:
       operator: Exists
   securityContext:
     runAsNonRoot: true
-    runAsUser: 65532
-    runAsGroup: 65532
     seccompProfile:
       type: RuntimeDefault
   containers:

@@ -63,7 +63,7 @@ describe.skipIf(notOurMachines)('on a platform', () => {
     const testnet = await space.testnet(shop.metadata.name, [], shop.spec)
     const { groups } = await testnet.untilReady(240_000)
     expect(groups?.[1]).toMatchObject({
-      endpoints: { rpc: `http://shop-validator.${space.name}.svc:8080` },
+      endpoints: { rpc: `http://shop-validator.${space.name}.svc:17402` },
       secret: 'shop-validator.env',
     })
     expect(await runJob(testnet)).toMatch(/^included: [0-9a-f]{64}$/)
@@ -140,6 +140,6 @@ describe.skipIf(notOurMachines)('on a platform', () => {
     const { podIP } = (await testnet.pod('miner-0'))!.status!
     const codeAt = (place: string) =>
       $({ nothrow: true })`${inCluster} curl -so /dev/null -w ${'%{http_code}'} ${`http://${podIP}:${place}`}`.text()
-    expect([await codeAt('8551'), await codeAt('8081/v1/faults')]).toEqual(['000', '401'])
+    expect([await codeAt('8551'), await codeAt('17403/v1/faults')]).toEqual(['000', '401'])
   })
 })

@@ -885,7 +885,7 @@ spec:
                             - Delete
                       description: "On Kubernetes: a persistent volume for each node. Default: none, so a node's data is deleted with its pod."
                     pod:
-                      description: "On Kubernetes: the placement, labels and annotations of the pods (docs/platform.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs."
+                      description: "On Kubernetes: the placement, labels and annotations of the pods (docs/platform.md), and what their images need (docs/own-image.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs."
                       type: object
                       properties:
                         labels:
@@ -964,6 +964,256 @@ spec:
                           minLength: 1
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        securityContext:
+                          description: The user of the pods. It replaces the default, in which `runAsUser`, `runAsGroup` and `fsGroup` are 65532; `{}` leaves them to the platform or the image. On one machine the nodes have Trellis' user.
+                          type: object
+                          properties:
+                            runAsUser:
+                              description: "The user's number. Default: the one that the platform assigns, or else the image's. From 0 to 2147483647."
+                              type: integer
+                              minimum: 0
+                              maximum: 2147483647
+                            runAsGroup:
+                              description: "The group's number. Default: the image's. From 0 to 2147483647."
+                              type: integer
+                              minimum: 0
+                              maximum: 2147483647
+                            fsGroup:
+                              description: The group that owns the volumes. A user other than root usually needs one for `storage`. From 0 to 2147483647.
+                              type: integer
+                              minimum: 0
+                              maximum: 2147483647
+                            runAsNonRoot:
+                              description: "`false` allows root, and an image that names its user instead of giving a number. A `restricted` namespace refuses that. Default: `true`."
+                              type: boolean
+                            readOnlyRootFilesystem:
+                              description: "With `false` a client may write wherever its user may. Default: `true`."
+                              type: boolean
+                        imagePullSecrets:
+                          description: The credentials of registries, besides those of the operator's chart. One machine runs no images. At most 16 items.
+                          maxItems: 16
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                                pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                description: A Secret in the namespace of the testnet. A name, such as `registry`. At most 253 characters.
+                            required:
+                              - name
+                          x-kubernetes-list-type: atomic
+                        imagePullPolicy:
+                          description: "When machines pull the images of a node and its processes. Default: `Always` for a name with a slash and no digest, if Trellis' own images come from a registry; otherwise the policy of the operator's chart. One machine runs no images."
+                          type: string
+                          enum:
+                            - Always
+                            - IfNotPresent
+                            - Never
+                        env:
+                          description: Variables from Secrets and ConfigMaps, for all commands of a node. On one machine the commands have the variables of `trellis up` instead. At most 64 items.
+                          maxItems: 64
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                minLength: 1
+                                maxLength: 256
+                                description: Name of the variable. At most 256 characters.
+                              value:
+                                description: Its value. Not with `valueFrom`. At most 4096 characters.
+                                type: string
+                                maxLength: 4096
+                              valueFrom:
+                                description: Where the kubelet reads the value.
+                                type: object
+                                properties:
+                                  secretKeyRef:
+                                    description: A key of a Secret.
+                                    type: object
+                                    properties:
+                                      name:
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 253
+                                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                        description: A Secret in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+                                      optional:
+                                        description: With `true` the pod also starts without it.
+                                        type: boolean
+                                      key:
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 253
+                                        description: The key whose value the variable gets. At most 253 characters.
+                                    required:
+                                      - name
+                                      - key
+                                  configMapKeyRef:
+                                    description: A key of a ConfigMap.
+                                    type: object
+                                    properties:
+                                      name:
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 253
+                                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                        description: A ConfigMap in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+                                      optional:
+                                        description: With `true` the pod also starts without it.
+                                        type: boolean
+                                      key:
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 253
+                                        description: The key whose value the variable gets. At most 253 characters.
+                                    required:
+                                      - name
+                                      - key
+                            required:
+                              - name
+                          x-kubernetes-list-type: atomic
+                        envFrom:
+                          description: Whole Secrets and ConfigMaps as variables. One machine ignores them, as it does `env`. At most 16 items.
+                          maxItems: 16
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              prefix:
+                                description: Put before each name. At most 64 characters.
+                                type: string
+                                minLength: 1
+                                maxLength: 64
+                              secretRef:
+                                description: A Secret whose keys become variables.
+                                type: object
+                                properties:
+                                  name:
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 253
+                                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                    description: A Secret in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+                                  optional:
+                                    description: With `true` the pod also starts without it.
+                                    type: boolean
+                                required:
+                                  - name
+                              configMapRef:
+                                description: A ConfigMap whose keys become variables.
+                                type: object
+                                properties:
+                                  name:
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 253
+                                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                    description: A ConfigMap in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+                                  optional:
+                                    description: With `true` the pod also starts without it.
+                                    type: boolean
+                                required:
+                                  - name
+                          x-kubernetes-list-type: atomic
+                        volumes:
+                          description: Further volumes, each with one of configMap, secret, emptyDir, persistentVolumeClaim, ephemeral. One machine ignores them. At most 16 items.
+                          maxItems: 16
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                minLength: 1
+                                maxLength: 50
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                description: The name by which `volumeMounts` refers to it. A name, such as `certificates`. At most 50 characters.
+                              configMap:
+                                type: object
+                                description: As in a volume of a pod.
+                                x-kubernetes-preserve-unknown-fields: true
+                              secret:
+                                type: object
+                                description: As in a volume of a pod.
+                                x-kubernetes-preserve-unknown-fields: true
+                              emptyDir:
+                                type: object
+                                description: As in a volume of a pod.
+                                x-kubernetes-preserve-unknown-fields: true
+                              persistentVolumeClaim:
+                                type: object
+                                description: As in a volume of a pod.
+                                x-kubernetes-preserve-unknown-fields: true
+                              ephemeral:
+                                type: object
+                                description: As in a volume of a pod.
+                                x-kubernetes-preserve-unknown-fields: true
+                            required:
+                              - name
+                          x-kubernetes-list-type: atomic
+                        volumeMounts:
+                          description: Where the commands of a node find these volumes. On one machine they see the files of that machine. At most 16 items.
+                          maxItems: 16
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                minLength: 1
+                                maxLength: 50
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                description: One of `volumes`. A name, such as `certificates`. At most 50 characters.
+                              mountPath:
+                                type: string
+                                maxLength: 512
+                                pattern: ^\/.
+                                description: Where it appears. It must lie outside of the node's folder. At most 512 characters.
+                              subPath:
+                                description: "The file or folder of the volume. Default: all of it. At most 512 characters."
+                                type: string
+                                minLength: 1
+                                maxLength: 512
+                              readOnly:
+                                description: "Default: `false`."
+                                type: boolean
+                            required:
+                              - name
+                              - mountPath
+                          x-kubernetes-list-type: atomic
+                        egress:
+                          description: What the pods may connect to besides their peers and DNS, such as another chain or a signer. One machine ignores it; `chaos.kernel` says what clients reach there. At most 16 items.
+                          maxItems: 16
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              to:
+                                minItems: 1
+                                maxItems: 16
+                                type: array
+                                items:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                description: "The destinations: `podSelector`, `namespaceSelector` or `ipBlock`, as in a NetworkPolicy. From 1 to 16 items."
+                                x-kubernetes-list-type: atomic
+                              ports:
+                                description: "As in a NetworkPolicy. Default: all. From 1 to 16 items."
+                                minItems: 1
+                                maxItems: 16
+                                type: array
+                                items:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                x-kubernetes-list-type: atomic
+                            required:
+                              - to
+                          x-kubernetes-list-type: atomic
                   x-kubernetes-validations:
                     - rule: "(has(self.resources) && has(self.resources.requests) && has(self.resources.requests.cpu) ? quantity(string(self.resources.requests.cpu)) : quantity('0')).compareTo((has(self.resources) && has(self.resources.limits) && has(self.resources.limits.cpu) ? quantity(string(self.resources.limits.cpu)) : quantity('1E'))) <= 0"
                       message: "requests more cpu than its limit: lower requests.cpu, or raise limits.cpu"
@@ -1181,7 +1431,7 @@ spec:
                               - Delete
                         description: "On Kubernetes: a persistent volume for each node. Default: none, so a node's data is deleted with its pod."
                       pod:
-                        description: "On Kubernetes: the placement, labels and annotations of the pods (docs/platform.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs."
+                        description: "On Kubernetes: the placement, labels and annotations of the pods (docs/platform.md), and what their images need (docs/own-image.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs."
                         type: object
                         properties:
                           labels:
@@ -1260,6 +1510,256 @@ spec:
                             minLength: 1
                             maxLength: 253
                             pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          securityContext:
+                            description: The user of the pods. It replaces the default, in which `runAsUser`, `runAsGroup` and `fsGroup` are 65532; `{}` leaves them to the platform or the image. On one machine the nodes have Trellis' user.
+                            type: object
+                            properties:
+                              runAsUser:
+                                description: "The user's number. Default: the one that the platform assigns, or else the image's. From 0 to 2147483647."
+                                type: integer
+                                minimum: 0
+                                maximum: 2147483647
+                              runAsGroup:
+                                description: "The group's number. Default: the image's. From 0 to 2147483647."
+                                type: integer
+                                minimum: 0
+                                maximum: 2147483647
+                              fsGroup:
+                                description: The group that owns the volumes. A user other than root usually needs one for `storage`. From 0 to 2147483647.
+                                type: integer
+                                minimum: 0
+                                maximum: 2147483647
+                              runAsNonRoot:
+                                description: "`false` allows root, and an image that names its user instead of giving a number. A `restricted` namespace refuses that. Default: `true`."
+                                type: boolean
+                              readOnlyRootFilesystem:
+                                description: "With `false` a client may write wherever its user may. Default: `true`."
+                                type: boolean
+                          imagePullSecrets:
+                            description: The credentials of registries, besides those of the operator's chart. One machine runs no images. At most 16 items.
+                            maxItems: 16
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                  description: A Secret in the namespace of the testnet. A name, such as `registry`. At most 253 characters.
+                              required:
+                                - name
+                            x-kubernetes-list-type: atomic
+                          imagePullPolicy:
+                            description: "When machines pull the images of a node and its processes. Default: `Always` for a name with a slash and no digest, if Trellis' own images come from a registry; otherwise the policy of the operator's chart. One machine runs no images."
+                            type: string
+                            enum:
+                              - Always
+                              - IfNotPresent
+                              - Never
+                          env:
+                            description: Variables from Secrets and ConfigMaps, for all commands of a node. On one machine the commands have the variables of `trellis up` instead. At most 64 items.
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 256
+                                  description: Name of the variable. At most 256 characters.
+                                value:
+                                  description: Its value. Not with `valueFrom`. At most 4096 characters.
+                                  type: string
+                                  maxLength: 4096
+                                valueFrom:
+                                  description: Where the kubelet reads the value.
+                                  type: object
+                                  properties:
+                                    secretKeyRef:
+                                      description: A key of a Secret.
+                                      type: object
+                                      properties:
+                                        name:
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 253
+                                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                          description: A Secret in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+                                        optional:
+                                          description: With `true` the pod also starts without it.
+                                          type: boolean
+                                        key:
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 253
+                                          description: The key whose value the variable gets. At most 253 characters.
+                                      required:
+                                        - name
+                                        - key
+                                    configMapKeyRef:
+                                      description: A key of a ConfigMap.
+                                      type: object
+                                      properties:
+                                        name:
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 253
+                                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                          description: A ConfigMap in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+                                        optional:
+                                          description: With `true` the pod also starts without it.
+                                          type: boolean
+                                        key:
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 253
+                                          description: The key whose value the variable gets. At most 253 characters.
+                                      required:
+                                        - name
+                                        - key
+                              required:
+                                - name
+                            x-kubernetes-list-type: atomic
+                          envFrom:
+                            description: Whole Secrets and ConfigMaps as variables. One machine ignores them, as it does `env`. At most 16 items.
+                            maxItems: 16
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                prefix:
+                                  description: Put before each name. At most 64 characters.
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 64
+                                secretRef:
+                                  description: A Secret whose keys become variables.
+                                  type: object
+                                  properties:
+                                    name:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                      description: A Secret in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+                                    optional:
+                                      description: With `true` the pod also starts without it.
+                                      type: boolean
+                                  required:
+                                    - name
+                                configMapRef:
+                                  description: A ConfigMap whose keys become variables.
+                                  type: object
+                                  properties:
+                                    name:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                      description: A ConfigMap in the namespace of the testnet. A name, such as `signer`. At most 253 characters.
+                                    optional:
+                                      description: With `true` the pod also starts without it.
+                                      type: boolean
+                                  required:
+                                    - name
+                            x-kubernetes-list-type: atomic
+                          volumes:
+                            description: Further volumes, each with one of configMap, secret, emptyDir, persistentVolumeClaim, ephemeral. One machine ignores them. At most 16 items.
+                            maxItems: 16
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 50
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                  description: The name by which `volumeMounts` refers to it. A name, such as `certificates`. At most 50 characters.
+                                configMap:
+                                  type: object
+                                  description: As in a volume of a pod.
+                                  x-kubernetes-preserve-unknown-fields: true
+                                secret:
+                                  type: object
+                                  description: As in a volume of a pod.
+                                  x-kubernetes-preserve-unknown-fields: true
+                                emptyDir:
+                                  type: object
+                                  description: As in a volume of a pod.
+                                  x-kubernetes-preserve-unknown-fields: true
+                                persistentVolumeClaim:
+                                  type: object
+                                  description: As in a volume of a pod.
+                                  x-kubernetes-preserve-unknown-fields: true
+                                ephemeral:
+                                  type: object
+                                  description: As in a volume of a pod.
+                                  x-kubernetes-preserve-unknown-fields: true
+                              required:
+                                - name
+                            x-kubernetes-list-type: atomic
+                          volumeMounts:
+                            description: Where the commands of a node find these volumes. On one machine they see the files of that machine. At most 16 items.
+                            maxItems: 16
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 50
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                  description: One of `volumes`. A name, such as `certificates`. At most 50 characters.
+                                mountPath:
+                                  type: string
+                                  maxLength: 512
+                                  pattern: ^\/.
+                                  description: Where it appears. It must lie outside of the node's folder. At most 512 characters.
+                                subPath:
+                                  description: "The file or folder of the volume. Default: all of it. At most 512 characters."
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 512
+                                readOnly:
+                                  description: "Default: `false`."
+                                  type: boolean
+                              required:
+                                - name
+                                - mountPath
+                            x-kubernetes-list-type: atomic
+                          egress:
+                            description: What the pods may connect to besides their peers and DNS, such as another chain or a signer. One machine ignores it; `chaos.kernel` says what clients reach there. At most 16 items.
+                            maxItems: 16
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                to:
+                                  minItems: 1
+                                  maxItems: 16
+                                  type: array
+                                  items:
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  description: "The destinations: `podSelector`, `namespaceSelector` or `ipBlock`, as in a NetworkPolicy. From 1 to 16 items."
+                                  x-kubernetes-list-type: atomic
+                                ports:
+                                  description: "As in a NetworkPolicy. Default: all. From 1 to 16 items."
+                                  minItems: 1
+                                  maxItems: 16
+                                  type: array
+                                  items:
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  x-kubernetes-list-type: atomic
+                              required:
+                                - to
+                            x-kubernetes-list-type: atomic
                       expose:
                         type: object
                         properties:
@@ -1712,7 +2212,7 @@ spec:
                           type: string
                           maxLength: 262144
                       ports:
-                        description: Its TCP ports by name, from 1024 to 50000. It must listen at `{host}` and `{port.NAME}`, because Trellis may move them. Requests go to the port `api`, or to the only one.
+                        description: Its TCP ports by name, outside of 17400 to 17999. It must listen at `{host}` and `{port.NAME}`, because Trellis may move them. Requests go to the port `api`, or to the only one.
                         type: object
                         additionalProperties:
                           type: integer
@@ -1997,6 +2497,28 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
+                scripts:
+                  description: "On Kubernetes: the files beside this one that commands need. `trellis up` and `trellis plan --resolved` add those that commands name and that JavaScript imports, so list only further ones (docs/own-image.md). One machine uses the files themselves. At most 128 items."
+                  maxItems: 128
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      path:
+                        type: string
+                        maxLength: 512
+                        pattern: ^\.\.?\/.
+                        description: The path relative to this file, as commands write it. Without `text` it may be that of a folder. At most 512 characters.
+                      text:
+                        description: "The content. Default: `trellis up` and `trellis plan --resolved` read it from the file. At most 200000 characters."
+                        type: string
+                        maxLength: 200000
+                      executable:
+                        description: "Whether it can be run as a program. Default: `false`."
+                        type: boolean
+                    required:
+                      - path
+                  x-kubernetes-list-type: atomic
                 load:
                   description: The transactions that the nodes of role `load` send. Trellis' own chain needs such a group. Among clients of other projects without one, the first 16 nodes send them (docs/applications.md).
                   type: object

@@ -1,0 +1,85 @@
+// Rules of `spec.scripts`, and the words of a Testnet that name files beside it.
+import type { Path, RuleViolation } from '../errors.ts'
+import { commandIn } from '../exec.ts'
+import { placeholdersIn } from '../placeholders.ts'
+import { isAmongScripts, isPathWord, MAX_SCRIPTS_BYTES, pathParts, SCRIPT_NAME } from '../scripts.ts'
+import type { Testnet } from '../testnet.ts'
+
+type Spec = Testnet['spec']
+
+export interface PathWord {
+  readonly word: string
+  readonly path: Path
+  /** The name of the group or the service. */
+  readonly owner: string
+  /** Whether it is a program or a script, without which the command cannot run. */
+  readonly isNeeded: boolean
+}
+
+/** Returns the words of all commands that are paths relative to the Testnet's file. */
+export function pathWordsOf({ groups, services = [] }: Spec): PathWord[] {
+  const found: PathWord[] = []
+  /** `first`: the position of the first of these words in its command. */
+  const scan = (owner: string, path: Path, words: readonly string[] = [], first = 0): void => {
+    for (const [index, word] of words.entries())
+      if (isPathWord(word, first + index)) {
+        const isNeeded = (first + index === 0 || SCRIPT_NAME.test(word)) && placeholdersIn(word).length === 0
+        found.push({ word, path: ['spec', ...path], owner, isNeeded })
+      }
+  }
+  for (const [index, { name, client }] of groups.entries()) {
+    const at = ['groups', index, 'client']
+    const { command, args, exec = {} } = client ?? {}
+    if (command) scan(name, [...at, 'command'], [command])
+    scan(name, [...at, 'args'], args, 1)
+    // `client.command` takes the place of that program.
+    const own = (field: Path, words: readonly string[] = []): void => {
+      const skipped = command && words[0] === exec.command?.[0] ? 1 : 0
+      scan(name, [...at, 'exec', ...field], words.slice(skipped), skipped)
+    }
+    for (const field of ['command', 'status', 'watch'] as const) own([field], exec[field])
+    for (const field of ['submit', 'produce'] as const) own([field], commandIn(exec[field]))
+    for (const field of ['setup', 'prepare'] as const) exec[field]?.map((words, each) => own([field, each], words))
+    exec.processes?.map((process, each) => own(['processes', each, 'command'], process.command))
+  }
+  for (const [index, { name, command, prepare = [], progress }] of services.entries()) {
+    scan(name, ['services', index, 'command'], command)
+    scan(name, ['services', index, 'progress', 'command'], progress?.command)
+    for (const [each, words] of prepare.entries()) scan(name, ['services', index, 'prepare', each], words)
+  }
+  return found
+}
+
+export function checkScripts({ spec: { scripts = [] } }: Testnet): RuleViolation[] {
+  const bytes = scripts.reduce((sum, { text = '' }) => sum + new TextEncoder().encode(text).length, 0)
+  if (bytes > MAX_SCRIPTS_BYTES)
+    return [
+      {
+        path: ['spec', 'scripts'],
+        message: `have ${bytes} bytes together, more than ${MAX_SCRIPTS_BYTES}`,
+        fix: 'put the large ones into the image',
+      },
+    ]
+  return scripts.flatMap(({ path, text }, index): RuleViolation[] => {
+    if (text === undefined) return []
+    const others = scripts.filter((other, at) => at !== index && other.text !== undefined)
+    const isFolder = [undefined, '..'].includes(pathParts(path).at(-1))
+    if (!isFolder && !isAmongScripts(others, path)) return []
+    const message = 'is the path of a folder, or of another script'
+    return [{ path: ['spec', 'scripts', index, 'path'], message, fix: 'write each file once' }]
+  })
+}
+
+/** Returns what a Testnet lacks of the files that pods cannot read beside its file. */
+export function checkShipped(spec: Spec): RuleViolation[] {
+  const { scripts = [] } = spec
+  const fix = 'use `trellis up FILE`, or give kubectl, Helm or Argo CD what `trellis plan FILE --resolved` prints'
+  return [
+    ...scripts.flatMap(({ text }, index) =>
+      text === undefined ? [{ path: ['spec', 'scripts', index], message: 'has no `text`', fix }] : [],
+    ),
+    ...pathWordsOf(spec)
+      .filter(({ word, isNeeded }) => isNeeded && !isAmongScripts(scripts, word))
+      .map(({ word, path }) => ({ path, message: `names ${word}, which is not in \`spec.scripts\``, fix })),
+  ]
+}

@@ -1,0 +1,18 @@
+// What the operator tells the sidecar in a pod about the place of its scripts, and about the containers of processes that have an
+// image of their own (ADR 86).
+
+/** The variable of the node's container that has a `PodLayout` as JSON. */
+export const LAYOUT_VARIABLE = 'TRELLIS_POD_LAYOUT'
+export const SCRIPTS_FOLDER = '/opt/trellis-scripts'
+
+export interface PodLayout {
+  /** The folder that stands for that of the Testnet's file. It is `SCRIPTS_FOLDER` or lies below it. */
+  readonly scripts?: string
+  /** The processes with a container. Other commands of their `program` run there too. */
+  readonly containers?: readonly { readonly process: string; readonly program?: string }[]
+}
+
+export const processContainer = (process: string): string => `process-${process}`
+
+/** The socket at which the keeper in that container listens. All containers of a node share /tmp. */
+export const keeperSocket = (process: string): string => `/tmp/trellis-${processContainer(process)}.sock`

@@ -1,0 +1,23 @@
+// The images that ran in the pods of a run, so that a verdict names the builds that it is about.
+import { z } from 'zod'
+
+/** A testnet has 64 groups, and a node up to nine processes. */
+const MAX_RAN_IMAGES = 1_024
+const MAX_USERS = 5_100
+
+const ranImageSchema = z.object({
+  /** The name under which the machine knows it. */
+  image: z.string().max(600),
+  digest: z.string().max(600),
+  /** The nodes, services and commands in whose pods it ran. */
+  users: z.array(z.string().max(253)).max(MAX_USERS),
+})
+export const ranImagesSchema = z.array(ranImageSchema).max(MAX_RAN_IMAGES)
+export type RanImage = z.infer<typeof ranImageSchema>
+
+/** Returns each name and digest once, with the users of all its entries. */
+export const mergeRanImages = (all: readonly RanImage[]): RanImage[] =>
+  [...Map.groupBy(all, ({ image, digest }) => `${image} ${digest}`).values()].slice(0, MAX_RAN_IMAGES).map(same => ({
+    ...same[0]!,
+    users: [...new Set(same.flatMap(({ users }) => users))].slice(0, MAX_USERS),
+  }))

@@ -1,0 +1,129 @@
+// Starts the programs of a node in a pod: with the paths of their scripts, and in the container of their image (ADR 86). keeper.ts is the
+// other end there.
+import { once } from 'node:events'
+import { existsSync } from 'node:fs'
+import { connect, type Socket } from 'node:net'
+import { constants } from 'node:os'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import {
+  keeperSocket,
+  LAYOUT_VARIABLE,
+  type PodLayout,
+  processContainer,
+  SCRIPTS_FOLDER,
+} from '../../../api/pod-layout.ts'
+import { isPathWord } from '../../../api/scripts.ts'
+import { adopt } from '../../../foundation/adopted.ts'
+import { pause } from '../../../foundation/pause.ts'
+import { type ChildOptions, type NodeChild, type NodeProcess, thisProcess } from '../../../runtime/node-process.ts'
+import { RemoteChild } from '../shared/child.ts'
+import type { FromKeeper, ToKeeper } from './protocol.ts'
+
+/** After its end, Kubernetes waits up to five minutes before it starts a container again. */
+const KEEPER_WITHIN_MS = 330_000
+const CONNECT_EVERY_MS = 100
+const NO_TRACER =
+  'this fault cannot reach a process that has an image of its own; give the node one image with all its programs'
+
+const adopted = new Set<number>()
+
+/** Returns undefined when the signal aborts first. @throws the system's error */
+async function reach(path: string, signal: AbortSignal): Promise<Socket | undefined> {
+  for (const deadline = Date.now() + KEEPER_WITHIN_MS; !signal.aborted; await pause(CONNECT_EVERY_MS, signal)) {
+    const socket = connect(path)
+    try {
+      await once(socket, 'connect')
+      return socket
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'EACCES' || Date.now() > deadline) throw error
+    }
+  }
+}
+
+/** Starts a command in the container of a process. `env` changes that container's environment. */
+function spawnInContainer(name: string, words: readonly string[], { env, ...options }: ChildOptions): NodeChild {
+  const container = processContainer(name)
+  let socket: Socket | undefined
+  const send = (message: ToKeeper): void => void socket?.write(`${JSON.stringify(message)}\n`)
+  const child = new RemoteChild({
+    program: words[0] ?? '',
+    hasInput: options.hasInput ?? false,
+    sendSignal: (_, signal) => send({ signal }),
+    onDefect: () => {},
+  })
+  const unwanted = new AbortController()
+  const kill = child.kill.bind(child)
+  child.kill = signal => {
+    // A shutdown must not wait for a container that is away.
+    if (!socket) unwanted.abort()
+    return kill(signal)
+  }
+  child.once('close', () => socket?.destroy())
+  child.once('spawn', () => adopt([...adopted.add(child.pid!)]))
+  child.once('exit', () => adopted.delete(child.pid!) && adopt([...adopted]))
+
+  function take(message: FromKeeper): void {
+    if ('pid' in message) child.started(message.pid)
+    else if ('errno' in message) child.failed(message.errno)
+    else if ('status' in message) child.ended(message.status)
+    else if (message.output === null) child[message.stream].end()
+    else if (child[message.stream].writable) child[message.stream].write(message.output, 'base64')
+  }
+
+  /** Ends the program as its container has: by a kill. */
+  function lose(why?: string): void {
+    const isRunning = child.exitCode === null && child.signalCode === null
+    if (why && isRunning && child.stderr.writable) child.stderr.write(`${why}\n`)
+    child.ended(constants.signals.SIGKILL)
+    for (const output of [child.stdout, child.stderr]) output.end()
+  }
+
+  reach(keeperSocket(name), unwanted.signal).then(
+    reached => {
+      socket = reached
+      if (!reached) return lose()
+      reached.on('error', () => {})
+      reached.once('close', () => lose(`error: the container ${container} has ended, for example for lack of memory`))
+      createInterface(reached)
+        .on('error', () => {})
+        .on('line', line => line.endsWith('}') && take(JSON.parse(line)))
+      const changes = Object.entries(env).map(([variable, value]) => [variable, value ?? null])
+      send({ ...options, command: words, env: Object.fromEntries(changes) })
+      child.stdin?.on('data', (bytes: Buffer) => send({ input: bytes.toString('base64') }))
+      child.stdin?.once('end', () => send({ input: null }))
+    },
+    ({ errno = 0, code }: NodeJS.ErrnoException) =>
+      child.failed(
+        -errno,
+        code === 'EACCES'
+          ? `the container ${container} has another user than the node; give both one with \`pod.securityContext.runAsUser\``
+          : `the container ${container} does not run`,
+      ),
+  )
+  return child
+}
+
+/** Returns the command with the absolute paths of its scripts. Other relative paths stay, and so lead into the node's folder. */
+const withScriptPaths = (command: readonly string[], home: string): string[] =>
+  command.map((word, index) => {
+    const path = join(home, word)
+    return isPathWord(word, index) && `${path}/`.startsWith(`${SCRIPTS_FOLDER}/`) && existsSync(path) ? path : word
+  })
+
+/** Returns this process as a node whose programs are where the layout says. */
+export const nodeWithLayout = ({ scripts, containers = [] }: PodLayout): NodeProcess => ({
+  ...thisProcess,
+  spawn: (command, options) => {
+    const words = scripts === undefined ? command : withScriptPaths(command, scripts)
+    const container = containers.find(({ process, program }) =>
+      options.process === undefined ? program === command[0] : process === options.process,
+    )
+    return container ? spawnInContainer(container.process, words, options) : thisProcess.spawn(words, options)
+  },
+  // The tracer sees only its descendants, and a fault that spares a process would prove less than its verdict says.
+  ...(containers.length > 0 && { askTracer: async () => NO_TRACER }),
+})
+
+/** Outside of a pod, this is the same as `thisProcess`. */
+export const podProcess = nodeWithLayout(JSON.parse(process.env[LAYOUT_VARIABLE] ?? '{}'))

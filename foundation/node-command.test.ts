@@ -1,0 +1,16 @@
+import { dirname } from 'node:path'
+import { expect, test } from 'vitest'
+import { withNode } from './node-command.ts'
+
+const own = process.execPath
+const [some, none] = [{ PATH: dirname(own) }, { PATH: '/nowhere' }]
+
+test.each([
+  [['{node}', 'a'], some, [own, 'a']],
+  [['node', 'a'], some, ['node', 'a']],
+  [['node', 'a'], none, [own, 'a']],
+  [['/x/a.mjs', 'b'], some, ['node', '/x/a.mjs', 'b']],
+  [['/x/a.mjs', 'b'], none, [own, '/x/a.mjs', 'b']],
+  [['ganache.js'], none, ['ganache.js']],
+  [['geth'], none, ['geth']],
+])('%j with %j runs as %j', (command, env, expected) => expect(withNode(command, env)).toEqual(expected))
