@@ -152,6 +152,28 @@ async function provisions(
   return hasNodes
 }
 const limited = (place: string, limit: string) => new RegExp(`^spec\\.\\S*${place}\\S* has .*\`limits\\.${limit}\``)
+/** Returns every way in which a pod can use an object of this name, by the limit that applies. */
+function using(name: string) {
+  const mounting = (volume: object) => ({
+    volumes: [{ name: 'a', ...volume }],
+    volumeMounts: [{ name: 'a', mountPath: '/a' }],
+  })
+  const variable = (kind: string) => ({ env: [{ name: 'A', valueFrom: { [kind]: { name, key: 'word' } } }] })
+  return {
+    secrets: [
+      { imagePullSecrets: [{ name }] },
+      variable('secretKeyRef'),
+      { envFrom: [{ secretRef: { name } }] },
+      mounting({ secret: { secretName: name } }),
+    ],
+    configMaps: [
+      variable('configMapKeyRef'),
+      { envFrom: [{ configMapRef: { name } }] },
+      mounting({ configMap: { name } }),
+    ],
+    volumeClaims: [mounting({ persistentVolumeClaim: { claimName: name } })],
+  }
+}
 const from = [{ ipBlock: { cidr: '10.1.0.0/16' } }]
 const hosts = { rpc: 'rpc.testnets.example.com' }
 
@@ -326,6 +348,16 @@ const attempts: Readonly<Record<string, () => Promise<boolean>[] | Promise<boole
       ...['0.0.0.0/0', '10.0.0.0/7', '::/0'].map(cidr => provisions(wide(cidr), limited('ipBlock', 'sourceRanges'))),
     ]
   },
+  'Testnets: use Secrets, ConfigMaps and claims that are named `trellis-user-*`': () =>
+    Object.values(using('trellis-user-a'))
+      .flat()
+      .map(pod => provisions({ pod }, /limits|Refused|denied/)),
+  'Testnets: use any others, or open egress beyond the namespace': () => [
+    ...Object.entries(using('payments')).flatMap(([limit, pods]) =>
+      pods.map(pod => provisions({ pod }, limited('pod', limit))),
+    ),
+    provisions({ pod: { egress: [{ to: [{ namespaceSelector: {} }] }] } }, limited('egress', 'egress')),
+  ],
   "Testnets: mount or overwrite another application's Secret by taking its name": async () => {
     const hasNodes = await provisions({}, /^Secret payments--testnet belongs to no Testnet/, {}, 'payments')
     const { data } = (await cluster.get(resources.secrets, namespace, 'payments--testnet'))!
