@@ -120,7 +120,7 @@ const VERDICT_HEADINGS = 6
 
 /**
  * The operator and the runner write different fields. The operator: conditions, plan, waitingSince, runs. The runner: faults,
- * healTime, deepestReorg, attack, cause, verdict, fidelity, record, startedAt. Phase, reason, message and endedAt: the operator until the runner
+ * healTime, deepestReorg, attack, cause, verdict, fidelity, record, evidence, startedAt. Phase, reason, message and endedAt: the operator until the runner
  * has started, then the runner, and the operator again if the runner ended without a result.
  */
 export const experimentStatusSchema = z
@@ -235,7 +235,16 @@ export const experimentStatusSchema = z
       .enum(['kernel', 'userspace'])
       .optional()
       .describe('Whether the kernel or the nodes themselves injected the link faults.'),
-    record: z.string().max(253).optional().describe('Name of the ConfigMap with the recorded run.'),
+    record: z
+      .string()
+      .max(253)
+      .optional()
+      .describe('Name of the run in the store of results, which `trellis chaos report` also takes (docs/results.md).'),
+    evidence: z
+      .string()
+      .max(MAX_CONDITION_MESSAGE_CHARS)
+      .optional()
+      .describe('What was not kept of the run, or will not last, and why. Absent when all of it is kept.'),
     runs: z
       .strictObject({
         made: runCount.describe('Number of runs created so far.'),

@@ -69,6 +69,8 @@ export const operatorConfigSchema = z.strictObject({
       role: z.strictObject({ kind: z.enum(['ClusterRole', 'Role']), name }),
       /** Name of the admission policy for privileged fields, of its binding, and of the ClusterRole for steps. Without it none run. */
       commands: name.optional(),
+      /** The URL of the store of results. Without it no evidence is kept. */
+      results: z.url().optional(),
       resources: resources({ cpu: '100m', memory: '192Mi', memoryLimit: '1Gi' }),
       /** The port of the net agent on every machine. Without it the cluster has no agents. */
       agentPort: z.int().min(1).max(65_535).optional(),

@@ -3,7 +3,6 @@
 import { readFileSync } from 'node:fs'
 import { join, parse } from 'node:path'
 import { parseRunRecord, type RunRecord } from '../chaos/record.ts'
-import { cutNote } from '../operator/runner/cut-record.ts'
 import { UsageError } from './errors.ts'
 
 /** Returns the recorded run in a file. @throws UsageError */
@@ -44,11 +43,4 @@ function readOutput(file: string): string {
 export function numbered(file: string, number: number): string {
   const { dir, name, ext } = parse(file)
   return join(dir, `${name}-${number}${ext}`)
-}
-
-/** Returns the record, and warns when its middle was cut out to fit into a ConfigMap. */
-export function warnIfCut(record: RunRecord, warn: (text: string) => void): RunRecord {
-  const note = cutNote(record)
-  if (note !== undefined) warn(`the record of ${record.experiment.name} was ${note}`)
-  return record
 }

@@ -95,7 +95,7 @@ export function storeRecord(record: RunRecord, file: string, progress: StepListe
   }
 }
 
-/** The operator's runner has judged the record too. It may be of another version, and it saw a record that was not cut. */
+/** The operator's runner has judged the record too. It may be of another version. */
 export function worseOf(verdict: Verdict, reported: Verdict | undefined, progress: StepListener): Verdict {
   if (!reported || reported.result === verdict.result) return verdict
   const said = reported.result.replace(/^./, letter => letter.toUpperCase())

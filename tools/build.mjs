@@ -138,6 +138,7 @@ await bundle({
     ...entryPointsOf('lease-worker'),
     ...entryPointsOf('keeper'),
     ...entryPointsOf('pause-child', 'throttle-child', 'signature-worker', 'execution', 'operator', 'runner', 'agent'),
+    ...entryPointsOf('results'),
   },
 })
 await bundleInParts('sidecar')
@@ -207,7 +208,7 @@ await bundle({
 })
 // The code for clusters takes longer to load than all the rest.
 await bundleInParts('trellis', {
-  entryPoints: entryPointsOf('trellis', 'trellis-host'),
+  entryPoints: entryPointsOf('trellis', 'trellis-host', 'trellis-search'),
   define: { 'process.env.NODE_ENV': '"production"' },
 })
 // The library runs on the user's Node, and people read it in their debugger.

@@ -49,7 +49,7 @@ const packageFiles = [
 ]
 const chartArchives = { trellis: 'trellis-chart', testnet: 'trellis-testnet-chart' }
 /** The package has every other program that tools/build.mjs bundles. */
-const onlyInImages = ['operator', 'lease-worker', 'runner', 'agent']
+const onlyInImages = ['operator', 'lease-worker', 'runner', 'results', 'trellis-search', 'agent']
 
 /** Replaces `folder`. Its files are named in docs/install.md. */
 export async function writeRelease(folder: string, { images }: { images: boolean }): Promise<void> {

@@ -53,11 +53,11 @@ test('keeps the last round of a fault that is still in force', () => {
   expect(during.every(({ round, status }) => round === 1 && (status?.recent?.length ?? 0) > 0)).toBe(true)
 })
 
-test('counters of the newest windows are kept, and not more than fit', () => {
+test('keeps the counters of all windows, however many they are', () => {
   const record = healthyRun()
   const [window] = record.windows
   const link = window!.counters[0]!.links[0]!
   const full = { ...window!, counters: [{ node: 'a', links: Array.from({ length: 1_500 }, () => link) }] }
   const { windows } = resumeStateOf({ ...record, windows: [full, full] })
-  expect(windows.map(({ counters }) => counters.length)).toEqual([0, 1])
+  expect(windows.map(({ counters }) => counters.length)).toEqual([1, 1])
 })

@@ -1,10 +1,8 @@
-// The state from which another runner can continue a run: the record without most samples and all events. Up to 50 kB plus
-// some hundred bytes for each node and the output of commands, so that it fits into a ConfigMap.
+// The state from which another runner can continue a run: the record without its events, and of its samples the rounds that the
+// verdict compares. Its size never decides what it has.
 
-import { z } from 'zod'
-import { isCrash } from '../../api/node-exit.ts'
+import type { z } from 'zod'
 import {
-  MAX_RUN_NODES,
   type NodeExit,
   type RunRecord,
   runRecordSchema,
@@ -12,8 +10,6 @@ import {
   type StatusDigest,
   testnetFactsSchema,
 } from '../record.ts'
-
-const MAX_KEPT_SAMPLES = MAX_RUN_NODES
 
 export const resumeStateSchema = runRecordSchema
   .pick({
@@ -35,28 +31,24 @@ export const resumeStateSchema = runRecordSchema
     /** The block interval, once it has been measured. */
     interval: testnetFactsSchema.pick({ blockIntervalMs: true, blockIntervalError: true }).optional(),
     /** The last round of the steady state: peers, meshes and processes before the faults. */
-    baseline: z.array(runRecordSchema.shape.samples.element).max(MAX_KEPT_SAMPLES),
+    baseline: runRecordSchema.shape.samples,
     /** The last round of each fault so far, which shows whether its sides had forked. */
-    during: z.array(runRecordSchema.shape.samples.element).max(MAX_KEPT_SAMPLES),
+    during: runRecordSchema.shape.samples,
   })
 export type ResumeState = z.infer<typeof resumeStateSchema>
 
 /** Notes are for people: only the last ones are kept. */
 const MAX_KEPT_NOTES = 32
-/** Up to half a kilobyte each, without their output. */
-const MAX_KEPT_EXITS = 200
-/** About a hundred bytes each. The newest windows keep theirs; without counters a finding is not measured. */
-const MAX_KEPT_LINKS = 2_000
 
 export function resumeStateOf(record: RunRecord): ResumeState {
   const { version, phases, steady, windows, starts, commands, canaries, notes, exits, historyBefore } = record
   const { blockIntervalMs, blockIntervalError } = record.testnet
-  return structuredClone({
+  const state = structuredClone({
     version,
     // Checks run after the record has ended. A runner that takes over then observes the network again.
     phases: phases.filter(({ phase }) => phase !== 'done'),
     steady,
-    windows: withinLinks(windows),
+    windows: windows.map(window => ({ ...window, counters: [] })),
     ...(starts && { starts }),
     ...(commands && { commands }),
     // Another runner does not continue them, so only what they have missed still counts.
@@ -68,34 +60,27 @@ export function resumeStateOf(record: RunRecord): ResumeState {
     ...(historyBefore && { historyBefore }),
     ...(record.images && { images: record.images }),
     ...(blockIntervalError !== undefined && { interval: { blockIntervalMs, blockIntervalError } }),
+  })
+  // Samples and the counters of links are most of a large state. They never change, so they are not copied.
+  return {
+    ...state,
+    windows: state.windows.map((window, index) => ({
+      ...window,
+      counters: windows[index]!.counters.map(each => ({ ...each })),
+    })),
     baseline: baselineOf(record),
     during: lastRounds(record),
-  })
+  }
 }
 
-/** Returns the first crashes, and as many other ends as then fit. */
-const keptExits = (exits: readonly NodeExit[]): NodeExit[] =>
-  [...exits.filter(isCrash), ...exits.filter(exit => !isCrash(exit))]
-    .slice(0, MAX_KEPT_EXITS)
-    .map(({ output: _, ...exit }) => exit)
-
-function withinLinks(windows: RunRecord['windows']): RunRecord['windows'] {
-  let left = MAX_KEPT_LINKS
-  return windows
-    .toReversed()
-    .map(window => {
-      left -= window.counters.reduce((sum, { links }) => sum + links.length, 0)
-      return left >= 0 ? window : { ...window, counters: [] }
-    })
-    .toReversed()
-}
+const keptExits = (exits: readonly NodeExit[]): NodeExit[] => exits.map(({ output: _, ...exit }) => exit)
 
 function blocksListedIn(digest: StatusDigest | undefined, most?: number): Pick<StatusDigest, 'recent' | 'heights'> {
   const { recent = [], heights } = digest ?? {}
   return { recent: recent.slice(0, most), ...(heights && { heights: heights.slice(0, most) }) }
 }
 
-/** For each window the last round before it was lifted, numbered from 1; if not all fit, those of the newest windows. */
+/** For each window the last round before it was lifted, numbered from 1. */
 function lastRounds({ samples, windows }: RunRecord): Sample[] {
   const rounds = new Map<number, Sample[]>()
   const recents = new Map<string, StatusDigest>()
@@ -107,14 +92,10 @@ function lastRounds({ samples, windows }: RunRecord): Sample[] {
   }
   const inOrder = [...rounds].sort(([a], [b]) => a - b)
   const chosen = new Map<number, Sample[]>()
-  let left = MAX_KEPT_SAMPLES
   for (const { injectedAt, liftedAt } of windows.toReversed()) {
     const within = ({ at }: Sample): boolean => injectedAt !== null && at > injectedAt && at < (liftedAt ?? Infinity)
     const last = inOrder.findLast(([, round]) => round.every(within) && round.some(({ status }) => status !== null))
-    if (!last || chosen.has(last[0])) continue
-    left -= last[1].length
-    if (left < 0) break
-    chosen.set(...last)
+    if (last) chosen.set(...last)
   }
   return [...chosen]
     .sort(([a], [b]) => a - b)

@@ -105,6 +105,45 @@ runner:
     limits:
       memory: 1Gi
 
+# The store of the records, reports and logs of runs, and of the finds of searches (docs/results.md). It has the operator's image and placement.
+results:
+  # -- A result is deleted so many days after it has ended.
+  retentionDays: 30
+  # -- Size of the volume. Results take at most nine tenths of it, also in a bucket; beyond that old ones are deleted, failures last.
+  size: 10Gi
+  volume:
+    # -- `auto` makes a PersistentVolumeClaim unless Helm sees that the cluster has no default storage class. `helm template` and Argo CD cannot
+    # see that, so set `false` there for such a cluster. Without a volume or a bucket, results are lost with the store's pod.
+    enabled: auto
+    # -- The cluster's default when empty.
+    className: ''
+    # -- A claim of yours, in the release's namespace.
+    existingClaim: ''
+  # An S3-compatible bucket instead of a volume.
+  bucket:
+    # -- `https://NAME.s3.REGION.amazonaws.com` or `https://HOST/NAME`. The bucket must exist.
+    url: ''
+    # -- What the keys begin with; it ends in a slash. No two releases may share it.
+    prefix: trellis/
+    region: us-east-1
+    # -- A Secret in the release's namespace, with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`.
+    secretName: ''
+  resources:
+    requests:
+      cpu: 10m
+      memory: 96Mi
+    limits:
+      memory: 512Mi
+
+# The Job of `trellis explore --detach`, with the operator's image and the placement of `runner.pod`.
+search:
+  resources:
+    requests:
+      cpu: 250m
+      memory: 512Mi
+    limits:
+      memory: 4Gi
+
 # The net agents, one on each machine, which inject faults into the kernel (docs/real-packets.md).
 agent:
   # -- Installs them. Clients then connect directly, also over UDP, and faults act on real packets. An agent runs as root with the

@@ -7,9 +7,11 @@ import type { Recording, StepListener } from '../../sdk/driver.ts'
 import { numbered, secondsOf } from '../../sdk/recorded-run.ts'
 import { judgeRecording, type RunResult, storeRecord } from '../../sdk/run.ts'
 import { runFiles } from '../../sdk/run-folder/files.ts'
+import { rootOfRunFolders } from '../../sdk/run-folder/store.ts'
 import type { SetExit } from '../exit-codes.ts'
 import type { Terminal } from '../terminal.ts'
 import { addReportOptions, checkReports, type ReportOptions, report, reportComparison } from './chaos-reports.ts'
+import { showSearch } from './explore-in-cluster.ts'
 import { addPlaceOptions, type PlaceOptions } from './place.ts'
 import { findRun, notesTo, RUN_ARGUMENT, type StoredRunEvidence, withClusterOf } from './run-source.ts'
 
@@ -23,7 +25,7 @@ export function addJudge(chaos: Command, terminal: Terminal, setExit: SetExit): 
   add(
     'report',
     'find or write the HTML report of a finished run',
-    'Prints the verdict of a finished run and the path of its report. If the run has no folder with a report, it writes one to NAME.html; --report names another file. The exit code is 0 whatever the result.',
+    'Prints the verdict of a finished run and the path of its report. If the run has no folder with a report, it writes one to NAME.html; --report names another file. For a search in a cluster it fetches the finds into NAME/. The exit code is 0 whatever the result.',
   ).action(async (run: string | undefined, options: JudgeOptions) => {
     checkReports(options)
     const found = findRun(run, options, terminal)
@@ -66,7 +68,10 @@ async function judgeRun(
     return options
   }
   const { compareRuns, finishedExperiment, requireRecord } = await import('../../sdk/cluster/chaos-results.ts')
+  const { findSearch } = await import('../../sdk/cluster/searches.ts')
   return await withClusterOf(place, terminal, async (cluster, progress, signal) => {
+    const search = await findSearch(cluster, run, signal)
+    if (search) return await showSearch(cluster, search, place, terminal, setExit).then(() => ({}))
     const over = await finishedExperiment(cluster, run, progress, signal)
     const options = optionsFor(over.metadata.name)
     const judgeOne = (recording: Recording, number: number): RunResult =>
@@ -74,8 +79,9 @@ async function judgeRun(
     const comparison = await compareRuns(cluster, over, judgeOne, progress, signal)
     if (comparison) reportComparison(comparison, options, terminal, setExit)
     else {
-      const recording = await requireRecord(cluster, over, progress, signal)
-      report(judgeAgain(recording, options.record, progress), options, terminal, setExit)
+      const recording = await requireRecord(cluster, over, progress, signal, rootOfRunFolders(terminal.env))
+      const evidence = { logs: await recording.logs(), folder: recording.folder }
+      report({ ...judgeAgain(recording, options.record, progress), ...evidence }, options, terminal, setExit)
     }
     return options
   })

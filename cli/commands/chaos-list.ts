@@ -27,18 +27,20 @@ export function addList(chaos: Command, terminal: Terminal): void {
     .command('list [experiment]')
     .summary('list running experiments and past runs, or the runs of a schedule')
     .description(
-      'Lists running experiments, and then past runs with what happened in each. With a name it lists the runs of that experiment. In a cluster these are the runs of a schedule, of repeats or of a matrix, with their heal times.',
+      'Lists running experiments, and then past runs with what happened in each. With a name it lists the runs of that experiment. In a cluster these are the runs of a schedule, of repeats or of a matrix, with their heal times, and those of deleted experiments of that name.',
     )
   addWatchOption(
     addPlaceOptions(command)
       .option('-A, --all-namespaces', 'show all namespaces of the cluster')
       .addOption(outputOption(rowFormats)),
   ).action((name: string | undefined, options: ListOptions) =>
-    withDriver(options, terminal, (driver, cluster) => {
+    withDriver(options, terminal, async (driver, cluster) => {
       if (!cluster) return show(options, terminal, signal => listHere(driver, name, options, terminal, signal))
       if (name === undefined)
         return show(options, terminal, signal => listAll(driver, cluster, options, terminal, signal))
       if (options.allNamespaces) throw new UsageError('a name does not go with --all-namespaces', 'use -n NAMESPACE')
+      const { isSearchName } = await import('../../sdk/cluster/searches.ts')
+      if (isSearchName(name)) return show(options, terminal, signal => listSearch(cluster, name, terminal, signal))
       return show(options, terminal, signal => listHistory(cluster, name, terminal, signal))
     }),
   )
@@ -83,36 +85,52 @@ async function listAll(
   terminal: Terminal,
   signal: AbortSignal,
 ): Promise<Listing<ExperimentRow>> {
-  const rows = inOrder(await driver.experiments(signal))
+  const { rowsBesideExperiments } = await import('../../sdk/cluster/kept-rows.ts')
+  const existing = await driver.experiments(signal)
+  const { searches, deleted, notes } = await rowsBesideExperiments(cluster, existing, namespaces, signal)
+  const shown = output === undefined || output === 'table' ? deleted.slice(0, MAX_SHOWN_RUNS) : deleted
+  const rows = inOrder([...existing, ...searches, ...shown])
+  const older = deleted.length - shown.length
   const none = `no experiment exists ${cluster.place}; start one with \`${terminal.program} chaos run FILE\``
   return {
     rows,
     name: row => (namespaces ? `${row.namespace}/${row.name}` : row.name),
     table: wide => experimentTable(rows, { wide, columns: terminal.columns, namespaces }),
-    notes: rows.length === 0 && output !== 'json' && output !== 'yaml' ? [none] : [],
+    below: older > 0 ? ['', `${plural(older, 'older run')} not shown; \`-o wide\` shows all`] : [],
+    notes: [...notes, ...(rows.length === 0 && output !== 'json' && output !== 'yaml' ? [none] : [])],
   }
 }
 
-/** An experiment that is no series is its own only run. */
+async function listSearch(
+  cluster: Cluster,
+  name: string,
+  { columns }: Terminal,
+  signal: AbortSignal,
+): Promise<Listing<ExperimentRow>> {
+  const { requireSearch } = await import('../../sdk/cluster/searches.ts')
+  const { row } = await requireSearch(cluster, name, signal)
+  const table = (wide: boolean): string => experimentTable([row], { wide, columns, namespaces: false })
+  return { rows: [row], name: () => row.name, table, below: row.message ? ['', row.message] : [], notes: [] }
+}
+
 async function listHistory(
   cluster: Cluster,
   name: string,
   { columns }: Terminal,
   signal: AbortSignal,
 ): Promise<Listing<HistoryRow>> {
-  const { chooseExperiment, listRuns } = await import('../../sdk/cluster/chaos-experiments.ts')
-  const { isStoredSeries } = await import('../../sdk/cluster/chaos-results.ts')
-  const named = await chooseExperiment(cluster, name, signal)
-  const runs = isStoredSeries(named) ? (await listRuns(cluster, named, signal)).map(({ run }) => run) : [named]
+  const { runsNamed } = await import('../../sdk/cluster/kept-rows.ts')
+  const { named, runs, notes } = await runsNamed(cluster, name, signal)
   const rows = historyRows(runs, Date.now())
-  const state = `${name}: ${named.status?.message ?? 'no status from the operator'}`
-  const gone = (named.status?.runs?.made ?? 0) - rows.length
-  const deleted = gone > 0 ? [`${plural(gone, 'deleted run')} not shown; \`spec.keep\` says how many are kept`] : []
+  const state = named ? [`${name}: ${named.status?.message ?? 'no status from the operator'}`] : []
+  const gone = (named?.status?.runs?.made ?? 0) - rows.length
+  const deleted =
+    gone > 0 ? [`${plural(gone, 'deleted run')} not shown, because the store of results does not have them`] : []
   return {
     rows,
     name: row => row.name,
     table: wide => historyTable(rows, { wide, columns }),
-    below: ['', ...healSummary(rows), state, ...deleted],
-    notes: rows.length === 0 ? [state] : [],
+    below: ['', ...healSummary(rows), ...state, ...deleted],
+    notes: [...notes, ...(rows.length === 0 ? state : [])],
   }
 }

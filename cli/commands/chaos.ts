@@ -31,7 +31,7 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
     .option('--jobs <count>', 'simulate this many runs at a time; one for each core by default', numberFrom(1))
     .option('--logs', "keep the logs of the nodes in the run's folder even if it passes")
     .option('-d, --detach', 'do not wait for the verdict (in a cluster)')
-    .option('--replace', 'first delete an experiment of the same name and its record (in a cluster)')
+    .option('--replace', 'first delete an experiment of the same name (in a cluster)')
     .action(async (file: string, options: RunOptions) => void (await chaosRun(file, options, terminal, setExit)))
   addList(chaos, terminal)
   addJudge(chaos, terminal, setExit)
@@ -40,15 +40,16 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
     chaos
       .command('abort [name]')
       .description(
-        'abort an experiment and lift its faults immediately; NAME is the experiment or, on this machine, its testnet',
+        'abort an experiment and lift its faults immediately; NAME is the experiment, a search in a cluster or, on this machine, a testnet',
       ),
   ).action((name: string | undefined, options: PlaceOptions) => abort(name, options, terminal))
 }
 
 async function abort(named: string | undefined, options: PlaceOptions, terminal: Terminal): Promise<void> {
-  const { name, testnet, ended } = await callDriver(options, terminal, (driver, onProgress, stop) =>
+  const { name, testnet, ended, isSearch } = await callDriver(options, terminal, (driver, onProgress, stop) =>
     driver.abort(named, onProgress, stop),
   )
   if (ended) terminal.out(`${name} ended by itself: ${ended.phase}: ${ended.message}`)
+  else if (isSearch) terminal.out(`${name} has ended; its finds are kept`)
   else terminal.out(`${name}${testnet ? ` on ${testnet}` : ''} is aborted; its faults are lifted`)
 }

@@ -6,7 +6,7 @@ import type { RunRecord } from '../../chaos/record.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import type { StepListener } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
-import { readRun, warnIfCut } from '../../sdk/recorded-run.ts'
+import { readRun } from '../../sdk/recorded-run.ts'
 import { type RunEvidence, readRunFolder } from '../../sdk/run-folder/files.ts'
 import { pastRuns, rootOfRunFolders } from '../../sdk/run-folder/store.ts'
 import type { Terminal } from '../terminal.ts'
@@ -29,7 +29,7 @@ export function findRun(
   const isInCluster = namesCluster(options, terminal)
   const found = run === undefined ? undefined : attemptStat(run)
   if (!isName && found?.isDirectory()) return inFolder(resolve(run), terminal)
-  if (!isName || found?.isFile()) return { record: warnIfCut(readRun(run!), text => terminal.err(text)) }
+  if (!isName || found?.isFile()) return { record: readRun(run!) }
   const past = pastRuns(rootOfRunFolders(terminal.env))
   const named = past.find(({ name }) => name === run)
   if (named) return inFolder(named.folder, terminal)
@@ -57,7 +57,6 @@ function attemptStat(path: string) {
 
 function inFolder(folder: string, terminal: Terminal): StoredRunEvidence {
   const evidence = readRunFolder(folder)
-  if (evidence.record) warnIfCut(evidence.record, text => terminal.err(text))
   if (evidence.record || evidence.verdict) return { ...evidence, folder }
   throw new UsageError(
     `${folder} is not the folder of a run: it has neither run.json nor verdict.json`,
@@ -97,7 +96,7 @@ export async function loadRun(
   }
   const { finishedExperiment, requireRecord } = await import('../../sdk/cluster/chaos-results.ts')
   return await withClusterOf(options, terminal, async (cluster, ...rest) => {
-    const { record } = await requireRecord(cluster, await finishedExperiment(cluster, found, ...rest), ...rest)
-    return { record }
+    const { record, logs } = await requireRecord(cluster, await finishedExperiment(cluster, found, ...rest), ...rest)
+    return { record, logs: await logs() }
   })
 }

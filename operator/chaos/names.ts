@@ -23,8 +23,6 @@ export const runnerObject = (experiment: string): string => `${experiment}--runn
 export const commandsObject = (experiment: string): string => `${experiment}--commands`
 /** Name of the ConfigMap with the resume state for the runner's successor. */
 export const resumeStateObject = (experiment: string): string => `${experiment}--resume`
-/** Name of the ConfigMap with the recorded run. */
-export const recordObject = (experiment: string): string => `${experiment}--record`
 
 /** The testnet's label is left out, because its services and policies select by that. */
 export const runnerLabels = (experiment: string): Record<string, string> => ({

@@ -7,7 +7,13 @@ import { checkStoredExperiment } from './stored-experiment.ts'
 test('the objects of a run', async () => {
   const { valid } = checkStoredExperiment(experiment('halves'))
   const plan = { seed: 'halves', endsBy: iso(T0 + 300_000), faults: [] }
-  const objects = runnerObjects({ experiment: valid!, plan, runner, pod: {}, now: T0 })
+  const objects = runnerObjects({
+    experiment: valid!,
+    plan,
+    runner: { ...runner, results: 'http://trellis-results.trellis-system.svc:8083' },
+    pod: {},
+    now: T0,
+  })
   const yaml = objects.map(({ object }) => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false }))
   await expect(yaml.join('---\n')).toMatchFileSnapshot('golden/runner.yaml')
 })

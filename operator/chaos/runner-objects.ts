@@ -9,6 +9,8 @@ import { withoutRights } from '../build/security.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import { typed } from '../build/testnet-objects.ts'
 import type { OperatorConfig } from '../config.ts'
+import { resultIdOf } from '../results/protocol.ts'
+import { resultWriterMounts, resultWriterVolumes } from '../results/writer-pod.ts'
 import { controlledBy } from '../runtime/owner.ts'
 import { type Job, type NetworkPolicy, type RoleBinding, resources, type ServiceAccount } from '../runtime/resource.ts'
 import { commandNetwork } from './command-network.ts'
@@ -76,7 +78,7 @@ function metadata({ experiment }: RunnerInput) {
 }
 
 /**
- * Lets the runner reach the API server, nodes and net agents where the namespace denies all egress. No selector matches the API
+ * Lets the runner reach the API server, nodes, net agents and the store of results where the namespace denies all egress. No selector matches the API
  * server, and its port differs between clusters.
  */
 const networkPolicy = (input: RunnerInput): NetworkPolicy => ({
@@ -137,7 +139,9 @@ function job(input: RunnerInput): Job {
 
 function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['template']['spec']> {
   const { experiment, runner, pod } = input
-  const { name, namespace = '', uid = '' } = experiment.metadata
+  const { name, namespace = '', uid = '', creationTimestamp = '' } = experiment.metadata
+  const resultId = resultIdOf(name, creationTimestamp, uid)
+  const results = runner.results ? ['--results', runner.results, '--result-id', resultId] : []
   const agents = agentAccess(runner)
   const { tolerations = [], ...placed } = placement(onArchitecture(pod, runner.architecture), {
     [TARGET_LABEL]: experiment.spec.testnet,
@@ -183,6 +187,7 @@ function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['temp
           '--metrics-port',
           String(RUNNER_METRICS_PORT),
           ...agents.args,
+          ...results,
         ],
         ports: [{ name: 'metrics', containerPort: RUNNER_METRICS_PORT, protocol: 'TCP' }],
         env: [
@@ -193,7 +198,11 @@ function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['temp
             valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.name' } },
           },
         ],
-        volumeMounts: [{ name: 'testnet', mountPath: TESTNET_SECRET_DIR, readOnly: true }, ...agents.mounts],
+        volumeMounts: [
+          { name: 'testnet', mountPath: TESTNET_SECRET_DIR, readOnly: true },
+          ...(runner.results ? resultWriterMounts : []),
+          ...agents.mounts,
+        ],
         resources: { requests: { ...runner.resources.requests }, limits: { ...runner.resources.limits } },
         // Puts the last log lines into the pod's status, from which the experiment's status quotes them.
         terminationMessagePolicy: 'FallbackToLogsOnError',
@@ -202,6 +211,7 @@ function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['temp
     ],
     volumes: [
       { name: 'testnet', secret: { secretName: testnetObject(experiment.spec.testnet), defaultMode: 0o444 } },
+      ...(runner.results ? resultWriterVolumes(resultId) : []),
       ...agents.volumes,
     ],
   }

@@ -6,7 +6,7 @@ import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { statusAfter, statusOnceJudged, statusRefused, statusWhile } from './outcome.ts'
 
 type Record = ReturnType<typeof healthyRun>
-const ended = { at: 60_000, aborted: false, testnetGone: false, notes: [], recordName: 'x--record' }
+const ended = { at: 60_000, aborted: false, testnetGone: false, notes: [] }
 const outcomeOf = (change: (record: Record) => unknown, more: Partial<typeof ended> = {}) => {
   const record = healthyRun()
   change(record)
@@ -21,11 +21,10 @@ interface OutcomeCase {
 }
 
 describe('the end of a run', () => {
-  test('that cannot be judged names its record', () => {
-    const status = statusOnceJudged({ ...healthyRun(), windows: null } as unknown as Record, ended)
+  test('that cannot be judged says so', () => {
+    const { status } = statusOnceJudged({ ...healthyRun(), windows: null } as unknown as Record, ended)
     expect(experimentStatusSchema.safeParse(status).error).toBeUndefined()
-    expect(status).toMatchObject({ phase: 'Inconclusive', reason: 'JudgeFailed', record: 'x--record' })
-    expect(status.message).toContain('ConfigMap x--record')
+    expect(status).toMatchObject({ phase: 'Inconclusive', reason: 'JudgeFailed' })
   })
 
   test('that passed has its figures', () => {
@@ -38,7 +37,6 @@ describe('the end of a run', () => {
       startedAt: '1970-01-01T00:00:20.000Z',
       healTime: expect.stringMatching(/^0\.\ds$|^1\.\ds$/),
       deepestReorg: expect.any(Number),
-      record: 'x--record',
       faults: [{ targets: 4, injected: 4, recovered: 4 }],
     })
     expect(status.cause).toBeUndefined()

@@ -30,6 +30,7 @@ export type RunnerStatus = Pick<
   | 'verdict'
   | 'fidelity'
   | 'record'
+  | 'evidence'
 >
 
 const reasons: Readonly<Record<RunProgress['phase'], string>> = {
@@ -68,15 +69,17 @@ export function statusWhile(
   }
 }
 
-/** Judges a record that has been stored, and returns the final status. If the judge throws, the status names the record. */
-export function statusOnceJudged(record: RunRecord, ended: Parameters<typeof statusAfter>[1]): RunnerStatus {
-  const { at, recordName } = ended
+/** Judges a record, and returns the final status. There is no verdict if the judge throws. */
+export function statusOnceJudged(
+  record: RunRecord,
+  ended: Parameters<typeof statusAfter>[1],
+): { readonly status: RunnerStatus; readonly verdict?: Verdict } {
   try {
-    return statusAfter({ record, verdict: judge(record) }, ended)
+    const verdict = judge(record)
+    return { status: statusAfter({ record, verdict }, ended), verdict }
   } catch (error) {
-    const where = recordName === undefined ? 'could not be stored' : `is in ConfigMap ${recordName}`
-    const message = `the record ${where}; judging it failed, which is a bug in trellis: ${error}`
-    return { ...statusRefused('JudgeFailed', message, at), ...(recordName !== undefined && { record: recordName }) }
+    const message = `judging the record failed, which is a bug in trellis: ${error}`
+    return { status: statusRefused('JudgeFailed', message, ended.at) }
   }
 }
 
@@ -89,8 +92,6 @@ export function statusAfter(
     /** Its testnet was deleted. */
     readonly testnetGone: boolean
     readonly notes: readonly string[]
-    /** Name of the ConfigMap with the record; undefined when it could not be stored. */
-    readonly recordName: string | undefined
   },
 ): RunnerStatus {
   const { result, reason, cause } = verdict
@@ -111,7 +112,6 @@ export function statusAfter(
     ...(cause && { cause }),
     verdict: statusLines(verdict),
     ...(verdict.fidelity !== 'simulated' && { fidelity: verdict.fidelity }),
-    ...(ended.recordName !== undefined && { record: ended.recordName }),
   }
 }
 

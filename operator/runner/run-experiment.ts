@@ -3,13 +3,12 @@
 import { endPhases } from '../../api/status.ts'
 import { commandsOf, writtenName } from '../../chaos/experiment/values.ts'
 import { rowId } from '../../chaos/link-rules.ts'
-import type { RunRecord } from '../../chaos/record.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { recordExperiment } from '../../chaos/runner/run.ts'
 import { withAnyCut } from '../../chaos/runner/script.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { Log } from '../../runtime/observe/log.ts'
-import { experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
+import { checkStoredExperiment, documentOf, experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
 import { ApiError, isNotFound } from '../runtime/api-error.ts'
 import type { ObjectName } from '../runtime/resource.ts'
@@ -17,6 +16,7 @@ import { Writer } from '../runtime/writer.ts'
 import { SupersededError } from './claim.ts'
 import { reasonToLeave } from './claim-watch.ts'
 import { clusterTarget, whyNoInjector } from './cluster-target.ts'
+import { type KeepEvidence, type RunToKeep, statusWithReceipt } from './evidence.ts'
 import { lapses } from './lapses.ts'
 import type { RunnerMeters } from './metrics.ts'
 import { type RunnerStatus, statusOnceJudged, statusRefused, statusWhile } from './outcome.ts'
@@ -35,6 +35,8 @@ const READ_WITHIN_MS = 30_000
 const ASK_WITHIN_MS = 2_000
 /** Interval of that request while a terminating runner waits for its successor. */
 const STILL_WANTED_MS = 1_000
+/** The time for keeping the evidence. A runner that has to end has less, and the status must be written before the run's deadline. */
+const KEEP_WITHIN_MS = { usual: 180_000, ending: 15_000 }
 
 export interface StoredRunOptions {
   readonly api: Api
@@ -52,6 +54,8 @@ export interface StoredRunOptions {
   readonly images?: readonly string[] | undefined
   readonly log: Log
   readonly meters: RunnerMeters
+  /** Absent when there is no store of results. */
+  readonly keep?: KeepEvidence | undefined
   /**
    * Aborted when this process has to end. The run then ends too if it was aborted or deleted; otherwise another runner
    * continues it.
@@ -111,7 +115,9 @@ export async function runStored(options: StoredRunOptions): Promise<void> {
     else options.stop.addEventListener('abort', () => void onStop(), { once: true })
     const storage = new RunStorage(api, writer, stored, options.holder)
     const parts = { status, storage, writer, signal, abandon, leaving: leaving.signal }
-    const run = finalStatus({ ...options, stop: ending.signal }, parts)
+    const run = runToItsEnd({ ...options, stop: ending.signal }, parts).then(end =>
+      keepEvidence(stored, end, options, parts),
+    )
     const last = await Promise.race([run, handedOver.promise])
     log.info('the run is over', { phase: last.phase, reason: last.reason, message: last.message })
     await Promise.race([status.end(last), handedOver.promise])
@@ -147,18 +153,25 @@ interface RunParts {
   readonly leaving: AbortSignal
 }
 
-async function finalStatus(
+interface RunEnd {
+  readonly status: RunnerStatus
+  /** Absent when this runner has recorded nothing. */
+  readonly run?: RunToKeep
+}
+
+async function runToItsEnd(
   { api, name, holder, secretFolder, agentPort, images = [], log, stop, meters }: StoredRunOptions,
   { status, storage, writer, signal, abandon, leaving }: RunParts,
-): Promise<RunnerStatus> {
+): Promise<RunEnd> {
   // For the time before any fault is in force.
   const early = AbortSignal.any([signal, stop])
-  const refused = (reason: string, error: Error) => statusRefused(reason, error.message, Date.now())
+  const refused = (reason: string, error: Error) => ({ status: statusRefused(reason, error.message, Date.now()) })
   try {
     const given = await persistently(READ_WITHIN_MS, early, () => readRunInput(api, name, early))
     const { expanded, experiment, stored, endsBy } = given
     const resumeState = await persistently(READ_WITHIN_MS, early, () => storage.takeOver(early))
     void reasonToLeave(storage, leaving, signal).then(abandon)
+    if (storage.earlierOutcome) return { status: storage.earlierOutcome }
     if (!resumeState && Date.now() >= endsBy)
       throw new InvalidInputError(`the run did not begin before its deadline, ${stored.status?.plan?.endsBy}`)
     const script = storedScript(api, given, images)
@@ -176,7 +189,7 @@ async function finalStatus(
       before: resumeState && stored.status?.fidelity,
     })
     const unsupported = whyNoInjector(given, choice)
-    if (unsupported !== undefined) return statusRefused('Unsupported', unsupported, Date.now())
+    if (unsupported !== undefined) return { status: statusRefused('Unsupported', unsupported, Date.now()) }
     const windows = resumeState?.windows ?? []
     const lapsed = await lapses(target, experiment.name, windows, signal, Date.now())
     // Without net agents the nodes are expected to inject the faults, and `fidelity` says so.
@@ -240,12 +253,20 @@ async function finalStatus(
         status.say(update)
       },
     })
-    const recordName = await storeRecord(storage, record, log, signal)
-    return statusOnceJudged(record, { at: Date.now(), aborted: stop.aborted, testnetGone, notes, recordName })
+    const judged = statusOnceJudged(record, { at: Date.now(), aborted: stop.aborted, testnetGone, notes })
+    const document = documentOf(checkStoredExperiment(stored).valid!)
+    const run = {
+      testnet: given.testnet,
+      experiment: { ...document, spec: { ...document.spec, seed: experiment.seed } },
+      record,
+      verdict: judged.verdict,
+      secrets: [secrets.adminToken],
+    }
+    return { status: judged.status, run }
   } catch (error) {
     if (stop.aborted && error === stop.reason) {
       const message = 'aborted before this runner injected any fault'
-      return { ...statusRefused('Aborted', message, Date.now()), phase: 'Aborted' }
+      return { status: { ...statusRefused('Aborted', message, Date.now()), phase: 'Aborted' } }
     }
     if (error instanceof PreflightFailed) return refused('PreflightFailed', error)
     if (error instanceof InvalidInputError) return refused('Unusable', error)
@@ -253,16 +274,28 @@ async function finalStatus(
   }
 }
 
-async function storeRecord(
-  storage: RunStorage,
-  record: RunRecord,
-  log: Log,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  try {
-    return await storage.saveRecord(record, signal)
-  } catch (error) {
-    log.warn('the record could not be stored', { error: String(error) })
-    return undefined
-  }
+/** Stores the evidence, and returns the final status. That comes last, because a tool may delete the experiment when it sees it. */
+async function keepEvidence(
+  stored: StoredExperiment,
+  { status, run }: RunEnd,
+  { keep, log, stop }: StoredRunOptions,
+  { storage, signal }: RunParts,
+): Promise<RunnerStatus> {
+  if (!keep) return run ? statusWithReceipt(status, { problems: ['there is no store of results'] }) : status
+  // If this process dies over the evidence, its successor still reports the verdict.
+  if (run)
+    await storage.saveOutcome(status, signal).catch(error => {
+      if (error instanceof SupersededError) throw new HandOverError(error.message)
+      log.warn('the outcome could not be saved for a successor', { error: String(error) })
+    })
+  const leftMs = Date.parse(stored.status?.plan?.endsBy ?? '') - Date.now() - KEEP_WITHIN_MS.ending
+  const late = new AbortController()
+  const limitTo = (ms: number): void => void setTimeout(() => late.abort(), ms).unref()
+  limitTo(stop.aborted ? KEEP_WITHIN_MS.ending : Math.min(KEEP_WITHIN_MS.usual, Math.max(leftMs || 0, ASK_WITHIN_MS)))
+  stop.addEventListener('abort', () => limitTo(KEEP_WITHIN_MS.ending), { once: true })
+  const receipt = await keep({ ...stored, status }, run, AbortSignal.any([signal, late.signal]))
+  if (!run && !storage.earlierOutcome) return status
+  const problems = [...(run ? [] : ['the runner ended while it was storing the evidence']), ...receipt.problems]
+  if (problems.length > 0) log.warn('the evidence is incomplete, or will not last', { problems })
+  return statusWithReceipt(status, { ...receipt, problems })
 }

@@ -1,47 +1,60 @@
-// ConfigMaps in which a runner stores its run. They are owned by the experiment. The resume state is for the runner's
-// successor, the record for people and for `trellis chaos judge`.
+// The ConfigMaps in which a runner leaves its resume state for a successor. They are owned by the experiment. They are not in the
+// store of results, because a run must not depend on that.
 
+import { hash } from 'node:crypto'
 import { promisify } from 'node:util'
 import { gunzip, gzip } from 'node:zlib'
 import pLimit from 'p-limit'
-import type { RunRecord } from '../../chaos/record.ts'
+import { experimentStatusSchema } from '../../api/status.ts'
+import { MAX_RUN_BYTES } from '../../chaos/record.ts'
 import { type ResumeState, resumeStateSchema } from '../../chaos/runner/resume-state.ts'
-import { MAX_DATA_BYTES } from '../build/configuration.ts'
-import { recordObject, resumeStateObject, runnerLabels } from '../chaos/names.ts'
+import { resumeStateObject, runnerLabels } from '../chaos/names.ts'
 import { experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
 import { controlledBy } from '../runtime/owner.ts'
 import { type ConfigMap, resources } from '../runtime/resource.ts'
 import type { Intent, Writer } from '../runtime/writer.ts'
 import { ResumeStateClaim } from './claim.ts'
-import { cutRecord } from './cut-record.ts'
+import type { RunnerStatus } from './outcome.ts'
 import { persistently } from './persistently.ts'
 
 const RESUME_STATE_KEY = 'resumeState.json.gz'
-export const RECORD_KEY = 'run.json.gz'
-/** A resume state has some hundred bytes for each node, so one that is larger than this was not written by a runner. */
-const MAX_RESUME_STATE_BYTES = 16 * 1024 * 1024
+/** The names of the ConfigMaps in which a large resume state continues. */
+const CONTINUED_KEY = 'continuedIn'
+const OUTCOME_KEY = 'outcome.json'
+/** A ConfigMap takes 1 MiB. */
+const PIECE_BYTES = 1_000_000
 /** How long a run waits for the API server to store a resume state. Without it the run may not continue. */
 const RESUME_STATE_WITHIN_MS = 15_000
 const NOTE_WITHIN_MS = 2_000
-const RECORD_WITHIN_MS = 30_000
+/** Notes are skipped so that they stay below this many bytes of JSON a second. They cost the time of the runner and of etcd. */
+const NOTE_BYTES_PER_SECOND = 200_000
 
 const pack = promisify(gzip)
-const resumeStateData = async (resumeState: ResumeState): Promise<Record<string, string>> => ({
-  [RESUME_STATE_KEY]: (await pack(JSON.stringify(resumeState))).toString('base64'),
-})
 const unpack = promisify<Buffer, { maxOutputLength: number }, Buffer>(gunzip)
+const encoded = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64')
+const decoded = (text: string): unknown => JSON.parse(Buffer.from(text, 'base64').toString('utf8'))
 
 export class RunStorage {
+  /** The final status of a predecessor that ended before it could write it. `takeOver` sets it. */
+  earlierOutcome: RunnerStatus | undefined
+  readonly #api: Api
   readonly #writer: Writer
+  readonly #holder: string
   readonly #owner: StoredExperiment
   readonly #claim: ResumeStateClaim
   readonly #inTurn = pLimit(1)
   #noting = false
+  #nextNoteAt = 0
+  /** Further pieces never overwrite those that the stored state may name. So two sets alternate, and a failed write leaves both. */
+  #failedWrites = 0
+  #set = 0
 
   /** `holder`: the unique name of this runner. */
   constructor(api: Api, writer: Writer, owner: StoredExperiment, holder: string) {
+    this.#api = api
     this.#writer = writer
+    this.#holder = holder
     this.#owner = owner
     const { namespace, uid = '', name } = owner.metadata
     const object = this.#object(resumeStateObject(name))
@@ -61,9 +74,17 @@ export class RunStorage {
    */
   async takeOver(signal: AbortSignal): Promise<ResumeState | undefined> {
     const data = await this.#claim.take(signal)
-    const text = data?.[RESUME_STATE_KEY]
-    if (text === undefined) return undefined
-    const json = await unpack(Buffer.from(text, 'base64'), { maxOutputLength: MAX_RESUME_STATE_BYTES })
+    const { [RESUME_STATE_KEY]: first, [CONTINUED_KEY]: continued, [OUTCOME_KEY]: outcome } = data ?? {}
+    if (outcome !== undefined) this.earlierOutcome = experimentStatusSchema.parse(decoded(outcome))
+    if (first === undefined) return undefined
+    const pieces = [first]
+    const { namespace } = this.#owner.metadata
+    for (const name of continued === undefined ? [] : (decoded(continued) as string[]))
+      pieces.push(
+        (await this.#api.get(resources.configMaps, { namespace, name }, signal)).binaryData?.[RESUME_STATE_KEY] ?? '',
+      )
+    const packed = Buffer.concat(pieces.map(piece => Buffer.from(piece, 'base64')))
+    const json = await unpack(packed, { maxOutputLength: MAX_RUN_BYTES })
     return resumeStateSchema.parse(JSON.parse(json.toString('utf8')))
   }
 
@@ -74,20 +95,18 @@ export class RunStorage {
 
   /** Resolves when the resume state is stored. Calls are queued. @throws SupersededError, the last error of the API server */
   async saveResumeState(resumeState: ResumeState, signal: AbortSignal): Promise<void> {
-    await this.#inTurn(async () => {
-      const data = await resumeStateData(resumeState)
-      await persistently(RESUME_STATE_WITHIN_MS, signal, () => this.#claim.write(data, signal))
-    })
+    await this.#inTurn(() =>
+      this.#write(resumeState, write => persistently(RESUME_STATE_WITHIN_MS, signal, () => write(signal))),
+    )
   }
 
   /** Tries once to store the resume state, unless another one is being stored. */
   noteResumeState(resumeState: ResumeState, signal: AbortSignal): void {
-    if (this.#noting) return
+    if (this.#noting || performance.now() < this.#nextNoteAt) return
     this.#noting = true
-    this.#inTurn(async () => {
-      const soon = AbortSignal.any([signal, AbortSignal.timeout(NOTE_WITHIN_MS)])
-      await this.#claim.write(await resumeStateData(resumeState), soon)
-    })
+    this.#inTurn(() =>
+      this.#write(resumeState, write => write(AbortSignal.any([signal, AbortSignal.timeout(NOTE_WITHIN_MS)]))),
+    )
       // A newer resume state follows soon, and a replaced runner learns of that elsewhere.
       .catch(() => {})
       .finally(() => {
@@ -95,13 +114,40 @@ export class RunStorage {
       })
   }
 
-  /** Stores the record, without its middle if it is too large, and resolves with the ConfigMap's name. @throws as above */
-  async saveRecord(record: RunRecord, signal: AbortSignal): Promise<string> {
-    const name = recordObject(this.#owner.metadata.name)
-    const bytes = await cutRecord(record, MAX_DATA_BYTES, async cut => await pack(JSON.stringify(cut)))
-    const map = { ...this.#object(name), binaryData: { [RECORD_KEY]: bytes.toString('base64') } }
-    await persistently(RECORD_WITHIN_MS, signal, () => this.#writer.apply(resources.configMaps, map, signal))
-    return name
+  /** Replaces the resume state with the final status. @throws as `saveResumeState` */
+  async saveOutcome(status: RunnerStatus, signal: AbortSignal): Promise<void> {
+    const write = () => this.#claim.write({ [OUTCOME_KEY]: encoded(status) }, signal)
+    await this.#inTurn(() => persistently(RESUME_STATE_WITHIN_MS, signal, write))
+  }
+
+  /** Writes the further pieces, and then the first, which names them. `attempt` carries out each write. */
+  async #write(
+    resumeState: ResumeState,
+    attempt: (write: (signal: AbortSignal) => Promise<unknown>) => Promise<unknown>,
+  ): Promise<void> {
+    const json = JSON.stringify(resumeState)
+    this.#nextNoteAt = performance.now() + (1_000 * json.length) / NOTE_BYTES_PER_SECOND
+    const packed = await pack(json)
+    const piece = (index: number) => ({
+      [RESUME_STATE_KEY]: packed.toString('base64', index * PIECE_BYTES, (index + 1) * PIECE_BYTES),
+    })
+    const set = hash('sha256', `${this.#holder} ${this.#failedWrites} ${this.#set}`).slice(0, 8)
+    const names = Array.from(
+      { length: Math.ceil(packed.length / PIECE_BYTES) - 1 },
+      (_, index) => `${resumeStateObject(this.#owner.metadata.name)}-${set}-${index + 1}`,
+    )
+    for (const [index, name] of names.entries()) {
+      const map = { ...this.#object(name), binaryData: piece(index + 1) }
+      await attempt(signal => this.#writer.apply(resources.configMaps, map, signal))
+    }
+    try {
+      const data = { ...piece(0), ...(names.length > 0 && { [CONTINUED_KEY]: encoded(names) }) }
+      await attempt(signal => this.#claim.write(data, signal))
+      this.#set = 1 - this.#set
+    } catch (error) {
+      this.#failedWrites++
+      throw error
+    }
   }
 
   #object(name: string): Intent<ConfigMap> {

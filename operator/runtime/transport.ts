@@ -19,6 +19,7 @@ export interface Exchange {
   readonly query?: Readonly<Record<string, string | undefined>> | undefined
   readonly body?: unknown
   readonly contentType?: string | undefined
+  readonly headers?: Readonly<Record<string, string>> | undefined
   /** Aborts the exchange and its connection; the error is the signal's reason. */
   readonly signal: AbortSignal
   /** Called immediately before the request is sent; it may throw to prevent that. */
@@ -120,7 +121,7 @@ export class Transport {
   }
 
   async #options(
-    { method, path, query, contentType }: Exchange,
+    { method, path, query, contentType, headers }: Exchange,
     body: string | undefined,
   ): Promise<https.RequestOptions> {
     const options: https.RequestOptions = {}
@@ -138,6 +139,7 @@ export class Transport {
       port: this.#server.port || (this.#server.protocol === 'https:' ? 443 : 80),
       path: `${prefix}${path}${search && `?${search}`}`,
       headers: {
+        ...headers,
         ...options.headers,
         Accept: 'application/json',
         'User-Agent': this.#userAgent,

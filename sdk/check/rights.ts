@@ -42,7 +42,7 @@ export const rights: readonly Right[] = [
     'the endpoints of the library, metrics in `dump`, and `nodes` without the read API',
     'endpoints refuse connections, and `nodes` needs the read API for heights',
   ),
-  ...right('get', '', 'configmaps', 'the record of `chaos run` and `chaos report`', 'there is no report'),
+  ...right('get', '', 'configmaps', 'the results of `chaos run` and `chaos report`', 'there is no report'),
   ...right('list', 'events.k8s.io', 'events', 'events in `dump`', 'the archive has none'),
 ]
 

@@ -119,7 +119,7 @@ export async function applyExperiment(
   if (before && isOver(before))
     throw new UsageError(
       `experiment ${name} ${cluster.place} has already ended: ${before.status?.phase}`,
-      `${cluster.command(`chaos report ${name}`)} fetches its report; to run it again, choose another name or add --replace, which deletes the old one and its record`,
+      `${cluster.command(`chaos report ${name}`)} fetches its report; to run it again, choose another name or add --replace`,
     )
   const experiment = await applyStored(cluster, experiments, { metadata, spec }, {}, signal)
   if (before?.metadata.uid !== experiment.metadata.uid) return { experiment, applied: 'created' }

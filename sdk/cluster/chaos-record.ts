@@ -1,38 +1,87 @@
-// Reads the recorded run of an experiment from its ConfigMap.
-import { promisify } from 'node:util'
-import { gunzip } from 'node:zlib'
-import { MAX_RUN_BYTES, parseRunRecord, type RunRecord } from '../../chaos/record.ts'
+// The runs that the store of results keeps: their folders, and their experiments once those are deleted.
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { LogLine } from '../../api/log-line.ts'
+import type { RunRecord } from '../../chaos/record.ts'
+import { SERIES_LABEL, VALUES_ANNOTATION } from '../../operator/chaos/names.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
-import { RECORD_KEY } from '../../operator/runner/run-storage.ts'
-import { ApiError } from '../../operator/runtime/api-error.ts'
-import { resources } from '../../operator/runtime/resource.ts'
+import { type KeptResult, STORE_RESTART_MS } from '../../operator/results/protocol.ts'
+import { readRunFolder, runFiles } from '../run-folder/files.ts'
+import { pruneRunFolders } from '../run-folder/store.ts'
 import type { Cluster } from './connect.ts'
+import { ResultReader } from './result-reader.ts'
 
-const unpack = promisify<Buffer, { maxOutputLength: number }, Buffer>(gunzip)
+export interface FetchedRun {
+  readonly record: RunRecord
+  readonly logs: readonly LogLine[]
+  readonly folder?: string
+}
 
-/** Returns the record, or why there is none, to follow "no recorded run:". @throws ConnectionError, ApiError */
+/**
+ * Returns the record and the logs, or why there are none, to follow "no recorded run:". With `runsFolder` the folder of the run stays
+ * there. It throws only when the signal aborts, because a missing record must not cost the verdict.
+ */
 export async function fetchRecord(
-  { api }: Cluster,
-  { metadata, status }: StoredExperiment,
+  cluster: Cluster,
+  { status }: StoredExperiment,
   signal: AbortSignal,
-): Promise<{ readonly record: RunRecord } | { readonly none: string; readonly isForbidden?: boolean }> {
-  const name = status?.record
-  if (name === undefined) return { none: 'the runner stored none' }
-  let packed: string | undefined
+  runsFolder?: string,
+): Promise<FetchedRun | { readonly none: string }> {
+  if (status?.record === undefined) return { none: status?.evidence ?? 'the runner stored none' }
+  let draft: string | undefined
   try {
-    const map = await api.get(resources.configMaps, { namespace: metadata.namespace, name }, signal)
-    if (!map.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid))
-      return { none: `ConfigMap ${name} belongs to another experiment` }
-    packed = map.binaryData?.[RECORD_KEY]
+    const reader = new ResultReader(cluster, STORE_RESTART_MS)
+    const kept = await reader.find(status.record, signal)
+    if (runsFolder) mkdirSync(runsFolder, { recursive: true, mode: 0o700 })
+    draft = mkdtempSync(join(runsFolder ?? tmpdir(), '.trellis-fetch-'))
+    const wanted = kept.parts.filter(part => runsFolder || part === runFiles.record || part === runFiles.logs)
+    await reader.download({ ...kept, parts: wanted }, draft, signal)
+    const { record, logs = [] } = readRunFolder(draft)
+    if (!record) return { none: `${kept.id} has no ${runFiles.record}` }
+    if (!runsFolder) return { record, logs }
+    const folder = join(runsFolder, kept.id)
+    if (!existsSync(folder)) renameSync(draft, folder)
+    pruneRunFolders(runsFolder, folder, Date.now())
+    return { record, logs, folder }
   } catch (error) {
-    if (!(error instanceof ApiError) || (error.status !== 404 && error.status !== 403)) throw error
-    return error.status === 404 ? { none: `ConfigMap ${name} was deleted` } : { none: error.message, isForbidden: true }
+    signal.throwIfAborted()
+    return { none: (error as Error).message }
+  } finally {
+    if (draft) rmSync(draft, { recursive: true, force: true })
   }
-  if (packed === undefined) return { none: `ConfigMap ${name} has no ${RECORD_KEY}` }
+}
+
+/** Returns a kept result in the form of the experiment that it was, with its id as the name. */
+export function experimentOfResult({ id, summary, parts }: KeptResult, namespace: string): StoredExperiment {
+  const { uid, createdAt, testnet, series, values, status } = summary
+  return {
+    metadata: {
+      name: id,
+      namespace,
+      uid,
+      creationTimestamp: createdAt,
+      ...(series && { labels: { [SERIES_LABEL]: series } }),
+      ...(values && { annotations: { [VALUES_ANNOTATION]: values } }),
+    },
+    spec: { testnet },
+    status: { ...status, ...(parts.includes(runFiles.record) && { record: id }) },
+  }
+}
+
+/** Returns the runs that a name means: one with that id, or all of that experiment or series. */
+export const resultsNamed = (all: readonly KeptResult[], name: string): KeptResult[] =>
+  all.filter(({ id, summary }) => summary.kind === 'run' && [id, summary.name, summary.series].includes(name))
+
+/** Returns the results of the namespace, the oldest first. If they cannot be read, it returns none and the reason. */
+export async function listKept(
+  cluster: Cluster,
+  signal: AbortSignal,
+): Promise<{ readonly kept: KeptResult[]; readonly notes: string[] }> {
   try {
-    const json = await unpack(Buffer.from(packed, 'base64'), { maxOutputLength: MAX_RUN_BYTES })
-    return { record: parseRunRecord(json.toString('utf8')) }
+    return { kept: await new ResultReader(cluster).list(signal), notes: [] }
   } catch (error) {
-    return { none: `the data in ConfigMap ${name} cannot be read: ${(error as Error).message}` }
+    signal.throwIfAborted()
+    return { kept: [], notes: [`the results of deleted experiments are unknown: ${(error as Error).message}`] }
   }
 }

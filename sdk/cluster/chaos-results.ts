@@ -5,17 +5,15 @@ import type { Verdict } from '../../api/verdict.ts'
 import { type ComparedRun, type Comparison, worst } from '../../api/verdict.ts'
 import { runsOf } from '../../chaos/experiment/document.ts'
 import { type ChaosExperiment, isSeries } from '../../chaos/experiment/schema.ts'
-import type { RunRecord } from '../../chaos/record.ts'
 import { compare } from '../../chaos/report/comparison.ts'
 import { SERIES_LABEL } from '../../operator/chaos/names.ts'
 import { isOver } from '../../operator/chaos/run.ts'
 import { checkStoredExperiment, documentOf, type StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import type { Recording, StepListener } from '../driver.ts'
 import { InterruptedError, UsageError } from '../errors.ts'
-import { warnIfCut } from '../recorded-run.ts'
 import { type RunResult, verdictWithoutRecord } from '../run.ts'
-import { chooseExperiment, listRuns } from './chaos-experiments.ts'
-import { fetchRecord } from './chaos-record.ts'
+import { chooseExperiment, findExperiment, listRuns } from './chaos-experiments.ts'
+import { experimentOfResult, type FetchedRun, fetchRecord, listKept, resultsNamed } from './chaos-record.ts'
 import type { Cluster } from './connect.ts'
 import { podLogsOfRun } from './pod-logs.ts'
 
@@ -36,7 +34,8 @@ const specOf = ({ spec }: StoredExperiment) => (spec ?? {}) as ChaosExperiment['
 export const isStoredSeries = (experiment: StoredExperiment): boolean => isSeries({ spec: specOf(experiment) })
 
 /**
- * Returns the experiment of that name if it has ended, and for a schedule its last finished run.
+ * Returns the experiment of that name if it has ended, and for a schedule its last finished run. The name of a deleted one means
+ * its last run in the store of results.
  * @throws UsageError, ApiError, ConnectionError
  */
 export async function finishedExperiment(
@@ -45,7 +44,24 @@ export async function finishedExperiment(
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<StoredExperiment> {
-  const named = await chooseExperiment(cluster, name, signal)
+  const [found, { kept, notes }] = await Promise.all([findExperiment(cluster, name, signal), listKept(cluster, signal)])
+  const attempts = resultsNamed(kept, name)
+  const deleted = found ? undefined : attempts.at(-1)
+  const shownUid = found?.metadata.uid ?? deleted?.summary.uid
+  const failed = attempts.findLast(
+    ({ summary }) => summary.name === name && summary.uid !== shownUid && summary.status.phase !== 'Passed',
+  )
+  // A retry of Argo CD reuses the name, and its pass must not hide the attempt before it.
+  if (failed)
+    progress.line(
+      `an earlier run of ${name} ended as ${failed.summary.status.phase}: ${cluster.command(`chaos report ${failed.id}`)} shows it, and ${cluster.command(`chaos list ${name}`)} lists all`,
+    )
+  if (deleted) {
+    if (deleted.id !== name) progress.line(`${name} was deleted; its last run is ${deleted.id}`)
+    return experimentOfResult(deleted, cluster.namespace)
+  }
+  if (!found) for (const note of notes) progress.line(note)
+  const named = found ?? (await chooseExperiment(cluster, name, signal))
   const { phase = 'Pending', message = 'no status from the operator' } = named.status ?? {}
   const follow = `${cluster.command(`chaos list ${name} --watch`)} follows it`
   if (!specOf(named).schedule) {
@@ -60,29 +76,28 @@ export async function finishedExperiment(
   return last.run
 }
 
-/** Returns the record of an experiment that has ended. @throws UsageError when there is none; ApiError, ConnectionError */
+/** Returns the record of an experiment that has ended, and leaves its folder in `runsFolder`. @throws UsageError when there is none; ApiError, ConnectionError */
 export async function requireRecord(
   cluster: Cluster,
   over: StoredExperiment,
   progress: StepListener,
   signal: AbortSignal,
-): Promise<Recording & { readonly record: RunRecord }> {
+  runsFolder?: string,
+): Promise<ReturnType<typeof withStatus>> {
   const { metadata, status = {} } = over
-  const { name, namespace } = metadata
+  const { name } = metadata
   if (isStoredSeries(over))
     throw new UsageError(
       `${name} has no record of its own, because each of its runs has one`,
       `name one of the runs; ${cluster.command(`chaos list ${name}`)} lists them`,
     )
-  const found = await fetchRecord(cluster, over, signal)
-  if ('record' in found) return withStatus(cluster, found.record, over, progress)
+  const found = await fetchRecord(cluster, over, signal, runsFolder)
+  if ('record' in found) return withStatus(found, over, progress)
   const series = metadata.labels?.[SERIES_LABEL]
   const others = series === undefined ? '' : `, ${cluster.command(`chaos list ${series}`)} lists the other runs`
   throw new UsageError(
     `${name} ended as ${status.phase} (${status.reason}: ${status.message}), and its record is not available: ${found.none}`,
-    found.isForbidden
-      ? 'ask for permission to `get` configmaps in that namespace, which the role `view` has'
-      : `\`kubectl get chaos ${name} -n ${namespace} -o yaml\` shows its status${others}`,
+    `${cluster.command(`chaos list ${name} -o yaml`)} shows what is known of it${others}`,
   )
 }
 
@@ -94,17 +109,16 @@ export async function readRecording(
   signal: AbortSignal,
 ): Promise<Recording> {
   const found = await fetchRecord(cluster, over, signal)
-  if ('record' in found) return withStatus(cluster, found.record, over, progress)
+  if ('record' in found) return withStatus(found, over, progress)
   const { verdict, seconds } = resultInStatus(over)
   return { reported: verdict, seconds, whyNoRecord: found.none, logs: () => podLogsOfRun(cluster, over) }
 }
 
-function withStatus(cluster: Cluster, record: RunRecord, over: StoredExperiment, progress: StepListener) {
-  warnIfCut(record, text => progress.line(text))
+function withStatus({ record, logs, folder }: FetchedRun, over: StoredExperiment, progress: StepListener) {
+  if (over.status?.evidence) progress.line(over.status.evidence)
   // An aborted run cannot pass, but it may have failed: conflicting finality always counts.
   const isAborted = over.status?.phase === 'Aborted' && record.aborted !== null
-  const logs = () => podLogsOfRun(cluster, over, record)
-  return { record, reported: isAborted ? undefined : resultInStatus(over).verdict, logs }
+  return { record, folder, reported: isAborted ? undefined : resultInStatus(over).verdict, logs: async () => logs }
 }
 
 export function resultInStatus(over: StoredExperiment): RunResult {

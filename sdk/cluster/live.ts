@@ -43,7 +43,8 @@ export function clusterLiveDriver(cluster: Cluster, operator: ReadApiClient, env
       if (!found || testnetOf(found) !== testnetNameOf(testnet)) throw new Error('the testnet has no such experiment')
       const stored = await fetchRecord(cluster, found, signal)
       if ('none' in stored) throw new Error(stored.none)
-      return { record: stored.record, verdict: judge(stored.record) }
+      const verdict = judge(stored.record)
+      return { record: stored.record, verdict, logs: verdict.result === 'passed' ? undefined : stored.logs }
     },
     feed: emit => clusterFeed(cluster, env, emit),
     peers: (testnet, node, signal) => operator.peers({ namespace, name: testnetNameOf(testnet) }, node.name, signal),

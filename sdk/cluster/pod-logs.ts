@@ -88,8 +88,13 @@ export async function tailPod(
 }
 
 /** Returns the lines that the pods still have, up to the end of the experiment. @throws UsageError, ApiError, ConnectionError */
-export async function podLogsOfRun(cluster: Cluster, over: StoredExperiment, record?: RunRecord): Promise<LogLine[]> {
-  const signal = AbortSignal.timeout(RUN_LOGS_WITHIN_MS)
+export async function podLogsOfRun(
+  cluster: Cluster,
+  over: StoredExperiment,
+  record?: RunRecord,
+  stop?: AbortSignal,
+): Promise<LogLine[]> {
+  const signal = AbortSignal.any([AbortSignal.timeout(RUN_LOGS_WITHIN_MS), ...(stop ? [stop] : [])])
   const testnet = await chooseClusterTestnet(cluster, testnetOf(over), signal)
   const pods = await listTestnetPods(cluster, testnet, signal)
   const [parse, limit] = [parserOf(testnet), linesPerPod(pods)]

@@ -35,6 +35,7 @@ export async function recordInCluster(
     const over = await followExperiment(cluster, env, stored, request, progress, stop).finally(() => ended.abort())
     const recording = await readRecording(cluster, over, progress, force)
     if (!recording.record) assertBegun(over, progress)
+    if (!recording.record && over.status?.record) progress.line(`the record was not fetched: ${recording.whyNoRecord}`)
     return { ...recording, close }
   } catch (error) {
     await close()

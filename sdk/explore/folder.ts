@@ -16,7 +16,7 @@ import { numberedSecrets, RunSecrets, secretSeedOf } from '../run-folder/secrets
 import { shellLine } from '../shell-line.ts'
 import type { CommonSettings } from './settings.ts'
 
-const STATE_FILE = 'search.json'
+export const SEARCH_STATE_FILE = 'search.json'
 const STATE_VERSION = 3
 
 /** The names that a search gives to files and folders. */
@@ -66,7 +66,7 @@ export class SearchFolder {
   /** Returns the state to continue from. @throws UsageError when a search would overwrite files, which it leaves as they are */
   open(seed: string): SearchState {
     const anew = 'name another folder with --out'
-    const stored = readStored(join(this.#path, STATE_FILE))
+    const stored = readStored(join(this.#path, SEARCH_STATE_FILE))
     if (!stored) {
       const other = readdirSync(this.#path).find(name => OWN_NAME.test(name))
       if (other === undefined) return newSearch(seed)
@@ -104,8 +104,8 @@ export class SearchFolder {
     for (const find of state.finds) this.#write(join(find.name, 'summary.md'), findSummary(findOf(find, inside)))
     const hidden = this.#secrets.hide({ subject: this.#subject, state })
     const stored: StoredSearch = { version: STATE_VERSION, checksum: hashOf(hidden.state), ...hidden }
-    this.#write(`${STATE_FILE}.new`, JSON.stringify(stored))
-    renameSync(join(this.#path, `${STATE_FILE}.new`), join(this.#path, STATE_FILE))
+    this.#write(`${SEARCH_STATE_FILE}.new`, JSON.stringify(stored))
+    renameSync(join(this.#path, `${SEARCH_STATE_FILE}.new`), join(this.#path, SEARCH_STATE_FILE))
     const names = failuresIn(state)
     for (const name of this.#names) if (!names.includes(name)) this.#remove(name)
     this.#names = names

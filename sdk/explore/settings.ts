@@ -46,12 +46,14 @@ export const exploreSettingsSchema = shrinkSettingsSchema.extend({
     .max(16)
     .optional(),
   timeLapse: hostSettingsSchema.shape.timeLapse.or(z.literal(true)),
+  /** The name of the Job in which the search runs. Its Testnets get it as a label. */
+  job: z.string().optional(),
   runs: z.int().min(1).optional(),
   finds: z.int().min(1).max(MAX_FINDS).optional(),
 })
 
 export type ExploreSettings = z.infer<typeof exploreSettingsSchema>
-export type CommonSettings = z.infer<typeof shrinkSettingsSchema> & Pick<ExploreSettings, 'timeLapse'>
+export type CommonSettings = z.infer<typeof shrinkSettingsSchema> & Pick<ExploreSettings, 'timeLapse' | 'job'>
 
 export interface SearchedTestnet {
   readonly testnet: Testnet

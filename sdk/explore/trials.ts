@@ -7,6 +7,7 @@ import { NOT_FOLLOWING } from '../../chaos/runner/preflight.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import type { RunRequest } from '../driver.ts'
 import { UsageError } from '../errors.ts'
+import { SEARCH_LABEL } from '../jobs/search/objects.ts'
 import { TrellisError } from '../library/error.ts'
 import { HostProcess } from '../library/host-process.ts'
 import { run, verdictWithoutRecord } from '../run.ts'
@@ -58,7 +59,7 @@ function lostRun(candidate: Candidate, { message }: Error, fidelity: Verdict['fi
 }
 
 /** Each run has its own host process, which removes the testnet even when this process is killed. */
-export function realTrials({ cluster, from }: CommonSettings, origins: Origins): Trials {
+export function realTrials({ cluster, from, job }: CommonSettings, origins: Origins): Trials {
   let hasStarted = false
   return {
     async run({ candidate, faults }, signal, { timeLapse: factor, endsBy }) {
@@ -66,8 +67,12 @@ export function realTrials({ cluster, from }: CommonSettings, origins: Origins):
       const { testnet, experiment } = cluster ? candidate : withPaths(candidate, origins, path => path)
       const host = new HostProcess()
       try {
+        const metadata = {
+          ...testnet.metadata,
+          ...(job && { labels: { ...testnet.metadata.labels, [SEARCH_LABEL]: job } }),
+        }
         const request = cluster
-          ? { testnet: { ...testnet, spec: { ttl: BACKSTOP_TTL, ...testnet.spec } }, options: { cluster } }
+          ? { testnet: { ...testnet, metadata, spec: { ttl: BACKSTOP_TTL, ...testnet.spec } }, options: { cluster } }
           : { testnet, options: { from, timeLapse } }
         await host.call('start', request, signal)
         hasStarted = true

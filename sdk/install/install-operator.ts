@@ -11,6 +11,7 @@ import { candidatePrograms, chooseDelivery } from './image-delivery.ts'
 import { builtImages, imageOrigin } from './image-origin.ts'
 import { clusterMachines } from './machines.ts'
 import { waitForOperator } from './operator-start.ts'
+import { waitForResultStore } from './result-store-start.ts'
 
 const READY_MS = 120_000
 
@@ -93,4 +94,6 @@ export async function installOperator(
   await run(helmLine(options, [...upgrade, ...values]), `operator installed in namespace ${namespace}`)
   if (!dryRun) await waitForOperator(cluster, { namespace, release: RELEASE, timeoutMs }, output.update, signal)
   if (!dryRun && options.agents) await waitForAgents(cluster, timeoutMs, output.update, signal)
+  if (!dryRun)
+    output.done(await waitForResultStore(cluster, { namespace, release: RELEASE, timeoutMs }, output.update, signal))
 }

@@ -1,4 +1,4 @@
-// Waits until the operator is ready, and finds out why it is not.
+// Waits until the operator or the store of results is ready, and finds out why it is not.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { V1Deployment } from '@kubernetes/client-node'
@@ -16,8 +16,11 @@ export type Deployment = Json<V1Deployment>
 const deployments = resource<Deployment>('apps/v1', 'Deployment', 'deployments')
 
 const POLL_EVERY_MS = 500
-/** A problem that lasts this long ends the wait. Shorter ones are part of many starts. */
-const PATIENCE_MS = 10_000
+/** A problem that lasts for `patienceMs` ends the wait. Shorter ones are part of many starts, and a volume takes its time. */
+const programs = {
+  'the operator': { label: OPERATOR_LABEL, patienceMs: 10_000 },
+  'the store of results': { label: 'app.kubernetes.io/name=trellis-results', patienceMs: 60_000 },
+} as const
 
 export interface OperatorObjects {
   readonly deployment: Deployment | undefined
@@ -63,35 +66,46 @@ export function operatorState({ deployment, pods, warnings }: OperatorObjects, n
   return { isReady: false, problem: { what: `pod ${pod}: ${what}`, fix } }
 }
 
-/** @throws UsageError with the reason when the operator does not start */
+/** Resolves with its Deployment. @throws UsageError with the reason when it does not start */
 export async function waitForOperator(
   cluster: Cluster,
   {
     namespace,
     release,
     timeoutMs,
-  }: { readonly namespace: string; readonly release: string; readonly timeoutMs: number },
+    program = 'the operator',
+  }: {
+    readonly namespace: string
+    readonly release: string
+    readonly timeoutMs: number
+    readonly program?: keyof typeof programs
+  },
   onProgress: (text: string) => void,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<Deployment | undefined> {
+  const { label, patienceMs } = programs[program]
   const started = performance.now()
   let problemSince = Number.POSITIVE_INFINITY
   for (;;) {
-    const state = await poll(cluster, namespace, release, signal)
-    if (state.isReady) return
+    const state = await poll(cluster, namespace, `${label},app.kubernetes.io/instance=${release}`, signal)
+    if (state.isReady) return state.deployment
     const now = performance.now()
     const { what, fix } = state.problem ?? { what: 'it is starting', fix: `see \`kubectl -n ${namespace} get pods\`` }
     problemSince = state.problem ? Math.min(problemSince, now) : Number.POSITIVE_INFINITY
-    onProgress(`waiting for the operator: ${what}`)
-    if (now - problemSince > PATIENCE_MS) throw new UsageError(`the operator does not start: ${what}`, fix)
+    onProgress(`waiting for ${program}: ${what}`)
+    if (now - problemSince > patienceMs) throw new UsageError(`${program} does not start: ${what}`, fix)
     if (now - started > timeoutMs)
-      throw new UsageError(`the operator is not ready after ${Math.round(timeoutMs / 1_000)} s: ${what}`, fix)
+      throw new UsageError(`${program} is not ready after ${Math.round(timeoutMs / 1_000)} s: ${what}`, fix)
     await delay(POLL_EVERY_MS, undefined, { signal }).catch(() => signal.throwIfAborted())
   }
 }
 
-async function poll(cluster: Cluster, namespace: string, release: string, signal: AbortSignal): Promise<OperatorState> {
-  const labelSelector = `${OPERATOR_LABEL},app.kubernetes.io/instance=${release}`
+async function poll(
+  cluster: Cluster,
+  namespace: string,
+  labelSelector: string,
+  signal: AbortSignal,
+): Promise<OperatorState & Partial<Pick<OperatorObjects, 'deployment'>>> {
   try {
     const [[deployment], pods, events] = await Promise.all([
       listAll(cluster, deployments, { namespace, labelSelector }, signal),
@@ -99,7 +113,7 @@ async function poll(cluster: Cluster, namespace: string, release: string, signal
       listAll(cluster, resources.events, { namespace }, signal),
     ])
     const warnings = events.filter(({ type }) => type === 'Warning')
-    return operatorState({ deployment, pods, warnings }, Date.now())
+    return { ...operatorState({ deployment, pods, warnings }, Date.now()), deployment }
   } catch (error) {
     signal.throwIfAborted()
     // A restart of the server does not end the wait; the timeout does.

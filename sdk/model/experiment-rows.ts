@@ -24,6 +24,8 @@ export interface ExperimentRow {
   readonly pid: number | null
   /** The folder of a past run of this machine. */
   readonly folder?: string
+  /** The uid of an experiment in a cluster. */
+  readonly uid?: string
 }
 
 export function clusterRow({ metadata, spec, status = {} }: StoredExperiment, now: number): ExperimentRow {
@@ -41,6 +43,7 @@ export function clusterRow({ metadata, spec, status = {} }: StoredExperiment, no
     fidelity: fidelity ?? null,
     ageMs: Number.isFinite(created) ? now - created : 0,
     pid: null,
+    ...(metadata.uid !== undefined && { uid: metadata.uid }),
   }
 }
 

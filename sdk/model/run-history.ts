@@ -18,6 +18,8 @@ export interface HistoryRow extends ExperimentRow {
   readonly specChanged: boolean
 }
 
+/** Of a deleted experiment only the testnet is known. */
+const hasSpec = ({ spec }: StoredExperiment): boolean => 'faults' in ((spec ?? {}) as object)
 const withoutSeed = ({ spec }: StoredExperiment): object => ({ ...(spec as object), seed: undefined })
 
 /** `runs`: the oldest first. `now`: milliseconds since the epoch. */
@@ -31,6 +33,9 @@ export const historyRows = (runs: readonly StoredExperiment[], now: number): His
       healMs: Number.isFinite(seconds) ? Math.round(seconds * 1_000) : null,
       cause: run.status?.cause,
       values: run.metadata.annotations?.[VALUES_ANNOTATION] ?? null,
-      specChanged: before !== undefined && !isDeepStrictEqual(withoutSeed(before), withoutSeed(run)),
+      specChanged:
+        before !== undefined &&
+        [before, run].every(hasSpec) &&
+        !isDeepStrictEqual(withoutSeed(before), withoutSeed(run)),
     }
   })

@@ -40,9 +40,9 @@ export class EvidenceKeeper {
     this.record = record && (this.#secrets?.record(record) ?? record)
   }
 
-  /** Creates the folder with the files that were run and the record, unless it exists. */
-  begin(): void {
-    if (this.#folder) return
+  /** Creates the folder with the files that were run and the record, unless it exists. Returns its path. */
+  begin(): string | undefined {
+    if (this.#folder) return this.#folder
     this.#attempt('the folder of the run cannot be written', () => {
       const { experiment, repeatedBy } = this.#request
       const { record, testnetFolder } = this.#recording
@@ -53,6 +53,7 @@ export class EvidenceKeeper {
       this.#folder = folder
       writeRecording(folder, origins ? withPaths(safe, origins, path => path) : safe, this.record)
     })
+    return this.#folder
   }
 
   /** Completes the folder, if the run has or needs one. A second call replaces the verdict. */

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import { REDACTED } from '../../foundation/redaction.ts'
+import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { numberedSecrets, RunSecrets, secretSeedOf } from './secrets.ts'
 
 const redacted = <T>(value: T): T => new RunSecrets({} as Candidate).documents(value)
@@ -53,4 +54,13 @@ test('a key in PEM is replaced although the lines of another node lie between it
   ].map(([node, text]) => ({ at: 0, node: node!, source: 'client' as const, text: text! }))
   const texts = new RunSecrets({} as Candidate).logs(lines).map(({ text }) => text)
   expect(texts).toEqual([REDACTED, 'ready', REDACTED, '-----END PRIVATE KEY-----', 'ready'])
+})
+
+test('a record loses the secrets of its samples, and its other samples are not copied', () => {
+  const [secret, run] = ['a-token-of-the-testnet', healthyRun()]
+  const [clean, other] = run.samples.filter(({ status }) => status)
+  const leaking = { ...other!, status: { ...other!.status!, recent: [secret] } }
+  const { samples } = new RunSecrets({} as Candidate, [secret]).record({ ...run, samples: [clean!, leaking] })
+  expect(samples[0]).toBe(clean)
+  expect(samples[1]!.status!.recent).toEqual([REDACTED])
 })

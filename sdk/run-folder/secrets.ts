@@ -78,17 +78,29 @@ export class RunSecrets {
 
   /** Returns a copy of plain data without secrets in any of its texts. */
   texts<T>(value: T): T {
-    // In a single word a short secret may be a part of a name or a hash by chance.
-    const redacted = (text: string): string => (/\s/.test(text) ? this.#prose(text) : this.#redactor.text(text))
-    // A record repeats each hash hundreds of times.
-    const known = new Map<string, string>()
-    return JSON.parse(
-      JSON.stringify(value, (_, each) => (typeof each === 'string' ? known.getOrInsertComputed(each, redacted) : each)),
-    )
+    const redacted = this.#redactEach()
+    return JSON.parse(JSON.stringify(value, (_, each) => (typeof each === 'string' ? redacted(each) : each)))
   }
 
+  /** Returns the record without secrets. Samples that have none are not copied, because those of a large run share their long lists. */
   record(record: RunRecord): RunRecord {
-    return this.texts({ ...record, experiment: this.documents(record.experiment) })
+    const rest = this.texts({ ...record, samples: [], experiment: this.documents(record.experiment) })
+    const redacted = this.#redactEach()
+    const lists = new Map<unknown, boolean>()
+    const hasSecret = (value: unknown): boolean => {
+      if (typeof value === 'string') return redacted(value) !== value
+      if (Array.isArray(value)) return lists.getOrInsertComputed(value, () => value.some(hasSecret))
+      return typeof value === 'object' && value !== null && Object.values(value).some(hasSecret)
+    }
+    return { ...rest, samples: record.samples.map(sample => (hasSecret(sample) ? this.texts(sample) : sample)) }
+  }
+
+  /** Returns the function that redacts one text. It remembers them, because a record repeats each hash hundreds of times. */
+  #redactEach(): (text: string) => string {
+    // In a single word a short secret may be a part of a name or a hash by chance.
+    const redacted = (text: string): string => (/\s/.test(text) ? this.#prose(text) : this.#redactor.text(text))
+    const known = new Map<string, string>()
+    return text => known.getOrInsertComputed(text, redacted)
   }
 
   logs(lines: readonly LogLine[]): LogLine[] {

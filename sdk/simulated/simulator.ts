@@ -3,7 +3,7 @@
 import { type ChildProcess, fork, spawn } from 'node:child_process'
 import { on } from 'node:events'
 import { existsSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { join } from 'node:path'
 import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { onOtherClock, type RunProgress } from '../../chaos/runner/progress.ts'
@@ -52,7 +52,7 @@ export class SimulationEnded extends Error {
 
 /** Only a bundle can simulate. A command that runs from source is newer than the one in dist/. */
 export function simulatorScript(here = import.meta.dirname): string {
-  if (basename(here) === 'dist' && existsSync(join(here, 'sim.js'))) return join(here, 'sim.js')
+  if (existsSync(join(here, 'sim.js'))) return join(here, 'sim.js')
   throw new UsageError('the simulator is older than the source', 'run `npm run build`')
 }
 

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { $ } from 'zx'
 import { operatorConfigSchema } from '../../operator/config.ts'
+import { resultStoreConfigSchema } from '../../operator/results/config.ts'
 import { helmLines, testTool } from '../support/test-tools.ts'
 import { chart, objectsOf, readText, render, templateOptions, valueSets, valuesFile } from './chart.ts'
 
@@ -53,6 +54,21 @@ function testChart(helm: string, line: (typeof helmLines)[number]): void {
     expect(await checksum('--set', 'serviceAccount.annotations.a=b')).toBe(before)
   })
 
+  test('keeps results in a volume, in a bucket or in the pod, and configures the store for that', async () => {
+    const store = async (...values: string[]) => {
+      const objects = objectsOf(await rendered('defaults', ...values.flatMap(value => ['--set', value])))
+      const named = objects.filter(({ metadata }) => metadata.name === 'trellis-results')
+      const { containers, volumes = [] } = named.find(({ kind }) => kind === 'Deployment')!.spec.template.spec
+      const { keptIn } = resultStoreConfigSchema.parse(JSON.parse(containers[0].args[0]))
+      return [keptIn, Object.keys(volumes[0] ?? {})[1], named.some(({ kind }) => kind === 'PersistentVolumeClaim')]
+    }
+    expect(await store()).toEqual(['volume', 'persistentVolumeClaim', true])
+    expect(await store('results.volume.enabled=false')).toEqual(['pod', 'emptyDir', false])
+    const bucket = 'results.bucket.url=https://s3.example.org/results'
+    expect(await store(`${bucket},results.bucket.secretName=s3`)).toEqual(['bucket', undefined, false])
+    await expect(store(bucket)).rejects.toThrow('needs results.bucket.secretName')
+  })
+
   test('installs the definitions as its values say', async () => {
     const definitions = async (...options: string[]) =>
       objectsOf(await rendered('defaults', ...options))
@@ -95,7 +111,7 @@ function testChart(helm: string, line: (typeof helmLines)[number]): void {
       kind === 'Pod' ? [metadata.labels] : kind === 'Deployment' ? [spec.template.metadata.labels] : [],
     )
     const selected = pods.filter(labels => Object.entries(selector).every(([name, text]) => labels?.[name] === text))
-    expect([pods.length, selected.length]).toEqual([2, 1])
+    expect([pods.length, selected.length]).toEqual([3, 1])
   })
 
   test('has net agents only with consent, and then lets them read only the served namespaces', async () => {

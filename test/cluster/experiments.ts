@@ -1,17 +1,17 @@
 // Experiments of a case on one of its testnets: applied, followed until they are in force, and to their end.
 
-import { promisify } from 'node:util'
-import { gunzip } from 'node:zlib'
 import { type ExperimentStatus, endPhases } from '../../api/status.ts'
-import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
-import { EXPERIMENT_LABEL, recordObject } from '../../operator/chaos/names.ts'
+import { EXPERIMENT_LABEL } from '../../operator/chaos/names.ts'
 import { experiments, type StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
-import { RECORD_KEY } from '../../operator/runner/run-storage.ts'
 import { type Pod, resources } from '../../operator/runtime/resource.ts'
+import { fetchRecord } from '../../sdk/cluster/chaos-record.ts'
+import { connect } from '../../sdk/cluster/connect.ts'
 import { throwIfOverloaded } from '../support/overload.ts'
 import { type Changes, change, create, get, list, remove } from './cluster-api.ts'
 import type { RunningTestnet } from './testnets.ts'
+import { given } from './under-test.ts'
 
 const isOver = ({ phase }: ExperimentStatus): boolean => endPhases.some(end => end === phase)
 
@@ -73,9 +73,12 @@ export class Experiments {
 
   /** The recorded run that its runner kept. @throws Error when there is none */
   async record(name: string): Promise<RunRecord> {
-    const map = await get(resources.configMaps, { namespace: this.#testnet.namespace, name: recordObject(name) })
-    const bytes = Buffer.from(map?.binaryData?.[RECORD_KEY] ?? '', 'base64')
-    return parseRunRecord((await promisify(gunzip)(bytes)).toString('utf8'))
+    const { namespace } = this.#testnet
+    const cluster = connect({ kubeconfig: given.kubeconfig, namespace }, 'trellis', {})
+    const stored = { metadata: { namespace, name }, status: await this.status(name) }
+    const found = await fetchRecord(cluster, stored, AbortSignal.timeout(120_000)).finally(() => cluster.close())
+    if ('none' in found) throw new Error(`${name} has no record: ${found.none}`)
+    return found.record
   }
 
   /** The pods of its runners, whatever became of them. */

@@ -1,4 +1,5 @@
 // Two runners of one experiment at the same time: the newer one continues, and the older one notices before it acts.
+import { randomBytes } from 'node:crypto'
 import { afterEach, beforeEach, describe, expect, inject, test } from 'vitest'
 import { type ResumeState, resumeStateOf } from '../../chaos/runner/resume-state.ts'
 import { resumeStateObject } from '../../operator/chaos/names.ts'
@@ -69,6 +70,35 @@ describe.skipIf(tier.missing !== undefined)('a runner', () => {
     await one.saveResumeState(noted('third'), never)
     await one.check(never)
     expect(await runner('two').takeOver(never)).toEqual(noted('third'))
+  })
+
+  test('hands over a resume state that is larger than a ConfigMap, and then a smaller one', async () => {
+    const large = (): ResumeState => ({
+      ...noted(''),
+      notes: Array.from({ length: 800 }, () => randomBytes(3_000).toString('base64')),
+    })
+    const one = runner('one', { proxied: true })
+    await one.takeOver(never)
+    const stored = large()
+    for (const state of [large(), stored]) await one.saveResumeState(state, never)
+    // The further pieces of the next one are written, and its first is not.
+    const match = ({ method, path }: { method: string; path: string }) =>
+      method === 'PATCH' && path.endsWith(name().name)
+    space.proxy.inject({ match, times: 1, fault: { kind: 'fail', status: 403 } })
+    await expect(one.saveResumeState(large(), never)).rejects.toThrow()
+    const two = runner('two')
+    expect(await two.takeOver(never)).toEqual(stored)
+    await two.saveResumeState(noted('small'), never)
+    expect(await runner('third').takeOver(never)).toEqual(noted('small'))
+  })
+
+  test('leaves its verdict to a successor, which does not run again', async () => {
+    const [one, two] = [runner('one'), runner('two')]
+    await one.takeOver(never)
+    await one.saveResumeState(noted('running'), never)
+    const outcome = { phase: 'Failed', reason: 'ExpectationsNotMet', message: 'two heads' } as const
+    await one.saveOutcome(outcome, never)
+    expect([await two.takeOver(never), two.earlierOutcome]).toEqual([undefined, outcome])
   })
 
   test('ignores the resume state of a deleted experiment of the same name', async () => {

@@ -1,30 +1,26 @@
 // `trellis chaos` against a cluster: a real API server with its service proxy, a real operator with its Jobs, and runners
 // that the test plays.
 import { execFile } from 'node:child_process'
-import { globSync, readFileSync, symlinkSync } from 'node:fs'
+import { globSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { gzipSync } from 'node:zlib'
 import { afterAll, afterEach, beforeAll, describe, expect, inject, test } from 'vitest'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { type RunRecord, runRecordSchema } from '../../chaos/record.ts'
-import { recordObject } from '../../operator/chaos/names.ts'
 import { experiments } from '../../operator/chaos/stored-experiment.ts'
-import { withoutMiddle } from '../../operator/runner/cut-record.ts'
-import { controlledBy } from '../../operator/runtime/owner.ts'
-import { type ConfigMap, resources } from '../../operator/runtime/resource.ts'
 import { until } from '../cluster/until.ts'
 import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'
 import { callCommand } from '../local/call-command.ts'
 import { type CommandLine, commandLine, type Outcome, type Started } from '../local/command-line.ts'
 import { never } from '../support/api-server.ts'
-import { clusterEgress, operatorService } from '../support/cluster-egress.ts'
+import { clusterEgress, operatorService, resultsService } from '../support/cluster-egress.ts'
 import { reportAddress } from '../support/page-server.ts'
 import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
 import { SimulatedKubeletLogs } from '../support/simulated-kubelet-logs.ts'
 import { ExperimentHandle } from '../support/simulated-runner.ts'
 import { startTestOperator, type TestOperator, testConfig, testRunner } from '../support/test-operator.ts'
+import { startTestStore, type TestStore } from '../support/test-store.ts'
 import { TestnetHandle } from '../support/testnet-handle.ts'
 import { printedAddress } from '../web/visitor.ts'
 
@@ -36,6 +32,8 @@ let cli: CommandLine
 let namespace: string
 let net: TestnetHandle
 let logs: SimulatedKubeletLogs
+let store: TestStore
+let system: string
 const closers: (() => unknown)[] = []
 
 beforeAll(async () => {
@@ -45,7 +43,7 @@ beforeAll(async () => {
   cluster = await simulatedCluster({ apiServerArgs: egress.apiServerArgs, users: [{ name: 'reader' }] })
   closers.push(() => cluster.down())
   namespace = await cluster.namespace()
-  const system = await cluster.namespace()
+  system = await cluster.namespace()
   operator = await startTestOperator(
     cluster.tier.kubeconfigOf('admin'),
     testConfig(system, { runner: testRunner, namespaces: [namespace] }),
@@ -53,6 +51,9 @@ beforeAll(async () => {
   closers.push(() => operator.stop())
   const connectTo = await operatorService(cluster, egress, system)
   connectTo(operator)
+  store = await startTestStore(cluster.tier.kubeconfig, { service: `${system}/my-trellis-results` })
+  closers.push(() => store.close())
+  await resultsService(cluster, egress, system, store.port)
   logs = await SimulatedKubeletLogs.start()
   closers.push(() => logs.close())
   await logs.serve(cluster, egress)
@@ -122,19 +123,9 @@ const passed = {
 
 /** Ends a runner with this status, and with its record when there is one. */
 async function end(cut: ExperimentHandle, status: ExperimentStatus, record?: RunRecord): Promise<void> {
-  const name = recordObject(cut.name)
-  if (record) {
-    const { apiVersion, kind } = experiments
-    const packed = gzipSync(JSON.stringify(record)).toString('base64')
-    const map = {
-      apiVersion: 'v1',
-      kind: 'ConfigMap',
-      metadata: { name, namespace, ownerReferences: [controlledBy({ ...(await cut.stored())!, apiVersion, kind })] },
-      binaryData: { 'run.json.gz': packed },
-    } satisfies ConfigMap
-    await cluster.writer.apply(resources.configMaps, map, never)
-  }
-  await cut.say({ startedAt: stamp(), endedAt: stamp(), ...status, ...(record && { record: name }) })
+  const last = { startedAt: stamp(), endedAt: stamp(), ...status }
+  const receipt = record && (await store.keepRun({ ...(await cut.stored())!, status: last }, record))
+  await cut.say({ ...last, ...(receipt && { record: receipt.record! }) })
   const pod = (await cut.pods()).at(-1)!
   // The pod of an aborted runner is deleted with its Job.
   if (status.phase === 'Aborted') await cut.leave(pod)
@@ -195,6 +186,36 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     await cut.until('its runner is asked to end', async () => (await cut.job())?.metadata.deletionTimestamp)
     await end(cut, { phase: 'Aborted', reason: 'Aborted', message: 'aborted' })
     expect(await abort.ended).toMatchObject({ code: 0, stdout: 'cut is aborted; its faults are lifted\n' })
+  })
+
+  test('keeps each attempt under one name, also when the experiment is deleted', async () => {
+    const gate = handle('gate')
+    const attempt = async (status: ExperimentStatus, record: RunRecord) => {
+      expect(await inCluster('run', fileOf('gate'), '--replace', '--detach')).toMatchObject({ code: 0 })
+      await gate.runner()
+      await end(gate, status, record)
+      return (await gate.stored())!.status!.record!
+    }
+    const failed = await attempt(
+      { phase: 'Failed', reason: 'ExpectationsNotMet', message: 'two heads' },
+      recordOf('gate'),
+    )
+    // Results are ordered by the second of their creation.
+    await delay(1_000)
+    const retried = await attempt(passed, recordOf('gate'))
+    const hint = expect.stringContaining(`an earlier run of gate ended as Failed: \`trellis chaos report ${failed}`)
+    expect(await inCluster('judge', 'gate')).toMatchObject({ code: 0, stderr: hint })
+    await gate.remove()
+    await gate.until('it is gone', async () => !(await gate.stored()))
+    expect(await inCluster('report', 'gate')).toMatchObject({ code: 0, stderr: hint })
+    expect(await inCluster('judge', failed)).toMatchObject({ code: 1, stdout: expect.stringContaining('two heads') })
+    expect((await inCluster('list', 'gate')).stdout).toMatch(
+      new RegExp(`\n${failed} .* Failed .*\n${retried} .* Passed `),
+    )
+    expect((await inCluster('list')).stdout).toMatch(new RegExp(`\n${failed} +net +Failed `))
+    expect(readdirSync(join(cli.home, '.runs', failed)).sort()).toEqual(
+      expect.arrayContaining(['experiment.yaml', 'report.html', 'run.json', 'testnet.yaml', 'verdict.json']),
+    )
   })
 
   test('takes the worse of two verdicts, and the status when a run has no record', async () => {
@@ -300,15 +321,22 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     await apply(20, true)
     expect(await asReader('replay', 'leap-1')).toMatchObject(refusal(/leap-1 has not ended/))
     expect((await first.stored())?.spec).toMatchObject({ abort: false, faults: [{ duration: '10s' }] })
-    const record = withoutMiddle(recordOf('leap-1'), 0.99)
+    const record = recordOf('leap-1')
     await end(first, passed, record)
     await schedule.becomes('Pending', 'Suspended')
 
     expect(await asReader('report', 'leap')).toMatchObject(refusal(/leap-1 ended as Passed.*`get` configmaps/))
     await allow('configmaps')
+    // The chart gives this to every user.
+    const inSystem = (...args: string[]) => kubectl(...args, '-n', system)
+    await inSystem('create', 'role', 'proxy', '--verb=get', '--resource=services/proxy')
+    await inSystem('create', 'rolebinding', 'proxy', '--role=proxy', '--user=reader')
+    await until('the reader may reach the store', { withinMs: 30_000 }, () =>
+      inSystem('auth', 'can-i', 'get', 'services', '--subresource=proxy', '--as=reader').catch(() => false),
+    )
     const report = await asReader('report', 'leap', '--record', 'leap.json')
     expect(report).toMatchObject({ code: 0, stdout: expect.stringContaining('leap-1 on net') })
-    expect(report.stderr).toMatch(/last finished run of leap is leap-1.*was cut to fit.*report is in leap-1\.html/s)
+    expect(report.stderr).toMatch(/last finished run of leap is leap-1.*report is in leap-1\.html/s)
     expect(cli.read('leap-1.html')).toContain('<!doctype html>')
     expect(runRecordSchema.parse(JSON.parse(cli.read('leap.json')))).toEqual(runRecordSchema.parse(record))
     const replay = await asReader('replay', 'leap', '--event', 'fault')
@@ -316,11 +344,10 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     expect((await asReader('list', 'leap')).stdout).toMatch(
       /^leap-1 .* Passed +3 +6\.7s +█+\n\nheal time in 1 of 1 run: median 6\.7s.*\nleap: no run starts while/m,
     )
-    await cluster.writer.delete(resources.configMaps, { namespace, name: recordObject('leap-1') }, {}, never)
-    expect(await asReader('judge', 'leap')).toMatchObject(refusal(/leap-1--record was deleted.*chaos list leap /))
     expect(await callCommand(cli, 'chaos', 'judge', 'leap')).toMatchObject(refusal(/there is no file leap.*--context/))
     await schedule.remove()
     await first.until('the runs are deleted with their schedule', async () => !(await first.stored()))
+    expect(await asReader('judge', 'leap')).toMatchObject({ code: 0, stdout: expect.stringContaining('leap-1 on net') })
   })
 
   test('aborts on Ctrl-C, waits for the heal and judges the record', async () => {

@@ -63,14 +63,17 @@ function testInstall(helm: FoundTool): void {
   test('waits until the operator is ready', async () => {
     const install = cli.start(['install', '--no-images'])
     const ready = { observedGeneration: 1, replicas: 1, updatedReplicas: 1, readyReplicas: 1, availableReplicas: 1 }
-    await until('the Deployment exists', { withinMs: 30_000, describe: () => install.output().stderr }, () =>
-      status(['deployment', 'trellis-operator'], ready).then(
-        () => true,
-        () => false,
-      ),
-    )
+    for (const name of ['trellis-operator', 'trellis-results'])
+      await until('the Deployment exists', { withinMs: 30_000, describe: () => install.output().stderr }, () =>
+        status(['deployment', name], ready).then(
+          () => true,
+          () => false,
+        ),
+      )
     expect(await install.ended).toMatchObject({
       code: 0,
+      // This cluster has no storage class.
+      stderr: expect.stringContaining('records, reports and logs are lost when'),
       stdout: expect.stringMatching(
         /^the operator is ready; start a testnet with `trellis up .*quickstart.yaml --context`/,
       ),
@@ -82,6 +85,7 @@ function testInstall(helm: FoundTool): void {
       quiet: true,
     })`${'program' in helm && helm.program} get notes trellis --namespace trellis-system --kubeconfig ${tier.kubeconfig}`
     expect(notes).toContain('kubectl apply -n default -f examples/quickstart.yaml')
+    expect(notes).toContain('Results do not last')
     expect(notes).toContain('helm test trellis -n trellis-system')
   })
 

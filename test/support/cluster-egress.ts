@@ -15,6 +15,7 @@ import type { SimulatedCluster } from './simulated-cluster.ts'
 const POD_ADDRESS = '192.0.2.1'
 export const MACHINE_ADDRESS = '192.0.2.2'
 const OPERATOR_PORT = 8082
+const RESULTS_PORT = 8083
 
 export interface ClusterEgress {
   readonly apiServerArgs: readonly string[]
@@ -91,6 +92,21 @@ export async function operatorService(
   return ({ ports }) => {
     egress.routes.set(`${POD_ADDRESS}:${OPERATOR_PORT}`, ports.api)
   }
+}
+
+/** Creates the Service `my-trellis-results` in the operator's namespace, for a store of results on this port. */
+export async function resultsService(
+  { api }: SimulatedCluster,
+  egress: ClusterEgress,
+  namespace: string,
+  port: number,
+) {
+  await serviceWithPod(
+    api,
+    { namespace, name: 'my-trellis-results', labels: {} },
+    { name: 'api', number: RESULTS_PORT },
+  )
+  egress.routes.set(`${POD_ADDRESS}:${RESULTS_PORT}`, port)
 }
 
 /** A Service of that name with one pod behind it, at POD_ADDRESS. */

@@ -3,6 +3,7 @@
 import { z } from 'zod'
 import { API_VERSION } from '../../api/metadata.ts'
 import { operatorConfigSchema } from '../../operator/config.ts'
+import { resultStoreConfigSchema } from '../../operator/results/config.ts'
 
 const config = operatorConfigSchema.shape
 const nodes = config.nodes.shape
@@ -33,6 +34,7 @@ const selector = z.record(z.string().max(317), value)
 /** A Kubernetes type, which the API server validates. */
 const kubernetes = z.record(z.string(), z.unknown())
 const quantities = z.record(z.string(), z.union([z.string(), z.number()]))
+const ownResources = z.strictObject({ requests: quantities.optional(), limits: quantities.optional() })
 const pullSecrets = z.array(z.strictObject({ name: objectName.min(1) })).max(16)
 
 const image = z.strictObject({
@@ -66,6 +68,23 @@ export const chartValuesSchema = z.strictObject({
   }),
   limits: config.limits.unwrap(),
   runner: z.strictObject({ resources: runner.resources, pod: runner.pod.unwrap() }),
+  results: z.strictObject({
+    retentionDays: z.int().min(1).max(3_650),
+    size: resultStoreConfigSchema.shape.size,
+    volume: z.strictObject({
+      enabled: z.union([z.boolean(), z.literal('auto')]),
+      className: objectName,
+      existingClaim: objectName,
+    }),
+    bucket: z.strictObject({
+      url: z.string().regex(/^(https?:\/\/[^\s?#@]+)?$/),
+      prefix: z.string().regex(/^([A-Za-z0-9_-]+\/)*$/),
+      region: z.string().min(1).max(64),
+      secretName: objectName,
+    }),
+    resources: ownResources,
+  }),
+  search: z.strictObject({ resources: ownResources }),
   agent: z.strictObject({
     enabled: z.boolean(),
     namespace: z.union([z.literal(''), namespaceName]),

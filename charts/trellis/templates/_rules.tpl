@@ -59,7 +59,7 @@ The operator's permissions in the namespaces it serves. `get`: to check the owne
   verbs: [get, create]
 {{- end -}}
 
-{{/* The permissions of a runner in the namespace of its experiment. The operator needs all of them, so that it may grant them. */}}
+{{/* The permissions of a runner in the namespace of its experiment. */}}
 {{- define "trellis.runnerRules" -}}
 - apiGroups: [trellis.dev]
   resources: [chaosexperiments, testnets]
@@ -67,7 +67,14 @@ The operator's permissions in the namespaces it serves. `get`: to check the owne
 - apiGroups: [trellis.dev]
   resources: [chaosexperiments/status]
   verbs: [patch]
-# For its checkpoint and record, and the genesis of the testnet.
+# For the logs of the nodes in the evidence, without the lines of earlier experiments.
+- apiGroups: ['']
+  resources: [pods/log]
+  verbs: [get]
+- apiGroups: [trellis.dev]
+  resources: [chaosexperiments]
+  verbs: [list]
+# For its resume state, and the genesis of the testnet.
 - apiGroups: ['']
   resources: [configmaps]
   verbs: [get, create, patch]

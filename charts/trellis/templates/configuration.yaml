@@ -30,6 +30,7 @@
   "imagePullPolicy" .Values.image.pullPolicy
   "imagePullSecrets" $nodes.imagePullSecrets
   "role" (dict "kind" (ternary "Role" "ClusterRole" (gt (len .Values.watch.namespaces) 0)) "name" (include "trellis.runner" .))
+  "results" (include "trellis.resultsUrl" .)
   "resources" .Values.runner.resources) }}
 {{- if $annotated }}
 {{- $_ := set $config.runner "scrapeAnnotations" true }}

@@ -146,6 +146,10 @@ spec:
             - halves
             - --metrics-port
             - "8081"
+            - --results
+            - http://trellis-results.trellis-system.svc:8083
+            - --result-id
+            - 20260501-120000-halves-u-halv
           ports:
             - name: metrics
               containerPort: 8081
@@ -162,6 +166,11 @@ spec:
             - name: testnet
               mountPath: /etc/trellis-runner/testnet
               readOnly: true
+            - name: results-token
+              mountPath: /var/run/trellis-results
+              readOnly: true
+            - name: scratch
+              mountPath: /tmp
           resources:
             requests:
               cpu: 100m

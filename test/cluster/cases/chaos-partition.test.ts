@@ -9,7 +9,7 @@ import { LEASE_MS } from '../../../chaos/run-length.ts'
 import { clients } from '../../../clients/presets/index.ts'
 import { goProgram } from '../../../foundation/go-tool.ts'
 import { podName } from '../../../operator/build/names.ts'
-import { AGENT_AUDIENCE, recordObject } from '../../../operator/chaos/names.ts'
+import { AGENT_AUDIENCE } from '../../../operator/chaos/names.ts'
 import { type Pod, resource, resources } from '../../../operator/runtime/resource.ts'
 import { faultOn, withoutWaiting } from '../../clients/experiment.ts'
 import { NEWEST_COMETBFT } from '../../clients/testnet.ts'
@@ -88,7 +88,7 @@ describe.skipIf(notOurMachines)('a partition by the kernel', () => {
       fidelity: 'kernel',
       faults: [{ name: 'halves', targets: 4, injected: 4, recovered: 4 }],
       healTime: expect.stringMatching(/^\d+\.\ds$/),
-      record: recordObject(name),
+      record: expect.stringContaining(name),
     })
     expect(await members()).toEqual([0, 0, 0, 0])
     expect(JSON.parse((await shell.type('trellis chaos judge run.json -o json')).stdout)).toEqual(verdict)

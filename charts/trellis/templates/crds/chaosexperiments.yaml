@@ -1821,9 +1821,13 @@ spec:
                     - kernel
                     - userspace
                 record:
-                  description: Name of the ConfigMap with the recorded run. At most 253 characters.
+                  description: Name of the run in the store of results, which `trellis chaos report` also takes (docs/results.md). At most 253 characters.
                   type: string
                   maxLength: 253
+                evidence:
+                  description: What was not kept of the run, or will not last, and why. Absent when all of it is kept. At most 2048 characters.
+                  type: string
+                  maxLength: 2048
                 runs:
                   description: The runs of a `schedule`, `repeat` or `matrix`.
                   type: object

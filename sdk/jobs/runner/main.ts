@@ -6,18 +6,22 @@
 import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
 import { parseArgs } from 'node:util'
-import { metricsAnswer, servePlain } from '../../foundation/plain-server.ts'
-import { Log } from '../../runtime/observe/log.ts'
-import { runnerEnvironment, TESTNET_SECRET_DIR } from '../chaos/names.ts'
-import { Api } from '../runtime/api.ts'
-import { ApiError, ConnectionError } from '../runtime/api-error.ts'
-import { credentials } from '../runtime/credentials.ts'
-import { StartError } from '../runtime/start-error.ts'
-import { RunnerMeters } from './metrics.ts'
-import { HandOverError, runStored } from './run-experiment.ts'
+import { metricsAnswer, servePlain } from '../../../foundation/plain-server.ts'
+import { runnerEnvironment, TESTNET_SECRET_DIR } from '../../../operator/chaos/names.ts'
+import { RunnerMeters } from '../../../operator/runner/metrics.ts'
+import { HandOverError, runStored } from '../../../operator/runner/run-experiment.ts'
+import { Api } from '../../../operator/runtime/api.ts'
+import { ApiError, ConnectionError } from '../../../operator/runtime/api-error.ts'
+import { credentials } from '../../../operator/runtime/credentials.ts'
+import { StartError } from '../../../operator/runtime/start-error.ts'
+import { Log } from '../../../runtime/observe/log.ts'
+import { connect } from '../../cluster/connect.ts'
+import { podLogsOfRun } from '../../cluster/pod-logs.ts'
+import { PROGRAM } from '../../program-names.ts'
+import { evidenceInStore } from './evidence.ts'
 
 const USAGE =
-  'usage: node runner.js --namespace NAMESPACE --experiment NAME [--secret FOLDER] [--metrics-port PORT] [--agent-port PORT]'
+  'usage: node runner.js --namespace NAMESPACE --experiment NAME [--secret FOLDER] [--metrics-port PORT] [--agent-port PORT] [--results URL --result-id ID]'
 
 const log = new Log({ write: line => process.stdout.write(line) })
 
@@ -36,18 +40,28 @@ function fail(error: unknown): never {
 function options() {
   const text = { type: 'string' } as const
   try {
-    const known = { namespace: text, experiment: text, secret: text, 'metrics-port': text, 'agent-port': text }
+    const known = {
+      namespace: text,
+      experiment: text,
+      secret: text,
+      'metrics-port': text,
+      'agent-port': text,
+      results: text,
+      'result-id': text,
+    }
     const {
       namespace,
       experiment,
       secret = TESTNET_SECRET_DIR,
       'metrics-port': port,
+      results: url,
+      'result-id': id,
       'agent-port': agent,
     } = parseArgs({ options: known }).values
     if (port !== undefined && !/^\d{1,5}$/.test(port)) throw new Error(`--metrics-port: ${port} is not a port`)
     if (agent !== undefined && !/^\d{1,5}$/.test(agent)) throw new Error(`--agent-port: ${agent} is not a port`)
     const agentPort = agent === undefined ? undefined : Number(agent)
-    if (namespace !== undefined && experiment !== undefined) return { namespace, experiment, secret, port, agentPort }
+    if (namespace !== undefined && experiment !== undefined) return { namespace, experiment, secret, port, agentPort, result: url && id ? { url, namespace, id } : undefined }
   } catch (error) {
     throw new StartError(`${(error as Error).message}; ${USAGE}`)
   }
@@ -55,7 +69,7 @@ function options() {
 }
 
 async function main(): Promise<void> {
-  const { namespace, experiment, secret, port, agentPort } = options()
+  const { namespace, experiment, secret, port, agentPort, result } = options()
   const config = credentials()
   const stop = new AbortController()
   const onSignal = (signal: string): void => {
@@ -71,7 +85,12 @@ async function main(): Promise<void> {
   const meters = new RunnerMeters({ namespace, experiment })
   if (port !== undefined) await serveMetrics(Number(port), meters)
   const images = process.env[runnerEnvironment.images]?.split(' ')
-  await runStored({ api, name, uid, holder, images, secretFolder: secret, agentPort, log, meters, stop: stop.signal })
+  const keep =
+    result &&
+    evidenceInStore(result, (over, record, signal) =>
+      podLogsOfRun(connect({ namespace }, PROGRAM, process.env), over, record, signal),
+    )
+  await runStored({ keep, api, name, uid, holder, images, secretFolder: secret, agentPort, log, meters, stop: stop.signal })
   process.exit(0)
 }
 

@@ -1,0 +1,64 @@
+// Decides who may read and write results. The API server decides both, by the rules of the namespace (ADR 84).
+
+import { hash, randomBytes } from 'node:crypto'
+import type { Api } from '../runtime/api.ts'
+import { resources } from '../runtime/resource.ts'
+import { Writer } from '../runtime/writer.ts'
+import { RESULTS_ACCESS_OBJECT, resultAudience } from './protocol.ts'
+
+export class ResultAccess {
+  readonly #api: Api
+  readonly #service: string
+  readonly #signal: AbortSignal
+  /** The present key of each namespace with results, and the one before it, which a reader may still be using. */
+  readonly #keys = new Map<string, string[]>()
+
+  /** `service`: `NAMESPACE/NAME` of the store's Service. */
+  constructor(api: Api, service: string, signal: AbortSignal) {
+    this.#api = api
+    this.#service = service
+    this.#signal = signal
+  }
+
+  mayRead(namespace: string, key: string): boolean {
+    // Comparing hashes takes no time that depends on the key.
+    return this.#keys.get(namespace)?.some(known => hash('sha256', known) === hash('sha256', key)) === true
+  }
+
+  /** Resolves with whether the token was made for this result, for an account of this namespace. @throws ApiError, ConnectionError */
+  async mayWrite(namespace: string, id: string, token: string): Promise<boolean> {
+    const audience = resultAudience(id)
+    const { status } = (await this.#api.send({
+      method: 'POST',
+      path: '/apis/authentication.k8s.io/v1/tokenreviews',
+      body: { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec: { token, audiences: [audience] } },
+      signal: this.#signal,
+    })) as { status?: { authenticated?: boolean; audiences?: string[]; user?: { username?: string } } }
+    return (
+      status?.authenticated === true &&
+      status.audiences?.includes(audience) === true &&
+      status.user?.username?.startsWith(`system:serviceaccount:${namespace}:`) === true
+    )
+  }
+
+  /** Gives these namespaces new keys, and ends those of all others. */
+  rotateKeys(namespaces: readonly string[]): void {
+    const before = new Map(this.#keys)
+    this.#keys.clear()
+    for (const namespace of namespaces)
+      this.#keys.set(namespace, [newKey(), ...(before.get(namespace) ?? [])].slice(0, 2))
+  }
+
+  /** Writes the present key into the namespace. @throws ApiError (404 when the namespace is gone), ConnectionError */
+  async publishKey(namespace: string): Promise<void> {
+    const [key = ''] = this.#keys.getOrInsertComputed(namespace, () => [newKey()])
+    const metadata = { namespace, name: RESULTS_ACCESS_OBJECT, labels: { 'app.kubernetes.io/part-of': 'trellis' } }
+    await new Writer(this.#api, { check: () => this.#signal }, 'trellis-results').apply(
+      resources.configMaps,
+      { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { service: this.#service, key } },
+      this.#signal,
+    )
+  }
+}
+
+const newKey = (): string => randomBytes(32).toString('hex')

@@ -1,0 +1,48 @@
+// Keeps blobs as files.
+
+import { randomUUID } from 'node:crypto'
+import { createWriteStream } from 'node:fs'
+import { mkdir, open, opendir, rename, rm, rmdir, stat } from 'node:fs/promises'
+import { dirname, join, relative } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import type { ResultBackend } from './backend.ts'
+
+/** Deletes what an earlier process was still writing. @throws the system's error */
+export async function folderBackend(root: string): Promise<ResultBackend> {
+  const [blobs, drafts] = [join(root, 'results'), join(root, 'drafts')]
+  await rm(drafts, { recursive: true, force: true })
+  for (const folder of [blobs, drafts]) await mkdir(folder, { recursive: true })
+  return {
+    async *list() {
+      for await (const entry of await opendir(blobs, { recursive: true })) {
+        if (!entry.isFile()) continue
+        const file = join(entry.parentPath, entry.name)
+        const { size, mtimeMs } = await stat(file)
+        yield { key: relative(blobs, file), bytes: size, writtenAt: mtimeMs }
+      }
+    },
+    async put(key, body) {
+      const [draft, file] = [join(drafts, randomUUID()), join(blobs, key)]
+      try {
+        await pipeline(body, createWriteStream(draft, { flush: true }))
+        await mkdir(dirname(file), { recursive: true })
+        await rename(draft, file)
+      } finally {
+        await rm(draft, { force: true })
+      }
+    },
+    async get(key) {
+      try {
+        return (await open(join(blobs, key))).createReadStream()
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
+        throw error
+      }
+    },
+    async delete(key) {
+      await rm(join(blobs, key), { force: true })
+      // It fails while the folder has other files.
+      await rmdir(dirname(join(blobs, key))).catch(() => {})
+    },
+  }
+}

@@ -1,0 +1,108 @@
+// What the store of results and its clients agree on (README.md). Pure.
+
+import { z } from 'zod'
+import { podSchema } from '../../api/pod-options.ts'
+import { experimentStatusSchema } from '../../api/status.ts'
+
+/** Name of the ConfigMap that the store writes into each namespace with results. Whoever may read it may read them. */
+export const RESULTS_ACCESS_OBJECT = 'trellis--results'
+/** The header in which a reader sends the key of that ConfigMap. The API server's proxy removes `Authorization`. */
+export const RESULTS_KEY_HEADER = 'trellis-results-key'
+/** Where a pod that writes a result has its token, and its scratch folder. */
+export const resultsMounts = { token: '/var/run/trellis-results', scratch: '/tmp' } as const
+export const RESULTS_TOKEN_FILE = `${resultsMounts.token}/token`
+
+/** About the time in which Kubernetes replaces the store's pod. */
+export const STORE_RESTART_MS = 30_000
+
+/** A result has the name of a run's folder, with the time of its creation and six digits of its uid. */
+export const RESULT_ID = /^\d{8}-\d{6}-[a-z0-9-]{1,63}-[0-9a-f]{6}$/
+/** A part is the archive of one file or folder at the top of a result's folder. */
+export const RESULT_PART = /^[a-z0-9][a-z0-9._-]{0,127}$/
+export const RESULT_NAMESPACE = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/
+/** The store has the summaries of all results in memory. */
+export const MAX_RESULT_SUMMARY_BYTES = 4_096
+/** A message is shortened to this, so that its summary fits in any alphabet. */
+export const MAX_SUMMARY_MESSAGE_CHARS = 500
+
+/** Returns the id of a result: `20260131-120041-halves-3fa9c1`. `uid`: any text that begins with six hexadecimal digits. */
+export function resultIdOf(name: string, createdAt: string, uid: string): string {
+  const time = createdAt.slice(0, 19).replace(/[-:]/g, '').replace('T', '-')
+  return `${time}-${name.replaceAll('.', '-').slice(0, 63)}-${uid.slice(0, 6)}`
+}
+
+/** Returns the audience of the token that allows writing this result and no other. */
+export const resultAudience = (id: string): string => `results.trellis.dev/${id}`
+
+export const resultsPath = (namespace: string, id?: string, part?: string): string =>
+  `/v1/namespaces/${namespace}/results${id ? `/${id}` : ''}${part ? `/parts/${part}` : ''}`
+
+const objectText = z.string().max(253)
+export const resultSummarySchema = z.object({
+  kind: z.enum(['run', 'search']),
+  /** The name of the experiment, or of the search's Job. */
+  name: objectText,
+  uid: objectText,
+  testnet: objectText,
+  /** The schedule, repeats or matrix that made the run, and its values in a matrix. */
+  series: objectText.optional(),
+  values: z.string().max(MAX_SUMMARY_MESSAGE_CHARS).optional(),
+  createdAt: z.iso.datetime(),
+  /** It has no `endedAt` while the result is being written. */
+  status: z.object(experimentStatusSchema.shape).pick({
+    phase: true,
+    reason: true,
+    message: true,
+    startedAt: true,
+    endedAt: true,
+    healTime: true,
+    deepestReorg: true,
+    cause: true,
+    fidelity: true,
+  }),
+})
+export type ResultSummary = z.infer<typeof resultSummarySchema>
+
+export const keptResultSchema = z.object({
+  id: z.string().regex(RESULT_ID),
+  summary: resultSummarySchema,
+  parts: z.array(z.string().regex(RESULT_PART)),
+})
+export type KeptResult = z.infer<typeof keptResultSchema>
+
+const amounts = z.record(z.string(), z.union([z.string(), z.number()]))
+/** What any user of the cluster may know about the store. */
+export const storeFactsSchema = z.object({
+  /** Its address inside the cluster. */
+  url: z.url(),
+  /** `pod`: the results end with the store's pod. */
+  keptIn: z.enum(['bucket', 'volume', 'pod']),
+  retentionDays: z.number().positive(),
+  /** The pod of a search. */
+  search: z.object({
+    image: z.string(),
+    imagePullPolicy: z.string(),
+    imagePullSecrets: z.array(z.string()),
+    resources: z.object({ requests: amounts.optional(), limits: amounts.optional() }),
+    pod: podSchema,
+  }),
+})
+export type StoreFacts = z.infer<typeof storeFactsSchema>
+
+/** Returns what the store cannot keep, and the fix; undefined when its results last. */
+export const whyNotLasting = ({ keptIn }: Pick<StoreFacts, 'keptIn'>): string | undefined =>
+  keptIn === 'pod'
+    ? 'records, reports and logs are lost when the pod of the store of results is replaced, because it has neither a volume nor a bucket; set results.volume.className or results.bucket in the chart'
+    : undefined
+
+/** A request to the store has failed. */
+export class ResultStoreError extends Error {
+  override readonly name = 'ResultStoreError'
+  /** The code of the HTTP answer; 503 when there was none. */
+  readonly status: number
+
+  constructor(status: number, message: string) {
+    super(message)
+    this.status = status
+  }
+}

@@ -1,0 +1,59 @@
+// Decides which results the store deletes. Pure.
+
+import type { ExperimentPhase } from '../../api/status.ts'
+
+/** A result that was written this recently is still being written, or has yet to be fetched. */
+const FRESH_MS = 600_000
+
+export interface Retention {
+  readonly maxAgeMs: number
+  readonly maxBytes: number
+  readonly maxResults: number
+}
+
+export interface RetainedResult {
+  readonly namespace: string
+  /** It begins with the time of its creation. */
+  readonly id: string
+  readonly phase: ExperimentPhase | undefined
+  readonly bytes: number
+  /** The last write, in milliseconds since the epoch. */
+  readonly writtenAt: number
+  /** It is being written, and must stay. */
+  readonly isBusy: boolean
+}
+
+/**
+ * Returns the results that are too old, and as many others as the limits require. The namespace that uses most loses one first, so
+ * that no namespace can push out the results of another. In it the passes go first and the failures last, and of those the oldest.
+ */
+export function resultsToDelete<T extends RetainedResult>(all: readonly T[], limits: Retention, now: number): T[] {
+  const isOld = ({ writtenAt, isBusy }: T): boolean => !isBusy && now - writtenAt > limits.maxAgeMs
+  const deleted = all.filter(isOld)
+  const young = all.filter(result => !isOld(result))
+  let [bytes, count] = [bytesOf(young), young.length]
+  if (bytes <= limits.maxBytes && count <= limits.maxResults) return deleted
+  const rank = ({ phase, writtenAt }: T): number =>
+    now - writtenAt < FRESH_MS ? 3 : phase === 'Passed' ? 0 : phase === 'Failed' ? 2 : 1
+  const namespaces = [...Map.groupBy(young, ({ namespace }) => namespace).values()].map(results => ({
+    bytes: bytesOf(results),
+    count: results.length,
+    nextLast: results
+      .filter(({ isBusy }) => !isBusy)
+      .sort((a, b) => rank(b) - rank(a) || b.writtenAt - a.writtenAt || (a.id < b.id ? 1 : -1)),
+  }))
+  while (bytes > limits.maxBytes || count > limits.maxResults) {
+    const measure = bytes > limits.maxBytes ? 'bytes' : 'count'
+    const largest = namespaces.reduce((most, each) => (each[measure] > most[measure] ? each : most))
+    const next = largest.nextLast.pop()
+    if (!next) break
+    deleted.push(next)
+    largest.bytes -= next.bytes
+    largest.count--
+    bytes -= next.bytes
+    count--
+  }
+  return deleted
+}
+
+const bytesOf = (results: readonly RetainedResult[]): number => results.reduce((sum, { bytes }) => sum + bytes, 0)

@@ -1,0 +1,143 @@
+// The HTTP API of the store of results (README.md), and its housekeeping.
+
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { Readable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
+import pLimit from 'p-limit'
+import { memoryBytes } from '../../api/quantity.ts'
+import { boundedText } from '../../foundation/bounded-text.ts'
+import { listen, type RunningServer } from '../../foundation/http-listener.ts'
+import { tryParseJson } from '../../foundation/json.ts'
+import type { Log } from '../../runtime/observe/log.ts'
+import type { Api } from '../runtime/api.ts'
+import { isNotFound } from '../runtime/api-error.ts'
+import { ResultAccess } from './access.ts'
+import type { ResultBackend } from './backend.ts'
+import type { ResultStoreConfig } from './config.ts'
+import {
+  MAX_RESULT_SUMMARY_BYTES,
+  RESULT_ID,
+  RESULT_NAMESPACE,
+  RESULT_PART,
+  RESULTS_ACCESS_OBJECT,
+  RESULTS_KEY_HEADER,
+  ResultStoreError,
+  resultSummarySchema,
+  storeFactsSchema,
+} from './protocol.ts'
+import { ResultStore, resultIsGone } from './store.ts'
+
+/** The index of so many results takes about 30 MB. */
+const MAX_RESULTS = 10_000
+/** The rest of a volume is for its file system. */
+const USABLE_SHARE = 0.9
+/** The interval at which old results are deleted and the keys of readers are replaced. */
+const HOUSEKEEPING_MS = 600_000
+const UPLOAD_WITHIN_MS = 600_000
+const PUBLISHED_AT_A_TIME = 8
+const DAY_MS = 86_400_000
+const ROUTE = /^\/v1\/namespaces\/([^/]+)\/results(?:\/([^/]+)(?:\/parts\/([^/]+))?)?$/
+
+export interface ResultServerOptions {
+  readonly config: ResultStoreConfig
+  readonly backend: ResultBackend
+  readonly api: Api
+  readonly log: Log
+  /** Closes the server. */
+  readonly signal: AbortSignal
+}
+
+/** Serves the results once it has read their index. @throws the back end's error, also when it cannot be written */
+export async function serveResults({ config, backend, api, log, signal }: ResultServerOptions): Promise<RunningServer> {
+  await backend.put('probe/write', Readable.from([Buffer.from('x')]), 1)
+  await backend.delete('probe/write')
+  const store = await ResultStore.open(backend, {
+    maxAgeMs: config.retentionDays * DAY_MS,
+    maxBytes: USABLE_SHARE * memoryBytes(config.size),
+    maxResults: MAX_RESULTS,
+  })
+  const access = new ResultAccess(api, config.service, signal)
+  const isServed = (namespace: string): boolean =>
+    config.namespaces.length === 0 || config.namespaces.includes(namespace)
+
+  const publishKey = (namespace: string): Promise<void> =>
+    access.publishKey(namespace).catch(error => {
+      if (!isNotFound(error)) log.warn('the key of readers was not written', { namespace, error: String(error) })
+    })
+
+  async function keepHouse(): Promise<void> {
+    await store.prune().catch(error => log.warn('old results could not be deleted', { error: String(error) }))
+    const namespaces = store.namespaces().filter(isServed)
+    access.rotateKeys(namespaces)
+    await pLimit(PUBLISHED_AT_A_TIME).map(namespaces, publishKey)
+  }
+
+  async function authorize({ method, headers }: IncomingMessage, namespace: string, id: string | undefined) {
+    if (!isServed(namespace)) throw new ResultStoreError(403, `it does not serve the namespace ${namespace}`)
+    const token = /^Bearer (.+)$/.exec(headers.authorization ?? '')?.[1]
+    if (token && id && (await access.mayWrite(namespace, id, token))) return
+    if (token || method !== 'GET') throw new ResultStoreError(403, 'this needs a token that was made for the result')
+    if (!access.mayRead(namespace, String(headers[RESULTS_KEY_HEADER])))
+      throw new ResultStoreError(403, `this needs the present key in the ConfigMap ${RESULTS_ACCESS_OBJECT}`)
+  }
+
+  /** Resolves with the JSON of the answer, unless it has sent another body. */
+  async function answer(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
+    const { method, url = '' } = request
+    if (method === 'GET' && url === '/v1/store') return storeFactsSchema.parse(config)
+    const [, namespace = '', id, part] = ROUTE.exec(url) ?? []
+    if (!RESULT_NAMESPACE.test(namespace) || (id && !RESULT_ID.test(id)) || (part && !RESULT_PART.test(part)))
+      throw new ResultStoreError(400, 'there is no such path')
+    await authorize(request, namespace, id)
+    if (!id) return store.list(namespace)
+    if (method === 'GET' && part) return await pipeline(await store.getPart(namespace, id, part), response)
+    if (method === 'PUT' && part) await store.putPart(namespace, id, part, request, lengthOf(request))
+    else if (method === 'DELETE' && part) await store.deletePart(namespace, id, part)
+    else if (method === 'PUT') {
+      await store.putSummary(namespace, id, await summaryIn(request))
+      // Each time, because the namespace may have been deleted and created again.
+      await publishKey(namespace)
+    } else if (method !== 'GET') throw new ResultStoreError(405, `${method} is not allowed here`)
+    return store.find(namespace, id) ?? Promise.reject(resultIsGone(id))
+  }
+
+  function handle(request: IncomingMessage, response: ServerResponse): void {
+    const send = (status: number, body: unknown): void => {
+      if (response.headersSent || response.destroyed) return
+      response.writeHead(status, { 'Content-Type': 'application/json', 'Cache-Control': 'no-store' })
+      response.end(JSON.stringify(body))
+    }
+    answer(request, response).then(
+      body => send(200, body),
+      (error: Error) => {
+        const status = error instanceof ResultStoreError ? error.status : 502
+        if (status >= 500) log.warn('a request failed', { path: request.url, error: error.message })
+        send(status, { error: error.message })
+      },
+    )
+  }
+
+  await keepHouse()
+  const timer = setInterval(keepHouse, HOUSEKEEPING_MS)
+  signal.addEventListener('abort', () => clearInterval(timer), { once: true })
+  const server = await listen(handle, { host: config.host, port: config.port, signal })
+  server.listening.requestTimeout = UPLOAD_WITHIN_MS
+  return server
+}
+
+/** Node ends a request whose body has another length. */
+function lengthOf({ headers }: IncomingMessage): number {
+  const bytes = Number(headers['content-length'])
+  if (!(bytes > 0)) throw new ResultStoreError(411, 'an upload needs a Content-Length')
+  return bytes
+}
+
+async function summaryIn(request: IncomingMessage) {
+  const invalid = (why: string): Error => new ResultStoreError(400, `the summary is not valid: ${why}`)
+  if (lengthOf(request) > MAX_RESULT_SUMMARY_BYTES) throw invalid(`it has more than ${MAX_RESULT_SUMMARY_BYTES} bytes`)
+  const parsed = resultSummarySchema.safeParse(
+    tryParseJson(await boundedText({ body: request }, MAX_RESULT_SUMMARY_BYTES)),
+  )
+  if (!parsed.success) throw invalid(parsed.error.issues.map(({ path }) => path.join('.')).join(', '))
+  return parsed.data
+}

@@ -1,0 +1,185 @@
+// The results of all namespaces: their blobs in a back end, and an index in memory. Only one process may use a back end.
+
+import { Readable } from 'node:stream'
+import pLimit from 'p-limit'
+import { boundedText } from '../../foundation/bounded-text.ts'
+import { tryParseJson } from '../../foundation/json.ts'
+import type { ResultBackend } from './backend.ts'
+import {
+  type KeptResult,
+  MAX_RESULT_SUMMARY_BYTES,
+  RESULT_ID,
+  RESULT_NAMESPACE,
+  RESULT_PART,
+  ResultStoreError,
+  type ResultSummary,
+  resultSummarySchema,
+} from './protocol.ts'
+import { type Retention, resultsToDelete } from './retention.ts'
+
+const SUMMARY = 'summary.json'
+const ARCHIVE = '.tar.gz'
+/** A search has at most 100 finds, and a few other parts. */
+const MAX_PARTS = 128
+/** The largest record has 512 MiB before it is compressed. */
+const MAX_PART_BYTES = 1024 ** 3
+const READS_AT_START = 16
+
+interface Entry {
+  readonly namespace: string
+  readonly id: string
+  summary: ResultSummary | undefined
+  /** The size of each blob, by the last name of its key. */
+  readonly blobs: Map<string, number>
+  writtenAt: number
+  /** Uploads in progress, and their size. */
+  uploads: number
+  reservedBytes: number
+}
+
+export class ResultStore {
+  readonly #backend: ResultBackend
+  readonly #retention: Retention
+  readonly #now: () => number
+  readonly #entries = new Map<string, Entry>()
+  readonly #inTurn = pLimit(1)
+
+  private constructor(backend: ResultBackend, retention: Retention, now: () => number) {
+    this.#backend = backend
+    this.#retention = retention
+    this.#now = now
+  }
+
+  /** Reads the index. It ignores blobs with other keys than ours, and never deletes them. @throws the back end's error */
+  static async open(backend: ResultBackend, retention: Retention, now = Date.now): Promise<ResultStore> {
+    const store = new ResultStore(backend, retention, now)
+    for await (const { key, bytes, writtenAt } of backend.list()) {
+      const [namespace = '', id = '', name = '', ...rest] = key.split('/')
+      const isOurs = name === SUMMARY || (name.endsWith(ARCHIVE) && RESULT_PART.test(partOf(name)))
+      if (!isOurs || rest.length > 0 || !RESULT_NAMESPACE.test(namespace) || !RESULT_ID.test(id)) continue
+      const entry = store.#entry(namespace, id)
+      entry.blobs.set(name, bytes)
+      entry.writtenAt = Math.max(entry.writtenAt, writtenAt)
+    }
+    await pLimit(READS_AT_START).map([...store.#entries.values()], async entry => {
+      if ((entry.blobs.get(SUMMARY) ?? Infinity) > MAX_RESULT_SUMMARY_BYTES) return
+      const text = await boundedText(
+        { body: (await backend.get(keyOf(entry, SUMMARY))) ?? null },
+        MAX_RESULT_SUMMARY_BYTES,
+      )
+      entry.summary = resultSummarySchema.safeParse(tryParseJson(text)).data
+    })
+    return store
+  }
+
+  namespaces(): string[] {
+    return [...new Set(this.#entries.values().map(({ namespace }) => namespace))]
+  }
+
+  /** Returns the results of a namespace, the oldest first. */
+  list(namespace: string): KeptResult[] {
+    return [...this.#entries.values()]
+      .flatMap(entry => (entry.namespace === namespace && shown(entry)) || [])
+      .sort((a, b) => (a.id < b.id ? -1 : 1))
+  }
+
+  find(namespace: string, id: string): KeptResult | undefined {
+    const entry = this.#entries.get(`${namespace}/${id}`)
+    return entry && shown(entry)
+  }
+
+  /** Creates the result, or replaces its summary. @throws ResultStoreError, the back end's error */
+  async putSummary(namespace: string, id: string, summary: ResultSummary): Promise<void> {
+    const bytes = Buffer.from(JSON.stringify(summary))
+    const entry = this.#entry(namespace, id)
+    await this.#put(entry, SUMMARY, Readable.from([bytes]), bytes.length)
+    entry.summary = summary
+  }
+
+  /** @throws ResultStoreError, the back end's error */
+  async putPart(namespace: string, id: string, part: string, body: AsyncIterable<Uint8Array>, bytes: number) {
+    const entry = this.#existing(namespace, id)
+    if (!entry.blobs.has(part + ARCHIVE) && entry.blobs.size + entry.uploads > MAX_PARTS)
+      throw new ResultStoreError(413, `a result can have at most ${MAX_PARTS} parts`)
+    if (bytes > MAX_PART_BYTES)
+      throw new ResultStoreError(413, `${part} has ${bytes} bytes, and the limit is ${MAX_PART_BYTES}`)
+    await this.#put(entry, part + ARCHIVE, body, bytes)
+  }
+
+  /** @throws ResultStoreError 404, the back end's error */
+  async getPart(namespace: string, id: string, part: string): Promise<AsyncIterable<Uint8Array>> {
+    const body = await this.#backend.get(keyOf(this.#existing(namespace, id), part + ARCHIVE))
+    if (!body) throw new ResultStoreError(404, `${id} has no ${part}`)
+    return body
+  }
+
+  async deletePart(namespace: string, id: string, part: string): Promise<void> {
+    await this.#delete(this.#existing(namespace, id), part + ARCHIVE)
+  }
+
+  /** Deletes the results that are beyond the retention, and resolves with whether the others are within it. */
+  prune(): Promise<boolean> {
+    return this.#inTurn(async () => {
+      const all = [...this.#entries.values()].map(entry => ({
+        entry,
+        namespace: entry.namespace,
+        id: entry.id,
+        phase: entry.summary?.status.phase,
+        bytes: sizeOf(entry),
+        writtenAt: entry.writtenAt,
+        isBusy: entry.uploads > 0,
+      }))
+      for (const { entry } of resultsToDelete(all, this.#retention, this.#now())) {
+        if (entry.uploads > 0) continue
+        entry.summary = undefined
+        // The summary goes first, so that no process lists half a result.
+        for (const name of new Set([SUMMARY, ...entry.blobs.keys()])) await this.#delete(entry, name)
+        if (entry.uploads === 0) this.#entries.delete(`${entry.namespace}/${entry.id}`)
+      }
+      const bytes = this.#entries.values().reduce((sum, entry) => sum + sizeOf(entry), 0)
+      return bytes <= this.#retention.maxBytes && this.#entries.size <= this.#retention.maxResults
+    })
+  }
+
+  async #put(entry: Entry, name: string, body: AsyncIterable<Uint8Array>, bytes: number): Promise<void> {
+    const full = (): Error =>
+      new ResultStoreError(507, `there is no room for ${bytes} more bytes; raise results.size in the chart`)
+    entry.uploads++
+    entry.reservedBytes += bytes
+    try {
+      // What can never fit must not cost other results.
+      if (sizeOf(entry) > this.#retention.maxBytes || !(await this.prune())) throw full()
+      await this.#backend.put(keyOf(entry, name), body, bytes)
+      entry.blobs.set(name, bytes)
+      entry.writtenAt = this.#now()
+    } finally {
+      entry.uploads--
+      entry.reservedBytes -= bytes
+    }
+  }
+
+  async #delete(entry: Entry, name: string): Promise<void> {
+    await this.#backend.delete(keyOf(entry, name))
+    entry.blobs.delete(name)
+  }
+
+  #entry(namespace: string, id: string): Entry {
+    const empty = { namespace, id, summary: undefined, blobs: new Map(), writtenAt: 0, uploads: 0, reservedBytes: 0 }
+    return this.#entries.getOrInsert(`${namespace}/${id}`, empty)
+  }
+
+  #existing(namespace: string, id: string): Entry {
+    const entry = this.#entries.get(`${namespace}/${id}`)
+    if (!entry?.summary) throw resultIsGone(id)
+    return entry
+  }
+}
+
+export const resultIsGone = (id: string): ResultStoreError =>
+  new ResultStoreError(404, `it does not have ${id}; the retention has ended, or a store without a volume was replaced`)
+
+const keyOf = ({ namespace, id }: Entry, name: string): string => `${namespace}/${id}/${name}`
+const partOf = (name: string): string => name.slice(0, -ARCHIVE.length)
+const sizeOf = ({ blobs, reservedBytes }: Entry): number => blobs.values().reduce((a, b) => a + b, reservedBytes)
+const shown = ({ id, summary, blobs }: Entry): KeptResult | undefined =>
+  summary && { id, summary, parts: [...blobs.keys()].filter(name => name !== SUMMARY).map(partOf) }

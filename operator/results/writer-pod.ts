@@ -1,0 +1,22 @@
+// What a pod needs to write one result. Pure.
+import { resultAudience, resultsMounts } from './protocol.ts'
+
+/** The kubelet replaces the token before it expires. */
+const TOKEN_SECONDS = 3_600
+
+export const resultWriterMounts = [
+  { name: 'results-token', mountPath: resultsMounts.token, readOnly: true },
+  { name: 'scratch', mountPath: resultsMounts.scratch },
+]
+
+export const resultWriterVolumes = (id: string) => [
+  {
+    name: 'results-token',
+    projected: {
+      sources: [
+        { serviceAccountToken: { path: 'token', audience: resultAudience(id), expirationSeconds: TOKEN_SECONDS } },
+      ],
+    },
+  },
+  { name: 'scratch', emptyDir: {} },
+]

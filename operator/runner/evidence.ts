@@ -1,0 +1,42 @@
+// How a runner hands its evidence over, and what its status then says. sdk/jobs/runner/ writes the folder of the run.
+
+import { MAX_CONDITION_MESSAGE_CHARS } from '../../api/conditions.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import type { Verdict } from '../../api/verdict.ts'
+import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
+import type { RunRecord } from '../../chaos/record.ts'
+import type { StoredExperiment } from '../chaos/stored-experiment.ts'
+import type { RunnerStatus } from './outcome.ts'
+
+export interface RunToKeep {
+  readonly testnet: Testnet
+  readonly experiment: ChaosExperiment
+  readonly record: RunRecord
+  /** Undefined when the judge threw. */
+  readonly verdict: Verdict | undefined
+  /** The tokens that must stay out of the folder. */
+  readonly secrets: readonly string[]
+}
+
+export interface EvidenceReceipt {
+  /** The id of the result; absent unless the store has its record. */
+  readonly record?: string
+  /** What was not kept, or will not last. */
+  readonly problems: readonly string[]
+}
+
+/** Keeps what a run has left, and never throws. `over` has the final status. Without `run` it keeps only that status. */
+export type KeepEvidence = (
+  over: StoredExperiment,
+  run: RunToKeep | undefined,
+  signal: AbortSignal,
+) => Promise<EvidenceReceipt>
+
+/** Adds the receipt to a final status. Phase and reason stay as they are. */
+export function statusWithReceipt(status: RunnerStatus, { record, problems }: EvidenceReceipt): RunnerStatus {
+  const evidence = problems.join('; ').slice(0, MAX_CONDITION_MESSAGE_CHARS / 2)
+  if (record !== undefined) return { ...status, record, ...(evidence && { evidence }) }
+  // Helm and Argo CD print only the message.
+  const lost = `; the evidence was not kept: ${evidence}`
+  return { ...status, evidence, message: status.message?.slice(0, MAX_CONDITION_MESSAGE_CHARS - lost.length) + lost }
+}

@@ -1,0 +1,21 @@
+// Waits until the store of results is ready, and says what it keeps.
+
+import { tryParseJson } from '../../foundation/json.ts'
+import { storeFactsSchema, whyNotLasting } from '../../operator/results/protocol.ts'
+import type { Cluster } from '../cluster/connect.ts'
+import { waitForOperator } from './operator-start.ts'
+
+/** Resolves with a sentence about where results are kept, or that they do not last. @throws as `waitForOperator` */
+export async function waitForResultStore(
+  cluster: Cluster,
+  release: { readonly namespace: string; readonly release: string; readonly timeoutMs: number },
+  onProgress: (text: string) => void,
+  signal: AbortSignal,
+): Promise<string> {
+  const deployment = await waitForOperator(cluster, { ...release, program: 'the store of results' }, onProgress, signal)
+  const config = deployment?.spec?.template.spec?.containers.find(({ name }) => name === 'results')?.args?.[0]
+  const facts = storeFactsSchema.parse(tryParseJson(config ?? ''))
+  return (
+    whyNotLasting(facts) ?? `records, reports and logs are kept in a ${facts.keptIn} for ${facts.retentionDays} days`
+  )
+}

@@ -1,0 +1,144 @@
+// Keeps a folder of this pod as one result in the store. It has the token for that result only.
+
+import { createReadStream, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { exponentialDelayMs } from '../../foundation/backoff.ts'
+import { boundedText } from '../../foundation/bounded-text.ts'
+import { tryParseJson } from '../../foundation/json.ts'
+import { pause } from '../../foundation/pause.ts'
+import { truncated } from '../../foundation/truncated.ts'
+import {
+  type KeptResult,
+  keptResultSchema,
+  MAX_SUMMARY_MESSAGE_CHARS,
+  RESULTS_TOKEN_FILE,
+  ResultStoreError,
+  type ResultSummary,
+  resultSummarySchema,
+  resultsPath,
+  STORE_RESTART_MS,
+  type StoreFacts,
+  storeFactsSchema,
+} from '../../operator/results/protocol.ts'
+import { fingerprintParts, packPart, unpackPart } from '../run-folder/parts.ts'
+
+const MAX_ANSWER_BYTES = 1024 * 1024
+const backoff = { baseMs: 250, maxMs: 3_000 }
+/** The store or its back end may be back soon. */
+const PASSING = [502, 503]
+
+export interface ResultPlace {
+  /** The URL of the store. */
+  readonly url: string
+  readonly namespace: string
+  readonly id: string
+  readonly tokenFile?: string
+  /** How long a request is repeated while the store does not run. */
+  readonly patienceMs?: number
+}
+
+/** Its methods retry for `patienceMs` or until their signal aborts, and then throw the last ResultStoreError. */
+export class ResultWriter {
+  readonly #place: ResultPlace
+  /** The fingerprints of the parts that this process knows the store to have. */
+  #stored = new Map<string, string>()
+
+  constructor(place: ResultPlace) {
+    this.#place = place
+  }
+
+  async facts(signal: AbortSignal): Promise<StoreFacts> {
+    return storeFactsSchema.parse(await this.#send('GET', '/v1/store', signal, jsonOf))
+  }
+
+  /** Resolves with undefined when the store does not have the result. */
+  async find(signal: AbortSignal): Promise<KeptResult | undefined> {
+    try {
+      return keptResultSchema.parse(await this.#send('GET', this.#path(), signal, jsonOf))
+    } catch (error) {
+      if (error instanceof ResultStoreError && error.status === 404) return undefined
+      throw error
+    }
+  }
+
+  /** Creates the result, or replaces its summary. */
+  async putSummary(summary: ResultSummary, signal: AbortSignal): Promise<KeptResult> {
+    const short = (text: string | undefined) => text && truncated(text, MAX_SUMMARY_MESSAGE_CHARS - 10)
+    const status = { ...summary.status, message: short(summary.status.message) }
+    const body = JSON.stringify(resultSummarySchema.parse({ ...summary, values: short(summary.values), status }))
+    return keptResultSchema.parse(await this.#send('PUT', this.#path(), signal, jsonOf, () => ({ body })))
+  }
+
+  /** Fills an empty folder with what an earlier pod has stored. */
+  async restore({ parts }: KeptResult, folder: string, signal: AbortSignal): Promise<void> {
+    for (const part of parts)
+      await this.#send('GET', this.#path(part), signal, answer => unpackPart(folder, part, answer.body!))
+    this.#stored = fingerprintParts(folder)
+  }
+
+  /**
+   * Makes the parts of the result equal to the folder as it is now. `kept` is the result as the store has just described it.
+   * `index` names the part that refers to the others, which is stored after them.
+   */
+  async mirror(kept: KeptResult, folder: string, signal: AbortSignal, index?: string): Promise<void> {
+    const present = fingerprintParts(folder)
+    const changed = [...present.keys()]
+      .filter(part => !kept.parts.includes(part) || this.#stored.get(part) !== present.get(part))
+      .sort((a, b) => Number(a === index) - Number(b === index))
+    const archives = mkdtempSync(join(tmpdir(), 'trellis-parts-'))
+    try {
+      for (const part of changed) packPart(folder, part, join(archives, part))
+      for (const part of changed) {
+        const file = join(archives, part)
+        const headers = { 'content-length': String(statSync(file).size) }
+        this.#stored.delete(part)
+        await this.#send('PUT', this.#path(part), signal, jsonOf, () => ({ body: createReadStream(file), headers }))
+        this.#stored.set(part, present.get(part)!)
+      }
+    } finally {
+      rmSync(archives, { recursive: true, force: true })
+    }
+    for (const part of kept.parts) if (!present.has(part)) await this.#send('DELETE', this.#path(part), signal, jsonOf)
+  }
+
+  #path(part?: string): string {
+    return resultsPath(this.#place.namespace, this.#place.id, part)
+  }
+
+  async #send<T>(
+    method: string,
+    path: string,
+    signal: AbortSignal,
+    read: (answer: Response) => Promise<T>,
+    content?: () => { readonly body: string | AsyncIterable<Uint8Array>; readonly headers?: object },
+  ): Promise<T> {
+    const { url, tokenFile = RESULTS_TOKEN_FILE, patienceMs = STORE_RESTART_MS } = this.#place
+    const deadline = performance.now() + patienceMs
+    let last: ResultStoreError | undefined
+    for (let failures = 1; ; failures++) {
+      try {
+        const { body, headers } = content?.() ?? {}
+        const answer = await fetch(url + path, {
+          method,
+          headers: { ...headers, authorization: `Bearer ${readFileSync(tokenFile, 'utf8').trim()}` },
+          ...(body && { body, duplex: 'half' }),
+          // To follow a redirect, fetch would keep the whole body in memory.
+          redirect: 'error',
+          signal,
+        })
+        if (answer.ok) return await read(answer)
+        const { error = answer.status } = ((await jsonOf(answer)) ?? {}) as { error?: string }
+        last = new ResultStoreError(answer.status, `the store of results answers: ${error}`)
+      } catch (error) {
+        const why = signal.aborted ? 'no answer in time' : (((error as Error).cause ?? error) as Error).message
+        if (!last || !signal.aborted)
+          last = new ResultStoreError(503, `the store of results at ${url} cannot be reached: ${why}`)
+      }
+      if (signal.aborted || performance.now() >= deadline || !PASSING.includes(last.status)) throw last
+      await pause(exponentialDelayMs(backoff, failures), signal)
+    }
+  }
+}
+
+const jsonOf = async (answer: Response): Promise<unknown> => tryParseJson(await boundedText(answer, MAX_ANSWER_BYTES))

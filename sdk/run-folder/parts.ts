@@ -1,0 +1,63 @@
+// A folder as the store of results keeps it: one archive, a part, for each file or folder at its top.
+
+import { createHash } from 'node:crypto'
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { create, extract, type ReadEntry } from 'tar'
+import { RESULT_PART } from '../../operator/results/protocol.ts'
+
+/** A search writes its small files again and again, so they are compared by content. */
+const MAX_HASHED_BYTES = 65_536
+/** Two records of the largest size, as a find has them, and the logs of two runs. */
+const MAX_UNPACKED_BYTES = 2 * 1024 ** 3
+const MAX_UNPACKED_FILES = 10_000
+
+/** Returns for each part of the folder a text that changes with it. Hidden files belong to no part. */
+export function fingerprintParts(folder: string): Map<string, string> {
+  const parts = readdirSync(folder, { withFileTypes: true }).filter(({ name }) => RESULT_PART.test(name))
+  return new Map(
+    parts.map(part => {
+      const path = join(folder, part.name)
+      const digest = createHash('sha256')
+      for (const name of part.isDirectory() ? readdirSync(path, { recursive: true, encoding: 'utf8' }).sort() : ['']) {
+        const stats = statSync(join(path, name))
+        if (!stats.isFile()) continue
+        digest.update(`${name} ${stats.size} `)
+        digest.update(stats.size > MAX_HASHED_BYTES ? `${stats.mtimeMs}` : readFileSync(join(path, name)))
+      }
+      return [part.name, digest.digest('hex')]
+    }),
+  )
+}
+
+/** Writes the archive of a part. It is synchronous, so that this process cannot change the folder meanwhile. */
+export function packPart(folder: string, part: string, file: string): void {
+  create({ cwd: folder, file, gzip: true, portable: true, sync: true }, [part])
+}
+
+/** Replaces the part in the folder. It takes only files and folders below that name. @throws Error when it is damaged or too large */
+export async function unpackPart(folder: string, part: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
+  rmSync(join(folder, part), { recursive: true, force: true })
+  mkdirSync(folder, { recursive: true })
+  let [bytes, files] = [0, 0]
+  const fits = (): boolean => bytes <= MAX_UNPACKED_BYTES && files <= MAX_UNPACKED_FILES
+  const filter = (path: string, entry: unknown): boolean => {
+    const { type, size } = entry as ReadEntry
+    bytes += size
+    files++
+    return fits() && (type === 'File' || type === 'Directory') && path.split('/')[0] === part
+  }
+  // The asynchronous form reports its end before the files are written.
+  const unpack = extract({ cwd: folder, sync: true, strict: true, preserveOwner: false, filter })
+  let failure: unknown
+  unpack.on('error', error => {
+    failure ??= error
+  })
+  for await (const chunk of archive) {
+    unpack.write(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength))
+    if (failure || !fits()) break
+  }
+  unpack.end()
+  if (!fits()) throw new Error(`${part} has more than ${MAX_UNPACKED_FILES} files or ${MAX_UNPACKED_BYTES} bytes`)
+  if (failure) throw failure
+}
