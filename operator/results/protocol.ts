@@ -1,7 +1,7 @@
 // What the store of results and its clients agree on (README.md). Pure.
 
 import { z } from 'zod'
-import { podSchema } from '../../api/pod-options.ts'
+import { accountPodSchema } from '../../api/pod-options.ts'
 import { experimentStatusSchema } from '../../api/status.ts'
 
 /** Name of the ConfigMap that the store writes into each namespace with results. Whoever may read it may read them. */
@@ -84,7 +84,7 @@ export const storeFactsSchema = z.object({
     imagePullPolicy: z.string(),
     imagePullSecrets: z.array(z.string()),
     resources: z.object({ requests: amounts.optional(), limits: amounts.optional() }),
-    pod: podSchema,
+    pod: accountPodSchema,
   }),
 })
 export type StoreFacts = z.infer<typeof storeFactsSchema>

@@ -21,6 +21,7 @@ import {
   searchJob,
 } from '../jobs/search/objects.ts'
 import type { SearchSettings } from '../library/protocol.ts'
+import { withScripts } from '../scripts.ts'
 import { drawingFor } from './drawing.ts'
 import { readLimits } from './limits.ts'
 import { exploreSettingsSchema, readSearch } from './settings.ts'
@@ -41,7 +42,8 @@ export async function detachSearch(
   const { settings, ...searched } = readSearch(exploreSettingsSchema, { ...options, cluster: !options.simulated }, file)
   // What the pod would refuse is refused here.
   drawingFor(searched, settings, milliseconds(settings.for ?? '10m'))
-  const { written, variations } = searched
+  const { variations } = searched
+  const written = withScripts(searched, file) as typeof searched.written
   const cluster = chosen.withNamespaceOf(searched.testnet)
   const { namespace } = cluster
   const facts = await new ResultReader(cluster).facts(env, signal).catch(error => {
