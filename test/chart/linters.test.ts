@@ -13,6 +13,7 @@ const ignored = {
   'pod-networkpolicy':
     'the API server, where all go, has an address that no selector names; the pod of `helm test` opens no port',
   'deployment-replicas': 'one operator works; a second stands by, which a testnet outlives for some seconds without',
+  'deployment-strategy': 'two stores of results must not use one volume or bucket at a time',
   'deployment-has-host-podantiaffinity': 'the constraint on topology spread does it, and lets one machine do',
 } as const
 /** `--ignore-container-cpu-limit`: a limit throttles the operator in the middle of its work; the request is its share. */
