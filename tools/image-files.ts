@@ -131,7 +131,16 @@ if (existsSync(tracer)) copy(tracer, join(target, 'node/trellis-native'))
 writeNotices('node', join(target, 'node'), [...nodePrograms, ...NATIVE_PACKAGES], runtimeLibraries)
 
 // A search shares its parts with the command.
-const operatorPrograms = ['operator', 'lease-worker', 'runner', 'results', 'trellis-search', 'trellis-host', 'trellis', 'sim']
+const operatorPrograms = [
+  'operator',
+  'lease-worker',
+  'runner',
+  'results',
+  'trellis-search',
+  'trellis-host',
+  'trellis',
+  'sim',
+]
 bundle(operatorPrograms, join(target, 'operator'))
 nativePackages(join(target, 'operator'), filesOfSimulator)
 writeNotices('operator', join(target, 'operator'), [...operatorPrograms, SIMULATOR_PACKAGE], runtimeLibraries)

@@ -189,3 +189,12 @@ spec:
           secret:
             secretName: net--testnet
             defaultMode: 292
+        - name: results-token
+          projected:
+            sources:
+              - serviceAccountToken:
+                  path: token
+                  audience: results.trellis.dev/20260501-120000-halves-u-halv
+                  expirationSeconds: 3600
+        - name: scratch
+          emptyDir: {}

@@ -61,7 +61,8 @@ function options() {
     if (port !== undefined && !/^\d{1,5}$/.test(port)) throw new Error(`--metrics-port: ${port} is not a port`)
     if (agent !== undefined && !/^\d{1,5}$/.test(agent)) throw new Error(`--agent-port: ${agent} is not a port`)
     const agentPort = agent === undefined ? undefined : Number(agent)
-    if (namespace !== undefined && experiment !== undefined) return { namespace, experiment, secret, port, agentPort, result: url && id ? { url, namespace, id } : undefined }
+    if (namespace !== undefined && experiment !== undefined)
+      return { namespace, experiment, secret, port, agentPort, result: url && id ? { url, namespace, id } : undefined }
   } catch (error) {
     throw new StartError(`${(error as Error).message}; ${USAGE}`)
   }
@@ -90,7 +91,19 @@ async function main(): Promise<void> {
     evidenceInStore(result, (over, record, signal) =>
       podLogsOfRun(connect({ namespace }, PROGRAM, process.env), over, record, signal),
     )
-  await runStored({ keep, api, name, uid, holder, images, secretFolder: secret, agentPort, log, meters, stop: stop.signal })
+  await runStored({
+    keep,
+    api,
+    name,
+    uid,
+    holder,
+    images,
+    secretFolder: secret,
+    agentPort,
+    log,
+    meters,
+    stop: stop.signal,
+  })
   process.exit(0)
 }
 

@@ -58,7 +58,9 @@ describe.skipIf(!root)('the image', () => {
       )
       expect(libraries.length).toBeLessThanOrEqual(expected[name].libraries)
       // LevelDB and libsodium, for this platform only. The simulator of a search needs libsodium.
-      expect(contents[name].files.filter(file => file.endsWith('.node')).length).toBe({ node: 2, operator: 1, agent: 0 }[name])
+      expect(contents[name].files.filter(file => file.endsWith('.node')).length).toBe(
+        { node: 2, operator: 1, agent: 0 }[name],
+      )
       expect(bytes[name]).toBeLessThan(MAX_COMPRESSED_BYTES)
     })
 
