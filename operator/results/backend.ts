@@ -1,6 +1,6 @@
 // Where the store keeps its bytes: a folder or a bucket.
 
-export interface StoredBlob {
+interface StoredBlob {
   /** Names of safe characters, separated by slashes. */
   readonly key: string
   readonly bytes: number

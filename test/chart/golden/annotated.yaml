@@ -26,6 +26,49 @@ spec:
         - port: 8082
           protocol: TCP
 ---
+# Source: trellis/templates/results.yaml
+# Limits only the port, because no selector matches the API server's proxy. The store checks every request itself.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: trellis-results
+  namespace: trellis-system
+  labels:
+    app.kubernetes.io/name: trellis-results
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: trellis-results
+      app.kubernetes.io/instance: trellis
+  policyTypes: [Ingress, Egress]
+  ingress:
+    - ports:
+        - port: 8083
+          protocol: TCP
+  # To the API server and the bucket, also where the namespace denies all egress.
+  egress:
+    - {}
+---
+# Source: trellis/templates/results-roles.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: trellis-results
+  namespace: trellis-system
+  labels:
+    app.kubernetes.io/name: trellis-results
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+automountServiceAccountToken: false
+---
 # Source: trellis/templates/service-account.yaml
 apiVersion: v1
 kind: ServiceAccount
@@ -143,6 +186,7 @@ data:
             "memory": "192Mi"
           }
         },
+        "results": "http://trellis-results.trellis-system.svc:8083",
         "role": {
           "kind": "ClusterRole",
           "name": "trellis-runner"
@@ -158,6 +202,30 @@ data:
         }
       }
     }
+---
+# Source: trellis/templates/results.yaml
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: trellis-results
+  namespace: trellis-system
+  labels:
+    app.kubernetes.io/name: trellis-results
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+  annotations:
+    kubernetes.io/description: If this claim stays Pending, set results.volume.className, results.bucket, or results.volume.enabled=false.
+    # The results outlive the release, and the next one finds them.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Delete=false
+spec:
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests:
+      storage: 10Gi
 ---
 # Source: trellis/templates/commands.yaml
 # The operator binds it only to the runners of experiments that have passed the policy.
@@ -201,6 +269,28 @@ rules:
     resources: [clusterroles]
     resourceNames: [trellis-commands]
     verbs: [bind]
+---
+# Source: trellis/templates/results-roles.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: trellis-results
+  labels:
+    app.kubernetes.io/name: trellis-results
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+rules:
+  # To check the tokens of runners and searches.
+  - apiGroups: [authentication.k8s.io]
+    resources: [tokenreviews]
+    verbs: [create]
+  - apiGroups: ['']
+    resources: [configmaps]
+    resourceNames: [trellis--results]
+    verbs: [create, patch]
 ---
 # Source: trellis/templates/roles.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -300,7 +390,14 @@ rules:
   - apiGroups: [trellis.dev]
     resources: [chaosexperiments/status]
     verbs: [patch]
-  # For its checkpoint and record, and the genesis of the testnet.
+  # For the logs of the nodes in the evidence, without the lines of earlier experiments.
+  - apiGroups: ['']
+    resources: [pods/log]
+    verbs: [get]
+  - apiGroups: [trellis.dev]
+    resources: [chaosexperiments]
+    verbs: [list]
+  # For its resume state, and the genesis of the testnet.
   - apiGroups: ['']
     resources: [configmaps]
     verbs: [get, create, patch]
@@ -369,6 +466,27 @@ subjects:
     name: trellis-operator
     namespace: trellis-system
 ---
+# Source: trellis/templates/results-roles.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: trellis-results
+  labels:
+    app.kubernetes.io/name: trellis-results
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: trellis-results
+subjects:
+  - kind: ServiceAccount
+    name: trellis-results
+    namespace: trellis-system
+---
 # Source: trellis/templates/roles.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -389,6 +507,26 @@ subjects:
   - kind: ServiceAccount
     name: trellis-operator
     namespace: trellis-system
+---
+# Source: trellis/templates/results-roles.yaml
+# Lets users reach the store. It shows the results of a namespace only to those who can read the key in that namespace.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: trellis-results-proxy
+  namespace: trellis-system
+  labels:
+    app.kubernetes.io/name: trellis-results
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+rules:
+  - apiGroups: ['']
+    resources: [services/proxy]
+    resourceNames: ['trellis-results:api']
+    verbs: [get]
 ---
 # Source: trellis/templates/roles.yaml
 # For the lease, in the operator's own namespace.
@@ -453,6 +591,28 @@ rules:
     resourceNames: ['trellis-operator:api']
     verbs: [get]
 ---
+# Source: trellis/templates/results-roles.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: trellis-results-proxy
+  namespace: trellis-system
+  labels:
+    app.kubernetes.io/name: trellis-results
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: trellis-results-proxy
+subjects:
+  - apiGroup: rbac.authorization.k8s.io
+    kind: Group
+    name: system:authenticated
+---
 # Source: trellis/templates/roles.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -496,6 +656,29 @@ subjects:
   - kind: ServiceAccount
     name: trellis-operator
     namespace: trellis-system
+---
+# Source: trellis/templates/results.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: trellis-results
+  namespace: trellis-system
+  labels:
+    app.kubernetes.io/name: trellis-results
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+spec:
+  type: ClusterIP
+  selector:
+    app.kubernetes.io/name: trellis-results
+    app.kubernetes.io/instance: trellis
+  ports:
+    - name: api
+      port: 8083
+      targetPort: api
 ---
 # Source: trellis/templates/service.yaml
 apiVersion: v1
@@ -555,7 +738,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # The operator reads its configuration only at start: a change must replace the pod.
-        checksum/configuration: 4bca2b9568886b56700025cb481f8a55c18df88f38333134769d4ba12c504196
+        checksum/configuration: 853f79d4c7d9a05b97a87d6faac20888af37f6fb140c5903a91bc89542dccba9
         prometheus.io/scrape: 'true'
         prometheus.io/port: '8081'
         prometheus.io/path: /metrics
@@ -619,6 +802,97 @@ spec:
         - name: configuration
           configMap:
             name: trellis-operator
+---
+# Source: trellis/templates/results.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: trellis-results
+  namespace: trellis-system
+  labels:
+    app.kubernetes.io/name: trellis-results
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+spec:
+  # It has the index of the results in memory, so there are never two. Runners and commands wait for the next one.
+  replicas: 1
+  strategy:
+    type: Recreate
+  revisionHistoryLimit: 3
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: trellis-results
+      app.kubernetes.io/instance: trellis
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: trellis-results
+        app.kubernetes.io/instance: trellis
+        app.kubernetes.io/version: "0.1.0"
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/part-of: trellis
+        helm.sh/chart: trellis-0.1.0
+    spec:
+      serviceAccountName: trellis-results
+      automountServiceAccountToken: true
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: results
+          image: trellis-operator:0.1.0
+          imagePullPolicy: IfNotPresent
+          command: [/usr/local/bin/node, /app/results.js]
+          args:
+            - "{\"folder\":\"/var/lib/trellis-results\",\"keptIn\":\"volume\",\"namespaces\":[],\"port\":8083,\"retentionDays\":30,\"search\":{\"image\":\"trellis-operator:0.1.0\",\"imagePullPolicy\":\"IfNotPresent\",\"imagePullSecrets\":[],\"pod\":{},\"resources\":{\"limits\":{\"memory\":\"4Gi\"},\"requests\":{\"cpu\":\"250m\",\"memory\":\"512Mi\"}}},\"service\":\"trellis-system/trellis-results\",\"size\":\"10Gi\",\"url\":\"http://trellis-results.trellis-system.svc:8083\"}"
+          ports:
+            - name: api
+              containerPort: 8083
+          # It listens once it has read the index.
+          startupProbe:
+            tcpSocket:
+              port: api
+            periodSeconds: 1
+            failureThreshold: 600
+          livenessProbe:
+            httpGet:
+              path: /v1/store
+              port: api
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            tcpSocket:
+              port: api
+            periodSeconds: 5
+          resources:
+            limits:
+              memory: 512Mi
+            requests:
+              cpu: 10m
+              memory: 96Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - name: results
+              mountPath: /var/lib/trellis-results
+      volumes:
+        - name: results
+          persistentVolumeClaim:
+            claimName: trellis-results
 ---
 # Source: trellis/templates/commands.yaml
 # Only those who may run pods themselves may write the fields by which an experiment runs a program (SECURITY.md).

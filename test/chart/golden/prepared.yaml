@@ -98,12 +98,37 @@ data:
             "memory": "192Mi"
           }
         },
+        "results": "http://testnets-results.trellis-system.svc:8083",
         "role": {
           "kind": "ClusterRole",
           "name": "testnets-runner"
         }
       }
     }
+---
+# Source: trellis/templates/results.yaml
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: testnets-results
+  namespace: trellis-system
+  labels:
+    app.kubernetes.io/name: trellis-results
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+  annotations:
+    kubernetes.io/description: If this claim stays Pending, set results.volume.className, results.bucket, or results.volume.enabled=false.
+    # The results outlive the release, and the next one finds them.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Delete=false
+spec:
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests:
+      storage: 10Gi
 ---
 # Source: trellis/templates/user-roles.yaml
 # Allows reading the operator's read API, which has no secrets and accepts no writes.
@@ -124,6 +149,29 @@ rules:
     resources: [services/proxy]
     resourceNames: ['testnets-operator:api']
     verbs: [get]
+---
+# Source: trellis/templates/results.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: testnets-results
+  namespace: trellis-system
+  labels:
+    app.kubernetes.io/name: trellis-results
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+spec:
+  type: ClusterIP
+  selector:
+    app.kubernetes.io/name: trellis-results
+    app.kubernetes.io/instance: trellis
+  ports:
+    - name: api
+      port: 8083
+      targetPort: api
 ---
 # Source: trellis/templates/service.yaml
 apiVersion: v1
@@ -183,7 +231,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # The operator reads its configuration only at start: a change must replace the pod.
-        checksum/configuration: 3e13afb7b91f22796a1065914af805fc7985ccd9875b690ad151774c9ed44649
+        checksum/configuration: f3b4e585c8ea78c7afb1e965d83299bd2e8581c64b5bf04b70ae57d234e3bcc5
     spec:
       serviceAccountName: prepared
       automountServiceAccountToken: true
@@ -244,6 +292,97 @@ spec:
         - name: configuration
           configMap:
             name: testnets-operator
+---
+# Source: trellis/templates/results.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: testnets-results
+  namespace: trellis-system
+  labels:
+    app.kubernetes.io/name: trellis-results
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+spec:
+  # It has the index of the results in memory, so there are never two. Runners and commands wait for the next one.
+  replicas: 1
+  strategy:
+    type: Recreate
+  revisionHistoryLimit: 3
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: trellis-results
+      app.kubernetes.io/instance: trellis
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: trellis-results
+        app.kubernetes.io/instance: trellis
+        app.kubernetes.io/version: "0.1.0"
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/part-of: trellis
+        helm.sh/chart: trellis-0.1.0
+    spec:
+      serviceAccountName: prepared
+      automountServiceAccountToken: true
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: results
+          image: trellis-operator:0.1.0
+          imagePullPolicy: IfNotPresent
+          command: [/usr/local/bin/node, /app/results.js]
+          args:
+            - "{\"folder\":\"/var/lib/trellis-results\",\"keptIn\":\"volume\",\"namespaces\":[],\"port\":8083,\"retentionDays\":30,\"search\":{\"image\":\"trellis-operator:0.1.0\",\"imagePullPolicy\":\"IfNotPresent\",\"imagePullSecrets\":[],\"pod\":{},\"resources\":{\"limits\":{\"memory\":\"4Gi\"},\"requests\":{\"cpu\":\"250m\",\"memory\":\"512Mi\"}}},\"service\":\"trellis-system/testnets-results\",\"size\":\"10Gi\",\"url\":\"http://testnets-results.trellis-system.svc:8083\"}"
+          ports:
+            - name: api
+              containerPort: 8083
+          # It listens once it has read the index.
+          startupProbe:
+            tcpSocket:
+              port: api
+            periodSeconds: 1
+            failureThreshold: 600
+          livenessProbe:
+            httpGet:
+              path: /v1/store
+              port: api
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            tcpSocket:
+              port: api
+            periodSeconds: 5
+          resources:
+            limits:
+              memory: 512Mi
+            requests:
+              cpu: 10m
+              memory: 96Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - name: results
+              mountPath: /var/lib/trellis-results
+      volumes:
+        - name: results
+          persistentVolumeClaim:
+            claimName: testnets-results
 ---
 # Source: trellis/templates/crds/chaosexperiments.yaml
 # Generated from the schemas in api/ by `npm run generate`.
