@@ -42,6 +42,7 @@ const doubtKinds = [
   'no-steady-state',
   'failed-command',
   'changed-testnet',
+  'interrupted',
   'aborted',
   'internal-error',
 ] as const

@@ -41,7 +41,7 @@ export const MAX_HISTORY_NODES = 16
 const HISTORY_PAGES = 4
 export const HISTORY_PAGE_BLOCKS = 40
 export const MAX_RUN_BYTES = 512 * 1_024 * 1_024
-/** The most entries in `exits`, and in `statusErrors`. */
+/** The most entries in `exits`, in `interruptions` and in `statusErrors`. */
 export const MAX_NODE_ERRORS = 4_000
 /** The most readings of one service. */
 export const MAX_READINGS = 400
@@ -269,6 +269,25 @@ const changeSchema = z.object({
   change: z.enum(['joined', 'removed', 'restarted', 'suspended', 'reconfigured']),
 })
 
+export const MAX_INTERRUPTION_REASONS = 8
+
+/** A time in which the platform, such as Kubernetes, kept a node from running. */
+const interruptionSchema = z.object({
+  node,
+  from: millis,
+  /** When its container ran again; null when it did not. */
+  to: millis.nullable(),
+  /** What the node lost. Without its pod, it may have lost its data too. */
+  takes: z.enum(['process', 'pod']).optional(),
+  /** A fault needed a new container, and the platform only took this long to start it. */
+  isRequested: z.literal(true).optional(),
+  /** What the platform reported, in order. */
+  reasons: z
+    .array(z.object({ at: millis, reason: text, message: message.optional() }))
+    .min(1)
+    .max(MAX_INTERRUPTION_REASONS),
+})
+
 const oldBlockSchema = z.object({
   hash,
   height,
@@ -343,6 +362,8 @@ const nodeRecordSchema = z.object({
   changes: z.array(changeSchema).max(MAX_NOTES),
   /** All ends of processes, requested or not; absent without any, and where the supervisor reports none. */
   exits: z.array(exitSchema.extend({ node })).max(MAX_NODE_ERRORS).optional(),
+  /** Absent without any. It also has those of services. */
+  interruptions: z.array(interruptionSchema).max(MAX_NODE_ERRORS).optional(),
   /** What nodes answered instead of a status, each time that it changed; absent without any. */
   statusErrors: z
     .array(z.object({ node, at: millis, message }))
@@ -433,6 +454,7 @@ export type FaultStart = z.infer<typeof startSchema>
 export type OldBlock = z.infer<typeof oldBlockSchema>
 export type Canary = z.infer<typeof canarySchema>
 export type TestnetChange = z.infer<typeof changeSchema>
+export type Interruption = z.infer<typeof interruptionSchema>
 export type RunRecord = z.infer<typeof runRecordSchema>
 export type NodeExit = NonNullable<RunRecord['exits']>[number]
 export type RecordedEvent = RunRecord['events'][number]

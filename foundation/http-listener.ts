@@ -29,7 +29,7 @@ export interface ListenOptions {
 export interface RunningServer {
   readonly host: string
   readonly port: number
-  /** The listening server, for a process that takes over the socket. */
+  /** The listening server, for those that handle upgrades. */
   readonly listening: Server
   /** Ends open connections and streams, and resolves when the port is free. */
   close(): Promise<void>

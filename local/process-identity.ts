@@ -30,9 +30,6 @@ export function continueNode(ref: ProcessRef | null): void {
   if (isAlive(ref)) thaw(ref.pid)
 }
 
-/** Ends what is left of the group of a process that has just ended: a client must not outlive its sidecar. */
-export const killGroupOf = (leader: number): boolean => sendSignal(-leader, 'SIGKILL')
-
 /** Live processes with an argument for which `isWanted` is true. Finds nodes that are in no record. */
 export function findByArgument(isWanted: (argument: string) => boolean): ProcessRef[] {
   const found: ProcessRef[] = []

@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { type JoinTime, joinTimeSchema } from '../api/join-time.ts'
 import { linkSchema } from '../api/link.ts'
 import { exitSchema } from '../api/node-exit.ts'
+import { STOP_GRACE_MS } from '../runtime/lifecycle/restart-policy.ts'
 import { LocalError } from './errors.ts'
 import { readJson, recordFile, writeFileWhole } from './state-folder.ts'
 
@@ -80,8 +81,6 @@ const node = z.object({
 })
 export type NodeRecord = z.infer<typeof node>
 
-/** A node has so long after SIGTERM to end, besides the time of its client. */
-export const STOP_GRACE_MS = 5_000
 /** Returns the time after SIGTERM at which the slowest of the nodes is killed. */
 export const stopGraceMs = (nodes: readonly NodeRecord[] = []): number =>
   STOP_GRACE_MS + Math.max(0, ...nodes.map(({ stopTimeoutMs = 0 }) => stopTimeoutMs))

@@ -4,11 +4,11 @@ import { pluralIs } from '../foundation/format.ts'
 import { listed } from '../foundation/listed.ts'
 import { withoutUsage } from '../foundation/process-end.ts'
 import { abridged } from '../foundation/truncated.ts'
+import { CRASHED_AT_START } from '../runtime/lifecycle/restart-policy.ts'
 import { downAdvice, needsWipe } from './advice.ts'
 import { LocalError } from './errors.ts'
 import { OPT_OUT } from './network/support.ts'
 import type { NodeRecord } from './record.ts'
-import { CRASHED_AT_START } from './restart-policy.ts'
 
 /** Of a long output, the first lines often have the complaint about a flag, and the last ones the error with its stack. */
 const SHOWN_LINES = { first: 10, last: 40 }

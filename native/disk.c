@@ -27,8 +27,6 @@ bool is_on_disk(const char *link, struct stat *file) {
   if (length < 0) return false;
   strcpy(path + length, "/");
   if (!starts_with(path, data_folder) || starts_with(path, own_folder)) return false;
-  // A node that is killed in a pod notes there how long it stays down (runtime/lifecycle/standby-file.ts).
-  if (starts_with(path + strlen(data_folder), "held.json")) return false;
   return stat(link, file) == 0 && (S_ISREG(file->st_mode) || S_ISDIR(file->st_mode));
 }
 

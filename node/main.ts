@@ -1,8 +1,10 @@
 // A node process: `node main.ts --config FILE...`.
 
 import { restartWithTracer } from '../runtime/host/native.ts'
+import { becomeSupervisor } from '../runtime/lifecycle/become-supervisor.ts'
 import { adaptHeapToWorkload } from './heap-policy.ts'
 
+becomeSupervisor()
 restartWithTracer('beside')
 adaptHeapToWorkload()
 const { nodeConfigSchema, rosterSchema } = await import('../api/node-config.ts')

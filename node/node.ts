@@ -14,7 +14,6 @@ import { processHost } from '../runtime/host/process-host.ts'
 import { startAdminServer } from '../runtime/http/admin.ts'
 import { startPublicServer } from '../runtime/http/public.ts'
 import type { NodeReader } from '../runtime/http/view.ts'
-import { ownProcess } from '../runtime/lifecycle/own-process.ts'
 import { LinkRows } from '../runtime/links/link-rows.ts'
 import { standingLinks } from '../runtime/links/standing.ts'
 import { linkTransport } from '../runtime/links/transport.ts'
@@ -361,14 +360,6 @@ export class Node {
           faults: this.#links,
           peerIds: () => new Map(Object.entries(this.#peerIds ?? config.peerIds ?? {})),
           hostFaults: this.#hostFaults,
-          lifecycle: ownProcess({
-            dataDir: config.dataDir,
-            adminToken: config.adminToken,
-            servers: () => {
-              const [admin, open] = this.#servers
-              return { admin: admin!.listening, public: open!.listening }
-            },
-          }),
           disconnect: peer => this.#parts!.network.disconnect(peer, 'administration'),
           listenForBrowsers: transport => {
             this.#browsers ??= new BrowserPeers(config, sync)

@@ -10,7 +10,6 @@ import { isTwin } from '../api/roles.ts'
 import { workLimitMs } from '../foundation/time-lapse.ts'
 import { ConfigError, parseLayers, readLayers } from './config.ts'
 import { stayDormant } from './lifecycle/dormant.ts'
-import { standBy } from './lifecycle/standby.ts'
 import type { NodeProcess } from './node-process.ts'
 import { Log } from './observe/log.ts'
 import { RosterWatch } from './roster-watch.ts'
@@ -73,7 +72,6 @@ async function run<Config extends Common & Roster, R extends Roster>(
   const derived = complete && 'members' in merged && { file: files.join(', '), layer: await complete(merged) }
   const config = parseLayers(schema, derived ? [derived] : layers)
   const own = log.child({ node: config.name }, config.logLevel)
-  await standBy(config, (message, fields) => own.info(message, fields))
   if (isTwin(config)) {
     own.info('dormant until a fault starts this twin')
     const until = await stayDormant(config, node.remote)

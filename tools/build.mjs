@@ -137,7 +137,15 @@ await bundle({
     'node-webrtc': '@libp2p/webrtc',
     ...entryPointsOf('lease-worker'),
     ...entryPointsOf('keeper'),
-    ...entryPointsOf('pause-child', 'throttle-child', 'signature-worker', 'execution', 'operator', 'runner', 'agent'),
+    ...entryPointsOf(
+      'pod-supervisor',
+      'throttle-child',
+      'signature-worker',
+      'execution',
+      'operator',
+      'runner',
+      'agent',
+    ),
     ...entryPointsOf('results'),
   },
 })

@@ -2,11 +2,11 @@
 export const bundleSources = {
   node: [
     'node/main.ts',
-    'runtime/lifecycle/pause-child.ts',
+    'runtime/lifecycle/pod-supervisor.ts',
     'runtime/host/throttle-child.ts',
     'node/validation/signature-worker.ts',
   ],
-  'pause-child': ['runtime/lifecycle/pause-child.ts'],
+  'pod-supervisor': ['runtime/lifecycle/pod-supervisor.ts'],
   'throttle-child': ['runtime/host/throttle-child.ts'],
   'signature-worker': ['node/validation/signature-worker.ts'],
   execution: ['clients/execution/main.ts'],

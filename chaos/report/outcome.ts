@@ -29,6 +29,7 @@ const causeWords: Readonly<Record<FindingCause, string>> = {
   'no-steady-state': 'no steady state',
   'failed-command': 'a command or probe gave no result',
   'changed-testnet': 'the testnet was changed',
+  interrupted: 'Kubernetes interrupted a node',
   aborted: 'the run was aborted',
   'internal-error': 'a bug in Trellis',
 }

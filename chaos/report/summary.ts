@@ -41,6 +41,8 @@ const advice: Readonly<Record<Doubt, string>> = {
     'see with `trellis status` and `trellis logs` why the nodes do not follow one chain; if they only need more time, raise `steadyState.within`',
   'failed-command': 'fix the step or the check, and run it again',
   'changed-testnet': 'run it again, and leave the testnet alone meanwhile',
+  interrupted:
+    'remove the cause that Kubernetes names, such as too little memory or a drained machine, and run it again',
   aborted: 'run it again, and let it finish',
   'internal-error': 'report this bug in Trellis, with the record of the run',
 }

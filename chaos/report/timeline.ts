@@ -5,9 +5,10 @@ import type { Verdict } from '../../api/verdict.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { commandEndText, commandRunOf } from '../command-runs.ts'
-import type { FaultWindow, PhaseName } from '../record.ts'
+import type { FaultWindow, Interruption, PhaseName } from '../record.ts'
 import type { RunHistory } from '../verdict/history/history.ts'
 import { serviceHistoryOf } from '../verdict/history/history.ts'
+import { platformReasonText } from '../verdict/history/interruptions.ts'
 import { eventTexts } from './event-text.ts'
 import { healSteps } from './heal-steps.ts'
 import { entriesOfNewKinds, type LogEntry } from './log-kinds.ts'
@@ -24,6 +25,7 @@ export const runEntryKinds = [
   'finding',
   'alarm',
   'change',
+  'kubernetes',
   'process',
   'status',
   'head',
@@ -70,6 +72,7 @@ export function runTimelineOf(history: RunHistory, verdict: Verdict, log: readon
     ...record.windows.flatMap(window => faultEntries(history, window)),
     ...healEntries(history, verdict),
     ...record.changes.map(change => ({ at: change.at, kind: 'change', text: changesText([change]) })),
+    ...(record.interruptions ?? []).flatMap(interruptionEntries),
     ...lifeEntries(history),
     ...(record.services ? lifeEntries(serviceHistoryOf(history)) : []),
     ...statusEntries(history),
@@ -119,15 +122,26 @@ function healEntries(history: RunHistory, verdict: Verdict): RunEntry[] {
   )
 }
 
+function interruptionEntries({ node, from, to, isRequested, reasons }: Interruption): RunEntry[] {
+  const entry = (at: number, text: string): RunEntry => ({ at, node, kind: 'kubernetes', text })
+  const level = isRequested ? 'info' : 'warn'
+  return [
+    ...reasons.map(each => ({ ...entry(each.at, platformReasonText(each)), level }) as const),
+    ...(to === null ? [] : [entry(to, `its container is back after ${span(to - from)}`)]),
+  ]
+}
+
 /** Returns what Trellis did to each process, and how each started and ended. */
 function lifeEntries(history: RunHistory): RunEntry[] {
   const { stops, ended } = history
   const verbs = { kill: 'killed', pause: 'paused', restart: 'restarted' }
   return [
-    ...stops.flatMap(({ node, fault, how, from, to }) => [
-      { at: from, node, kind: 'process', text: `is ${verbs[how]} by the fault ${fault}` },
-      ...(how === 'pause' && to < ended ? [{ at: to, node, kind: 'process', text: 'runs again' }] : []),
-    ]),
+    ...stops
+      .filter(({ fault }) => fault !== undefined)
+      .flatMap(({ node, fault, how, from, to }) => [
+        { at: from, node, kind: 'process', text: `is ${verbs[how]} by the fault ${fault}` },
+        ...(how === 'pause' && to < ended ? [{ at: to, node, kind: 'process', text: 'runs again' }] : []),
+      ]),
     ...processEntries(history).map(({ at, node, text, exit }) => ({
       at,
       node,

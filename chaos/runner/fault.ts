@@ -216,8 +216,8 @@ async function inject(
       const acted = await act.inject(node, until)
       const hit = window.hits?.find(other => other.node === node)
       if (!hit || !acted) return
-      const { pid, lost, runningThreads } = acted
-      Object.assign(hit, { at: now(), pid }, lost && { lost }, runningThreads ? { runningThreads } : {})
+      const { at = now(), pid, lost, runningThreads } = acted
+      Object.assign(hit, { at, pid }, lost && { lost }, runningThreads ? { runningThreads } : {})
     }),
   )
   const failures = outcomes.flatMap((outcome, index) =>

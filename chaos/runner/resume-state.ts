@@ -23,6 +23,7 @@ export const resumeStateSchema = runRecordSchema
     canaries: true,
     notes: true,
     exits: true,
+    interruptions: true,
     historyBefore: true,
     images: true,
   })
@@ -56,6 +57,7 @@ export function resumeStateOf(record: RunRecord): ResumeState {
     canaries,
     notes: notes.slice(-MAX_KEPT_NOTES),
     ...(exits && { exits: keptExits(exits) }),
+    ...(record.interruptions && { interruptions: record.interruptions }),
     ...(record.services?.exits && { serviceExits: keptExits(record.services.exits) }),
     ...(historyBefore && { historyBefore }),
     ...(record.images && { images: record.images }),

@@ -86,6 +86,8 @@ export class Session {
   readonly #starts = new Map<string, number>()
   #silent: ReadonlySet<string> = new Set()
   #phase: PhaseName = 'preflight'
+  /** The nodes that were silent or had a new process since their ends were last polled. */
+  #mayHaveEnded = new Set<string>()
   #message = ''
   #until: number | null = null
 
@@ -275,11 +277,13 @@ export class Session {
       this.#starts.set(node, startedAt)
       const restarted = known !== undefined && known !== startedAt
       if (restarted) this.recorder.note(`${node} restarted`)
+      if (restarted) this.#mayHaveEnded.add(node)
       isNew ||= known !== startedAt
       if (restarted || this.#silent.has(node)) for (const renew of this.renewals.values()) void renew(node)
     }
     if (isNew) this.noteImages()
-    if (silent.length + this.#silent.size > 0 && this.now() - this.#exitsAt >= EXITS_MS) this.noteExits()
+    for (const node of [...silent, ...this.#silent]) this.#mayHaveEnded.add(node)
+    if (this.#mayHaveEnded.size > 0 && this.now() - this.#exitsAt >= EXITS_MS) void this.pollExits(this.#mayHaveEnded)
     this.#silent = new Set([...this.#silent.difference(digests), ...silent])
     this.halts = haltsOf(this.record, this.compiled)
     this.report()
@@ -295,12 +299,24 @@ export class Session {
     if (images.length > 0) this.recorder.record.images = images
   }
 
-  /** Records the processes that have ended since the wait for a steady state began. */
+  /** Records the ends that are known, and then those that these nodes report. Never rejects. */
+  async pollExits(nodes: Iterable<string> = this.processClients.keys()): Promise<void> {
+    this.#mayHaveEnded = new Set()
+    this.noteExits()
+    if (!this.target.pollExits) return
+    await this.target.pollExits([...nodes])
+    this.noteExits()
+  }
+
+  /** Records the ends of processes and the interruptions, from the wait for a steady state until the end of the record. */
   noteExits(): void {
     this.#exitsAt = this.now()
     const since = this.enteredAt('steady-state') ?? this.#exitsAt
     try {
-      const exits = (this.target.exits?.() ?? []).filter(({ at }) => at >= since)
+      const until = this.enteredAt('done') ?? Infinity
+      const interruptions = this.target.interruptions?.().filter(it => (it.to ?? Infinity) >= since && it.from <= until)
+      if (interruptions?.length) this.recorder.record.interruptions = structuredClone(interruptions)
+      const exits = (this.target.exits?.() ?? []).filter(({ at }) => at >= since && at <= until)
       for (const exit of exits) if (this.clients.has(exit.node)) this.recorder.exit(exit)
       this.services.noteExits(exits)
     } catch (error) {

@@ -18,7 +18,7 @@ import type { FaultStatus } from '../../api/observation.ts'
 import type { ProbeRequest, ProbeTry } from '../../api/probes.ts'
 import type { RanImage } from '../../api/ran-images.ts'
 import type { TimeLapse } from '../../foundation/time-lapse.ts'
-import type { NodeExit, TestnetChange, TestnetFacts } from '../record.ts'
+import type { Interruption, NodeExit, TestnetChange, TestnetFacts } from '../record.ts'
 import type { NodeCallOptions, NodeEndpoint } from './node-client.ts'
 
 export interface ChaosTarget {
@@ -41,7 +41,7 @@ export interface ChaosTarget {
   readonly canaries?: CanarySource | undefined
   /** How long a node may need to start, where the testnet's file allows more than usual. */
   readonly startsWithinMs?: number
-  /** How long a client may still shut down when `lifecycle.restart` has resolved. */
+  /** How long a client may take to shut down, where orders for maintenance must outlast that. */
   readonly stopsWithinMs?: number
   /** Whether the nodes are processes, whose memory, CPU time and disk space can be measured. */
   readonly reportsUsage?: boolean
@@ -51,6 +51,10 @@ export interface ChaosTarget {
   readonly exits?: (() => readonly NodeExit[]) | undefined
   /** Lists the images that have run so far. Absent where the nodes have none. */
   readonly images?: (() => readonly RanImage[]) | undefined
+  /** Fetches the ends of these nodes for `exits`, where each has a supervisor of its own. Never rejects. */
+  readonly pollExits?: ((nodes: readonly string[]) => Promise<void>) | undefined
+  /** Lists the times in which the platform has kept nodes from running, also those that an earlier runner saw. */
+  readonly interruptions?: (() => readonly Interruption[]) | undefined
   /** Why the testnet no longer exists; undefined while it does. Called when no node answers. */
   readonly gone?: (() => Promise<string | undefined>) | undefined
 }
@@ -79,6 +83,8 @@ export interface MaintenanceOrders {
 export interface ProcessAct {
   /** The process that was ended or stopped; null when there was none or it was stopped already. */
   readonly pid: number | null
+  /** When the next process was started, where the call resolves noticeably later. */
+  readonly at?: number | undefined
   /** What a power loss or damage did to the node's files. */
   readonly lost?: LostData | undefined
   /** How many threads a pause did not stop. */

@@ -3,6 +3,7 @@
 import type { Doubt, Finding, FindingCause, Ground } from '../../api/verdict.ts'
 import type { TimeSpan } from '../connectivity.ts'
 import type { RunHistory } from './history/history.ts'
+import { interruptionText, mayExplain, takenTime } from './history/interruptions.ts'
 import { lateMs, latenessText } from './history/lateness.ts'
 
 /** What happened. `limit` replaces that of the check, and names the field that changes it. */
@@ -18,6 +19,8 @@ export interface Answer extends Statement {
   readonly cause?: FindingCause
   /** A longer observation can change it, so the runner goes on. */
   readonly isOpen: boolean
+  /** The time that it lost to the machine and the platform was already weighed against the miss. */
+  readonly isWeighed?: true
 }
 
 /** Without answers, a check does not apply to the run and gives no finding. */
@@ -66,7 +69,7 @@ export interface Miss extends TimeSpan {
   readonly isOpen?: boolean
 }
 
-/** Returns the answer on a missed time limit: a broken promise, unless the machine was late enough in that time to account for it. */
+/** Returns the answer on a missed time limit: a broken promise, unless a late machine or an interruption accounts for it. */
 export function missedLimit(
   history: RunHistory,
   { missedMs, node, isOpen = false, ...time }: Miss,
@@ -74,9 +77,21 @@ export function missedLimit(
 ): Answer {
   const statement = { at: time.from, ...(node && { nodes: [node] }), ...stated(said) }
   const lostMs = lateMs(history, time, node)
-  if (lostMs === 0 || lostMs < missedMs) return fails('promise', statement, isOpen)
+  if (lostMs === 0 || lostMs < missedMs) {
+    const taken = takenTime(history.record, time, node)
+    return taken && taken.ms + lostMs >= missedMs
+      ? doubts('interrupted', `${statement.text}, but ${interruptionText(taken.by)}`, time.to >= history.lastRoundAt)
+      : { ...fails('promise', statement, isOpen), isWeighed: true }
+  }
   const text = `${statement.text}, but ${latenessText(history, lostMs)}`
   return doubts('late-machine', { ...statement, text }, time.to >= history.lastRoundAt)
+}
+
+/** Turns a failure into a doubt if an interruption by the platform can explain it. `needsDisk`: its proof assumes that nodes keep their disks. */
+export function unlessInterrupted({ record }: RunHistory, answer: Answer, needsDisk = false): Answer {
+  if (answer.holds !== false || answer.isWeighed || (answer.cause === 'proof' && !needsDisk)) return answer
+  const by = mayExplain(record, answer)
+  return by ? doubts('interrupted', { ...answer, text: `${answer.text}, but ${interruptionText(by)}` }) : answer
 }
 
 interface MissCount extends Pick<Miss, 'from' | 'node'> {

@@ -14,7 +14,7 @@ import { assertionsOf } from '../report/alarm-text.ts'
 import { processLines } from '../report/process-lines.ts'
 import { clockText, firstLines, sentenceOf, unlike } from '../report/wording.ts'
 import { servicesOf } from '../select.ts'
-import { type Answer, type CheckResult, doubts } from './answer.ts'
+import { type Answer, type CheckResult, doubts, unlessInterrupted } from './answer.ts'
 import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
 import { checkTransactions } from './durability/transactions.ts'
@@ -76,7 +76,7 @@ function resultOf(history: RunHistory, id: Finding['id'], check = checks[id as F
     const doubted = (answer: Answer): Answer =>
       answer.holds === false && history.changes.length > 0
         ? doubts('changed-testnet', `${answer.text}, but the testnet was changed`)
-        : unlessSpoiled(history, answer)
+        : unlessInterrupted(history, unlessSpoiled(history, answer), id === 'signing')
     return { ...result, answers: result.answers.map(doubted) }
   } catch (error) {
     const text = `the check \`${id}\` threw ${error}; please report that with the record of this run`
@@ -116,8 +116,10 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
   const results = [
     ...findingIds.map(id => ({ id, ...checks[id], ...resultOf(history, id) })),
     ...checkServices(history),
-    ...checkCommands(history),
-    ...checkProbes(history),
+    ...[...checkCommands(history), ...checkProbes(history)].map(result => ({
+      ...result,
+      answers: result.answers.map(answer => unlessInterrupted(history, answer)),
+    })),
   ]
   // What still had time when the run ended for another reason has not failed.
   const wasCutShort = record.aborted !== null || results.some(({ answers }) => answers.some(isFinalFailure))

@@ -183,7 +183,7 @@ export class ExecutionNode {
     await this.#connections?.stop()
     await this.#node.stop()
     this.#stopped.abort()
-    logShutdown(this.#parts.config, await this.#client.stop(), this.#parts.log)
+    logShutdown(await this.#client.stop(), this.#parts.log)
   }
 
   /** Node and client each remove the request from their own folder when they have deleted their chain. */

@@ -5,6 +5,7 @@ import { executionConfigSchema } from '../../api/execution-config.ts'
 import { sidecarRosterSchema } from '../../api/sidecar-config.ts'
 import { adaptHeapToWorkload } from '../../node/heap-policy.ts'
 import { restartWithTracer } from '../../runtime/host/native.ts'
+import { becomeSupervisor } from '../../runtime/lifecycle/become-supervisor.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
 import { runProcess } from '../../runtime/run-process.ts'
 import { exitWithClient } from '../sidecar/exit.ts'
@@ -15,6 +16,7 @@ import { installNode } from './install.ts'
 const [first, folder] = process.argv.slice(2)
 if (first === '--install' && folder !== undefined) installNode(folder)
 else {
+  becomeSupervisor()
   restartWithTracer('above')
   adaptHeapToWorkload()
   runProcess(

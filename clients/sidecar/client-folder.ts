@@ -9,7 +9,6 @@ import type { ClientStart } from '../../api/observation.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { MOVED_FILE, WIPE_FILE } from '../../api/wipe.ts'
 import { ConfigError } from '../../runtime/config.ts'
-import { STANDBY_FILE } from '../../runtime/lifecycle/standby-file.ts'
 import { ARCHIVE_FILE, readSetupArchive, type SetupArchive } from '../setup/archive.ts'
 
 /** Exists once the commands that prepare the client have run. */
@@ -17,7 +16,7 @@ const PREPARED = '.prepared'
 /** What restarts have changed in the files that are written at every start. */
 const CHANGES_FILE = join(HOST_FOLDER, 'changed-files.json')
 /** The files of Trellis, and that of a volume's file system. */
-const NOT_OF_CLIENT = [WIPE_FILE, ARCHIVE_FILE, HOST_FOLDER, MOVED_FILE, STANDBY_FILE, 'lost+found']
+const NOT_OF_CLIENT = [WIPE_FILE, ARCHIVE_FILE, HOST_FOLDER, MOVED_FILE, 'lost+found']
 
 type FileChanges = NonNullable<Maintenance['files']>
 

@@ -40,7 +40,7 @@ const ofPod: AddressSource = {
 
 /**
  * Returns the configuration with addresses in the place of their stand-ins; the same one outside of such pods. It waits for the
- * seeds and for the DNS record of its own pod without a limit, because the startup probe has one. @throws ConfigError
+ * seeds and for the DNS record of its own pod without a limit, and logs that. @throws ConfigError
  */
 export async function withPodAddresses<Config extends PodConfig>(
   config: Config,

@@ -8,9 +8,7 @@ import type { RunningServer } from '../../foundation/http-listener.ts'
 import { steadyNow } from '../../runtime/clock.ts'
 import { HostLeases } from '../../runtime/host/leases.ts'
 import { processHost } from '../../runtime/host/process-host.ts'
-import { HttpError } from '../../runtime/http/errors.ts'
 import type { NodeControl } from '../../runtime/http/view.ts'
-import { ownProcess } from '../../runtime/lifecycle/own-process.ts'
 import { LinkRows } from '../../runtime/links/link-rows.ts'
 import { standingLinks } from '../../runtime/links/standing.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
@@ -258,7 +256,7 @@ export class Sidecar {
   async stop(): Promise<void> {
     this.#stopped.abort()
     this.#watch.stop()
-    logShutdown(this.#parts.config, await this.#client.stop(), this.#parts.log)
+    logShutdown(await this.#client.stop(), this.#parts.log)
     await this.#connections.stop()
     await Promise.all(this.#servers.map(server => server.close()))
     this.#links.stop()
@@ -316,34 +314,10 @@ export class Sidecar {
   }
 
   #control(): NodeControl {
-    const { node, config } = this.#parts
-    const { dataDir, adminToken } = config
-    const bySupervisor = async (): Promise<never> => {
-      throw new HttpError('refused', 'only the supervisor of the testnet kills, pauses and restarts this node')
-    }
     return {
       faults: this.#parts.service?.linkControl(this.#links) ?? this.#links,
       peerIds: () => new Map(this.#nodes.map(({ name, peerId }) => [name, peerId])),
       hostFaults: this.#hostFaults,
-      lifecycle:
-        adminToken === undefined || node.remote
-          ? {
-              state: () => ({ state: 'running' }),
-              pid: node.pid,
-              kill: bySupervisor,
-              revive: bySupervisor,
-              pause: bySupervisor,
-              resume: bySupervisor,
-              restart: bySupervisor,
-            }
-          : ownProcess({
-              dataDir,
-              adminToken,
-              servers: () => {
-                const [admin, open] = this.#servers
-                return { admin: admin!.listening, public: open!.listening }
-              },
-            }),
       disconnect: async () => false,
     }
   }

@@ -1,4 +1,5 @@
 // Services, disruption budget and network policy.
+import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
 import { SERVICE_ROLE } from '../../api/roles.ts'
 import { usedPorts } from '../../testnet/services.ts'
 import { FROM_RELAYS_PORT } from '../../testnet/sidecar-config.ts'
@@ -85,8 +86,6 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
   const each = (numbers: readonly number[]) => [...new Set(numbers)].map(port => ({ protocol: 'TCP', port }))
   const toPeers = [
     ...open('p2p', 'websocket'),
-    // Nodes hand each other the files of the setup there.
-    ...(expanded.nodes.some(({ client }) => client?.client.hasSetup) ? open('admin') : []),
     // For a state sync, sidecars ask the RPC of other nodes.
     ...each(expanded.firstSnapshotHeight ? expanded.nodes.map(({ client }) => client!.client.ports.api) : []),
     ...(spec.chain.execution ? [{ protocol: 'TCP', port: FROM_RELAYS_PORT }] : []),
@@ -111,7 +110,7 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
         { from: [{ podSelector: selector }], ...betweenPeers },
         ...(expanded.services ? [{ from: [services], ports: toNodes }] : []),
         { from: only(settings.operator), ports: open('http', 'admin') },
-        { from: [runners], ports: open('http', 'admin') },
+        { from: [runners], ports: [...open('http', 'admin'), ...each([SUPERVISOR_PORT])] },
         ...(settings.scraper ? [{ from: only(settings.scraper), ports: metrics }] : []),
       ],
       egress: [

@@ -1,7 +1,9 @@
 // A group of nodes as a StatefulSet. Its pods start all at once and keep their names and data.
 
 import type { PodOptions } from '../../api/pod-options.ts'
+import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
 import { runsClients } from '../../api/testnet.ts'
+import { supervisorEnvironment } from '../../runtime/lifecycle/become-supervisor.ts'
 import { SERVICE_PROGRAM } from '../../testnet/program.ts'
 import { longestStopMs } from '../../testnet/start-timeout.ts'
 import { digest } from '../runtime/drift.ts'
@@ -25,6 +27,7 @@ import { nodePodOptions, placement } from './pod-options.ts'
 import { groupRevision, REVISION_ANNOTATION, revisionObject, TEMPLATE_ANNOTATION } from './revision.ts'
 import { scriptsOf, scriptVolume } from './scripts.ts'
 import { withoutRights } from './security.ts'
+import { hasSetup, setupMount, setupVolume } from './setup.ts'
 import { type PodSidecar, sidecar } from './sidecar.ts'
 import { type Workload, workloadOf } from './workload.ts'
 
@@ -100,7 +103,8 @@ function claims(
   }
 }
 
-function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workload: Workload, pod: PodOptions): PodSpec {
+function podSpec(input: BuildInput, group: Group, workload: Workload, pod: PodOptions): PodSpec {
+  const { spec, expanded, settings, owner } = input
   const { nodes } = settings
   const { serviceAccountName } = pod
   const name = revisionObject(expanded.name, spec, group.spec)
@@ -108,8 +112,13 @@ function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workloa
   const program = group.spec.service ? SERVICE_PROGRAM : spec
   const client = group.spec.service || runsClients(spec) ? sidecar(program, settings, scripts) : undefined
   const initContainers = client ? [client.installer] : []
+  const node = container(workload, nodes.imagePullPolicy, clientPortsOf(spec, group.spec), client?.container)
+  const supervisor = supervisorEnvironment({ port: SUPERVISOR_PORT, stopTimeoutMs: longestStopMs(group) })
+  node.env!.push(...Object.entries(supervisor).map(([name, value]) => ({ name, value })))
+  const mountsSetup = !group.spec.service && hasSetup(spec)
+  if (mountsSetup) node.volumeMounts!.push(setupMount)
   return {
-    // A process that is the first of its namespace cannot be stopped or killed from inside.
+    // The pod's first process then reaps the orphans of a node that was killed.
     shareProcessNamespace: true,
     automountServiceAccountToken: false,
     // Under its old name too: the API server would copy it there, and back when it is removed.
@@ -134,7 +143,7 @@ function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workloa
     ],
     ...placement(pod, groupSelector(expanded.name, group.name)),
     ...(initContainers.length > 0 && { initContainers }),
-    containers: [container(workload, nodes.imagePullPolicy, clientPortsOf(spec, group.spec), client?.container)],
+    containers: [node],
     volumes: [
       { name: 'testnet', configMap: { name: testnetObject(expanded.name) } },
       { name: 'group', configMap: { name } },
@@ -142,6 +151,7 @@ function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workloa
       { name: ADMIN_VOLUME, secret: { secretName: testnetObject(expanded.name) } },
       ...(workload.storage ? [] : [{ name: DATA_VOLUME, emptyDir: {} }]),
       ...(client?.volumes ?? []),
+      ...(mountsSetup ? [setupVolume(owner)] : []),
     ],
   }
 }
@@ -162,7 +172,7 @@ function container(
     { volume: ADMIN_VOLUME, file: ADMIN_FILE, from: ADMIN_FILE },
   ]
   const layers = [`${shared}/${TESTNET_FILE}`, ...files.map(({ file }) => `${CONFIG_DIR}/${file}`)]
-  const probe = (path: string) => ({ httpGet: { path, port: 'http' } })
+  const probe = (path: string, port: string | number = 'http') => ({ httpGet: { path, port } })
   return {
     name: NODE_CONTAINER,
     image,
@@ -191,9 +201,10 @@ function container(
     // Puts the last log lines of a crash into the pod's status, from which the condition quotes them.
     terminationMessagePolicy: 'FallbackToLogsOnError',
     securityContext: withoutRights,
-    // A node that synchronises or verifies a long store is alive before it is ready.
-    startupProbe: { ...probe('/healthz'), periodSeconds: 1, failureThreshold: 120 },
-    livenessProbe: { ...probe('/healthz'), periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 },
+    // It only shows when the node first answers. It must not end the container, because a fault may keep the node down.
+    startupProbe: { ...probe('/healthz'), periodSeconds: 1, failureThreshold: 1_000_000 },
+    // A node that hangs is left alone, as on one machine.
+    livenessProbe: { ...probe('/healthz', SUPERVISOR_PORT), periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 },
     readinessProbe: { ...probe('/readyz'), periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 3 },
   }
 }

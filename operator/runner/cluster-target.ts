@@ -1,6 +1,7 @@
 // The chaos runner's ChaosTarget for a testnet of pods.
 
 import type { LinkRow } from '../../api/link.ts'
+import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
 import type { AgentClient } from '../../chaos/injector/agent-client.ts'
 import { agentLinks } from '../../chaos/injector/agent-links.ts'
 import { CommonStart } from '../../chaos/injector/common-start.ts'
@@ -37,6 +38,7 @@ import { CoveringLinks } from './covering-links.ts'
 import { nodeLifecycle } from './node-lifecycle.ts'
 import { inUrl, type PodAddress, type PodAddresses } from './pod-addresses.ts'
 import type { RunInput, Secrets } from './stored.ts'
+import { Supervisors } from './supervisors.ts'
 import { changesSince } from './testnet-changes.ts'
 
 /** Address for nodes without a pod: connections are refused at once and reach no other pod. */
@@ -62,6 +64,8 @@ export interface ClusterTargetOptions {
   readonly before?: InjectorChoice['fidelity'] | undefined
   /** Ends the background work. */
   readonly signal: AbortSignal
+  /** Aborted when the run has to end. */
+  readonly stop: AbortSignal
 }
 
 export interface ClusterTarget {
@@ -134,26 +138,31 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
       )
     : withCompactRows(holders.links, nodes)
   const covering = new CoveringLinks(inner, { hostOf, onChange: listener => pods.onChange(listener) }, signal)
-  const lifecycle = nodeLifecycle({
-    adminUrl: node => url(node, ports.admin),
+  const { history } = pods
+  const supervisors = new Supervisors({
+    podOf: node => pods.of(node) && { uid: pods.of(node)!.uid, url: url(node, SUPERVISOR_PORT) },
     adminToken: secrets.adminToken,
+    stopsWithinMs: longestStopMs(expanded),
+    history,
+  })
+  const lifecycle = nodeLifecycle({
+    supervisors,
+    history,
+    stop: options.stop,
     deletePod: async (node, signal) => {
       const pod = pods.of(node)
       if (!pod) throw new Error('the node has no pod')
       await deletePod(api, { namespace, ...pod }, signal)
       const reason = `lost its pod, whose processes got SIGTERM and ${POD_GRACE_SECONDS} s to end`
-      pods.exits.add(node, { at: Date.now(), askedBy: 'experiment', code: null, reason })
+      history.addExits(node, [{ at: Date.now(), askedBy: 'experiment', code: null, reason }])
     },
-    changeImage: async (node, image, signal) => {
+    imageChange: (node, image) => {
       const pod = pods.of(node)
       if (!pod) throw new Error('the node has no pod')
-      return await changeImage(api, namespace, pod, image, signal)
+      const hasIt = (image ?? pod.ownImage ?? pod.image) === pod.image
+      return hasIt ? undefined : signal => changeImage(api, namespace, pod, image, signal)
     },
-    onEnding: (node, signal, image) => pods.exits.expect(node, Date.now(), signal, image),
-    now: Date.now,
   })
-  // The runner before this one may just have ended any of them.
-  if (options.before) for (const { name } of nodes) pods.exits.expect(name, Date.now())
   const begun = { names: expanded.nodes.map(({ name }) => name), generation: given.testnetGeneration }
   const target: ChaosTarget = {
     testnet: facts,
@@ -169,7 +178,9 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     stopsWithinMs: longestStopMs(expanded),
     changes: async changesSignal =>
       changesSince(begun, await api.get(testnets, { namespace, name: facts.name }, changesSignal)),
-    exits: () => pods.exits.all,
+    exits: () => history.exits,
+    pollExits: names => supervisors.poll(names),
+    interruptions: () => history.interruptions,
     images: () => pods.images.all,
     gone: () => whyGone(api, namespace, facts, given.testnetUid, signal),
   }
@@ -238,9 +249,8 @@ async function changeImage(
   { name, uid, image: present, ownImage = present }: PodAddress,
   image: string | null,
   signal: AbortSignal,
-): Promise<boolean> {
+): Promise<void> {
   const wanted = image ?? ownImage
-  if (wanted === present) return false
   await api.send({
     method: 'PATCH',
     path: objectPath(resources.pods, { namespace, name }),
@@ -251,7 +261,6 @@ async function changeImage(
     },
     signal,
   })
-  return true
 }
 
 async function whyGone(

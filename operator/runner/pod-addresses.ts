@@ -3,14 +3,13 @@
 import { unlessAborted } from '../../foundation/unless-aborted.ts'
 import { processesIn } from '../../testnet/services.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
-import { longestStopMs } from '../../testnet/start-timeout.ts'
 import { OWN_IMAGE_ANNOTATION, podName, testnetSelector } from '../build/names.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
 import type { Api } from '../runtime/api.ts'
 import { Informer } from '../runtime/informer.ts'
-import { keyOf, type Pod, resources } from '../runtime/resource.ts'
+import { type Event, keyOf, type Pod, resources } from '../runtime/resource.ts'
 import { isTerminating } from '../testnet/pods.ts'
-import { ContainerExits } from './container-exits.ts'
+import { type EarlierHistory, PodHistory } from './pod-history.ts'
 import { PodImages } from './pod-images.ts'
 
 export interface PodAddress {
@@ -27,16 +26,35 @@ export interface PodAddress {
 
 export class PodAddresses {
   /** Fed by the same watch. */
-  readonly exits: ContainerExits
   readonly images = new PodImages()
+  readonly history: PodHistory
+  readonly #events: Informer<Event>
+  readonly #catchUp: () => void
   readonly #informer: Informer<Pod>
   readonly #names: ReadonlyMap<string, string>
   readonly #keys: ReadonlyMap<string, string>
   readonly #listeners = new Set<(node: string) => void>()
 
-  constructor(api: Api, namespace: string, testnet: Pick<ExpandedTestnet, 'name' | 'nodes' | 'services'>) {
+  constructor(
+    api: Api,
+    namespace: string,
+    testnet: Pick<ExpandedTestnet, 'name' | 'nodes' | 'services'>,
+    earlier?: EarlierHistory,
+  ) {
     const [name, nodes] = [testnet.name, processesIn(testnet)]
-    this.exits = new ContainerExits(longestStopMs({ nodes }))
+    this.history = new PodHistory(earlier?.interruptions)
+    this.#catchUp = () => {
+      for (const node of nodes) if (earlier && !node.joins) this.history.catchUp(node.name, earlier.since, Date.now())
+    }
+    this.#events = new Informer<Event>(api, resources.events, {
+      selection: { namespace, fieldSelector: 'reason=Killing' },
+      onChange: ({ kind, object: { regarding, note = '' } }) => {
+        const node = this.#names.get(regarding?.name ?? '')
+        // The status of a pod has all other reasons.
+        if (node !== undefined && kind !== 'deleted' && this.#events.hasSynced && /probe|sandbox/.test(note))
+          this.history.explain(node, 'Killing', note, Date.now())
+      },
+    })
     this.#keys = new Map(nodes.map(node => [node.name, keyOf({ namespace, name: podName(name, node.name) })]))
     this.#names = new Map(nodes.map(node => [podName(name, node.name), node.name]))
     const [[label, value]] = Object.entries(testnetSelector(name)) as [[string, string]]
@@ -45,8 +63,8 @@ export class PodAddresses {
       onChange: change => {
         const node = this.#names.get(change.object.metadata.name)
         if (node !== undefined) this.images.note(node, change.object)
-        if (node !== undefined && change.kind === 'updated')
-          this.exits.update(node, change.before, change.object, Date.now())
+        if (node !== undefined)
+          this.history.see(node, change.kind === 'deleted' ? undefined : change.object, Date.now())
         const before = change.kind === 'updated' ? addressOf(change.before) : undefined
         const after = change.kind === 'deleted' ? undefined : addressOf(change.object)
         const same = before?.ip === after?.ip && before?.uid === after?.uid
@@ -58,7 +76,9 @@ export class PodAddresses {
   /** Resolves when all pods are known. */
   async start(signal: AbortSignal): Promise<void> {
     void this.#informer.run(signal)
+    void this.#events.run(signal)
     await unlessAborted(this.#informer.synced, signal)
+    this.#catchUp()
   }
 
   /** Undefined while the node has no pod with an address. */

@@ -175,7 +175,9 @@ async function runToItsEnd(
     if (!resumeState && Date.now() >= endsBy)
       throw new InvalidInputError(`the run did not begin before its deadline, ${stored.status?.plan?.endsBy}`)
     const script = storedScript(api, given, images)
-    const pods = new PodAddresses(api, name.namespace ?? '', expanded)
+    const since = resumeState?.phases.find(({ phase }) => phase === 'steady-state')?.at
+    const earlier = since === undefined ? undefined : { since, interruptions: resumeState?.interruptions ?? [] }
+    const pods = new PodAddresses(api, name.namespace ?? '', expanded, earlier)
     await pods.start(signal)
     const secrets = await readSecrets(secretFolder)
     const { target, choice } = await clusterTarget({
@@ -186,6 +188,7 @@ async function runToItsEnd(
       pods,
       agentPort,
       signal,
+      stop,
       before: resumeState && stored.status?.fidelity,
     })
     const unsupported = whyNoInjector(given, choice)

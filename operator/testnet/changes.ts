@@ -1,6 +1,7 @@
 // Plans the writes that turn the stored objects into the wanted ones: changed objects are applied, unwanted ones removed.
 // Objects with another owner are left alone, and StatefulSets that would read them wait.
 import { GROUP_LABEL, groupObject } from '../build/names.ts'
+import { setupObject } from '../build/setup.ts'
 import { type WantedObject, withPartition } from '../build/testnet-objects.ts'
 import { matchesIntent } from '../runtime/drift.ts'
 import { isForeign } from '../runtime/owner.ts'
@@ -59,7 +60,7 @@ export function planChanges(
     return isSet && isRetryDue(stored, world, now) ? [withRetry(final, now)] : []
   })
   const wantedKeys = new Set(objects.map(({ resource, object }) => keyOf(resource, object)))
-  for (const name of secrets.names) wantedKeys.add(`${resources.secrets.plural}/${name}`)
+  for (const name of [...secrets.names, setupObject(owner)]) wantedKeys.add(`${resources.secrets.plural}/${name}`)
   const isMounted = stillMounted(world)
   const remove = [...world.stored].flatMap(([key, object]) => {
     const resource = resourceOf(key)

@@ -21,6 +21,7 @@ import { earliest, invalidPlan, Planner } from './plan.ts'
 import { isUp } from './pods.ts'
 import { type NodePoller, type PollAssignment, type PollTimes, pollIntervalMs } from './poller.ts'
 import { Refusals } from './refusals.ts'
+import { SetupKeeper } from './setup-keeper.ts'
 import { StoredTestnets, testnets, withReadableTestnetStatus } from './stored-testnet.ts'
 import { routes, type Stores } from './stores.ts'
 import type { ExperimentHold, Notice, StoredTestnet, TestnetPlan, TestnetWorld, ValidTestnet } from './world.ts'
@@ -59,11 +60,13 @@ export class TestnetController {
   readonly #checked = new StoredTestnets()
   readonly #held = new HeldSpecs()
   readonly #chains = new ChainAccesses()
+  readonly #setups: SetupKeeper
   readonly #remembered = new Map<string, Memory>()
 
   constructor(parts: ControllerParts) {
     this.#parts = parts
     this.planner = new Planner(parts.config)
+    this.#setups = new SetupKeeper(parts.writer, (name, signal) => readSecret(parts.writer, name, signal))
   }
 
   /** Brings the testnet nearer to its spec. */
@@ -113,6 +116,7 @@ export class TestnetController {
       of,
       signal,
     )
+    await this.#setups.keep(world, signal)
     if (outcome.transient !== undefined) throw outcome.transient
     const refusedMs =
       of.refusals.nextDue === undefined ? undefined : Math.max(0, of.refusals.nextDue - performance.now())

@@ -15,7 +15,6 @@ import {
 import { join, matchesGlob } from 'node:path'
 import { damagedOffset, type FileLoss, HOST_FOLDER, type LostData, MAX_NAMED_FILES } from '../../api/host-faults.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
-import { STANDBY_FILE } from '../lifecycle/standby-file.ts'
 import { forgetUnsynced, readWatch, settleWatch, shadowOf, torn, writeBack } from './shadows.ts'
 
 /**
@@ -46,7 +45,7 @@ export function applyFileLoss(dataDir: string, loss: FileLoss, now: number): Los
 function* filesBelow(root: string, folder = ''): Generator<[string, BigIntStats]> {
   for (const name of readdirSync(join(root, folder)).sort()) {
     const path = join(folder, name)
-    if ([HOST_FOLDER, STANDBY_FILE, WIPE_FILE].includes(path)) continue
+    if ([HOST_FOLDER, WIPE_FILE].includes(path)) continue
     const stats = lstatSync(join(root, path), { bigint: true, throwIfNoEntry: false })
     if (stats?.isDirectory() && allows(join(root, path), constants.R_OK | constants.X_OK)) yield* filesBelow(root, path)
     else if (stats?.isFile()) yield [path, stats]

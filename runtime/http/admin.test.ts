@@ -3,7 +3,6 @@ import { afterEach, describe, expect, test } from 'vitest'
 import { CannotRunError } from '../../foundation/cannot-run-error.ts'
 import type { RunningServer } from '../../foundation/http-listener.ts'
 import { idleHost } from '../../test/fixtures/idle-host.ts'
-import { ownProcess } from '../lifecycle/own-process.ts'
 import { LinkRows } from '../links/link-rows.ts'
 import { isLoopbackAddress, startAdminServer } from './admin.ts'
 
@@ -13,15 +12,6 @@ const rowOf = (id: string, endsAt = Date.now() + 60_000) => ({
   id,
   endsAt,
   classes: [{ direction: 'out', link: { drop: true }, peers: [peer] }],
-})
-
-/** Fails every request: no test may end the process of the tests. */
-const lifecycle = ownProcess({
-  dataDir: '/nonexistent',
-  adminToken: token,
-  servers: () => {
-    throw new Error('nothing to pause')
-  },
 })
 
 const started: { server: RunningServer; links: LinkRows }[] = []
@@ -43,7 +33,6 @@ async function start(options: { token?: string } = {}) {
     control: {
       faults: links,
       hostFaults,
-      lifecycle,
       disconnect: async id => {
         if (id !== 'known') return false
         disconnected.push(id)
@@ -183,7 +172,6 @@ describe('the administration server', () => {
     const control = {
       faults: new LinkRows({ ownHost: 'x' }),
       hostFaults: idleHost(),
-      lifecycle,
       disconnect: async () => false,
     }
     for (const host of ['0.0.0.0', '::', 'localhost.example']) {

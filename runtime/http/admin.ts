@@ -1,4 +1,4 @@
-// The administration server: link rows, faults of the machine, peers and the process itself. It listens on loopback or
+// The administration server: link rows, faults of the machine, and peers. It listens on loopback or
 // requires a bearer token.
 import { BlockList, isIP } from 'node:net'
 import express, { type Express, type Router } from 'express'
@@ -10,7 +10,6 @@ import { linkRowSchema } from '../../api/node-config.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { CannotRunError } from '../../foundation/cannot-run-error.ts'
 import { type ListenOptions, listen, type RunningServer } from '../../foundation/http-listener.ts'
-import { answerLifecycle, isLifecycle } from '../lifecycle/requests.ts'
 import { MAX_ROWS, RowRefused } from '../links/table.ts'
 import { authorizer } from './authorization.ts'
 import { countersFor, unpackedRow } from './compact.ts'
@@ -143,12 +142,6 @@ function adminApp({ token, control, routes, onDefect }: AdminOptions): Express {
     onlyQuery(request)
     if (!control.listenForBrowsers) throw new HttpError('refused', 'this client accepts no browsers')
     response.json({ address: await control.listenForBrowsers(parameter(request, 'transport')) })
-  })
-
-  app.use(async (request, response, next) => {
-    if (!isLifecycle(request.path)) return next()
-    onlyQuery(request)
-    await answerLifecycle(request, response, request.path, control.lifecycle)
   })
 
   app.all('/v1/faults', onlyMethods('GET', 'DELETE'))

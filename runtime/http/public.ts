@@ -50,7 +50,6 @@ function publicApp({ view, sync, usage, metrics, events, onDefect }: PublicOptio
       response.json(await answer(request))
     })
 
-  // A kubelet restarts a node whose /healthz fails, which helps a node whose disk or execution client does not recover.
   get('/healthz', (_request, response) => {
     const reason = view.storeFailure()
     response.status(reason === undefined ? 200 : 503).json({ ok: reason === undefined, ...(reason && { reason }) })

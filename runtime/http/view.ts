@@ -2,7 +2,6 @@
 import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus, NodeStatus, PeerStatus } from '../../api/observation.ts'
 import type { HostLeases } from '../host/leases.ts'
-import type { LifecycleActions } from '../lifecycle/requests.ts'
 
 /** GET /v1/blocks. Hashes, keys and roots are lowercase hex. */
 export interface BlockView {
@@ -106,8 +105,6 @@ export interface NodeControl {
   /** Returns the peer ids of the testnet's nodes by name, as far as it knows them. */
   readonly peerIds?: () => ReadonlyMap<string, string>
   readonly hostFaults: Pick<HostLeases, 'report' | 'put' | 'end'>
-  /** runtime/lifecycle/own-process.ts */
-  readonly lifecycle: LifecycleActions
   /** False when no such peer is connected. */
   disconnect(peerId: string): Promise<boolean>
 }

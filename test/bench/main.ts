@@ -1,5 +1,5 @@
 // `npm run bench -- [--long] NAME...`: runs benchmarks and prints their tables. A table that a page shows is replaced there.
-// `clients`, its part `cosmos`, `time-lapse`, `mutants`, `verdicts` and `explore` also take `--only REGEX` and `--trials N`, and `versus`, `validators`, `cluster-size` and `attacks` take `--only REGEX`. A selection
+// `clients`, its part `cosmos`, `time-lapse`, `mutants`, `verdicts`, `worlds` and `explore` also take `--only REGEX` and `--trials N`, and `versus`, `validators`, `cluster-size` and `attacks` take `--only REGEX`. A selection
 // of rows is only printed, and so is everything with `--dry-run`.
 
 import { loadavg } from 'node:os'
@@ -25,6 +25,7 @@ import type { Bench } from './row.ts'
 import { simulation } from './simulation.ts'
 import { verdicts } from './verdicts/index.ts'
 import { versus } from './versus/index.ts'
+import { worldFigures } from './world-figures.ts'
 import { worlds } from './worlds.ts'
 
 const benches: Readonly<Record<string, Bench>> = {
@@ -38,6 +39,7 @@ const benches: Readonly<Record<string, Bench>> = {
   validators: crowdBench,
   simulation,
   worlds,
+  'world-figures': worldFigures,
   following,
   page: pageBench,
   'report-page': reportPageBench,

@@ -1,122 +1,212 @@
-// The same files simulated, as processes and in a cluster. The cluster is that of the kubeconfig context in TRELLIS_BENCH_CONTEXT,
-// where the operator must be installed.
-
-import { readFileSync } from 'node:fs'
-import { resolve } from 'node:path'
-import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
-import { figureOf } from '../../chaos/report/outcome.ts'
-import { judge } from '../../chaos/verdict/judge.ts'
+// The same verdict on one machine and in pods: the library of experiments twice over on four chains, and a sample of planted bugs.
+// Rows are named CHAIN/EXPERIMENT. It starts a cluster of two machines, and runs each experiment in both worlds at the same time.
+import { readdirSync, readFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { buildSync } from 'esbuild'
+import { parse } from 'yaml'
+import type { Verdict } from '../../api/verdict.ts'
+import { clients } from '../../clients/presets/index.ts'
+import { cacheFolder } from '../../foundation/cache-folder.ts'
+import { goProgram } from '../../foundation/go-tool.ts'
+import { down, up } from '../cluster/cluster.ts'
+import { asEnvironment, notOurMachinesWith } from '../cluster/given.ts'
+import { prepared } from '../cluster/preparation.ts'
 import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'
-import { type Bench, median, type Row } from './row.ts'
+import { bugs } from '../mutants/bugs.ts'
+import { experimentOf, testnetOf } from '../mutants/trial.ts'
+import type { Bench, BenchOptions, Row } from './row.ts'
 
-/** Milliseconds from producer to each other node, of the blocks that were produced since `since` and came by gossip. */
-const gossipDelays = ({ events }: RunRecord, since: number): number[] =>
-  events.flatMap(({ event }) =>
-    event.kind === 'block' && !/^(self|sync:)/.test(event.from) && event.at - event.delayMs >= since
-      ? [event.delayMs]
-      : [],
-  )
-
-const testnet = resolve(import.meta.dirname, '../../examples/quickstart.yaml')
-const experiment = resolve(import.meta.dirname, '../../examples/partition-halves.yaml')
-/** Not `quickstart`: the benchmark deletes its testnet, and a cluster may have one of that name. */
-const NAME = 'bench-worlds'
-const runs = { short: 3, long: 15 }
-
-interface Figure {
-  readonly name: string
-  readonly unit: string
-  /** How far a world's median may be from the simulated one; docs/benchmarks.md gives the reasons. */
-  readonly bound: number
-  readonly of: (record: RunRecord) => number | undefined
-}
-
-const figures: readonly Figure[] = [
-  {
-    name: 'block delay after the heal',
-    unit: 'ms',
-    bound: 25,
-    of: record => median(gossipDelays(record, record.windows[0]?.endedAt ?? 0)),
-  },
-  { name: 'time to one head', unit: 'ms', bound: 1_000, of: record => figureOf(judge(record), 'healed', 'tookMs') },
-  {
-    name: 'reorg depth',
-    unit: 'blocks',
-    bound: 5,
-    of: record => figureOf(judge(record), 'healed', 'deepestBlocks'),
-  },
+const root = join(import.meta.dirname, '../..')
+const library = join(root, 'examples/chaos')
+const NAME = 'worlds'
+/** One for each finding that the life of processes or the links decide. */
+const SAMPLE = [
+  'panics-at-shutdown',
+  'crashes-in-reorg',
+  'loses-final-blocks',
+  'hangs-once',
+  'refuses-deep-reorg',
+  'commits-with-half',
 ]
 
-export const worlds: Bench = async ({ long, say }) => {
-  const cli = commandLine(realNodes)
-  const context = process.env.TRELLIS_BENCH_CONTEXT
-  const file = cli.file(
-    'experiment.yaml',
-    readFileSync(experiment, 'utf8')
-      .replace('testnet: quickstart', `testnet: ${NAME}`)
-      .replace('name: partition-halves', `name: ${NAME}`),
-  )
-  const repeat = async (options: (run: number) => string[]): Promise<RunRecord[]> => {
-    const records: RunRecord[] = []
-    for (let run = 1; run <= (long ? runs.long : runs.short); run++) {
-      // A run in a cluster can have a verdict but no record, and the record of the run before must not count again.
-      cli.file('run.json', '')
-      const { stdout, stderr } = await cli.run('chaos', 'run', file, '--record', 'run.json', ...options(run))
-      if (cli.read('run.json') === '') throw new Error(`${stdout}${stderr}`)
-      say(stdout.split('\n\n')[0]!)
-      records.push(parseRunRecord(cli.read('run.json')))
+interface Document {
+  readonly spec: Record<string, unknown>
+}
+
+interface Subject {
+  readonly name: string
+  /** Returns the spec of its Testnet, after it has written its scripts and loaded its image. */
+  readonly spec: (cli: CommandLine, say: BenchOptions['say']) => Promise<object>
+  readonly experiments: readonly (readonly [name: string, document: Document])[]
+  /** A planted bug leaves its testnet broken, so it runs once. */
+  readonly isPlanted?: true
+}
+
+const validators = [{ name: 'validator', role: 'validator', count: 4 }]
+const nodeImage = async (): Promise<string> => (await import('../cluster/under-test.ts')).given.nodeImage
+
+const withClient =
+  (client: 'cometbft' | 'btcd', protocol: string): Subject['spec'] =>
+  async (_, say) => {
+    const { program, module } = clients[client]
+    const [found, image] = [await goProgram(program, module, say), `trellis.test/${client}:built`]
+    if ('missing' in found) throw new Error(found.missing)
+    await (await import('../cluster/client-image.ts')).loadClient(found, program, image)
+    return { image, chain: { protocol, blockInterval: '1s' }, groups: validators }
+  }
+
+/** Copies a script to where the Testnet's file is, and returns the words that run it. */
+const script = (cli: CommandLine, path: string): string[] => {
+  const { outputFiles } = buildSync({
+    entryPoints: [join(root, path)],
+    bundle: true,
+    format: 'esm',
+    platform: 'node',
+    write: false,
+  })
+  return ['{node}', `./${cli.file(basename(path).replace(/\.\w+$/, '.mjs'), outputFiles[0]!.text)}`]
+}
+
+const execChain: Subject['spec'] = async cli => {
+  const [chain, watch, send] = ['chain', 'watch', 'send'].map(name => script(cli, `examples/clients/exec/${name}.mjs`))
+  const exec = {
+    command: [...chain!, '{name}', '{genesis}', '{host}', '{port.p2p}', '{port.api}', '{peers}'],
+    watch: [...watch!, 'http://{host}:{port.api}'],
+    submit: [...send!, 'http://{host}:{port.api}', '{transaction}'],
+  }
+  const groups = validators.map(group => ({ ...group, client: { exec } }))
+  return { image: await nodeImage(), chain: { protocol: 'exec', blockInterval: '1s' }, groups }
+}
+
+/** The chain of test/mutants, with Node.js in the place of curl, which the image lacks. */
+const planted =
+  (bug: string): Subject['spec'] =>
+  async cli => {
+    const { spec } = testnetOf({ style: bugs[bug]!.style, bug, isDirect: true }) as {
+      spec: { groups: { client: { env: object; exec: { command: string[]; keep: string[] } } }[] }
     }
-    return records
+    const ask = [...script(cli, 'test/mutants/ask.ts'), 'http://{host}:{port.api}']
+    const groups = spec.groups.map(({ client: { env, exec }, ...group }) => {
+      const command = [...script(cli, 'test/mutants/chain/main.ts'), ...exec.command.slice(2)]
+      return {
+        ...group,
+        client: { env, exec: { command, watch: ask, submit: [...ask, '{transaction}'], keep: exec.keep } },
+      }
+    })
+    return { ...spec, image: await nodeImage(), groups }
   }
-  try {
-    const simulated = await repeat(run => ['--simulated', '--on', testnet, '--seed', `${run}`])
-    const rows = rowsOf('simulated', simulated)
-    rows.push(...rowsOf('processes', await whileUp(cli, [], () => repeat(() => [])), simulated))
-    if (context) {
-      const place = ['--context', context]
-      rows.push(...rowsOf('cluster', await whileUp(cli, place, () => repeat(() => [...place, '--replace'])), simulated))
-    } else say('no cluster: TRELLIS_BENCH_CONTEXT names none')
-    return rows
-  } finally {
-    await cli.remove()
+
+function subjects(): Subject[] {
+  const experiments = readdirSync(library)
+    .filter(file => file.endsWith('.yaml'))
+    .map(file => [basename(file, '.yaml'), parse(readFileSync(join(library, file), 'utf8'))] as const)
+  const own = {
+    chain: { blockInterval: '1s', finality: { checkpointInterval: 4 } },
+    groups: [{ name: 'boot', role: 'bootstrap' }, ...validators],
   }
-}
-
-async function whileUp<T>(cli: CommandLine, place: readonly string[], use: () => Promise<T>): Promise<T> {
-  try {
-    const { code, stderr } = await cli.run('up', testnet, '--name', NAME, ...(place.length > 0 ? place : ['--detach']))
-    if (code !== 0) throw new Error(stderr)
-    return await use()
-  } finally {
-    await cli.run('down', NAME, ...place)
-  }
-}
-
-const medianOf = (records: readonly RunRecord[], { of }: Figure): number =>
-  median(records.flatMap(record => of(record) ?? []))
-
-function rowsOf(column: string, records: readonly RunRecord[], simulated?: readonly RunRecord[]): Row[] {
-  const passed = records.filter(record => judge(record).result === 'passed')
-  const agreeing =
-    simulated &&
-    figures.filter(figure => Math.abs(medianOf(records, figure) - medianOf(simulated, figure)) <= figure.bound)
   return [
-    { column, name: 'runs that passed', value: passed.length, unit: `of ${records.length}` },
-    ...figures.map(figure => ({
-      column,
-      name: `${figure.name}, median (bound: ${figure.bound} ${figure.unit})`,
-      value: medianOf(records, figure),
-      unit: figure.unit,
-    })),
-    ...(agreeing
-      ? [
-          {
-            column,
-            name: 'medians within their bound of the simulated one',
-            value: agreeing.length,
-            unit: `of ${figures.length}`,
-          },
-        ]
-      : []),
+    { name: 'trellis', spec: async () => own, experiments },
+    { name: 'cometbft', spec: withClient('cometbft', 'cometbft'), experiments },
+    { name: 'btcd', spec: withClient('btcd', 'bitcoin'), experiments },
+    { name: 'exec', spec: execChain, experiments },
+    ...SAMPLE.map((bug): Subject => {
+      const [experiment] = bugs[bug]!.caught
+      const document = experimentOf({ style: bugs[bug]!.style, experiment, bug }) as Document
+      // Its checks need a program of this machine.
+      const { heal: _, ...spec } = document.spec
+      return { name: bug, spec: planted(bug), experiments: [[experiment, { ...document, spec }]], isPlanted: true }
+    }),
   ]
+}
+
+export const worlds: Bench = async options => {
+  const chosen = subjects()
+    .map(each => ({
+      ...each,
+      experiments: each.experiments.filter(([name]) => options.only.test(`${each.name}/${name}`)),
+    }))
+    .filter(({ experiments }) => experiments.length > 0)
+  if (chosen.length === 0) return []
+  if (notOurMachinesWith(process.env) === undefined) return await compareAll(chosen, options)
+  const state = process.env.TRELLIS_CLUSTER_STATE ?? `${cacheFolder()}/cluster-bench`
+  try {
+    // The helpers of the cases read where they are from the environment.
+    Object.assign(
+      process.env,
+      asEnvironment(await prepared(await up({ state, nodes: 2, log: options.say }), options.say)),
+    )
+    return await compareAll(chosen, options)
+  } finally {
+    await down(state)
+  }
+}
+
+async function compareAll(chosen: readonly Subject[], options: BenchOptions): Promise<Row[]> {
+  await (await import('../cluster/chart.ts')).installed()
+  const pairs: Pair[] = []
+  for (const subject of chosen) pairs.push(...(await compare(subject, options)))
+  const isSame = ({ results: [here, inPods] }: Pair): boolean => here === inPods && here !== NO_VERDICT
+  const judged = pairs.filter(({ results }) => results.some(result => result !== UNFIT))
+  return [
+    ...[...Map.groupBy(judged, ({ name }) => name)].flatMap(([name, own]) =>
+      [
+        ...['one machine', 'pods'].map((column, world) => ({
+          column,
+          text: own.map(it => it.results[world]).join(', '),
+        })),
+        { column: 'same', text: own.every(isSame) ? 'yes' : '**no**' },
+      ].map(cell => ({ name, value: own.filter(isSame).length, unit: '', ...cell })),
+    ),
+    {
+      name: 'results that are the same',
+      value: judged.filter(isSame).length,
+      unit: `of ${judged.length}`,
+      aim: 'all',
+      note: `${pairs.length - judged.length} more runs did not fit their chain in either world`,
+    },
+  ]
+}
+
+const [UNFIT, NO_VERDICT] = ['does not fit', 'no verdict']
+
+interface Pair {
+  readonly name: string
+  /** On one machine, and in pods. A failure has its finding. */
+  readonly results: readonly string[]
+}
+
+async function compare(subject: Subject, { trials = 2, say }: BenchOptions): Promise<Pair[]> {
+  const space = await (await import('../cluster/testnets.ts')).TestNamespace.create(`worlds-${subject.name}`)
+  const cli = commandLine(realNodes)
+  const places = [[], ['-n', space.name]]
+  try {
+    const header = { apiVersion: 'trellis.dev/v1alpha1', kind: 'Testnet', metadata: { name: NAME } }
+    const testnet = cli.file('testnet.yaml', JSON.stringify({ ...header, spec: await subject.spec(cli, say) }))
+    const starts = await Promise.all(
+      places.map(place => cli.run('up', testnet, ...(place.length > 0 ? place : ['--detach']))),
+    )
+    for (const { code, stderr } of starts) if (code !== 0) say(`${subject.name} did not start: ${stderr}`)
+    const pairs: Pair[] = []
+    for (let round = 0; round < (subject.isPlanted ? 1 : trials); round++)
+      for (const [experiment, document] of subject.experiments) {
+        const name = `${subject.name}/${experiment}`
+        const file = cli.file(
+          'experiment.yaml',
+          JSON.stringify({ ...document, spec: { ...document.spec, testnet: NAME } }),
+        )
+        const runs = places.map(async (place, world) => {
+          const report = cli.file(`verdict-${world}.json`, '')
+          const flags = ['--report-json', report, ...place, ...(place.length > 0 ? ['--replace'] : [])]
+          const { stdout, stderr } = await cli.run('chaos', 'run', file, ...flags)
+          const { result, reason, cause } = JSON.parse(cli.read(report) || '{}') as Partial<Verdict>
+          say(`${name}, ${world === 0 ? 'one machine' : 'pods'}: ${result ? `${result}: ${reason}` : stdout + stderr}`)
+          if (!result) return / does not fit /.test(stdout + stderr) ? UNFIT : NO_VERDICT
+          return result === 'failed' ? `failed (${cause?.finding})` : result
+        })
+        pairs.push({ name, results: await Promise.all(runs) })
+      }
+    return pairs
+  } finally {
+    await Promise.all([cli.remove(), space.remove()])
+  }
 }

@@ -119,7 +119,7 @@ interface LibraryFault {
 }
 
 /** Keeps only the faults, with the limits of the bug. After a reorg a user of this chain would also check its balances. */
-function experimentOf({ experiment: name, bug = '' }: Trial): unknown {
+export function experimentOf({ experiment: name, bug = '' }: Trial): unknown {
   const { faultSeconds, limits } = bugs[bug] ?? {}
   const { spec, ...header } = parse(readFileSync(new URL(`../../examples/chaos/${name}.yaml`, import.meta.url), 'utf8'))
   // A restart after a failing disk would hide what the node has made of the failure.

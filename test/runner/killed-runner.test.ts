@@ -10,7 +10,6 @@ import { ALLOWANCE_MS } from '../../chaos/run-length.ts'
 import type { RunningServer } from '../../foundation/http-listener.ts'
 import { seededRng } from '../../foundation/random.ts'
 import { startAdminServer } from '../../runtime/http/admin.ts'
-import { ownProcess } from '../../runtime/lifecycle/own-process.ts'
 import { ShapedConnection } from '../../runtime/links/connection.ts'
 import { LinkRows } from '../../runtime/links/link-rows.ts'
 import { RunningRunner } from '../agent/running-runner.ts'
@@ -47,16 +46,12 @@ class Obedient {
 
   /** Listens, again where it did before. */
   async listen(): Promise<void> {
-    const never = (): never => {
-      throw new Error('not asked for')
-    }
     this.#server = await startAdminServer({
       host: this.host,
       port: this.#port,
       control: {
         faults: this.links,
         hostFaults: idleHost(),
-        lifecycle: ownProcess({ dataDir: '/nonexistent', adminToken: '', servers: never }),
         disconnect: async () => false,
       },
       onDefect: error => {

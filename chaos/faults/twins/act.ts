@@ -95,8 +95,6 @@ async function stopTwin(session: Session, node: string): Promise<void> {
     )
   if (!(await isRunning())) return
   await session.processes.restart(node)
-  // In a pod the restart has only begun.
-  const withinMs = STOP_WITHIN_MS + (session.target.stopsWithinMs ?? 0)
-  for (const deadline = session.now() + asChainMs(withinMs); await isRunning(); await elapse(POLL_EVERY_MS))
+  for (const deadline = session.now() + asChainMs(STOP_WITHIN_MS); await isRunning(); await elapse(POLL_EVERY_MS))
     if (session.now() >= deadline) throw new Error(`${node} still runs`)
 }

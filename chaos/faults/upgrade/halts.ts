@@ -60,7 +60,7 @@ export function haltsOf(record: RunRecord, faults: readonly CompiledFault[]): Ha
         const to = Math.min(wentOnAt, from + declared.traits.awaitsHalt!.backWithinMs!)
         halts.push({ node, height, from, to, fault: declared.fault.name, restartsItself: true })
       } else if (wentOnAt >= (swap?.from ?? Infinity)) {
-        const to = swap ? endOfRelease(record, node, answers, { from: sign.at, to: swap.from }) : Infinity
+        const to = swap?.from ?? Infinity
         halts.push({ node, height, from, to, ...(swap && { fault: swap.fault }) })
       }
     }
@@ -107,16 +107,6 @@ const swapsOf = ({ windows }: RunRecord, faults: readonly CompiledFault[], node:
       hits.flatMap(hit => (hit.node === node ? { fault, from: hit.at, to: hit.until ?? Infinity } : [])),
     )
     .sort((a, b) => a.from - b.from)
-
-/** Returns when the swap at the end of `wait` had ended the old release. In a pod that is later, because the kubelet ends it. */
-function endOfRelease({ exits = [] }: RunRecord, node: string, answers: readonly SampledStatus[], wait: TimeSpan) {
-  const old = answers.findLast(({ at }) => at <= wait.to)?.status.startedAt
-  const nextAt = answers.find(({ at, status }) => at > wait.to && status.startedAt !== old)?.at ?? Infinity
-  const [end] = exits
-    .filter(exit => exit.node === node && exit.at > (exit.askedBy ? wait.from : wait.to))
-    .sort((a, b) => a.at - b.at)
-  return end?.askedBy === 'experiment' && end.at <= nextAt ? Math.max(wait.to, end.at) : wait.to
-}
 
 /** Whether the sign has the words of a halt and its height, or is a clean end with one of the last two blocks. */
 function showsHalt(sign: Sign, answers: readonly SampledStatus[], height: number, testnet: TestnetFacts): boolean {

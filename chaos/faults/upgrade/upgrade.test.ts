@@ -78,11 +78,8 @@ describe('all nodes are upgraded', () => {
   ])
   const failsToStop = (at: number): RecordChange =>
     all(ends(['b'], at), run => void Object.assign(run.exits!.at(-1)!, { askedBy: 'experiment', sent: ['SIGTERM'] }))
-  const inPod = all(done, silent(SWAPPED_AT, 25_000, ['b']), failsToStop(SWAPPED_AT + 800))
   testFinding('crash', [
     ['the next release ends', 'proof', /^b crashed/, done, ends(['b'], SWAPPED_AT + 200, 0)],
-    ['the old release fails to stop after the swap, as in a pod', 'passed', '', inPod],
-    ['the next one then ends', 'proof', /^b crashed/, inPod, ends(['b'], SWAPPED_AT + 900)],
     ['the next one fails to stop', 'proof', /^b failed to shut down/, done, failsToStop(35_000)],
   ])
 })

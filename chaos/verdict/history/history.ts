@@ -15,6 +15,7 @@ import { LEASE_MS } from '../../run-length.ts'
 import { withServicesAsNodes } from '../../services.ts'
 import { CLOCK_MS, POLL_MS } from '../constants.ts'
 import { type BlockHistory, blockHistory, lastChain } from './blocks.ts'
+import { interruptionStops } from './interruptions.ts'
 import { oncePerHistory } from './once.ts'
 import { type EventOf, highestFinalized, type RunRound, roundsOf } from './rounds.ts'
 import { type ProcessStop, stopsOf } from './stops.ts'
@@ -51,7 +52,7 @@ export interface RunHistory {
   readonly compiled: ReadonlyMap<string, CompiledFault>
   /** Faults that were injected at all their targets, and ended or last until the end. */
   readonly windows: readonly Window[]
-  /** What faults did to the processes of all nodes. */
+  /** What faults and the platform did to the processes of all nodes. */
   readonly stops: readonly ProcessStop[]
   readonly halts: readonly Halt[]
   /** Start of the first fault, and start of the heal; null when no fault was injected. An experiment without faults has an empty span. */
@@ -127,11 +128,12 @@ function historyUnder(all: readonly CompiledFault[], recorded: RunRecord, side?:
   const byKind = Map.groupBy(record.events, ({ event }) => event.kind)
   const events = <K extends NodeEventKind>(kind: K) =>
     (byKind.get(kind) ?? []) as unknown as { node: string; event: EventOf<K> }[]
-  const stops = stopsOf(record, compiled, ended)
+  const byFaults = stopsOf(record, compiled, ended)
+  const stops = [...byFaults, ...interruptionStops(record, names)]
   const halts = haltsOf(record, [...compiled.values()])
   const stopped = new Set([
     ...neverUpgraded({ halts }),
-    ...stops.flatMap(({ node, how, to }) => (how !== 'restart' && to >= ended ? node : [])),
+    ...byFaults.flatMap(({ node, how, to }) => (how !== 'restart' && to >= ended ? node : [])),
     ...names.filter(name => side?.has(name) === false),
   ])
   const blocks = blockHistory(events('block'), rounds, byPeer)

@@ -8,8 +8,9 @@ import type { FaultWindow, RunRecord } from '../../record.ts'
 /** From the end or the pause of a process until the node may run again. */
 export interface ProcessStop extends TimeSpan {
   readonly node: string
-  readonly fault: string
-  /** After a `restart` the next process may start immediately, so the stop has no length. */
+  /** Absent for an interruption by the platform. */
+  readonly fault?: string
+  /** After a `restart` the next process may start immediately, so the stop of a fault has no length. */
   readonly how: 'kill' | 'pause' | 'restart'
   /** Id of the process that it ended, where that is known. */
   readonly pid: number | null

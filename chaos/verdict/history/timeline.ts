@@ -8,6 +8,7 @@ import type { FaultTraits } from '../../faults/traits.ts'
 import type { FaultWindow, NodeExit, StatusDigest } from '../../record.ts'
 import { CLOCK_MS, ENDING_MS, POLL_MS, SPELL_MS } from '../constants.ts'
 import type { RunHistory } from './history.ts'
+import { takenSpans } from './interruptions.ts'
 import { oncePerHistory } from './once.ts'
 import { isWithin, partsOutside } from './spans.ts'
 import type { ProcessStop } from './stops.ts'
@@ -25,7 +26,7 @@ export interface NodeAnswer {
 interface SeenProcess {
   readonly pid: number
   readonly startedAt: number
-  /** Why it follows another one: a `fault` ended that, or `allowed` it to end. With `none`, the other one has crashed. */
+  /** Why it follows another one: a `fault` or the platform ended that, or a fault `allowed` it to end. With `none`, the other one has crashed. */
   readonly cause: 'first' | 'fault' | 'allowed' | 'none'
   /** Whether a fault may have deleted or damaged the data of the process before it. */
   readonly mayHaveLostData: boolean
@@ -94,7 +95,7 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
   const mayEnd = [...spans('failsWrites', ENDING_MS), ...damages, ...own(halts)].map(it => ({ ...it, to: it.to + 1 }))
   const exits = own(record.exits ?? []).sort((a, b) => a.at - b.at)
   const { allowed = [], crashes = [] } = Object.groupBy(exits.filter(isCrash), ({ at }) =>
-    isWithin(mayEnd, at) ? 'allowed' : 'crashes',
+    isWithin([...mayEnd, ...takenSpans(record, name)], at) ? 'allowed' : 'crashes',
   )
   const processes = processesOf(answers, stops, allowed, mayEnd)
   // A node gives no answers from the beginning of its shutdown.
@@ -127,7 +128,7 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
 
 /**
  * Each end starts one process, which no sample may have seen. So a process belongs to the end that is nearest to its start, and later
- * processes belong to later ends. In a pod the new process starts at once, and waits for the end of a kill.
+ * processes belong to later ends.
  */
 function processesOf(
   answers: readonly NodeAnswer[],
@@ -154,7 +155,7 @@ function processesOf(
       .filter(end => end.from <= Math.min(startedAt + 2 * CLOCK_MS, first.at) || hasEnded(end.pid))
       .sort((a, b) => Number(a.pid === pid) - Number(b.pid === pid) || delayAfter(a) - delayAfter(b))
     if (end) ends = ends.slice(ends.indexOf(end) + 1)
-    const cause = end && 'fault' in end ? 'fault' : end || isWithin(mayEnd, startedAt) ? 'allowed' : 'none'
+    const cause = end && 'how' in end ? 'fault' : end || isWithin(mayEnd, startedAt) ? 'allowed' : 'none'
     const between = stops.filter(
       stop => stop === end || (stop.from >= previous.at - POLL_MS && stop.from <= first.at + POLL_MS),
     )

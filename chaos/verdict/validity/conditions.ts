@@ -10,6 +10,7 @@ import { DEEP_BLOCKS, ENDING_MS, LAPSE_SLOWDOWN, POLL_MS } from '../constants.ts
 import { blockGaps } from '../history/blocks.ts'
 import { healOf } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
+import { disturbancesOf, interruptionText } from '../history/interruptions.ts'
 import { lateMs, lateTimersMs } from '../history/lateness.ts'
 import { usualRoundMs } from '../history/rounds.ts'
 import { isWithin } from '../history/spans.ts'
@@ -26,6 +27,9 @@ export function checkConditions(history: RunHistory): CheckResult {
       !steady &&
       doubts('no-steady-state', `no steady state to start from${notes.length > 0 ? `: ${notes.at(-1)}` : ''}`),
     changes.length > 0 && doubts('changed-testnet', `testnet changed: ${changesText(changes)}`),
+    ...disturbancesOf(record).map(each =>
+      doubts('interrupted', { text: interruptionText(each), at: each.from, nodes: [each.node] }, false),
+    ),
     aborted === null && isUnobserved && doubts('too-short', 'the runner did not observe the healed network'),
     ended - lastRoundAt > usualRoundMs(history.rounds) + ENDING_MS &&
       aborted === null &&

@@ -82,6 +82,10 @@ The operator's permissions in the namespaces it serves. `get`: to check the owne
   resources: [pods]
   # delete: faults that kill pods. patch: faults that replace their images.
   verbs: [list, watch, delete, patch]
+# For the reason why a kubelet ends a container.
+- apiGroups: [events.k8s.io]
+  resources: [events]
+  verbs: [list, watch]
 {{- end -}}
 
 {{- define "trellis.bindRunner" -}}

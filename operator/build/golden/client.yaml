@@ -55,6 +55,8 @@ containers:
         value: "2"
       - name: HOME
         value: /tmp
+      - name: TRELLIS_SUPERVISOR
+        value: '{"port":17409,"stopTimeoutMs":30000}'
     ports:
       - name: p2p
         containerPort: 17400
@@ -119,11 +121,11 @@ containers:
         path: /healthz
         port: http
       periodSeconds: 1
-      failureThreshold: 120
+      failureThreshold: 1000000
     livenessProbe:
       httpGet:
         path: /healthz
-        port: http
+        port: 17409
       periodSeconds: 10
       timeoutSeconds: 5
       failureThreshold: 6

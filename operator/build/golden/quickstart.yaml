@@ -16,7 +16,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: da63a7fc2e7711f4e19258cb7182f4ce
+    trellis.dev/intent: 252655c6ca262b79719cc465b2d2f054
 spec:
   podSelector:
     matchLabels:
@@ -55,6 +55,8 @@ spec:
           port: 17402
         - protocol: TCP
           port: 17403
+        - protocol: TCP
+          port: 17409
   egress:
     - to:
         - podSelector:
@@ -287,8 +289,8 @@ metadata:
     trellis.dev/group: boot
     trellis.dev/role: bootstrap
   annotations:
-    trellis.dev/template: 8829045b760032964a446ac4f3a79d71
-    trellis.dev/intent: 331bb63303798e4617e3567c397cf3f4
+    trellis.dev/template: 8b209b8a203dbb376600729ac2bd5cc6
+    trellis.dev/intent: 5beda51de8d02eaaffcaa99b838a63ca
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -361,6 +363,8 @@ spec:
                 fieldRef:
                   apiVersion: v1
                   fieldPath: metadata.name
+            - name: TRELLIS_SUPERVISOR
+              value: '{"port":17409,"stopTimeoutMs":0}'
           ports:
             - name: p2p
               containerPort: 17400
@@ -414,11 +418,11 @@ spec:
               path: /healthz
               port: http
             periodSeconds: 1
-            failureThreshold: 120
+            failureThreshold: 1000000
           livenessProbe:
             httpGet:
               path: /healthz
-              port: http
+              port: 17409
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -519,8 +523,8 @@ metadata:
     trellis.dev/group: miner
     trellis.dev/role: miner
   annotations:
-    trellis.dev/template: 9abb7d6e481bc0de6f376b758dec8736
-    trellis.dev/intent: defef1ffc569fe9c19298a1102ca6764
+    trellis.dev/template: cc3f025701ceec4ce7ea7443baf5d00a
+    trellis.dev/intent: 90aa8ce8c4bd2f8f9d11e58247fb8c70
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -593,6 +597,8 @@ spec:
                 fieldRef:
                   apiVersion: v1
                   fieldPath: metadata.name
+            - name: TRELLIS_SUPERVISOR
+              value: '{"port":17409,"stopTimeoutMs":0}'
           ports:
             - name: p2p
               containerPort: 17400
@@ -646,11 +652,11 @@ spec:
               path: /healthz
               port: http
             periodSeconds: 1
-            failureThreshold: 120
+            failureThreshold: 1000000
           livenessProbe:
             httpGet:
               path: /healthz
-              port: http
+              port: 17409
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -741,8 +747,8 @@ metadata:
     trellis.dev/group: load
     trellis.dev/role: load
   annotations:
-    trellis.dev/template: 041240b734fb954d0582687a4214f2ae
-    trellis.dev/intent: e1a0e2831d051872f3f37c53c59e68c8
+    trellis.dev/template: 6239cb3df2096d7a22bfb8eb1bd70243
+    trellis.dev/intent: d4bf0bf2c3d75e2e3e26aaa90909f06d
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -815,6 +821,8 @@ spec:
                 fieldRef:
                   apiVersion: v1
                   fieldPath: metadata.name
+            - name: TRELLIS_SUPERVISOR
+              value: '{"port":17409,"stopTimeoutMs":0}'
           ports:
             - name: p2p
               containerPort: 17400
@@ -868,11 +876,11 @@ spec:
               path: /healthz
               port: http
             periodSeconds: 1
-            failureThreshold: 120
+            failureThreshold: 1000000
           livenessProbe:
             httpGet:
               path: /healthz
-              port: http
+              port: 17409
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6

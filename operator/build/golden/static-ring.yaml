@@ -16,7 +16,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: fedb6a6bc041d5a02a9f394f5e3f69da
+    trellis.dev/intent: ec5b0f5723c858253adab00120795596
 spec:
   podSelector:
     matchLabels:
@@ -55,6 +55,8 @@ spec:
           port: 17402
         - protocol: TCP
           port: 17403
+        - protocol: TCP
+          port: 17409
   egress:
     - to:
         - podSelector:
@@ -263,8 +265,8 @@ metadata:
     trellis.dev/group: miner
     trellis.dev/role: miner
   annotations:
-    trellis.dev/template: 175e7af8033e2bc689fe535e848750c5
-    trellis.dev/intent: cdbcc069438cace8fd76626f8fa1299b
+    trellis.dev/template: 9cb0063aee1bb0f664fb749e1844759e
+    trellis.dev/intent: 09963c2d70dad6e7819ef345cdc218ca
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -337,6 +339,8 @@ spec:
                 fieldRef:
                   apiVersion: v1
                   fieldPath: metadata.name
+            - name: TRELLIS_SUPERVISOR
+              value: '{"port":17409,"stopTimeoutMs":0}'
           ports:
             - name: p2p
               containerPort: 17400
@@ -390,11 +394,11 @@ spec:
               path: /healthz
               port: http
             periodSeconds: 1
-            failureThreshold: 120
+            failureThreshold: 1000000
           livenessProbe:
             httpGet:
               path: /healthz
-              port: http
+              port: 17409
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6

@@ -16,7 +16,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: fe4f2832d6382be5e19188fc4e755be9
+    trellis.dev/intent: 23adb4c666bdad81a71655fa0a4b661e
 spec:
   podSelector:
     matchLabels:
@@ -55,6 +55,8 @@ spec:
           port: 17402
         - protocol: TCP
           port: 17403
+        - protocol: TCP
+          port: 17409
   egress:
     - to:
         - podSelector:
@@ -291,8 +293,8 @@ metadata:
     trellis.dev/group: boot
     trellis.dev/role: bootstrap
   annotations:
-    trellis.dev/template: f95cd12480249f207b16af76f92cb579
-    trellis.dev/intent: 9f6bbde9e08597bc85be027250abb58f
+    trellis.dev/template: e3d5ad1ac364c426423c6f1a18f75f4f
+    trellis.dev/intent: f8c8bf39ca9fc788d957615c3f52607f
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -365,6 +367,8 @@ spec:
                 fieldRef:
                   apiVersion: v1
                   fieldPath: metadata.name
+            - name: TRELLIS_SUPERVISOR
+              value: '{"port":17409,"stopTimeoutMs":0}'
           ports:
             - name: p2p
               containerPort: 17400
@@ -418,11 +422,11 @@ spec:
               path: /healthz
               port: http
             periodSeconds: 1
-            failureThreshold: 120
+            failureThreshold: 1000000
           livenessProbe:
             httpGet:
               path: /healthz
-              port: http
+              port: 17409
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -517,8 +521,8 @@ metadata:
     trellis.dev/group: frankfurt
     trellis.dev/role: miner
   annotations:
-    trellis.dev/template: 1dbca88ea2194ad6020ab9573dc95247
-    trellis.dev/intent: 6813683294220550ed47989d396afc7d
+    trellis.dev/template: 620f0b28e4018d23bd28b781b8022a40
+    trellis.dev/intent: 888ed511fa6350812b128acfc0504e14
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -591,6 +595,8 @@ spec:
                 fieldRef:
                   apiVersion: v1
                   fieldPath: metadata.name
+            - name: TRELLIS_SUPERVISOR
+              value: '{"port":17409,"stopTimeoutMs":0}'
           ports:
             - name: p2p
               containerPort: 17400
@@ -644,11 +650,11 @@ spec:
               path: /healthz
               port: http
             periodSeconds: 1
-            failureThreshold: 120
+            failureThreshold: 1000000
           livenessProbe:
             httpGet:
               path: /healthz
-              port: http
+              port: 17409
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -741,8 +747,8 @@ metadata:
     trellis.dev/group: virginia
     trellis.dev/role: miner
   annotations:
-    trellis.dev/template: 6c9bc4e4b27784df0ec93e8ff14846c3
-    trellis.dev/intent: cc9f5b9140151057defc8b3c489a21fe
+    trellis.dev/template: 414ba14c5a4e76fa9def1c5242efe089
+    trellis.dev/intent: 5725d3d62a1af39a82071f71bbb584ae
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -815,6 +821,8 @@ spec:
                 fieldRef:
                   apiVersion: v1
                   fieldPath: metadata.name
+            - name: TRELLIS_SUPERVISOR
+              value: '{"port":17409,"stopTimeoutMs":0}'
           ports:
             - name: p2p
               containerPort: 17400
@@ -868,11 +876,11 @@ spec:
               path: /healthz
               port: http
             periodSeconds: 1
-            failureThreshold: 120
+            failureThreshold: 1000000
           livenessProbe:
             httpGet:
               path: /healthz
-              port: http
+              port: 17409
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -963,8 +971,8 @@ metadata:
     trellis.dev/group: far
     trellis.dev/role: full
   annotations:
-    trellis.dev/template: 8f75c92a42384f81818e99a20c7d0087
-    trellis.dev/intent: c370de5822412d9f1a85ab03b804539f
+    trellis.dev/template: ed300f0ef134a636e3a1119cc93ff4fa
+    trellis.dev/intent: b8d5d257691f9005e2c4686013a8a7eb
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -1037,6 +1045,8 @@ spec:
                 fieldRef:
                   apiVersion: v1
                   fieldPath: metadata.name
+            - name: TRELLIS_SUPERVISOR
+              value: '{"port":17409,"stopTimeoutMs":0}'
           ports:
             - name: p2p
               containerPort: 17400
@@ -1090,11 +1100,11 @@ spec:
               path: /healthz
               port: http
             periodSeconds: 1
-            failureThreshold: 120
+            failureThreshold: 1000000
           livenessProbe:
             httpGet:
               path: /healthz
-              port: http
+              port: 17409
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -1189,8 +1199,8 @@ metadata:
     trellis.dev/group: load
     trellis.dev/role: load
   annotations:
-    trellis.dev/template: 26ea07d5dd92010a8c815ae347d23b6c
-    trellis.dev/intent: 3c2d2ed7b946e0172b2b0db1138fddff
+    trellis.dev/template: 7b3535a44aabccee5287344da3b7d7c1
+    trellis.dev/intent: ec2477a25be8f7c67cb538676a3bda65
   ownerReferences:
     - apiVersion: trellis.dev/v1alpha1
       kind: Testnet
@@ -1263,6 +1273,8 @@ spec:
                 fieldRef:
                   apiVersion: v1
                   fieldPath: metadata.name
+            - name: TRELLIS_SUPERVISOR
+              value: '{"port":17409,"stopTimeoutMs":0}'
           ports:
             - name: p2p
               containerPort: 17400
@@ -1316,11 +1328,11 @@ spec:
               path: /healthz
               port: http
             periodSeconds: 1
-            failureThreshold: 120
+            failureThreshold: 1000000
           livenessProbe:
             httpGet:
               path: /healthz
-              port: http
+              port: 17409
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6

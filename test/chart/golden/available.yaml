@@ -432,6 +432,10 @@ rules:
     resources: [pods]
     # delete: faults that kill pods. patch: faults that replace their images.
     verbs: [list, watch, delete, patch]
+  # For the reason why a kubelet ends a container.
+  - apiGroups: [events.k8s.io]
+    resources: [events]
+    verbs: [list, watch]
 ---
 # Source: trellis/templates/user-roles.yaml
 apiVersion: rbac.authorization.k8s.io/v1

@@ -451,6 +451,10 @@ rules:
     resources: [pods]
     # delete: faults that kill pods. patch: faults that replace their images.
     verbs: [list, watch, delete, patch]
+  # For the reason why a kubelet ends a container.
+  - apiGroups: [events.k8s.io]
+    resources: [events]
+    verbs: [list, watch]
 ---
 # Source: trellis/templates/roles.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -563,6 +567,10 @@ rules:
     resources: [pods]
     # delete: faults that kill pods. patch: faults that replace their images.
     verbs: [list, watch, delete, patch]
+  # For the reason why a kubelet ends a container.
+  - apiGroups: [events.k8s.io]
+    resources: [events]
+    verbs: [list, watch]
 ---
 # Source: trellis/templates/user-roles.yaml
 # Allows reading the operator's read API, which has no secrets and accepts no writes.

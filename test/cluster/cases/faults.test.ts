@@ -91,7 +91,7 @@ describe.skipIf(notInstallable)('in pods', () => {
     expect(damage!.hits![0]!.lost).toEqual({ bytes: 1, files: ['LOG'] })
     expect((await chaos.status('hosts')).faults).toMatchObject(Array(4).fill({ targets: 1, injected: 1, recovered: 1 }))
     await testnet.untilReady(180_000)
-    expect(await restartsOf('miner-0')).toBeGreaterThan(before)
+    expect(await restartsOf('miner-0')).toBe(before)
     expect(await restartsOf('boot-0')).toBeGreaterThan(0)
     expect((await testnet.pod('boot-0'))?.spec?.containers[0]?.image).toBe(given.nodeImage)
   })

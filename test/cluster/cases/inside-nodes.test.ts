@@ -23,7 +23,7 @@ const BLOCKS_TO_HALT = 100
 const LOST_BLOCKS = 12
 const example = join(import.meta.dirname, '../../../examples/clients/exec')
 
-/** The old release ends after the block that the file `halt` names, and again each time that the kubelet starts it. */
+/** The old release ends after the block that the file `halt` names, and again each time that it is started. */
 const halting = `const haltHeight = () => (existsSync('halt') && Number(readFileSync('halt'))) || Infinity
 if (chain.length > haltHeight()) { console.error('start the next release'); process.exit(1) }
 const next = mine
@@ -103,7 +103,6 @@ test.skipIf(notOurMachines)(
       faults: [
         faultOn('full-0/app', 'crash', { kill: {} }),
         faultOn('full-0/app', 'hang', { when: { after: 'crash', delay: '2s' }, pause: {} }),
-        // After this restart, the kubelet waits before it starts the halted release again. In miner-0 it does not.
         faultOn('miner-1', 'roll-back', { duration: '1s', restart }),
         { name: 'next', when: { after: 'roll-back' }, select: { groups: ['miner'] }, upgrade: { height, image: NEXT } },
       ],

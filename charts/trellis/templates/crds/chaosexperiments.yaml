@@ -1800,6 +1800,7 @@ spec:
                         - no-steady-state
                         - failed-command
                         - changed-testnet
+                        - interrupted
                         - aborted
                         - internal-error
                       description: The ground on which it failed, or the doubt that left it unknown.

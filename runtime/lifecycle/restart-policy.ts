@@ -1,5 +1,5 @@
 // Decides whether and when a crashed node is restarted. Pure: time and randomness are arguments.
-import { retryDelayMs } from '../foundation/backoff.ts'
+import { retryDelayMs } from '../../foundation/backoff.ts'
 
 /** The first delay, which doubles with every crash in the window. */
 export const RESTART_BASE_MS = 250
@@ -7,6 +7,8 @@ export const RESTART_CAP_MS = 10_000
 /** After more crashes within the window the node is not restarted. */
 export const MAX_CRASHES = 5
 export const CRASH_WINDOW_MS = 60_000
+/** A node has so long after SIGTERM to end, besides the time of its client. */
+export const STOP_GRACE_MS = 5_000
 /** Exit code of a node that cannot run as configured, so that a restart is useless. */
 export const EXIT_UNUSABLE = 3
 

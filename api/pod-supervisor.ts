@@ -1,0 +1,38 @@
+// The interface of the supervisor in a pod (runtime/lifecycle/pod-supervisor.ts):
+//
+//   GET  /healthz                    the liveness probe. It does not depend on the node, so the kubelet never ends a fault
+//   GET  /v1/lifecycle?since=TIME    the state, with the ends of processes after that time
+//   POST /v1/lifecycle/kill          {"until", "wipe"?, "loss"?}: kills the node, and keeps it down until then, also in another container
+//   POST /v1/lifecycle/halt          {"until"}: shuts it down, and keeps it down in this container
+//   POST /v1/lifecycle/pause         {"until"}
+//   POST /v1/lifecycle/revive, /resume and /restart
+//
+// Times are milliseconds since the epoch. All but the probe need the administration token. An action is done when it is answered.
+import { z } from 'zod'
+import { lostDataSchema } from './host-faults.ts'
+import { exitSchema } from './node-exit.ts'
+
+/** It is among the ports that no client may use. */
+export const SUPERVISOR_PORT = 17_409
+/** The supervisor's termination message when it has got SIGTERM. */
+export const SUPERVISOR_STOPPING = 'the container is being stopped'
+/** The supervisor keeps so many ends. */
+export const MAX_POD_EXITS = 64
+
+export const lifecycleActions = ['kill', 'halt', 'revive', 'pause', 'resume', 'restart'] as const
+export type LifecycleAction = (typeof lifecycleActions)[number]
+
+export const supervisorReportSchema = z.object({
+  /** When the supervisor started, which distinguishes the containers of a pod. */
+  startedAt: z.number(),
+  state: z.string().max(16),
+  pid: z.int().nullable(),
+  exits: z.array(exitSchema).max(MAX_POD_EXITS),
+})
+export type SupervisorReport = z.infer<typeof supervisorReportSchema>
+
+export const supervisorActSchema = z.object({
+  pid: z.int().nullable(),
+  lost: lostDataSchema.optional(),
+  runningThreads: z.int().optional(),
+})

@@ -1,0 +1,75 @@
+import { expect, test } from 'vitest'
+import {
+  all,
+  ends,
+  finalizedAt,
+  forked,
+  historyWith,
+  judgeWith,
+  type RecordChange,
+  restarted,
+  silent,
+  withEvent,
+} from '../../../test/fixtures/chaos/record-changes.ts'
+import { times } from '../../../test/fixtures/chaos/recorded-runs.ts'
+import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
+import type { Interruption } from '../../record.ts'
+import { runTimelineOf } from '../../report/timeline.ts'
+
+/** Kubernetes keeps the node down in this time. */
+const interrupted = (node: string, from: number, to: number | null, fields: Partial<Interruption> = {}): RecordChange =>
+  all(silent(from, to ?? Infinity, [node]), restarted([node], to ?? Infinity), run => {
+    const reasons = [{ at: from, reason: 'EvictionByEvictionAPI', message: 'Eviction API: evicting' }]
+    run.interruptions = [...(run.interruptions ?? []), { node, from, to, takes: 'pod', reasons, ...fields }]
+  })
+const evicted = interrupted('b', 46_000, 54_000)
+const named = 'Kubernetes interrupted b (EvictionByEvictionAPI: Eviction API: evicting)'
+const forgets = finalizedAt(55_000, 57_000, ['b'], 'm12', 12)
+const forMemory = interrupted('b', 52_000, 55_000, { takes: 'process' })
+const requested = { takes: 'process', isRequested: true } as const
+
+testResult([
+  ['an eviction takes away the pass', 'inconclusive', named, evicted],
+  ['a node that never comes back is not charged to the chain', 'inconclusive', named, interrupted('b', 30_000, null)],
+  ['a node may lose its data with its pod', 'inconclusive', named, interrupted('b', 52_000, 55_000), forgets],
+  ['it may not lose its data with its process', 'failed', /^b /, forMemory, forgets],
+  [
+    'a fork still fails',
+    'failed',
+    'the chain forked',
+    evicted,
+    withEvent('c', { at: 50_000, kind: 'finalized', hash: 'other', height: 12 }),
+  ],
+  ['a later crash still fails', 'failed', /^b crashed/, evicted, ends(['b'], 58_000)],
+  ['an earlier crash still fails', 'failed', /^b crashed/, evicted, ends(['b'], 43_000)],
+  [
+    'the end of a process that lost another container is no crash',
+    'inconclusive',
+    named,
+    forMemory,
+    ends(['b'], 52_200),
+  ],
+  ['the hang of another node still fails', 'failed', /^c /, evicted, silent(47_000, 58_000, ['c'])],
+  ['a container that a fault needed decides nothing', 'passed', '', interrupted('b', 44_000, 50_000, requested)],
+  [
+    'one that never starts does',
+    'inconclusive',
+    'was still starting the container of b',
+    interrupted('b', 22_000, null, requested),
+  ],
+])
+
+const apart = forked(times.gone, Infinity)
+testFinding('healed', [
+  ['an interruption explains a late heal', 'interrupted', named, apart, interrupted('b', 41_000, 44_000)],
+  ['one at the very end does not', 'promise', 'had not healed', apart, interrupted('b', 58_000, 58_600)],
+])
+
+test('the timeline has the reason that Kubernetes gave', () => {
+  const entries = runTimelineOf(historyWith(evicted), judgeWith(evicted), [])
+  expect(entries.filter(({ kind }) => kind === 'kubernetes').map(({ at, node, text }) => [at, node, text])).toEqual([
+    [46_000, 'b', 'EvictionByEvictionAPI: Eviction API: evicting'],
+    [54_000, 'b', 'its container is back after 8.0 s'],
+  ])
+  expect(entries.filter(({ text }) => text.includes('killed by the fault'))).toEqual([])
+})

@@ -1,0 +1,28 @@
+// The files of a setup as a cluster keeps them: compressed, in one Secret that every pod of the testnet mounts.
+import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib'
+import { MAX_ARCHIVE_BYTES, parseArchive, type SetupArchive } from './archive.ts'
+import { SetupError } from './error.ts'
+
+/** The route of a sidecar's administration port at which the operator gets and puts them, in base64. */
+export const SETUP_ROUTE = '/v1/setup'
+/** Where a pod mounts the Secret, and its key. */
+export const storedSetup = { folder: '/etc/trellis/setup', key: 'files.json.br' } as const
+/** The API server allows 1 MiB in a Secret. */
+const MAX_STORED_BYTES = 1_000_000
+export const MAX_STORED_SETUP_CHARS = 4 * Math.ceil(MAX_STORED_BYTES / 3)
+/** Higher levels take minutes for the largest setup. */
+const QUALITY = 6
+
+/** @throws SetupError when the result does not fit into a Secret */
+export function compressSetup(archive: SetupArchive): Buffer {
+  const bytes = brotliCompressSync(JSON.stringify(archive), { params: { [constants.BROTLI_PARAM_QUALITY]: QUALITY } })
+  if (bytes.length <= MAX_STORED_BYTES) return bytes
+  throw new SetupError(
+    `the files of the setup have ${bytes.length} bytes when compressed, and a cluster keeps at most ${MAX_STORED_BYTES}`,
+    'let it delete what the nodes do not need, or put large files into the image and copy them in `exec.prepare`',
+  )
+}
+
+/** @throws Error for other bytes */
+export const decompressSetup = (bytes: Buffer): SetupArchive =>
+  parseArchive(brotliDecompressSync(bytes, { maxOutputLength: MAX_ARCHIVE_BYTES }).toString())

@@ -1,0 +1,149 @@
+import { expect, test } from 'vitest'
+import { SUPERVISOR_STOPPING } from '../../api/pod-supervisor.ts'
+import { OWN_IMAGE_ANNOTATION } from '../build/names.ts'
+import type { Pod } from '../runtime/resource.ts'
+import type { ContainerStatus } from '../testnet/pods.ts'
+import { PodHistory } from './pod-history.ts'
+
+const time = (seconds: number): string => new Date(seconds * 1_000).toISOString()
+const running = (containerID: string, more: Partial<ContainerStatus> = {}) => ({
+  containerID,
+  state: { running: { startedAt: time(0) } },
+  ...more,
+})
+const ended = (containerID: string, exitCode: number, more = {}) => ({
+  terminated: { containerID, exitCode, reason: 'Error', ...more },
+})
+const waiting = (reason: string, more = {}) => ({ state: { waiting: { reason } }, ...more })
+
+function pod(container: Partial<ContainerStatus>, { image = 'own', uid = 'p1', metadata = {}, status = {} } = {}): Pod {
+  const annotations: Record<string, string> = image === 'own' ? {} : { [OWN_IMAGE_ANNOTATION]: 'own' }
+  return {
+    metadata: { name: 't-m-0', uid, annotations, ...metadata },
+    spec: { containers: [{ name: 'node', image }], nodeName: 'machine-1' },
+    status: {
+      containerStatuses: [{ name: 'node', image, imageID: '', ready: true, restartCount: 0, ...container }],
+      ...status,
+    },
+  }
+}
+
+type Step = Pod | undefined | ((history: PodHistory, now: number) => unknown)
+
+/** Begins with a pod that runs, and makes a step every second. */
+function after(steps: readonly Step[]) {
+  const history = new PodHistory()
+  for (const [second, step] of [pod(running('a')), ...steps].entries())
+    if (typeof step === 'function') step(history, second * 1_000)
+    else history.see('m-0', step, second * 1_000)
+  const interruptions = history.interruptions.map(({ from, to, takes, isRequested, reasons }) =>
+    [
+      `${from / 1_000}-${to === null ? '' : to / 1_000}`,
+      isRequested && 'requested',
+      takes,
+      ...reasons.map(it => it.reason),
+    ]
+      .filter(Boolean)
+      .join(' '),
+  )
+  return [...interruptions, ...history.exits.map(({ reason }) => reason)]
+}
+
+const going = { deletionTimestamp: time(1) }
+const disruption = { conditions: [{ type: 'DisruptionTarget', status: 'True', reason: 'EvictionByEvictionAPI' }] }
+const notReady = {
+  conditions: [
+    { type: 'Ready', status: 'False' },
+    { type: 'ContainersReady', status: 'True' },
+  ],
+}
+const stopped = {
+  reason: 'Completed',
+  message: JSON.stringify({ time: time(1), level: 'info', msg: SUPERVISOR_STOPPING }),
+}
+const [next, other] = [{ uid: 'p2' }, { image: 'other' }]
+
+test.each<[string, Step[], string[]]>([
+  [
+    'an eviction',
+    [
+      pod(running('a'), { metadata: going, status: disruption }),
+      undefined,
+      pod(waiting('ContainerCreating'), next),
+      pod(running('b'), next),
+    ],
+    ['1-4 pod EvictionByEvictionAPI ContainerCreating'],
+  ],
+  ['a deletion that the watch has missed', [pod(running('b'), next)], ['1-1 pod Deleted']],
+  [
+    'a deletion by a fault',
+    [
+      (history, now) => history.expectDeletion('m-0', now),
+      pod(running('a')),
+      pod(running('a'), { metadata: going }),
+      pod(running('b'), next),
+    ],
+    ['1-4 requested pod Deleted'],
+  ],
+  [
+    'a kill for memory',
+    [
+      pod(waiting('CrashLoopBackOff', { lastState: ended('a', 137, { reason: 'OOMKilled' }) })),
+      pod(running('b', { lastState: ended('a', 137) })),
+    ],
+    ['1-2 process OOMKilled CrashLoopBackOff'],
+  ],
+  [
+    'a failed probe',
+    [
+      (history, now) => history.explain('m-0', 'Killing', 'failed liveness probe', now),
+      pod(running('b', { lastState: ended('a', 0, stopped) })),
+    ],
+    ['1-2 process Killing Completed'],
+  ],
+  ['a lost machine', [pod(running('a'), { status: notReady })], ['1- NodeNotReady']],
+  [
+    'a pod that the runner cannot reach for a while',
+    [
+      (history, at) => history.reached('m-0', 'p1', { at, problem: 'no answer' }),
+      pod(running('a')),
+      (history, at) => history.reached('m-0', 'p1', { at }),
+    ],
+    ['1-3 Unreachable'],
+  ],
+  [
+    'another image that is pulled first',
+    [
+      pod(running('a'), other),
+      pod(waiting('ErrImagePull', { lastState: ended('a', 0, stopped) }), other),
+      pod(running('b', { lastState: ended('a', 0, stopped) }), other),
+    ],
+    ['1-3 requested process ImageChanged ErrImagePull'],
+  ],
+  [
+    'another image that has ended twice when it is first seen',
+    [
+      pod(running('a'), other),
+      pod(
+        { containerID: 'c', state: ended('c', 1, { message: 'again' }), lastState: ended('b', 1, { message: 'no' }) },
+        other,
+      ),
+    ],
+    ['1-2 requested process ImageChanged', 'ended with exit code 1: no', 'ended with exit code 1: again'],
+  ],
+])('records %s', (_, steps, expected) => expect(after(steps)).toEqual(expected))
+
+test('a runner that takes over finds a pod that was replaced while there was none', () => {
+  const replaced = pod(
+    { containerID: 'b', state: { running: { startedAt: time(8) } } },
+    { metadata: { creationTimestamp: time(5) } },
+  )
+  const found = (since: number) => {
+    const history = new PodHistory()
+    history.see('m-0', replaced, 20_000)
+    history.catchUp('m-0', since, 20_000)
+    return history.interruptions
+  }
+  expect(found(1_000)).toMatchObject([{ from: 5_000, to: 8_000, takes: 'pod' }])
+  expect(found(9_000)).toEqual([])
+})

@@ -1,0 +1,250 @@
+// What happens to the pods of a testnet during a run: the ends of processes, and the times in which Kubernetes keeps a node from
+// running. Pure: pods and times are arguments.
+import { readJsonLogLine } from '../../api/json-log.ts'
+import { type ProcessExit, readExits } from '../../api/node-exit.ts'
+import { processContainer } from '../../api/pod-layout.ts'
+import { MAX_POD_EXITS, SUPERVISOR_STOPPING } from '../../api/pod-supervisor.ts'
+import { type Interruption, MAX_INTERRUPTION_REASONS, MAX_NODE_ERRORS, type NodeExit } from '../../chaos/record.ts'
+import { truncated } from '../../foundation/truncated.ts'
+import { OWN_IMAGE_ANNOTATION } from '../build/names.ts'
+import { NODE_CONTAINER } from '../build/stateful-set.ts'
+import type { Pod } from '../runtime/resource.ts'
+import {
+  type ContainerStatus,
+  conditionOf,
+  containersOf,
+  isTerminating,
+  madeAt,
+  nodeContainer,
+} from '../testnet/pods.ts'
+
+/** The exit code of a container that SIGKILL has ended. No supervisor sends that to itself. */
+const KILLED = 137
+/** The kubelet's reasons for an end that the container's program did not cause. */
+const OUTSIDE_ENDS = ['OOMKilled', 'Unknown', 'ContainerStatusUnknown']
+/** An event and the change of the pod that it explains arrive within this time of each other, besides a shutdown. */
+const EXPLAINS_WITHIN_MS = 60_000
+const MAX_MESSAGE_CHARS = 200
+
+type Reason = Interruption['reasons'][number]
+type ContainerEnd = ReturnType<typeof endsIn>[number]
+
+/** What an earlier runner of the run has seen. */
+export interface EarlierHistory {
+  /** When the run began. */
+  readonly since: number
+  readonly interruptions: readonly Interruption[]
+}
+
+export class PodHistory {
+  readonly #exits = new Map<string, readonly NodeExit[]>()
+  readonly #interruptions: Interruption[]
+  readonly #open = new Map<string, Interruption>()
+  readonly #pods = new Map<string, Pod>()
+  /** By node, the pod or the container that is known to be ending. */
+  readonly #leaving = new Map<string, string | undefined>()
+  readonly #unreachable = new Set<string>()
+  /** By node, the last event about the end of a container. */
+  readonly #explanations = new Map<string, Reason>()
+
+  constructor(known: readonly Interruption[] = []) {
+    this.#interruptions = structuredClone([...known])
+    for (const each of this.#interruptions) if (each.to === null) this.#open.set(each.node, each)
+  }
+
+  get exits(): NodeExit[] {
+    return [...this.#exits.values()].flat()
+  }
+
+  get interruptions(): readonly Interruption[] {
+    return this.#interruptions
+  }
+
+  lastOf(node: string): Interruption | undefined {
+    return this.#interruptions.findLast(each => each.node === node)
+  }
+
+  exitsOf(node: string): readonly NodeExit[] {
+    return this.#exits.get(node) ?? []
+  }
+
+  addExits(node: string, exits: readonly ProcessExit[]): void {
+    this.#exits.set(node, [...this.exitsOf(node), ...exits.map(exit => ({ node, ...exit }))].slice(-MAX_POD_EXITS))
+  }
+
+  /** Notes that the runner is about to delete the node's pod. Returns the function that takes this back. */
+  expectDeletion(node: string, now: number): () => void {
+    this.#leaving.set(node, this.#pods.get(node)?.metadata.uid)
+    const begun = this.#begin(node, { takes: 'pod', isRequested: true }, reasonAt(now, 'Deleted'))
+    return () => {
+      this.#leaving.delete(node)
+      this.#open.delete(node)
+      if (this.#interruptions.includes(begun)) this.#interruptions.splice(this.#interruptions.indexOf(begun), 1)
+    }
+  }
+
+  /** Takes the node's pod as it is now; undefined when it has none. */
+  see(node: string, pod: Pod | undefined, now: number): void {
+    const before = this.#pods.get(node)
+    const isSame = before !== undefined && pod?.metadata.uid === before.metadata.uid
+    if (before && (!isSame || isGone(pod!))) {
+      this.#pods.delete(node)
+      this.#unreachable.delete(node)
+      const isExpected = this.#leaving.get(node) === before.metadata.uid
+      if (!isExpected) this.#begin(node, { takes: 'pod' }, whyGone(isSame ? pod! : before, now))
+    }
+    if (!pod || isGone(pod)) return
+    this.#pods.set(node, pod)
+    if (isSame) this.#compare(node, before, pod, now)
+    const wait = waitOf(pod, now)
+    const isNew = wait && JSON.stringify(wait) !== JSON.stringify(isSame && waitOf(before, now))
+    if (isNew && this.#open.has(node)) this.#add(this.#open.get(node)!, wait)
+    // The first start of a node that joins later interrupts nothing.
+    else if (isNew && (endsOf(pod).length > 0 || nodeContainer(pod)?.state?.running)) this.#begin(node, {}, wait)
+    this.#settle(node, now)
+  }
+
+  /** Looks for a new pod or container that no runner has seen coming, because there was none at the time. */
+  catchUp(node: string, since: number, now: number): void {
+    const pod = this.#pods.get(node)
+    const startedAt = Date.parse((pod && nodeContainer(pod)?.state?.running?.startedAt) ?? '') || now
+    const { to = 0 } = this.lastOf(node) ?? {}
+    if (to === null || startedAt <= Math.max(since, to)) return
+    const isNewPod = !pod || madeAt(pod) > Math.max(since, to)
+    const [end] = pod ? endsOf(pod) : []
+    const from = Math.min(now, isNewPod ? (pod ? madeAt(pod) : now) : Date.parse(end?.finishedAt ?? '') || startedAt)
+    const isRequested = !isNewPod && pod.metadata.annotations?.[OWN_IMAGE_ANNOTATION] !== undefined
+    const reason = reasonAt(from, isNewPod ? 'Deleted' : (end?.reason ?? 'Unknown'), 'while the run had no runner')
+    this.#begin(node, { takes: isNewPod ? 'pod' : 'process', ...(isRequested && { isRequested }) }, reason)
+    this.#settle(node, Math.max(from, startedAt))
+  }
+
+  /** Takes the result of a request to the supervisor in this pod, which was sent at `at`. No fault keeps a supervisor from answering. */
+  reached(node: string, uid: string, { at, problem }: { readonly at: number; readonly problem?: string }): void {
+    if (this.#pods.get(node)?.metadata.uid !== uid) return
+    if (problem === undefined) {
+      if (this.#unreachable.delete(node)) this.#settle(node, at)
+    } else if ((this.lastOf(node)?.to ?? 0) < at && !this.#open.has(node)) {
+      this.#unreachable.add(node)
+      this.#begin(node, {}, reasonAt(at, 'Unreachable', problem))
+    }
+  }
+
+  /** Takes an event that says why the kubelet ends the node's container. It may come before or after that end. */
+  explain(node: string, reason: string, message: string, now: number): void {
+    const last = this.lastOf(node)
+    const explanation = reasonAt(now, reason, message)
+    if (last && !last.isRequested && now - (last.to ?? now) < EXPLAINS_WITHIN_MS) this.#add(last, explanation)
+    else this.#explanations.set(node, explanation)
+  }
+
+  #compare(node: string, before: Pod, pod: Pod, now: number): void {
+    const known = endsOf(before).map(idOf)
+    for (const end of endsOf(pod).toReversed()) if (!known.includes(idOf(end))) this.#ended(node, end, now)
+    // A process with an image of its own has a container that no fault ends.
+    const otherEnds = (of: Pod) => containersOf(of).filter(isOfProcess).flatMap(endsIn)
+    const knownOthers = otherEnds(before).map(idOf)
+    for (const end of otherEnds(pod)) if (!knownOthers.includes(idOf(end))) this.#stopped(node, end, now)
+    if (imageOf(before) === imageOf(pod)) return
+    const isRequested = [before, pod].some(({ metadata }) => metadata.annotations?.[OWN_IMAGE_ANNOTATION])
+    this.#leaving.set(node, nodeContainer(pod)?.containerID)
+    const terms = { takes: 'process', ...(isRequested && { isRequested }) } as const
+    this.#begin(node, terms, reasonAt(now, 'ImageChanged', imageOf(pod)))
+  }
+
+  #ended(node: string, end: ContainerEnd, now: number): void {
+    if (end.containerID !== undefined && end.containerID === this.#leaving.get(node)) return
+    const lines = end.message?.trim().split('\n') ?? []
+    const last = readJsonLogLine(lines.at(-1) ?? '')
+    const stoppedAt = last?.message === SUPERVISOR_STOPPING ? last.at : undefined
+    if (stoppedAt !== undefined || end.exitCode === KILLED || OUTSIDE_ENDS.includes(end.reason ?? '')) {
+      this.#stopped(node, end, now, stoppedAt)
+      return
+    }
+    // The program of an image without a supervisor has ended, or a supervisor has given its node up.
+    this.#close(node, now)
+    const isReported = last?.fields.exits !== undefined && this.exitsOf(node).length > 0
+    if (!isReported) this.addExits(node, readExits({ at: now, code: end.exitCode, signal: null }, lines))
+  }
+
+  /** `stoppedAt`: when its supervisor got SIGTERM. */
+  #stopped(node: string, end: ContainerEnd, now: number, stoppedAt?: number): void {
+    const at = Math.min(now, stoppedAt ?? (Date.parse(end.finishedAt ?? '') || now))
+    const message = stoppedAt ? 'a container got SIGTERM' : `a container ended with exit code ${end.exitCode}`
+    this.#unreachable.delete(node)
+    this.#begin(node, { takes: 'process' }, reasonAt(at, end.reason ?? 'Unknown', message))
+  }
+
+  #begin(node: string, terms: Pick<Interruption, 'takes' | 'isRequested'>, reason: Reason): Interruption {
+    this.#close(node, reason.at)
+    const begun: Interruption = { node, from: reason.at, to: null, ...terms, reasons: [reason] }
+    const explanation = this.#explanations.get(node)
+    this.#explanations.delete(node)
+    if (explanation && reason.at - explanation.at < EXPLAINS_WITHIN_MS) begun.reasons.unshift(explanation)
+    this.#open.set(node, begun)
+    // Those that the experiment has requested leave room for the others, which take away a pass.
+    if (this.#interruptions.length < MAX_NODE_ERRORS / (terms.isRequested ? 2 : 1)) this.#interruptions.push(begun)
+    return begun
+  }
+
+  #add({ reasons }: Interruption, reason: Reason): void {
+    if (reasons.length === MAX_INTERRUPTION_REASONS) reasons.pop()
+    reasons.push(reason)
+  }
+
+  /** Ends the node's interruption if its container runs again. */
+  #settle(node: string, now: number): void {
+    const pod = this.#pods.get(node)
+    const { state, containerID } = (pod && nodeContainer(pod)) ?? {}
+    if (!pod || !state?.running || waitOf(pod, now) || this.#unreachable.has(node)) return
+    const leaving = this.#leaving.get(node)
+    if (leaving === undefined || (leaving !== containerID && leaving !== pod.metadata.uid)) this.#close(node, now)
+  }
+
+  #close(node: string, now: number): void {
+    const open = this.#open.get(node)
+    if (open) open.to = Math.max(open.from, now)
+    this.#open.delete(node)
+  }
+}
+
+const reasonAt = (at: number, reason: string, message?: string): Reason => ({
+  at,
+  reason: truncated(reason, MAX_MESSAGE_CHARS),
+  ...(message && { message: truncated(message, MAX_MESSAGE_CHARS) }),
+})
+
+const isGone = (pod: Pod): boolean => isTerminating(pod) || ['Succeeded', 'Failed'].includes(pod.status?.phase ?? '')
+
+const imageOf = ({ spec }: Pod): string | undefined =>
+  spec?.containers.find(({ name }) => name === NODE_CONTAINER)?.image
+
+/** An eviction, a preemption and the loss of a machine leave their reason in a condition. */
+function whyGone(pod: Pod, now: number): Reason {
+  const disruption = conditionOf(pod, 'DisruptionTarget')
+  const { reason, message } = disruption?.status === 'True' ? disruption : (pod.status ?? {})
+  return reason ? reasonAt(now, reason, message) : reasonAt(now, 'Deleted', 'somebody else deleted the pod')
+}
+
+/** Returns what Kubernetes says that the pod waits for. */
+function waitOf(pod: Pod, now: number): Reason | undefined {
+  const [scheduled, ready, containers] = ['PodScheduled', 'Ready', 'ContainersReady'].map(it => conditionOf(pod, it))
+  if (scheduled?.status === 'False') return reasonAt(now, scheduled.reason ?? 'Unschedulable', scheduled.message)
+  // When a machine stops reporting, the node controller changes only this condition.
+  if (ready?.status === 'False' && !ready.reason && containers?.status === 'True')
+    return reasonAt(now, 'NodeNotReady', `its machine ${pod.spec?.nodeName} is not ready`)
+  const awaited = nodeContainer(pod)?.state?.running ? containersOf(pod).filter(isOfProcess) : containersOf(pod)
+  const waiting = awaited.find(({ state }) => state?.waiting?.reason)?.state?.waiting
+  return waiting && reasonAt(now, waiting.reason!, waiting.message)
+}
+
+/** A webhook may have added other containers, on which the node does not depend. */
+const isOfProcess = ({ name }: ContainerStatus): boolean => name.startsWith(processContainer(''))
+
+/** Returns the newest first. */
+const endsIn = (container: ContainerStatus | undefined) =>
+  [container?.state?.terminated, container?.lastState?.terminated].filter(end => end !== undefined)
+
+const endsOf = (pod: Pod): ContainerEnd[] => endsIn(nodeContainer(pod))
+
+const idOf = ({ containerID, finishedAt }: ContainerEnd): string => `${containerID ?? finishedAt}`

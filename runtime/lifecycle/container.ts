@@ -1,0 +1,70 @@
+// What the supervisor of a pod reads from its container, and leaves there.
+import type { ChildProcess } from 'node:child_process'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { HOST_FOLDER } from '../../api/host-faults.ts'
+import { asWritten } from '../../api/log-line.ts'
+import { Log } from '../observe/log.ts'
+import { LAST_WORDS_LINES } from './supervised-process.ts'
+
+/** A kubelet copies up to 4,096 bytes of this file into the status of the pod. */
+const TERMINATION_LOG = '/dev/termination-log'
+/** The files of cgroup v2 and v1 that count the kills for memory. */
+const MEMORY_EVENTS = ['/sys/fs/cgroup/memory.events', '/sys/fs/cgroup/memory/memory.oom_control']
+const TAIL_BYTES = 64 * 1_024
+/** A process that has escaped from the node may keep its output open. */
+const DRAINS_WITHIN_MS = 1_000
+
+/** Returns the result, or undefined after an error. */
+function attempt<T>(work: () => T): T | undefined {
+  try {
+    return work()
+  } catch {
+    return undefined
+  }
+}
+
+/** After an error the kubelet quotes the end of the log instead. */
+export const terminationLog = new Log({
+  write: line => attempt(() => writeFileSync(TERMINATION_LOG, line, { flag: 'r+' })),
+})
+
+/** Returns how many processes of the container the kernel has killed for their memory; 0 where it does not say. */
+export const oomKills = (): number =>
+  Number(/^oom_kill (\d+)$/m.exec(MEMORY_EVENTS.map(file => attempt(() => readFileSync(file))).join('\n'))?.[1] ?? 0)
+
+/** Remembers until when a kill lasts, because another image or Kubernetes may replace the container meanwhile. */
+export function killFile(dataDir: string) {
+  const path = join(dataDir, HOST_FOLDER, 'killed-until')
+  return {
+    read: (): number => Number(attempt(() => readFileSync(path, 'utf8'))) || 0,
+    write: (until: number): void =>
+      attempt(() => {
+        mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
+        writeFileSync(path, String(until))
+      }),
+    remove: (): void => attempt(() => rmSync(path)),
+  }
+}
+
+/** Passes the output of a process on to the container's log. Returns the function that gives its last lines. */
+export function passOutputOn(child: ChildProcess): () => string[] {
+  const chunks: Buffer[] = []
+  let bytes = 0
+  const keep = (chunk: Buffer): void => {
+    chunks.push(chunk)
+    for (bytes += chunk.length; bytes - chunks[0]!.length >= TAIL_BYTES; ) bytes -= chunks.shift()!.length
+  }
+  child.stdout?.on('data', keep).pipe(process.stdout)
+  child.stderr?.on('data', keep).pipe(process.stderr)
+  child.once('exit', () => {
+    setTimeout(() => {
+      for (const stream of [child.stdout, child.stderr]) stream?.unpipe().destroy()
+    }, DRAINS_WITHIN_MS)
+  })
+  return () => {
+    const lines = Buffer.concat(chunks).toString().split('\n')
+    if (lines.at(-1) !== '') process.stdout.write('\n')
+    return asWritten(lines.filter(line => line !== '')).slice(-LAST_WORDS_LINES)
+  }
+}

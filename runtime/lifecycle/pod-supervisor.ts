@@ -1,0 +1,149 @@
+// The first process of a node's container: `node pod-supervisor.ts [NODE_FLAGS] SCRIPT --config FILE...` (become-supervisor.ts). It runs
+// the node, so that neither a fault nor a crash ends the container, and serves the requests of api/pod-supervisor.ts.
+// Exit codes: 0 after SIGTERM, 1 when the node has failed for good, 3 when the supervisor cannot run, 137 after a kill for memory.
+import { spawn } from 'node:child_process'
+import type { IncomingMessage } from 'node:http'
+import { z } from 'zod'
+import { fileLossSchema } from '../../api/host-faults.ts'
+import type { ProcessExit } from '../../api/node-exit.ts'
+import {
+  type LifecycleAction,
+  lifecycleActions,
+  MAX_POD_EXITS,
+  SUPERVISOR_STOPPING,
+  type SupervisorReport,
+} from '../../api/pod-supervisor.ts'
+import { listen } from '../../foundation/http-listener.ts'
+import { ownNode } from '../../foundation/own-node.ts'
+import { parseLayers, readLayers } from '../config.ts'
+import { authorizer } from '../http/authorization.ts'
+import { HttpError } from '../http/errors.ts'
+import { Log } from '../observe/log.ts'
+import { SUPERVISOR_VARIABLE, type SupervisorTerms } from './become-supervisor.ts'
+import { killFile, oomKills, passOutputOn, terminationLog } from './container.ts'
+import { daemonMark, killDaemons } from './daemons.ts'
+import { answerError, termsOf } from './requests.ts'
+import { EXIT_UNUSABLE } from './restart-policy.ts'
+import { SupervisedProcess, type SupervisorAct } from './supervised-process.ts'
+
+/**
+ * A node that has failed for good ends its container, so that Kubernetes reports it and tries again. That waits until a runner can
+ * have noticed the failure, and for as long as one keeps polling, because the end of a fault starts the node again.
+ */
+const FAILED_MS = { noticed: 3_000, afterRequest: 30_000, checkedEvery: 500 }
+const EXIT_KILLED = 137
+
+const settingsSchema = z.object({
+  name: z.string(),
+  dataDir: z.string(),
+  adminToken: z.string(),
+  listen: z.object({ host: z.string() }),
+})
+
+const startedAt = Date.now()
+const command = process.argv.slice(2)
+const { [SUPERVISOR_VARIABLE]: terms = '', ...environment } = process.env
+const { port, stopTimeoutMs }: SupervisorTerms = JSON.parse(terms)
+const rootLog = new Log({ write: line => void process.stdout.write(line) })
+
+async function supervise({ name, dataDir, adminToken, listen: { host } }: z.infer<typeof settingsSchema>) {
+  const log = rootLog.child({ node: name })
+  const killed = killFile(dataDir)
+  let exits: ProcessExit[] = []
+  let lastLines = (): string[] => []
+  let oomKillsBefore = 0
+  let failure: { readonly at: number; readonly reason: string | undefined } | undefined
+  let requestedAt = 0
+
+  const node = new SupervisedProcess({
+    dataDir,
+    stopTimeoutMs,
+    spawn: () => {
+      killed.remove()
+      oomKillsBefore = oomKills()
+      const [program, ...args] = [...ownNode(), ...command]
+      const env = { ...environment, ...daemonMark(dataDir) }
+      const child = spawn(program!, args, { env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
+      lastLines = passOutputOn(child)
+      return child
+    },
+    cleanUp: () => {
+      // With cgroup v2 the kernel ends the whole container. Only then does Kubernetes report OOMKilled.
+      if (oomKills() > oomKillsBefore) process.exit(EXIT_KILLED)
+      killDaemons(dataDir)
+    },
+    lastLines: () => lastLines(),
+    onState: (state, reason) => {
+      failure = state === 'failed' ? { at: Date.now(), reason } : undefined
+      if (failure) log.error('the node has failed', { error: reason })
+    },
+    onExits: (ended, _at, askedBy) => {
+      exits = [...exits, ...ended].slice(-MAX_POD_EXITS)
+      log.info(`${name} ${ended[0]!.reason}`, askedBy && { askedBy })
+    },
+  })
+
+  const askedBy = 'experiment'
+  const actions: Readonly<Record<LifecycleAction, (request: IncomingMessage) => Promise<SupervisorAct | undefined>>> = {
+    kill: async request => {
+      const { until, wipe, loss } = await termsOf(request)
+      const parsed = fileLossSchema.optional().safeParse(loss)
+      if (!parsed.success) throw new HttpError('bad-request', 'loss: expected a power loss or damage', 'loss')
+      const acted = await node.kill({ askedBy, until, wipe, loss: parsed.data })
+      killed.write(until)
+      return acted
+    },
+    halt: async request => await node.halt({ askedBy, until: (await termsOf(request)).until }),
+    revive: async () => void node.revive(),
+    pause: async request => await node.pause((await termsOf(request)).until),
+    resume: async () => void node.resume(),
+    restart: () => node.restart({ askedBy }),
+  }
+
+  const authorize = authorizer(adminToken)
+  async function answerTo(request: IncomingMessage): Promise<SupervisorReport | SupervisorAct | { ok: true }> {
+    const { pathname, searchParams } = new URL(request.url ?? '', 'http://pod')
+    if (pathname === '/healthz') return { ok: true }
+    authorize(request)
+    requestedAt = Date.now()
+    const action = lifecycleActions.find(each => pathname === `/v1/lifecycle/${each}`)
+    if (request.method === 'POST' && action) return (await actions[action](request)) ?? { pid: null }
+    if (request.method !== 'GET' || pathname !== '/v1/lifecycle') throw new HttpError('not-found', 'no such route')
+    const since = Number(searchParams.get('since'))
+    return { startedAt, state: node.state, pid: node.pid, exits: exits.filter(({ at }) => at > since) }
+  }
+
+  const server = await listen(
+    (request, response) =>
+      answerTo(request).then(
+        answer => response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(answer)),
+        error => answerError(response, error),
+      ),
+    // A shutdown may take longer than any limit here.
+    { host, port, idleTimeoutMs: 0 },
+  )
+  const stop = (): void => {
+    terminationLog.info(SUPERVISOR_STOPPING)
+    void Promise.all([server.close(), node.stop()]).then(() => process.exit(0))
+  }
+  process.on('SIGTERM', stop).on('SIGINT', stop)
+
+  setInterval(() => {
+    if (!failure || Date.now() < Math.max(failure.at + FAILED_MS.noticed, requestedAt + FAILED_MS.afterRequest)) return
+    const last = exits.slice(-1).map(({ output: _, ...exit }) => exit)
+    terminationLog.error('cannot run', { error: failure.reason, exits: last })
+    process.exit(1)
+  }, FAILED_MS.checkedEvery)
+
+  const until = killed.read()
+  if (until > Date.now()) await node.kill({ askedBy, until })
+  else node.start()
+}
+
+try {
+  const files = command.filter((_, index) => command[index - 1] === '--config')
+  await supervise(parseLayers(settingsSchema, await readLayers(files)))
+} catch (error) {
+  rootLog.error('cannot run', { error: (error as Error).message })
+  process.exit(EXIT_UNUSABLE)
+}
