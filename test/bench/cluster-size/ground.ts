@@ -21,6 +21,7 @@ export interface SizeGround {
   /** For files that end with the cluster. */
   readonly folder: string
   create(kind: ApiResource, name: string, spec: object): Promise<void>
+  remove(kind: ApiResource, name: string): Promise<unknown>
   /** Starts a program of the checkout with the credentials of an administrator. */
   run(program: string, args: readonly string[], nodeArgs?: readonly string[]): ChildProcess
   /** Resolves when the operator leads. */
@@ -45,7 +46,9 @@ export async function onSizeGround<T>(checkout: string, use: (ground: SizeGround
   const startOperator = async (): Promise<ChildProcess> => {
     const file = join(tier.state, 'operator.json')
     const listen = { host: '127.0.0.1', health: 0, api: 0 }
-    const config = { namespace: NAMESPACE, listen, nodes: { image: 'node:1' }, runner: testRunner }
+    // A lease for each, so that none waits for that of an operator that has ended.
+    const lease = `lease-${children.length}`
+    const config = { namespace: NAMESPACE, lease, listen, nodes: { image: 'node:1' }, runner: testRunner }
     writeFileSync(file, JSON.stringify({ ...config, operator: { pod: { app: 'operator' } } }))
     const child = run('operator', ['--config', file])
     let log = ''
@@ -69,7 +72,15 @@ export async function onSizeGround<T>(checkout: string, use: (ground: SizeGround
       never,
     )
     await kubelet.start()
-    return await use({ api, kubelet, folder: tier.state, create, run, startOperator })
+    return await use({
+      api,
+      kubelet,
+      folder: tier.state,
+      create,
+      remove: (kind, name) => writer.delete(kind, { namespace: NAMESPACE, name }, {}, never),
+      run,
+      startOperator,
+    })
   } finally {
     for (const child of children) child.kill('SIGKILL')
     await kubelet.close()
@@ -78,9 +89,10 @@ export async function onSizeGround<T>(checkout: string, use: (ground: SizeGround
   }
 }
 
-/** Stops an operator, which releases its lease. */
+export const hasExited = ({ exitCode, signalCode }: ChildProcess): boolean => exitCode !== null || signalCode !== null
+
 export async function stopOperator(child: ChildProcess): Promise<void> {
-  if (child.exitCode !== null) return
-  child.kill('SIGTERM')
+  if (hasExited(child)) return
+  child.kill('SIGKILL')
   await once(child, 'exit')
 }

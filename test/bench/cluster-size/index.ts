@@ -1,10 +1,11 @@
 // The size that a cluster can have, beside an older commit. The API server, the StatefulSet controller, the operator and the runner
 // are real. The kubelet is simulated, and the nodes are stubs. `--long` adds 1,000 validators, and real pods. `--only` selects among
 // `planning`, `traffic`, `validators` and `pods`, each followed by `now` or `before`.
+import { loadavg } from 'node:os'
 import { resolve } from 'node:path'
 import type { Bench, Row } from '../row.ts'
 import { checkoutOf } from '../versus/builds.ts'
-import { onSizeGround, type SizeGround, stopOperator } from './ground.ts'
+import { hasExited, onSizeGround, type SizeGround, stopOperator } from './ground.ts'
 import { PARTITION_SECONDS, partitionTraffic, type RunnerTraffic } from './partition.ts'
 import { cometbftSpec, fits, mostValidators, withLeaseGap } from './planning.ts'
 import { realPodRows } from './pods.ts'
@@ -39,7 +40,7 @@ export const clusterSize: Bench = async ({ only, long, say }) => {
   const checkouts = { before: await checkoutOf(BEFORE), now: resolve(import.meta.dirname, '../../..') }
   const traffic = async (ground: SizeGround, what: string, spec: object): Promise<RunnerTraffic> => {
     const measured = await partitionTraffic(ground, spec)
-    say(`${what}: ${JSON.stringify(measured)}`)
+    say(`${what}: ${JSON.stringify(measured)}, at a load of ${loadavg()[0]}`)
     return measured
   }
   for (const [when, checkout] of Object.entries(checkouts)) {
@@ -47,7 +48,10 @@ export const clusterSize: Bench = async ({ only, long, say }) => {
     const [plans, cuts] = [only.test(`planning ${when}`), only.test(`traffic ${when}`)]
     if (!plans && !cuts) continue
     await onSizeGround(checkout, async ground => {
-      if (plans) rows.push(...(await planningRows(ground, column)))
+      const planned = plans ? await planningRows(ground, column) : []
+      for (const { name, value, unit } of planned)
+        say(`${column}: ${name}: ${value} ${unit}, at a load of ${loadavg()[0]}`)
+      rows.push(...planned)
       if (!cuts) return
       const measured = await traffic(ground, `${column}, ${NODES} nodes`, ownSpec(NODES))
       rows.push(
@@ -81,10 +85,10 @@ export const clusterSize: Bench = async ({ only, long, say }) => {
 
 async function planningRows(ground: SizeGround, column: string): Promise<Row[]> {
   let operator = await ground.startOperator()
-  const [isFitting, seconds] = await withLeaseGap(ground, () => fits(ground, 'first', VALIDATORS))
-  // It exits when it has lost its lease.
-  if (operator.exitCode !== null) operator = await ground.startOperator()
-  const most = isFitting ? VALIDATORS : await mostValidators(ground, VALIDATORS)
+  const [isFitting, seconds] = await withLeaseGap(ground, () => fits(ground, operator, 'first', VALIDATORS))
+  const exit = hasExited(operator) && { text: `${seconds.toFixed(1)} s, and it exited` }
+  if (exit) operator = await ground.startOperator()
+  const most = isFitting ? VALIDATORS : await mostValidators(ground, operator, VALIDATORS)
   const rows: Row[] = [
     { name: 'CometBFT validators in one group, of 1,000 tried', column, value: most, unit: '' },
     {
@@ -92,10 +96,12 @@ async function planningRows(ground: SizeGround, column: string): Promise<Row[]> 
       column,
       value: seconds,
       unit: 's',
+      ...exit,
     },
   ]
   if (isFitting) {
-    const all = () => Promise.all(Array.from({ length: SEVERAL }, (_, at) => fits(ground, `several-${at}`, VALIDATORS)))
+    const all = () =>
+      Promise.all(Array.from({ length: SEVERAL }, (_, at) => fits(ground, operator, `several-${at}`, VALIDATORS)))
     rows.push({
       name: `… of ${SEVERAL} such testnets together`,
       column,

@@ -43,7 +43,7 @@ export async function partitionTraffic(ground: SizeGround, spec: object): Promis
     const describe = async () => JSON.stringify((await stored()).status)
     await until(
       'the run is planned',
-      { withinMs: 300_000, everyMs: 1_000, describe },
+      { withinMs: 60_000, everyMs: 1_000, describe },
       async () => (await stored()).status?.plan,
     )
     // It has done its part, and its polls would take CPU time from the runner.

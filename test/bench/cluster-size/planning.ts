@@ -1,12 +1,13 @@
 // How many validators fit into one group, and how long the lease waits while the operator plans them. The testnets are suspended, so
 // they have all their objects and no pods.
+import type { ChildProcess } from 'node:child_process'
 import { setTimeout as delay } from 'node:timers/promises'
 import { Informer } from '../../../operator/runtime/informer.ts'
 import { resources } from '../../../operator/runtime/resource.ts'
 import { testnets } from '../../../operator/testnet/stored-testnet.ts'
 import { until } from '../../cluster/until.ts'
 import { never } from '../../support/api-server.ts'
-import { NAMESPACE, type SizeGround } from './ground.ts'
+import { hasExited, NAMESPACE, type SizeGround } from './ground.ts'
 
 /** Longer than the time between two renewals of any operator. */
 const AFTER_MS = 2_500
@@ -17,23 +18,30 @@ export const cometbftSpec = (count: number) => ({
   groups: [{ name: 'v', role: 'validator', count }],
 })
 
-/** Resolves with whether the operator has made the objects of the testnet, or has found it too large. */
-export async function fits({ api, create }: SizeGround, name: string, count: number): Promise<boolean> {
+/** Resolves with whether the operator has made the objects of the testnet. It has not when it finds them too large, or exits. */
+export async function fits(
+  { api, create, remove }: SizeGround,
+  operator: ChildProcess,
+  name: string,
+  count: number,
+): Promise<boolean> {
   await create(testnets, name, { ...cometbftSpec(count), suspend: true })
-  const { reason, message } = await until(`${name} is planned`, { withinMs: 120_000, everyMs: 200 }, async () => {
+  const { reason, message } = await until(`${name} is planned`, { withinMs: 40_000, everyMs: 200 }, async () => {
+    if (hasExited(operator)) return { reason: 'Exited', message: '' }
     const { status } = await api.get(testnets, { namespace: NAMESPACE, name }, never)
     return status?.conditions?.find(({ type }) => type === 'Provisioned')
   })
-  if (reason !== 'Suspended' && reason !== 'TooLarge') throw new Error(`${name}: ${reason}: ${message}`)
+  if (!['Suspended', 'TooLarge', 'Exited'].includes(reason)) throw new Error(`${name}: ${reason}: ${message}`)
+  await remove(testnets, name)
   return reason === 'Suspended'
 }
 
 /** Returns the most validators that fit, which are fewer than `tooMany`. */
-export async function mostValidators(ground: SizeGround, tooMany: number): Promise<number> {
+export async function mostValidators(ground: SizeGround, operator: ChildProcess, tooMany: number): Promise<number> {
   let [low, high] = [16, tooMany]
   while (high - low > 1) {
     const count = Math.min(2 * low, Math.floor((low + high) / 2))
-    if (await fits(ground, `try-${count}`, count)) low = count
+    if (await fits(ground, operator, `try-${count}`, count)) low = count
     else high = count
   }
   return low
