@@ -159,7 +159,7 @@ export const digestSchema = z.object({
 })
 
 const sampleSchema = z.object({
-  /** Samples of one round were requested at the same time. */
+  /** Samples of one round were requested together, in batches of a hundred. */
   round: z.int().min(0),
   /**
    * When the node had this state, by the runner's clock: when its answer arrived, or before that when a sidecar answered for a

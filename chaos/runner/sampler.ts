@@ -4,12 +4,17 @@ import { withoutNodes } from '../convergence.ts'
 import type { RunRound } from '../verdict/history/rounds.ts'
 import { type NodeClient, NodeRefused } from './node-client.ts'
 import type { Recorder } from './recorder.ts'
-import { asTrueMs, elapse } from './time.ts'
+import { asChainMs, asTrueMs, elapse } from './time.ts'
 
 /** A node that does not answer in this time counts as silent in the round: longer than a busy machine needs. */
 const PATIENT_MS = 2_000
 /** Shorter during faults, so that nodes which are expected to be silent do not delay the rounds. */
 const IMPATIENT_MS = 800
+/**
+ * So many requests are sent together, and the next ones when these are answered or after this time. Otherwise an answer would spend its
+ * time limit behind a thousand others in this process.
+ */
+const BATCH = { nodes: 100, waitMs: 300 }
 
 export class Sampler {
   readonly rounds: RunRound[] = []
@@ -81,17 +86,12 @@ export class Sampler {
     const { signal } = this.#stop
     while (!signal.aborted) {
       const begun = this.#now()
-      const answers = await Promise.all(
-        this.#clients.map(async client => {
-          const timeoutMs = Math.ceil(asTrueMs(this.stopped.has(client.name) ? this.intervalMs : this.#patienceMs))
-          const status = await client.status({ signal, timeoutMs }).catch(error => {
-            if (error instanceof NodeRefused) this.#recorder.statusError(client.name, error.message)
-            return null
-          })
-          if (status) this.#recorder.statusError(client.name, undefined)
-          return { node: client.name, at: this.#now() - (status?.ageMs ?? 0), status }
-        }),
-      )
+      const batches = [this.#poll(0, signal)]
+      for (let from = BATCH.nodes; from < this.#clients.length; from += BATCH.nodes) {
+        await Promise.race([batches.at(-1), elapse(asChainMs(BATCH.waitMs))])
+        batches.push(this.#poll(from, signal))
+      }
+      const answers = (await Promise.all(batches)).flat()
       if (signal.aborted) return
       const round = this.#recorder.round(this.#firstRound + this.rounds.length, answers)
       this.rounds.push(round)
@@ -99,6 +99,21 @@ export class Sampler {
       this.#wake()
       await elapse(this.intervalMs - (this.#now() - begun), signal)
     }
+  }
+
+  /** Requests the statuses of the batch that begins at this position. */
+  #poll(from: number, signal: AbortSignal) {
+    return Promise.all(
+      this.#clients.slice(from, from + BATCH.nodes).map(async client => {
+        const timeoutMs = Math.ceil(asTrueMs(this.stopped.has(client.name) ? this.intervalMs : this.#patienceMs))
+        const status = await client.status({ signal, timeoutMs }).catch(error => {
+          if (error instanceof NodeRefused) this.#recorder.statusError(client.name, error.message)
+          return null
+        })
+        if (status) this.#recorder.statusError(client.name, undefined)
+        return { node: client.name, at: this.#now() - (status?.ageMs ?? 0), status }
+      }),
+    )
   }
 
   #wake(): void {

@@ -14,8 +14,8 @@ const BEFORE = 'f90a954c'
 const VALIDATORS = 1_000
 const NODES = 500
 const SEVERAL = 4
-/** Two cores start so many in a few minutes. */
-const REAL_PODS = 34
+/** So many were Ready after 75 s on two busy cores. */
+const REAL_PODS = 18
 
 /** The older commit cannot have so many validators of CometBFT, so both get Trellis' own node. */
 const ownSpec = (count: number) => ({

@@ -11,7 +11,7 @@ import { checkStored, testnets } from '../../../operator/testnet/stored-testnet.
 import { expand } from '../../../testnet/expand.ts'
 import { until } from '../../cluster/until.ts'
 import { never } from '../../support/api-server.ts'
-import { NAMESPACE, type SizeGround, stopOperator } from './ground.ts'
+import { hasExited, NAMESPACE, type SizeGround, stopOperator } from './ground.ts'
 import { StubNodes } from './stub-nodes.ts'
 
 export const PARTITION_SECONDS = 30
@@ -36,7 +36,7 @@ export async function partitionTraffic(ground: SizeGround, spec: object): Promis
   kubelet.hold = ({ metadata }) => metadata.labels?.[EXPERIMENT_LABEL] !== undefined
   kubelet.serve = ({ metadata }, address) => stubs.start(nodeOfPod(NAME.name, metadata), address)
   try {
-    const operator = await ground.startOperator()
+    let operator = await ground.startOperator()
     const faults = [{ name: 'cut', duration: `${PARTITION_SECONDS}s`, partition: { shape: 'halves' } }]
     await create(experiments, NAME.name, { testnet: NAME.name, seed: 'size', faults })
     const stored = () => api.get(experiments, NAME, never)
@@ -44,7 +44,11 @@ export async function partitionTraffic(ground: SizeGround, spec: object): Promis
     await until(
       'the run is planned',
       { withinMs: 60_000, everyMs: 1_000, describe },
-      async () => (await stored()).status?.plan,
+      async () => {
+      // The older operator can lose its lease while the pods are created.
+      if (hasExited(operator)) operator = await ground.startOperator()
+      return (await stored()).status?.plan
+    },
     )
     // It has done its part, and its polls would take CPU time from the runner.
     await stopOperator(operator)
@@ -59,8 +63,9 @@ export async function partitionTraffic(ground: SizeGround, spec: object): Promis
     const lines = (await text(runner.stdout!)).trim().split('\n')
     const seconds = (performance.now() - began) / 1_000
     const { status } = await stored()
-    if (status?.phase !== 'Passed' && status?.phase !== 'Inconclusive' && status?.phase !== 'Failed')
-      throw new Error(`the run has no verdict: ${lines.slice(-8).join('\n')}`)
+    // A run that ends early or late has other bytes.
+    if (status?.phase !== 'Passed')
+      throw new Error(`the run did not pass; is the machine busy? ${lines.slice(-8).join('\n')}`)
     const { bytes, ...usage } = JSON.parse(lines.at(-1)!) as { bytes: Record<number, number> } & Pick<
       RunnerTraffic,
       'memoryMiB' | 'cpuSeconds'

@@ -1,4 +1,4 @@
-// The nodes of a testnet in one process. Each has the real servers, events and link rows of a node, in front of a chain that follows
+// The nodes of a testnet in one process. Each has the real servers and events of a node, in front of a chain that follows
 // from the clock: a block is made when its producer reaches more than two thirds of the validators, and all that it reaches get it.
 import { hash } from 'node:crypto'
 import { Registry } from 'prom-client'
@@ -9,9 +9,9 @@ import { ports } from '../../../operator/build/names.ts'
 import { startAdminServer } from '../../../runtime/http/admin.ts'
 import { startPublicServer } from '../../../runtime/http/public.ts'
 import type { BlockDetail, NodeControl, NodeReader } from '../../../runtime/http/view.ts'
-import { LinkRows } from '../../../runtime/links/link-rows.ts'
 import { Events } from '../../../runtime/observe/events.ts'
 import type { ExpandedTestnet, NodeSpec } from '../../../testnet/spec.ts'
+import { StubLinks } from './stub-links.ts'
 
 const RECENT = 64
 /** Each node has traffic with so many others, and lacks this share of a block's signatures. */
@@ -20,7 +20,7 @@ const UNSIGNED_SHARE = 1 / 4
 
 interface Stub {
   readonly spec: NodeSpec
-  readonly links: LinkRows
+  readonly links: StubLinks
   readonly events: Events
   height: number
 }
@@ -33,6 +33,7 @@ export class StubNodes {
   readonly #validators: readonly NodeSpec[]
   readonly #members: NonNullable<NodeStatus['validators']>['members']
   readonly #positions: ReadonlyMap<string, number>
+  readonly #peerIds: ReadonlyMap<string, string>
   readonly #chain: BlockDetail[] = []
   readonly #stubs = new Map<string, Stub>()
   readonly #servers: RunningServer[] = []
@@ -42,6 +43,7 @@ export class StubNodes {
 
   constructor(testnet: ExpandedTestnet) {
     this.#testnet = testnet
+    this.#peerIds = new Map(testnet.nodes.map(({ name, peerId }) => [name, peerId]))
     this.#validators = testnet.nodes.filter(({ validator }) => validator)
     this.#members = this.#validators.map(({ validator, weight }) => ({ key: validator!, weight }))
     this.#positions = validatorPositions(testnet.genesis)
@@ -54,9 +56,9 @@ export class StubNodes {
   async start(name: string, host: string): Promise<void> {
     const { nodes } = this.#testnet
     const spec = nodes.find(node => node.name === name)!
-    const stub = { spec, links: new LinkRows({ ownHost: host }), events: new Events(), height: this.#chain.length - 1 }
+    const stub = { spec, links: new StubLinks(), events: new Events(), height: this.#chain.length - 1 }
     const onDefect = (error: unknown): void => console.error(error)
-    const peerIds = () => new Map(nodes.map(node => [node.name, node.peerId]))
+    const peerIds = () => this.#peerIds
     const hostFaults = { report: async () => ({ faults: [], unsupported: {} }) }
     const control = { faults: stub.links, peerIds, hostFaults } as unknown as NodeControl
     this.#servers.push(
@@ -80,7 +82,6 @@ export class StubNodes {
 
   async stop(): Promise<void> {
     clearInterval(this.#timer)
-    for (const { links } of this.#stubs.values()) links.stop()
     await Promise.all(this.#servers.map(server => server.close()))
   }
 
@@ -107,16 +108,10 @@ export class StubNodes {
     this.#pool.clear()
   }
 
-  #isCut = ({ links }: Stub, { peerId }: NodeSpec): boolean => links.effect({ host: '', peerId }, 'in').link.drop
-
   #step(): void {
     const stubs = [...this.#stubs.values()]
-    for (const [at, { links }] of stubs.entries())
-      for (let next = 1; next <= PEERS; next++)
-        for (const { counts } of links.effect({ ...stubs[(at + next) % stubs.length]!.spec, host: '' }, 'out').entries)
-          counts.heldBytes += 500
     const producer = this.#producerOf(this.#chain.length)
-    const reached = stubs.filter(stub => !this.#isCut(stub, producer))
+    const reached = stubs.filter(({ links }) => !links.isCut(producer.peerId))
     if (3 * reached.filter(({ spec }) => spec.validator).length <= 2 * this.#validators.length) return
     this.#addBlock(Date.now())
     for (const stub of reached) while (stub.height < this.#chain.length - 1) this.#import(stub)
@@ -154,7 +149,6 @@ export class StubNodes {
     const head = this.#chain[height]!
     const finalized = this.#finalizedAt(height)
     const isStill = Date.now() - head.timestamp > 2 * this.#testnet.genesis.blockIntervalMs
-    const missing = () => this.#validators.filter(peer => this.#isCut(stub, peer)).map(peer => peer.name)
     return {
       ...{ name, testnet: this.#testnet.name, role, group, region, version: '0.1.0', stack: 'stub', peerId, pid: 1 },
       ...{ startedAt: this.#startedAt, now: Date.now(), genesis: this.#chain[0]!.hash },
@@ -173,7 +167,7 @@ export class StubNodes {
       lagMs: Math.round(5 * Math.random()),
       state: { ...refOf(head), root: head.stateRoot },
       ...(this.#hasClients && { validators: { fromHeight: 1, members: this.#members } }),
-      ...(this.#hasClients && isStill && { consensus: { height: height + 1, round: 0, missing: missing() } }),
+      ...(this.#hasClients && isStill && { consensus: { height: height + 1, round: 0, missing: stub.links.cut } }),
     }
   }
 

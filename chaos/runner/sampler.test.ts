@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest'
+import { pause } from '../../foundation/pause.ts'
+import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
+import type { NodeClient } from './node-client.ts'
+import { Recorder } from './recorder.ts'
+import { Sampler } from './sampler.ts'
+
+test('polls many nodes in batches, and a node that does not answer keeps no batch from its turn', async () => {
+  const hanging = Promise.withResolvers<void>()
+  let [open, most] = [0, 0]
+  const clients = Array.from({ length: 250 }, (_, at) => ({
+    name: `n${at}`,
+    status: async () => {
+      most = Math.max(most, ++open)
+      if (at === 249) hanging.resolve()
+      await (at === 0 ? hanging.promise : pause(1))
+      open--
+      throw new Error('no answer')
+    },
+  })) as unknown as NodeClient[]
+  const sampler = new Sampler(clients, new Recorder(healthyRun(), Date.now), { intervalMs: 60_000, now: Date.now })
+  const { silent } = await new Promise<Sampler['rounds'][number]>(resolve => sampler.start(resolve))
+  await sampler.stop()
+  expect(silent).toEqual(clients.map(({ name }) => name))
+  expect(most).toBe(101)
+})
