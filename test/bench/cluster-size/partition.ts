@@ -41,15 +41,11 @@ export async function partitionTraffic(ground: SizeGround, spec: object): Promis
     await create(experiments, NAME.name, { testnet: NAME.name, seed: 'size', faults })
     const stored = () => api.get(experiments, NAME, never)
     const describe = async () => JSON.stringify((await stored()).status)
-    await until(
-      'the run is planned',
-      { withinMs: 60_000, everyMs: 1_000, describe },
-      async () => {
+    await until('the run is planned', { withinMs: 60_000, everyMs: 1_000, describe }, async () => {
       // The older operator can lose its lease while the pods are created.
       if (hasExited(operator)) operator = await ground.startOperator()
       return (await stored()).status?.plan
-    },
-    )
+    })
     // It has done its part, and its polls would take CPU time from the runner.
     await stopOperator(operator)
     const secretFolder = join(folder, 'secret')

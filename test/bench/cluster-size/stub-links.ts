@@ -36,7 +36,13 @@ export class StubLinks implements Rows {
   find(id: string): FaultStatus | undefined {
     if (this.#row?.id !== id) return undefined
     const links = this.#row.classes.flatMap(({ direction, peers }) =>
-      peers.map(({ name }, at) => ({ peer: name, direction, heldBytes: at < BUSY_PEERS ? 7_500 : 0, delayedBytes: 0, leakedBytes: 0 })),
+      peers.map(({ name }, at) => ({
+        peer: name,
+        direction,
+        heldBytes: at < BUSY_PEERS ? 7_500 : 0,
+        delayedBytes: 0,
+        leakedBytes: 0,
+      })),
     )
     return { id, endsAt: this.#row.endsAt, links }
   }
