@@ -35,12 +35,18 @@ export function requestText(
     const sent = request({ ...place, agent: keptAlive, ...options })
     // A timer instead of AbortSignal.timeout, because thousands of dependent signals are slow to garbage-collect.
     let timer: NodeJS.Timeout | undefined
+    let expiry: NodeJS.Immediate | undefined
     const wait = (ms: number): void => {
       clearTimeout(timer)
-      timer = setTimeout(() => fail(timeoutError(ms)), ms)
+      clearImmediate(expiry)
+      timer = setTimeout(() => {
+        // An answer that arrived while this process was busy is read first.
+        expiry = setImmediate(() => fail(timeoutError(ms)))
+      }, ms)
     }
     const settle = (): void => {
       clearTimeout(timer)
+      clearImmediate(expiry)
       signal?.removeEventListener('abort', onAbort)
     }
     const fail = (error: unknown): void => {

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { testnetDocument } from '../../../api/testnet.ts'
-import { nodeOfPod, ports, testnetObject } from '../../../operator/build/names.ts'
+import { nodeOfPod, testnetObject } from '../../../operator/build/names.ts'
 import { EXPERIMENT_LABEL } from '../../../operator/chaos/names.ts'
 import { experiments } from '../../../operator/chaos/stored-experiment.ts'
 import { resources } from '../../../operator/runtime/resource.ts'
@@ -34,7 +34,13 @@ export async function partitionTraffic(ground: SizeGround, spec: object): Promis
   await create(testnets, NAME.name, spec)
   const stubs = new StubNodes(expand(testnetDocument(checkStored(await api.get(testnets, NAME, never)).valid!)))
   kubelet.hold = ({ metadata }) => metadata.labels?.[EXPERIMENT_LABEL] !== undefined
-  kubelet.serve = ({ metadata }, address) => stubs.start(nodeOfPod(NAME.name, metadata), address)
+  // The commits differ in the ports of their pods.
+  const ports = { http: 0, admin: 0 }
+  kubelet.serve = ({ metadata, spec }, address) => {
+    for (const { name, containerPort } of spec!.containers[0]!.ports!)
+      if (name === 'http' || name === 'admin') ports[name] = containerPort
+    return stubs.start(nodeOfPod(NAME.name, metadata), address, ports)
+  }
   try {
     let operator = await ground.startOperator()
     const faults = [{ name: 'cut', duration: `${PARTITION_SECONDS}s`, partition: { shape: 'halves' } }]

@@ -5,7 +5,6 @@ import { Registry } from 'prom-client'
 import type { BlockRef, NodeStatus } from '../../../api/observation.ts'
 import { unsignedField, validatorPositions } from '../../../api/signers.ts'
 import type { RunningServer } from '../../../foundation/http-listener.ts'
-import { ports } from '../../../operator/build/names.ts'
 import { startAdminServer } from '../../../runtime/http/admin.ts'
 import { startPublicServer } from '../../../runtime/http/public.ts'
 import type { BlockDetail, NodeControl, NodeReader } from '../../../runtime/http/view.ts'
@@ -53,7 +52,7 @@ export class StubNodes {
   }
 
   /** Starts the node at this address. */
-  async start(name: string, host: string): Promise<void> {
+  async start(name: string, host: string, ports: Readonly<Record<'http' | 'admin', number>>): Promise<void> {
     const { nodes } = this.#testnet
     const spec = nodes.find(node => node.name === name)!
     const stub = { spec, links: new StubLinks(), events: new Events(), height: this.#chain.length - 1 }
