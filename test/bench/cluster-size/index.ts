@@ -62,7 +62,7 @@ export const clusterSize: Bench = async ({ only, long, say }) => {
         ),
         megabytes('… of which statuses, events and blocks', column, measured.observing),
         megabytes('… link rules', column, measured.faults),
-        megabytes('… pods, resume state and record', column, measured.other),
+        megabytes('… the API server', column, measured.other),
         { name: '… length of that run', column, value: measured.seconds, unit: 's' },
       )
     })
