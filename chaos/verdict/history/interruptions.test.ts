@@ -6,9 +6,11 @@ import {
   forked,
   historyWith,
   judgeWith,
+  lastWindow,
   type RecordChange,
   restarted,
   silent,
+  stoppedBy,
   withEvent,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { times } from '../../../test/fixtures/chaos/recorded-runs.ts'
@@ -57,6 +59,19 @@ testResult([
     'was still starting the container of b',
     interrupted('b', 22_000, null, requested),
   ],
+])
+
+const unreachable: RecordChange = run => {
+  const reasons = [{ at: 42_000, reason: 'Unreachable' }]
+  run.interruptions = ['b', 'c', 'd'].map(node => ({ node, from: 42_000, to: 59_000, reasons }))
+}
+const notKilled = all(
+  stoppedBy({ kind: 'kill' }, ['b', 'c', 'd'], 42_000, 17_000),
+  lastWindow({ injectedAt: null, liftedAt: null, endedAt: null, failures: [{ node: 'b', message: 'no answer' }] }),
+)
+testFinding('fork', [
+  ['nodes that the runner cannot reach may still vote', 'passed', '', unreachable],
+  ['so may nodes whose kill has failed', 'passed', '', notKilled],
 ])
 
 const apart = forked(times.gone, Infinity)

@@ -5,20 +5,21 @@ import type { TimeSpan } from '../../connectivity.ts'
 import type { Interruption, RunRecord } from '../../record.ts'
 import { NOTICED_WITHIN_MS, POLL_MS } from '../constants.ts'
 import { partsInside, totalMs, unionOf } from './spans.ts'
-import type { ProcessStop } from './stops.ts'
+import { type ProcessStop, startedAgain } from './stops.ts'
 
 /** Returns the interruptions that make a run no valid test. A new process may hide a hang, so even a short one does. */
 export const disturbancesOf = ({ interruptions = [] }: RunRecord): Interruption[] =>
   interruptions.filter(({ isRequested, to }) => !isRequested || to === null)
 
 /** Returns the interruptions of these nodes as stops, so that every check knows when they were down and what they may have lost. */
-export const interruptionStops = ({ interruptions = [] }: RunRecord, names: readonly string[]): ProcessStop[] =>
-  interruptions
+export const interruptionStops = (record: RunRecord, names: readonly string[]): ProcessStop[] =>
+  (record.interruptions ?? [])
     .filter(({ node }) => names.includes(node))
     .map(({ node, from, to, takes, isRequested }) => ({
       node,
       from,
-      to: to ?? Infinity,
+      // Kubernetes may report a new container long after its node has started.
+      to: Math.min(to ?? Infinity, (takes && startedAgain(record, node, from)) ?? Infinity),
       how: !takes ? 'pause' : isRequested && takes === 'process' ? 'restart' : 'kill',
       pid: null,
       data: takes === 'pod' ? 'lost' : 'kept',

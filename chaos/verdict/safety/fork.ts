@@ -92,7 +92,14 @@ function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]):
   const { record, names, eras, windows } = history
   // Votes may have passed a fault whose effect is not proven.
   const unproven = unprovenBarriers(history)
-  const stops = history.stops.filter(({ fault }) => unproven.every(window => window.record.fault !== fault))
+  // A node may also have voted during an interruption, or where a fault could not be injected or lifted.
+  const doubted = [
+    ...unproven.map(window => window.record),
+    ...record.windows.filter(({ failures }) => failures.length > 0),
+  ]
+  const stops = history.stops.filter(
+    ({ fault }) => fault !== undefined && doubted.every(window => window.fault !== fault),
+  )
   const connectivity = connectivityUnder(
     { ...history, stops },
     windows.filter(window => !unproven.includes(window)),

@@ -1,7 +1,7 @@
 // What must not depend on Kubernetes: the end of a kill, the genesis, and who is blamed for the end of a container. The tests read the record.
 // @module-tag full
 
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, test } from 'vitest'
 import { $ } from 'zx'
 import { isCrash } from '../../../api/node-exit.ts'
 import type { RunRecord } from '../../../chaos/record.ts'
@@ -36,6 +36,8 @@ const exec = {
   watch: [NODE, '--eval', watch],
 }
 
+const after = (turn: number) => ({ after: `kill-${turn}`, delay: '1s' })
+
 const reasonsIn = ({ interruptions = [] }: RunRecord) =>
   interruptions.map(({ node, isRequested = false, reasons }) => [node, isRequested, reasons[0]!.reason])
 
@@ -49,12 +51,14 @@ describe.skipIf(notInstallable).concurrent('in pods', () => {
   })
   afterAll(() => space?.remove())
 
-  test('a kill ends on time again and again, and an image that ends immediately has crashed', async () => {
+  test('a kill ends on time again and again, and an image that ends immediately has crashed', async ({ expect }) => {
     const testnet = await space.testnet('own', [boot, miners(2)])
     await testnet.untilReady(240_000)
-    const kills = [0, 3, 6, 9].map(at => faultOn('miner-0', `kill-${at}`, { at: `${at}s`, duration: '1s', kill: {} }))
+    const kills = [0, 1, 2, 3].map(turn =>
+      faultOn('miner-0', `kill-${turn}`, { ...(turn > 0 && { when: after(turn - 1) }), duration: '1s', kill: {} }),
+    )
     // That program does not take the configuration of a node.
-    const swap = faultOn('miner-1', 'swap', { at: '8s', duration: '3s', replace: { image: given.operatorImage } })
+    const swap = faultOn('miner-1', 'swap', { when: after(2), duration: '3s', replace: { image: given.operatorImage } })
     const record = await new Experiments(testnet).untilRecorded('again', {
       ...withoutWaiting,
       faults: [...kills, swap],
@@ -71,7 +75,7 @@ describe.skipIf(notInstallable).concurrent('in pods', () => {
     expect.soft(new Set(record.interruptions!.map(({ node }) => node))).toEqual(new Set(['miner-1']))
   })
 
-  test('the genesis outlives its pod, and an eviction is not charged to the chain', async () => {
+  test('the genesis outlives its pod, and an eviction is not charged to the chain', async ({ expect }) => {
     const spec = { image: given.nodeImage, chain: { protocol: 'exec', blockInterval: '500ms' } }
     const testnet = await space.testnet('made', [miners(2, { client: { exec } })], spec)
     await testnet.untilReady(240_000)
