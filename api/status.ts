@@ -29,6 +29,11 @@ export const testnetStatusSchema = z
     conditions: conditionsSchema.describe(
       '`Provisioned`: every node is ready and up to date. `Connected`: they have peers. `Converged`: they follow one chain. `Finalizing`: blocks become final. `Ready` sums these up, and is absent once the testnet is suspended. While it is false, either `Reconciling` or `Stalled` is true (docs/gitops.md).',
     ),
+    specDigest: z
+      .string()
+      .max(64)
+      .optional()
+      .describe('Digest of the spec from which the nodes are made. During an experiment that may be an earlier one.'),
     nodes: z
       .strictObject({ ...nodeCounts, summary: z.string().max(16).describe('Both numbers as `ready/desired`.') })
       .optional()

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { FakeCluster, settings } from '../../test/fixtures/operator/cluster.ts'
+import { HeldSpecs } from './experiment-hold.ts'
 import { Planner } from './plan.ts'
 
 const boot = { name: 'b', role: 'bootstrap' }
@@ -116,6 +117,21 @@ describe('while an experiment runs', () => {
     cluster.edit(spec(miners({ count: 5 })))
     tick(cluster)
     expect(cluster.pods.size).toBe(6)
+  })
+
+  test('a plan with a spec that the Testnet never had changes nothing', () => {
+    const cluster = underExperiment()
+    const forged = JSON.stringify({ ...cluster.testnet.spec, image: 'other:1' })
+    cluster.experiment = { ...cluster.experiment!, testnet: { ...cluster.experiment!.testnet, spec: forged } }
+    expect(cluster.world().testnet.spec.image).toBeUndefined()
+  })
+
+  test('the next operator holds the changes back too', () => {
+    const cluster = underExperiment()
+    cluster.edit(spec(miners({ count: 5 })))
+    tick(cluster)
+    const { hold } = new HeldSpecs().hold(cluster.testnet, cluster.experiment, cluster.now)
+    expect(hold?.changes).toEqual(['5 instead of 3 nodes in group m'])
   })
 
   test('a new testnet with the name of a deleted one gets its own spec', () => {

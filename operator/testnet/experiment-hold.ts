@@ -17,6 +17,12 @@ type Spec = Testnet['spec']
 export const EXPERIMENT_RUNNING = 'ExperimentRunning'
 /** Held specs that are cached, because a blueprint is cached by the identity of its spec. */
 const MAX_REMEMBERED = 256
+const MAX_SEEN = 4_096
+
+const digests = new WeakMap<Spec, string>()
+/** Leaves out the ttl, which is never held back. */
+export const specDigest = (spec: Spec): string =>
+  digests.getOrInsertComputed(spec, () => digest({ ...spec, ttl: undefined }))
 
 interface HeldSpec {
   readonly wanted: Spec
@@ -27,6 +33,8 @@ interface HeldSpec {
 
 export class HeldSpecs {
   readonly #known = new RecentMap<string, HeldSpec>(MAX_REMEMBERED)
+  /** The specs that Testnets have really had, by uid and digest. */
+  readonly #seen = new RecentMap<string, true>(MAX_SEEN)
 
   /** The testnet as the experiment expects it, and the changes that wait. `now`: milliseconds since the epoch. */
   hold(
@@ -34,6 +42,7 @@ export class HeldSpecs {
     experiment: ExperimentHold | undefined,
     now: number,
   ): Pick<TestnetWorld, 'testnet' | 'hold'> {
+    this.#seen.set(`${testnet.metadata.uid} ${specDigest(testnet.spec)}`, true)
     // Another testnet may have taken the name of a deleted one.
     if (!experiment || now >= experiment.until || experiment.testnet.uid !== testnet.metadata.uid)
       return { testnet, hold: undefined }
@@ -48,8 +57,11 @@ export class HeldSpecs {
     const known = this.#known.get(uid)
     if (known?.wanted === wanted && known.planned === planned) return known
     const before = checkStored({ ...testnet, spec: tryParseJson(planned) }).valid?.spec
+    // The plan is in the experiment's status, which someone may have written who may not change the Testnet.
+    const wasReal = (spec: Spec) =>
+      this.#seen.get(`${uid} ${specDigest(spec)}`) || testnet.status?.specDigest === specDigest(spec)
     // The end of a testnet is never held back.
-    const kept = before && { ...before, ttl: wanted.ttl }
+    const kept = before && wasReal(before) && { ...before, ttl: wanted.ttl }
     const changes = kept ? changesBetween(kept, wanted) : []
     const held = { wanted, planned, spec: kept && changes.length > 0 ? kept : wanted, changes }
     this.#known.set(uid, held)

@@ -13,7 +13,7 @@ import { type Assessment, assess } from './assess.ts'
 import { type Blueprint, Blueprints } from './blueprint.ts'
 import { causesOf } from './causes.ts'
 import { type ObjectChanges, planChanges } from './changes.ts'
-import { waitsWithTemplates } from './experiment-hold.ts'
+import { specDigest, waitsWithTemplates } from './experiment-hold.ts'
 import { addressesOf } from './exposure.ts'
 import { awaitedGroups, nextJoinMs } from './joining.ts'
 import { nodeViews } from './node-views.ts'
@@ -60,6 +60,7 @@ export class Planner {
     const conditions = conditionsOf(world, { blueprint, seen, rollout, changes }, now)
     const status = testnetStatus({
       generation: testnet.metadata.generation ?? 0,
+      specDigest: specDigest(testnet.spec),
       conditions,
       groups: seen.groups.map(({ name, replicas, ready }) => ({
         name,

@@ -14,6 +14,7 @@ const READY_EVERY_MS = 10_000
 
 export interface StatusParts {
   readonly generation: number
+  readonly specDigest?: string
   readonly conditions: NonNullable<TestnetStatus['conditions']>
   readonly groups: NonNullable<TestnetStatus['groups']>
   /** The statuses of the nodes that answered in the latest round; undefined before the first round of this process. */
@@ -22,11 +23,13 @@ export interface StatusParts {
   readonly previous?: TestnetStatus | undefined
 }
 
-export function testnetStatus({ generation, conditions, groups, answered, previous }: StatusParts): TestnetStatus {
+export function testnetStatus(parts: StatusParts): TestnetStatus {
+  const { generation, specDigest, conditions, groups, answered, previous } = parts
   const desired = groups.reduce((total, group) => total + group.desired, 0)
   const ready = groups.reduce((total, group) => total + group.ready, 0)
   return {
     observedGeneration: generation,
+    ...(specDigest && { specDigest }),
     conditions,
     nodes: { desired, ready, summary: `${ready}/${desired}` },
     groups,
@@ -90,6 +93,7 @@ export function worthWriting(
 /** The fields that people and tools act on, whose changes are written at once. */
 function matters({
   observedGeneration,
+  specDigest,
   conditions = [],
   nodes,
   groups = [],
@@ -98,6 +102,7 @@ function matters({
 }: TestnetStatus) {
   return {
     observedGeneration,
+    specDigest,
     conditions: conditions.map(({ type, status, reason, observedGeneration: of }) => [type, status, reason, of]),
     desired: nodes?.desired,
     groups: groups.map(({ ready: _, ...group }) => group),

@@ -2841,6 +2841,10 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
+                specDigest:
+                  description: Digest of the spec from which the nodes are made. During an experiment that may be an earlier one. At most 64 characters.
+                  type: string
+                  maxLength: 64
                 nodes:
                   description: Node counts of the whole testnet.
                   type: object
