@@ -18,14 +18,14 @@ const NOWHERE = '127.0.0.254'
 
 type PodConfig = Pick<SidecarConfig, 'name' | 'client' | 'nodes'>
 
-export interface AddressSource {
+export interface PodAddressSource {
   /** Returns undefined when the name has no IPv4 address. */
   readonly lookUp: (host: string) => Promise<string | undefined>
   readonly own: () => string[]
   readonly peersWithinMs: number
 }
 
-const ofPod: AddressSource = {
+const ofPod: PodAddressSource = {
   lookUp: host =>
     lookup(host, 4).then(
       ({ address }) => address,

@@ -33,7 +33,7 @@ interface ReviewStatus {
 const forbidden = (message: string): AgentRefusal => new AgentRefusal('forbidden', message)
 
 /** Methods throw AgentRefusal, with the code `unavailable` when the API server does not answer. */
-export class Admission {
+export class AgentAdmission {
   readonly #api: Api
   readonly #machine: string
 

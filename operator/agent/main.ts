@@ -7,7 +7,7 @@ import { Log } from '../../runtime/observe/log.ts'
 import { Api } from '../runtime/api.ts'
 import { credentials } from '../runtime/credentials.ts'
 import { StartError } from '../runtime/start-error.ts'
-import { Admission } from './admission.ts'
+import { AgentAdmission } from './admission.ts'
 import { PodAgents } from './pod-agents.ts'
 import { startMachineLine } from './pod-delays.ts'
 
@@ -35,7 +35,7 @@ function options() {
 
 async function main(): Promise<void> {
   const { machine, state, port } = options()
-  const admission = new Admission(new Api(credentials(), { userAgent: 'trellis-agent' }), machine)
+  const admission = new AgentAdmission(new Api(credentials(), { userAgent: 'trellis-agent' }), machine)
   // All pods share the kernel, so the trials run in the agent's own network.
   const primitives = await tryPrimitives()
   const line = primitives.some(primitive => isNetem(primitive) && !primitive.present)

@@ -10,7 +10,7 @@ import type { AgentAdmitted, AgentRequest } from '../../chaos/agent/server.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import { GROUP_LABEL, nodeOfPod } from '../build/names.ts'
-import type { Admission, AgentCaller } from './admission.ts'
+import type { AgentAdmission, AgentCaller } from './admission.ts'
 import { type MachineLine, PodDelays } from './pod-delays.ts'
 import { openPodNetwork, type PodNetwork } from './pod-network.ts'
 
@@ -36,7 +36,7 @@ interface ServedPod {
 }
 
 export interface PodAgentsParts {
-  readonly admission: Pick<Admission, 'callerOf' | 'targetOf'>
+  readonly admission: Pick<AgentAdmission, 'callerOf' | 'targetOf'>
   /** Outlasts the agent's process and pod. */
   readonly stateFolder: string
   readonly primitives: readonly Primitive[]

@@ -52,7 +52,9 @@ export class ResultAccess {
   /** Writes the present key into the namespace. @throws ApiError (404 when the namespace is gone), ConnectionError */
   async publishKey(namespace: string): Promise<void> {
     const [key = ''] = this.#keys.getOrInsertComputed(namespace, () => [newKey()])
-    const metadata = { namespace, name: RESULTS_ACCESS_OBJECT, labels: { 'app.kubernetes.io/part-of': 'trellis' } }
+    // With the operator's account, the chart's policy lets the store change only objects with the second label.
+    const labels = { 'app.kubernetes.io/part-of': 'trellis', 'app.kubernetes.io/managed-by': 'trellis-operator' }
+    const metadata = { namespace, name: RESULTS_ACCESS_OBJECT, labels }
     await new Writer(this.#api, { check: () => this.#signal }, 'trellis-results').apply(
       resources.configMaps,
       { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { service: this.#service, key } },

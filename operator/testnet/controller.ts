@@ -221,11 +221,6 @@ export class TestnetController {
     const { namespace, name, uid } = testnet.metadata
     const ifOwn = (secret: KubeObject | undefined) =>
       secret?.metadata.ownerReferences?.some(owner => owner.uid === uid) ? secret : undefined
-    // No store takes over the Secrets that were written outside of a plan.
-    for (const secret of this.memory.all(resources.secrets, namespace ?? '').filter(ifOwn)) {
-      of.secrets.saw(secret.metadata.name, secret)
-      this.memory.removed(resources.secrets, secret)
-    }
     await of.secrets.refresh(
       () => secretsBeside(name, this.#observe(testnet, of, []).stored),
       async secret => ifOwn(await readSecret(this.#parts.writer, { namespace, name: secret }, signal)),

@@ -2,7 +2,7 @@
 // limit that to its own. It learns them from the answers to its writes, which the chart's admission policy does limit (ADR 87).
 import { environmentSecret, GROUP_LABEL } from '../build/names.ts'
 import { ApiError, isNotFound } from '../runtime/api-error.ts'
-import { type KubeObject, type ObjectName, resources, type StatefulSet } from '../runtime/resource.ts'
+import { type KubeObject, type ObjectName, resources } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
 import { isRefusal } from './apply.ts'
 
@@ -51,13 +51,7 @@ export class OwnSecrets {
 
 /** Returns the names that Secrets beside these objects have. A Secret is created after them, and removed before them. */
 export const secretsBeside = (testnet: string, stored: ReadonlyMap<string, KubeObject>): string[] =>
-  [...stored].flatMap(([key, object]) => {
-    const { metadata, spec } = object as StatefulSet
-    // The objects of the whole testnet have two dashes in their names.
-    if (key.startsWith(`${resources.statefulSets.plural}/`))
-      return (spec?.template.spec?.volumes ?? [])
-        .flatMap(({ secret }) => secret?.secretName ?? [])
-        .filter(name => name.startsWith(`${testnet}--`))
+  [...stored].flatMap(([key, { metadata }]) => {
     if (key.startsWith(`${resources.configMaps.plural}/`)) return metadata.name
     const group = key.startsWith(`${resources.services.plural}/`) ? metadata.labels?.[GROUP_LABEL] : undefined
     return group === undefined ? [] : environmentSecret(testnet, group)

@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
 import { parse } from 'yaml'
-import { Admission, type AgentCaller } from '../../operator/agent/admission.ts'
+import { AgentAdmission, type AgentCaller } from '../../operator/agent/admission.ts'
 import { AGENT_AUDIENCE } from '../../operator/chaos/names.ts'
 import { experiments } from '../../operator/chaos/stored-experiment.ts'
 import type { Api } from '../../operator/runtime/api.ts'
@@ -37,7 +37,7 @@ const groups = [
 describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('net agents', () => {
   let tier: ApiTier
   let [api, ofAgent] = [] as unknown as [Api, Api]
-  let admission: Admission
+  let admission: AgentAdmission
   let caller: AgentCaller
   let net: KubeObject
   let set: KubeObject
@@ -98,7 +98,7 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('n
     await installDefinitions(tier)
     api = apiOf(readFileSync(tier.kubeconfig, 'utf8'))
     ofAgent = apiOf(tier.kubeconfigOf(AGENT))
-    admission = new Admission(ofAgent, MACHINE)
+    admission = new AgentAdmission(ofAgent, MACHINE)
     await install(['--set', 'agent.enabled=true'], ({ metadata }) => metadata.name.startsWith('trellis-agent'))
     await install([], ({ metadata }) => metadata.name === 'trellis-without-agents')
     for (const name of ['lab', 'other']) await post('/api/v1/namespaces', { metadata: { name } })
