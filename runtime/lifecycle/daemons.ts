@@ -9,6 +9,9 @@ const VARIABLE = 'TRELLIS_NODE_FOLDER'
 /** Returns the mark for the environment of a node's process. */
 export const daemonMark = (folder: string): NodeJS.ProcessEnv => ({ [VARIABLE]: `${folder}${sep}` })
 
+/** Returns the mark of this process, for a program that it starts in another container. */
+export const ownDaemonMark = (): NodeJS.ProcessEnv => ({ [VARIABLE]: process.env[VARIABLE] })
+
 /** Kills all processes of the nodes in or below this folder. */
 export function killDaemons(folder: string): void {
   if (process.platform !== 'linux') return

@@ -16,6 +16,7 @@ import {
 import { isPathWord } from '../../../api/scripts.ts'
 import { adopt } from '../../../foundation/adopted.ts'
 import { pause } from '../../../foundation/pause.ts'
+import { ownDaemonMark } from '../../../runtime/lifecycle/daemons.ts'
 import { type ChildOptions, type NodeChild, type NodeProcess, thisProcess } from '../../../runtime/node-process.ts'
 import { RemoteChild } from '../shared/child.ts'
 import type { FromKeeper, ToKeeper } from './protocol.ts'
@@ -88,7 +89,10 @@ function spawnInContainer(name: string, words: readonly string[], { env, ...opti
       createInterface(reached)
         .on('error', () => {})
         .on('line', line => line.endsWith('}') && take(JSON.parse(line)))
-      const changes = Object.entries(env).map(([variable, value]) => [variable, value ?? null])
+      const changes = Object.entries({ ...ownDaemonMark(), ...env }).map(([variable, value]) => [
+        variable,
+        value ?? null,
+      ])
       send({ ...options, command: words, env: Object.fromEntries(changes) })
       child.stdin?.on('data', (bytes: Buffer) => send({ input: bytes.toString('base64') }))
       child.stdin?.once('end', () => send({ input: null }))
