@@ -78,3 +78,18 @@ export function apiError(status: number, body: unknown, retryAfter: number | und
 /** Errors of a server that restarts. */
 export const isPassing = (error: unknown): boolean =>
   error instanceof ConnectionError || (error instanceof ApiError && error.status >= 500)
+
+/**
+ * Status codes of validation, admission, quota and RBAC. 404 (the namespace was deleted) and 409 (a conflict) are
+ * temporary.
+ */
+const refusals = new Set([400, 403, 405, 406, 413, 415, 422])
+const refusalMessages = ['failed calling webhook', 'failed to create typed patch object']
+
+/** Whether the server will refuse the request until the object, a policy or a quota changes. */
+export function isRefusal(error: unknown): error is ApiError {
+  if (!(error instanceof ApiError)) return false
+  // The namespace is being deleted, and the Testnet with it: there is nothing to report.
+  if (error.causes.some(({ reason }) => reason === 'NamespaceTerminating')) return false
+  return refusals.has(error.status) || refusalMessages.some(message => error.message.includes(message))
+}

@@ -1,7 +1,7 @@
 // Applies and removes the objects of a plan, in its order. An object that fails does not keep unrelated groups waiting.
 import { GROUP_LABEL, testnetObject } from '../build/names.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
-import { ApiError, isConflict, isNotFound, NotLeaderError } from '../runtime/api-error.ts'
+import { type ApiError, isConflict, isNotFound, isRefusal, NotLeaderError } from '../runtime/api-error.ts'
 import { matchesIntent } from '../runtime/drift.ts'
 import { type ApiResource, type KubeObject, resources } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
@@ -26,20 +26,6 @@ export interface ApplyOutcome {
   readonly altered: readonly WantedObject[]
   /** The first error that a retry may solve. */
   readonly transient: unknown
-}
-
-/**
- * Status codes of validation, admission, quota and RBAC. 404 (the namespace was deleted) and 409 (a conflict) are
- * temporary.
- */
-const refusals = new Set([400, 403, 405, 406, 413, 415, 422])
-const messages = ['failed calling webhook', 'failed to create typed patch object']
-
-export function isRefusal(error: unknown): error is ApiError {
-  if (!(error instanceof ApiError)) return false
-  // The namespace is being deleted, and the Testnet with it: there is nothing to report.
-  if (error.causes.some(({ reason }) => reason === 'NamespaceTerminating')) return false
-  return refusals.has(error.status) || messages.some(message => error.message.includes(message))
 }
 
 /** The Gateway API is not installed. */

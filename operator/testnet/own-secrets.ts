@@ -1,15 +1,14 @@
 // The Secrets of one testnet, as this process knows them. The operator may not get, list or watch Secrets, because roles cannot
 // limit that to its own. It learns them from the answers to its writes, which the chart's admission policy does limit (ADR 87).
 import { environmentSecret, GROUP_LABEL } from '../build/names.ts'
-import { ApiError, isNotFound } from '../runtime/api-error.ts'
+import { ApiError, isNotFound, isRefusal } from '../runtime/api-error.ts'
 import { type KubeObject, type ObjectName, resources } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
-import { isRefusal } from './apply.ts'
 
 /** A Secret that somebody has edited or deleted is restored after this time. Each check is one request. */
 const RECHECK_MS = 120_000
 /** The end of the message with which the chart's policy refuses a request for an object of somebody else. */
-export const NOT_OURS = 'is not an object of Trellis'
+const NOT_OURS = 'is not an object of Trellis'
 
 export class OwnSecrets {
   /** `secret` is undefined while a write may or may not have created it. Times are monotonic. */

@@ -12,6 +12,8 @@ const ignored = {
     'root file systems are read-only; what is left are logs, which the kubelet rotates',
   'pod-networkpolicy':
     'the API server, where all go, has an address that no selector names; the pod of `helm test` opens no port',
+  'container-security-context-user-group-id':
+    'the images run as 65532, and a platform such as OpenShift must be able to assign another user',
   'deployment-replicas': 'one operator works; a second stands by, which a testnet outlives for some seconds without',
   'deployment-strategy': 'two stores of results must not use one volume or bucket at a time',
   'deployment-has-host-podantiaffinity': 'the constraint on topology spread does it, and lets one machine do',
