@@ -18,7 +18,7 @@ const NOWHERE = '127.0.0.254'
 
 type PodConfig = Pick<SidecarConfig, 'name' | 'client' | 'nodes'>
 
-export interface PodAddressSource {
+interface PodAddressSource {
   /** Returns undefined when the name has no IPv4 address. */
   readonly lookUp: (host: string) => Promise<string | undefined>
   readonly own: () => string[]
