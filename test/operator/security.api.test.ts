@@ -511,6 +511,21 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('i
     await cluster?.down()
   })
 
+  test('the operator may count the repeats of its events', async () => {
+    const event = objectOf(resources.events, 'repeated', {
+      eventTime: '2026-01-31T12:00:00.000000Z',
+      reportingController: 'trellis.dev/operator',
+      reportingInstance: 'operator',
+      action: 'Reconcile',
+      reason: 'Waiting',
+      type: 'Normal',
+      regarding: { kind: 'Testnet', name: 'net', namespace },
+    })
+    await create(OPERATOR, event, {})
+    const series = { count: 2, lastObservedTime: '2026-01-31T12:01:00.000000Z' }
+    expect(await patch(OPERATOR, resources.events, 'repeated', { series })).toMatchObject({ series })
+  })
+
   for (const { claim, answer } of rows)
     test(`${claim}: ${answer}`, { timeout: 120_000 }, async () => {
       const results = await Promise.all(await attempts[claim]!())

@@ -990,6 +990,8 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConstraints:
+    # Otherwise the operator's events would match as those of the core group, and it could not count their repeats.
+    matchPolicy: Exact
     resourceRules:
       - apiGroups: ['', apps, batch, policy, networking.k8s.io, gateway.networking.k8s.io, rbac.authorization.k8s.io]
         apiVersions: ['*']

@@ -1,4 +1,4 @@
-# Serves two namespaces, and has no rights elsewhere.
+# Serves two namespaces, and has no rights elsewhere, except that the store of results has tokens checked.
 watch:
   namespaces: [team-a, team-b]
 crds:
