@@ -980,7 +980,7 @@ spec:
         authorizer.group('').resource('secrets').namespace(request.namespace).check('patch').allowed()
       reason: Forbidden
       messageExpression: variables.advice + 'get secrets in this namespace'
-    # While the experiment runs, the operator makes the nodes from the Testnet's spec in the plan.
+    # The plan has the Testnet's spec for the runner, and the end of the faults.
     - expression: >-
         oldObject == null || !dyn(object).?status.?plan.hasValue() || dyn(object).?status.?plan == dyn(oldObject).?status.?plan ||
         authorizer.group('apps').resource('statefulsets').namespace(request.namespace).check('create').allowed()
