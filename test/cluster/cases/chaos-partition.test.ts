@@ -178,7 +178,8 @@ describe.skipIf('missing' in withQuic)('two validators that talk over QUIC, in a
     expect(await preflight((await testnet.pod('a-0'))!)).toContain('"primitives"')
     expect(await preflight(runner!)).toContain('does not belong to Testnet quic')
 
-    const hasDropped = async (node: string) => /"packets": [1-9]/.test(await readRuleset(space.name, podName('quic', node)))
+    const hasDropped = async (node: string) =>
+      /"packets": [1-9]/.test(await readRuleset(space.name, podName('quic', node)))
     await testnet.until('the kernel has dropped packets', 20_000, () => hasDropped('a-0'))
     const stalledAt = await height()
     await remove(resources.pods, (await agentPods())[0]!.metadata, { gracePeriodSeconds: 1 })
