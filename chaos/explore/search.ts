@@ -13,7 +13,7 @@ import { confirm, formsToTry, isCertain } from './confirm.ts'
 import { noteTried } from './reached.ts'
 import { adoptForm, REPETITIONS, repeatFind, shrinkOnce } from './shrink.ts'
 import { type Confirmed, countRun, type SearchState, type UnconfirmedFailure } from './state.ts'
-import { failsLike, failuresOf, quotesError, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
+import { failsLike, failuresOf, quoteSameError, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
 
 /** Runs of one candidate until one is not disturbed. */
 const MAX_DISTURBED = 3
@@ -149,7 +149,7 @@ async function tryDrawn(
 /** Whether each fails the finding of the other, and they quote the same error or the last stage of the failure has all kinds of faults that the find needs. */
 function explains(find: Confirmed, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {
   if (!failsLike(failure, find) || !failsLike(find, failure)) return false
-  if (quotesError(find) && quotesError(failure)) return true
+  if (quoteSameError(find, failure)) return true
   // A find that needs several stages is not in the last one alone.
   const form = stagesIn(find.candidate).length > 1 ? failure.candidate : lastStage(failure.candidate)
   const kinds = kindsOf(checkedOf(executor, form))

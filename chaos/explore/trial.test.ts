@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Verdict } from '../../api/verdict.ts'
-import { failsLike } from './trial.ts'
+import { failsLike, quoteSameError } from './trial.ts'
 
 const crash = (lastWords: string) => {
   const value = `a-1 crashed 0.3 s after its restart: it ended with exit code 2: ${lastWords}`
@@ -14,4 +14,13 @@ test.each([
   ['dialing a peer', 'imported a block from a-2', true],
 ])('two crashes with "%s" and "%s" may be the same failure: %s', (first, second, isSame) => {
   expect(failsLike({ verdict: crash(second) }, { finding: 'crash', verdict: crash(first) })).toBe(isSame)
+})
+
+test.each([
+  ['panic: the index is damaged at block 12', 'panic: opening the store: the index is damaged at block 7', true],
+  ['panic: cannot open the store: bad index', 'panic: cannot open the store: lock taken', false],
+  ['dialing a peer', 'dialing a peer', false],
+])('"%s" and "%s" are the same error: %s', (first, second, isSame) => {
+  const [a, b] = [first, second].map(words => ({ finding: 'crash', verdict: crash(words) }))
+  expect(quoteSameError(a!, b!)).toBe(isSame)
 })

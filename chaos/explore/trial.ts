@@ -65,8 +65,11 @@ export function failsLike({ verdict }: Pick<TrialRun, 'verdict'>, { finding, ver
   return failuresOf(verdict).includes(finding) && own.intersection(others).size >= Math.min(own.size, others.size) / 2
 }
 
-/** Whether the finding quotes an error of the client. */
-export const quotesError = ({ verdict, finding }: Symptom): boolean => errorWords(verdict, finding).size > 0
+/** Whether both quote an error of the client, and one has all words of the other. A caller may have added some. */
+export function quoteSameError(a: Symptom, b: Symptom): boolean {
+  const [own, others] = [errorWords(a.verdict, a.finding), errorWords(b.verdict, b.finding)]
+  return own.size > 0 && others.size > 0 && (own.isSubsetOf(others) || others.isSubsetOf(own))
+}
 
 /** Returns the words of the error with which a client crashed or raised an alarm; none if it named no error. */
 function errorWords({ findings }: Verdict, finding: string): Set<string> {
