@@ -106,7 +106,8 @@ function drawSeries(others: readonly Placed[], kinds: readonly SearchKind[], cho
     select: { names, count },
     ...action,
   }
-  if (kind === 'pause' || !kinds.includes('disk') || others.some(({ fault }) => fault.disk)) return [series]
+  const isDiskFree = kinds.includes('disk') && others.every(({ traits }) => traits.needs !== 'disk')
+  if (!isDiskFree || !writtenTraits(action!).endsProcess) return [series]
   // On a fast disk hardly any crash falls between two writes, or between an answer and the write that it depends on.
   const slowDisk: WrittenFault = {
     name: `disk-${others.length + 2}`,

@@ -126,9 +126,9 @@ export class FaultProxy {
     return hit.length
   }
 
-  /** Requests other than GET. Each counts when it arrives, because others can read what it wrote before its answer is here. */
+  /** Requests other than GET and dry runs. Each counts when it arrives, because others can read what it wrote before its answer is here. */
   writes(): Seen[] {
-    return this.requests.filter(({ method }) => method !== 'GET')
+    return this.requests.filter(({ method, query }) => method !== 'GET' && !query.has('dryRun'))
   }
 
   async close(): Promise<void> {
