@@ -25,7 +25,8 @@ const agent: Expectation = {
     ...['/etc/hostname', '/etc/hosts', '/etc/resolv.conf'],
     ...['ip', 'nft', 'nsenter', 'tc', 'unshare'].map(tool => `/usr/sbin/${tool}`),
   ],
-  libraries: 25,
+  // Two of them are those of SELinux, which nsenter loads.
+  libraries: 27,
   user: '0:0',
 }
 const expected: Readonly<Record<ImageName, Expectation>> = { node: plain, operator: plain, agent }
