@@ -24,7 +24,7 @@ interface ChartLimit {
 const ANY = '*'
 /** No Service, policy or controller of anyone else has a reason to look at these keys. */
 const OWN_KEYS = ['user.trellis.dev/*']
-/** Whoever gives an object such a name means it for the authors of Testnets. */
+/** Anyone who gives an object such a name means it for the authors of Testnets. */
 const OWN_NAMES = ['trellis-user-*']
 
 const inPods =

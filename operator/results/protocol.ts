@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { accountPodSchema } from '../../api/pod-options.ts'
 import { experimentStatusSchema } from '../../api/status.ts'
 
-/** Name of the ConfigMap that the store writes into each namespace with results. Whoever may read it may read them. */
+/** Name of the ConfigMap that the store writes into each namespace with results. Anyone who may read it may read them. */
 export const RESULTS_ACCESS_OBJECT = 'trellis--results'
 /** The header in which a reader sends the key of that ConfigMap. The API server's proxy removes `Authorization`. */
 export const RESULTS_KEY_HEADER = 'trellis-results-key'
