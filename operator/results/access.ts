@@ -1,6 +1,7 @@
 // Decides who may read and write results. The API server decides both, by the rules of the namespace (ADR 84).
 
-import { hash, randomBytes } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
+import { isSameSecret } from '../../foundation/same-secret.ts'
 import type { Api } from '../runtime/api.ts'
 import { resources } from '../runtime/resource.ts'
 import { Writer } from '../runtime/writer.ts'
@@ -21,8 +22,7 @@ export class ResultAccess {
   }
 
   mayRead(namespace: string, key: string): boolean {
-    // Comparing hashes takes no time that depends on the key.
-    return this.#keys.get(namespace)?.some(known => hash('sha256', known) === hash('sha256', key)) === true
+    return this.#keys.get(namespace)?.some(known => isSameSecret(known, key)) === true
   }
 
   /** Resolves with whether the token was made for this result, for an account of this namespace. @throws ApiError, ConnectionError */
