@@ -7,6 +7,7 @@ import {
   headAt,
   idleFault,
   lastWindow,
+  type RecordChange,
   reporting,
   restarted,
   stoppedBy,
@@ -27,6 +28,11 @@ const placeholder = all(headAt(0, 2_000, ['b'], 'placeholder', 0), finalizedAt(0
 const neverFinal = (nodes: string[]) => all(finalizedAt(0, Infinity, nodes, 'm0', 0), withoutEvents('finalized'))
 /** Half of the weight finalizes a block that was made during the cut. */
 const byHalf = finalizedAt(38_000, 50_000, ['a', 'c'], 'l24', 24)
+/** The headers date the blocks before the cut, although the nodes showed them only later. */
+const shownLate: RecordChange = ({ events }) => {
+  for (const { event } of events) if (event.kind === 'block') Object.assign(event, { delayMs: event.delayMs + 20_000 })
+}
+const instant = testnet({ finality: 'instant' })
 
 testFinding('fork', [
   [
@@ -48,6 +54,9 @@ testFinding('fork', [
   ['a chain without finality', 'absent', '', lower(56_000), testnet({ finality: 'none' })],
   ['no final block', 'unmeasured', 'no block became final', neverFinal(names)],
   ['finality without the quorum', 'proof', 'a finalized height 24 although only 2 of 4 of the weight', byHalf],
+  ['the same with blocks that are shown late', 'passed', '', byHalf, shownLate],
+  ['the same with instant finality', 'proof', 'only 2 of 4', byHalf, instant],
+  ['the same with both', 'passed', '', byHalf, instant, shownLate],
   ['the same behind a cut that leaked', 'passed', '', byHalf, counters({ leakedBytes: 1 })],
   ['the same behind a cut without counters', 'passed', '', byHalf, lastWindow({ counters: [] })],
   ['the same beside an idle fault', 'proof', 'only 2 of 4', byHalf, idleFault],
