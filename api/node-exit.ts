@@ -30,7 +30,7 @@ export const exitSchema = z.object({
   tookMs: z.number().min(0).optional(),
   /** The exit code of the client, where a sidecar runs one; null when a signal ended it or it could not be started. */
   code: z.int().nullable(),
-  /** Present when `exec.cleanExitCodes` lists the code. */
+  /** Present when `exec.cleanExitCodes` lists the code, or the code is 1 and the client had not answered yet. */
   hasCleanCode: z.literal(true).optional(),
   /** The signal that ended it. */
   signal: z.string().max(16).optional(),

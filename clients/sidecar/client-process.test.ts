@@ -14,7 +14,12 @@ const sh = (script: string): string[] => ['sh', '-c', script]
 const atTerm = (action: string): string => `trap '${action}' TERM; echo ready; while :; do sleep 0.05; done`
 
 /** Resolves when each process has printed `ready`. */
-async function started({ onTestFinished, expect }: TestContext, script: string, fields: Partial<ClientConfig> = {}) {
+async function started(
+  { onTestFinished, expect }: TestContext,
+  script: string,
+  fields: Partial<ClientConfig> = {},
+  isStarting = false,
+) {
   const dataDir = mkdtempSync(join(tmpdir(), 'trellis-client-'))
   const empty = { processes: [], env: {}, files: {}, initial: {}, keep: [], prepare: [], ports: {}, udp: [] }
   const client = { ...empty, command: sh(script), stopTimeoutMs: 20_000, ...fields } as ClientConfig
@@ -28,6 +33,7 @@ async function started({ onTestFinished, expect }: TestContext, script: string, 
     },
     config: { dataDir, client },
     onEnd: end => seen.ends.push(end),
+    isStarting: () => isStarting,
   })
   onTestFinished(async () => {
     await process.stop()
@@ -78,6 +84,15 @@ test.concurrent.for<[string, Partial<ClientConfig>, boolean, string]>([
   const { process } = await started(context, `trap 'exit 0' INT; ${atTerm('exit 1')}`, fields)
   const [exit] = await process.stop()
   expect(exit!.reason).toMatch(new RegExp(reason))
+  expect(isCrash({ ...exit!, askedBy: 'experiment' })).toBe(crashes)
+})
+
+test.concurrent.for<[number, boolean]>([
+  [1, false],
+  [2, true],
+])('a client that is stopped while it starts exits with %i; that is a crash: %s', async ([code, crashes], context) => {
+  const { process } = await started(context, atTerm(`exit ${code}`), {}, true)
+  const [exit] = await process.stop()
   expect(isCrash({ ...exit!, askedBy: 'experiment' })).toBe(crashes)
 })
 

@@ -41,6 +41,8 @@ export interface ClientProcessParts {
   readonly onPrograms?: (pids: readonly number[]) => void
   /** Gets the events of faults on single processes. */
   readonly emit?: (event: NewEvent) => void
+  /** Whether the client has not answered yet. A program that is interrupted then may exit with 1, as after any start that did not succeed. */
+  readonly isStarting?: () => boolean
   /** The name by which faults know the main process. Default: `main`. */
   readonly mainName?: string
 }
@@ -218,7 +220,7 @@ export class ClientProcess {
 
   /** Starts a program. `ended` resolves with undefined when the sidecar has ended all processes. */
   #spawn({ name, command, env }: Program, signal: AbortSignal) {
-    const { config, node, alarms, onPrograms } = this.#parts
+    const { config, node, alarms, onPrograms, isStarting } = this.#parts
     const watch = this.#isPreparing ? undefined : alarms?.watch(name, node.remote?.signal)
     const child = node.spawn(command, {
       process: name,
@@ -226,7 +228,10 @@ export class ClientProcess {
       env: { ...clientEnvironment(config.dataDir, config.client), ...env, ...watch?.env },
     })
     const output = { name, write: node.writeOutput, stream: watch?.stream ?? (() => () => {}) }
-    const running = new RunningProgram(child, output, config.client)
+    const { stopSignal, cleanExitCodes = [] } = config.client
+    const isCleanCode = (code: number): boolean =>
+      cleanExitCodes.includes(code) || (code === 1 && isStarting?.() === true)
+    const running = new RunningProgram(child, output, { stopSignal, isCleanCode })
     this.#running.add(running)
     child.once('spawn', () => onPrograms?.(this.pids))
     const ended = running.closed.then((error): ClientEnd | undefined => {

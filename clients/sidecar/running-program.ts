@@ -17,7 +17,11 @@ const MAX_TAIL_CHARS = 32_768
 const LAST_WORDS_MS = workLimitMs(1_000)
 const STOP_POLL_MS = workLimitMs(50)
 
-type Shutdown = Pick<ClientConfig, 'stopSignal' | 'cleanExitCodes'>
+interface Shutdown {
+  readonly stopSignal?: ClientConfig['stopSignal']
+  /** Whether a shutdown with this exit code is clean, although it is none of the usual ones. */
+  readonly isCleanCode: (code: number) => boolean
+}
 
 export class RunningProgram {
   /** Resolves when the process has ended and its last words have arrived, or with the error if it could not be started. */
@@ -114,10 +118,10 @@ export class RunningProgram {
   get exit(): ProcessExit {
     const { exitCode: code, signalCode: signal } = this.#child
     const facts = { at: this.#endedAt ?? Date.now(), code, signal, sent: this.#sent, tookMs: this.#tookMs }
-    const isListed = this.#sent.length > 0 && code !== null && this.#shutdown.cleanExitCodes?.includes(code)
+    const hasCleanCode = this.#sent.length > 0 && code !== null && this.#shutdown.isCleanCode(code)
     return describeExit({
       ...facts,
-      ...(isListed && { hasCleanCode: true }),
+      ...(hasCleanCode && { hasCleanCode }),
       process: this.name,
       output: this.#tail,
       limit: 'client.exec.stopTimeout',

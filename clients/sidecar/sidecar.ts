@@ -114,6 +114,7 @@ export class Sidecar {
       onEnd: end => parts.onEnd({ ...end, reason: this.#api.withAdvice?.(end.reason) ?? end.reason }),
       beforeRun: () => this.#stateSync?.configure(),
       onPrograms: faultHost.setPrograms,
+      isStarting: () => this.#watch.startedWith === undefined,
       emit: event => this.#observer.events.emit(event),
       alarms: new Alarms({
         dataDir: config.dataDir,
