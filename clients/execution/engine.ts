@@ -158,13 +158,26 @@ export class Engine implements ExecutionPort {
     const { blockHash, blockNumber } = await this.#headerAt('latest')
     await this.#moveHead(blockHash)
     if (Number(blockNumber) > 0) return
-    const first = await this.#rpc.ask(ethereumBlock.nullable(), 'eth_getBlockByNumber', quantity(1), false)
-    if (!first) return
+    const newest = await this.#newestStored()
+    if (!newest) return
     // A crash has left geth with blocks and only the state of the genesis. It takes that for an unfinished snap sync, and executes
-    // no new block until it has started with a later state (eth/downloader/syncmode.go, ADR 77).
-    await this.#moveHead(`0x${first.hash}`)
+    // no new block until it has started with a later state (eth/downloader/syncmode.go, ADR 77). It executes all
+    // its blocks first, so that it keeps them.
+    await this.#moveHead(newest)
     await this.#restart()
     await this.#confirmHead()
+  }
+
+  /** Returns the hash of the newest block of the chain that the client has stored, which may be above its head; undefined if it has only the genesis. */
+  async #newestStored(): Promise<string | undefined> {
+    let newest: { readonly number: number; readonly hash: string } | undefined
+    for (let step = 1; step >= 1; ) {
+      const number = quantity((newest?.number ?? 0) + step)
+      const block = await this.#rpc.ask(ethereumBlock.nullable(), 'eth_getBlockByNumber', number, false)
+      newest = block ?? newest
+      step = block ? step * 2 : step / 2
+    }
+    return newest && `0x${newest.hash}`
   }
 
   async #newPayload(

@@ -44,8 +44,18 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     new Engine(
       rpc,
       reason => refusals.push(reason),
-      () => geth.restart(() => restarts++),
+      async () => {
+        // The restart must not cost geth any of its blocks.
+        const { blockNumber } = decodePayload((await newestStored())!)!
+        expect(await rpc.ask(z.string(), 'eth_blockNumber')).toBe(blockNumber)
+        await geth.restart(() => restarts++)
+      },
     )
+
+  async function newestStored(): Promise<Payload | undefined> {
+    const stored = await Promise.all(chain.map(payload => engine.has(payload)))
+    return chain[stored.lastIndexOf(true)]
+  }
 
   beforeAll(async () => {
     folder = temporaryRoot()
