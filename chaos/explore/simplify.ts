@@ -146,7 +146,9 @@ const named = (names: Iterable<string>): Pick<WrittenFault, 'select'> => ({ sele
 function* fewerTargets(fault: WrittenFault, compiled: CompiledFault): Generator<Change> {
   if (compiled.isTentative) return
   const targets = faultTypeOf(compiled.fault.action).shrinkableTargets?.(compiled) ?? [...compiled.selected]
-  for (const names of smallerLists(targets, MAX_SINGLES)) yield [`only ${names}`, { ...fault, ...named(names) }]
+  const pickedBySeed = fault.select?.count === undefined ? [] : [[...compiled.selected]]
+  for (const names of [...smallerLists(targets, MAX_SINGLES), ...pickedBySeed])
+    yield [`only ${names}`, { ...fault, ...named(names) }]
 }
 
 function* rounderTimes(fault: WrittenFault): Generator<Change> {

@@ -16,9 +16,10 @@ export type PlaceOfFailure = (name: string, verdict: Verdict) => Pick<ReportedFa
 function faultText({ name, stage, at, when, duration, repeat, select, ...action }: WrittenFault): string {
   const inline = (value: unknown): string => stringify(value, { collectionStyle: 'flow', lineWidth: 0 }).trim()
   const [[kind, fields] = []] = Object.entries(action)
+  const someOf = select?.names && select.count ? `${select.count} of ` : ''
   return [
     `${name}: ${name.startsWith(`${kind}-`) ? '' : `${kind} `}${Object.keys(fields ?? {}).length > 0 ? `${inline(fields)} ` : ''}`,
-    `on ${select ? (select.names?.join(', ') ?? inline(select)) : 'all nodes'}`,
+    `on ${someOf}${select ? (select.names?.join(', ') ?? inline(select)) : 'all nodes'}`,
     duration ? ` for ${duration}` : '',
     stage ? ` in stage ${stage}` : '',
     at ? ` at ${at}` : '',
