@@ -36,6 +36,9 @@ export function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedT
       signsSafelyAfterWipe: false,
       // CometBFT's `block_time_tolerance`.
       boundsClockLag: spec.chain.protocol === 'cometbft' || spec.chain.protocol === 'cosmos',
+      keepsAbsentValidators: nodes.every(({ client }) => client?.client.keepsAbsentValidators?.(client.settings)),
+      // CometBFT's issue 3406 calls it a bug when a validator that the chain needs waits for a peer.
+      startsAlone: spec.chain.protocol === 'cometbft',
       needsPower: hasStateSync(spec),
       keepers: blockKeepers(spec),
       prunesBlocks: prunesBlocks(spec),

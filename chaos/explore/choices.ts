@@ -4,6 +4,7 @@
 import type { SearchKind } from '../../api/search.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import { shuffled } from '../../foundation/random.ts'
+import type { TriggerEvent } from '../experiment/schema.ts'
 import { votingPower } from '../quorum.ts'
 import type { RunNode, TestnetFacts } from '../record.ts'
 import { tenthsText, type WrittenFault } from './candidate.ts'
@@ -26,6 +27,8 @@ export interface FaultDraft {
   readonly nodes?: readonly string[]
   /** Absent for a fault that lasts until the end of the run. */
   readonly durationMs?: number
+  /** How often it is injected. Default: drawn, and mostly once. */
+  readonly times?: number
 }
 
 /** One way in which a search uses a fault. */
@@ -41,10 +44,13 @@ export interface Variant {
   readonly meets?: readonly MeetingFault[]
 }
 
-/** A fault that begins `offsetMs` after the first fault of its variant has begun. */
+/** A fault that begins `offsetMs` after the start of the first fault of its variant. With `event`, the offset counts from that event at the first fault's nodes, after its end. */
 export interface MeetingFault {
   readonly kind: SearchKind
-  draw(choose: FaultChoices, first: FaultDraft): FaultDraft & { readonly offsetMs: number }
+  draw(
+    choose: FaultChoices,
+    first: FaultDraft,
+  ): FaultDraft & { readonly offsetMs: number; readonly event?: TriggerEvent }
 }
 
 /** `spare`: as much weight as the chain can do without. `blocking`: just more than that. `most`: all but one validator. */
@@ -110,9 +116,9 @@ export class FaultChoices {
         size === 'half'
           ? votingPower(new Set(more), this.space.testnet).weight <= 1 / 2
           : canSpare(size === 'spare' ? more : chosen, this.space.testnet)
-      if (fits || chosen.length === 0) chosen.push(name)
+      if (fits) chosen.push(name)
     }
-    return chosen
+    return chosen.length > 0 ? chosen : names.slice(0, 1)
   }
 
   validator(): string {

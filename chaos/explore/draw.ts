@@ -7,6 +7,8 @@ import { milliseconds } from '../../api/units.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { shuffled } from '../../foundation/random.ts'
 import type { TriggerEvent } from '../experiment/schema.ts'
+import { bareQuorum } from '../faults/pairs.ts'
+import { drawPowerLoss } from '../faults/power-loss.ts'
 import { allVariants, typesIn, writtenTraits } from '../faults/table.ts'
 import type { FaultTraits } from '../faults/traits.ts'
 import { actsOnProcesses } from '../faults/traits.ts'
@@ -21,16 +23,16 @@ const DEALT_ATTEMPTS = 10
 /** How closely the faults of a stage follow each other. `longestGap` and `eventWithin` are block intervals, and `pauseMs` is the time between repetitions. */
 const paces = {
   usual: { overlapShare: 0.4, flapShare: 0.12, longestGap: 6, eventWithin: 20, pauseMs: [1_500, 4_000] },
-  brief: { overlapShare: 0.7, flapShare: 0.3, longestGap: 1.5, eventWithin: 6, pauseMs: [200, 2_000] },
+  brief: { overlapShare: 0.7, flapShare: 0.3, longestGap: 1.5, eventWithin: 10, pauseMs: [200, 2_000] },
 } as const
 const paceOf = ({ isBrief }: SearchSpace) => paces[isBrief ? 'brief' : 'usual']
 
 /** A race shows in few of the crashes and pauses that could show it, so they come in series. */
 const seriesActions = {
-  kill: { kill: {} },
-  powerLoss: { powerLoss: {} },
-  restart: { restart: {} },
-  pause: { pause: {} },
+  kill: () => ({ kill: {} }),
+  powerLoss: drawPowerLoss,
+  restart: () => ({ restart: {} }),
+  pause: () => ({ pause: {} }),
 } as const
 const MAX_SERIES = 16
 /** So many series of one node stay with that node. It falls behind, and ends again while it starts, recovers or catches up. */
@@ -84,10 +86,11 @@ function nodesLeftBy(faults: readonly Placed[], { present }: FaultChoices): stri
 /** Returns a fault that ends or freezes processes again and again beside the others of its stage, each time on nodes that those leave running, and often a slow disk for them. */
 function drawSeries(others: readonly Placed[], kinds: readonly SearchKind[], choose: FaultChoices): WrittenFault[] {
   const { chance } = choose
-  const [kind, action] = chance.pick(Object.entries(seriesActions).filter(([kind]) => kinds.includes(kind))) ?? []
+  const [kind, drawAction] = chance.pick(Object.entries(seriesActions).filter(([kind]) => kinds.includes(kind))) ?? []
   const names = nodesLeftBy(others, choose)
   if (!kind || names.length === 0 || others.some(({ traits, fault }) => traits.standsAlone || !fault.duration))
     return []
+  const action = drawAction!(choose)
   const count = chance.is(0.6) ? 1 : chance.whole(1, names.length)
   // A pause matters only if it outlasts a timeout.
   const downMs = kind === 'pause' ? choose.duration(3, 4) : choose.duration(0, 3) / 2
@@ -95,7 +98,7 @@ function drawSeries(others: readonly Placed[], kinds: readonly SearchKind[], cho
   const isOneOfMany = count === 1 && choose.present.length > 1
   const everyMs = downMs + choose.blocks(isOneOfMany ? chance.logarithmic(0.5, 2.5) : chance.between(2, 3.5))
   const stageMs = Math.max(
-    choose.blocks(others.length > 0 ? 6 : 16),
+    choose.blocks(others.length > 0 ? 10 : 16),
     ...others.map(({ span }) => (span ? endOfSpan(span) : 0)),
   )
   const times = Math.max(2, Math.min(MAX_SERIES, Math.floor(stageMs / everyMs)))
@@ -109,7 +112,7 @@ function drawSeries(others: readonly Placed[], kinds: readonly SearchKind[], cho
     ...action,
   }
   const isDiskFree = kinds.includes('disk') && others.every(({ traits }) => traits.needs !== 'disk')
-  if (!isDiskFree || !writtenTraits(action!).endsProcess) return [series]
+  if (!isDiskFree || !writtenTraits(action).endsProcess) return [series]
   // On a fast disk hardly any crash falls between two writes, or between an answer and the write that it depends on.
   const slowDisk: WrittenFault = {
     name: `disk-${others.length + 2}`,
@@ -119,6 +122,10 @@ function drawSeries(others: readonly Placed[], kinds: readonly SearchKind[], cho
   }
   return [series, slowDisk]
 }
+
+/** Returns a last stage after which only the validators that the quorum needs are running. */
+export const drawBareQuorum = (space: SearchSpace, chance: Chance): WrittenFault[] =>
+  schedule([bareQuorum], space, chance).map(({ fault }) => fault)
 
 /** Returns one fault of this kind, to find out whether the testnet can have any. */
 export function drawOne(space: SearchSpace, kind: SearchKind, attempt: number): WrittenFault[] {
@@ -166,9 +173,13 @@ function schedule(chosen: readonly Variant[], space: SearchSpace, chance: Chance
     if (!fits(draft)) continue
     const start = drawStart(writtenTraits(draft.action), latest, choose, !meets)
     add(kind, draft, start, !meets)
+    const after = faults.at(-1)!.fault.name
     for (const other of meets ?? []) {
-      const next = other.draw(choose, draft)
-      if (fits(next)) add(other.kind, next, { ...start, ms: start.ms + next.offsetMs }, false)
+      const { offsetMs, event, ...next } = other.draw(choose, draft)
+      const otherStart = event
+        ? { after, event, ms: offsetMs, nodes: draft.nodes, withinMs: choose.blocks(paceOf(space).eventWithin) }
+        : { ...start, ms: start.ms + offsetMs }
+      if (fits(next)) add(other.kind, next, otherStart, false)
     }
     const last = afterwards?.(choose, draft)
     if (last) add(typesIn(last.action)[0]!.kind, last, afterEnd(latest, 1_000))
@@ -230,7 +241,7 @@ function recoveryEvents({ traits, nodes, fault }: Placed, { space, present }: Fa
 function place(
   name: string,
   traits: FaultTraits,
-  { action, nodes, durationMs, flaps }: FaultDraft & { readonly flaps: boolean },
+  { action, nodes, durationMs, flaps, times: givenTimes = 1 }: FaultDraft & { readonly flaps: boolean },
   start: Start,
   space: SearchSpace,
   chance: Chance,
@@ -240,7 +251,7 @@ function place(
   const ms = Math.round(start.ms / 100) * 100
   const isAll = nodes === undefined || nodes.length === testnet.nodes.length
   const turnsMs = (traits.staggerMs ?? 0) * ((nodes?.length ?? 1) - 1)
-  const times = durationMs && !event && turnsMs === 0 && flaps ? chance.whole(2, 5) : 1
+  const times = durationMs && !event && turnsMs === 0 && flaps ? chance.whole(2, 5) : givenTimes
   const onceMs = durationMs && (isBrief ? durationMs : Math.max(SHORTEST_MS, durationMs / Math.sqrt(times)))
   const [shortestPauseMs, longestPauseMs] = paceOf(space).pauseMs
   const everyMs = (onceMs ?? 0) + chance.between(shortestPauseMs, longestPauseMs)
@@ -256,7 +267,7 @@ function place(
     name,
     ...(after !== undefined || event ? { when } : ms > 0 && { at: tenthsText(ms) }),
     ...(onceMs && { duration: tenthsText(onceMs) }),
-    ...(times > 1 && { repeat: { times, every: tenthsText(everyMs), targets: 'same' } }),
+    ...(times > 1 && { repeat: { times, ...(!event && { every: tenthsText(everyMs) }), targets: 'same' } }),
     ...(!isAll && { select: { names: [...nodes] } }),
     ...action,
   }

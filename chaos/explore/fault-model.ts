@@ -23,6 +23,10 @@ export interface StoragePromises {
   readonly signsSafelyAfterWipe: boolean
   /** Whether the protocol assumes that the clock of every node is at most a minute behind. */
   readonly boundsClockLag?: boolean
+  /** Whether a chain whose validators change keeps one that is away, for however long. */
+  readonly keepsAbsentValidators?: boolean
+  /** Whether a validator that alone has the quorum makes blocks without any peer. */
+  readonly startsAlone?: boolean
   /** The nodes serve snapshots, whose files they do not sync. */
   readonly needsPower?: boolean
   /** Where some nodes lack old blocks: those from which any other can catch up. */
@@ -93,7 +97,10 @@ function whyBeyond(
   for (const compiled of faults) {
     const { traits } = compiled
     const others = faults.filter(other => other !== compiled)
-    if (traits.standsAlone && others.some(other => overlap(plannedSpan(other), plannedSpan(compiled))))
+    // The earliest start of a fault that waits for this one is its very end, which is no overlap.
+    const mayOverlap = (other: CompiledFault): boolean =>
+      other.fault.when?.after?.fault !== compiled.fault.name && overlap(plannedSpan(other), plannedSpan(compiled))
+    if (traits.standsAlone && others.some(mayOverlap))
       return `\`${searchKindOf(compiled)}\` must not overlap with another fault`
     if (isFarOff(compiled, testnet) && traits.clockOffsetMs! > 0 && !['turns', 'leader'].includes(testnet.blocks))
       return 'where the time decides who makes a block, a validator may have to wait for a time at which it has signed'
@@ -110,7 +117,7 @@ function whyBeyond(
     )
       return 'a client may give up after a failed write, so a restart must follow'
   }
-  return whyNotStoppedForGood(faults.filter(isLasting), testnet)
+  return whyNotStoppedForGood(faults.filter(isLasting), testnet, storage)
 }
 
 /** Returns why a node of a testnet with snapshots or pruning might not get what it needs to catch up. */
@@ -195,10 +202,19 @@ const restartsAfter = (restart: CompiledFault, failure: CompiledFault): boolean 
   plannedSpan(restart).from >= plannedSpan(failure).to &&
   failure.selected.isSubsetOf(restart.selected)
 
-function whyNotStoppedForGood(lasting: readonly CompiledFault[], testnet: TestnetFacts): string | undefined {
+function whyNotStoppedForGood(
+  lasting: readonly CompiledFault[],
+  testnet: TestnetFacts,
+  { keepsAbsentValidators, startsAlone }: StoragePromises,
+): string | undefined {
   if (lasting.length === 0) return undefined
-  if (testnet.blocks === 'unknown' || testnet.validators === 'changing')
+  if (testnet.blocks === 'unknown' || (testnet.validators === 'changing' && !keepsAbsentValidators))
     return 'the chain does not promise to go on as before without one of its validators'
+  const isDown = (name: string): boolean => lasting.some(({ selected }) => selected.has(name))
+  if (testnet.nodes.some(({ name, role }) => role === 'bootstrap' && isDown(name)))
+    return 'a node may need a bootstrap node to find its peers again'
+  if (!startsAlone && testnet.nodes.filter(({ name, joins }) => !joins && !isDown(name)).length < 2)
+    return 'a node may wait for a peer before it makes blocks'
   const sides = plannedConnectivity(testnet.nodes, lasting).at(Number.MAX_SAFE_INTEGER).sides()
   return sides.length > 1 ? 'the nodes that keep running could not reach each other' : undefined
 }

@@ -1,12 +1,5 @@
 // Faults that must meet on the same nodes at the right moment. Independent draws seldom bring them together.
-import {
-  type FaultChoices,
-  type FaultDraft,
-  faultOn,
-  type MeetingFault,
-  SHORTEST_MS,
-  type Variant,
-} from '../explore/choices.ts'
+import { type FaultChoices, type FaultDraft, faultOn, type MeetingFault, type Variant } from '../explore/choices.ts'
 import { drawDamage } from './disk.ts'
 import { isolation } from './partition/partition.ts'
 import { drawPowerLoss } from './power-loss.ts'
@@ -14,12 +7,22 @@ import { drawPowerLoss } from './power-loss.ts'
 const crashes = ['kill', 'powerLoss'] as const
 type Crash = (typeof crashes)[number]
 
-/** Returns a short crash of these nodes in the later part of the first fault, when they have reported its effect. */
-const crashDuring = (crash: Crash, choose: FaultChoices, first: FaultDraft, nodes: readonly string[]) => ({
+/** Returns a duration in which, also in a brief stage, a node falls far enough behind to sync, or starts and then acts. */
+const longEnough = (choose: FaultChoices, fewest: number, most: number): number =>
+  Math.max(choose.duration(fewest, most), choose.blocks(8))
+
+/** Returns a short crash of these nodes between these shares of the first fault. By default they have reported its effect by then. */
+const crashDuring = (
+  crash: Crash,
+  choose: FaultChoices,
+  first: FaultDraft,
+  nodes: readonly string[],
+  [earliest, latest]: readonly [number, number] = [0.4, 0.7],
+) => ({
   action: crash === 'kill' ? { kill: {} } : drawPowerLoss(choose),
   nodes,
   durationMs: choose.duration(0, 4),
-  offsetMs: choose.chance.between(0.4, 0.7) * first.durationMs!,
+  offsetMs: choose.chance.between(earliest, latest) * first.durationMs!,
 })
 
 const cutAtReturn: MeetingFault = {
@@ -28,25 +31,29 @@ const cutAtReturn: MeetingFault = {
     action: isolation,
     nodes: nodes!,
     offsetMs: durationMs! / 2,
-    durationMs: durationMs! / 2 + choose.duration(14, 40),
+    durationMs: durationMs! / 2 + longEnough(choose, 14, 40),
   }),
 }
 
-const fallBehind = (action: FaultDraft['action']) => faultOn(['one'], [8, 20], () => action)
+const fallBehind =
+  (action: FaultDraft['action']): Variant['draw'] =>
+  choose => ({ action, nodes: choose.nodes('one'), durationMs: longEnough(choose, 8, 20) })
 
-/** The time after its return in which a node finds its peers and fetches blocks. */
-const CATCH_UP_MS = [300, 4_000] as const
-
-/** Ends the node of the first fault, or all the others, soon after that fault. */
-const duringCatchUp = (kind: 'kill' | 'restart', whom: 'itself' | 'peers'): MeetingFault => ({
+/** Ends the node of the first fault, or all the others, when that node syncs. Each of the `times` waits until it syncs again. */
+const duringCatchUp = (kind: 'kill' | 'restart', whom: 'itself' | 'peers', times = 1): MeetingFault => ({
   kind,
-  draw: (choose, { nodes = [], durationMs }) => ({
+  draw: (choose, { nodes = [] }) => ({
     action: { [kind]: {} },
-    nodes: whom === 'itself' ? nodes : choose.present.flatMap(({ name }) => (nodes.includes(name) ? [] : name)),
-    offsetMs: durationMs! + choose.chance.between(...CATCH_UP_MS),
-    durationMs: choose.duration(0, 4),
+    nodes: whom === 'itself' ? nodes : nodesBesides(nodes, choose),
+    event: 'syncing',
+    offsetMs: choose.chance.pick([0, 0, 100, 300]),
+    durationMs: choose.duration(0, 4) / times,
+    times,
   }),
 })
+
+const nodesBesides = (names: readonly string[], { present }: FaultChoices): string[] =>
+  present.flatMap(({ name }) => (names.includes(name) ? [] : name))
 
 /** Wipes a node that is no validator, if there is one, because few clients promise that a wiped validator survives more faults. */
 function wipeOne(choose: FaultChoices): FaultDraft {
@@ -57,12 +64,42 @@ function wipeOne(choose: FaultChoices): FaultDraft {
 /** On a fast disk, a node has caught up with a young chain before another fault can hit it. */
 const slowCatchUp: MeetingFault = {
   kind: 'disk',
-  draw: ({ chance }, { nodes, durationMs }) => ({
-    action: { disk: { delay: `${Math.round(chance.logarithmic(50, 300))}ms` } },
+  draw: (choose, { nodes }) => ({
+    action: { disk: { delay: `${Math.round(choose.chance.logarithmic(20, 150))}ms` } },
     nodes: nodes!,
-    offsetMs: durationMs! + 200,
-    durationMs: CATCH_UP_MS[1] + SHORTEST_MS,
+    event: 'restarted',
+    offsetMs: 0,
+    durationMs: choose.blocks(10),
   }),
+}
+
+/**
+ * The nodes that the quorum does not need stay down, apart from bootstrap nodes and late ones. Then one of the others crashes, or all do.
+ * The chain now depends on each vote, and no spare node reminds a validator of what it has missed.
+ */
+export const bareQuorum: Variant = {
+  kind: 'kill',
+  draw: choose => {
+    const spare = choose.spareBesides([])
+    const nodes = choose.present.flatMap(({ name, weight, role }) =>
+      (weight === 0 && role !== 'bootstrap') || spare.includes(name) ? name : [],
+    )
+    return { action: { kill: {} }, nodes }
+  },
+  meets: [
+    {
+      kind: 'kill',
+      draw: (choose, { nodes }) => {
+        const rest = nodesBesides(nodes!, choose)
+        return {
+          action: { kill: {} },
+          nodes: rest.length > 0 && choose.chance.is(0.7) ? [choose.chance.pick(rest)] : rest,
+          offsetMs: choose.blocks(choose.chance.between(1, 4)),
+          durationMs: choose.duration(0, 4),
+        }
+      },
+    },
+  ],
 }
 
 export const pairs: readonly Variant[] = [
@@ -79,8 +116,33 @@ export const pairs: readonly Variant[] = [
   // While no side has the quorum, a validator comes back to the very round in which it has signed.
   {
     kind: 'partition',
-    draw: faultOn(['half', 'blocking'], [12, 24], () => isolation),
-    meets: [{ kind: 'kill', draw: (choose, first) => crashDuring('kill', choose, first, choose.nodes('one', 'most')) }],
+    weight: 2,
+    draw: choose => ({
+      action: isolation,
+      nodes: choose.nodes('half', 'blocking'),
+      durationMs: longEnough(choose, 12, 24),
+    }),
+    meets: [
+      {
+        kind: 'kill',
+        draw: (choose, first) => crashDuring('kill', choose, first, choose.nodes('one', 'most'), [0.15, 0.35]),
+      },
+    ],
+  },
+  // Over links that are slower than its timeouts, a height takes many rounds, which a validator has to recall after a crash.
+  {
+    kind: 'latency',
+    draw: choose => ({
+      action: { latency: { delay: `${Math.round(choose.blocks(choose.chance.between(0.7, 1.3)))}ms` } },
+      nodes: choose.nodes('all'),
+      durationMs: choose.blocks(choose.chance.between(14, 20)),
+    }),
+    meets: [
+      {
+        kind: 'kill',
+        draw: (choose, first) => crashDuring('kill', choose, first, choose.nodes('one', 'most'), [0.8, 0.9]),
+      },
+    ],
   },
   // Nodes come back without the peers that could remind them of what they have signed.
   {
@@ -88,6 +150,7 @@ export const pairs: readonly Variant[] = [
     draw: faultOn(['one', 'blocking', 'most', 'most'], [0, 4], drawPowerLoss),
     meets: [cutAtReturn],
   },
+  { kind: 'kill', draw: faultOn(['one', 'one', 'most'], [0, 4], () => ({ kill: {} })), meets: [cutAtReturn] },
   { kind: 'wipe', draw: faultOn(['half'], [3, 5], () => ({ kill: { wipe: true } })), meets: [cutAtReturn] },
   { kind: 'damage', draw: faultOn(['half'], [3, 5], drawDamage), meets: [cutAtReturn] },
   // A node catches up over links on which its requests time out.
@@ -108,11 +171,13 @@ export const pairs: readonly Variant[] = [
   },
   // A node ends again while it catches up, also from nothing, or the peers from which it fetches blocks do.
   { kind: 'kill', draw: fallBehind({ kill: {} }), meets: [duringCatchUp('restart', 'itself')] },
+  { kind: 'kill', weight: 2, draw: fallBehind({ kill: {} }), meets: [duringCatchUp('kill', 'itself')] },
   ...(['kill', 'restart'] as const).map(
-    (kind): Variant => ({ kind: 'wipe', draw: wipeOne, meets: [slowCatchUp, duringCatchUp(kind, 'itself')] }),
+    (kind): Variant => ({ kind: 'wipe', draw: wipeOne, meets: [slowCatchUp, duringCatchUp(kind, 'itself', 3)] }),
   ),
   { kind: 'partition', draw: fallBehind(isolation), meets: [duringCatchUp('kill', 'itself')] },
   { kind: 'kill', draw: fallBehind({ kill: {} }), meets: [duringCatchUp('kill', 'peers')] },
+  bareQuorum,
   // A validator that only seems to have recovered shows once the quorum depends on it.
   {
     kind: 'partition',

@@ -99,6 +99,8 @@ export interface Client<Port extends string = never> {
   readonly isTriggered?: true
   /** Whether these settings may run another application than the preset's, with transactions of its own. */
   readonly hasOtherApplication?: (settings: ClientSettings) => boolean
+  /** Whether with these settings a validator stays in the set however long it is away, although the set can change. */
+  readonly keepsAbsentValidators?: (settings: ClientSettings) => boolean
   /** Whether files are made once for all nodes, by `Launch.setup` or `exec.setup`. */
   readonly hasSetup?: true
   /** Its program: a name in PATH, or a path relative to the testnet's file. */

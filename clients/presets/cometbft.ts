@@ -58,14 +58,18 @@ const SHORT_TIMEOUTS = {
   timeout_precommit_delta: '50ms',
 }
 
+const namesOtherApplication = (settings: object): boolean =>
+  /proxy[_-]app(?!\W+((persistent_)?kvstore|e2e)\b)/.test(JSON.stringify(settings))
+
 const VERSION = 'v0.38.26'
 
 export const cometbft: GoPreset<'metrics'> = {
   name: 'cometbft',
   api: 'cometbft',
   hasOtherApplication: settings =>
-    Boolean(settings.command ?? settings.exec?.command ?? settings.exec?.processes) &&
-    /proxy[_-]app(?!\W+((persistent_)?kvstore|e2e)\b)/.test(JSON.stringify(settings)),
+    Boolean(settings.command ?? settings.exec?.command ?? settings.exec?.processes) && namesOtherApplication(settings),
+  // Its own applications punish only double signing.
+  keepsAbsentValidators: settings => !settings.command && !settings.exec && !namesOtherApplication(settings),
   program: 'cometbft',
   module: { path: 'github.com/cometbft/cometbft/cmd/cometbft', version: VERSION, takes: '1 minute' },
   image: `cometbft/cometbft:${VERSION}`,

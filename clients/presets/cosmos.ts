@@ -54,7 +54,7 @@ const stateVariations: Variations = {
 }
 
 // Every application knows bank transfers, and its state changes in each block, so it has empty blocks whatever its settings say.
-const { hasOtherApplication: _, promises: __, image: ___, ...consensus } = cometbft
+const { hasOtherApplication: _, promises: __, image: ___, keepsAbsentValidators: ____, ...consensus } = cometbft
 
 export const cosmos: GoPreset<Port> = {
   ...consensus,

@@ -109,12 +109,35 @@ test('a wiped full node of another project is restarted while it catches up on a
   )
   const stages = stagesOf(plan.draw(10)!.faults)
   const wiped = stages.flatMap(faults => {
-    const [wipe, disk, restart] = faults.slice(-3)
-    return wipe?.traits.wipesData && disk?.traits.needs === 'disk' && restart?.traits.endsProcess
-      ? [...wipe.selected]
-      : []
+    const [wipe, disk, restart] = faults.slice(-5)
+    const isDuringSync = restart?.traits.endsProcess && restart.fault.when?.event === 'syncing'
+    return wipe?.traits.wipesData && disk?.traits.needs === 'disk' && isDuringSync ? [...wipe.selected] : []
   })
   expect(new Set(wiped)).toEqual(new Set(['full-0']))
+})
+
+test.each([
+  ['equal weights', [], 3],
+  ['a validator that alone has the quorum', [{ index: 2, weight: 900 }], 1],
+])('with %s, some runs end with only a quorum, of which a validator then crashes', (_, overrides, size) => {
+  const groups = [
+    { ...cometbft(4).groups[0], overrides },
+    { name: 'full', role: 'full' },
+  ]
+  const { plan } = searchOf({ ...cometbft(4), groups }, { faults: ['kill'], asWritten: true }, 3_600_000)
+  const ends = [0, 1, 2, 3, 4, 5].flatMap(number => {
+    const [down, crash] = stagesOf(plan.draw(number)!.faults).at(-1)!
+    if (!crash || !isLasting(down!)) return []
+    return { running: 5 - down!.selected.size, hitsQuorum: crash.selected.isDisjointFrom(down!.selected) }
+  })
+  expect(ends.length).toBeGreaterThanOrEqual(2)
+  expect(ends).toEqual(ends.map(() => ({ running: size, hitsQuorum: true })))
+})
+
+test('a series of power losses tears writes', () => {
+  const { plan } = searchOf(cometbft(4), { faults: ['powerLoss'], asWritten: true }, 3_600_000)
+  const series = plan.draw(10)!.candidate.experiment.spec.faults.filter(({ select }) => select?.count)
+  expect(series.some(({ powerLoss }) => powerLoss?.torn)).toBe(true)
 })
 
 test('a clock may be hours off, and the heal does not get that time', () => {
@@ -236,6 +259,16 @@ describe('what a chain must survive', () => {
     { ...on(...numbers), at: '5s', partition: { shape: 'isolate' } },
   ]
   const ring = { ...miners(7), network: { topology: { shape: 'ring' } } }
+  const withClient = (client: object) => ({ ...cometbft(4), groups: [{ ...cometbft(4).groups[0], client }] })
+  const heavy = (spec: { groups: object[] }) => ({
+    ...spec,
+    groups: [{ ...spec.groups[0], overrides: [{ index: 0, weight: 900 }] }],
+  })
+  const seeded = {
+    ...cometbft(4),
+    network: { topology: { shape: 'discovered' } },
+    groups: [...cometbft(4).groups, { name: 'seed', role: 'bootstrap' }],
+  }
   const forgetful = { ...cometbft(4), chain: { protocol: 'cometbft', promises: { survivesCrash: 'nothing' } } }
   test.each<[string, object, Partial<WrittenFault>[], RegExp | undefined]>([
     ['a power loss of all', cometbft(4), [{ duration: '5s', powerLoss: {} }], undefined],
@@ -286,6 +319,15 @@ describe('what a chain must survive', () => {
       ],
       undefined,
     ],
+    [
+      'a kill that waits for the end of a wipe',
+      miners(4),
+      [
+        { ...on(0), ...wipe },
+        { ...on(0), when: { after: 'fault-0', event: 'syncing' }, kill: {} },
+      ],
+      undefined,
+    ],
     ['two of our nodes wiped behind a cut', miners(4), wipedBehindCut(0, 1), undefined],
     [
       'the same for longer than they wait',
@@ -329,12 +371,22 @@ describe('what a chain must survive', () => {
     ['damage to a client', cometbft(4), [{ ...on(0), disk: { damage: { file: '*', how: 'flip' } } }], /damaged files/],
     ['a kill of all that may forget everything', forgetful, [{ duration: '5s', kill: {} }], /may lose their blocks/],
     ['a validator that stays down', miners(4), [{ select: on(0).select, kill: {} }], undefined],
+    ['the same with an application of CometBFT', cometbft(4), [{ select: on(0).select, kill: {} }], undefined],
     [
       'the same where it may be removed',
-      cometbft(4),
+      withClient({ command: './chaind' }),
       [{ select: on(0).select, kill: {} }],
       /without one of its validators/,
     ],
+    [
+      'the same with another application',
+      withClient({ args: ['--proxy_app', 'tcp://app:26658'] }),
+      [{ select: on(0).select, kill: {} }],
+      /without one of its validators/,
+    ],
+    ['a seed that stays down', seeded, [{ select: { names: ['seed-0'] }, kill: {} }], /bootstrap node/],
+    ['a validator that stays alone', heavy(miners(4)), [{ select: on(1, 2, 3).select, kill: {} }], /wait for a peer/],
+    ['the same with CometBFT', heavy(cometbft(4)), [{ select: on(1, 2, 3).select, kill: {} }], undefined],
     [
       'two that stay down and break a ring',
       ring,

@@ -13,12 +13,13 @@ import {
   kindsOf,
   lastStage,
   nameOfKind,
+  stagesIn,
   type WrittenFault,
   type WrittenTestnet,
   withSeed,
 } from '../../chaos/explore/candidate.ts'
 import type { SearchSpace } from '../../chaos/explore/choices.ts'
-import { drawFaults, drawOne } from '../../chaos/explore/draw.ts'
+import { drawBareQuorum, drawFaults, drawOne } from '../../chaos/explore/draw.ts'
 import { possibleStates } from '../../chaos/explore/reached.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
@@ -50,7 +51,9 @@ const WHOLE_EVERY = 5
  * Only one of so many real runs has long faults, in this share of its stages. The longest stage sets the time limit of every heal in
  * its run, and a failure is known only when that is over.
  */
-const LONG_FAULTS = { everyRun: 3, share: 0.3 }
+const LONG_FAULTS = { everyRun: 3, share: 0.2 }
+/** The share of the real runs that end with a bare quorum. Nodes can stay down only in a last stage, so the deck alone would seldom bring one. */
+const BARE_QUORUM_SHARE = 0.6
 /** Block intervals that the heal between two stages usually takes. */
 const HEAL_BLOCKS = 6
 /** Nearly every stage adds so many blocks to the chain. */
@@ -179,6 +182,19 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       }
       return last
     }
+    /** Adds a last stage with a bare quorum, in place of the last one where the experiment is full. Returns `whole` if it cannot have one. */
+    const withBareQuorum = (
+      { variant, allowed }: DrawnRun,
+      whole: CheckedCandidate,
+      chance: Chance,
+    ): CheckedCandidate => {
+      const stages = stagesIn(whole.candidate)
+      if (stages.length === 1 || whole.faults.some(isLasting) || !allowed.includes('kill')) return whole
+      const ending = drawBareQuorum({ ...spaceOf(variant)!, isBrief: true }, chance)
+      const kept = stages.flat().length + ending.length > MAX_FAULTS ? stages.slice(0, -1) : stages
+      const checked = check(candidateOf(variant, inStages([...kept, ending])))
+      return typeof checked === 'string' ? whole : checked
+    }
     let empty = 0
     const draw: SearchPlan['draw'] = number => {
       if (kindsLeft().length === 0)
@@ -197,7 +213,9 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
         const checked = drawStage(run, last!, attempt)
         if (!checked) continue
         empty = 0
-        return { ...withEarlierStages(run, checked, earlier), values, isReduced }
+        const whole = withEarlierStages(run, checked, earlier)
+        const chance = new Chance(`${seed}/${number}/end`)
+        return { ...(chance.is(BARE_QUORUM_SHARE) ? withBareQuorum(run, whole, chance) : whole), values, isReduced }
       }
       if (++empty < MAX_ATTEMPTS) return undefined
       throw new UsageError(
