@@ -67,7 +67,7 @@ export const explore: Bench = async options => {
   const rows = [
     ...bugRows('node', searches.node, '>= 90 %'),
     ...bugRows('chain', searches.chain, '>= 80 %'),
-    ...bugRows('race', searches.race, '>= 80 %: 8 of 10'),
+    ...bugRows('race', searches.race, '>= 80 %'),
   ]
   rows.push(...(await realRows(options)))
   if (only.test('healthy-node')) rows.push(await healthy('healthy-node', ownNode, long ? 10_000 : 200, options))

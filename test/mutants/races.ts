@@ -135,6 +135,119 @@ export const races: Readonly<Record<string, Planted>> = {
       })
     },
   },
+  'counts-a-voter-twice': {
+    style: 'turns',
+    what: 'votes are counted by session, and only a true quorum ends old ones, so a validator that restarts in a halt counts twice',
+    plant: ({ node, patch }) => {
+      const session = Math.random()
+      const sessions = new Map<string, Set<number>>()
+      patch('votes', votes => ({ ...(votes() as object), session }))
+      patch('count', (count, from, votes) => {
+        sessions.set(from, (sessions.get(from) ?? new Set<number>()).add((votes as { session: number }).session))
+        count(from, votes)
+      })
+      patch('adopt', (adopt, chain) => {
+        if (node.shareOf(chain.at(-1)!.signers ?? []) > 2 / 3) sessions.clear()
+        adopt(chain)
+      })
+      const timesOf = (name: string): number => sessions.get(name)?.size ?? 1
+      patch(
+        'isQuorum',
+        (_, names) => names.reduce((sum, name) => sum + timesOf(name) * node.shareOf([name]), 0) > 2 / 3,
+      )
+    },
+  },
+  'alone-means-synced': {
+    style: 'turns',
+    what: 'a node that hears no peer for 3 s after a restart counts as synced, and consensus cannot close a gap of five blocks',
+    plant: ({ node, patch }) => {
+      let [hasHeard, hasLeftSync] = [false, false]
+      patch('start', start => {
+        start()
+        if (node.isRestart) setTimeout(() => (hasLeftSync = !hasHeard), 3_000)
+      })
+      patch('receive', (receive, message) => {
+        hasHeard = true
+        return receive(message)
+      })
+      patch(
+        'prefers',
+        (prefers, chain) => prefers(chain) && !(hasLeftSync && chain.length - node.chain.length >= BEHIND_BLOCKS),
+      )
+      patch('adopt', (adopt, chain) => {
+        hasLeftSync = false
+        adopt(chain)
+      })
+    },
+  },
+  'acks-before-fsync': {
+    style: 'turns',
+    what: 'a block is acknowledged 40 ms before it is synced, and peers never send an acknowledged block again',
+    plant: ({ node, patch }) => {
+      const matched = new Map<string, number>()
+      // One byte stands for each block.
+      patch('adopt', (adopt, chain) => {
+        appendFileSync('entries', '.'.repeat(Math.max(0, chain.length - 1 - sizeOf('entries'))))
+        adopt(chain)
+        hang(40)
+        node.sync('entries')
+      })
+      patch('load', (load, file) =>
+        file === 'chain' ? (load(file) as unknown[] | undefined)?.slice(0, sizeOf('entries') + 1) : load(file),
+      )
+      patch('receive', (receive, message) => {
+        const height = message.blocks.at(-1)?.height ?? 0
+        // A peer without any block counts as a new one.
+        matched.set(message.from, height === 0 ? 0 : Math.max(height, matched.get(message.from) ?? 0))
+        const reply = receive(message)
+        return message.wanted !== undefined && height < matched.get(message.from)! ? undefined : reply
+      })
+    },
+  },
+  'half-a-proposal': {
+    style: 'turns',
+    what: 'the body of a proposal follows its header after 60 ms; who has only the header votes for nothing else at that height',
+    plant: ({ node, patch }) => {
+      // The time of a block stands for its header.
+      let awaited: { height: number; header: number } | undefined
+      patch('propose', (propose, now) => {
+        if (node.ballot.round === 0) {
+          node.broadcast({ ...node.message(), votes: { ...node.ballot, header: now } })
+          hang(60)
+        }
+        propose(now)
+      })
+      patch('count', (count, from, votes) => {
+        const { height, header, proposal, vote } = votes as Turns['ballot'] & { header?: number }
+        if (header !== undefined && height === node.chain.length) awaited = { height, header }
+        if ([proposal, vote].some(choice => choice?.block.time === awaited?.header)) awaited = undefined
+        count(from, votes)
+      })
+      patch('vote', (vote, choice) => (awaited?.height === node.chain.length ? undefined : vote(choice)))
+    },
+  },
+  'speculation-not-aborted': {
+    style: 'turns',
+    what: 'a proposer tries its block out for 80 ms; if the chain moves on meanwhile, as in a pause, the writes reach the real state',
+    plant: ({ node, patch }) => {
+      let isRunning = false
+      patch('propose', (propose, now) => {
+        if (isRunning) return
+        // A late proposer has no time for it.
+        if (node.ballot.round > 0 || now > node.head.time + 2 * node.pauseMs()) return propose(now)
+        const block = node.build(now)
+        const step = (left: number): void => {
+          if (left > 0) return void setTimeout(step, 10, left - 1)
+          isRunning = false
+          // The scratch state ends with the block after this one.
+          if (node.head.height > block.height) node.execute(block, 1)
+          else if (node.chain.length === block.height && node.ballot.round === 0) propose(now)
+        }
+        isRunning = true
+        step(8)
+      })
+    },
+  },
 
   'shutdown-in-commit': {
     style: 'slots',
