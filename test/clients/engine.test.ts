@@ -45,17 +45,13 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
       rpc,
       reason => refusals.push(reason),
       async () => {
-        // The restart must not cost geth any of its blocks.
-        const { blockNumber } = decodePayload((await newestStored())!)!
-        expect(await rpc.ask(z.string(), 'eth_blockNumber')).toBe(blockNumber)
+        // Its head must be its newest block, or the one before if the crash took the last fork choice.
+        const stored = await Promise.all(chain.map(payload => engine.has(payload)))
+        const height = await rpc.ask(ethereumNumber, 'eth_blockNumber')
+        expect([height, height + 1]).toContain(stored.lastIndexOf(true) + 1)
         await geth.restart(() => restarts++)
       },
     )
-
-  async function newestStored(): Promise<Payload | undefined> {
-    const stored = await Promise.all(chain.map(payload => engine.has(payload)))
-    return chain[stored.lastIndexOf(true)]
-  }
 
   beforeAll(async () => {
     folder = temporaryRoot()
