@@ -153,7 +153,7 @@ export const execSettings = z.strictObject({
     .max(16)
     .optional()
     .describe(
-      'The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for. A client that has not answered yet may also exit with 1.',
+      'The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for. A client that has not answered yet may also exit with 1, unless it is a service or geth.',
     ),
   alarms: alarmSettings
     .optional()

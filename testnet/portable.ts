@@ -37,7 +37,7 @@ export function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedT
       // CometBFT's `block_time_tolerance`.
       boundsClockLag: spec.chain.protocol === 'cometbft' || spec.chain.protocol === 'cosmos',
       keepsAbsentValidators: nodes.every(({ client }) => client?.client.keepsAbsentValidators?.(client.settings)),
-      // CometBFT's issue 3406 calls it a bug when a validator that the chain needs waits for a peer.
+      // Seen with v0.38.26.
       startsAlone: spec.chain.protocol === 'cometbft',
       needsPower: hasStateSync(spec),
       keepers: blockKeepers(spec),

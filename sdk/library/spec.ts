@@ -685,7 +685,7 @@ export interface TestnetDocument {
                */
               stopSignal?: 'SIGTERM' | 'SIGINT' | 'SIGQUIT' | 'SIGHUP' | 'SIGUSR1' | 'SIGUSR2'
               /**
-               * The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for. A client that has not answered yet may also exit with 1. At most 16 items.
+               * The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for. A client that has not answered yet may also exit with 1, unless it is a service or geth. At most 16 items.
                *
                * @maxItems 16
                */
@@ -1356,7 +1356,7 @@ export interface TestnetDocument {
        */
       stopSignal?: 'SIGTERM' | 'SIGINT' | 'SIGQUIT' | 'SIGHUP' | 'SIGUSR1' | 'SIGUSR2'
       /**
-       * The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for. A client that has not answered yet may also exit with 1. At most 16 items.
+       * The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for. A client that has not answered yet may also exit with 1, unless it is a service or geth. At most 16 items.
        *
        * @maxItems 16
        */

@@ -2380,7 +2380,7 @@ spec:
                           - SIGUSR1
                           - SIGUSR2
                       cleanExitCodes:
-                        description: The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for. A client that has not answered yet may also exit with 1. At most 16 items.
+                        description: The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for. A client that has not answered yet may also exit with 1, unless it is a service or geth. At most 16 items.
                         maxItems: 16
                         type: array
                         items:
