@@ -5,7 +5,7 @@ import { firstStable, type SampleRound } from '../convergence.ts'
 import { observeMs, settleMs } from '../run-length.ts'
 import { followsWithinMs, healOf } from '../verdict/history/heal.ts'
 import { historyOf } from '../verdict/history/history.ts'
-import { hasFailed, openFindings } from '../verdict/judge.ts'
+import { hasFailed, judgedBeforeHeal, openFindings } from '../verdict/judge.ts'
 import { type CanarySearch, findFates, noteDuringFault, sendLastCanaries } from './canaries.ts'
 import { readHistory, targetsFirst, withinPhase } from './history.ts'
 import { firstCanaryHeight } from './seen-blocks.ts'
@@ -22,9 +22,7 @@ const readAtTheEnd: readonly Finding['id'][] = ['transactions', 'history']
 
 /** What a stage can break for good. The other findings need the end of the run. */
 const judgedAfterStage: readonly FindingId[] = [
-  'crash',
-  'alarms',
-  'fork',
+  ...judgedBeforeHeal,
   'state',
   'signing',
   'durability',
@@ -49,7 +47,7 @@ export async function healBeforeStage(session: Session, stage: number): Promise<
     session.noteExits()
     const history = historyOf(record)
     const heal = healOf(history)
-    if (hasFailed(history, heal ? judgedAfterStage : ['crash'])) break
+    if (hasFailed(history, heal ? judgedAfterStage : judgedBeforeHeal)) break
     // No fault may have begun so far.
     if (heal || !history.faults) return (heal?.at ?? 0) <= history.deadline && !signal.aborted
     if (history.lastRoundAt > history.deadline) break

@@ -91,6 +91,9 @@ const checkServices = (history: RunHistory): NamedResult[] =>
     return { id, group: 'limits', title: `Service ${service.name}`, ...result }
   })
 
+/** The findings whose failure ends the wait for a heal. */
+export const judgedBeforeHeal: readonly FindingId[] = ['crash', 'alarms', 'fork']
+
 const isFinalFailure = ({ holds, isOpen }: Answer): boolean => holds === false && !isOpen
 
 /** Returns whether one of these findings is false, whatever a longer observation shows. */
@@ -104,7 +107,7 @@ export const hasFailed = (history: RunHistory, ids: readonly FindingId[]): boole
 export function openFindings(history: RunHistory): Finding['id'][] {
   const isHealing = resultOf(history, 'healed').answers.some(({ isOpen }) => isOpen)
   const isEarly = isHealing && history.lastRoundAt < history.deadline
-  const ids: readonly FindingId[] = isEarly ? ['crash', 'alarms', 'fork'] : findingIds
+  const ids = isEarly ? judgedBeforeHeal : findingIds
   const all = [...ids.map(id => ({ id, ...resultOf(history, id) })), ...(isEarly ? [] : checkServices(history))]
   if (all.some(({ answers }) => answers.some(isFinalFailure))) return []
   return isEarly ? ['healed'] : all.flatMap(({ id, answers }) => (answers.some(({ isOpen }) => isOpen) ? id : []))

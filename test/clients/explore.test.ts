@@ -4,7 +4,9 @@
 import { globSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
+import { API_VERSION } from '../../api/metadata.ts'
 import type { SearchReport } from '../../api/search.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import { findNativeTracer } from '../../foundation/native-program.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
 import { testnetOf } from '../mutants/trial.ts'
@@ -29,4 +31,20 @@ test.skipIf(!canRun)('reports proof at once, also from a time lapse', { timeout:
   expect(globSync('found/1-state/logs/*.log', { cwd: cli.folder })).toHaveLength(4)
   expect(cli.read('found/1-state/testnet.yaml')).toContain('../../chain/main.ts')
   expect(JSON.parse((await cli.run('status', '-o', 'json')).stdout)).toEqual([])
+})
+
+test('a fork ends the wait for the heal before the next stage', { timeout: 600_000 }, async () => {
+  const faults = [
+    { name: 'cut', duration: '6s', partition: { shape: 'halves' } },
+    { name: 'nap', stage: 2, duration: '2s', select: { count: 1 }, pause: {} },
+  ]
+  const spec = { testnet: 'mutant', faults, heal: { within: '3m' } }
+  const experiment = { apiVersion: API_VERSION, kind: 'ChaosExperiment', metadata: { name: 'stages' }, spec }
+  const file = cli.file('stages.json', JSON.stringify(experiment))
+  const testnet = cli.file('net.json', JSON.stringify(testnetOf({ style: 'turns', bug: 'commits-with-half' })))
+  const { stdout } = await cli.run('chaos', 'run', file, '--on', testnet, '--record', 'run.json', '-o', 'json')
+  expect(JSON.parse(stdout)).toMatchObject({ result: 'failed', cause: { finding: 'fork' } })
+  const record = JSON.parse(cli.read('run.json')) as RunRecord
+  expect(record.windows).toHaveLength(1)
+  expect(record.phases.at(-1)!.at - record.windows[0]!.liftedAt!).toBeLessThan(record.experiment.heal.withinMs)
 })
