@@ -29,7 +29,7 @@ async function explore(
     timeLapse = 0,
     leftMs = 0,
     finds = 10,
-    value = '',
+    values = [''],
   } = {},
 ) {
   const {
@@ -53,6 +53,7 @@ async function explore(
       const [id, doubt] = [
         bug(planCandidate(candidate, { cluster: true }) as CheckedCandidate, count, allowsTimeLapse),
       ].flat() as [string | false, Doubt?]
+      const value = values[count % values.length]
       const ground = id === 'pace' || id === 'halt' ? 'promise' : 'proof'
       const findings = [...new Set(['conditions', 'healed', id || 'healed'])].map(each =>
         each === id ? { id, value, passed: doubt ? null : false, cause: doubt ?? ground } : { id: each, passed: true },
@@ -147,8 +148,19 @@ test('two bugs get two finds, and a bug that two kinds of faults show gets one',
 
 test('crashes with the same error are one find, whatever faults came before them', async () => {
   const value = 'miner-0 crashed: it ended with exit code 2: panic: the index is damaged'
-  const { state } = await explore(() => 'crash', { jobs: 6, timeLimitAt: 6, value })
+  const { state } = await explore(() => 'crash', { jobs: 6, timeLimitAt: 6, values: [value] })
   expect(state.finds.map(({ seen }) => seen)).toEqual([6])
+})
+
+test('a crash with a similar error is a find of its own, also after the faults of a shrunk find', async () => {
+  const crash = (reason: string) => [
+    `miner-0 crashed: it ended with exit code 2: panic: cannot open the store: ${reason}`,
+  ]
+  const afterKill: Bug = checked => kindsOf(checked).includes('kill') && 'crash'
+  const { state: from } = await explore(afterKill, { runs: 6, values: crash('bad index') })
+  expect(from.finds).toMatchObject([{ isShrunk: true }])
+  const { finds } = await explore(afterKill, { runs: 12, from, values: crash('lock taken') })
+  expect(finds).toHaveLength(2)
 })
 
 test('a smaller form that fails once by chance does not replace a find', async () => {

@@ -146,10 +146,11 @@ async function tryDrawn(
   listener.onFailure(failure, run)
 }
 
-/** Whether each fails the finding of the other, and they quote the same error or the last stage of the failure has all kinds of faults that the find needs. */
+/** Whether each fails the finding of the other, and they quote the same error. Without errors, the last stage of the failure must have all kinds of faults that the find needs. */
 function explains(find: Confirmed, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {
   if (!failsLike(failure, find) || !failsLike(find, failure)) return false
-  if (quoteSameError(find, failure)) return true
+  const isSameError = quoteSameError(find, failure)
+  if (isSameError !== undefined) return isSameError
   // A find that needs several stages is not in the last one alone.
   const form = stagesIn(find.candidate).length > 1 ? failure.candidate : lastStage(failure.candidate)
   const kinds = kindsOf(checkedOf(executor, form))

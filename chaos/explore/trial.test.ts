@@ -19,7 +19,9 @@ test.each([
 test.each([
   ['panic: the index is damaged at block 12', 'panic: opening the store: the index is damaged at block 7', true],
   ['panic: cannot open the store: bad index', 'panic: cannot open the store: lock taken', false],
-  ['dialing a peer', 'dialing a peer', false],
+  ['panic: late-0 cannot open /tmp/net-abcdef/index.db', 'panic: full-1 cannot open /tmp/net-fedcba/index.db', true],
+  ['panic: block 9 has no par…', 'panic: block 9 has no paren…', true],
+  ['dialing a peer', 'dialing a peer', undefined],
 ])('"%s" and "%s" are the same error: %s', (first, second, isSame) => {
   const [a, b] = [first, second].map(words => ({ finding: 'crash', verdict: crash(words) }))
   expect(quoteSameError(a!, b!)).toBe(isSame)

@@ -61,24 +61,22 @@ export interface Symptom {
 /** Whether the run fails the same finding, and quotes no other error of a client for it. */
 export function failsLike({ verdict }: Pick<TrialRun, 'verdict'>, { finding, verdict: other }: Symptom): boolean {
   const [own, others] = [errorWords(verdict, finding), errorWords(other, finding)]
-  // Names, paths and details change from run to run, so most words of the shorter text suffice.
+  // Details may change with the faults, so most words of the shorter text suffice.
   return failuresOf(verdict).includes(finding) && own.intersection(others).size >= Math.min(own.size, others.size) / 2
 }
 
-/** Whether both quote an error of the client, and one has all words of the other. A caller may have added some. */
-export function quoteSameError(a: Symptom, b: Symptom): boolean {
+/** Whether the error that one quotes has all words of the other's, to which a caller may have added some; undefined if either quotes none. */
+export function quoteSameError(a: Symptom, b: Symptom): boolean | undefined {
   const [own, others] = [errorWords(a.verdict, a.finding), errorWords(b.verdict, b.finding)]
-  return own.size > 0 && others.size > 0 && (own.isSubsetOf(others) || others.isSubsetOf(own))
+  return own.size > 0 && others.size > 0 ? own.isSubsetOf(others) || others.isSubsetOf(own) : undefined
 }
 
 /** Returns the words of the error with which a client crashed or raised an alarm; none if it named no error. */
 function errorWords({ findings }: Verdict, finding: string): Set<string> {
   const { value = '' } = findings.find(({ id, cause }) => id === finding && cause === 'proof') ?? {}
   const quoted = { crash: /(?:code \d+|SIG[A-Z]+): (.*)/, alarms: /: (.*)/ }[finding]?.exec(value)?.[1] ?? ''
-  const words = quoted.toLowerCase().match(/\b[a-z]{3,}\b/g) ?? []
-  return new Set(
-    words.some(word => ERROR_WORD.test(word)) || finding === 'alarms'
-      ? words.filter(word => !ERROR_WORD.test(word))
-      : [],
-  )
+  const text = quoted.toLowerCase()
+  if (!ERROR_WORD.test(text) && finding !== 'alarms') return new Set()
+  // Paths, hashes and the names of nodes change from run to run, and so does the place at which a long text is cut.
+  return new Set(text.match(/[\w/…-]+/g)?.filter(word => /^[a-z][a-z_-]{2,}$/.test(word) && !ERROR_WORD.test(word)))
 }
