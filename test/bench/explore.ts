@@ -1,5 +1,5 @@
 // How many planted bugs `trellis explore` finds, how small it makes them, and whether it finds any in healthy builds.
-// `--only` selects among `node-BUG`, `chain-BUG`, `race-BUG`, `real-BUG-broken`, `real-BUG-fixed`, `healthy-node`, `healthy-cometbft`, `speed` and `density`. Each bug gets one search, five with
+// `--only` selects among `node-BUG`, `chain-BUG`, `race-BUG`, `real-BUG-broken`, `real-BUG-fixed`, `healthy-node`, `healthy-cometbft`, `speed`, `density` and `report-time`. Each bug gets one search, five with
 // `--long`, or `--trials`. A search takes up to ten minutes, that of a real release 20, or SEARCH_FOR. SEARCH_JOBS sets its `--jobs`. With FOUND=FOLDER the finds stay there.
 // Without `--long`, only the first search for a bug goes on after its first find, and only for SHRINK_FOR, to shrink it.
 import { randomUUID } from 'node:crypto'
@@ -19,13 +19,15 @@ import { races } from '../mutants/races.ts'
 import { testnetOf } from '../mutants/trial.ts'
 import { exampleWith, realBugs } from './real-bugs.ts'
 import { type Bench, type BenchOptions, median, type Row } from './row.ts'
-import { density } from './search-density.ts'
+import { density, OLDER_COMMIT } from './search-density.ts'
 import { checkoutOf } from './versus/builds.ts'
 
 const root = join(import.meta.dirname, '../..')
 const example = (name: string): string => join(root, 'examples', name)
 const OLD_COMMIT = '0e89cae0'
 const SPEED_RUNS = 40
+/** Bugs of the BFT test chain: a fork, a halt, a wrong state, a damaged store and a double vote. */
+const TIMED_BUGS = ['commits-with-half', 'votes-sent-once', 'replays-twice', 'torn-write', 'forgets-its-vote']
 /** Shrinking drops faults first, so this is enough to show how many are left. */
 const SHRINK_FOR = { simulated: '15s', real: '150s' }
 const ownNode = [example('explore.yaml'), '--simulated', '--vary', `network.stack=${stacks}`]
@@ -51,18 +53,13 @@ export const explore: Bench = async options => {
   for (const [name, bug] of own)
     searches.node.set(name, await withPlanted(bug, launcher => repeated(`node-${name}`, ownNode, options, launcher)))
   for (const family of ['chain', 'race'] as const)
-    for (const [name, { style }] of Object.entries(family === 'chain' ? bugs : races)) {
-      if (!only.test(`${family}-${name}`)) continue
-      const { root: folder, remove } = temporaryRoot()
-      const file = join(folder, 'net.json')
-      const testnet = testnetOf({
-        style,
-        bug: name,
-        isDirect: true,
-        ...(family === 'chain' && { experiment: 'twins' }),
-      })
-      writeFileSync(file, JSON.stringify(testnet))
-      searches[family].set(name, await repeated(`${family}-${name}`, [file], options).finally(remove))
+    for (const [bug, { style }] of Object.entries(family === 'chain' ? bugs : races)) {
+      if (!only.test(`${family}-${bug}`)) continue
+      const testnet = testnetOf({ style, bug, isDirect: true, ...(family === 'chain' && { experiment: 'twins' }) })
+      searches[family].set(
+        bug,
+        await withFile(JSON.stringify(testnet), file => repeated(`${family}-${bug}`, [file], options)),
+      )
     }
   const rows = [
     ...bugRows('node', searches.node, '>= 90 %'),
@@ -75,7 +72,15 @@ export const explore: Bench = async options => {
     rows.push(await healthy('healthy-cometbft', [example('clients/cometbft-twins.yaml')], long ? 200 : 10, options))
   if (only.test('speed')) rows.push(await speed(options))
   if (only.test('density')) rows.push(...(await density(searchFor, options)))
+  if (only.test('report-time')) rows.push(await reportTime(options))
   return rows
+}
+
+async function withFile<T>(testnet: string, use: (file: string) => Promise<T>): Promise<T> {
+  const { root: folder, remove } = temporaryRoot()
+  const file = join(folder, 'net.json')
+  writeFileSync(file, testnet)
+  return await use(file).finally(remove)
 }
 
 async function search(
@@ -184,18 +189,34 @@ async function realRows(options: BenchOptions): Promise<Row[]> {
     for (const [column, version] of Object.entries({ broken, fixed })) {
       if (!options.only.test(`real-${bug}-${column}`)) continue
       await buildProgram(preset, releaseOf(preset, version), options.say)
-      const { root: folder, remove } = temporaryRoot()
-      const testnet = join(folder, 'net.json')
-      writeFileSync(testnet, exampleWith(preset, version))
       // The name is the seed.
       const name = `real-${bug}-${column}-${randomUUID().slice(0, 8)}`
-      const { report, foundAfterSeconds } = await search(name, [testnet, ...limits], options).finally(remove)
+      const { report, foundAfterSeconds } = await withFile(exampleWith(preset, version), file =>
+        search(name, [file, ...limits], options),
+      )
       const value = Math.round(foundAfterSeconds ?? report.seconds)
       const finds = report.finds.map(({ verdict }) => verdict.reason).join('; ')
       const text = `${version}, ${faultsTried(report.tried)} faults: ${finds ? `from ${value} s on, ${finds}` : 'nothing'}`
       rows.push({ name: `real-${bug}`, unit: 's', column, value, text })
     }
   return rows
+}
+
+/** Lets this build and an older one search for each bug, one after the other. A search without a find counts with its whole time. */
+async function reportTime(options: BenchOptions): Promise<Row> {
+  const launchers = { now: undefined, older: join(await checkoutOf(OLDER_COMMIT), 'bin/trellis') }
+  const seconds = { now: [] as number[], older: [] as number[] }
+  for (const bug of TIMED_BUGS)
+    for (const build of ['now', 'older'] as const) {
+      const testnet = JSON.stringify(testnetOf({ style: bugs[bug]!.style, bug, isDirect: true }))
+      const { report, foundAfterSeconds } = await withFile(testnet, file =>
+        search(`${build}-${bug}`, [file, ...oneFind], options, { launcher: launchers[build], shrinkMs: 0 }),
+      )
+      seconds[build].push(foundAfterSeconds ?? report.seconds)
+    }
+  const [value, before] = [median(seconds.now), median(seconds.older)]
+  const peer = { name: `commit ${OLDER_COMMIT}:`, value: before }
+  return { name: 'median time to report a planted bug', value, unit: 's', peer, ratio: value / before, aim: '<= 0.3 x' }
 }
 
 async function healthy(name: string, args: readonly string[], count: number, options: BenchOptions): Promise<Row> {

@@ -12,10 +12,22 @@ import { cpuSeconds } from './process-usage.ts'
 import type { BenchOptions, Row } from './row.ts'
 import { checkoutOf } from './versus/builds.ts'
 
-const OLDER_COMMIT = 'f90a954c'
+/** The build before the search had stages. */
+export const OLDER_COMMIT = 'f90a954c'
 /** What a client uses after the last look counts as Trellis' own time. */
 const LOOK_MS = 500
 const COUNTED_DRAWS = 200
+
+/** The processes of a search, by their command lines. The first pattern that matches counts. */
+const parts = {
+  clients: /^\S*\/cometbft /,
+  tracers: /^\S*trellis-(native|tracer)/,
+  sidecars: /sidecar\.js/,
+  supervisors: /\.js supervise /,
+  runners: /trellis-host\.js/,
+  networks: /network\.js/,
+  search: /trellis\.js explore /,
+}
 
 const spec = {
   chain: { protocol: 'cometbft', blockInterval: '1s' },
@@ -43,6 +55,7 @@ export async function density(time: string, { say }: BenchOptions): Promise<Row[
     },
     {
       name: "Trellis' own share of the CPU time",
+      note: now.shares,
       value: now.ownPercent,
       unit: '%',
       peer: { name, value: older.ownPercent },
@@ -55,25 +68,38 @@ async function measured(checkout: string, options: readonly string[], say: Bench
   const cli = commandLine(realNodes, join(checkout, 'bin/trellis'))
   try {
     const testnet = JSON.stringify({ apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 'dense' }, spec })
-    const { busyMs } = readMachine()
+    const before = busySeconds()
     const { ended } = cli.start(['explore', cli.file('net.json', testnet), ...options, '-o', 'json'])
-    const clients = new Map<number, number>()
+    const seen = new Map<number, { part: string; seconds: number }>()
     while (!(await Promise.race([ended, delay(LOOK_MS, false)])))
-      for (const pid of clientProcesses()) clients.set(pid, (await cpuSeconds(pid)) || (clients.get(pid) ?? 0))
-    const clientMs = 1_000 * clients.values().reduce((sum, seconds) => sum + seconds, 0)
-    const ownPercent = 100 * (1 - clientMs / (readMachine().busyMs - busyMs))
+      for (const { pid, part } of searchProcesses()) {
+        const seconds = await cpuSeconds(pid)
+        if (seconds > 0) seen.set(pid, { part, seconds })
+      }
+    const allSeconds = busySeconds() - before
+    const percentOf = (name: string): number =>
+      seen.values().reduce((sum, { part, seconds }) => sum + (part === name ? (100 * seconds) / allSeconds : 0), 0)
+    const shares = Object.keys(parts).map(name => `${name} ${Math.round(percentOf(name))} %`)
     const report = JSON.parse((await ended).stdout) as SearchReport
     say(`${checkout}: ${report.reason}`)
-    return { report, ownPercent }
+    return { report, ownPercent: 100 - percentOf('clients'), shares: shares.join(', ') }
   } finally {
     await cli.remove()
   }
 }
 
-const clientProcesses = (): number[] =>
+/** Returns the CPU time of the machine so far, without that of this process, which only measures. */
+function busySeconds(): number {
+  const { user, system } = process.cpuUsage()
+  return readMachine().busyMs / 1e3 - (user + system) / 1e6
+}
+
+const searchProcesses = () =>
   globSync('/proc/[0-9]*').flatMap(folder => {
     try {
-      return readFileSync(join(folder, 'comm'), 'utf8') === 'cometbft\n' ? Number(folder.slice('/proc/'.length)) : []
+      const command = readFileSync(join(folder, 'cmdline'), 'utf8').replaceAll('\0', ' ')
+      const [part] = Object.entries(parts).find(([, pattern]) => pattern.test(command)) ?? []
+      return part ? { pid: Number(folder.slice('/proc/'.length)), part } : []
     } catch {
       // It has ended since the listing.
       return []
