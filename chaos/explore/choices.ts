@@ -142,6 +142,11 @@ export class FaultChoices {
     return chance.logarithmic(Math.max(SHORTEST_MS, this.blocks(fewest)), this.blocks(most))
   }
 
+  /** Works like `duration`, but even a brief one lets a node fall far enough behind to sync, or start and then sign some blocks. */
+  longDuration(fewest: number, most: number): number {
+    return Math.max(this.duration(fewest, most), this.blocks(8))
+  }
+
   /** Returns the time of so many blocks. Timeouts do not shrink with the block interval, so a fast chain counts as a slower one. */
   blocks(count: number): number {
     return count * Math.max(750, this.space.testnet.blockIntervalMs)

@@ -7,10 +7,6 @@ import { drawPowerLoss } from './power-loss.ts'
 const crashes = ['kill', 'powerLoss'] as const
 type Crash = (typeof crashes)[number]
 
-/** Returns a duration in which, also in a brief stage, a node falls far enough behind to sync, or starts and then acts. */
-const longEnough = (choose: FaultChoices, fewest: number, most: number): number =>
-  Math.max(choose.duration(fewest, most), choose.blocks(8))
-
 /** Returns a short crash of these nodes between these shares of the first fault. By default they have reported its effect by then. */
 const crashDuring = (
   crash: Crash,
@@ -31,13 +27,13 @@ const cutAtReturn: MeetingFault = {
     action: isolation,
     nodes: nodes!,
     offsetMs: durationMs! / 2,
-    durationMs: durationMs! / 2 + longEnough(choose, 14, 40),
+    durationMs: durationMs! / 2 + choose.longDuration(14, 40),
   }),
 }
 
 const fallBehind =
   (action: FaultDraft['action']): Variant['draw'] =>
-  choose => ({ action, nodes: choose.nodes('one'), durationMs: longEnough(choose, 8, 20) })
+  choose => ({ action, nodes: choose.nodes('one'), durationMs: choose.longDuration(8, 20) })
 
 /** Ends the node of the first fault, or all the others, when that node syncs. Each of the `times` waits until it syncs again. */
 const duringCatchUp = (kind: 'kill' | 'restart', whom: 'itself' | 'peers', times = 1): MeetingFault => ({
@@ -120,7 +116,7 @@ export const pairs: readonly Variant[] = [
     draw: choose => ({
       action: isolation,
       nodes: choose.nodes('half', 'blocking'),
-      durationMs: longEnough(choose, 12, 24),
+      durationMs: choose.longDuration(12, 24),
     }),
     meets: [
       {

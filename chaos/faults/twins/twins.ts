@@ -92,7 +92,7 @@ export const twinsFault: FaultType<typeof schema, TwinsAction> = {
       draw: choose => ({
         action: { twins: {} },
         nodes: [(choose.chance.pick(choose.present.filter(({ twin }) => twin)) ?? choose.present[0]!).name],
-        durationMs: choose.duration(12, 26),
+        durationMs: choose.longDuration(12, 26),
       }),
     },
   ],

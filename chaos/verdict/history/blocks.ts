@@ -98,12 +98,18 @@ function lastSeenBelow(views: readonly Sighting[], height: number, until: number
 }
 
 /**
+ * Returns the time after which a block was certainly made. A client may show a block only seconds after it has voted for the next
+ * one, so the time in the header counts where that is earlier.
+ */
+export const madeAfter = (block: BlockFacts | undefined): number =>
+  block ? Math.min(block.notBefore, block.stampedAt) : Number.NEGATIVE_INFINITY
+
+/**
  * Returns the time after which a block was proposed and voted for. With instant finality that is after its parent was made, because
  * a block appears only when its votes are complete.
  */
 export function proposedAfter({ blocks, record }: Pick<RunHistory, 'blocks' | 'record'>, block: BlockFacts): number {
-  const earliest = record.testnet.finality === 'instant' ? blocks.known.get(block.parent) : block
-  return earliest?.notBefore ?? Number.NEGATIVE_INFINITY
+  return record.testnet.finality === 'instant' ? madeAfter(blocks.known.get(block.parent)) : block.notBefore
 }
 
 /** Returns the blocks of the final chain of which an event was recorded, oldest first. */

@@ -7,9 +7,9 @@ import {
   headAt,
   idleFault,
   lastWindow,
-  type RecordChange,
   reporting,
   restarted,
+  shownLate,
   stoppedBy,
   testnet,
   withEvent,
@@ -28,10 +28,6 @@ const placeholder = all(headAt(0, 2_000, ['b'], 'placeholder', 0), finalizedAt(0
 const neverFinal = (nodes: string[]) => all(finalizedAt(0, Infinity, nodes, 'm0', 0), withoutEvents('finalized'))
 /** Half of the weight finalizes a block that was made during the cut. */
 const byHalf = finalizedAt(38_000, 50_000, ['a', 'c'], 'l24', 24)
-/** The headers date the blocks before the cut, although the nodes showed them only later. */
-const shownLate: RecordChange = ({ events }) => {
-  for (const { event } of events) if (event.kind === 'block') Object.assign(event, { delayMs: event.delayMs + 20_000 })
-}
 const instant = testnet({ finality: 'instant' })
 
 testFinding('fork', [

@@ -8,7 +8,7 @@ import { hasQuorum } from '../../quorum.ts'
 import { moment } from '../../report/wording.ts'
 import { type CheckResult, doubts, orPasses, proofsOf, type Violation } from '../answer.ts'
 import { CLOCK_MS, SPELL_MS } from '../constants.ts'
-import type { BlockFacts } from '../history/blocks.ts'
+import { type BlockFacts, madeAfter, proposedAfter } from '../history/blocks.ts'
 import { areOnOneChain } from '../history/chains.ts'
 import { unprovenBarriers } from '../history/effects.ts'
 import { connectivityUnder, type RunHistory } from '../history/history.ts'
@@ -130,15 +130,10 @@ function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]):
   })
 }
 
-/** A client may show a block only seconds after it has voted for the next one. So the time in its header counts where that is earlier. */
-const madeAfter = (block: BlockFacts | undefined): number =>
-  block ? Math.min(block.notBefore, block.stampedAt) : Number.NEGATIVE_INFINITY
-
 /** The earliest time of votes that finalize a block, given a time before which they were cast. */
 function firstVotes({ blocks, record }: RunHistory): (block: BlockFacts, before: number) => number {
   const { checkpointInterval, blockIntervalMs } = record.testnet
-  // Such a block appears only when its votes are complete.
-  if (record.testnet.finality === 'instant') return block => madeAfter(blocks.known.get(block.parent))
+  if (record.testnet.finality === 'instant') return block => proposedAfter({ blocks, record }, block)
   // The next epoch begins then at the earliest, whichever slots are empty.
   if (record.testnet.blocks === 'duties')
     return ({ madeAt, stampedAt }) => Math.min(madeAt, stampedAt) + checkpointInterval * blockIntervalMs

@@ -17,10 +17,12 @@ import {
   restarted,
   samplesOf,
   shaping,
+  shownLate,
   silent,
   slightDelay,
   staggered,
   stoppedBy,
+  testnet,
   unsampled,
   withEvent,
   withoutEvents,
@@ -55,6 +57,7 @@ describe('partitions', () => {
       transactions: 0,
       from: 'id-a',
     })
+  const crossesFinal = all(reachesB(30_000, 'l25', 'l24', 25), testnet({ finality: 'instant' }))
   const followsA: RecordChange = ({ samples }) => {
     for (const sample of samples)
       if (sample.at > 20_000 && sample.at < 40_100) sample.status = samples[sample.round * names.length]!.status
@@ -82,6 +85,8 @@ describe('partitions', () => {
     ['nothing held', false, 'it blocked no traffic', counters({ heldBytes: 0 })],
     ['no counters', null, 'no node reported', uncounted],
     ['a block crossed', false, '1 block crossed the cut', reachesB(30_000, 'l25', 'l24', 25)],
+    ['the same with instant finality', false, '1 block crossed the cut', crossesFinal],
+    ['the same with blocks that are shown late', true, 'nothing crossed', crossesFinal, shownLate],
     ['a block in validation when the cut began', true, 'nothing crossed', reachesB(20_500, 'x', 'm19', 20)],
     ['a block from the last moment of the cut', true, 'nothing crossed', datedEarly],
     ['a side followed the chain of the other', false, 'blocks crossed the cut', followsA],
