@@ -3,6 +3,7 @@
 import { appendFileSync, existsSync, readFileSync, statSync } from 'node:fs'
 import type { Replica } from './chain/replica.ts'
 import type { Turns } from './chain/turns.ts'
+import { laterRaces } from './later-races.ts'
 import { BEHIND_BLOCKS, hang, type Planted, type Site } from './planting.ts'
 
 /** A catch-up takes a step for each missing block, and larger steps where that would be more than `MAX_STEPS`. */
@@ -302,6 +303,8 @@ export const races: Readonly<Record<string, Planted>> = {
       })
     },
   },
+
+  ...laterRaces,
 }
 
 /** One byte stands for each block. */
