@@ -25,6 +25,12 @@ test.each([
     'TypeError: no head\n    at main (a.js:1:1)\n\nNode.js v24.1.0\n',
     ': TypeError: no head',
   ],
+  [
+    'the cause of an exception of Java',
+    1,
+    'Exception in thread "main" java.lang.RuntimeException: no start\n\tat A.main(A.java:1)\nCaused by: java.io.EOFException\n\t... 1 more\nclosing\n',
+    ': Caused by: java.io.EOFException',
+  ],
   ['a sanitizer', 1, '==7==ERROR: AddressSanitizer: SEGV\n==7==ABORTING\n', ': ==7==ERROR: AddressSanitizer: SEGV'],
   ['no recovered panic', 1, '12:00:41 http: panic serving 10.0.0.1:80: nil\nError: no space\n', ': Error: no space'],
   ['an error above the usage', 1, 'Error: unknown flag\nUsage:\n  chaind start\n', ': Error: unknown flag'],

@@ -8,9 +8,9 @@ const MAX_LINES_AFTER_ERROR = 60
 const COLOUR = /\p{Cc}\[[\d;]*m/gu
 /** These write the reason above the stack. A panic in an entry of the log was recovered. */
 const FATAL_REPORTS = [alarmPatterns.panic, alarmPatterns.sanitizer, /^fatal error: /]
-const ERROR = /^(?:\w*error|fatal)(?: \[\w+\])?:/i
+const ERROR = /^(?:\w*error|fatal)(?: \[\w+\])?:|^(?:Exception in thread|Caused by:) /i
 /** Lines of a stack trace, and what Node.js writes below one. */
-const TRACE = /^(?:\s+at |\s*[}\]]?\s*$|Node\.js v\d)/
+const TRACE = /^(?:\s+at |\s+\.\.\. \d+ more$|\s*[}\]]?\s*$|Node\.js v\d)/
 
 /** The headings of the help that programs print beside an error. All other lines of it are indented. */
 const USAGE = { start: /^usage:\s*$/i, rest: /^(?:\s|$|[A-Z][A-Za-z ]*:\s*$|Use ".*" for more)/ }
