@@ -22,7 +22,8 @@ import {
   withFaults,
   withStages,
 } from './candidate.ts'
-import { failsLike, type SearchExecutor, type Symptom, type TrialRun } from './trial.ts'
+import { failsLike, type Symptom } from './symptom.ts'
+import type { SearchExecutor, TrialRun } from './trial.ts'
 
 /** The copies of a stage on one testnet. A failure that it causes one time in four then shows in 4 of 5 runs. */
 const DENSE_COPIES = 6

@@ -29,7 +29,7 @@ async function explore(
     timeLapse = 0,
     leftMs = 0,
     finds = 10,
-    values = [''],
+    quote = (_runs: number): string => '',
   } = {},
 ) {
   const {
@@ -53,7 +53,7 @@ async function explore(
       const [id, doubt] = [
         bug(planCandidate(candidate, { cluster: true }) as CheckedCandidate, count, allowsTimeLapse),
       ].flat() as [string | false, Doubt?]
-      const value = values[count % values.length]
+      const value = quote(count)
       const ground = id === 'pace' || id === 'halt' ? 'promise' : 'proof'
       const findings = [...new Set(['conditions', 'healed', id || 'healed'])].map(each =>
         each === id ? { id, value, passed: doubt ? null : false, cause: doubt ?? ground } : { id: each, passed: true },
@@ -148,19 +148,23 @@ test('two bugs get two finds, and a bug that two kinds of faults show gets one',
 
 test('crashes with the same error are one find, whatever faults came before them', async () => {
   const value = 'miner-0 crashed: it ended with exit code 2: panic: the index is damaged'
-  const { state } = await explore(() => 'crash', { jobs: 6, timeLimitAt: 6, values: [value] })
+  const { state } = await explore(() => 'crash', { jobs: 6, timeLimitAt: 6, quote: () => value })
   expect(state.finds.map(({ seen }) => seen)).toEqual([6])
 })
 
-test('a crash with a similar error is a find of its own, also after the faults of a shrunk find', async () => {
-  const crash = (reason: string) => [
-    `miner-0 crashed: it ended with exit code 2: panic: cannot open the store: ${reason}`,
-  ]
-  const afterKill: Bug = checked => kindsOf(checked).includes('kill') && 'crash'
-  const { state: from } = await explore(afterKill, { runs: 6, values: crash('bad index') })
-  expect(from.finds).toMatchObject([{ isShrunk: true }])
-  const { finds } = await explore(afterKill, { runs: 12, from, values: crash('lock taken') })
-  expect(finds).toHaveLength(2)
+test.each([1, 2, 5, 12])('a rare error in run %i is a find beside a frequent one with similar words', async rare => {
+  const quote = (runs: number) =>
+    `it ended with exit code 2: panic: cannot open the store: ${runs === rare ? 'lock taken' : 'bad index'}`
+  const { finds } = await explore(() => 'crash', { runs: 6, quote })
+  expect(finds.map(({ fails }) => fails === 1).sort()).toEqual([false, true])
+})
+
+test.each<[string, Bug]>([
+  ['should confirm another failure', (_, runs) => (runs === 1 ? 'pace' : 'fork')],
+  ['has no faults', ({ faults }) => (faults.length > 0 ? 'pace' : 'fork')],
+])('a proof is a find, also in a run that %s', async (_, bug) => {
+  const { finds } = await explore(bug, { runs: 1 })
+  expect(finds[0]).toMatchObject({ finding: 'fork' })
 })
 
 test('a smaller form that fails once by chance does not replace a find', async () => {

@@ -13,7 +13,8 @@ import { confirm, formsToTry, isCertain } from './confirm.ts'
 import { noteTried } from './reached.ts'
 import { adoptForm, REPETITIONS, repeatFind, shrinkOnce } from './shrink.ts'
 import { type Confirmed, countRun, type SearchState, type UnconfirmedFailure } from './state.ts'
-import { failsLike, failuresOf, quoteSameError, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
+import { errorWords, failsLike, proofOf } from './symptom.ts'
+import { failuresOf, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
 
 /** Runs of one candidate until one is not disturbed. */
 const MAX_DISTURBED = 3
@@ -87,6 +88,7 @@ export async function search(
     const run = await executor.run(candidate)
     state.furtherRuns++
     state.furtherMs += run.tookMs
+    if (state.finds.length < plan.finds) addNewProof(state, withBegunStages(run), {}, executor, listener)
     return run
   }
   const further: SearchExecutor = {
@@ -116,7 +118,7 @@ export async function search(
       (running.steps === 0 || !executor.hasTimeFor(0)) &&
       (running.drawn === 0 || state.finds.length >= plan.finds)
     )
-      return
+      return dropDuplicates(state, executor, listener)
     else await change.promise
   }
   throw errors[0]
@@ -139,18 +141,18 @@ async function tryDrawn(
   const [finding] = failuresOf(verdict)
   if (finding === undefined) return
   const failure = { name: `unconfirmed/${finding}-${number + 1}`, candidate, values: drawn.values, finding, verdict }
-  if (isKnown(state, failure, executor)) return
+  if (isKnown(state, failure, executor)) return addNewProof(state, run, drawn.values, executor, listener)
   if (isCertain(run, finding)) return addFind(state, failure, { run, fails: 1, of: 1 }, executor, listener)
+  if (failsWithoutFaults(state, failure)) return
   if (state.toConfirm.filter(other => other.finding === finding).length >= MAX_ALIKE) return
   state.toConfirm.push(failure)
   listener.onFailure(failure, run)
 }
 
-/** Whether each fails the finding of the other, and they quote the same error. Without errors, the last stage of the failure must have all kinds of faults that the find needs. */
+/** Whether each fails like the other. Unless they quote an error, the last stage of the failure must have all kinds of faults that the find needs. */
 function explains(find: Confirmed, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {
   if (!failsLike(failure, find) || !failsLike(find, failure)) return false
-  const isSameError = quoteSameError(find, failure)
-  if (isSameError !== undefined) return isSameError
+  if (errorWords(find).size > 0) return true
   // A find that needs several stages is not in the last one alone.
   const form = stagesIn(find.candidate).length > 1 ? failure.candidate : lastStage(failure.candidate)
   const kinds = kindsOf(checkedOf(executor, form))
@@ -166,15 +168,29 @@ function isKnown(state: SearchState, failure: UnconfirmedFailure, executor: Sear
   const known =
     state.finds.find(find => find.isRepeatable !== false && explains(find, failure, executor)) ?? alike[MAX_ALIKE - 1]
   if (known) known.seen++
-  return (
-    known !== undefined ||
-    state.unconfirmed.some(({ finding, failsAnyway }) => failsAnyway && finding === failure.finding)
-  )
+  return known !== undefined
+}
+
+const failsWithoutFaults = ({ unconfirmed }: SearchState, failure: UnconfirmedFailure): boolean =>
+  unconfirmed.some(({ finding, failsAnyway }) => failsAnyway && finding === failure.finding)
+
+/** Makes a find of a proof that no find has. It may come beside a known failure, or in a run that repeats or shrinks one. */
+function addNewProof(
+  state: SearchState,
+  run: TrialRun,
+  values: UnconfirmedFailure['values'],
+  executor: SearchExecutor,
+  listener: SearchListener,
+): void {
+  const symptom = failuresOf(run.verdict)
+    .map(finding => ({ finding, verdict: run.verdict }))
+    .find(each => proofOf(each) && !state.finds.some(find => failsLike(find, each)))
+  if (symptom) addFind(state, { ...symptom, values }, { run, fails: 1, of: 1 }, executor, listener)
 }
 
 function addFind(
   state: SearchState,
-  failure: UnconfirmedFailure,
+  failure: Pick<UnconfirmedFailure, 'finding' | 'values'>,
   { run, ...counts }: Pick<Confirmed, 'fails' | 'of' | 'isRepeatable'> & { readonly run: TrialRun },
   executor: SearchExecutor,
   listener: SearchListener,
@@ -226,7 +242,7 @@ async function tryAgain(executor: SearchExecutor, find: Confirmed): Promise<Tria
 /** Makes the first failure a find, or notes why it is none. */
 async function confirmNext(state: SearchState, executor: SearchExecutor, listener: SearchListener): Promise<void> {
   const failure = state.toConfirm[0]!
-  const isNew = !isKnown(state, failure, executor)
+  const isNew = !isKnown(state, failure, executor) && !failsWithoutFaults(state, failure)
   const outcome = isNew ? await confirm(executor, failure, formsToTry(executor, failure.candidate)) : undefined
   state.toConfirm.shift()
   if (outcome && 'run' in outcome) addFind(state, failure, { ...outcome, isRepeatable: true }, executor, listener)

@@ -3,7 +3,8 @@ import { type Candidate, checkedOf, kindsOf, withSeed } from './candidate.ts'
 import { confirm } from './confirm.ts'
 import { type Simplification, simplifications } from './simplify.ts'
 import type { Confirmed } from './state.ts'
-import { failsLike, type SearchExecutor, type TrialRun } from './trial.ts'
+import { failsLike } from './symptom.ts'
+import type { SearchExecutor, TrialRun } from './trial.ts'
 
 export const REPETITIONS = 10
 /** Ends the shrinking of an experiment with very many faults. */

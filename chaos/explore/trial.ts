@@ -6,9 +6,6 @@ import type { RunRecord } from '../record.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import type { Candidate, CandidateCheck } from './candidate.ts'
 
-/** The last line of a process that has none of these may be any line of its log. */
-const ERROR_WORD = /panic|error|fatal|assert|exception|fail/
-
 /** One run of a candidate on a testnet of its own. */
 export interface TrialRun {
   readonly candidate: Candidate
@@ -51,32 +48,3 @@ export const wasOverloaded = ({ findings }: Verdict): boolean =>
 export const wasDisturbed = (verdict: Verdict): boolean =>
   verdict.result === 'inconclusive' &&
   (!verdict.cause || verdict.cause.finding === 'conditions' || wasOverloaded(verdict))
-
-/** A finding that has failed, with the verdict in which it did. */
-export interface Symptom {
-  readonly finding: string
-  readonly verdict: Verdict
-}
-
-/** Whether the run fails the same finding, and quotes no other error of a client for it. */
-export function failsLike({ verdict }: Pick<TrialRun, 'verdict'>, { finding, verdict: other }: Symptom): boolean {
-  const [own, others] = [errorWords(verdict, finding), errorWords(other, finding)]
-  // Details may change with the faults, so most words of the shorter text suffice.
-  return failuresOf(verdict).includes(finding) && own.intersection(others).size >= Math.min(own.size, others.size) / 2
-}
-
-/** Whether the error that one quotes has all words of the other's, to which a caller may have added some; undefined if either quotes none. */
-export function quoteSameError(a: Symptom, b: Symptom): boolean | undefined {
-  const [own, others] = [errorWords(a.verdict, a.finding), errorWords(b.verdict, b.finding)]
-  return own.size > 0 && others.size > 0 ? own.isSubsetOf(others) || others.isSubsetOf(own) : undefined
-}
-
-/** Returns the words of the error with which a client crashed or raised an alarm; none if it named no error. */
-function errorWords({ findings }: Verdict, finding: string): Set<string> {
-  const { value = '' } = findings.find(({ id, cause }) => id === finding && cause === 'proof') ?? {}
-  const quoted = { crash: /(?:code \d+|SIG[A-Z]+): (.*)/, alarms: /: (.*)/ }[finding]?.exec(value)?.[1] ?? ''
-  const text = quoted.toLowerCase()
-  if (!ERROR_WORD.test(text) && finding !== 'alarms') return new Set()
-  // Paths, hashes and the names of nodes change from run to run, and so does the place at which a long text is cut.
-  return new Set(text.match(/[\w/…-]+/g)?.filter(word => /^[a-z][a-z_-]{2,}$/.test(word) && !ERROR_WORD.test(word)))
-}

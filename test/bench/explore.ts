@@ -202,21 +202,35 @@ async function realRows(options: BenchOptions): Promise<Row[]> {
   return rows
 }
 
-/** Lets this build and an older one search for each bug, one after the other. A search without a find counts with its whole time. */
+/** Lets this build and an older one search for each bug, one after the other. A search without a find counts with its time limit. */
 async function reportTime(options: BenchOptions): Promise<Row> {
   const launchers = { now: undefined, older: join(await checkoutOf(OLDER_COMMIT), 'bin/trellis') }
   const seconds = { now: [] as number[], older: [] as number[] }
+  const limit = milliseconds(searchFor) / 1_000
   for (const bug of TIMED_BUGS)
     for (const build of ['now', 'older'] as const) {
       const testnet = JSON.stringify(testnetOf({ style: bugs[bug]!.style, bug, isDirect: true }))
-      const { report, foundAfterSeconds } = await withFile(testnet, file =>
-        search(`${build}-${bug}`, [file, ...oneFind], options, { launcher: launchers[build], shrinkMs: 0 }),
+      const { foundAfterSeconds = limit } = await withFile(testnet, file =>
+        search(`${build}-${bug}-${randomUUID().slice(0, 8)}`, [file, ...oneFind], options, {
+          launcher: launchers[build],
+          shrinkMs: 0,
+        }),
       )
-      seconds[build].push(foundAfterSeconds ?? report.seconds)
+      seconds[build].push(Math.min(limit, foundAfterSeconds))
     }
   const [value, before] = [median(seconds.now), median(seconds.older)]
+  const [found, foundBefore] = Object.values(seconds).map(all => all.filter(each => each < limit).length)
+  const note = `of ${TIMED_BUGS.length} bugs, this build reported ${found} and the older one ${foundBefore}`
   const peer = { name: `commit ${OLDER_COMMIT}:`, value: before }
-  return { name: 'median time to report a planted bug', value, unit: 's', peer, ratio: value / before, aim: '<= 0.3 x' }
+  return {
+    name: 'median time to report a planted bug',
+    note,
+    value,
+    unit: 's',
+    peer,
+    ratio: value / before,
+    aim: '<= 0.3 x',
+  }
 }
 
 async function healthy(name: string, args: readonly string[], count: number, options: BenchOptions): Promise<Row> {

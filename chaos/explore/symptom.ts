@@ -1,0 +1,46 @@
+// Decides whether two runs failed in the same way. In doubt they did not, because a second folder costs less than a lost bug.
+
+import type { Finding, Verdict } from '../../api/verdict.ts'
+import { failuresOf, type TrialRun } from './trial.ts'
+
+/** The last line of a process that has none of these may be any line of its log. */
+const ERROR_MARK = /panic|error|fatal|assert|exception|fail/i
+/** Programs put these before an error, depending on who reports it. */
+const LABEL = /^(?:panic|error|fatal)$/
+/** A line of source code, outside Go's runtime. */
+const SOURCE_LINE = /(?<!runtime\/(?:\w+\/)?|[\w-])[\w-]+\.(?:go|rs|java|[jt]s|c|cc|cpp|h):\d+/
+/** What changes from run to run: the thread, folders, anything with a digit, and the words at which a long text is cut. */
+const VARYING = /thread (['"]).*?\1|\S*\/|[\w+-]*[\d…][\w+…-]*/g
+
+/** A finding that has failed, with the verdict in which it did. */
+export interface Symptom {
+  readonly finding: string
+  readonly verdict: Verdict
+}
+
+/** Returns the finding if it failed by proof. */
+export const proofOf = ({ finding, verdict }: Symptom): Finding | undefined =>
+  verdict.findings.find(({ id, cause }) => id === finding && cause === 'proof')
+
+/** Returns whether the run fails the same finding, both or neither by proof, and with the same error of the client or both with none. */
+export function failsLike({ verdict }: Pick<TrialRun, 'verdict'>, symptom: Symptom): boolean {
+  const own = { finding: symptom.finding, verdict }
+  if (!failuresOf(verdict).includes(own.finding) || !proofOf(own) !== !proofOf(symptom)) return false
+  const [fewer, more] = [errorWords(own), errorWords(symptom)].sort((a, b) => a.size - b.size)
+  // A caller may have added words to the error.
+  return fewer!.size === 0 ? more!.size === 0 : fewer!.isSubsetOf(more!)
+}
+
+/** Returns the words and the source line of the error with which a client crashed or raised an alarm; none if it named no error. */
+export function errorWords(symptom: Symptom): Set<string> {
+  const { value = '', evidence = [] } = proofOf(symptom) ?? {}
+  const quoted = { crash: /(?:code \d+|SIG[A-Z]+): (.*)/, alarms: /: (.*)/ }[symptom.finding]?.exec(value)?.[1] ?? ''
+  if (symptom.finding !== 'alarms' && !ERROR_MARK.test(quoted)) return new Set()
+  const words =
+    quoted
+      .toLowerCase()
+      .replaceAll(VARYING, ' ')
+      .match(/[a-z_]{3,}/g) ?? []
+  const source = SOURCE_LINE.exec([quoted, ...evidence].join('\n')) ?? []
+  return new Set([...words.filter(word => !LABEL.test(word)), ...source])
+}
