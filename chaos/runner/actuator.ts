@@ -25,6 +25,8 @@ export interface FaultActuator {
   readonly endsWithLease?: boolean
   /** How long the lease lasts, in true time. Default: LEASE_MS. */
   readonly leaseMs?: number
+  /** The true time until the first renewal. It doubles with each one, up to the usual interval. */
+  readonly firstRenewalMs?: number
   /** Takes over a fault that an earlier runner injected and did not lift. */
   readonly adopt?: (node: string, until: number) => void
 }

@@ -8,19 +8,20 @@ import type { ChaosTarget } from './target.ts'
 
 const nodes = ['a', 'b', 'c'].map(name => ({ name, group: 'miner', role: 'miner' as const, region: 'here', weight: 1 }))
 
-/** Runs a fault on b for 300 ms, and returns its window. */
+/** Runs a fault on b, and returns its window. */
 async function runOnB(
   action: FaultAction,
   machines: Partial<ChaosTarget['machines']>,
   more: Partial<FaultContext> = {},
+  durationMs = 300,
 ) {
-  const faults = [{ name: 'test', atMs: 0, durationMs: 300, select: { names: ['b'] }, action }]
+  const faults = [{ name: 'test', atMs: 0, durationMs, select: { names: ['b'] }, action }]
   const [compiled] = compile({ seed: 'test', faults }, nodes) as [CompiledFault]
   const plannedStart = Date.now()
   const window: FaultWindow = {
     fault: 'test',
     plannedStart,
-    plannedEnd: plannedStart + 300,
+    plannedEnd: plannedStart + durationMs,
     injectedAt: null,
     liftedAt: null,
     endedAt: null,
@@ -90,6 +91,17 @@ test.each([
   )
   expect(leaseEndsAt).toBeLessThanOrEqual(window.plannedEnd)
   expect(window.machines).toMatchObject([{ node: 'b', failedCalls: 3 }])
+})
+
+test('a slow disk keeps its counters when the node is killed before the usual renewal', async () => {
+  const began = Date.now()
+  const window = await runOnB(
+    { kind: 'disk', delayMs: 50, errors: 0, full: false },
+    { put: async () => ({ ...neverStopped, delayedCalls: Date.now() > began + 100 ? 2 : 0 }) },
+    { isDown: () => true, processes: { reviveCrashed: async () => {} } as never },
+    2_500,
+  )
+  expect(window.machines).toMatchObject([{ node: 'b', delayedCalls: 2 }])
 })
 
 test('the lease of a CPU limit ends with the fault', async () => {

@@ -146,8 +146,11 @@ async function allAtOnce(
     context.onRenewal(async node => {
       if (act.targets.includes(node)) await act.renew?.(node, lapse(window.plannedEnd))
     })
-    while (!signal.aborted && now() < window.plannedEnd) {
-      await elapse(Math.min(act.renew ? lease.renewMs : Number.POSITIVE_INFINITY, window.plannedEnd - now()), signal)
+    for (let earlyMs = act.firstRenewalMs ?? Infinity; !signal.aborted && now() < window.plannedEnd; earlyMs *= 2) {
+      await elapse(
+        Math.min(asChainMs(earlyMs), act.renew ? lease.renewMs : Infinity, window.plannedEnd - now()),
+        signal,
+      )
       if (signal.aborted || now() >= window.plannedEnd) break
       renewAll()
     }

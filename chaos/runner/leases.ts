@@ -18,7 +18,7 @@ export interface Leased {
 
 /** Describes link rows, host faults or orders of attacks, which a store holds for each node. */
 export interface LeaseTerms<Item extends Leased = Leased, Status = unknown>
-  extends Pick<FaultActuator, 'targets' | 'endsWithLease' | 'leaseMs'> {
+  extends Pick<FaultActuator, 'targets' | 'endsWithLease' | 'leaseMs' | 'firstRenewalMs'> {
   readonly store: Omit<FaultStore<Item, Status>, 'inForce'>
   readonly item: (node: string, endsAt: number) => Item
   /** Receives the counters that a node reports. */

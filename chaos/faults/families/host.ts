@@ -13,6 +13,8 @@ import type { FaultRun } from '../fault-type.ts'
 
 /** The most counters of one fault. A node that keeps restarting has many. */
 export const MAX_HOST_COUNTERS = 2_000
+/** Each renewal brings the counters, which are lost when another fault ends the process. So the first ones come soon. */
+const FIRST_RENEWAL_MS = 150
 
 type Counter = keyof HostCounters
 
@@ -29,6 +31,7 @@ export function holdCounted(
     leased({
       ...terms,
       targets,
+      firstRenewalMs: FIRST_RENEWAL_MS,
       store: withFinalZeros(target.machines),
       item: (_, until): HostFault => ({
         ...fault,
