@@ -39,7 +39,7 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
     )
     .addOption(timeLapseOption('let the clients run faster, and repeat failures at normal speed'))
     .option('--runs <count>', 'end after this many random experiments', numberFrom(1))
-    .option('--finds <count>', 'end when this many different failures are found; 10 by default', numberFrom(1))
+    .option('--finds <count>', 'after this many different failures, only shrink them; 10 by default', numberFrom(1))
     .option('--seed <seed>', 'the same seed and options draw the same faults; a new one by default')
     .addOption(
       new Option('-d, --detach', 'run the search as a Job in the cluster, and print its name').conflicts([
