@@ -1,10 +1,10 @@
-// The snapshots that nodes of CometBFT and Cosmos serve when a group has `sync: snapshot`, and the blocks that they keep (docs/how-it-works/built-in-node.md).
+// The snapshots that nodes of CometBFT, Cosmos and geth serve when a group has `sync: snapshot`, and the blocks that they keep (docs/how-it-works/built-in-node.md).
 import type { Protocol } from './protocols.ts'
 import { type Testnet, topologyOf } from './testnet.ts'
 
 /** A spec, with or without its defaults. */
 interface SyncSpec {
-  readonly chain?: { readonly protocol?: Protocol | undefined } | undefined
+  readonly chain?: { readonly protocol?: Protocol | undefined; readonly execution?: string | undefined } | undefined
   readonly groups: readonly { readonly sync?: string | undefined; readonly client?: unknown }[]
 }
 
@@ -13,7 +13,12 @@ export const stateSyncProtocols: readonly Protocol[] = ['cometbft', 'cosmos']
 /** Blocks between two snapshots. CometBFT's built-in application `e2e` has no setting for it. */
 export const SNAPSHOT_INTERVALS = { cometbft: 100, cosmos: 20 } as const
 
-/** Whether the clients of the testnet serve snapshots, because some of them start from one. */
+/** In a snap sync, geth downloads the state so many blocks below its target (eth/downloader, `fsMinFullBlocks`). */
+export const GETH_PIVOT_BLOCKS = 64
+/** At about this height, a block above that distance is final. */
+const GETH_FIRST_SNAPSHOT = 80
+
+/** Whether the clients of the testnet are set to take snapshots, because some of them start from one. */
 export const hasStateSync = ({ chain: { protocol = 'trellis' } = {}, groups }: SyncSpec): boolean =>
   stateSyncProtocols.includes(protocol) && groups.some(({ sync }) => sync === 'snapshot')
 
@@ -36,6 +41,7 @@ export function snapshotInterval(protocol: Protocol, settings: unknown): number 
 
 /** Returns the height of the testnet's first snapshot, which is also the longest wait for the next; undefined if it has none. */
 export function firstSnapshotHeight(spec: SyncSpec): number | undefined {
+  if (spec.chain?.execution && spec.groups.some(({ sync }) => sync === 'snapshot')) return GETH_FIRST_SNAPSHOT
   if (!hasStateSync(spec)) return undefined
   const intervals = spec.groups.map(({ client }) => snapshotInterval(spec.chain!.protocol!, client)).filter(Boolean)
   return intervals.length > 0 ? Math.min(...intervals) : undefined

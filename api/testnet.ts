@@ -269,7 +269,7 @@ const group = z.strictObject({
     .enum(['full', 'snapshot'])
     .optional()
     .describe(
-      'How a node of Trellis, CometBFT or Cosmos catches up when it has no chain. `full`: it executes every block. `snapshot`: it downloads the state at a final block and executes the blocks above it (docs/how-it-works/built-in-node.md). Default: `full`.',
+      'How a node of Trellis, geth, CometBFT or Cosmos catches up when it has no chain. `full`: it executes every block. `snapshot`: it downloads the state at a final block and executes the blocks above it (docs/how-it-works/built-in-node.md). Default: `full`.',
     ),
   reachable: z
     .boolean()

@@ -22,10 +22,10 @@ const variation = z.strictObject({
   ),
   share: percent().default('50%').describe('Share of the runs that get one of the alternatives.'),
   nodes: z
-    .enum(['all', 'some'])
+    .enum(['all', 'some', 'late'])
     .default('all')
     .describe(
-      'Which nodes get the chosen alternative. With `some` only a random part does, for example to mix two versions; Trellis may split a group for that.',
+      'Which nodes get the chosen alternative. With `some` only a random part does, for example to mix two versions; Trellis may split a group for that. With `late` only the groups that have `joins` do.',
     ),
   since: z
     .string()

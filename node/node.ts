@@ -135,6 +135,8 @@ export class Node {
       observer,
       execution: execution?.port,
       failed: (work, error) => {
+        // A shutdown aborts the work that waits for an execution client.
+        if (this.#stopped.signal.aborted && error instanceof Error && error.name === 'AbortError') return
         // Once the store has failed, further errors follow from that failure, which is logged.
         if (this.#storeFailure === undefined) log.error(work, { error: String(error) })
       },

@@ -95,6 +95,7 @@ export function withClients<Config extends PlannedClient>(
       ...where,
       name,
       version: settings.version,
+      startsFromSnapshot: own.stateSync !== undefined,
       password: launchSecrets.password,
       chain,
       keys: {

@@ -20,7 +20,13 @@ export function plannedExecutions(expanded: ExpandedTestnet, places: SidecarPlac
   )
   const nodes = expanded.nodes.map(({ name, peerId }) => {
     const { host, p2p, client } = addresses.get(name)!
-    return { name, peerId, host, p2p: client![FROM_RELAYS] ?? p2p }
+    return {
+      name,
+      peerId,
+      host,
+      p2p: client![FROM_RELAYS] ?? p2p,
+      ...(expanded.firstSnapshotHeight && { api: client!.api! }),
+    }
   })
   const members = storedMembers(restoredMembers(sidecars[0]!.members, sidecars[0]!.nodes), nodes)
   return nodeConfigs(expanded, addresses, dataDirOf).map((config, index) => {

@@ -64,7 +64,8 @@ export function nodeConfigs(
       testnet: expanded.name,
       group: spec.group,
       role: spec.role,
-      ...(spec.sync && { sync: spec.sync }),
+      // With an execution client, only the client starts from a snapshot.
+      ...(spec.sync && !expanded.genesis.execution && { sync: spec.sync }),
       region: spec.region,
       dataDir: dataDirOf(spec.name),
       logLevel: spec.logLevel,

@@ -24,7 +24,8 @@ export function chainPromises({ spec }: Pick<Testnet, 'spec'>): ChainPromises {
     defaultPromises(spec),
     ...settings.map(({ exec }) => impliedBy(exec)),
     ...settings.map(implied),
-    spec.groups.some(mayLackOldBlocks) && { prunes: true },
+    // A snap sync of geth downloads all blocks too.
+    !spec.chain.execution && spec.groups.some(mayLackOldBlocks) && { prunes: true },
     spec.chain.promises,
   )
   if (promises.blocks !== 'duties' || promises.finality !== 'checkpoints') return promises

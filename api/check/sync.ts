@@ -5,12 +5,14 @@ import { firstSnapshotHeight, hasStateSync, settingIn, snapshotInterval, stateSy
 import { protocolOf, runsClients, type Testnet, type TestnetGroup } from '../testnet.ts'
 import type { Rule } from './rules.ts'
 
-const OF_CLIENTS = 'of the clients of other projects, only CometBFT and Cosmos nodes can start from a snapshot'
+const OF_CLIENTS = 'of the clients of other projects, only geth, CometBFT and Cosmos nodes can start from a snapshot'
 const OF_LIGHT_NODES = 'a light node keeps no state, so it cannot start from a snapshot'
 const FIRST_WITH_E2E = 'v0.34.14'
+/** A final block is up to three intervals old, and geth asks for an older state still. Its peers keep 128. */
+const MAX_SNAP_CHECKPOINT_INTERVAL = 16
 
 export function checkSync({ spec }: Testnet): RuleViolation[] {
-  if (hasStateSync(spec)) return checkStateSync(spec)
+  if (hasStateSync(spec) || (spec.chain.execution && protocolOf(spec) === 'trellis')) return checkStateSync(spec)
   const obstacle = ({ role }: TestnetGroup): string | false =>
     runsClients(spec) ? OF_CLIENTS : role === 'light' && OF_LIGHT_NODES
   return spec.groups.flatMap((group, index) => {
@@ -21,7 +23,7 @@ export function checkSync({ spec }: Testnet): RuleViolation[] {
 
 function checkStateSync(spec: Testnet['spec']): RuleViolation[] {
   const [protocol, first] = [protocolOf(spec), firstSnapshotHeight(spec)]
-  return spec.groups.flatMap(({ sync, client, joins }, index): RuleViolation[] => {
+  return spec.groups.flatMap(({ sync, client, joins, role }, index): RuleViolation[] => {
     const path = ['spec', 'groups', index]
     if (protocol === 'cometbft' && snapshotInterval(protocol, client) === 0) {
       const message = `its application ${settingIn(client, 'proxy-app')} has no snapshots, which \`sync: snapshot\` needs`
@@ -34,6 +36,21 @@ function checkStateSync(spec: Testnet['spec']): RuleViolation[] {
       ]
     }
     if (sync !== 'snapshot') return []
+    if (spec.chain.execution && (role !== 'full' || !joins?.height)) {
+      const message = 'geth can start from a snapshot only on a full node that joins at a height'
+      return [
+        {
+          path: [...path, 'sync'],
+          message,
+          fix: `write \`role: full\` and \`joins: { height: ${first} }\`, or remove \`sync\``,
+        },
+      ]
+    }
+    if (spec.chain.execution && spec.chain.finality.checkpointInterval > MAX_SNAP_CHECKPOINT_INTERVAL) {
+      const message = 'blocks become final too late for a snap sync of geth'
+      const fix = `set \`chain.finality.checkpointInterval\` to at most ${MAX_SNAP_CHECKPOINT_INTERVAL}, or remove \`sync\``
+      return [{ path: [...path, 'sync'], message, fix }]
+    }
     if (first === undefined)
       return [
         {
@@ -50,7 +67,7 @@ function checkStateSync(spec: Testnet['spec']): RuleViolation[] {
 
 const fromSnapshot = "has(g.sync) && g.sync == 'snapshot'"
 
-/** The same rules for the API server, which refuses execution clients in any case. */
+/** The rules of protocols and of light nodes, for the API server. */
 export const syncRules: readonly Rule[] = [
   {
     path: 'spec',

@@ -116,7 +116,8 @@ function withJoinAfterSnapshot(spec: Spec): Spec {
 function drawAlternative(spec: Spec, { oneOf, nodes, since }: Variation, chance: Chance): Change {
   if (since && spec.groups.some(group => isOlder(valueAt(group, ['client', 'version']), since))) return undefined
   const [name, alternative] = chance.pick(Object.entries(oneOf))
-  if (nodes !== 'some') return { value: name, spec: withAlternative(spec, alternative) }
+  if (nodes === 'late' && !spec.groups.some(({ joins }) => joins)) return undefined
+  if (nodes !== 'some') return { value: name, spec: withAlternative(spec, alternative, nodes) }
   // A client that refuses the setting then stops the start of the testnet, and does not look like a late node that crashes.
   const surely = chance.pick(spec.groups.filter(({ joins, role }) => !joins && role !== 'twin'))
   const taken = new Set(spec.groups.map(group => group.name))
@@ -136,9 +137,9 @@ function drawAlternative(spec: Spec, { oneOf, nodes, since }: Variation, chance:
   return { value: `${name} on ${changed} of ${countOf(groups)} nodes`, spec: { ...spec, groups } }
 }
 
-export const withAlternative = (spec: Spec, alternative: Alternative): Spec => ({
+export const withAlternative = (spec: Spec, alternative: Alternative, nodes: Variation['nodes']): Spec => ({
   ...spec,
-  groups: spec.groups.map(group => changedGroup(group, alternative)),
+  groups: spec.groups.map(group => (nodes === 'late' && !group.joins ? group : changedGroup(group, alternative))),
 })
 
 function changedGroup(group: Group, { client, ...fields }: Alternative): Group {

@@ -20,17 +20,16 @@ const poolSchema = z.object({ pending: ethereumNumber, queued: ethereumNumber })
 
 export class EngineWatch {
   readonly #rpc: PatientRpc
-  readonly #engine: Pick<Engine, 'chosen' | 'buildFailure'>
+  readonly #engine: Pick<Engine, 'chosen' | 'hasStarted' | 'buildFailure'>
   readonly #startTimeoutMs: number
   #mismatch: string | undefined
-  /** Whether the client has taken a fork choice since it was started. */
   #hasStarted = false
   /** Transactions in its pool. */
   pooled = 0
   /** The state root that the client shows for its latest block. */
   state: NodeStatus['state']
 
-  constructor(rpc: PatientRpc, engine: Pick<Engine, 'chosen' | 'buildFailure'>, startTimeoutMs: number) {
+  constructor(rpc: PatientRpc, engine: Pick<Engine, 'chosen' | 'hasStarted' | 'buildFailure'>, startTimeoutMs: number) {
     this.#startTimeoutMs = startTimeoutMs
     this.#rpc = rpc
     this.#engine = engine
@@ -52,7 +51,7 @@ export class EngineWatch {
 
   /** Resolves when the signal has aborted. */
   async run(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted && this.#engine.chosen === undefined) await pause(START_POLL_EVERY_MS, signal)
+    while (!signal.aborted && !this.#engine.hasStarted) await pause(START_POLL_EVERY_MS, signal)
     if (signal.aborted) return
     this.#hasStarted = true
     this.#rpc.started()

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { dropOldest } from '../../foundation/bounded-map.ts'
+import { firstWhere } from '../../foundation/first-where.ts'
 import type {
   ExecutionPort,
   Payload,
@@ -10,9 +11,9 @@ import type {
   PayloadOrGenesis,
   PayloadRequest,
 } from '../../node/execution/port.ts'
-import { ClientRestarted } from '../../node/execution/port.ts'
+import { BELOW_FINALIZED, ClientRestarted } from '../../node/execution/port.ts'
 import { feeRecipient, quantity } from '../presets/ethereum.ts'
-import { EthereumError, ethereumBlock } from '../sidecar/ethereum-rpc.ts'
+import { EthereumError, ethereumBlock, ZERO_HASH } from '../sidecar/ethereum-rpc.ts'
 import type { PatientRpc } from './patient-rpc.ts'
 import {
   builtPayloadSchema,
@@ -22,12 +23,13 @@ import {
   hasBlobs,
   payloadTransactionIds,
 } from './payload.ts'
+import type { SnapSync } from './snap-sync.ts'
 
-const ZERO_HASH = `0x${'0'.repeat(64)}`
 /** Executed blocks that are remembered, which saves two calls for each new block. */
 const MAX_EXECUTED = 64
 /** geth moves its head back to an ancestor by at most so many blocks at a time (`--engine.maxreorgdepth`). */
 const MAX_REWIND_BLOCKS = 32
+const MAX_HEIGHT = 2 ** 32
 
 const statusSchema = z.object({
   status: z.enum(['VALID', 'INVALID', 'SYNCING', 'ACCEPTED']),
@@ -45,17 +47,21 @@ export class Engine implements ExecutionPort {
   readonly #rpc: Pick<PatientRpc, 'ask' | 'attempt'>
   readonly #onRefusal: (reason: string) => void
   readonly #restart: () => Promise<void>
+  readonly #snapSync: SnapSync | undefined
   readonly #executed = new Set<string>()
   #genesis: PayloadHeader | undefined
   #started: Promise<void> | undefined
   #hasLostClient = false
   /** The fork choice that the client has confirmed; undefined before the first, and while it changes. */
   chosen: TaggedBlocks | undefined
+  /** Whether the client has taken a fork choice, or has answered and cannot get one yet because of its snap sync. */
+  hasStarted = false
   /** Why the client did not build the last payload that it was asked for. */
   buildFailure: string | undefined
 
   /** `onRefusal`: the client refuses a block that a validator has signed. `restart` shuts the client down and starts it again. */
-  constructor(rpc: PatientRpc, onRefusal: (reason: string) => void, restart: () => Promise<void>) {
+  constructor(rpc: PatientRpc, onRefusal: (reason: string) => void, restart: () => Promise<void>, snapSync?: SnapSync) {
+    this.#snapSync = snapSync
     this.#restart = restart
     this.#rpc = {
       ask: (...call) => this.#fromSameClient(rpc.ask(...call)),
@@ -120,6 +126,10 @@ export class Engine implements ExecutionPort {
     const fields = decodePayload(payload)
     if (fields === undefined) return 'the body is not an execution payload'
     await this.#start()
+    if (Number(fields.blockNumber) <= (this.#snapSync?.base ?? -1)) {
+      this.hasStarted = true
+      return (await this.#headerAt(fields.blockNumber)).blockHash === fields.blockHash ? undefined : BELOW_FINALIZED
+    }
     const below = await this.#headerOf(parent)
     const { blockHash } = below
     const reason =
@@ -135,6 +145,11 @@ export class Engine implements ExecutionPort {
   async choose({ head, justified, finalized }: PayloadChoice): Promise<void> {
     await this.#start()
     const header = await this.#headerOf(head)
+    // The node has not caught up with its client yet.
+    if (Number(header.blockNumber) < (this.#snapSync?.base ?? 0)) {
+      this.hasStarted = true
+      return
+    }
     const blocks = {
       latest: header.blockHash,
       safe: (await this.#headerOf(justified)).blockHash,
@@ -146,6 +161,7 @@ export class Engine implements ExecutionPort {
     const reason = reasonOf(await this.#forkchoiceUpdated(blocks))
     if (reason === undefined) this.chosen = blocks
     else this.#onRefusal(`refused ${blocks.latest} as its head: ${reason}`)
+    this.hasStarted ||= reason === undefined
   }
 
   #start(): Promise<void> {
@@ -155,6 +171,11 @@ export class Engine implements ExecutionPort {
 
   /** After its start, geth does not move along its stored chain until its own head was confirmed (eth/catalyst/api.go). */
   async #confirmHead(): Promise<void> {
+    await this.#snapSync?.run(async () => {
+      const height = Number((await this.#headerAt('latest')).blockNumber)
+      this.hasStarted ||= height === 0
+      return height
+    })
     const { blockHash, blockNumber } = await this.#headerAt('latest')
     await this.#moveHead(blockHash)
     if (Number(blockNumber) > 0) return
@@ -170,14 +191,10 @@ export class Engine implements ExecutionPort {
 
   /** Returns the hash of the newest block of the chain that the client has stored, which may be above its head; undefined if it has only the genesis. */
   async #newestStored(): Promise<string | undefined> {
-    let newest: { readonly number: number; readonly hash: string } | undefined
-    for (let step = 1; step >= 1; ) {
-      const number = quantity((newest?.number ?? 0) + step)
-      const block = await this.#rpc.ask(ethereumBlock.nullable(), 'eth_getBlockByNumber', number, false)
-      newest = block ?? newest
-      step = block ? step * 2 : step / 2
-    }
-    return newest && `0x${newest.hash}`
+    const isMissing = async (height: number): Promise<boolean> =>
+      (await this.#rpc.ask(ethereumBlock.nullable(), 'eth_getBlockByNumber', quantity(height), false)) === null
+    if (await isMissing(1)) return undefined
+    return (await this.#headerAt(quantity((await firstWhere(2, MAX_HEIGHT, isMissing)) - 1))).blockHash
   }
 
   async #newPayload(
@@ -234,7 +251,7 @@ export class Engine implements ExecutionPort {
 const errorAsRefusal = (answer: PayloadStatus | EthereumError): PayloadStatus =>
   answer instanceof EthereumError ? { status: 'INVALID', validationError: `it ${answer.message}` } : answer
 
-const SNAP_SYNC = ', as geth does in snap sync, which its node does not support'
+const SNAP_SYNC = ', as geth does in snap sync, for which its group needs `sync: snapshot`'
 
 const reasonOf = ({ status, validationError }: PayloadStatus): string | undefined =>
   status === 'VALID' ? undefined : validationError || `it answered ${status}${status === 'SYNCING' ? SNAP_SYNC : ''}`

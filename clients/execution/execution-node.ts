@@ -30,6 +30,7 @@ import { EngineWatch } from './engine-watch.ts'
 import { ethereumLoad } from './load.ts'
 import { PatientRpc } from './patient-rpc.ts'
 import { KeptRefusal } from './refusal.ts'
+import { SnapSync } from './snap-sync.ts'
 import { executionView } from './view.ts'
 
 /** One shutdown stores the state of the client, unless a fault hits it. */
@@ -48,6 +49,7 @@ export class ExecutionNode {
   readonly #client: ClientProcess
   readonly #rpc: EthereumRpc
   readonly #refusal: KeptRefusal
+  readonly #snapSync: SnapSync | undefined
   readonly #watch: EngineWatch
   readonly #ports: EndpointPorts
   readonly #node: Node
@@ -83,10 +85,20 @@ export class ExecutionNode {
       reason => onEnd({ wasRunning: true, reason }),
       faultHost.isSlowed,
     )
+    this.#snapSync =
+      client.stateSync &&
+      new SnapSync({
+        config,
+        nodes: () => this.#nodes,
+        rpc,
+        log,
+        onSynced: height => this.#node.events.emit({ kind: 'snapshot', state: 'installed', height, reason: '' }),
+      })
     const engine = new Engine(
       patient,
       reason => this.#refusal.keep(reason),
       () => this.#restartClient(),
+      this.#snapSync,
     )
     this.#refusal = new KeptRefusal(clientDir)
     this.#watch = new EngineWatch(patient, engine, client.startTimeoutMs)
@@ -101,7 +113,14 @@ export class ExecutionNode {
       adminRoutes: maintenanceRoutes(config),
       view: own => {
         this.#own = own
-        return executionView(own, { rpc, watch: this.#watch, ports: this.#ports, clock, failure })
+        return executionView(own, {
+          rpc,
+          watch: this.#watch,
+          ports: this.#ports,
+          clock,
+          failure,
+          snapSync: this.#snapSync,
+        })
       },
     })
     this.#client = new ClientProcess({
@@ -181,6 +200,7 @@ export class ExecutionNode {
   /** The node first: its last imports need the client. */
   async stop(): Promise<void> {
     await this.#connections?.stop()
+    this.#snapSync?.stop()
     await this.#node.stop()
     this.#stopped.abort()
     logShutdown(await this.#client.stop(), this.#parts.log)

@@ -1,17 +1,14 @@
 // What a node with an execution client shows over HTTP: its own chain and peers, with the client's transactions and health.
 
-import { z } from 'zod'
 import { HttpError } from '../../runtime/http/errors.ts'
-import type { NodeReader, Submission, TransactionView } from '../../runtime/http/view.ts'
+import type { NodeReader } from '../../runtime/http/view.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
-import { canarySender, signToSelf } from '../presets/ethereum.ts'
 import type { ClientClock } from '../sidecar/client-clock.ts'
-import { type EthereumRpc, ethereumNumber } from '../sidecar/ethereum-rpc.ts'
+import type { EthereumRpc } from '../sidecar/ethereum-rpc.ts'
 import type { EndpointPorts } from '../sidecar/ports.ts'
 import type { EngineWatch } from './engine-watch.ts'
-import { nextNonce, sendSigned } from './load.ts'
-
-const receiptSchema = z.object({ blockNumber: ethereumNumber })
+import type { SnapSync } from './snap-sync.ts'
+import { executionTransactions } from './transactions.ts'
 
 export interface ExecutionViewParts {
   readonly rpc: EthereumRpc
@@ -20,13 +17,14 @@ export interface ExecutionViewParts {
   readonly clock: Pick<ClientClock, 'counts'>
   /** What is wrong with the client. */
   readonly failure: () => string | undefined
+  readonly snapSync: Pick<SnapSync, 'problem'> | undefined
 }
 
 export const executionView = (
   node: NodeReader,
-  { rpc, watch, ports, clock, failure }: ExecutionViewParts,
+  { rpc, watch, ports, clock, failure, snapSync }: ExecutionViewParts,
 ): NodeReader => ({
-  ready: () => node.ready() && watch.answers && ports.isSettled,
+  ready: () => node.ready() && watch.answers && ports.isSettled && !snapSync?.problem,
   storeFailure: () => node.storeFailure() ?? failure(),
   // Without its client the node has no status, so that no verdict rests on the consensus layer alone.
   status() {
@@ -38,6 +36,7 @@ export const executionView = (
       ...status,
       pid: thisProcess.pid,
       pool: { count: watch.pooled, bytes: 0 },
+      ...(snapSync?.problem && { problem: snapSync.problem }),
       ...(watch.state && { state: watch.state }),
       ...(ports.closed.length > 0 && { closedPorts: ports.closed }),
       ...(clock.counts && { timestamps: clock.counts }),
@@ -48,22 +47,5 @@ export const executionView = (
   block: id => node.block(id),
   equivocations: () => node.equivocations(),
   account: async () => undefined,
-  transaction: id => findTransaction(rpc, node, id),
-  submit: bytes => submit(rpc, bytes),
+  ...executionTransactions(rpc, node),
 })
-
-async function findTransaction(rpc: EthereumRpc, node: NodeReader, id: string): Promise<TransactionView | undefined> {
-  const receipt = await rpc.ask(receiptSchema.nullable(), 'eth_getTransactionReceipt', `0x${id}`)
-  // A payload has the height of the block that carries it.
-  const block = receipt && (await node.block(receipt.blockNumber))
-  if (block?.transactions.includes(id))
-    return { id, state: 'included', block: block.hash, height: block.height, finalized: block.finalized }
-  const known = await rpc.ask(z.object({}).nullable(), 'eth_getTransactionByHash', `0x${id}`)
-  return known ? { id, state: 'pending' } : undefined
-}
-
-/** `bytes`: a signed transaction of Ethereum, or the text of a canary. */
-async function submit(rpc: EthereumRpc, bytes: Uint8Array): Promise<Submission> {
-  const key = canarySender(bytes)
-  return await sendSigned(rpc, key ? signToSelf(bytes, key, await nextNonce(rpc, key)) : `0x${bytes.toHex()}`)
-}

@@ -31,6 +31,8 @@ export interface ClientNode<Port extends string = never> {
   }
   /** Present where some nodes of the testnet start from a snapshot. */
   readonly firstSnapshotHeight?: number
+  /** Whether this node is one of them. */
+  readonly startsFromSnapshot?: boolean
   readonly keys: { readonly network: KeyPair; readonly validator?: KeyPair }
   readonly listen: { readonly host: string } & ClientPorts<Port>
   /** The host at which other programs of the machine reach the same ports. It exists only in namespaces. */

@@ -65,6 +65,7 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
     store: { share: '25%', nodes: 'some', oneOf: { leveldb: storeWith('db.engine', 'leveldb') } },
     // Without a write buffer, each state that is 128 blocks old goes to the disk.
     cache: { oneOf: { small: { client: { args: ['--cache', '16', '--cache.gc', '0'] } } } },
+    sync: { share: '80%', nodes: 'late', oneOf: { snapshot: { sync: 'snapshot' } } },
   },
   timersMs: [SILENT_MS, SILENT_MS + REDIAL_MS],
   healMs: cutMs => CATCH_UP_MS + (cutMs < SILENT_MS ? 0 : REDIAL_MS),
@@ -74,7 +75,8 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
       args: [
         ...['--config', `${node.home}/config.toml`, '--datadir', `${node.home}/data`],
         // In snap sync it executes no block after the first, so a new chain could not begin (ADR 77).
-        ...['--networkid', `${CHAIN_ID}`, '--syncmode', 'full', '--ipcdisable'],
+        ...(node.startsFromSnapshot ? [] : ['--syncmode', 'full']),
+        ...['--networkid', `${CHAIN_ID}`, '--ipcdisable'],
         ...discoveryArgs(node),
         ...['--nodekeyhex', bytesToHex(nodeKey(node.keys.network.publicKey))],
         ...['--http', '--http.addr', host, '--http.port', `${api}`, '--http.api', 'eth,net,web3,txpool,testing'],

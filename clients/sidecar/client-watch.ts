@@ -3,6 +3,7 @@
 import { type BlockRef, type NodeStatus, type PeerStatus, UNKNOWN_SENDER, UNSEEN } from '../../api/observation.ts'
 import { unsignedField } from '../../api/signers.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
+import { firstWhere } from '../../foundation/first-where.ts'
 import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { Observer } from '../../runtime/observe/observer.ts'
@@ -66,17 +67,6 @@ const strayError = ({ height, parent }: ClientBlock, below: BlockRef): ContractE
     `its block ${height} is not the child of its block ${below.height}: its \`parent\` is ${parent}, not ${below.hash}`,
     'parent',
   )
-
-/** Returns the first number from `from` on for which the test holds, as it does for all after it; `end` when none below `end` does. */
-async function firstWhere(from: number, end: number, holds: (at: number) => Promise<boolean>): Promise<number> {
-  let [low, high] = [from, end]
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2)
-    if (await holds(middle)) high = middle
-    else low = middle + 1
-  }
-  return low
-}
 
 export class ClientWatch {
   readonly #parts: ClientWatchParts

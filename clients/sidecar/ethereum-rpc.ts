@@ -15,6 +15,7 @@ const limits = { withinMs: workLimitMs(ETHEREUM_ANSWER_WITHIN_MS), maxBytes: 16 
 /** geth makes it at its first start, below `--datadir`. */
 const SECRET_FILE = 'data/geth/jwtsecret'
 
+export const ZERO_HASH = `0x${'0'.repeat(64)}`
 export const ethereumNumber = z
   .string()
   .regex(/^0x[0-9a-f]{1,13}$/)

@@ -16,7 +16,7 @@ import type { Invalid } from '../chain/types.ts'
 import type { Store } from '../store/store.ts'
 import { carriersOf, payloadIn, payloadRoom, payloadsIn } from './carriers.ts'
 import type { ExecutionPort, Payload, PayloadOrGenesis } from './port.ts'
-import { ClientRestarted } from './port.ts'
+import { BELOW_FINALIZED, ClientRestarted } from './port.ts'
 
 export class Payloads {
   readonly #client: ExecutionPort
@@ -56,7 +56,8 @@ export class Payloads {
         (await this.#replayTo(parent)) ??
         (await this.#client.execute(payloadIn(transactions), await this.#payloadOrGenesis(parent))),
     )
-    return message === undefined ? undefined : { kind: 'invalid', code: 'bad-payload', message }
+    if (message === undefined) return undefined
+    return { kind: 'invalid', code: message === BELOW_FINALIZED ? 'below-finalized' : 'bad-payload', message }
   }
 
   /** Passes on the head and the checkpoints. False when the client refuses a block of the main chain. */

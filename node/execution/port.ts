@@ -20,7 +20,10 @@ export type PayloadChoice = Readonly<Record<'head' | 'justified' | 'finalized', 
 /** The client has another process since the last call, which may lack blocks that it had. */
 export class ClientRestarted extends Error {}
 
-/** The node makes one call at a time. Calls wait while the client does not answer. They reject with ClientRestarted, or when the process stops. */
+/** What `execute` returns for a payload that may be valid, but is not on the final chain that the client has downloaded. */
+export const BELOW_FINALIZED = 'the execution client has another final block at this height'
+
+/** The node makes one call at a time. Calls wait while the client does not answer, or downloads its state. They reject with ClientRestarted, or when the process stops. */
 export interface ExecutionPort {
   /** A payload with transactions from the client's pool; undefined when the client cannot build one. */
   build(request: PayloadRequest): Promise<Payload | undefined>

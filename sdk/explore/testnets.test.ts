@@ -136,6 +136,13 @@ test('a late node of CometBFT joins by state sync after the first snapshot, in t
   expect(namesIn(drawn(withClient({ version: 'v0.34.11' })))).not.toContain('sync')
 })
 
+test('only the late node of geth gets a snap sync, and it joins when there is a state to download', () => {
+  const groups = drawn({ ...cometbft(2), chain: { execution: 'geth' } }).flatMap(({ variant }) => variant.spec.groups)
+  const heights = groups.filter(({ sync }) => sync).map(({ joins }) => joins?.height ?? 0)
+  expect(heights.length).toBeGreaterThan(10)
+  expect(Math.min(...heights)).toBeGreaterThanOrEqual(80)
+})
+
 test('some Cosmos nodes prune their blocks, but never all that start with the testnet', () => {
   const all = drawn({ ...cometbft(2), chain: { protocol: 'cosmos' }, variations: { size: true, lateNode: true } })
   expect(namesIn(all)).toContain('blockPruning')

@@ -91,7 +91,7 @@ function variationsOf({ testnet: { spec }, written, variations: own }: SearchedT
     for (const [key, alternative] of Object.entries(entry.oneOf))
       assertSometimesValid(`${place}.oneOf.${key}`, (chance, isFirst) => {
         const others = drawTestnet(written, isFirst ? {} : { ...variations, [name]: false }, chance, isValid).testnet
-        return { value: { ...others, spec: withAlternative(others.spec, alternative) } }
+        return { value: { ...others, spec: withAlternative(others.spec, alternative, entry.nodes) } }
       })
   }
   return variations

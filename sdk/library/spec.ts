@@ -538,7 +538,7 @@ export interface TestnetDocument {
         after?: string
       }
       /**
-       * How a node of Trellis, CometBFT or Cosmos catches up when it has no chain. `full`: it executes every block. `snapshot`: it downloads the state at a final block and executes the blocks above it (docs/how-it-works/built-in-node.md). Default: `full`.
+       * How a node of Trellis, geth, CometBFT or Cosmos catches up when it has no chain. `full`: it executes every block. `snapshot`: it downloads the state at a final block and executes the blocks above it (docs/how-it-works/built-in-node.md). Default: `full`.
        */
       sync?: 'full' | 'snapshot'
       /**
@@ -1488,9 +1488,9 @@ export interface TestnetDocument {
              */
             share?: string
             /**
-             * Which nodes get the chosen alternative. With `some` only a random part does, for example to mix two versions; Trellis may split a group for that. Default: `all`.
+             * Which nodes get the chosen alternative. With `some` only a random part does, for example to mix two versions; Trellis may split a group for that. With `late` only the groups that have `joins` do. Default: `all`.
              */
-            nodes?: 'all' | 'some'
+            nodes?: 'all' | 'some' | 'late'
             /**
              * The first release of the client that supports these settings. A search skips the variation if a `client.version` is older. A release, such as `v0.38.0`. At most 32 characters.
              */

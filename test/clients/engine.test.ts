@@ -10,7 +10,9 @@ import { parseDocuments } from '../../api/parse.ts'
 import { Engine } from '../../clients/execution/engine.ts'
 import { EngineWatch } from '../../clients/execution/engine-watch.ts'
 import { PatientRpc } from '../../clients/execution/patient-rpc.ts'
-import { decodePayload, encodePayload } from '../../clients/execution/payload.ts'
+import { builtPayloadSchema, decodePayload, encodePayload } from '../../clients/execution/payload.ts'
+import { executionTransactions } from '../../clients/execution/transactions.ts'
+import { canarySender, canaryText, feeRecipient, quantity, signToSelf } from '../../clients/presets/ethereum.ts'
 import { ClientProcess } from '../../clients/sidecar/client-process.ts'
 import { EthereumRpc, ethereumNumber } from '../../clients/sidecar/ethereum-rpc.ts'
 import { planAddresses } from '../../local/addresses.ts'
@@ -124,6 +126,32 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     })
     expect(engine.transactionIds(await build('1', payload.length - 1))).not.toContain(blobs)
     await append(payload)
+  })
+
+  test('a canary that got its nonce from an old state is displaced, not lost', async () => {
+    const direct = new EthereumRpc({ client: node.client, dataDir: node.clientDir })
+    const transactions = executionTransactions(direct, { block: async () => undefined })
+    const [earlier, later] = [Buffer.from(canaryText(1, 9)), Buffer.from(canaryText(2, 9))]
+    const { id } = z.object({ id: z.string() }).parse(await transactions.submit(later))
+    expect(await until('it is indexed', wait, () => transactions.transaction(id).catch(() => false))).toEqual({
+      id,
+      state: 'pending',
+    })
+    const { blockHash, timestamp } = decodePayload(head as Payload)!
+    const attributes = {
+      timestamp: quantity(Number(timestamp) + 1),
+      prevRandao: blockHash,
+      parentBeaconBlockRoot: blockHash,
+      suggestedFeeRecipient: feeRecipient('1'.repeat(64)),
+      withdrawals: [],
+    }
+    const signed = [signToSelf(earlier, canarySender(earlier)!, 0)]
+    await append(
+      encodePayload(await rpc.ask(builtPayloadSchema, 'testing_buildBlockV1', blockHash, attributes, signed, null)),
+    )
+    await expect
+      .poll(() => transactions.transaction(id).catch(String), { timeout: wait.withinMs })
+      .toContain('has used its nonce')
   })
 
   test('reports a payload with a wrong hash or on another parent', async () => {

@@ -150,6 +150,20 @@ describe.skipIf(!hasGeth).concurrent('beside a healthy validator, the geth of a 
     expect(JSON.stringify(findings.filter(({ passed }) => passed !== true))).toContain('full-0')
   })
 
+  test('joins by its snap sync, and goes on from the downloaded state after a crash', async context => {
+    const cli = await upWith(context, 'joins: { height: 80 }, sync: snapshot')
+    const [validator, full] = [configOf(cli, 'validator-0'), configOf(cli, 'full-0')]
+    const early = await sendEthereumTransaction(validator, 0, 0)
+    const hasJoined = async () => (await gethOf(validator).ask(ethereumNumber, 'net_peerCount')) === 1
+    await until('it has joined', { withinMs: 180_000, everyMs: 1_000 }, hasJoined)
+    await until('it has the state', wait, () =>
+      logOf(cli, 'full-0').includes('Disabled snap-sync after pivot commitment'),
+    )
+    expect(signalGeth(full, 'SIGKILL')).toBe(true)
+    await finalReceiptAt(full, await sendEthereumTransaction(validator, 0, 1))
+    expect(await receiptAt(full, early)).toEqual(await receiptAt(validator, early))
+  })
+
   test('has other rules: status says which block it refused, and the node gives the judge no figures', async context => {
     const cli = await upWith(
       context,

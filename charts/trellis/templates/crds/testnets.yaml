@@ -1293,7 +1293,7 @@ spec:
                           - rule: has(self.height) != has(self.after)
                             message: "needs either height or after, for example height: 100"
                       sync:
-                        description: "How a node of Trellis, CometBFT or Cosmos catches up when it has no chain. `full`: it executes every block. `snapshot`: it downloads the state at a final block and executes the blocks above it (docs/how-it-works/built-in-node.md). Default: `full`."
+                        description: "How a node of Trellis, geth, CometBFT or Cosmos catches up when it has no chain. `full`: it executes every block. `snapshot`: it downloads the state at a final block and executes the blocks above it (docs/how-it-works/built-in-node.md). Default: `full`."
                         type: string
                         enum:
                           - full
@@ -2722,7 +2722,7 @@ spec:
                   message: "light nodes need the stack gossipsub or websocket: write role full, or another stack"
                   fieldPath: .groups
                 - rule: self.chain.?protocol.orValue('trellis') in ['trellis', 'cometbft', 'cosmos'] || !self.groups.exists(g, has(g.sync) && g.sync == 'snapshot')
-                  message: "of the clients of other projects, only CometBFT and Cosmos nodes can start from a snapshot: remove sync"
+                  message: "of the clients of other projects, only geth, CometBFT and Cosmos nodes can start from a snapshot: remove sync"
                   fieldPath: .groups
                 - rule: "!self.groups.exists(g, g.role == 'light' && has(g.sync) && g.sync == 'snapshot')"
                   message: "a light node keeps no state, so it cannot start from a snapshot: remove sync"
