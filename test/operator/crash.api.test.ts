@@ -49,7 +49,16 @@ const scenarios: Record<string, Scenario> = {
     done: net => settled(net, 6),
   },
   upgrade: { before: up, change: net => net.patch({ image: 'node:2' }), done: net => settled(net, 4, 'node:2') },
-  'delete a group': { before: up, change: net => net.patch({ groups: [boot, miners] }), done: net => settled(net, 3) },
+  'delete a group': {
+    before: up,
+    change: net => net.patch({ groups: [boot, miners] }),
+    // The group's ConfigMap is removed after its pods.
+    done: async net =>
+      (await settled(net, 3)) &&
+      !(await net.objects()).some(
+        ({ kind, metadata }) => kind === 'ConfigMap' && metadata.name?.startsWith('net-more.'),
+      ),
+  },
   'delete all': {
     before: async net => {
       await net.apply(base)
