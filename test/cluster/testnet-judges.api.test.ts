@@ -27,7 +27,9 @@ const taken: Readonly<Record<string, string>> = {
   'a correlation of no jitter': 'it changes nothing; the operator says it in a condition',
   'transactions that no block has room for':
     'its rules cannot compare sizes such as 64KiB; the operator says it in a condition',
-  ...Object.fromEntries(namesLike(/^peers: /).map(name => [name, 'the operator says it in a condition'])),
+  ...Object.fromEntries(
+    namesLike(/^peers: |^a snap sync of geth: /).map(name => [name, 'the operator says it in a condition']),
+  ),
   ...Object.fromEntries(
     [
       'a client of another project for our own chain',
