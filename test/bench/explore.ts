@@ -28,6 +28,8 @@ const OLD_COMMIT = '0e89cae0'
 const SPEED_RUNS = 40
 /** Bugs of the BFT test chain: a fork, a halt, a wrong state, a damaged store and a double vote. */
 const TIMED_BUGS = ['commits-with-half', 'votes-sent-once', 'replays-twice', 'torn-write', 'forgets-its-vote']
+/** The older build does not know these fields of a Testnet. */
+const NEWER_FIELDS = ['prunes', 'keep']
 /** Shrinking drops faults first, so this is enough to show how many are left. */
 const SHRINK_FOR = { simulated: '15s', real: '150s' }
 const ownNode = [example('explore.yaml'), '--simulated', '--vary', `network.stack=${stacks}`]
@@ -209,7 +211,9 @@ async function reportTime(options: BenchOptions): Promise<Row> {
   const limit = milliseconds(searchFor) / 1_000
   for (const bug of TIMED_BUGS)
     for (const build of ['now', 'older'] as const) {
-      const testnet = JSON.stringify(testnetOf({ style: bugs[bug]!.style, bug, isDirect: true }))
+      const testnet = JSON.stringify(testnetOf({ style: bugs[bug]!.style, bug, isDirect: true }), (field, value) =>
+        build === 'older' && NEWER_FIELDS.includes(field) ? undefined : value,
+      )
       const { foundAfterSeconds = limit } = await withFile(testnet, file =>
         search(`${build}-${bug}-${randomUUID().slice(0, 8)}`, [file, ...oneFind], options, {
           launcher: launchers[build],
