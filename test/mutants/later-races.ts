@@ -1,4 +1,4 @@
-// Ten more races, held out from the work on the search: whoever tunes it should not read them. As in races.ts, they log nothing.
+// Ten more races, held out from the work on the search: do not tune it to them. As in races.ts, they log nothing.
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { BEHIND_BLOCKS, hang, type Planted } from './planting.ts'
 
