@@ -1,4 +1,4 @@
-// The interface of the supervisor in a pod (runtime/lifecycle/pod-supervisor.ts):
+// The interface of the supervisor in a pod (runtime/supervisor/pod-supervisor.ts):
 //
 //   GET  /healthz                    the liveness probe. It does not depend on the node, so the kubelet never ends a fault
 //   GET  /v1/lifecycle?since=TIME    the state, with the ends of processes after that time

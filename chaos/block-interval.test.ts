@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { Chance } from '../foundation/chance.ts'
 import { contradictionOf, longestMeasuredMs, measureInterval } from './block-interval.ts'
 import { chainOf, type SampleRound } from './convergence.ts'
-import type { TestnetFacts } from './record.ts'
+import type { TestnetFacts } from './journal/record.ts'
 
 /** The rounds of 48 s on one node, which is asked as often as a sidecar does. `step` is the distance between its heights. */
 function roundsOf(nextWaitMs: () => number, chance: Chance, step = 1): SampleRound[] {

@@ -3,7 +3,7 @@
 import { span } from '../foundation/format.ts'
 import { poissonAtLeast, poissonAtMost } from '../foundation/significance.ts'
 import { blocksAbove, isOneHead, type SampleRound } from './convergence.ts'
-import type { RunRecord, TestnetFacts } from './record.ts'
+import type { RunRecord, TestnetFacts } from './journal/record.ts'
 
 /** The scatter of fewer waits for a new head says nothing. */
 export const LEAST_WAITS = 8

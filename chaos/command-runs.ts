@@ -2,7 +2,7 @@
 
 import type { CommandRun } from '../api/commands.ts'
 import { span } from '../foundation/format.ts'
-import type { RunRecord } from './record.ts'
+import type { RunRecord } from './journal/record.ts'
 
 export const commandRunOf = (
   { commands }: Pick<RunRecord, 'commands'>,

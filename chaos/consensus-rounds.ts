@@ -1,7 +1,7 @@
 // Describes the consensus rounds that nodes report while their heads stand still, for the screens and the verdict. Pure.
 import type { ConsensusRound } from '../api/observation.ts'
 import { listed } from '../foundation/listed.ts'
-import type { RunRecord, Sample } from './record.ts'
+import type { RunRecord, Sample } from './journal/record.ts'
 
 /** Names that a line lists, of the nodes and of the validators that they miss. */
 const MAX_NAMES = 4

@@ -9,7 +9,7 @@ import {
   sameChain,
   withoutNodes,
 } from './convergence.ts'
-import type { RunNode, StatusDigest } from './record.ts'
+import type { RunNode, StatusDigest } from './journal/record.ts'
 
 /** Time in which a node must answer once it is due: a cluster may have to pull its image first. */
 export const JOIN_MS = 30_000

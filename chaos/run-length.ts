@@ -4,8 +4,8 @@ import { hasRotation } from '../api/promises.ts'
 import { blocksToFinalize, checkpointBlocks } from './convergence.ts'
 import { stagesOf, timeInStage } from './experiment/stages.ts'
 import type { Experiment } from './experiment/values.ts'
+import type { TestnetFacts } from './journal/record.ts'
 import { type CompiledFault, endOf, untilHealOf } from './link-rules.ts'
-import type { TestnetFacts } from './record.ts'
 
 /** Longest fault: nodes refuse link rows that end later. */
 export const MAX_FAULT_MS = 24 * 3_600_000

@@ -3,7 +3,7 @@
 import { shortHash } from '../api/hash.ts'
 import { SERVICE_ROLE } from '../api/roles.ts'
 import { plural } from '../foundation/format.ts'
-import type { RecordedReading, TestnetFacts } from './record.ts'
+import type { RecordedReading, TestnetFacts } from './journal/record.ts'
 import { servicesOf } from './select.ts'
 
 /** Returns the facts with the services in the place of the nodes, for code that samples processes or reads their lives. */

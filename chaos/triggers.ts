@@ -7,7 +7,7 @@ import { listed } from '../foundation/listed.ts'
 import type { TriggerEvent } from './experiment/schema.ts'
 import { timeInStage } from './experiment/stages.ts'
 import type { ExperimentFault, Trigger } from './experiment/values.ts'
-import type { RunNode, TestnetFacts } from './record.ts'
+import type { RunNode, TestnetFacts } from './journal/record.ts'
 import { matchingNodes } from './select.ts'
 
 interface EventType {

@@ -3,8 +3,8 @@
 import type { NodeUsageFigures, PhaseFigures } from '../api/verdict.ts'
 import { largest } from '../foundation/statistics.ts'
 import type { TimeSpan } from './connectivity.ts'
-import type { RunRecord } from './record.ts'
-import { isWithin } from './verdict/history/spans.ts'
+import { isWithin } from './history/spans.ts'
+import type { RunRecord } from './journal/record.ts'
 
 /** Returns the most memory and disk space, and the mean CPU time, of each node that reported them in the spans. */
 export function usageIn(record: RunRecord, spans: readonly TimeSpan[]): NodeUsageFigures[] {

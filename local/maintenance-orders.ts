@@ -1,6 +1,6 @@
 // Orders for maintenance on this machine.
 import type { MaintenanceOrders } from '../chaos/runner/target.ts'
-import { MaintenanceFile } from '../runtime/lifecycle/maintenance-file.ts'
+import { MaintenanceFile } from '../runtime/supervisor/maintenance-file.ts'
 import { nodeDataFolder } from './state-folder.ts'
 
 /** Writes the orders into the folders of the nodes. Without namespaces a node has no token, and any user could reach its port. */

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { type JoinTime, joinTimeSchema } from '../api/join-time.ts'
 import { linkSchema } from '../api/link.ts'
 import { exitSchema } from '../api/node-exit.ts'
-import { STOP_GRACE_MS } from '../runtime/lifecycle/restart-policy.ts'
+import { STOP_GRACE_MS } from '../runtime/supervisor/restart-policy.ts'
 import { LocalError } from './errors.ts'
 import { readJson, recordFile, writeFileWhole } from './state-folder.ts'
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { describeExit } from '../api/node-exit.ts'
-import { CRASHED_AT_START } from '../runtime/lifecycle/restart-policy.ts'
+import { CRASHED_AT_START } from '../runtime/supervisor/restart-policy.ts'
 import { cannotRunError, notReadyError } from './start-failure.ts'
 
 const exitAfter = (output: readonly string[], code = 1) =>

@@ -2,8 +2,8 @@
 
 import { sep } from 'node:path'
 import { pause } from '../foundation/pause.ts'
-import { killDaemons } from '../runtime/lifecycle/daemons.ts'
-import { STOP_GRACE_MS } from '../runtime/lifecycle/restart-policy.ts'
+import { killDaemons } from '../runtime/supervisor/daemons.ts'
+import { STOP_GRACE_MS } from '../runtime/supervisor/restart-policy.ts'
 import { askStop } from './control-client.ts'
 import { LocalError } from './errors.ts'
 import { continueNode, findByArgument, isAlive, signalGroup, signalProcess } from './process-identity.ts'

@@ -1,7 +1,7 @@
 // The lifecycle of a supervisor: starts the nodes, serves the control endpoint, runs until it is stopped, and ends the
 // nodes. Their data is kept, except at the end of a ttl and when the owner of a temporary testnet is gone.
 import type { RunningServer } from '../foundation/http-listener.ts'
-import { alarmAt } from '../runtime/lifecycle/alarm.ts'
+import { alarmAt } from '../runtime/supervisor/alarm.ts'
 import { upAdvice } from './advice.ts'
 import { serveControl } from './control.ts'
 import { deleteTestnet } from './delete-testnet.ts'

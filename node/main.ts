@@ -1,7 +1,7 @@
 // A node process: `node main.ts --config FILE...`.
 
 import { restartWithTracer } from '../runtime/host/native.ts'
-import { becomeSupervisor } from '../runtime/lifecycle/become-supervisor.ts'
+import { becomeSupervisor } from '../runtime/supervisor/become-supervisor.ts'
 import { adaptHeapToWorkload } from './heap-policy.ts'
 
 becomeSupervisor()

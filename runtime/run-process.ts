@@ -9,11 +9,11 @@ import type { NodeConfig, Roster } from '../api/node-config.ts'
 import { isTwin } from '../api/roles.ts'
 import { workLimitMs } from '../foundation/time-lapse.ts'
 import { ConfigError, parseLayers, readLayers } from './config.ts'
-import { stayDormant } from './lifecycle/dormant.ts'
 import type { NodeProcess } from './node-process.ts'
 import { Log } from './observe/log.ts'
 import { RosterWatch } from './roster-watch.ts'
 import { startProblem } from './start-errors.ts'
+import { stayDormant } from './supervisor/dormant.ts'
 
 /** The process exits after this even if it is not done: supervisors kill after their own grace period anyway. */
 const STOP_WITHIN_MS = workLimitMs(4_000)

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs'
 import { join, parse } from 'node:path'
-import { parseRunRecord, type RunRecord } from '../chaos/record.ts'
+import { parseRunRecord, type RunRecord } from '../chaos/journal/record.ts'
 import { UsageError } from './errors.ts'
 
 /** Returns the recorded run in a file. @throws UsageError */

@@ -2,11 +2,11 @@
 export const bundleSources = {
   node: [
     'node/main.ts',
-    'runtime/lifecycle/pod-supervisor.ts',
+    'runtime/supervisor/pod-supervisor.ts',
     'runtime/host/throttle-child.ts',
     'node/validation/signature-worker.ts',
   ],
-  'pod-supervisor': ['runtime/lifecycle/pod-supervisor.ts'],
+  'pod-supervisor': ['runtime/supervisor/pod-supervisor.ts'],
   'throttle-child': ['runtime/host/throttle-child.ts'],
   'signature-worker': ['node/validation/signature-worker.ts'],
   execution: ['clients/execution/main.ts'],

@@ -6,8 +6,8 @@ import { secondsText } from '../../foundation/format.ts'
 import { limitsFor } from '../experiment/limits.ts'
 import type { experimentSchema } from '../experiment/schema.ts'
 import { writtenStages } from '../experiment/stages.ts'
+import type { RunRecord, TestnetFacts } from '../journal/record.ts'
 import type { CompiledFault } from '../link-rules.ts'
-import type { RunRecord, TestnetFacts } from '../record.ts'
 
 export type WrittenTestnet = z.input<typeof testnetSchema>
 export type WrittenExperiment = z.input<typeof experimentSchema>

@@ -2,7 +2,7 @@
 
 import type { LogLine } from '../../api/log-line.ts'
 import type { Verdict } from '../../api/verdict.ts'
-import type { RunRecord } from '../record.ts'
+import type { RunRecord } from '../journal/record.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import type { Candidate, CandidateCheck } from './candidate.ts'
 

@@ -3,10 +3,10 @@
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { ExperimentFault } from '../experiment/values.ts'
-import type { FaultStart, RunRecord } from '../record.ts'
+import type { RunHistory, Window } from '../history/history.ts'
+import type { FaultStart, RunRecord } from '../journal/record.ts'
 import { eventTypes } from '../triggers.ts'
 import { REPEATS } from '../verdict/constants.ts'
-import type { RunHistory, Window } from '../verdict/history/history.ts'
 import { actsOnProcesses, stopsNodes } from './traits.ts'
 
 const startOf = ({ record }: RunHistory, window: Window): FaultStart | undefined =>

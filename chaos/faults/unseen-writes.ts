@@ -1,7 +1,7 @@
 // Says where a power loss kept writes that a kernel might have dropped, because the tracer had not seen them.
 
 import { span } from '../../foundation/format.ts'
-import type { RunHistory, Window } from '../verdict/history/history.ts'
+import type { RunHistory, Window } from '../history/history.ts'
 
 type PowerLossHit = NonNullable<Window['record']['hits']>[number]
 

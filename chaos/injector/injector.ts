@@ -5,8 +5,8 @@ import { listed } from '../../foundation/listed.ts'
 import { missingFor, type Primitive } from '../agent/preflight.ts'
 import { compile, whyOnlyKernel } from '../compile.ts'
 import type { Experiment } from '../experiment/values.ts'
+import type { TestnetFacts } from '../journal/record.ts'
 import { rowsOf } from '../link-rules.ts'
-import type { TestnetFacts } from '../record.ts'
 
 export interface AgentStatus {
   readonly node: string

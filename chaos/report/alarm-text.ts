@@ -5,7 +5,7 @@ import { shutdownOf } from '../../api/node-exit.ts'
 import type { AssertionState } from '../../api/verdict.ts'
 import { PANIC_FRAME } from '../../foundation/alarm-patterns.ts'
 import { listed } from '../../foundation/listed.ts'
-import type { RunHistory } from '../verdict/history/history.ts'
+import type { RunHistory } from '../history/history.ts'
 import { moment } from './wording.ts'
 
 /** An exit gets the time of the sidecar's end, which is about so much later. */

@@ -3,7 +3,7 @@
 import { shortHash } from '../../api/hash.ts'
 import { type NodeEvent, UNSEEN } from '../../api/observation.ts'
 import { plural, span } from '../../foundation/format.ts'
-import type { TestnetFacts } from '../record.ts'
+import type { TestnetFacts } from '../journal/record.ts'
 import { alarmLines } from './alarm-text.ts'
 import { clientStartText } from './process-lines.ts'
 

@@ -1,9 +1,9 @@
 // The steps between the end of the faults and one head. They explain a slow heal, and decide nothing.
 
 import { cutUnder } from '../connectivity.ts'
-import { partitionsOf } from '../verdict/history/effects.ts'
-import type { RunHistory } from '../verdict/history/history.ts'
-import { heightAt } from '../verdict/history/rounds.ts'
+import { partitionsOf } from '../history/effects.ts'
+import type { RunHistory } from '../history/history.ts'
+import { heightAt } from '../history/rounds.ts'
 
 export interface HealStep {
   /** The name of its figure. */

@@ -2,8 +2,8 @@
 
 import type { SearchReport } from '../../api/search.ts'
 import type { Comparison, Verdict } from '../../api/verdict.ts'
-import type { RunRecord } from '../record.ts'
-import { withSharedLists } from '../shared-lists.ts'
+import type { RunRecord } from '../journal/record.ts'
+import { withSharedLists } from '../journal/shared-lists.ts'
 
 export const verdictJson = (verdict: Verdict | Comparison | SearchReport): string =>
   `${JSON.stringify(verdict, null, 2)}\n`

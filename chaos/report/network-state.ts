@@ -12,13 +12,13 @@ import {
   type NodeChain,
   nodesBehind,
 } from '../convergence.ts'
-import type { TestnetChange } from '../record.ts'
+import { ancestry, headOfChain } from '../history/blocks.ts'
+import { usualPeers } from '../history/heal.ts'
+import type { RunHistory } from '../history/history.ts'
+import { heightAt, problemTexts, type RunRound } from '../history/rounds.ts'
+import { timelineOf } from '../history/timeline.ts'
+import type { TestnetChange } from '../journal/record.ts'
 import { SPELL_MS } from '../verdict/constants.ts'
-import { ancestry, headOfChain } from '../verdict/history/blocks.ts'
-import { usualPeers } from '../verdict/history/heal.ts'
-import type { RunHistory } from '../verdict/history/history.ts'
-import { heightAt, problemTexts, type RunRound } from '../verdict/history/rounds.ts'
-import { timelineOf } from '../verdict/history/timeline.ts'
 import { whySilent } from './process-lines.ts'
 import { outsiders } from './wording.ts'
 

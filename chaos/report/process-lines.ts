@@ -5,10 +5,10 @@ import type { ClientStart } from '../../api/observation.ts'
 import { MAX_PROCESS_LINES } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import type { NodeExit } from '../record.ts'
+import type { RunHistory } from '../history/history.ts'
+import { clientStarts, timelineOf } from '../history/timeline.ts'
+import type { NodeExit } from '../journal/record.ts'
 import { SPELL_MS } from '../verdict/constants.ts'
-import type { RunHistory } from '../verdict/history/history.ts'
-import { clientStarts, timelineOf } from '../verdict/history/timeline.ts'
 import { clockText, firstLines, moment } from './wording.ts'
 
 const askers = { experiment: 'the experiment', user: 'the user', trellis: 'Trellis' }

@@ -3,7 +3,7 @@ import type { LogLine } from '../../api/log-line.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { aborted, ends, endsAt, idleFault, reorgsUpTo, runWith } from '../../test/fixtures/chaos/record-changes.ts'
 import { expectOneScreen } from '../../test/support/one-screen.ts'
-import type { RunRecord } from '../record.ts'
+import type { RunRecord } from '../journal/record.ts'
 import { judge } from '../verdict/judge.ts'
 
 const crashed = () => runWith(ends(['d'], 30_000, 2, 'panic'), reorgsUpTo(0))

@@ -2,7 +2,7 @@
 
 import type { LogLine } from '../../api/log-line.ts'
 import type { Finding } from '../../api/verdict.ts'
-import type { RunRecord } from '../record.ts'
+import type { RunRecord } from '../journal/record.ts'
 import { entriesOfNewKinds, type LogEntry, type NewKind, newKindOf } from './log-kinds.ts'
 import { severities } from './log-message.ts'
 

@@ -1,6 +1,6 @@
 // What the module of a fault gives the runner to inject and lift it, and what it gets for that.
 
-import type { FaultWindow } from '../record.ts'
+import type { FaultWindow } from '../journal/record.ts'
 import type { Processes } from './processes.ts'
 import type { ChaosTarget, ProcessAct } from './target.ts'
 export interface FaultActuator {

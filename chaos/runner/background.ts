@@ -3,7 +3,7 @@
 import { CANARY_ACCOUNTS } from '../../api/testnet.ts'
 import { pause } from '../../foundation/pause.ts'
 import { readOwnSchedule } from '../../foundation/process-usage.ts'
-import { MAX_USAGE_SAMPLES } from '../record.ts'
+import { MAX_USAGE_SAMPLES } from '../journal/record.ts'
 import { runLength } from '../run-length.ts'
 import type { NodeClient } from './node-client.ts'
 import type { Session } from './session.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Canary } from '../record.ts'
+import type { Canary } from '../journal/record.ts'
 import { findFates } from './canaries.ts'
 import { type NodeClient, NodeRefused } from './node-client.ts'
 import type { Recorder } from './recorder.ts'

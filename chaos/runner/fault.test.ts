@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { compile } from '../compile.ts'
 import type { FaultAction } from '../faults/table.ts'
+import type { FaultWindow } from '../journal/record.ts'
 import type { CompiledFault } from '../link-rules.ts'
-import type { FaultWindow } from '../record.ts'
 import { type FaultContext, runFault } from './fault.ts'
 import type { ChaosTarget } from './target.ts'
 

@@ -4,8 +4,8 @@
 
 import type { HoldOptions } from '../faults/fault-type.ts'
 import { faultTypeOf } from '../faults/table.ts'
+import type { FaultWindow } from '../journal/record.ts'
 import { type CompiledFault, isLasting, staggerOf } from '../link-rules.ts'
-import type { FaultWindow } from '../record.ts'
 import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../run-length.ts'
 import type { ActuatorContext, FaultActuator } from './actuator.ts'
 import { runStep } from './commands.ts'

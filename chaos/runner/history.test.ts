@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { pageStarts } from '../record.ts'
+import { pageStarts } from '../journal/record.ts'
 import { countRefusals, readOldBlocks } from './history.ts'
 
 test.each([

@@ -2,8 +2,8 @@
 
 import type { Connectivity } from '../connectivity.ts'
 import { stagesOf } from '../experiment/stages.ts'
+import type { FaultWindow } from '../journal/record.ts'
 import { type CompiledFault, endOf, isLasting, lengthOf, rowId, staggerOf, untilHealOf } from '../link-rules.ts'
-import type { FaultWindow } from '../record.ts'
 import { runLength } from '../run-length.ts'
 import { plannedConnectivity } from '../timeline.ts'
 import { type CanaryPlan, sendCanaries } from './canaries.ts'

@@ -3,8 +3,8 @@
 
 import { pause } from '../../foundation/pause.ts'
 import { addCounters } from '../faults/families/links.ts'
+import type { RunRecord } from '../journal/record.ts'
 import { type CompiledFault, linkUnder, rowId } from '../link-rules.ts'
-import type { RunRecord } from '../record.ts'
 import type { NodeClient } from './node-client.ts'
 import type { ChaosTarget, Lifecycle } from './target.ts'
 

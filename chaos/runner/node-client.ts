@@ -24,7 +24,7 @@ import { faultStatusSchema, readNodeStatus, usageSchema } from '../../api/read-n
 import { readingSchema, type ServiceReading } from '../../api/service.ts'
 import { type BoundedRequest, requestText, type TextAnswer } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
-import type { OldBlock } from '../record.ts'
+import type { OldBlock } from '../journal/record.ts'
 
 export interface NodeEndpoint {
   readonly name: string

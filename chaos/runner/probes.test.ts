@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { RunRecord } from '../record.ts'
+import type { RunRecord } from '../journal/record.ts'
 import { startProbes } from './probes.ts'
 import type { Session } from './session.ts'
 

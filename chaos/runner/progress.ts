@@ -2,7 +2,7 @@
 import type { Branch } from '../../api/branch.ts'
 import type { NodeChain } from '../convergence.ts'
 import type { Repetition } from '../experiment/values.ts'
-import type { PhaseName } from '../record.ts'
+import type { PhaseName } from '../journal/record.ts'
 
 export interface FaultProgress {
   /** The name, as in the file. */

@@ -6,7 +6,7 @@ import { exitSchema, isCrash } from '../../api/node-exit.ts'
 import type { NodeEvent, NodeStatus } from '../../api/observation.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { chainInStatus } from '../convergence.ts'
-import { Newcomers } from '../newcomers.ts'
+import type { RunRound } from '../history/rounds.ts'
 import {
   type Canary,
   digestSchema,
@@ -21,9 +21,9 @@ import {
   RUN_VERSION,
   type RunRecord,
   type StatusDigest,
-} from '../record.ts'
+} from '../journal/record.ts'
+import { Newcomers } from '../newcomers.ts'
 import { MAX_SAMPLES } from '../run-length.ts'
-import type { RunRound } from '../verdict/history/rounds.ts'
 import type { ResumeState } from './resume-state.ts'
 
 const MAX_NOTES = 1_000

@@ -2,9 +2,9 @@
 
 import type { Finding, FindingId } from '../../api/verdict.ts'
 import { firstStable, type SampleRound } from '../convergence.ts'
+import { followsWithinMs, healOf } from '../history/heal.ts'
+import { historyOf } from '../history/history.ts'
 import { observeMs, settleMs } from '../run-length.ts'
-import { followsWithinMs, healOf } from '../verdict/history/heal.ts'
-import { historyOf } from '../verdict/history/history.ts'
 import { hasFailed, judgedBeforeHeal, openFindings } from '../verdict/judge.ts'
 import { type CanarySearch, findFates, noteDuringFault, sendLastCanaries } from './canaries.ts'
 import { readHistory, targetsFirst, withinPhase } from './history.ts'

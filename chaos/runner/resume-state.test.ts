@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { healthyRun, times } from '../../test/fixtures/chaos/recorded-runs.ts'
-import type { RunRecord } from '../record.ts'
+import type { RunRecord } from '../journal/record.ts'
 import { judge } from '../verdict/judge.ts'
 import { Recorder } from './recorder.ts'
 import { resumeStateOf, resumeStateSchema } from './resume-state.ts'

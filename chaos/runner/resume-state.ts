@@ -9,7 +9,7 @@ import {
   type Sample,
   type StatusDigest,
   testnetFactsSchema,
-} from '../record.ts'
+} from '../journal/record.ts'
 
 export const resumeStateSchema = runRecordSchema
   .pick({

@@ -1,7 +1,7 @@
 // Maps the runner's phases to those of a ChaosExperiment's status.
 
 import type { ExperimentPhase } from '../../api/status.ts'
-import type { PhaseName } from '../record.ts'
+import type { PhaseName } from '../journal/record.ts'
 
 export const experimentPhaseOf = {
   preflight: 'SteadyState',

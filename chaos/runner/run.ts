@@ -4,7 +4,7 @@
 
 import { toChainTime } from '../../foundation/time-lapse.ts'
 import type { Experiment } from '../experiment/values.ts'
-import type { RunRecord } from '../record.ts'
+import type { RunRecord } from '../journal/record.ts'
 import { feedChain, sampleUsage } from './background.ts'
 import { runChecks } from './commands.ts'
 import { collectEvents } from './event-collector.ts'

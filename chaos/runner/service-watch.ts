@@ -2,7 +2,7 @@
 // progress and data are read only before and after the faults, because those requests would count as traffic of their links.
 
 import { truncated } from '../../foundation/truncated.ts'
-import { MAX_READINGS, type NodeExit, type RecordedReading, type RunService } from '../record.ts'
+import { MAX_READINGS, type NodeExit, type RecordedReading, type RunService } from '../journal/record.ts'
 import { SAMPLE_MS, settleMs } from '../run-length.ts'
 import { servicesOf } from '../select.ts'
 import { whyBehind, withServicesAsNodes } from '../services.ts'

@@ -14,10 +14,10 @@ import {
   isOneHead,
   nodesBehind,
 } from '../convergence.ts'
-import type { TestnetFacts } from '../record.ts'
+import { historyOf } from '../history/history.ts'
+import { problemTexts, type RunRound } from '../history/rounds.ts'
+import type { TestnetFacts } from '../journal/record.ts'
 import { baselineBlocks } from '../run-length.ts'
-import { historyOf } from '../verdict/history/history.ts'
-import { problemTexts, type RunRound } from '../verdict/history/rounds.ts'
 import { readHistoryBefore, withinPhase } from './history.ts'
 import { PreflightFailed } from './preflight.ts'
 import type { Session } from './session.ts'

@@ -2,9 +2,9 @@
 
 import type { Doubt, Finding, FindingCause, Ground } from '../../api/verdict.ts'
 import type { TimeSpan } from '../connectivity.ts'
-import type { RunHistory } from './history/history.ts'
-import { interruptionText, mayExplain, takenTime } from './history/interruptions.ts'
-import { lateMs, latenessText } from './history/lateness.ts'
+import type { RunHistory } from '../history/history.ts'
+import { interruptionText, mayExplain, takenTime } from '../history/interruptions.ts'
+import { lateMs, latenessText } from '../history/lateness.ts'
 
 /** What happened. `limit` replaces that of the check, and names the field that changes it. */
 export interface Statement extends Partial<Pick<Finding, 'at' | 'nodes' | 'limit' | 'evidence'>> {

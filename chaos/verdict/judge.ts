@@ -9,7 +9,8 @@ import {
   type Remark,
   type Verdict,
 } from '../../api/verdict.ts'
-import type { RunRecord } from '../record.ts'
+import { historyOf, type RunHistory, serviceHistoryOf } from '../history/history.ts'
+import type { RunRecord } from '../journal/record.ts'
 import { assertionsOf } from '../report/alarm-text.ts'
 import { processLines } from '../report/process-lines.ts'
 import { clockText, firstLines, sentenceOf, unlike } from '../report/wording.ts'
@@ -18,7 +19,6 @@ import { type Answer, type CheckResult, doubts, unlessInterrupted } from './answ
 import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
 import { checkTransactions } from './durability/transactions.ts'
-import { historyOf, type RunHistory, serviceHistoryOf } from './history/history.ts'
 import { checkCommands, unlessSpoiled } from './limits/commands.ts'
 import { checkOwnLimits } from './limits/limits.ts'
 import { phasesOf } from './limits/phases.ts'

@@ -1,10 +1,10 @@
 // trellis chaos replay [RUN]: what happened in a recorded run, and the state of each node at the end of that time.
 import { type Command, InvalidArgumentError } from 'commander'
 import { milliseconds } from '../../api/units.ts'
-import type { RunRecord } from '../../chaos/record.ts'
+import { historyOf } from '../../chaos/history/history.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import { logEntriesOf } from '../../chaos/report/log-kinds.ts'
 import { type RunEntry, runEntryKinds, runTimelineOf } from '../../chaos/report/timeline.ts'
-import { historyOf } from '../../chaos/verdict/history/history.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { plural, utcTimeText } from '../../foundation/format.ts'
 import { UsageError } from '../../sdk/errors.ts'

@@ -2,7 +2,7 @@
 
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
-import type { RunRecord } from '../../chaos/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import type { StepListener } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'

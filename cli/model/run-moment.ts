@@ -1,7 +1,7 @@
 // The state of each node at a time of a recorded run. Pure.
 
 import { shortHash } from '../../api/hash.ts'
-import type { RunRecord } from '../../chaos/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 
 /** What a node answered last; null when it gave no answer. */
 export interface RunMoment {

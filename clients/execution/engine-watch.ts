@@ -2,8 +2,8 @@
 import { z } from 'zod'
 import type { NodeStatus } from '../../api/observation.ts'
 import { pause } from '../../foundation/pause.ts'
-import { prefixedHash } from '../sidecar/beacon-requests.ts'
-import { EthereumError, ethereumBlock, ethereumNumber } from '../sidecar/ethereum-rpc.ts'
+import { prefixedHash } from '../ethereum/beacon-requests.ts'
+import { EthereumError, ethereumBlock, ethereumNumber } from '../ethereum/rpc.ts'
 import type { Engine } from './engine.ts'
 import type { PatientRpc } from './patient-rpc.ts'
 

@@ -12,8 +12,8 @@ import type {
   PayloadRequest,
 } from '../../node/execution/port.ts'
 import { BELOW_FINALIZED, ClientRestarted } from '../../node/execution/port.ts'
+import { EthereumError, ethereumBlock, ZERO_HASH } from '../ethereum/rpc.ts'
 import { feeRecipient, quantity } from '../presets/ethereum.ts'
-import { EthereumError, ethereumBlock, ZERO_HASH } from '../sidecar/ethereum-rpc.ts'
 import type { PatientRpc } from './patient-rpc.ts'
 import {
   builtPayloadSchema,

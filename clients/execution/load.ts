@@ -1,10 +1,10 @@
 // The load of an execution client: each account sends transactions to itself.
 import { z } from 'zod'
 import type { Submission } from '../../runtime/http/view.ts'
+import { prefixedHash } from '../ethereum/beacon-requests.ts'
+import { EthereumError, type EthereumRpc, ethereumNumber } from '../ethereum/rpc.ts'
 import { ethereumAddress, quantity, signToSelf } from '../presets/ethereum.ts'
-import { prefixedHash } from '../sidecar/beacon-requests.ts'
-import { EthereumError, type EthereumRpc, ethereumNumber } from '../sidecar/ethereum-rpc.ts'
-import type { ClientLoad, LoadSender } from '../sidecar/load.ts'
+import type { ClientLoad, LoadSender } from '../workload/load.ts'
 
 /** After so many transactions an account asks for its nonce again. A pool that has lost one would keep all later ones waiting. */
 const NONCE_EVERY = 16

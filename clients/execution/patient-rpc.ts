@@ -3,7 +3,7 @@
 import type { z } from 'zod'
 import { pause } from '../../foundation/pause.ts'
 import { steadyNow } from '../../runtime/clock.ts'
-import { ETHEREUM_ANSWER_WITHIN_MS, EthereumError, type EthereumRpc } from '../sidecar/ethereum-rpc.ts'
+import { ETHEREUM_ANSWER_WITHIN_MS, EthereumError, type EthereumRpc } from '../ethereum/rpc.ts'
 
 const RETRY_MS = 200
 /** Blocks and votes queue up behind a call, and a client that hangs must not go unnoticed because it recovers. */

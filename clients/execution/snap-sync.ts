@@ -10,8 +10,8 @@ import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { steadyNow } from '../../runtime/clock.ts'
 import type { Log } from '../../runtime/observe/log.ts'
-import { type EthereumRpc, ethereumBlock, ZERO_HASH } from '../sidecar/ethereum-rpc.ts'
-import { callRpc } from '../sidecar/json-rpc.ts'
+import { type EthereumRpc, ethereumBlock, ZERO_HASH } from '../ethereum/rpc.ts'
+import { callRpc } from '../observer/json-rpc.ts'
 
 const RETRY_MS = 1_000
 /** Each new target interrupts the download, but peers serve only their last 128 states. */

@@ -3,8 +3,8 @@ import { z } from 'zod'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { NodeReader, TransactionView } from '../../runtime/http/view.ts'
+import { type EthereumRpc, ethereumNumber } from '../ethereum/rpc.ts'
 import { canarySender, ethereumAddress, signToSelf } from '../presets/ethereum.ts'
-import { type EthereumRpc, ethereumNumber } from '../sidecar/ethereum-rpc.ts'
 import { nextNonce, sendSigned } from './load.ts'
 
 const MAX_CANARIES = 256

@@ -1,9 +1,9 @@
 // Sends the request of a probe as a sidecar sends those of `exec.api`, and tests the answer.
 import { CANNOT_TELL } from '../../api/commands.ts'
 import type { ProbeRequest } from '../../api/probes.ts'
-import { ApiRequests } from '../sidecar/api-requests.ts'
-import { evaluate } from '../sidecar/expressions.ts'
-import { shownJson } from '../sidecar/json-request.ts'
+import { ApiRequests } from '../generic/api-requests.ts'
+import { evaluate } from '../generic/expressions.ts'
+import { shownJson } from '../observer/json-request.ts'
 
 const refuse = (): Promise<never> => Promise.reject(new Error('`request.expect` cannot send requests; use a `command`'))
 const noRequests = { rpc: refuse, get: refuse, post: refuse }

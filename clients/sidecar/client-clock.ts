@@ -2,7 +2,7 @@
 import type { TimestampCounts } from '../../api/observation.ts'
 import { requestText } from '../../foundation/http-request.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
-import { type ClientTime, clockShown } from './client-times.ts'
+import { type ClientTime, clockShown } from '../observer/client-times.ts'
 
 /** The interval is not a whole second, because an answer in seconds shows a small skew only at some moments. */
 const ASK_EVERY_MS = 370

@@ -1,5 +1,5 @@
 // How a client is connected to its peers: directly in the namespaces of a testnet (direct.ts), or through relays (relays.ts).
-import type { ClientPeer } from './chain-api.ts'
+import type { ClientPeer } from '../observer/chain-api.ts'
 
 /** The `dialFailure` of a client that ignores the address that it was given. */
 export const notListening = ({ host, p2p }: { readonly host: string; readonly p2p: number }): string =>

@@ -3,7 +3,7 @@
 import { createSocket } from 'node:dgram'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
-import type { ClientPeer } from './chain-api.ts'
+import type { ClientPeer } from '../observer/chain-api.ts'
 import { type ClientConnections, notListening } from './connections.ts'
 import { readSockets, type SocketEntry } from './socket-table.ts'
 

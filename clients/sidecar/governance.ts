@@ -4,7 +4,7 @@ import { json, type Request, type RequestHandler, Router } from 'express'
 import { z } from 'zod'
 import { ballotSchema, planName, upgradeRequestSchema } from '../../api/governance.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
-import type { Governance } from './chain-api.ts'
+import type { Governance } from '../observer/chain-api.ts'
 
 const body = json({ limit: 4_096 })
 const transactionId = z.string().regex(/^[0-9a-f]{64}$/i)

@@ -2,24 +2,27 @@
 
 import type { ClientConfig } from '../../api/sidecar-config.ts'
 import { ConfigError } from '../../runtime/config.ts'
-import type { ChainApi, ChainApiParts } from './chain-api.ts'
+import type { ChainApi, ChainApiParts } from '../observer/chain-api.ts'
 
 export type ChainApiFactory = (parts: ChainApiParts) => ChainApi
 type Reader = NonNullable<NonNullable<ClientConfig['speaks']>['standard']> | 'commands' | 'mapping'
 
 const loaders: Readonly<Record<Reader, () => Promise<ChainApiFactory>>> = {
-  ethereum: async () => (await import('./ethereum-api.ts')).ethereumApi,
-  bitcoin: async () => (await import('./bitcoin-api.ts')).bitcoinApi,
-  btcd: async () => (await import('./bitcoin-api.ts')).btcdApi,
-  cometbft: async () => (await import('./cometbft-api.ts')).cometbftApi,
-  cosmos: async () => (await import('./cosmos-api.ts')).cosmosApi,
-  beacon: async () => (await import('./beacon-api.ts')).beaconApi,
+  ethereum: async () => (await import('../ethereum/api.ts')).ethereumApi,
+  bitcoin: async () => (await import('../bitcoin/api.ts')).bitcoinApi,
+  btcd: async () => (await import('../bitcoin/api.ts')).btcdApi,
+  cometbft: async () => (await import('../cometbft/api.ts')).cometbftApi,
+  cosmos: async () => (await import('../cosmos/api.ts')).cosmosApi,
+  beacon: async () => (await import('../ethereum/beacon-api.ts')).beaconApi,
   commands: async () => {
-    const { commandSource, execApi } = await import('./exec-api.ts')
+    const { commandSource, execApi } = await import('../generic/exec-api.ts')
     return parts => execApi(parts, commandSource(parts))
   },
   mapping: async () => {
-    const [{ execApi }, { mappedSource }] = await Promise.all([import('./exec-api.ts'), import('./mapped-api.ts')])
+    const [{ execApi }, { mappedSource }] = await Promise.all([
+      import('../generic/exec-api.ts'),
+      import('../generic/mapped-api.ts'),
+    ])
     return parts => execApi(parts, mappedSource(parts.config.client))
   },
 }
@@ -38,8 +41,8 @@ export async function loadApi({
   const read = await loaders[reader]()
   // Its sidecar builds the blocks of btcd, also where the file says how to read them.
   const builder = name === 'btcd' && reader !== 'btcd' ? await loaders.btcd() : undefined
-  const submitting = submit && (await import('./exec-submit.ts'))
-  const producing = produce && (await import('./exec-produce.ts'))
+  const submitting = submit && (await import('../generic/exec-submit.ts'))
+  const producing = produce && (await import('../generic/exec-produce.ts'))
   return parts => {
     const api = read(parts)
     const built = builder?.(parts)

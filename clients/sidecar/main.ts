@@ -2,7 +2,7 @@
 // Exit codes: those of a node, and 3 when the client cannot be started, 1 when it ended.
 // With `--shared SOCKET` it runs the sidecars of all nodes that connect there (shared/README.md).
 import { restartWithTracer } from '../../runtime/host/native.ts'
-import { becomeSupervisor } from '../../runtime/lifecycle/become-supervisor.ts'
+import { becomeSupervisor } from '../../runtime/supervisor/become-supervisor.ts'
 import { podProcess } from './containers/spawn.ts'
 import { installSidecar } from './install.ts'
 import { runSidecar } from './run-sidecar.ts'

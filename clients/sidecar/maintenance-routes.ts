@@ -3,7 +3,7 @@ import { json, Router } from 'express'
 import { maintenanceOrderSchema } from '../../api/maintenance.ts'
 import { bodyOf } from '../../runtime/http/admin.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
-import { MaintenanceFile } from '../../runtime/lifecycle/maintenance-file.ts'
+import { MaintenanceFile } from '../../runtime/supervisor/maintenance-file.ts'
 
 const PATH = '/v1/maintenance/:id'
 /** An experiment in a cluster is not larger. */

@@ -8,7 +8,7 @@ import { span } from '../../foundation/format.ts'
 import { Redactor, secretsIn } from '../../foundation/redaction.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { truncated } from '../../foundation/truncated.ts'
-import { MaintenanceFile } from '../../runtime/lifecycle/maintenance-file.ts'
+import { MaintenanceFile } from '../../runtime/supervisor/maintenance-file.ts'
 import type { ClientProcess } from './client-process.ts'
 
 const CUT_OFF = 'was cut off, because its node ended'

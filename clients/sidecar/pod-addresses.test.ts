@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
 import { addressStandIn } from '../../api/pod-address.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
-import { addressWaitFile } from '../../runtime/lifecycle/container.ts'
+import { addressWaitFile } from '../../runtime/supervisor/container.ts'
 import { withPodAddresses } from './pod-addresses.ts'
 
 const OWN = '10.0.0.1'

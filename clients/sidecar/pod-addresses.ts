@@ -9,8 +9,8 @@ import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
 import { ConfigError } from '../../runtime/config.ts'
-import { addressWaitFile } from '../../runtime/lifecycle/container.ts'
 import type { Log } from '../../runtime/observe/log.ts'
+import { addressWaitFile } from '../../runtime/supervisor/container.ts'
 
 /** Pods that start together get their DNS records within this time. */
 const PEERS_WITHIN_MS = 10_000

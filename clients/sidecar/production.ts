@@ -4,8 +4,8 @@ import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { Log } from '../../runtime/observe/log.ts'
-import type { ChainApi } from './chain-api.ts'
-import { ContractError } from './contract-error.ts'
+import type { ChainApi } from '../observer/chain-api.ts'
+import { ContractError } from '../observer/contract-error.ts'
 
 const RETRY_MS = 1_000
 /** A client that has just started, or that takes a block of a peer at that moment, may refuse once or twice. */

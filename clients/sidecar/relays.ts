@@ -13,7 +13,7 @@ import type { LinkRows } from '../../runtime/links/link-rows.ts'
 import { linkTransport } from '../../runtime/links/transport.ts'
 import { hostComponent } from '../../runtime/wire/addresses.ts'
 import { type RawConnection, Wire } from '../../runtime/wire/wire.ts'
-import type { ClientPeer } from './chain-api.ts'
+import type { ClientPeer } from '../observer/chain-api.ts'
 import { type ClientConnections, notListening } from './connections.ts'
 
 /** The first bytes of a connection between sidecars are the name of the one that dialled, filled up with zeros. */

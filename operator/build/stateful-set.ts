@@ -3,7 +3,7 @@
 import type { PodOptions } from '../../api/pod-options.ts'
 import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
 import { runsClients } from '../../api/testnet.ts'
-import { supervisorEnvironment } from '../../runtime/lifecycle/become-supervisor.ts'
+import { supervisorEnvironment } from '../../runtime/supervisor/become-supervisor.ts'
 import { SERVICE_PROGRAM } from '../../testnet/program.ts'
 import { longestStopMs } from '../../testnet/start-timeout.ts'
 import { digest } from '../runtime/drift.ts'

@@ -14,8 +14,8 @@ import {
   whyUnsupported,
 } from '../../chaos/injector/injector.ts'
 import { reportingLapses } from '../../chaos/injector/lease-history.ts'
+import type { TestnetFacts } from '../../chaos/journal/record.ts'
 import { rowId } from '../../chaos/link-rules.ts'
-import type { TestnetFacts } from '../../chaos/record.ts'
 import { CompactReaders, withCompactRows } from '../../chaos/runner/compact-nodes.ts'
 import type { NodeEndpoint } from '../../chaos/runner/node-client.ts'
 import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'

@@ -4,7 +4,7 @@ import { MAX_CONDITION_MESSAGE_CHARS } from '../../api/conditions.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
-import type { RunRecord } from '../../chaos/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import type { StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { RunnerStatus } from './outcome.ts'
 

@@ -1,7 +1,7 @@
 // Notes about faults whose leases expired while their runner was replaced.
 import { expect, test } from 'vitest'
+import type { FaultWindow } from '../../chaos/journal/record.ts'
 import { rowId } from '../../chaos/link-rules.ts'
-import type { FaultWindow } from '../../chaos/record.ts'
 import type { ChaosTarget } from '../../chaos/runner/target.ts'
 import { lapses } from './lapses.ts'
 

@@ -1,7 +1,7 @@
 // Checks for a runner that takes over whether its predecessor's link rows are still in force.
 
+import type { FaultWindow } from '../../chaos/journal/record.ts'
 import { rowId } from '../../chaos/link-rules.ts'
-import type { FaultWindow } from '../../chaos/record.ts'
 import type { ChaosTarget } from '../../chaos/runner/target.ts'
 
 /** Short, because the rows must be renewed soon. Nodes that do not answer in time are ignored. */

@@ -4,7 +4,12 @@ import { readJsonLogLine } from '../../api/json-log.ts'
 import { type ProcessExit, readExits } from '../../api/node-exit.ts'
 import { processContainer } from '../../api/pod-layout.ts'
 import { type AddressWait, MAX_POD_EXITS, SUPERVISOR_STOPPING } from '../../api/pod-supervisor.ts'
-import { type Interruption, MAX_INTERRUPTION_REASONS, MAX_NODE_ERRORS, type NodeExit } from '../../chaos/record.ts'
+import {
+  type Interruption,
+  MAX_INTERRUPTION_REASONS,
+  MAX_NODE_ERRORS,
+  type NodeExit,
+} from '../../chaos/journal/record.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { OWN_IMAGE_ANNOTATION } from '../build/names.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'

@@ -2,7 +2,7 @@
 
 import type { TestnetStatus } from '../../api/status.ts'
 import { testnetDocument } from '../../api/testnet.ts'
-import type { TestnetChange } from '../../chaos/record.ts'
+import type { TestnetChange } from '../../chaos/journal/record.ts'
 import { placements } from '../../testnet/expand.ts'
 import { EXPERIMENT_RUNNING } from '../testnet/experiment-hold.ts'
 import { checkStored } from '../testnet/stored-testnet.ts'

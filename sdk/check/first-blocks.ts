@@ -3,7 +3,7 @@
 
 import { hashKey } from '../../api/hash.ts'
 import type { NodeStatus } from '../../api/observation.ts'
-import { MAX_RECENT, type TestnetFacts } from '../../chaos/record.ts'
+import { MAX_RECENT, type TestnetFacts } from '../../chaos/journal/record.ts'
 import { NodeClient, NodeRefused } from '../../chaos/runner/node-client.ts'
 import type { CanarySource } from '../../chaos/runner/target.ts'
 import { pause } from '../../foundation/pause.ts'

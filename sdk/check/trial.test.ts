@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { testnetKind } from '../../api/check/testnet.ts'
 import { parseDocuments } from '../../api/parse.ts'
-import type { RunRecord } from '../../chaos/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { testnetText } from '../../test/fixtures/api/testnet-cases.ts'
 import { healthyRun, times } from '../../test/fixtures/chaos/recorded-runs.ts'

@@ -19,9 +19,9 @@ import {
   type WrittenTestnet,
 } from '../../chaos/explore/candidate.ts'
 import { isFarOff, type StoragePromises, whyBeyondFaultModel } from '../../chaos/explore/fault-model.ts'
+import type { TestnetFacts } from '../../chaos/journal/record.ts'
 import { endOf } from '../../chaos/link-rules.ts'
 import { planExperiment, type Warning } from '../../chaos/plan.ts'
-import type { TestnetFacts } from '../../chaos/record.ts'
 import { usualSteadyMs } from '../../chaos/run-length.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { unsupportedHere } from '../../local/program.ts'

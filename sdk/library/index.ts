@@ -1,7 +1,7 @@
 // The package's export: testnets and experiments inside your own tests (docs/guides/library.md). It prints nothing.
 
 import type { SearchReport } from '../../api/search.ts'
-import type { RunRecord } from '../../chaos/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import { TrellisError } from './error.ts'
 import { openHost, withHost } from './host-process.ts'
 import { withChecks } from './run-verdict.ts'

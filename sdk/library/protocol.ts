@@ -3,7 +3,7 @@
 import type { LogLine } from '../../api/log-line.ts'
 import type { SearchReport } from '../../api/search.ts'
 import type { Finding, Verdict } from '../../api/verdict.ts'
-import type { RunRecord } from '../../chaos/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import type { ErrorCode } from './error.ts'
 import type {
   ExploreOptions,

@@ -2,7 +2,7 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { type Finding, MAX_EVIDENCE } from '../../api/verdict.ts'
-import type { RunRecord } from '../../chaos/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import { TrellisError } from './error.ts'
 import { type HostProcess, withHost } from './host-process.ts'
 import type { JudgedRun } from './protocol.ts'

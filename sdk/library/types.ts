@@ -2,7 +2,7 @@
 import type { ApplicationAccount, ChainParameters } from '../../api/access.ts'
 import type { SearchKind } from '../../api/search.ts'
 import type { Verdict } from '../../api/verdict.ts'
-import type { RunRecord } from '../../chaos/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import type { ExperimentDocument, TestnetDocument } from './spec.ts'
 
 type Head = 'apiVersion' | 'kind'

@@ -1,7 +1,7 @@
 // The logs of a testnet on this machine, from the files of its nodes.
 import { appendFileSync, statSync } from 'node:fs'
 import { type LogLine, parseLog } from '../../api/log-line.ts'
-import type { RunRecord } from '../../chaos/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import { toChainTime } from '../../foundation/time-lapse.ts'
 import { logCopies, readAt, sizeOf, tailLog } from '../../local/log-file.ts'
 import { followLogs } from '../../local/log-follow.ts'

@@ -1,6 +1,6 @@
 // Merges the logs of nodes by time, within a bound that they share. Pure.
 import type { LogLine } from '../../api/log-line.ts'
-import type { RunRecord } from '../../chaos/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import { plural } from '../../foundation/format.ts'
 
 /** The bound for all nodes together. */

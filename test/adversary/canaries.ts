@@ -1,5 +1,5 @@
 // Canary transactions of a simulated run. They do not travel: the first block after a given wait contains them.
-import type { Canary } from '../../chaos/record.ts'
+import type { Canary } from '../../chaos/journal/record.ts'
 import type { SimulatedBlock } from './ledger.ts'
 import type { Simulation } from './simulation.ts'
 

@@ -1,7 +1,7 @@
 // Damages the record of a passed run, simulated or real, and returns the results that are then correct.
 import type { NodeEvent } from '../../api/observation.ts'
 import type { Result } from '../../api/verdict.ts'
-import type { RecordedEvent, RunRecord, Sample, StatusDigest } from '../../chaos/record.ts'
+import type { RecordedEvent, RunRecord, Sample, StatusDigest } from '../../chaos/journal/record.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import { enoughForFinality } from './testnet.ts'
 

@@ -2,8 +2,8 @@
 
 import { isOpen } from '../../api/link.ts'
 import { actsOnProcesses } from '../../chaos/faults/traits.ts'
+import type { FaultWindow, RunRecord } from '../../chaos/journal/record.ts'
 import { type CompiledFault, linkUnder, staggerOf } from '../../chaos/link-rules.ts'
-import type { FaultWindow, RunRecord } from '../../chaos/record.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { Agenda } from './agenda.ts'
 import type { SimulatedNetwork } from './network.ts'

@@ -1,7 +1,7 @@
 // Runs that were recorded on real testnets, one for each network stack and kind of fault. All of them healed.
 import { readdirSync, readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
-import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
+import { parseRunRecord, type RunRecord } from '../../chaos/journal/record.ts'
 
 const folder = new URL('../fixtures/records/', import.meta.url)
 

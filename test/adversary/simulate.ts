@@ -2,7 +2,7 @@
 
 import { promisesOfProtocol } from '../../api/promises.ts'
 import type { Experiment, ExperimentFault } from '../../chaos/experiment/values.ts'
-import type { TestnetFacts } from '../../chaos/record.ts'
+import type { TestnetFacts } from '../../chaos/journal/record.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { SimulatedRun } from './run.ts'
 import type { Story } from './simulation.ts'

@@ -1,7 +1,7 @@
 // Tests of the simulator and of the truth, without the verdict.
 // @module-tag untimed
 import { describe, expect, test } from 'vitest'
-import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
+import { parseRunRecord, type RunRecord } from '../../chaos/journal/record.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { conflictOf } from './health.ts'
 import { recordedRuns } from './records.ts'

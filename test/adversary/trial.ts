@@ -1,7 +1,7 @@
 // One seed: a simulated run, the truth about it, and the verdict on its record.
 
 import type { Result } from '../../api/verdict.ts'
-import type { RunRecord } from '../../chaos/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { shuffled } from '../../foundation/random.ts'

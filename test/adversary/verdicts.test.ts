@@ -2,7 +2,7 @@
 // @module-tag untimed
 
 import { describe, expect, test } from 'vitest'
-import type { RunRecord } from '../../chaos/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { type Play, play } from './simulate.ts'
 

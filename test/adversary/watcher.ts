@@ -8,7 +8,7 @@ import {
   type RunRecord,
   type Sample,
   type StatusDigest,
-} from '../../chaos/record.ts'
+} from '../../chaos/journal/record.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { Agenda } from './agenda.ts'
 import { asClientEvent } from './client.ts'

@@ -1,8 +1,8 @@
 // Where the time goes from the end of a cut to one head everywhere, by the recorded run of an experiment.
 
-import type { RunRecord } from '../../chaos/record.ts'
-import { healOf } from '../../chaos/verdict/history/heal.ts'
-import { historyOf, type RunHistory } from '../../chaos/verdict/history/history.ts'
+import { healOf } from '../../chaos/history/heal.ts'
+import { historyOf, type RunHistory } from '../../chaos/history/history.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 
 /** Milliseconds after the end of the fault. */
 export interface HealParts {

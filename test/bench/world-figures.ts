@@ -3,7 +3,7 @@
 
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
+import { parseRunRecord, type RunRecord } from '../../chaos/journal/record.ts'
 import { figureOf } from '../../chaos/report/outcome.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'

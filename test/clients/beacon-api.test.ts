@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers'
 import { gunzipSync } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Genesis } from '../../api/node-config.ts'
-import { type BeaconApiParts, beaconApi } from '../../clients/sidecar/beacon-api.ts'
+import { type BeaconApiParts, beaconApi } from '../../clients/ethereum/beacon-api.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 
 const genesisHash = 'a'.repeat(64)

@@ -1,7 +1,7 @@
 // Experiments of a case on one of its testnets: applied, followed until they are in force, and to their end.
 
 import { type ExperimentStatus, endPhases } from '../../api/status.ts'
-import type { RunRecord } from '../../chaos/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { EXPERIMENT_LABEL } from '../../operator/chaos/names.ts'
 import { experiments, type StoredExperiment } from '../../operator/chaos/stored-experiment.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { JsonLogLine } from '../../api/json-log.ts'
+import { historyOf } from '../../chaos/history/history.ts'
 import { WITNESSED } from '../../chaos/runner/simulation-job.ts'
-import { historyOf } from '../../chaos/verdict/history/history.ts'
 import type { WitnessedChain } from '../../sim/witness.ts'
 import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'
 import { chainLostIn, observationCutShort, splitAtEndOf, violationIn } from '../support/witness.ts'

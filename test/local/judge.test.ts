@@ -3,7 +3,7 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { promisesOfProtocol } from '../../api/promises.ts'
-import { RUN_VERSION, type RunRecord } from '../../chaos/record.ts'
+import { RUN_VERSION, type RunRecord } from '../../chaos/journal/record.ts'
 import { type CommandLine, commandLine } from './command-line.ts'
 
 const names = ['miner-0', 'miner-1']

@@ -1,5 +1,5 @@
 // Changes of a recorded run that add a doubt which has nothing to do with its bug. A run that fails must also fail after them.
-import type { FaultWindow, RunRecord } from '../../chaos/record.ts'
+import type { FaultWindow, RunRecord } from '../../chaos/journal/record.ts'
 
 const LATE_MS = 260
 const IDLE_FAULT_MS = 1_000

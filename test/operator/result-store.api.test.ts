@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
 import type { Testnet } from '../../api/testnet.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
-import { runRecordSchema } from '../../chaos/record.ts'
+import { runRecordSchema } from '../../chaos/journal/record.ts'
 import { parseResources } from '../../chaos/resources.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import {

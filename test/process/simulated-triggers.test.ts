@@ -3,10 +3,10 @@
 // @module-tag untimed
 
 import { describe, expect, test } from 'vitest'
-import type { RunRecord } from '../../chaos/record.ts'
+import { healOf } from '../../chaos/history/heal.ts'
+import { historyOf } from '../../chaos/history/history.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import { verdictText } from '../../chaos/report/text.ts'
-import { healOf } from '../../chaos/verdict/history/heal.ts'
-import { historyOf } from '../../chaos/verdict/history/history.ts'
 import { experimentYaml } from '../local/command-line.ts'
 import { findingIn } from '../support/findings.ts'
 import { passingRun, simulate } from '../support/simulated-run.ts'

@@ -4,7 +4,7 @@
 
 import { describe, expect, test } from 'vitest'
 import type { Verdict } from '../../api/verdict.ts'
-import type { RunRecord } from '../../chaos/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { experimentYaml } from '../local/command-line.ts'
 import { findingIn, linesOfFinding } from '../support/findings.ts'

@@ -1,7 +1,7 @@
 // A node starts from a snapshot: with a lying peer, kills, peers that need old blocks, and the runner's search for canaries.
 // @module-tag full
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { Canary } from '../../chaos/record.ts'
+import type { Canary } from '../../chaos/journal/record.ts'
 import { findFates } from '../../chaos/runner/canaries.ts'
 import type { Recorder } from '../../chaos/runner/recorder.ts'
 import { Chain, decodeHeader, encodeHeader } from '../../node/chain/index.ts'

@@ -4,7 +4,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
 import type { Experiment, ExperimentFault } from '../../chaos/experiment/values.ts'
-import { parseRunRecord } from '../../chaos/record.ts'
+import { parseRunRecord } from '../../chaos/journal/record.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import { verdictText } from '../../chaos/report/text.ts'

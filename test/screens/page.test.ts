@@ -2,7 +2,7 @@
 // @module-tag full
 
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import type { RunHistory } from '../../chaos/verdict/history/history.ts'
+import type { RunHistory } from '../../chaos/history/history.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { servePage } from '../../cli/open/server.ts'
 import type { Driver } from '../../sdk/driver.ts'

@@ -1,10 +1,10 @@
 // What the logs of a simulated run show without the judge. Tests compare verdicts with it. Pure.
 
 import type { JsonLogLine } from '../../api/json-log.ts'
+import { healOf } from '../../chaos/history/heal.ts'
+import type { RunHistory } from '../../chaos/history/history.ts'
 import { observeMs } from '../../chaos/run-length.ts'
 import { WITNESSED } from '../../chaos/runner/simulation-job.ts'
-import { healOf } from '../../chaos/verdict/history/heal.ts'
-import type { RunHistory } from '../../chaos/verdict/history/history.ts'
 import type { WitnessedChain } from '../../sim/witness.ts'
 
 /**

@@ -2,11 +2,11 @@
 
 import type { HostAction, HostCounters, HostFault, HostFaultStatus } from '../../../api/host-faults.ts'
 import { listed } from '../../../foundation/listed.ts'
+import type { Window } from '../../history/history.ts'
+import type { FaultWindow } from '../../journal/record.ts'
 import type { CompiledFault } from '../../link-rules.ts'
-import type { FaultWindow } from '../../record.ts'
 import type { LeaseTerms } from '../../runner/leases.ts'
 import type { ChaosTarget } from '../../runner/target.ts'
-import type { Window } from '../../verdict/history/history.ts'
 import type { FaultEffect } from '../effect.ts'
 import { both } from '../effect.ts'
 import type { FaultRun } from '../fault-type.ts'

@@ -4,11 +4,11 @@
 import type { FaultStatus } from '../../../api/observation.ts'
 import { byteText } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
+import type { Window } from '../../history/history.ts'
+import type { FaultWindow } from '../../journal/record.ts'
 import type { CompiledFault } from '../../link-rules.ts'
 import { rowsOf } from '../../link-rules.ts'
-import type { FaultWindow } from '../../record.ts'
 import type { FaultActuator } from '../../runner/actuator.ts'
-import type { Window } from '../../verdict/history/history.ts'
 import type { FaultEffect } from '../effect.ts'
 import type { FaultRun } from '../fault-type.ts'
 

@@ -3,11 +3,11 @@
 
 import type { BlockRef } from '../../../api/observation.ts'
 import type { NodeChain } from '../../convergence.ts'
+import { heightAt } from '../../history/rounds.ts'
+import type { FaultWindow } from '../../journal/record.ts'
 import { type CompiledFault, rowId } from '../../link-rules.ts'
-import type { FaultWindow } from '../../record.ts'
 import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../../run-length.ts'
 import type { Session } from '../../runner/session.ts'
-import { heightAt } from '../../verdict/history/rounds.ts'
 import { inFlightMs } from '../../verdict/limits/phases.ts'
 import { linkActuator } from '../families/links.ts'
 import type { FaultRun } from '../fault-type.ts'

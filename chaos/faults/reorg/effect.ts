@@ -2,8 +2,8 @@
 
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
-import { chainContains } from '../../verdict/history/chains.ts'
-import type { RunHistory, Window } from '../../verdict/history/history.ts'
+import { chainContains } from '../../history/chains.ts'
+import type { RunHistory, Window } from '../../history/history.ts'
 import type { FaultEffect } from '../effect.ts'
 import { partitionEffect } from '../partition/effect.ts'
 import type { ReorgAction } from './reorg.ts'

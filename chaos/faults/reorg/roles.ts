@@ -2,9 +2,9 @@
 
 import { plural, span } from '../../../foundation/format.ts'
 import { Reachability } from '../../connectivity.ts'
+import type { TestnetFacts } from '../../journal/record.ts'
 import type { CompiledFault } from '../../link-rules.ts'
 import { intervalWith, votingPower } from '../../quorum.ts'
-import type { TestnetFacts } from '../../record.ts'
 import type { SelectableNode } from '../../select.ts'
 import { heaviestNodes } from '../../select.ts'
 import type { ReorgAction } from './reorg.ts'

@@ -2,8 +2,8 @@
 
 import { span } from '../../../foundation/format.ts'
 import { highestHead } from '../../convergence.ts'
+import type { FaultStart } from '../../journal/record.ts'
 import type { CompiledFault } from '../../link-rules.ts'
-import type { FaultStart } from '../../record.ts'
 import { haltWithinMs } from '../../run-length.ts'
 import type { Session } from '../../runner/session.ts'
 import { holdProcesses } from '../families/processes.ts'

@@ -3,8 +3,8 @@
 import { PANIC_ALARM } from '../../../api/alarm.ts'
 import type { TimeSpan } from '../../connectivity.ts'
 import { MAX_LAG_BLOCKS } from '../../convergence.ts'
+import type { RunRecord, StatusDigest, TestnetFacts } from '../../journal/record.ts'
 import type { CompiledFault } from '../../link-rules.ts'
-import type { RunRecord, StatusDigest, TestnetFacts } from '../../record.ts'
 import { ENDING_MS, POLL_MS, SPELL_MS } from '../../verdict/constants.ts'
 
 /** The time in which a node waited for its next release. `to` is Infinity while nothing has ended it. */

@@ -3,7 +3,7 @@
 import pLimit from 'p-limit'
 import type { ProposalState } from '../../../api/governance.ts'
 import { highestOf } from '../../convergence.ts'
-import type { FaultStart, FaultWindow } from '../../record.ts'
+import type { FaultStart, FaultWindow } from '../../journal/record.ts'
 import type { NodeClient } from '../../runner/node-client.ts'
 import { reasonOf } from '../../runner/reason.ts'
 import type { Session } from '../../runner/session.ts'

@@ -1,6 +1,6 @@
 // Scales, ticks and the frame that all charts over time share: one width, one time axis, the faults as background bands.
 
-import type { RunHistory } from '../../verdict/history/history.ts'
+import type { RunHistory } from '../../history/history.ts'
 import { roundStep } from '../round-step.ts'
 import { element, textElement } from './markup.ts'
 

@@ -2,7 +2,7 @@
 
 import { type BranchHistory, branchHistory } from '../../branch-history.ts'
 import { BranchNames, branchByNode } from '../../branches.ts'
-import type { RunHistory } from '../../verdict/history/history.ts'
+import type { RunHistory } from '../../history/history.ts'
 
 export function branchesOf({ rounds, ended }: RunHistory): BranchHistory {
   const names = new BranchNames(Number.POSITIVE_INFINITY)

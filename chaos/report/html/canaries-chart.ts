@@ -1,8 +1,8 @@
 // The canary transactions: when and to which side each was submitted, and its fate.
 
 import { shortHash } from '../../../api/hash.ts'
-import type { Canary } from '../../record.ts'
-import type { RunHistory } from '../../verdict/history/history.ts'
+import type { RunHistory } from '../../history/history.ts'
+import type { Canary } from '../../journal/record.ts'
 import { bands, chart, offset, rowLabel, type TimeAxis, timeTicks } from './axes.ts'
 import { element, rounded, textElement } from './markup.ts'
 

@@ -3,8 +3,8 @@
 
 import { UNSEEN } from '../../../api/observation.ts'
 import type { TimeSpan } from '../../connectivity.ts'
-import { healOf } from '../../verdict/history/heal.ts'
-import type { RunHistory } from '../../verdict/history/history.ts'
+import { healOf } from '../../history/heal.ts'
+import type { RunHistory } from '../../history/history.ts'
 
 export interface DelaySpread {
   readonly name: 'before' | 'during' | 'after'

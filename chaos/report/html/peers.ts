@@ -2,8 +2,8 @@
 
 import { median } from '../../../foundation/statistics.ts'
 import { cutUnder } from '../../connectivity.ts'
-import { partitionsOf } from '../../verdict/history/effects.ts'
-import type { RunHistory } from '../../verdict/history/history.ts'
+import { partitionsOf } from '../../history/effects.ts'
+import type { RunHistory } from '../../history/history.ts'
 
 export interface Point {
   readonly at: number

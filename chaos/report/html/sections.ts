@@ -2,7 +2,7 @@
 
 import { plural } from '../../../foundation/format.ts'
 import type { BranchHistory } from '../../branch-history.ts'
-import type { RunHistory } from '../../verdict/history/history.ts'
+import type { RunHistory } from '../../history/history.ts'
 import type { TimeAxis } from './axes.ts'
 import { delayChart, reorgChart, reorgsByNode } from './bar-charts.ts'
 import { canariesChart, canariesTable, fates } from './canaries-chart.ts'

@@ -2,7 +2,7 @@
 
 import { span } from '../../../foundation/format.ts'
 import type { TimeSpan } from '../../connectivity.ts'
-import type { RunHistory } from '../../verdict/history/history.ts'
+import type { RunHistory } from '../../history/history.ts'
 import type { TimeAxis } from './axes.ts'
 import { NAME_WIDTH, ROW } from './head-run.ts'
 import { element, textElement } from './markup.ts'

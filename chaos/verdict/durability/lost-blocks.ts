@@ -2,11 +2,11 @@
 
 import type { BlockRef } from '../../../api/observation.ts'
 import { commonHeight, hashAt, heightBelow } from '../../convergence.ts'
+import { ancestry, recordedHeights } from '../../history/blocks.ts'
+import { chainContains, containing } from '../../history/chains.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { timelineOf, timelinesOf } from '../../history/timeline.ts'
 import { DEEP_BLOCKS, POLL_MS } from '../constants.ts'
-import { ancestry, recordedHeights } from '../history/blocks.ts'
-import { chainContains, containing } from '../history/chains.ts'
-import type { RunHistory } from '../history/history.ts'
-import { timelineOf, timelinesOf } from '../history/timeline.ts'
 
 /** Consecutive blocks that the nodes had agreed on, and that none of them has any more. */
 export interface LostStretch {

@@ -12,7 +12,7 @@ import {
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
-import { HISTORY_PAGE_BLOCKS, type OldBlock, pageStarts, type RunRecord } from '../../record.ts'
+import { HISTORY_PAGE_BLOCKS, type OldBlock, pageStarts, type RunRecord } from '../../journal/record.ts'
 
 const prunes = testnet({ prunes: true })
 /** Changes the reading of node a. */

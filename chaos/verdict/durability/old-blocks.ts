@@ -2,14 +2,14 @@
 
 import { shortHash } from '../../../api/hash.ts'
 import { plural } from '../../../foundation/format.ts'
-import { HISTORY_PAGE_BLOCKS, type OldBlock, pageStarts, type RunRecord } from '../../record.ts'
+import { keptBlocks, recordedHeights } from '../../history/blocks.ts'
+import { chainContains } from '../../history/chains.ts'
+import { healOf } from '../../history/heal.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { HISTORY_PAGE_BLOCKS, type OldBlock, pageStarts, type RunRecord } from '../../journal/record.ts'
 import { moment } from '../../report/wording.ts'
 import { type Answer, type CheckResult, doubts, fails, orPasses, proofsOf, type Violation } from '../answer.ts'
 import { REPEATS } from '../constants.ts'
-import { keptBlocks, recordedHeights } from '../history/blocks.ts'
-import { chainContains } from '../history/chains.ts'
-import { healOf } from '../history/heal.ts'
-import type { RunHistory } from '../history/history.ts'
 
 type Reading = RunRecord['history'][number]
 

@@ -13,7 +13,7 @@ import {
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
-import type { Canary } from '../../record.ts'
+import type { Canary } from '../../journal/record.ts'
 import { openFindings } from '../judge.ts'
 
 /** Changes the canary that a took. */

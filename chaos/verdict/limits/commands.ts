@@ -3,9 +3,9 @@
 import { CANNOT_TELL, type CommandRun } from '../../../api/commands.ts'
 import { commandEndText, commandRunOf, failedStep } from '../../command-runs.ts'
 import { writtenName } from '../../experiment/values.ts'
-import type { RunRecord } from '../../record.ts'
+import { historyOf, type RunHistory } from '../../history/history.ts'
+import type { RunRecord } from '../../journal/record.ts'
 import { type Answer, doubts, fails, passes } from '../answer.ts'
-import { historyOf, type RunHistory } from '../history/history.ts'
 import type { NamedResult } from '../judge.ts'
 import { checkHealed } from '../liveness/healed.ts'
 

@@ -3,10 +3,10 @@
 
 import type { TimeSpan } from '../../connectivity.ts'
 import { highestHead } from '../../convergence.ts'
+import type { RunHistory } from '../../history/history.ts'
+import type { RunRound } from '../../history/rounds.ts'
+import { isWithin } from '../../history/spans.ts'
 import { MOMENT_MS } from '../constants.ts'
-import type { RunHistory } from '../history/history.ts'
-import type { RunRound } from '../history/rounds.ts'
-import { isWithin } from '../history/spans.ts'
 
 const roundsIn = ({ rounds }: RunHistory, spans: readonly TimeSpan[]): [number, RunRound][] =>
   [...rounds.entries()].filter(([, { at, views }]) => views.length > 0 && isWithin(spans, at))

@@ -1,13 +1,13 @@
 // Finding: no client reported a defect of its own, or violated one of its assertions.
 
 import { type Alarm, MAX_ALARM_CHARS, PANIC_ALARM } from '../../../api/alarm.ts'
-import type { NodeExit } from '../../record.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { isWithin } from '../../history/spans.ts'
+import { timelineOf } from '../../history/timeline.ts'
+import type { NodeExit } from '../../journal/record.ts'
 import { alarmLines, alarmText, assertionRemarks } from '../../report/alarm-text.ts'
 import { unlike } from '../../report/wording.ts'
 import { type CheckResult, orPasses, proofsOf } from '../answer.ts'
-import type { RunHistory } from '../history/history.ts'
-import { isWithin } from '../history/spans.ts'
-import { timelineOf } from '../history/timeline.ts'
 
 export function checkAlarms(history: RunHistory): CheckResult {
   const all = history

@@ -12,7 +12,7 @@ import {
   standsStillUntil,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
-import type { RunRecord } from '../../record.ts'
+import type { RunRecord } from '../../journal/record.ts'
 
 interface Block {
   readonly hash: string

@@ -17,7 +17,7 @@ import {
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
-import type { NodeExit } from '../../record.ts'
+import type { NodeExit } from '../../journal/record.ts'
 
 const [HALT, HALTED_AT, SWAPPED_AT, BACK_AT] = [19, 19_600, 21_000, 22_000]
 

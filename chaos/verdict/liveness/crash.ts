@@ -1,13 +1,13 @@
 // Finding: no process crashed. A shutdown that ends with an error or has to be killed is a crash too.
 
 import { shutdownOf } from '../../../api/node-exit.ts'
-import type { NodeExit } from '../../record.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { crashesIn, type NodeTimeline, timelinesOf } from '../../history/timeline.ts'
+import type { NodeExit } from '../../journal/record.ts'
 import { alarmLines } from '../../report/alarm-text.ts'
 import { crashText } from '../../report/process-lines.ts'
 import { moment } from '../../report/wording.ts'
 import { type Answer, type CheckResult, fails, missedLimit, orPasses, proofsOf, type Violation } from '../answer.ts'
-import type { RunHistory } from '../history/history.ts'
-import { crashesIn, type NodeTimeline, timelinesOf } from '../history/timeline.ts'
 import { hasEndedWith } from './alarms.ts'
 
 export function checkCrash(history: RunHistory): CheckResult {

@@ -7,6 +7,10 @@ import { longestMeasuredMs } from '../../block-interval.ts'
 import type { TimeSpan } from '../../connectivity.ts'
 import { highestHead } from '../../convergence.ts'
 import { findLimit } from '../../experiment/limits.ts'
+import { blockGaps } from '../../history/blocks.ts'
+import { healOf } from '../../history/heal.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { lateMs, latenessText, lateTimersMs } from '../../history/lateness.ts'
 import { intervalWith, sumOfWeights } from '../../quorum.ts'
 import { type Answer, type CheckResult, doubts, fails, passes } from '../answer.ts'
 import {
@@ -18,10 +22,6 @@ import {
   SETTLED_BLOCKS,
   USUAL_PACE,
 } from '../constants.ts'
-import { blockGaps } from '../history/blocks.ts'
-import { healOf } from '../history/heal.ts'
-import type { RunHistory } from '../history/history.ts'
-import { lateMs, latenessText, lateTimersMs } from '../history/lateness.ts'
 import { blockWithinMs } from './halt.ts'
 
 /** The blocks of the healed network in `time`: how many were `made`, and the times between them `before` the faults and `after` them. */

@@ -7,9 +7,14 @@ import { listed } from '../../../foundation/listed.ts'
 import { highestHead } from '../../convergence.ts'
 import type { Experiment } from '../../experiment/values.ts'
 import { twinnedSince } from '../../faults/twins/reactions.ts'
+import { type BlockFacts, keptBlocks } from '../../history/blocks.ts'
+import { missedHarm } from '../../history/effects.ts'
+import { healOf } from '../../history/heal.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { emptySlots } from '../../history/slots.ts'
+import type { RunNode } from '../../journal/record.ts'
 import { aimedAt } from '../../link-rules.ts'
 import { sumOfWeights } from '../../quorum.ts'
-import type { RunNode } from '../../record.ts'
 import { moment } from '../../report/wording.ts'
 import { settleMs } from '../../run-length.ts'
 import { type Answer, type CheckResult, doubts, fails, missedCount, orPasses, passes } from '../answer.ts'
@@ -23,11 +28,6 @@ import {
   UNSIGNED_BLOCKS,
   USUAL_TURNS,
 } from '../constants.ts'
-import { type BlockFacts, keptBlocks } from '../history/blocks.ts'
-import { missedHarm } from '../history/effects.ts'
-import { healOf } from '../history/heal.ts'
-import type { RunHistory } from '../history/history.ts'
-import { emptySlots } from '../history/slots.ts'
 import { doingDuties } from './duties.ts'
 
 type SetRules = NonNullable<Experiment['heal']['validators']>

@@ -4,10 +4,10 @@ import { isFinalByVotes } from '../../../api/promises.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { highestHead } from '../../convergence.ts'
 import { twinnedSince, twinRemarks } from '../../faults/twins/reactions.ts'
+import type { RunHistory } from '../../history/history.ts'
+import type { EventOf } from '../../history/rounds.ts'
 import { moment } from '../../report/wording.ts'
 import { type CheckResult, orPasses, proofsOf } from '../answer.ts'
-import type { RunHistory } from '../history/history.ts'
-import type { EventOf } from '../history/rounds.ts'
 
 export function checkSigning(history: RunHistory): CheckResult {
   const { nodes, events, began, record } = history

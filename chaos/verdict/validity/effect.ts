@@ -3,11 +3,11 @@
 import { commandEndText, failedStep } from '../../command-runs.ts'
 import { writtenName } from '../../experiment/values.ts'
 import { causeText, missingText, turnOf, turnsSummary } from '../../faults/starts.ts'
+import { effectsOf, type WindowEffect } from '../../history/effects.ts'
+import type { RunHistory, Window } from '../../history/history.ts'
 import { isLasting, stopsForGood } from '../../link-rules.ts'
 import { ALLOWANCE_MS } from '../../run-length.ts'
 import { type Answer, type CheckResult, doubts, passes } from '../answer.ts'
-import { effectsOf, type WindowEffect } from '../history/effects.ts'
-import type { RunHistory, Window } from '../history/history.ts'
 
 export function checkEffect(history: RunHistory): CheckResult {
   const { record, windows } = history

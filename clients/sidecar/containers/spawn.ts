@@ -16,8 +16,8 @@ import {
 import { isPathWord } from '../../../api/scripts.ts'
 import { adopt } from '../../../foundation/adopted.ts'
 import { pause } from '../../../foundation/pause.ts'
-import { ownDaemonMark } from '../../../runtime/lifecycle/daemons.ts'
 import { type ChildOptions, type NodeChild, type NodeProcess, thisProcess } from '../../../runtime/node-process.ts'
+import { ownDaemonMark } from '../../../runtime/supervisor/daemons.ts'
 import { RemoteChild } from '../shared/child.ts'
 import type { FromKeeper, ToKeeper } from './protocol.ts'
 

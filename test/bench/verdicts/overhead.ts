@@ -1,7 +1,7 @@
 // The time that a passing run takes beside its fault and its heal, in turns with an older build. Each build has its own testnet.
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { RunRecord } from '../../../chaos/record.ts'
+import type { RunRecord } from '../../../chaos/journal/record.ts'
 import { packageFolder } from '../../../foundation/package-folder.ts'
 import { type CommandLine, commandLine, experimentYaml, realNodes } from '../../local/command-line.ts'
 import { BENCH_TESTNET, cometbftNodes } from '../clients/running.ts'

@@ -4,7 +4,7 @@
 import { afterAll, beforeAll, describe, test } from 'vitest'
 import { $ } from 'zx'
 import { isCrash } from '../../../api/node-exit.ts'
-import type { RunRecord } from '../../../chaos/record.ts'
+import type { RunRecord } from '../../../chaos/journal/record.ts'
 import { judge } from '../../../chaos/verdict/judge.ts'
 import { podName } from '../../../operator/build/names.ts'
 import { DATA_DIR } from '../../../operator/build/node-configs.ts'

@@ -1,0 +1,46 @@
+// What the record shows of the effect of each fault. The module of a fault knows its counters.
+
+import type { TimeSpan } from '../connectivity.ts'
+import type { FaultEffect } from '../faults/effect.ts'
+import { faultTypeOf } from '../faults/table.ts'
+import { stopsNodes } from '../faults/traits.ts'
+import { type Answer, doubts, fails } from '../verdict/answer.ts'
+import { type RunHistory, serviceHistoryOf, type Window } from './history.ts'
+import { oncePerHistory } from './once.ts'
+
+export type WindowEffect = FaultEffect & { readonly window: Window }
+
+export const effectsOf = oncePerHistory((history): readonly WindowEffect[] =>
+  history.windows.map((window, index) => {
+    const own = window.compiled.isOnServices ? serviceHistoryOf(history) : history
+    return { window, ...faultTypeOf(window.compiled.fault.action).effect(own, own.windows[index]!) }
+  }),
+)
+
+/** Returns the partitions that were in force, one-way ones included. */
+export const partitionsOf = ({ windows }: Pick<RunHistory, 'windows'>): Window[] =>
+  windows.filter(({ compiled }) => compiled.traits.splitsNetwork)
+
+/** Returns the faults that may have let messages pass although they were meant to cut links or stop nodes. */
+export const unprovenBarriers = (history: RunHistory): Window[] =>
+  effectsOf(history).flatMap(({ window, holds, isIdle }) => {
+    const { traits } = window.compiled
+    const isBarrier = traits.splitsNetwork || stopsNodes(traits) || (traits.link?.loss ?? 0) >= 1
+    const hasLapsed = window.record.failures.length > 0
+    return isBarrier && (hasLapsed || (!holds && !isIdle)) ? window : []
+  })
+
+/** Whether the faults of these times are known to have done their harm, so that a limit may demand that harm. */
+function didHarm(history: RunHistory, spans: readonly TimeSpan[]): boolean {
+  // The recovery is the work of all faults.
+  const isInside = (window: Window): boolean =>
+    spans.some(({ from, to }) => window.from <= to && (from <= window.gone || from >= history.faults!.to))
+  const hasEffect = effectsOf(history).some(({ window, holds }) => holds && isInside(window))
+  return history.compiled.size === 0 || (hasEffect && !unprovenBarriers(history).some(isInside))
+}
+
+/** Returns the answer on harm that the experiment demands and that did not come: a broken promise, if the faults took effect. */
+export const missedHarm = (history: RunHistory, spans: readonly TimeSpan[], text: string, isOpen = false): Answer =>
+  didHarm(history, spans)
+    ? fails('promise', text, isOpen)
+    : doubts('no-effect', `${text}, but a fault may have had no effect`)

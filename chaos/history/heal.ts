@@ -1,0 +1,107 @@
+// When the nodes were back on one chain after the last fault, and whether they stayed there.
+
+import { milliseconds } from '../../api/units.ts'
+import { median } from '../../foundation/statistics.ts'
+import { chainOf, firstStable, highestHead, isOneHead, MAX_LAG_BLOCKS } from '../convergence.ts'
+import type { TestnetFacts } from '../journal/record.ts'
+import { DEEP_BLOCKS, RESPONDS_WITHIN_MS, SPELL_MS } from '../verdict/constants.ts'
+import { ancestry } from './blocks.ts'
+import type { RunHistory } from './history.ts'
+import { lateMs } from './lateness.ts'
+import { oncePerHistory } from './once.ts'
+import { heightAt, type RunRound } from './rounds.ts'
+import { isWithin, overruns, type Spell } from './spans.ts'
+import { hasEventGap } from './timeline.ts'
+
+export interface Heal {
+  /** The first round from which all nodes had one head while the chain grew. */
+  readonly first: RunRound
+  /** The same after the last relapse. */
+  readonly last: RunRound
+  /** When the last node joined that head, by the events before that round. */
+  readonly at: number
+  /** The times since `first` in which the nodes that answered had different heads for longer than an ordinary fork. */
+  readonly splits: readonly Spell[]
+}
+
+/** Returns `promises.respondsWithin` in milliseconds. */
+export const respondsWithinMs = ({ respondsWithin }: TestnetFacts): number =>
+  respondsWithin === undefined ? RESPONDS_WITHIN_MS : milliseconds(respondsWithin)
+
+/** Returns for how long a node may stand behind the others, or on another branch. */
+export const followsWithinMs = (testnet: TestnetFacts): number =>
+  Math.max(respondsWithinMs(testnet), DEEP_BLOCKS * testnet.blockIntervalMs)
+
+/** Returns the rounds in which the network can count as healed. With instant finality, nodes that stand still have one head too. */
+export function roundsOfHeal({ after, rounds, faults, record }: RunHistory): readonly RunRound[] {
+  if (!faults || record.testnet.finality !== 'instant') return after
+  const height = heightAt(rounds, faults.to)
+  const first = after.findIndex(({ views }) => views.length > 0 && views.every(view => view.height > height))
+  return first < 0 ? [] : after.slice(first)
+}
+
+/** Whether the nodes that answered have one head. Those that did not are a matter of their own. */
+const isTogether = (round: RunRound): boolean => isOneHead({ ...round, silent: [] })
+
+/** Returns undefined when the network has not healed. */
+export const healOf = oncePerHistory((history): Heal | undefined => {
+  const { testnet, experiment } = history.record
+  const limitMs = followsWithinMs(testnet)
+  const rounds = roundsOfHeal(history)
+  const first = firstStable(rounds, experiment.heal.samples, limitMs) as RunRound | undefined
+  if (!first) return undefined
+  const later = rounds.slice(rounds.indexOf(first)).filter(({ views }) => views.length > 0)
+  const splits = splitsIn(history, later)
+  const relapsedUntil = overruns(splits, limitMs, 'ms').at(-1)?.at(-1)?.to
+  const last = relapsedUntil === undefined ? first : (later.find(({ at }) => at > relapsedUntil) ?? later.at(-1)!)
+  return { first, last, at: healMoment(history, last), splits }
+})
+
+function splitsIn(history: RunHistory, rounds: readonly RunRound[]): Spell[] {
+  const stretches: RunRound[][] = [[]]
+  for (const round of rounds) {
+    if (!isTogether(round)) stretches.at(-1)!.push(round)
+    else if (stretches.at(-1)!.length > 0) stretches.push([])
+  }
+  return stretches.flatMap(apart => {
+    const time = { from: apart[0]?.at ?? 0, to: apart.at(-1)?.at ?? 0 }
+    // A tie lasts until the next block, however long chance makes that.
+    const grown = history.blocksBetween(highestHead(apart[0]), highestHead(apart.at(-1)))
+    const ms = time.to - time.from
+    const isOrdinary = ms <= SPELL_MS + (history.record.testnet.latencyMs ?? 0) || grown <= MAX_LAG_BLOCKS
+    return isOrdinary ? [] : { ...time, ms, certainMs: ms - lateMs(history, time) }
+  })
+}
+
+/** Returns the time from which the events show one head until this round; that of the round when they do not. */
+function healMoment(history: RunHistory, healed: RunRound): number {
+  const { rounds, faults, events, record } = history
+  const previous = rounds.findLast(({ at }) => at < healed.at)
+  const names = healed.views.map(({ name }) => name)
+  const time = { from: previous?.at ?? 0, to: healed.at }
+  if (!previous || names.some(name => !previous.digests.has(name) || hasEventGap(history, name, time))) return healed.at
+  const views = new Map(previous.views.filter(({ name }) => names.includes(name)).map(view => [view.name, view]))
+  const leastHeight = record.testnet.finality === 'instant' ? heightAt(rounds, faults!.to) + 1 : 0
+  const isHealed = (): boolean => {
+    const now = [...views.values()].map(view => ({ ...view, seenAt: 0 }))
+    return now.every(({ height }) => height >= leastHeight) && isOneHead({ ...healed, views: now })
+  }
+  const heads = events('head')
+    .filter(({ node, event: { at } }) => views.has(node) && at > previous.answeredAt.get(node)! && at <= healed.at)
+    .sort((a, b) => a.event.at - b.event.at)
+  // One head in the round before counts only if that was still during the faults: otherwise it was not stable.
+  let since = previous.at < faults!.to && isHealed() ? faults!.to : undefined
+  for (const { node, event } of heads) {
+    const chain = chainOf(node, ancestry(history, event, event.height - DEEP_BLOCKS - MAX_LAG_BLOCKS))
+    views.set(node, { ...chain, seenAt: event.at })
+    since = isHealed() ? (since ?? event.at) : undefined
+  }
+  const reorgs = events('reorg').filter(({ event }) => event.depth > 1 && isWithin([time], event.at))
+  return since === undefined ? healed.at : Math.max(since, faults!.to, ...reorgs.map(({ event }) => event.at))
+}
+
+/** Returns the median number of the node's peers before the faults, minus the nodes that a fault keeps down. */
+export function usualPeers({ before, stopped }: RunHistory, node: string): number {
+  const usual = median(before.flatMap(({ digests }) => digests.get(node)?.peers ?? [])) ?? 0
+  return Math.max(0, usual - stopped.size)
+}

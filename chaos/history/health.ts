@@ -1,0 +1,145 @@
+// When each node owes its work. A node is healthy from the steady state on, except while a fault touches it and until it has recovered.
+
+import { mayHaveLeader } from '../../api/promises.ts'
+import type { TimeSpan } from '../connectivity.ts'
+import { blocksAbove, highestOf, MAX_LAG_BLOCKS, type NodeChain, sameChain } from '../convergence.ts'
+import { drops } from '../grudge.ts'
+import { isLasting, staggerOf } from '../link-rules.ts'
+import { votingPower } from '../quorum.ts'
+import { LEASE_MS } from '../run-length.ts'
+import { effectsOf, partitionsOf } from './effects.ts'
+import type { RunHistory } from './history.ts'
+import { lateMs } from './lateness.ts'
+import { oncePerHistory } from './once.ts'
+import { isWithin, lastIndexUpTo, partsOutside, unionOf } from './spans.ts'
+import { type NodeAnswer, type NodeTimeline, timelinesOf } from './timeline.ts'
+
+interface Disturbance extends TimeSpan {
+  /** Nothing shows that the fault did anything from which the node would have to recover. */
+  readonly isUnproven?: boolean
+}
+
+/** Returns for each node the times in which it was healthy. */
+export const healthOf = oncePerHistory(history => undisturbed(history, unionOf))
+
+/** Returns when each node owes answers. Unless these may need a leader, it does so in a cut too, and only its end disturbs it. */
+export const answersOwed = oncePerHistory(history =>
+  mayHaveLeader(history.record.testnet)
+    ? healthOf(history)
+    : undisturbed(history, cuts => cuts.map(({ to }) => ({ from: to - 1, to }))),
+)
+
+/** `disturbing`: returns the disturbances of a node that is cut off in these times. */
+function undisturbed(history: RunHistory, disturbing: (cuts: TimeSpan[]) => TimeSpan[]): Map<string, TimeSpan[]> {
+  const run = { from: history.injecting, to: history.lastRoundAt }
+  const cutOff = cutOffSpans(history, run)
+  const touched = Map.groupBy(touches(history), ({ node }) => node)
+  const leadOf = leadFinder(history)
+  return new Map(
+    [...timelinesOf(history)].map(([name, timeline]) => {
+      if (history.stopped.has(name) && timeline.answers.length === 0) return [name, []]
+      const restarts = timeline.processes.flatMap(({ cause, startedAt }) => (cause === 'first' ? [] : startedAt))
+      const disturbances: Disturbance[] = [
+        ...(touched.get(name) ?? []),
+        ...timeline.stops,
+        ...timeline.mayEnd,
+        ...[...timeline.crashes.map(({ at }) => at), ...restarts].map(at => ({ from: at, to: at })),
+        ...disturbing(cutOff.get(name) ?? []),
+        ...(history.newcomers.has(name) ? [{ from: run.from, to: timeline.answers[0]?.at ?? Infinity }] : []),
+      ]
+      const spans = disturbances.map(it => ({
+        from: it.from,
+        to: it.isUnproven ? it.to : recoveredAt(history, timeline, it, leadOf),
+      }))
+      return [name, partsOutside(spans, run)]
+    }),
+  )
+}
+
+/** Every fault touches its targets, unless it found nothing to act on. `cutOffSpans` covers a plain cut, and the timelines an upgrade. */
+function touches(history: RunHistory): (Disturbance & { readonly node: string })[] {
+  return history.record.windows.flatMap(window => {
+    const compiled = history.compiled.get(window.fault)
+    const effect = effectsOf(history).find(effect => effect.window.record === window)
+    if (!compiled || effect?.isIdle || compiled.traits.awaitsHalt) return []
+    const { traits } = compiled
+    if (effect && traits.splitsNetwork && !traits.signsTwice && !traits.hasOwnLength) return []
+    const end = (isLasting(compiled) ? window.injectedAt : window.endedAt) ?? window.plannedEnd + LEASE_MS
+    const staggerMs = traits.changesBuild ? 0 : staggerOf(compiled)
+    const isUnproven = effect?.holds === null && window.counters.length === 0 && traits.link !== undefined
+    return window.targets.map((node, turn) => {
+      const hit = staggerMs > 0 ? window.hits?.find(hit => hit.node === node) : undefined
+      const from = Math.min(window.plannedStart + turn * staggerMs, hit?.at ?? Infinity)
+      return { node, from, to: hit?.until ?? end, isUnproven }
+    })
+  })
+}
+
+/**
+ * Returns when each node was cut off from the quorum, or had a link that was cut only in one direction or while a way around it remained.
+ * Protocols that do not relay their messages promise nothing then. Without the quorum there is no leader, who may be needed for an answer.
+ */
+function cutOffSpans(history: RunHistory, run: TimeSpan): Map<string, TimeSpan[]> {
+  const { blocks, finality } = history.record.testnet
+  const spans = new Map<string, TimeSpan[]>()
+  for (const { from, to, network } of history.connectivity.between(run)) {
+    const cuts = partitionsOf(history).flatMap(window =>
+      isWithin([window], from) ? (window.compiled.grudge ?? []) : [],
+    )
+    const sides = network.sides()
+    // Miners that need no votes go on when no side has the quorum. They are disturbed only by the end of the cut.
+    const goOn = blocks === 'lottery' && finality === 'none' && !sides.some(side => holdsQuorum(history, new Set(side)))
+    for (const side of sides) {
+      const members = new Set(side)
+      const isWeak = !holdsQuorum(history, members) && (sides.length > 1 || blocks === 'leader')
+      const partly = cuts.flatMap(grudge =>
+        [...grudge].flatMap(([node, deaf]) =>
+          [...deaf].flatMap(other => {
+            const isClean = drops(grudge, node, other) && members.has(node) !== members.has(other)
+            return isClean ? [] : [node, other].filter(name => members.has(name))
+          }),
+        ),
+      )
+      const since = goOn && members.size > 1 && partly.length === 0 ? to - 1 : from
+      for (const node of isWeak ? members : new Set(partly)) spans.getOrInsert(node, []).push({ from: since, to })
+    }
+  }
+  return spans
+}
+
+/** Whether these nodes hold the quorum, with the weights at the start and with those at the end. */
+export function holdsQuorum({ record: { testnet }, nodes }: RunHistory, names: ReadonlySet<string>): boolean {
+  return [testnet, { ...testnet, nodes: [...nodes] }].every(facts => votingPower(names, facts).hasQuorum)
+}
+
+/** Returns a function that gives the highest chain among the nodes that a node could hear at its answer. */
+function leadFinder({ rounds, connectivity }: RunHistory): (answer: NodeAnswer) => NodeChain {
+  const leads = new Map<number, Map<ReadonlySet<string>, NodeChain>>()
+  return ({ round, at, chain }) =>
+    leads
+      .getOrInsertComputed(round, () => new Map())
+      .getOrInsertComputed(connectivity.at(at).heardBy(chain.name), heard =>
+        highestOf([chain, ...rounds[round]!.views.filter(({ name }) => heard.has(name))]),
+      )
+}
+
+/**
+ * A node has recovered when it follows the chain with a new block: its timeouts may have grown under any fault. If other faults go
+ * on, it must do so within `heal.within`.
+ */
+function recoveredAt(
+  history: RunHistory,
+  { name, answers }: NodeTimeline,
+  { to }: TimeSpan,
+  leadOf: (answer: NodeAnswer) => NodeChain,
+): number {
+  const later = answers.slice(lastIndexUpTo(answers, ({ at }) => at, to) + 1)
+  const oldHeight = later[0] ? leadOf(later[0]).height : -1
+  const follows = later.find(answer => {
+    const [{ chain }, lead] = [answer, leadOf(answer)]
+    return chain.height > oldHeight && blocksAbove(lead, chain.height) <= MAX_LAG_BLOCKS && sameChain(chain, lead)
+  })
+  const [followsAt, dueAt] = [follows?.at ?? Infinity, to + history.record.experiment.heal.withinMs]
+  if (followsAt <= dueAt || dueAt >= (history.faults?.to ?? 0)) return followsAt
+  return Math.min(followsAt, dueAt + lateMs(history, { from: to, to: followsAt }, name))
+}

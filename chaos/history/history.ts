@@ -1,0 +1,280 @@
+// The record, turned once into the form that every check asks. It contains no judgement. timeline.ts adds the life of each node.
+
+import { hashKey } from '../../api/hash.ts'
+import { shutdownOf } from '../../api/node-exit.ts'
+import type { NodeEventKind } from '../../api/observation.ts'
+import { compile } from '../compile.ts'
+import { Connectivity, type TimeSpan } from '../connectivity.ts'
+import { blocksAbove, chainOf, checkpointBlocks, highestHead, withoutNodes } from '../convergence.ts'
+import type { FaultAction } from '../faults/table.ts'
+import { type Halt, haltsOf } from '../faults/upgrade/halts.ts'
+import type { FaultWindow, PhaseName, RunNode, RunRecord, TestnetChange, TestnetFacts } from '../journal/record.ts'
+import { actsOnLinks, type CompiledFault, isLasting, staggerOf, withoutAction } from '../link-rules.ts'
+import { type Newcomer, Newcomers } from '../newcomers.ts'
+import { LEASE_MS } from '../run-length.ts'
+import { withServicesAsNodes } from '../services.ts'
+import { CLOCK_MS, POLL_MS } from '../verdict/constants.ts'
+import { type BlockHistory, blockHistory, lastChain } from './blocks.ts'
+import { interruptionStops } from './interruptions.ts'
+import { oncePerHistory } from './once.ts'
+import { type EventOf, highestFinalized, type RunRound, roundsOf } from './rounds.ts'
+import { type ProcessStop, stopsOf } from './stops.ts'
+import { type ValidatorEra, validatorEras } from './validator-sets.ts'
+
+export interface Window<Action = FaultAction> {
+  readonly compiled: CompiledFault<Action>
+  readonly record: FaultWindow
+  /** The time in which the fault was in force at every target; a staggered fault counts from its first turn. */
+  readonly from: number
+  readonly to: number
+  /** When the last target no longer had the fault. */
+  readonly gone: number
+}
+
+export interface RunHistory {
+  readonly record: RunRecord
+  /** The nodes, with the weights that they have at the end. */
+  readonly nodes: readonly RunNode[]
+  readonly names: readonly string[]
+  /** Nodes that receive blocks and count votes: all except light ones. */
+  readonly full: readonly string[]
+  /** Nodes that should answer at the end. Nodes that join later are included once they have caught up. */
+  readonly expected: readonly string[]
+  /** Nodes that a fault keeps down until the end, and those that halted for an upgrade and never got it. */
+  readonly stopped: ReadonlySet<string>
+  /** Nodes that join later, by name, with their progress at the end. */
+  readonly newcomers: ReadonlyMap<string, Newcomer>
+  /** The validator sets that nodes reported, by height; empty when the validators are fixed and stayed so. */
+  readonly eras: readonly ValidatorEra[]
+  /** Changes of the testnet that neither the experiment nor the testnet's file made. */
+  readonly changes: readonly TestnetChange[]
+  /** All faults by name, injected or not. */
+  readonly compiled: ReadonlyMap<string, CompiledFault>
+  /** Faults that were injected at all their targets, and ended or last until the end. */
+  readonly windows: readonly Window[]
+  /** What faults and the platform did to the processes of all nodes. */
+  readonly stops: readonly ProcessStop[]
+  readonly halts: readonly Halt[]
+  /** Start of the first fault, and start of the heal; null when no fault was injected. An experiment without faults has an empty span. */
+  readonly faults: TimeSpan | null
+  /** When the steady state began, when injecting began, when the nodes were last seen, and when the record ends. */
+  readonly began: number
+  readonly injecting: number
+  readonly lastRoundAt: number
+  readonly ended: number
+  /** When `heal.within` is over. */
+  readonly deadline: number
+  /** The rounds of samples. A node that joins later is left out until it has caught up for the first time. */
+  readonly rounds: readonly RunRound[]
+  /** Rounds of the steady state, before the first fault. */
+  readonly before: readonly RunRound[]
+  /** Rounds after the last fault, without the nodes that a fault keeps down until the end. */
+  readonly after: readonly RunRound[]
+  readonly connectivity: Connectivity
+  readonly blocks: BlockHistory
+  /** The hashes of the chain that ends in the highest head of the last answers, by height, highest first. */
+  readonly finalChain: ReadonlyMap<number, string>
+  /** Blocks by which finality usually advances in one step. */
+  readonly checkpointBlocks: number
+  /** Counts the blocks above one height and up to another. Heights that the final chain skips do not count. */
+  blocksBetween(low: number, high: number): number
+  events<K extends NodeEventKind>(kind: K): readonly { node: string; event: EventOf<K> }[]
+  /** Node by its name or peer id. */
+  nodeOf(peer: string): RunNode | undefined
+}
+
+/** Returns the history of a run. With `side`, the other nodes count as stopped and their samples are left out. */
+export function historyOf(recorded: RunRecord, side?: ReadonlySet<string>): RunHistory {
+  const faults = compile(recorded.experiment, recorded.testnet.nodes, recorded.starts)
+  return historyUnder(
+    faults.map(fault => (fault.isOnServices ? withoutAction(fault) : fault)),
+    recorded,
+    side,
+  )
+}
+
+/** Returns the history of the same run with its services in the place of the nodes, so that all that reads processes works for them. */
+export const serviceHistoryOf = oncePerHistory(({ record }): RunHistory => {
+  const faults = compile(record.experiment, record.testnet.nodes, record.starts)
+  const nothing = { samples: [], events: [], exits: [], statusErrors: [], gaps: [], usage: [], canaries: [] }
+  return historyUnder(
+    faults.map(fault => (fault.isOnServices ? fault : withoutAction(fault))),
+    { ...record, ...nothing, ...record.services, testnet: withServicesAsNodes(record.testnet) },
+  )
+})
+
+function historyUnder(all: readonly CompiledFault[], recorded: RunRecord, side?: ReadonlySet<string>): RunHistory {
+  const samples = side ? recorded.samples.filter(({ node }) => side.has(node)) : recorded.samples
+  const record = withDistinctCanaries({ ...recorded, samples })
+  const eras = validatorEras(record)
+  const weights = eras.at(-1)?.weights
+  const nodes = record.testnet.nodes.map(node => (weights ? { ...node, weight: weights.get(node.name) ?? 0 } : node))
+  const names = nodes.map(({ name }) => name)
+  const byPeer = new Map(nodes.flatMap(node => [[node.name, node] as const, [node.peerId, node] as const]))
+  const compiled = new Map(all.map(fault => [fault.fault.name, fault]))
+  const joining = new Newcomers(nodes)
+  const rounds = roundsOf(record, names).map(round => joining.next(round))
+  const newcomers = joining.byName
+  const enteredAt = (name: PhaseName): number | undefined => record.phases.find(({ phase }) => phase === name)?.at
+  const began = enteredAt('steady-state') ?? rounds[0]?.at ?? 0
+  const lastRoundAt = rounds.reduce((latest, { at }) => Math.max(latest, at), began)
+  const ended = enteredAt('done') ?? lastRoundAt
+  const windows = windowsOf(record, compiled, ended)
+  const faults = faultTime(record, windows, compiled.size === 0 ? enteredAt('inject') : undefined)
+  // The baseline ends at the start of the injection phase, because the first targets have a fault before all have it.
+  const injecting = enteredAt('inject') ?? faults?.from ?? Number.POSITIVE_INFINITY
+  // A fault that could not be lifted ends with its lease.
+  const leaseMs = record.windows.some(({ failures }) => failures.length > 0) ? LEASE_MS : 0
+  const byKind = Map.groupBy(record.events, ({ event }) => event.kind)
+  const events = <K extends NodeEventKind>(kind: K) =>
+    (byKind.get(kind) ?? []) as unknown as { node: string; event: EventOf<K> }[]
+  const byFaults = stopsOf(record, compiled, ended)
+  const stops = [...byFaults, ...interruptionStops(record, names)]
+  const halts = haltsOf(record, [...compiled.values()])
+  const stopped = new Set([
+    ...neverUpgraded({ halts }),
+    ...byFaults.flatMap(({ node, how, to }) => (how !== 'restart' && to >= ended ? node : [])),
+    ...names.filter(name => side?.has(name) === false),
+  ])
+  const blocks = blockHistory(events('block'), rounds, byPeer)
+  const finalChain = lastChain(blocks, rounds)
+  const counted = chainOf(
+    '',
+    [...finalChain].map(([height, hash]) => ({ hash, height })),
+  )
+  const blocksBetween = (low: number, high: number): number => blocksAbove(counted, low) - blocksAbove(counted, high)
+  return {
+    record,
+    nodes,
+    names,
+    full: nodes.filter(({ role }) => role !== 'light').map(({ name }) => name),
+    expected: names.filter(name => !stopped.has(name) && joining.takesPart(name)),
+    stopped,
+    newcomers,
+    eras,
+    changes: record.changes.filter(({ node, change }) => change !== 'joined' || !newcomers.has(node)),
+    compiled,
+    windows,
+    stops,
+    halts,
+    faults,
+    began,
+    injecting,
+    lastRoundAt,
+    ended,
+    deadline: (faults?.to ?? Number.POSITIVE_INFINITY) + record.experiment.heal.withinMs + leaseMs,
+    rounds,
+    before: rounds.filter(({ at }) => at >= began && at <= injecting),
+    after: faults ? rounds.filter(({ at }) => at >= faults.to).map(round => withoutNodes(stopped, round)) : [],
+    connectivity: connectivityUnder({ nodes, newcomers, stops }, windows),
+    blocks,
+    finalChain,
+    checkpointBlocks: usualCheckpointBlocks(record.testnet, { rounds, injecting, blocksBetween }),
+    blocksBetween,
+    events,
+    nodeOf: peer => byPeer.get(peer),
+  }
+}
+
+export const neverUpgraded = ({ halts }: Pick<RunHistory, 'halts'>): string[] =>
+  halts.flatMap(({ node, to }) => (to === Infinity ? node : []))
+
+/** Returns who could reach whom with these faults of links. Near the start and the end of a stop, the node counts as running. */
+export function connectivityUnder(
+  { nodes, newcomers, stops }: Pick<RunHistory, 'nodes' | 'newcomers' | 'stops'>,
+  windows: readonly Window[],
+): Connectivity {
+  const links = windows
+    .filter(({ compiled }) => actsOnLinks(compiled))
+    .flatMap(({ compiled, record, from, to, gone }) => [
+      { fault: compiled, from, to },
+      // Twins sign and relay before and after their partition too.
+      ...(compiled.twinNodes
+        ? [{ fault: { ...compiled, grudge: new Map() }, from: record.plannedStart, to: gone }]
+        : []),
+    ])
+  const outages = stops
+    .map(({ node, how, from, to }) => ({ node, isPause: how === 'pause', from: from + CLOCK_MS, to: to - CLOCK_MS }))
+    .filter(({ from, to }) => from < to)
+  return new Connectivity(nodes, links, [...outages, ...beforeJoining(nodes, newcomers)])
+}
+
+function windowsOf(record: RunRecord, compiled: RunHistory['compiled'], ended: number): Window[] {
+  return record.windows.flatMap((window): Window[] => {
+    const fault = compiled.get(window.fault)
+    if (!fault || window.injectedAt === null) return []
+    if (!isLasting(fault) && (window.liftedAt === null || window.endedAt === null)) return []
+    const turns = staggerOf(fault) > 0 || fault.traits.awaitsHalt ? (window.hits ?? []).map(({ at }) => at) : []
+    const from = Math.min(window.injectedAt, ...turns)
+    return [{ compiled: fault, record: window, from, to: window.liftedAt ?? ended, gone: window.endedAt ?? ended }]
+  })
+}
+
+/** A fault that lasts until the end of the run counts until all targets have it, and one that hit only some until it was planned to end. */
+function faultTime(record: RunRecord, windows: readonly Window[], withoutFaultsAt?: number): TimeSpan | null {
+  if (windows.length === 0) return withoutFaultsAt === undefined ? null : { from: withoutFaultsAt, to: withoutFaultsAt }
+  const healingAt = record.phases.find(({ phase }) => phase === 'heal')?.at ?? Number.POSITIVE_INFINITY
+  const ends = record.windows.map(recorded => {
+    const window = windows.find(({ record }) => record === recorded)
+    if (!window) return Math.min(recorded.plannedEnd, healingAt)
+    return isLasting(window.compiled) ? recorded.injectedAt! : window.gone
+  })
+  // A restart is confirmed only when the shutdown is over.
+  const shutdowns = (record.exits ?? []).filter(({ askedBy, tookMs }) => askedBy === 'experiment' && tookMs)
+  const planned = Math.min(...windows.map(({ record }) => record.plannedStart))
+  const begun = shutdowns.map(exit => shutdownOf(exit, record.timeLapse).from).filter(at => at >= planned)
+  return { from: Math.min(...windows.map(({ from }) => from), ...begun), to: Math.max(...ends) }
+}
+
+/** A block with an id proves only one of the canaries that have it. An earlier one may have been lost before the last was sent. */
+function withDistinctCanaries(record: RunRecord): RunRecord {
+  const found = record.canaries.filter(({ id, fate }) => id !== null && (fate === 'included' || fate === 'doubled'))
+  const byId = Map.groupBy(found, ({ id }) => hashKey(id!))
+  const earlier = new Set(byId.values().flatMap(same => same.slice(0, -1)))
+  if (earlier.size === 0) return record
+  const doubt = 'a later canary has the same id'
+  const canaries = record.canaries.map(canary =>
+    earlier.has(canary) ? { ...canary, fate: 'unknown' as const, doubt, blocks: [] } : canary,
+  )
+  return { ...record, canaries }
+}
+
+/** Where only the clients know their rules, the distance of finality before the faults stands for the step. */
+function usualCheckpointBlocks(
+  testnet: TestnetFacts,
+  { rounds, injecting, blocksBetween }: Pick<RunHistory, 'rounds' | 'injecting' | 'blocksBetween'>,
+): number {
+  if (testnet.finality !== 'reported' || testnet.finalityDistance !== undefined) return checkpointBlocks(testnet)
+  const distancesIn = (some: readonly RunRound[]): number[] =>
+    some.flatMap(({ digests }) =>
+      [...digests.values()].flatMap(({ head, finalized }) =>
+        finalized.height > 0 ? [blocksBetween(finalized.height, head.height)] : [],
+      ),
+    )
+  const early = rounds.filter(({ at }) => at < injecting)
+  const calm = distancesIn(early)
+  // The first step begins at the genesis.
+  const beforeFirst = early[early.findIndex(round => highestFinalized([round]) > 0) - 1]
+  if (beforeFirst) calm.push(blocksBetween(0, highestHead(beforeFirst)))
+  const [first = 0] = calm.length > 0 ? [] : distancesIn(rounds)
+  return calm.reduce((most, distance) => Math.max(most, distance), Math.max(1, first))
+}
+
+/** Times before nodes that join later were running. Nodes of a group start together, so the first one determines it for all. */
+function beforeJoining(
+  nodes: readonly RunNode[],
+  newcomers: ReadonlyMap<string, Newcomer>,
+): (TimeSpan & { readonly node: string })[] {
+  const started = new Map<string, number>()
+  for (const { name, group } of nodes) {
+    const { startedAt, answeredAt } = newcomers.get(name) ?? {}
+    if (startedAt === undefined || answeredAt === undefined) continue
+    started.set(group, Math.min(started.get(group) ?? Number.POSITIVE_INFINITY, startedAt, answeredAt))
+  }
+  return nodes.flatMap(({ name, group }) => {
+    const newcomer = newcomers.get(name)
+    if (!newcomer) return []
+    const to = newcomer.answeredAt === undefined ? Number.POSITIVE_INFINITY : started.get(group)! - POLL_MS
+    return [{ node: name, from: Number.NEGATIVE_INFINITY, to }]
+  })
+}

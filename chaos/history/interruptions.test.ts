@@ -1,0 +1,124 @@
+import { expect, test } from 'vitest'
+import { grows, paused, pausing } from '../../test/fixtures/chaos/growing-runs.ts'
+import {
+  all,
+  ends,
+  finalizedAt,
+  forked,
+  historyWith,
+  judgeWith,
+  lastWindow,
+  type RecordChange,
+  restarted,
+  silent,
+  stoppedBy,
+  testnet,
+  withEvent,
+} from '../../test/fixtures/chaos/record-changes.ts'
+import { times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { testFinding, testResult } from '../../test/fixtures/chaos/verdict-tables.ts'
+import type { Interruption } from '../journal/record.ts'
+import { runTimelineOf } from '../report/timeline.ts'
+
+/** Kubernetes keeps the node down in this time. */
+const interrupted = (node: string, from: number, to: number | null, fields: Partial<Interruption> = {}): RecordChange =>
+  all(silent(from, to ?? Infinity, [node]), restarted([node], to ?? Infinity), run => {
+    const reasons = [{ at: from, reason: 'EvictionByEvictionAPI', message: 'Eviction API: evicting' }]
+    run.interruptions = [...(run.interruptions ?? []), { node, from, to, takes: 'pod', reasons, ...fields }]
+  })
+const evicted = interrupted('b', 46_000, 54_000)
+const named = 'Kubernetes interrupted b (EvictionByEvictionAPI: Eviction API: evicting)'
+const forgets = finalizedAt(55_000, 57_000, ['b'], 'm12', 12)
+const forMemory = interrupted('b', 52_000, 55_000, { takes: 'process' })
+const requested = { takes: 'process', isRequested: true } as const
+
+testResult([
+  ['an eviction takes away the pass', 'inconclusive', named, evicted],
+  ['a node that never comes back is not charged to the chain', 'inconclusive', named, interrupted('b', 30_000, null)],
+  ['a node may lose its data with its pod', 'inconclusive', named, interrupted('b', 52_000, 55_000), forgets],
+  ['it may not lose its data with its process', 'failed', /^b /, forMemory, forgets],
+  [
+    'a fork still fails',
+    'failed',
+    'the chain forked',
+    evicted,
+    withEvent('c', { at: 50_000, kind: 'finalized', hash: 'other', height: 12 }),
+  ],
+  ['a later crash still fails', 'failed', /^b crashed/, evicted, ends(['b'], 58_000)],
+  ['an earlier crash still fails', 'failed', /^b crashed/, evicted, ends(['b'], 43_000)],
+  [
+    'the end of a process that lost another container is no crash',
+    'inconclusive',
+    named,
+    forMemory,
+    ends(['b'], 52_200),
+  ],
+  ['the hang of another node still fails', 'failed', /^c /, evicted, silent(47_000, 58_000, ['c'])],
+  ['a container that a fault needed decides nothing', 'passed', '', interrupted('b', 44_000, 50_000, requested)],
+  [
+    'one that never starts does',
+    'inconclusive',
+    'was still starting the container of b',
+    interrupted('b', 22_000, null, requested),
+  ],
+])
+
+const unreachable: RecordChange = run => {
+  const reasons = [{ at: 42_000, reason: 'Unreachable' }]
+  run.interruptions = ['b', 'c', 'd'].map(node => ({ node, from: 42_000, to: 59_000, reasons }))
+}
+const notKilled = all(
+  stoppedBy({ kind: 'kill' }, ['b', 'c', 'd'], 42_000, 17_000),
+  lastWindow({ injectedAt: null, liftedAt: null, endedAt: null, failures: [{ node: 'b', message: 'no answer' }] }),
+)
+testFinding('fork', [
+  ['nodes that the runner cannot reach may still vote', 'passed', '', unreachable],
+  ['so may nodes whose kill has failed', 'passed', '', notKilled],
+])
+
+const apart = forked(times.gone, Infinity)
+testFinding('healed', [
+  ['an interruption explains a late heal', 'interrupted', named, apart, interrupted('b', 41_000, 44_000)],
+  ['one at the very end does not', 'promise', 'had not healed', apart, interrupted('b', 58_000, 58_600)],
+])
+
+const bft = testnet({ blocks: 'turns', finality: 'instant', checkpointInterval: 1 })
+const stands = (until: number) => all(grows({ gapAfter: pausing(20_000, until) }), bft)
+const waits = (node: string, from = 21_000) => interrupted(node, from, null, requested)
+const bootstrap: RecordChange = run => void Object.assign(run.testnet.nodes[3]!, { role: 'bootstrap', weight: 0 })
+const mayHalt = all(stands(90_000), silent(20_500, 42_000, ['a', 'b', 'c']))
+testFinding('halt', [
+  [
+    'three of four owe blocks while one waits for its container',
+    'promise',
+    'halted',
+    stands(60_000),
+    paused(['d']),
+    waits('d'),
+  ],
+  ['they owe the first block after the faults too', 'promise', 'halted', mayHalt, waits('d')],
+  ['two of four do not', 'interrupted', 'was still starting', mayHalt, waits('c', 45_000), waits('d')],
+  ['nodes may need their bootstrap node', 'interrupted', 'was still starting', mayHalt, bootstrap, waits('d')],
+])
+
+testFinding('healed', [
+  [
+    'a wait for DNS explains a late heal',
+    'interrupted',
+    'DNS',
+    forked(times.gone, 53_000),
+    run => {
+      const reasons = [{ at: 41_000, reason: 'DNS' }]
+      run.interruptions = [{ node: 'b', from: 41_000, to: 50_000, isRequested: true, reasons }]
+    },
+  ],
+])
+
+test('the timeline has the reason that Kubernetes gave', () => {
+  const entries = runTimelineOf(historyWith(evicted), judgeWith(evicted), [])
+  expect(entries.filter(({ kind }) => kind === 'kubernetes').map(({ at, node, text }) => [at, node, text])).toEqual([
+    [46_000, 'b', 'EvictionByEvictionAPI: Eviction API: evicting'],
+    [54_000, 'b', 'it can run again after 8.0 s'],
+  ])
+  expect(entries.filter(({ text }) => text.includes('killed by the fault'))).toEqual([])
+})

@@ -1,0 +1,93 @@
+// The time that the machine took from the nodes, and the time in which nobody was looking. Only that can excuse a missed time limit.
+
+import { lateness } from '../../api/observation.ts'
+import { span } from '../../foundation/format.ts'
+import { median } from '../../foundation/statistics.ts'
+import type { TimeSpan } from '../connectivity.ts'
+import type { RunRecord } from '../journal/record.ts'
+import { POLL_MS, RESPONDS_WITHIN_MS, SPELL_MS, USUAL_LATENESS } from '../verdict/constants.ts'
+import type { RunHistory } from './history.ts'
+import { oncePerHistory } from './once.ts'
+import { usualRoundMs } from './rounds.ts'
+import { partsInside, totalMs, unionOf } from './spans.ts'
+import { type NodeTimeline, timelineOf, timelinesOf } from './timeline.ts'
+
+/** Returns how much of a time was lost to one node, or without `node` to the one that lost the most. Milliseconds. */
+export function lateMs(history: RunHistory, time: TimeSpan, node?: string): number {
+  const { machine, byNode } = lostTimes(history)
+  const shared = partsInside(machine, time)
+  const lost = (node ? [byNode.get(node) ?? []] : [...byNode.values()]).map(own =>
+    totalMs(unionOf([...shared, ...partsInside(own, time)])),
+  )
+  return Math.max(totalMs(shared), ...lost)
+}
+
+/** Returns how much of a time the timers of most nodes lost, with the time in which nobody was looking. */
+export const lateTimersMs = (history: RunHistory, time: TimeSpan): number =>
+  totalMs(partsInside(lostTimes(history).machine, time))
+
+/** Continues a sentence about a time in which so much was lost. */
+export const latenessText = ({ record: { timeLapse } }: RunHistory, lostMs: number): string =>
+  timeLapse
+    ? `work took ${span(lostMs)} of that time in this time lapse, so repeat the run without it`
+    : `the machine was late by ${span(lostMs)} in that time`
+
+const lostTimes = oncePerHistory(history => {
+  const usage = Map.groupBy(history.record.usage, ({ node }) => node)
+  const timelines = [...timelinesOf(history).values()]
+  return {
+    machine: unionOf(lateTimers(history)),
+    byNode: new Map(timelines.map(own => [own.name, cpuWaits(history, own, usage.get(own.name) ?? [])])),
+  }
+})
+
+/** Puts the lost part of a time at its end, unless it is as little as on a quiet machine. */
+const lostPart = ({ from, to }: TimeSpan, lostMs: number): TimeSpan[] =>
+  lostMs > USUAL_LATENESS * Math.min(to - from, SPELL_MS) ? [{ from: Math.max(from, to - lostMs), to }] : []
+
+/** Returns the share of a time for which the runner waited for a CPU when it had work. */
+export const runnerShare = ({ contention = [] }: RunRecord, { from, to }: TimeSpan): number =>
+  median(contention.flatMap(({ at, share }) => (at > from && at < to + SPELL_MS ? share : []))) ?? 0
+
+/** A node reports its latest timer of the last seconds, and all its timers may have been so late. A single late node has a problem of its own. */
+function lateTimers(history: RunHistory): TimeSpan[] {
+  const { rounds } = history
+  const unwatchedMs = usualRoundMs(rounds) + RESPONDS_WITHIN_MS
+  const reportedMs = lateness.shownMs + POLL_MS
+  return rounds.slice(1).flatMap(({ at: to, digests }, before) => {
+    const from = rounds[before]!.at
+    if (to - from > unwatchedMs) return { from, to }
+    // A machine may be so busy that no node can report it.
+    if (digests.size === 0) return lostPart({ from, to }, (to - from) * runnerShare(history.record, { from, to }))
+    const isSlowed = (node: string): boolean =>
+      timelineOf(history, node).slowed.some(slowed => slowed.from <= to && to <= slowed.to + reportedMs)
+    const lagMs =
+      median([...digests].flatMap(([node, { lagMs }]) => (lagMs === undefined || isSlowed(node) ? [] : lagMs))) ?? 0
+    return to > from ? lostPart({ from, to }, ((to - from) * lagMs) / (lagMs + lateness.tickMs)) : []
+  })
+}
+
+/** The kernel counts how long the threads of a node waited for a CPU. A time lapse makes no work faster, so there work is lost time too. */
+function cpuWaits({ record, lastRoundAt }: RunHistory, timeline: NodeTimeline, usage: RunRecord['usage']): TimeSpan[] {
+  const { slowed, stops, answers } = timeline
+  const { timeLapse = 1 } = record
+  const waits = usage.slice(1).flatMap((now, index) => {
+    const before = usage[index]!
+    const time = { from: before.at, to: now.at }
+    // The counters of a new process begin at zero.
+    const since =
+      now.cpuMs < before.cpuMs || (now.waitMs ?? 0) < (before.waitMs ?? 0) ? { cpuMs: 0, waitMs: 0 } : before
+    const waitMs = (now.waitMs ?? 0) - (since.waitMs ?? 0)
+    if (partsInside(slowed, time).length > 0) return []
+    return lostPart(time, timeLapse * waitMs + (timeLapse - 1) * (now.cpuMs - since.cpuMs))
+  })
+  // A node reports nothing while it starts. That is all work, so it loses the same share of its time as the runner.
+  const starts = stops.flatMap(({ how, from: endedAt, to: from }) => {
+    const first = answers.find(({ at, status }) => at > from && status.startedAt > endedAt - POLL_MS)
+    if (how === 'pause' || !Number.isFinite(from)) return []
+    const to = first?.at ?? lastRoundAt
+    const share = runnerShare(record, { from, to })
+    return to > from ? lostPart({ from, to }, (to - from) * (1 - (1 - share) / timeLapse)) : []
+  })
+  return [...waits, ...starts]
+}

@@ -1,0 +1,65 @@
+// The samples of a record, as rounds.
+
+import type { NodeEvent, NodeEventKind } from '../../api/observation.ts'
+import { listed } from '../../foundation/listed.ts'
+import { median } from '../../foundation/statistics.ts'
+import { highestHead, type NodeChain, type SampleRound } from '../convergence.ts'
+import type { RunRecord, StatusDigest } from '../journal/record.ts'
+
+export type EventOf<K extends NodeEventKind> = Extract<NodeEvent, { kind: K }>
+
+export interface RunRound extends SampleRound {
+  readonly digests: ReadonlyMap<string, StatusDigest>
+  /** When each node had the state that it reported. */
+  readonly answeredAt: ReadonlyMap<string, number>
+}
+
+/** Returns the rounds in order. Each chain has the blocks of the last sample that listed them. */
+export function roundsOf({ samples, testnet }: RunRecord, names: readonly string[]): RunRound[] {
+  const { blockIntervalMs } = testnet
+  const lists = new Map<string, Pick<NodeChain, 'recent' | 'heights'>>()
+  const byRound = [...Map.groupBy(samples, ({ round }) => round)].sort(([a], [b]) => a - b)
+  return byRound.map(([round, own]) => {
+    const [digests, answeredAt] = [new Map<string, StatusDigest>(), new Map<string, number>()]
+    const views = own.flatMap(({ node, at, status }) => {
+      if (!status) return []
+      // The sample that listed the blocks of this head may be missing.
+      const listed = lists.get(node)
+      const { recent = [status.head.hash], heights } =
+        !status.recent && listed?.recent[0] === status.head.hash ? listed : status
+      const view = { name: node, height: status.head.height, recent, heights, seenAt: at }
+      lists.set(node, view)
+      digests.set(node, status)
+      answeredAt.set(node, at)
+      return view
+    })
+    // A node without a sample in a round counts as silent.
+    const silent = names.filter(name => !digests.has(name))
+    return { round, at: Math.max(...own.map(({ at }) => at)), views, silent, digests, answeredAt, blockIntervalMs }
+  })
+}
+
+/** Returns the height of the highest head at a time. */
+export const heightAt = (rounds: readonly SampleRound[], time: number): number =>
+  highestHead(rounds.findLast(({ at, views }) => at <= time && views.length > 0))
+
+/** Returns the height of the highest block that a node reported as final in these rounds. */
+export function highestFinalized(rounds: readonly RunRound[]): number {
+  let most = 0
+  for (const { digests } of rounds)
+    for (const { finalized } of digests.values()) most = Math.max(most, finalized.height)
+  return most
+}
+
+/** Returns the usual time from one round to the next. */
+export const usualRoundMs = (rounds: readonly RunRound[]): number =>
+  median(rounds.slice(1).map(({ at }, before) => at - rounds[before]!.at)) ?? 0
+
+/** Quotes the clients that answer but do not work, those with the same words together. */
+export function problemTexts({ views, digests }: RunRound): string[] {
+  const nodes = Map.groupBy(
+    views.map(({ name }) => name),
+    node => digests.get(node)!.problem,
+  )
+  return [...nodes].flatMap(([problem, names]) => (problem ? [`${listed(names, 3)}: "${problem}"`] : []))
+}

@@ -1,0 +1,80 @@
+// Where a node gave up a block that it had finalized, although no fault deleted or damaged its data. A power loss and a failing disk
+// excuse nothing: a node must have synced a block before it calls it final.
+
+import { shortHash } from '../../api/hash.ts'
+import type { BlockRef } from '../../api/observation.ts'
+import { plural } from '../../foundation/format.ts'
+import { blocksAbove } from '../convergence.ts'
+import { moment } from '../report/wording.ts'
+import type { Violation } from '../verdict/answer.ts'
+import { containing } from './chains.ts'
+import type { RunHistory } from './history.ts'
+import { oncePerHistory } from './once.ts'
+import { type NodeTimeline, timelinesOf } from './timeline.ts'
+
+export interface Setback extends Violation {
+  /** A new process came back with less. Otherwise a running one went back. */
+  readonly isRestart: boolean
+  /** One sample alone may have been recorded out of order. */
+  readonly isCertain: boolean
+}
+
+/** Returns for each node its first setback in a process, and its first one at a restart. */
+export const setbacksOf = oncePerHistory((history): readonly Setback[] =>
+  [...timelinesOf(history).values()].flatMap(timeline => {
+    const all = [...setbacksIn(history, timeline)]
+    const running = all.filter(({ isRestart }) => !isRestart)
+    const inProcess = running.find(({ isCertain }) => isCertain) ?? running[0]
+    return [all.find(({ isRestart }) => isRestart), inProcess].flatMap(setback => setback ?? [])
+  }),
+)
+
+function* setbacksIn(
+  history: RunHistory,
+  { name, processes, damagedAt, partlyEnded }: NodeTimeline,
+): Generator<Setback> {
+  /** `wasOnChain`: a node that syncs may know of a final block before it has it. */
+  let best: { block: BlockRef; isOn: ReturnType<typeof containing>; wasOnChain: boolean; since: number } | undefined
+  for (const [index, { answers, mayHaveLostData, mayLackBlocks }] of processes.entries()) {
+    const before = processes[index - 1]?.answers.at(-1)?.chain
+    const lost =
+      before && best ? blocksAbove(before, answers[0]!.chain.height) - blocksAbove(before, best.block.height) : 0
+    if (mayHaveLostData || (mayLackBlocks > 0 && lost <= mayLackBlocks)) best = undefined
+    let isRestart = true
+    let previous: Setback | undefined
+    for (const { at, chain, status } of answers) {
+      const { finalized, head } = status
+      // A node may notice damage long after its start, and begin again then.
+      if (best && at > damagedAt && finalized.height < best.block.height) best = undefined
+      const isLower = best !== undefined && finalized.height < best.block.height
+      if (best && (isLower || (best.wasOnChain && best.isOn(chain) === false))) {
+        const {
+          block: { hash, height },
+          since,
+        } = best
+        // Its sidecar runs on when a fault ends the client's process.
+        isRestart ||= partlyEnded.some(({ from, to }) => from <= at && to >= since)
+        const what = isLower
+          ? `${isRestart ? 'came back from a restart with' : 'went back to'} the final height ${finalized.height} instead of ${height}`
+          : `reverted its final block ${shortHash(hash)} at height ${height}, for a head at ${head.height}`
+        const allowed =
+          isRestart && mayLackBlocks > 0 ? `, although it may lose only ${plural(mayLackBlocks, 'block')}` : ''
+        const text = `${name} ${what}${allowed}, ${moment(history, at)}`
+        const setback = { at, nodes: [name], text, isRestart, isCertain: isRestart }
+        yield previous ? { ...previous, isCertain: true } : setback
+        if (previous) return
+        if (!isRestart) {
+          previous = setback
+          continue
+        }
+        // What it finalizes from here on is judged by itself.
+        best = undefined
+      }
+      ;[isRestart, previous] = [false, undefined]
+      if (finalized.height === 0) continue
+      const same = finalized.hash === best?.block.hash ? best : undefined
+      const isOn = same?.isOn ?? containing(history, finalized)
+      best = { block: finalized, isOn, wasOnChain: same?.wasOnChain || isOn(chain) === true, since: same?.since ?? at }
+    }
+  }
+}

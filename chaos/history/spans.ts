@@ -1,0 +1,66 @@
+// Arithmetic on times. A span includes its start and not its end.
+
+import type { TimeSpan } from '../connectivity.ts'
+import { POLL_MS, SPELL_WINDOWS } from '../verdict/constants.ts'
+
+export const isWithin = (spans: readonly TimeSpan[], at: number): boolean =>
+  spans.some(({ from, to }) => from <= at && at < to)
+
+export const totalMs = (spans: readonly TimeSpan[]): number => spans.reduce((sum, { from, to }) => sum + to - from, 0)
+
+/** Returns the time that any of the spans covers, in order and without overlaps. */
+export function unionOf(spans: readonly TimeSpan[]): TimeSpan[] {
+  const union: { from: number; to: number }[] = []
+  for (const { from, to } of spans.toSorted((a, b) => a.from - b.from)) {
+    const last = union.at(-1)
+    if (last && from <= last.to) last.to = Math.max(last.to, to)
+    else if (to > from) union.push({ from, to })
+  }
+  return union
+}
+
+/** Returns the parts of the spans that lie inside a time. */
+export const partsInside = <S extends TimeSpan>(spans: readonly S[], time: TimeSpan): S[] =>
+  spans
+    .filter(({ from, to }) => Math.max(from, time.from) < Math.min(to, time.to))
+    .map(span => ({ ...span, from: Math.max(span.from, time.from), to: Math.min(span.to, time.to) }))
+
+/** Returns the parts of a time that none of the spans covers. */
+export function partsOutside(spans: readonly TimeSpan[], time: TimeSpan): TimeSpan[] {
+  const covered = unionOf(partsInside(spans, time))
+  const parts = [{ to: time.from }, ...covered].map(({ to }, index) => ({
+    from: to,
+    to: covered[index]?.from ?? time.to,
+  }))
+  return parts.filter(({ from, to }) => from < to)
+}
+
+/** Returns the index of the last entry whose time is not after `time`, or -1. The entries are in the order of their times. */
+export function lastIndexUpTo<T>(entries: readonly T[], timeOf: (entry: T) => number, time: number): number {
+  let [low, high] = [-1, entries.length - 1]
+  while (low < high) {
+    const middle = Math.floor((low + high + 1) / 2)
+    if (timeOf(entries[middle]!) <= time) low = middle
+    else high = middle - 1
+  }
+  return low
+}
+
+/** A time in which a node did not do its work. Of its `ms`, `certainMs` are not explained by the machine. */
+export interface Spell extends TimeSpan {
+  readonly ms: number
+  readonly certainMs: number
+}
+
+/** Returns each group of spells that add up to more than the limit within SPELL_WINDOWS times that limit, in order. */
+export function overruns<S extends Spell>(spells: readonly S[], limitMs: number, part: 'ms' | 'certainMs'): S[][] {
+  return spells
+    .map((last, index) =>
+      spells.slice(0, index + 1).filter(({ from }) => from === last.from || from > last.to - SPELL_WINDOWS * limitMs),
+    )
+    .filter(group => group.reduce((sum, spell) => sum + spell[part], 0) > limitMs)
+}
+
+/** Whether the last spell could still add up with one that begins at this time. */
+export const mayAddUp = (spells: readonly Spell[], limitMs: number, now: number): boolean =>
+  spells.some(({ from, certainMs }) => certainMs >= POLL_MS && from > now - SPELL_WINDOWS * limitMs)

@@ -1,0 +1,485 @@
+// The record of a run: one JSON file with everything that the verdict needs, so that a run can be judged again later.
+
+import { z } from 'zod'
+import { attackReportSchema } from '../../api/attack.ts'
+import { commandRunSchema, MAX_CHECKS } from '../../api/commands.ts'
+import { MAX_HASH_CHARS } from '../../api/hash.ts'
+import { hostFaultStatusSchema, lostDataSchema } from '../../api/host-faults.ts'
+import { joinTimeSchema } from '../../api/join-time.ts'
+import { exitSchema } from '../../api/node-exit.ts'
+import type { NodeEvent } from '../../api/observation.ts'
+import { MAX_PROBES, probeRunSchema } from '../../api/probes.ts'
+import { promiseFields } from '../../api/promises.ts'
+import { ranImagesSchema } from '../../api/ran-images.ts'
+import {
+  consensusRoundSchema,
+  isNodeEvent,
+  linkCountersSchema,
+  stateSchema,
+  timestampCountsSchema,
+  usageSchema,
+  validatorSetSchema,
+} from '../../api/read-node.ts'
+import { MAX_SERVICES, MAX_USED_NODES, readingSchema } from '../../api/service.ts'
+import { truncated } from '../../foundation/truncated.ts'
+import { figureNames } from '../experiment/limits.ts'
+import { MAX_RUN_FAULTS } from '../experiment/schema.ts'
+import type { Experiment } from '../experiment/values.ts'
+import { MAX_HOST_COUNTERS } from '../faults/families/host.ts'
+import { faultKinds } from '../faults/table.ts'
+import { MAX_SAMPLES } from '../run-length.ts'
+import { sharedSamplesSchema } from './shared-lists.ts'
+
+export const RUN_VERSION = 1
+/** A thousand validators, with their seeds and other nodes. */
+export const MAX_RUN_NODES = 1_200
+export const MAX_EVENTS = 500_000
+const MAX_CANARIES = 256
+export const MAX_USAGE_SAMPLES = 50_000
+/** The history is read from so many nodes, in so many pages of so many blocks. */
+export const MAX_HISTORY_NODES = 16
+const HISTORY_PAGES = 4
+export const HISTORY_PAGE_BLOCKS = 40
+export const MAX_RUN_BYTES = 512 * 1_024 * 1_024
+/** The most entries in `exits`, in `interruptions` and in `statusErrors`. */
+export const MAX_NODE_ERRORS = 4_000
+/** The most readings of one service. */
+export const MAX_READINGS = 400
+const MAX_NOTES = 2_000
+const MAX_LINKS = 20_000
+/** Length of NodeStatus.recent. */
+export const MAX_RECENT = 64
+
+const millis = z.number().min(0)
+const height = z.int().min(0)
+const MAX_TEXT_CHARS = 4_096
+const text = z.string().max(MAX_TEXT_CHARS)
+/** A text for people. It may quote any error, so one that is too long is cut and does not cost the whole record. */
+const message = z.string().overwrite(all => truncated(all, MAX_TEXT_CHARS))
+const node = z.string().max(253)
+const hash = z.string().max(MAX_HASH_CHARS)
+const ref = z.object({ hash, height })
+
+const runServiceSchema = z.object({
+  name: node,
+  peerId: text,
+  host: text,
+  uses: z.array(node).min(1).max(MAX_USED_NODES),
+  hasProgress: z.boolean(),
+  hasCompare: z.boolean(),
+})
+
+const runNodeSchema = z.object({
+  name: node,
+  group: text,
+  role: text,
+  region: text,
+  /** Weight in the lottery and in votes; 0 for nodes that are not validators. */
+  weight: z.number().min(0),
+  peerId: text,
+  host: text,
+  /** Public key of the validator, hex: what blocks name as their producer. */
+  validator: text.optional(),
+  /** Its position in the genesis, where events have a bit for each validator (api/signers.ts). */
+  validatorIndex: z.int().min(0).optional(),
+  /** In a static topology, names of the nodes it can be connected to; absent when nodes find each other. */
+  peers: z.array(node).max(MAX_RUN_NODES).optional(),
+  /** The processes of its client, with the ports between them. */
+  processes: z
+    .array(z.object({ name: node, ports: z.array(z.int()).max(16) }))
+    .max(9)
+    .optional(),
+  /** Present for nodes that join later; they may have joined before the run. */
+  joins: joinTimeSchema.optional(),
+  /** The node with the same validator key. It is not among `nodes`, so it is neither sampled nor judged. */
+  twin: z
+    .object({ name: node, peerId: text, host: text, peers: z.array(node).max(MAX_RUN_NODES).optional() })
+    .optional(),
+  /** The services that use it. They are not among `nodes` either. */
+  services: z.array(runServiceSchema).max(MAX_SERVICES).optional(),
+})
+
+export const testnetFactsSchema = z.object({
+  name: node,
+  seed: text,
+  blockIntervalMs: z.number().positive(),
+  /** Absent where the interval is taken on trust, as when Trellis sets the pace. Until a `measurement` is made, `blockIntervalMs` is the default. */
+  blockIntervalFrom: z.enum(['file', 'measurement']).optional(),
+  /** The standard error of the measurement, as a share of it. */
+  blockIntervalError: z.number().min(0).optional(),
+  checkpointInterval: z.int().min(1),
+  /** `isMajority`: it takes more than this half of the weight, whatever the kind of finality. */
+  quorum: z.object({ numerator: z.int().min(1), denominator: z.int().min(1), isMajority: z.literal(true).optional() }),
+  ...promiseFields,
+  /** True when Trellis decides when blocks are produced. */
+  triggersBlocks: z.boolean().optional(),
+  /** Present when the clients may run an application that accepts the canary transactions, but has no use for them. */
+  guessesTransactions: z.literal(true).optional(),
+  /** Present when the sidecars can propose an upgrade, and vote on it. */
+  takesProposals: z.literal(true).optional(),
+  /** Longest one-way delay between two regions, with its jitter; 0 when absent. */
+  latencyMs: millis.optional(),
+  nodes: z.array(runNodeSchema).min(1).max(MAX_RUN_NODES),
+  /** Names of the attackers. They are not among `nodes`, so they are neither sampled nor judged. */
+  attackers: z.array(node).max(MAX_RUN_NODES).optional(),
+  /** The weight of all attackers together. */
+  attackerWeight: z.number().nonnegative().optional(),
+})
+
+export const digestSchema = z.object({
+  pid: z.int(),
+  startedAt: millis,
+  head: ref,
+  finalized: ref,
+  /** Hashes of the main chain, head first; absent when the head is unchanged since the node's previous sample. */
+  recent: z.array(hash).max(MAX_RECENT).optional(),
+  /** The heights of `recent`, where they have gaps. */
+  heights: z.array(height).max(MAX_RECENT).optional(),
+  /** Absent when they are unknown. */
+  peers: z.int().min(0).optional(),
+  mesh: z.record(z.string().max(253), z.int().min(0)),
+  pool: z.int().min(0),
+  reorgs: z.object({ count: z.int().min(0), deepest: z.int().min(0) }),
+  /** The node's clock when it answered; a clock fault is not measured without it. */
+  clock: millis.optional(),
+  /** The timestamps of a client under a clock fault. They count instead of `clock`, which is that of its sidecar. */
+  timestamps: timestampCountsSchema.optional(),
+  /** Largest delay of the event loop in the last seconds, milliseconds; absent when the node reports none. */
+  lagMs: millis.optional(),
+  /** Why its client does not work although it answers. */
+  problem: message.optional(),
+  /** Absent when the node reports none, and when it is as in the node's previous sample. */
+  state: stateSchema.optional(),
+  /** The same. */
+  validators: validatorSetSchema.optional(),
+  /** The same. It is out of date once the head has reached its height. */
+  consensus: consensusRoundSchema.optional(),
+  /** The same. */
+  startedWith: z.object({ head: ref, finalized: ref }).optional(),
+})
+
+const sampleSchema = z.object({
+  /** Samples of one round were requested together, in batches of a hundred. */
+  round: z.int().min(0),
+  /**
+   * When the node had this state, by the runner's clock: when its answer arrived, or before that when a sidecar answered for a
+   * client that it had asked earlier. Without an answer, when the request timed out.
+   */
+  at: millis,
+  node,
+  /** null: no answer. */
+  status: digestSchema.nullable(),
+})
+
+const windowSchema = z.object({
+  fault: text,
+  plannedStart: millis,
+  plannedEnd: millis,
+  /** When the last target was injected, or the first one of a staggered fault with a duration; null when an injection failed. */
+  injectedAt: millis.nullable(),
+  /** When lifting began; until then the fault was in force at all targets. null when it was never injected. */
+  liftedAt: millis.nullable(),
+  /** When the fault was gone from the last target; null when it was never injected. */
+  endedAt: millis.nullable(),
+  targets: z.array(node).max(MAX_RUN_NODES),
+  /** The groups of nodes that a partition leaves connected. They are only displayed; the verdict derives the links itself. */
+  sides: z.array(z.array(node).max(MAX_RUN_NODES)).max(MAX_RUN_NODES),
+  failures: z.array(z.object({ node, message })).max(MAX_RUN_NODES),
+  /**
+   * For faults on processes: when each target was hit and released (null while it is not). `pid` is the process that the fault
+   * ended or stopped according to the supervisor; null when there was none. `lost` is what a power loss or damage did to its files.
+   */
+  hits: z
+    .array(
+      z.object({
+        node,
+        at: millis,
+        until: millis.nullable(),
+        pid: z.int().nullable().optional(),
+        lost: lostDataSchema.optional(),
+        /** The threads that a pause did not stop. */
+        runningThreads: z.int().optional(),
+      }),
+    )
+    .max(MAX_RUN_NODES)
+    .optional(),
+  /** For faults of disks and CPUs: the last counters of each process that had the fault. */
+  machines: z
+    .array(hostFaultStatusSchema.omit({ id: true }).extend({ node }))
+    .max(MAX_HOST_COUNTERS)
+    .optional(),
+  /** For a reorg: the last common block, and the tips of both branches once they are complete. */
+  reorg: z.object({ fork: ref, lost: ref.optional(), won: ref.optional() }).optional(),
+  /** For an upgrade with a plan: the height at which each target said at the end that it had applied it; 0 when it had not. */
+  applied: z.array(z.object({ node, height })).max(MAX_RUN_NODES).optional(),
+  /** For attacks: what each attacker reported at the end. */
+  attacks: z.array(attackReportSchema.extend({ node })).max(MAX_RUN_NODES).optional(),
+  /** Counters of the nodes with link rows at the end of the window, without links that carried no bytes. */
+  counters: z.array(z.object({ node, links: z.array(linkCountersSchema).max(MAX_LINKS) })).max(MAX_RUN_NODES),
+})
+
+/** How a fault with `when` or `select.pick` began, as far as it has. */
+const startSchema = z.object({
+  fault: text,
+  /** What set it off: when that happened, and for an event the node and its height. */
+  cause: z.object({ at: millis, node: node.optional(), height: height.optional() }).optional(),
+  /** `height`: of the block that a next proposer was to propose. */
+  picked: z.object({ nodes: z.array(node).max(MAX_RUN_NODES), height: height.optional() }).optional(),
+  /** For an upgrade: the height of its halt, its plan, and the transaction that proposed it. */
+  upgrade: z.object({ height, plan: text.optional(), transaction: text.optional() }).optional(),
+  /** Why it could not begin. */
+  failure: message.optional(),
+})
+
+const canarySchema = z.object({
+  index: z.int().min(0),
+  id: text.nullable(),
+  node,
+  side: z.int().min(0),
+  submittedAt: millis,
+  /** Its sender and nonce; absent on a chain whose accounts Trellis cannot read. */
+  account: z.object({ address: text, nonce: z.int().min(0) }).optional(),
+  /** Why the node refused it. */
+  refused: message.optional(),
+  /** The refusal says that Trellis cannot create a transaction for this node, for example because no account is funded. */
+  isUnsendable: z.boolean().optional(),
+  /** Where it was when the last fault ended, according to the node that received it. */
+  duringFault: z.enum(['included', 'pool', 'unknown']),
+  /**
+   * The fate at the end, over all nodes that answered; `unknown` when none did. `missing`: in no block, and the pools cannot be read. `failed`:
+   * in a block, but its execution failed.
+   */
+  fate: z.enum(['included', 'pool', 'lost', 'missing', 'doubled', 'failed', 'refused', 'unknown']),
+  /** Why its fate is `unknown`, where there is more to say than that no node answered. */
+  doubt: message.optional(),
+  /** Why its execution failed. */
+  failure: message.optional(),
+  blocks: z.array(ref).max(16),
+})
+
+const phaseNames = ['preflight', 'steady-state', 'inject', 'heal', 'observe', 'done'] as const
+export type PhaseName = (typeof phaseNames)[number]
+
+/** A change of the testnet during the run that the experiment did not make. */
+const changeSchema = z.object({
+  /** When the runner noticed it. */
+  at: millis,
+  /** The testnet's name if all of it changed. */
+  node,
+  change: z.enum(['joined', 'removed', 'restarted', 'suspended', 'reconfigured']),
+})
+
+export const MAX_INTERRUPTION_REASONS = 8
+
+/** A time in which the platform, such as Kubernetes, kept a node from running. */
+const interruptionSchema = z.object({
+  node,
+  from: millis,
+  /** When the node could run again; null when it never could. */
+  to: millis.nullable(),
+  /** What the node lost. Without its pod, it may have lost its data too. */
+  takes: z.enum(['process', 'pod']).optional(),
+  /** The node was to start, and the platform only took this long to provide its container or the addresses of pods. */
+  isRequested: z.literal(true).optional(),
+  /** What the platform reported, in order. */
+  reasons: z
+    .array(z.object({ at: millis, reason: text, message: message.optional() }))
+    .min(1)
+    .max(MAX_INTERRUPTION_REASONS),
+})
+
+const oldBlockSchema = z.object({
+  hash,
+  height,
+  parent: hash,
+  /** Absent when the node does not report it. */
+  transactionCount: z.int().min(0).optional(),
+  /** Absent or empty when the client does not name it. */
+  producer: text.optional(),
+  /** Milliseconds since the epoch, as the block states them; absent when the node does not report it. */
+  timestamp: z.number().optional(),
+  /** A hash of the ids of its transactions in their order, for the few blocks whose transactions were read. */
+  body: hash.optional(),
+})
+
+/** Old blocks as a node served them, lowest first. */
+const historySchema = z.object({
+  node,
+  at: millis,
+  blocks: z.array(oldBlockSchema).max(HISTORY_PAGES * HISTORY_PAGE_BLOCKS),
+  /** The highest block that was asked for; `pageStarts` gives the pages. */
+  upTo: height.optional(),
+  /** The first error of a request. The other pages were still read, and a page that only lacks blocks is no error. */
+  problem: message.optional(),
+  /** In how many readings in a row the node has answered with an error; absent when it only gave no answer in time. */
+  refusals: z.int().min(1).optional(),
+})
+
+/** Returns the first heights of pages that do not overlap: all of a short chain, else from its start to its top in even steps. */
+export function pageStarts(top: number): number[] {
+  const pages = Math.min(HISTORY_PAGES, Math.ceil(top / HISTORY_PAGE_BLOCKS))
+  const step = Math.max(HISTORY_PAGE_BLOCKS, (top - HISTORY_PAGE_BLOCKS) / Math.max(1, pages - 1))
+  return Array.from({ length: pages }, (_, page) => 1 + Math.round(page * step))
+}
+
+const eventSchema = z.custom<NodeEvent>(isNodeEvent, { error: 'is not an event of a node' })
+
+const nodeRecordSchema = z.object({
+  version: z.literal(RUN_VERSION),
+  experiment: z
+    .custom<Experiment>(isExperiment, { error: 'is not an experiment' })
+    .refine(
+      experiment => !hasFormerFields(experiment),
+      'has faults or limits in a former format; judge it with the version of Trellis that recorded it',
+    ),
+  testnet: testnetFactsSchema,
+  injector: z.enum(['kernel', 'userspace', 'simulated']),
+  /** The factor of a time lapse. All times of the record are then those of the chain. */
+  timeLapse: z.int().min(2).optional(),
+  /** The seed and hash of a simulated run. Runs of one seed are the same, and then have the same hash. */
+  simulation: z.object({ seed: text, hash: text }).optional(),
+  /** In a cluster: all images that the pods ran. */
+  images: ranImagesSchema.optional(),
+  phases: z.array(z.object({ phase: z.enum(phaseNames), at: millis })).max(64),
+  /** The intended time between rounds before the faults, where the experiment does not tell it: that of a script. */
+  sampleMs: millis.optional(),
+  /** False when the steady state was not reached in time: nothing was injected. */
+  steady: z.boolean(),
+  /** Why the run ended early. */
+  aborted: message.nullable(),
+  windows: z.array(windowSchema).max(MAX_RUN_FAULTS),
+  starts: z.array(startSchema).max(MAX_RUN_FAULTS).optional(),
+  /** The user's steps and checks that have begun. */
+  commands: z
+    .array(commandRunSchema)
+    .max(MAX_RUN_FAULTS + MAX_CHECKS)
+    .optional(),
+  /** The user's probes, once they have begun. */
+  probes: z.array(probeRunSchema).max(MAX_PROBES).optional(),
+  samples: z.array(sampleSchema).max(MAX_SAMPLES),
+  events: z.array(z.object({ node, event: eventSchema })).max(MAX_EVENTS),
+  /** Changes of the testnet that the experiment did not make. */
+  changes: z.array(changeSchema).max(MAX_NOTES),
+  /** All ends of processes, requested or not; absent without any, and where the supervisor reports none. */
+  exits: z.array(exitSchema.extend({ node })).max(MAX_NODE_ERRORS).optional(),
+  /** Absent without any. It also has those of services. */
+  interruptions: z.array(interruptionSchema).max(MAX_NODE_ERRORS).optional(),
+  /** What nodes answered instead of a status, each time that it changed; absent without any. */
+  statusErrors: z
+    .array(z.object({ node, at: millis, message }))
+    .max(MAX_NODE_ERRORS)
+    .optional(),
+  /** Times in which events of a node may be missing. */
+  gaps: z.array(z.object({ node, from: millis, to: millis })).max(MAX_NOTES),
+  /** Accounts for canary transactions; without any, none can be sent. */
+  canaryAccounts: z.int().min(0),
+  canaries: z.array(canarySchema).max(MAX_CANARIES),
+  history: z.array(historySchema).max(MAX_HISTORY_NODES),
+  /** The same from one node, before the faults. */
+  historyBefore: historySchema.optional(),
+  /** The share of its time for which the runner waited for a CPU when it had work, since the entry before. Absent where the kernel does not count that. */
+  contention: z
+    .array(z.object({ at: millis, share: z.number().min(0).max(1) }))
+    .max(MAX_USAGE_SAMPLES)
+    .optional(),
+  usage: z.array(usageSchema.extend({ at: millis, node })).max(MAX_USAGE_SAMPLES),
+  notes: z.array(message).max(MAX_NOTES),
+})
+
+/** What the runner saw of the processes, which it records for services as for nodes. */
+const observedSchema = nodeRecordSchema.pick({
+  samples: true,
+  events: true,
+  exits: true,
+  statusErrors: true,
+  gaps: true,
+  usage: true,
+})
+
+export const runRecordSchema = nodeRecordSchema.extend({
+  /** What was seen of the services. It is apart from the rest, so that no check of the nodes can meet a service. */
+  services: observedSchema
+    .extend({
+      /** `at`: when it was requested. `node`: the one with which the service was compared. `silence`: why there is none. */
+      readings: z
+        .array(readingSchema.extend({ at: millis, service: node, node, silence: message.optional() }))
+        .max(MAX_SERVICES * MAX_READINGS),
+    })
+    .optional(),
+})
+
+/** Older records have these fields. The judge would ignore them, and so give a wrong verdict. */
+function hasFormerFields(experiment: Experiment): boolean {
+  const parts = [experiment, experiment.heal, ...experiment.faults.flatMap(fault => [fault, fault.action])]
+  // The `loss` of a kill was an object; that of packets is a number.
+  const isFormer = ([field, value]: [string, unknown]): boolean =>
+    ['during', 'phase', 'maxReorgDepth', 'whenHeight', 'twins', 'reorg'].includes(field) ||
+    (field === 'loss' && typeof value === 'object')
+  return parts.flatMap(part => Object.entries(part)).some(isFormer)
+}
+
+/** The experiment comes from a checked document; this checks the fields that the verdict relies on. */
+function isExperiment(value: unknown): boolean {
+  return experimentShape.safeParse(value).success
+}
+const experimentShape = z.object({
+  name: text,
+  testnet: text,
+  seed: text,
+  steadyState: z.object({ withinMs: millis, samples: z.int().min(1), finalizing: z.boolean() }),
+  faults: z
+    .array(
+      z.object({
+        name: text,
+        atMs: millis,
+        durationMs: millis.nullable(),
+        select: z.object({}).loose(),
+        action: z.object({ kind: z.enum(faultKinds) }).loose(),
+      }),
+    )
+    .max(MAX_RUN_FAULTS),
+  limits: z.array(z.looseObject({ figure: z.enum(figureNames), during: text })).optional(),
+  heal: z.object({ withinMs: millis, samples: z.int().min(1), lostBlocks: z.int().min(0) }).loose(),
+  injector: text,
+})
+
+export type RunNode = z.infer<typeof runNodeSchema>
+export type RunService = z.infer<typeof runServiceSchema>
+export type RecordedReading = NonNullable<RunRecord['services']>['readings'][number]
+export type TestnetFacts = z.infer<typeof testnetFactsSchema>
+export type StatusDigest = z.infer<typeof digestSchema>
+export type Sample = z.infer<typeof sampleSchema>
+export type FaultWindow = z.infer<typeof windowSchema>
+export type FaultStart = z.infer<typeof startSchema>
+export type OldBlock = z.infer<typeof oldBlockSchema>
+export type Canary = z.infer<typeof canarySchema>
+export type TestnetChange = z.infer<typeof changeSchema>
+export type Interruption = z.infer<typeof interruptionSchema>
+export type RunRecord = z.infer<typeof runRecordSchema>
+export type NodeExit = NonNullable<RunRecord['exits']>[number]
+export type RecordedEvent = RunRecord['events'][number]
+
+const largeRecordSchema = () =>
+  runRecordSchema
+    .omit({ samples: true })
+    .extend({ shared: sharedSamplesSchema(runRecordSchema.shape.samples, digestSchema.shape.recent.unwrap()) })
+    .transform(({ shared, ...rest }): RunRecord => ({ ...rest, samples: shared }))
+
+/** The record in the text of a run file. Throws Error with the first problems and their paths. */
+export function parseRunRecord(json: string): RunRecord {
+  if (json.length > MAX_RUN_BYTES)
+    throw new Error(`the run file has ${json.length} characters, more than ${MAX_RUN_BYTES}`)
+  let plain: unknown
+  try {
+    plain = JSON.parse(json)
+  } catch (error) {
+    throw new Error(`the run file is not JSON: ${(error as Error).message}`)
+  }
+  const isLarge = typeof plain === 'object' && plain !== null && 'shared' in plain
+  const result = (isLarge ? largeRecordSchema() : runRecordSchema).safeParse(plain)
+  if (result.success) return result.data
+  const problems = result.error.issues
+    .slice(0, 5)
+    .map(({ path, message }) => `${path.join('.') || 'the document'}: ${message}`)
+  throw new Error(`the file is not a recorded run of version ${RUN_VERSION}: ${problems.join('; ')}`)
+}

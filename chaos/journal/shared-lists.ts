@@ -1,0 +1,73 @@
+// In the file of a large run, samples refer to their long lists by number. Most nodes report the same blocks and validators, and
+// the file would otherwise grow with the square of their number. Pure.
+
+import { z } from 'zod'
+import { consensusRoundSchema, validatorSetSchema } from '../../api/read-node.ts'
+import type { RunRecord, Sample } from './record.ts'
+
+/** The file of a run with up to so many nodes is the record as it is. */
+const MAX_PLAIN_NODES = 100
+
+const index = z.int().min(0).optional()
+const referencesSchema = z.object({ recent: index, members: index, missing: index })
+type References = z.infer<typeof referencesSchema>
+
+/** Returns what the file of a run contains. A large one has `shared` in the place of `samples`. */
+export function withSharedLists(record: RunRecord): object {
+  if (record.testnet.nodes.length <= MAX_PLAIN_NODES) return record
+  const tables = { recent: listTable(), members: listTable(), missing: listTable() }
+  const { samples: whole, ...rest } = record
+  const samples = whole.map(sample => {
+    if (!sample.status) return sample
+    const { recent, ...status } = sample.status
+    const { validators, consensus } = status
+    const lists: References = {
+      recent: recent && tables.recent.indexOf(recent),
+      members: validators && tables.members.indexOf(validators.members),
+      missing: consensus?.missing && tables.missing.indexOf(consensus.missing),
+    }
+    if (validators) status.validators = { ...validators, members: [] }
+    if (consensus?.missing) status.consensus = { ...consensus, missing: [] }
+    return { ...sample, status, lists }
+  })
+  const { recent, members, missing } = tables
+  return { ...rest, shared: { recent: recent.lists, members: members.lists, missing: missing.lists, samples } }
+}
+
+function listTable() {
+  const lists: unknown[] = []
+  const [byText, byIdentity] = [new Map<string, number>(), new Map<unknown, number>()]
+  const indexOf = (list: readonly unknown[]): number =>
+    byIdentity.getOrInsertComputed(list, () =>
+      byText.getOrInsertComputed(JSON.stringify(list), () => lists.push(list) - 1),
+    )
+  return { lists, indexOf }
+}
+
+/** Returns the schema that reverses `withSharedLists`, from those of a record's samples and of their `recent`. */
+export const sharedSamplesSchema = (samples: z.ZodType<Sample[]>, recent: z.ZodType<string[]>) =>
+  z
+    .object({
+      recent: z.array(recent),
+      members: z.array(validatorSetSchema.shape.members),
+      missing: z.array(consensusRoundSchema.shape.missing.unwrap()),
+      samples: z.array(z.looseObject({ lists: referencesSchema.optional() })),
+    })
+    .transform((shared, context): Sample[] => {
+      const fail = (message: string, path: PropertyKey[]): never => {
+        context.addIssue({ code: 'custom', message, path: ['samples', ...path] })
+        return z.NEVER
+      }
+      const { data, error } = samples.safeParse(shared.samples)
+      if (!data) return fail(error.issues[0]!.message, error.issues[0]!.path)
+      for (const [at, { status }] of data.entries()) {
+        const lists = shared.samples[at]!.lists ?? {}
+        const unknown = Object.entries(lists).find(([name, to]) => !shared[name as keyof References][to!])
+        if (unknown) return fail('names no list', [at, 'lists', unknown[0]])
+        if (status && lists.recent !== undefined) status.recent = shared.recent[lists.recent]!
+        if (status?.validators && lists.members !== undefined)
+          status.validators.members = shared.members[lists.members]!
+        if (status?.consensus && lists.missing !== undefined) status.consensus.missing = shared.missing[lists.missing]!
+      }
+      return data
+    })

@@ -1,0 +1,88 @@
+// btcd: the sidecar builds its blocks from templates.
+import { type Block, Transaction } from 'bitcoinjs-lib'
+import { z } from 'zod'
+import type { ChainApiParts } from '../observer/chain-api.ts'
+import { RpcError } from '../observer/json-rpc.ts'
+import { type BlockTemplate, makeBlock, startingBlocks } from '../presets/bitcoin-blocks.ts'
+import { BtcdRpc } from './btcd-rpc.ts'
+import { type BitcoinDialect, bitcoinHash as hash } from './dialect.ts'
+
+/** An error code of the API. */
+const DOWNLOADING = -10
+/** A node whose newest block is older counts as one that downloads the chain, and gives no templates. */
+const STALE_SECONDS = 24 * 3_600
+
+const count = z.int().min(0)
+const hex = z.string().regex(/^[0-9a-f]*$/)
+
+const bestSchema = z.object({ hash, height: count })
+const infoSchema = z.object({ version: count })
+const headerSchema = z.object({ height: count, time: count, bits: hex, version: z.int() })
+const templateSchema = z.object({
+  version: z.int(),
+  previousblockhash: hash,
+  height: count,
+  bits: hex,
+  curtime: count,
+  mintime: count,
+  transactions: z.array(z.object({ data: hex })),
+  default_witness_commitment: hex.optional(),
+})
+
+export function btcdDialect({ config, restart }: ChainApiParts): BitcoinDialect {
+  const rpc = new BtcdRpc(config)
+
+  /** What a block on the client's head contains. */
+  async function template(): Promise<BlockTemplate> {
+    try {
+      const given = await rpc.ask(templateSchema, 'getblocktemplate', { capabilities: ['coinbasevalue'] })
+      const commitment = given.default_witness_commitment
+      return {
+        previous: given.previousblockhash,
+        height: given.height,
+        version: given.version,
+        bits: Number.parseInt(given.bits, 16),
+        seconds: Math.max(given.curtime, given.mintime),
+        transactions: given.transactions.map(({ data }) => Transaction.fromHex(data)),
+        commitment: commitment === undefined ? undefined : Buffer.from(commitment, 'hex'),
+      }
+    } catch (error) {
+      if (!(error instanceof RpcError) || error.code !== DOWNLOADING) throw error
+      const best = await rpc.ask(bestSchema, 'getbestblock')
+      const { height, time, bits, version } = await rpc.ask(headerSchema, 'getblockheader', best.hash, true)
+      const seconds = Math.floor(Date.now() / 1_000)
+      if (seconds - time < STALE_SECONDS) throw error
+      // The first block after the starting ones, or after a long time without nodes.
+      const previous = best.hash
+      return { previous, height: height + 1, version, bits: Number.parseInt(bits, 16), seconds, transactions: [] }
+    }
+  }
+
+  async function submitBlock(block: Block): Promise<undefined> {
+    const refusal = await rpc.ask(z.string().nullish(), 'submitblock', block.toHex())
+    if (refusal) throw new Error(refusal)
+  }
+
+  return {
+    ask: (schema, method, ...params) => rpc.ask(schema, method, ...params),
+    best: () => rpc.ask(bestSchema, 'getbestblock'),
+    version: async () => versionText((await rpc.ask(infoSchema, 'getinfo')).version),
+    follow(onBlock, signal) {
+      rpc.onBlock = onBlock
+      signal.addEventListener('abort', () => rpc.close(), { once: true })
+    },
+    async begin() {
+      const { height } = await this.best()
+      const missing = startingBlocks().slice(height)
+      for (const block of missing) await submitBlock(block)
+      // btcd counts only headers that it got from peers, or read at its start: without another start it would download the same
+      // blocks again from its first peer, and wait for ever.
+      if (missing.length > 0) await restart()
+    },
+    produce: async mark => submitBlock(makeBlock(await template(), mark)),
+  }
+}
+
+/** 260200 is 0.26.2. */
+const versionText = (version: number): string =>
+  [1_000_000, 10_000, 100].map(unit => Math.floor(version / unit) % 100).join('.')

@@ -1,0 +1,98 @@
+// Asks btcd over its WebSocket port, which also reports new blocks.
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { WebSocket } from 'ws'
+import { z } from 'zod'
+import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import { RpcError, rpcAnswerSchema } from '../observer/json-rpc.ts'
+import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
+
+/** A block of 4 MB, in hex. */
+const MAX_ANSWER_BYTES = 16 * 1_024 * 1_024
+/** btcd makes it at its first start, and signs it itself. */
+const CERTIFICATE = 'rpc.cert'
+
+/** An answer, or a notification, which has no id. */
+const messageSchema = rpcAnswerSchema.extend({ id: z.int().nullish() })
+
+export class BtcdRpc {
+  readonly #config: Pick<SidecarConfig, 'client' | 'dataDir'>
+  readonly #asked = new Map<number, PromiseWithResolvers<unknown>>()
+  #socket: Promise<WebSocket> | undefined
+  #lastId = 0
+  /** Called for each new block. */
+  onBlock = (): void => {}
+
+  constructor(config: Pick<SidecarConfig, 'client' | 'dataDir'>) {
+    this.#config = config
+  }
+
+  /** @throws RpcError for an error that the client answers with, Error when it does not answer */
+  async ask<S extends z.ZodType>(schema: S, method: string, ...params: readonly unknown[]): Promise<z.infer<S>> {
+    this.#socket ??= this.#connect()
+    const socket = await this.#socket.catch(error => {
+      this.#socket = undefined
+      throw error
+    })
+    return schema.parse(await this.#send(socket, method, params))
+  }
+
+  close(): void {
+    this.#socket?.then(
+      socket => socket.terminate(),
+      () => {},
+    )
+  }
+
+  async #send(socket: WebSocket, method: string, params: readonly unknown[]): Promise<unknown> {
+    const id = ++this.#lastId
+    const answer = Promise.withResolvers<unknown>()
+    const late = new Error(`no answer to ${method} within ${QUERY_WITHIN_MS / 1_000} s`)
+    const timer = setTimeout(() => answer.reject(late), QUERY_WITHIN_MS)
+    this.#asked.set(id, answer)
+    try {
+      socket.send(JSON.stringify({ jsonrpc: '1.0', id, method, params }))
+      return await answer.promise
+    } finally {
+      clearTimeout(timer)
+      this.#asked.delete(id)
+    }
+  }
+
+  async #connect(): Promise<WebSocket> {
+    const { client, dataDir } = this.#config
+    const socket = new WebSocket(`wss://${client.host}:${client.api}/ws`, {
+      ca: readFileSync(join(dataDir, CERTIFICATE)),
+      // It names the machine, not the address.
+      checkServerIdentity: () => undefined as never,
+      auth: `trellis:${client.password}`,
+      handshakeTimeout: QUERY_WITHIN_MS,
+      maxPayload: MAX_ANSWER_BYTES,
+    })
+    const opened = Promise.withResolvers<void>()
+    socket.on('open', opened.resolve)
+    socket.on('error', opened.reject)
+    socket.on('message', data => this.#take(String(data)))
+    socket.on('close', () => this.#end(new Error('the client closed the connection')))
+    await opened.promise
+    await this.#send(socket, 'notifyblocks', [])
+    return socket
+  }
+
+  #take(text: string): void {
+    try {
+      const { id, result, error } = messageSchema.parse(JSON.parse(text))
+      if (typeof id !== 'number') this.onBlock()
+      else if (error) this.#asked.get(id)?.reject(new RpcError(error))
+      else this.#asked.get(id)?.resolve(result)
+    } catch (error) {
+      this.#end(error as Error)
+    }
+  }
+
+  #end(reason: Error): void {
+    this.close()
+    this.#socket = undefined
+    for (const answer of this.#asked.values()) answer.reject(reason)
+  }
+}

@@ -1,0 +1,281 @@
+// Asks a CometBFT node over its JSON-RPC port.
+import { createHash } from 'node:crypto'
+import { stripVTControlCharacters } from 'node:util'
+import { WebSocket } from 'ws'
+import { hashKey } from '../../api/hash.ts'
+import type { ValidatorSet } from '../../api/observation.ts'
+import { pause } from '../../foundation/pause.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
+import type { TransactionView } from '../../runtime/http/view.ts'
+import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
+import { validatorName } from '../observer/consensus-watch.ts'
+import { apiTargetOf } from '../observer/json-request.ts'
+import { RpcError } from '../observer/json-rpc.ts'
+import { cometbft } from '../presets/cometbft.ts'
+import { isTextCanary } from '../presets/exec.ts'
+import { askDateHeader } from '../sidecar/client-clock.ts'
+import type { LoadSender } from '../workload/load.ts'
+import { BROADCAST_BATCH, broadcast, cometbftTransactionId, keyValueWrites } from './load.ts'
+import { heightOfRound, roundOf } from './round.ts'
+import { askCometbft, type CometbftMethod, failedTransactions, limits } from './rpc.ts'
+import { nextTurn, type RankedValidator } from './turns.ts'
+
+/** Blocks that `blockchain` returns at most. */
+const BLOCKS_PER_REQUEST = 20
+/** Transactions that `unconfirmed_txs` returns at most. */
+const MAX_PENDING = 100
+/** A transaction leaves the pool a moment before it is in the index. */
+const INDEXING_MS = 250
+const START_RETRY_MS = 100
+const RECONNECT_MS = 1_000
+/** The flag of a signature in a commit that votes for the block. */
+const SIGNED = 2
+/** Validators that `validators` returns at most. */
+const VALIDATORS_PER_REQUEST = 100
+/** The hash of an empty list, before and since v0.34. */
+const NO_EVIDENCE = ['', createHash('sha256').digest('hex')]
+
+export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
+  const { genesis, genesisHash } = config
+  const { url } = apiTargetOf(config.client)
+  /** Height of the oldest block that the client still has. */
+  let oldest = 1
+  const byAddress = new Map(
+    genesis.validators.map(({ publicKey }) => [cometbft.peerId(publicKey).toUpperCase(), publicKey]),
+  )
+
+  const ask = <M extends CometbftMethod>(method: M, params?: object) => askCometbft(url, method, params)
+
+  /** A validator that joined with a key of its own is named by its address. */
+  const keyOf = (address: string): string => byAddress.get(address) ?? address
+  /** `hash`: as in the headers. `upTo`: the newest block that was read. `next`: the turn after that block. */
+  let known:
+    | { readonly set: ValidatorSet; readonly hash: string; upTo: number; next: ReturnType<typeof nextTurn> }
+    | undefined
+  /** With keys that Trellis did not give them, it cannot tell which node a validator is. The weights of the file then count. */
+  let areKeysOurs = false
+  let hasAccepted = false
+  let isSyncing = true
+  /** The names of the validators of the height at which the chain last stood still. */
+  let voters: { readonly height: number; readonly names: readonly string[] } | undefined
+  let state: { readonly height: number; readonly root: string } | undefined
+
+  async function readValidators(height: number): Promise<RankedValidator[]> {
+    const ranked: RankedValidator[] = []
+    for (let page = 1, isComplete = false; !isComplete; page++) {
+      const params = { height: String(height), page: String(page), per_page: String(VALIDATORS_PER_REQUEST) }
+      const { validators, total } = await ask('validators', params)
+      for (const { address, voting_power: power, proposer_priority: priority } of validators)
+        ranked.push({ address, power, priority })
+      isComplete = page * VALIDATORS_PER_REQUEST >= total
+    }
+    return ranked
+  }
+
+  async function followValidators(height: number, hash: string): Promise<void> {
+    if (known && height <= known.upTo) return
+    if (known?.hash === hash) {
+      for (; known.upTo < height; known.upTo++) known.next = nextTurn(known.next.set)
+      return
+    }
+    const ranked = await readValidators(height)
+    const members = ranked.map(({ address, power }) => ({ key: keyOf(address), weight: Number(power) }))
+    areKeysOurs ||= ranked.some(({ address }) => byAddress.has(address))
+    known = { set: { fromHeight: height, members }, hash, upTo: height, next: nextTurn(ranked) }
+  }
+
+  /** Who did not sign the block, and the median time at which the others did: the next block's header has the same. */
+  async function readCommit(height: number): Promise<Pick<ClientBlock, 'timestamp' | 'unsigned'>> {
+    const { signed_header } = await ask('commit', { height: String(height) })
+    const signed = signed_header.commit.signatures.filter(signature => signature.block_id_flag === SIGNED)
+    const times = signed.map(({ timestamp }) => timestamp).sort((a, b) => a - b)
+    const signers = new Set(signed.map(({ validator_address }) => keyOf(validator_address)))
+    const unsigned = known?.set.members.map(({ key }) => key).filter(key => !signers.has(key))
+    return { timestamp: times[Math.floor(times.length / 2)] ?? 0, ...(areKeysOurs && unsigned && { unsigned }) }
+  }
+
+  async function readEquivocations(height: number): Promise<NonNullable<ClientBlock['equivocations']>> {
+    const { block } = await ask('block', { height: String(height) })
+    return (block.evidence.evidence ?? []).flatMap(({ value: { vote_a: vote } }) =>
+      vote ? [{ producer: keyOf(vote.validator_address), height: vote.height }] : [],
+    )
+  }
+
+  async function readTransactions({ height }: { readonly height: number }): Promise<string[]> {
+    const { block } = await ask('block', { height: String(height) })
+    return (block.data.txs ?? []).map(cometbftTransactionId)
+  }
+
+  const readResults: LoadSender['results'] = async block => {
+    const ids = await readTransactions(block)
+    const failed = await failedTransactions(url, block.height, ids.length)
+    return ids.map((id, index) => ({ id, succeeded: !failed.has(index) }))
+  }
+
+  return {
+    reportsBlocks: true,
+    async head() {
+      const { node_info, sync_info } = await ask('status')
+      const { latest_block_hash, latest_block_height, earliest_block_height } = sync_info
+      oldest = Math.max(1, earliest_block_height)
+      isSyncing = sync_info.catching_up === true
+      const [hash, height] = [latest_block_hash, latest_block_height]
+      const about = { version: node_info.version, parameters: { chainId: node_info.network } }
+      if (!hash) return { height, ...about }
+      if (state?.height !== height) {
+        const { last_block_height: executed = 0, last_block_app_hash: root } = (await ask('abci_info')).response
+        state = root && { height: executed, root: root.toString('hex') }
+      }
+      return { hash, height, ...about, finalized: { hash, height }, ...(state && { state }) }
+    },
+    validators: () => (areKeysOurs ? known?.set : undefined),
+    async consensus() {
+      // It has no round yet. In a state sync a Cosmos node has not even validators, and logs this request as an error.
+      if (isSyncing) return undefined
+      const { round_state: state } = await ask('consensus_state')
+      const height = heightOfRound(state)
+      if (voters?.height !== height) {
+        const keys = (await readValidators(height)).map(({ address }) => keyOf(address))
+        voters = { height, names: keys.map(key => validatorName(config, key)) }
+      }
+      return roundOf(state, voters.names)
+    },
+    async blocks(from, to) {
+      const blocks: ClientBlock[] = []
+      for (let low = Math.max(oldest, from); low <= to; low += BLOCKS_PER_REQUEST) {
+        const high = Math.min(to, low + BLOCKS_PER_REQUEST - 1)
+        const { block_metas } = await ask('blockchain', { minHeight: String(low), maxHeight: String(high) })
+        const metas = block_metas.toReversed()
+        for (const [index, { block_id, header, num_txs }] of metas.entries()) {
+          const next = metas[index + 1]?.header
+          await followValidators(header.height, header.validators_hash)
+          blocks.push({
+            hash: block_id.hash,
+            parent: header.last_block_id.hash || genesisHash,
+            height: header.height,
+            headerTime: header.time,
+            ...(areKeysOurs && known?.upTo === header.height && { nextProposer: keyOf(known.next.proposer) }),
+            ...(next ? { timestamp: next.time } : await readCommit(header.height)),
+            ...(!NO_EVIDENCE.includes(header.evidence_hash) && {
+              equivocations: await readEquivocations(header.height),
+            }),
+            producer: byAddress.get(header.proposer_address) ?? '',
+            transactionCount: num_txs,
+          })
+        }
+        if (metas.length < high - low + 1) break
+      }
+      return blocks
+    },
+    transactions: readTransactions,
+    async peers() {
+      const { peers } = await ask('net_info')
+      return peers.map(({ node_info, is_outbound, remote_ip }) => ({
+        // Over libp2p a node has another identity.
+        id: peerAt(remote_ip) ?? node_info.id,
+        address: remote_ip,
+        direction: is_outbound ? 'outbound' : 'inbound',
+      }))
+    },
+    async pool() {
+      const { total, total_bytes } = await ask('num_unconfirmed_txs')
+      return { count: total, bytes: total_bytes }
+    },
+    async submit(bytes) {
+      if (!isTextCanary(bytes)) return (await broadcast(url, [bytes]))[0]!
+      const answer = (await broadcast(url, [Buffer.concat([bytes, Buffer.from('=1')])]))[0]!
+      hasAccepted ||= answer.kind === 'accepted'
+      // Only a refusal by the application has an id.
+      if (hasAccepted || answer.kind !== 'refused' || answer.id === undefined) return answer
+      const reason = `write \`exec.submit\`, because \`key=value\` is no transaction here (${answer.reason})`
+      return { kind: 'refused', isUnsendable: true, reason }
+    },
+    load(load) {
+      const next = keyValueWrites(config.name, load)
+      return { batch: BROADCAST_BATCH, send: accounts => broadcast(url, accounts.map(next)), results: readResults }
+    },
+    time: () => askDateHeader(config.client),
+    crashIn: failureIn,
+    async transaction(id): Promise<TransactionView | undefined> {
+      let height = await heightOf(id).catch(unlessNoIndex)
+      if (height === undefined) {
+        if (await isPending(id)) return { id, state: 'pending' }
+        await pause(INDEXING_MS)
+        height = await heightOf(id)
+      }
+      const [block] = height === undefined ? [] : await this.blocks(height, height)
+      return block && { id, state: 'included', block: block.hash, height: block.height, finalized: true }
+    },
+    async start(onBlock, signal) {
+      // Connections of peers wait meanwhile: a peer that is refused dials again only after 5 s.
+      while (!signal.aborted && !(await ask('status').catch(() => undefined))) await pause(START_RETRY_MS, signal)
+      void follow(`${url.replace(/^http/, 'ws').replace(/\/$/, '')}/websocket`, onBlock, signal)
+    },
+  }
+
+  /** @throws HttpError when the client cannot tell */
+  async function isPending(id: string): Promise<boolean> {
+    const { txs, total } = await ask('unconfirmed_txs', { limit: String(MAX_PENDING) })
+    if (txs?.some(tx => cometbftTransactionId(tx) === hashKey(id))) return true
+    if (total > MAX_PENDING)
+      throw new HttpError('busy', `CometBFT lists only ${MAX_PENDING} of its ${total} pending transactions`)
+    return false
+  }
+
+  async function heightOf(id: string): Promise<number | undefined> {
+    try {
+      return (await ask('tx', { hash: Buffer.from(hashKey(id), 'hex').toString('base64') })).height
+    } catch (error) {
+      if (error instanceof RpcError && error.message.includes('not found')) return undefined
+      const hasNoIndex = error instanceof RpcError && error.message.includes('indexing is disabled')
+      throw hasNoIndex ? new HttpError('busy', error.message) : error
+    }
+  }
+}
+
+/** Without an index, the pool still tells of the transactions that wait. */
+function unlessNoIndex(error: unknown): undefined {
+  if (!(error instanceof HttpError)) throw error
+}
+
+/**
+ * Block sync checks the signatures first, so a block with other results is the chain's. The same words about a proposal are no
+ * failure, because its proposer may be the one with another state.
+ */
+const GIVEN_UP = /CONSENSUS FAILURE|Error in validation.*wrong Block\.Header\.(AppHash|LastResultsHash)/
+const STATE_SYNC_GIVEN_UP =
+  /State sync failed|Failed to (bootstrap node with new state|store last seen commit|switch to (block|fast) sync)/
+
+/** After such a line the process lives on and answers, but commits no more blocks. Logs are plain text, or JSON. */
+function failureIn(line: string): string | undefined {
+  const what = GIVEN_UP.test(line) ? 'consensus failure' : STATE_SYNC_GIVEN_UP.test(line) && 'state sync failed'
+  if (!what) return undefined
+  const [, quoted, word] = /\berr"?[=:](?:"((?:[^"\\]|\\.)*)|(\S+))/.exec(stripVTControlCharacters(line)) ?? []
+  return `${what}: ${quoted ?? word ?? 'see its log'}`
+}
+
+/** Subscribes to new blocks, and again whenever the connection ends. */
+async function follow(url: string, onBlock: () => void, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    const socket = new WebSocket(url, { handshakeTimeout: limits.withinMs, maxPayload: limits.maxBytes })
+    const closed = Promise.withResolvers<void>()
+    const close = (): void => socket.terminate()
+    signal.addEventListener('abort', close, { once: true })
+    socket.onopen = () =>
+      socket.send(
+        JSON.stringify({
+          jsonrpc: '2.0',
+          id: 1,
+          method: 'subscribe',
+          params: { query: "tm.event='NewBlockHeader'" },
+        }),
+      )
+    socket.onmessage = onBlock
+    // An error is followed by `close`.
+    socket.onerror = () => {}
+    socket.onclose = () => closed.resolve()
+    await closed.promise
+    signal.removeEventListener('abort', close)
+    await pause(RECONNECT_MS, signal)
+  }
+}

@@ -1,0 +1,135 @@
+// The methods of CometBFT's JSON-RPC that sidecars use, and the parts of their answers that they read.
+import { z } from 'zod'
+import { callRpc, parseResult } from '../observer/json-rpc.ts'
+import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
+
+export const limits = { withinMs: QUERY_WITHIN_MS, maxBytes: 64 * 1_024 * 1_024 }
+
+/** Whole numbers are texts. */
+const count = z
+  .string()
+  .regex(/^\d{1,15}$/)
+  .transform(Number)
+/** Since v0.34 some are numbers. */
+const small = z.union([z.int(), count])
+const hash = z
+  .string()
+  .regex(/^([0-9A-F]{64})?$/)
+  .transform(text => text.toLowerCase())
+const time = z.string().transform((text, context) => {
+  const at = Date.parse(text)
+  if (Number.isNaN(at)) context.addIssue('is not a time')
+  return at
+})
+const integer = z
+  .string()
+  .regex(/^-?\d+$/)
+  .transform(BigInt)
+const base64 = z.string().transform(text => Buffer.from(text, 'base64'))
+
+const schemas = {
+  status: z.object({
+    node_info: z.object({ version: z.string(), network: z.string() }),
+    sync_info: z.object({
+      latest_block_hash: hash,
+      latest_block_height: count,
+      earliest_block_height: count,
+      catching_up: z.boolean().optional(),
+    }),
+  }),
+  blockchain: z.object({
+    block_metas: z.array(
+      z.object({
+        block_id: z.object({ hash }),
+        header: z.object({
+          height: count,
+          time,
+          last_block_id: z.object({ hash }),
+          proposer_address: z.string(),
+          validators_hash: hash,
+          evidence_hash: hash,
+        }),
+        num_txs: count,
+      }),
+    ),
+  }),
+  commit: z.object({
+    signed_header: z.object({
+      commit: z.object({
+        signatures: z.array(z.object({ block_id_flag: z.int(), timestamp: time, validator_address: z.string() })),
+      }),
+    }),
+  }),
+  block: z.object({
+    block: z.object({
+      data: z.object({ txs: z.array(base64).nullable() }),
+      evidence: z.object({
+        // The other kind, an attack on a light client, has no votes.
+        evidence: z
+          .array(
+            z.object({
+              value: z.object({ vote_a: z.object({ height: count, validator_address: z.string() }).optional() }),
+            }),
+          )
+          .nullable(),
+      }),
+    }),
+  }),
+  // The application leaves out what is zero or empty.
+  abci_info: z.object({
+    response: z.object({ last_block_height: count.optional(), last_block_app_hash: base64.optional() }),
+  }),
+  validators: z.object({
+    total: count,
+    validators: z.array(z.object({ address: z.string(), voting_power: integer, proposer_priority: integer })),
+  }),
+  consensus_state: z.object({
+    round_state: z.object({
+      'height/round/step': z.string().regex(/^\d{1,15}\/\d{1,10}\/\d{1,3}$/),
+      height_vote_set: z.array(
+        z.object({ round: small, prevotes: z.array(z.string()), precommits: z.array(z.string()) }),
+      ),
+      proposer: z.object({ index: small }),
+    }),
+  }),
+  net_info: z.object({
+    peers: z.array(
+      z.object({ node_info: z.object({ id: z.string() }), is_outbound: z.boolean(), remote_ip: z.string() }),
+    ),
+  }),
+  num_unconfirmed_txs: z.object({ total: count, total_bytes: count }),
+  unconfirmed_txs: z.object({ total: count, txs: z.array(base64).nullable() }),
+  block_results: z.object({ txs_results: z.array(z.object({ code: z.int() })).nullable() }),
+  tx: z.object({ height: count, tx_result: z.object({ code: z.int(), log: z.string(), data: base64.nullish() }) }),
+  abci_query: z.object({ response: z.object({ code: z.int(), log: z.string(), value: base64.nullable() }) }),
+}
+export type CometbftMethod = keyof typeof schemas
+type Answer<M extends CometbftMethod> = z.infer<(typeof schemas)[M]>
+
+export type CometbftRoundState = Answer<'consensus_state'>['round_state']
+
+/** @throws RpcError, or Error when the node does not answer or answers something else */
+export async function askCometbft<M extends CometbftMethod>(
+  url: string,
+  method: M,
+  params: object = {},
+  ownLimits = limits,
+): Promise<Answer<M>> {
+  return parseResult(
+    schemas[method],
+    method,
+    await callRpc(url, { jsonrpc: '2.0', method, params }, ownLimits),
+  ) as Answer<M>
+}
+
+/**
+ * Returns the positions of the transactions that failed, in a block that has `count` of them.
+ * @throws Error when the node does not have a result for each
+ */
+export async function failedTransactions(url: string, height: number, count: number): Promise<ReadonlySet<number>> {
+  if (count === 0) return new Set()
+  const results = (await askCometbft(url, 'block_results', { height: String(height) })).txs_results ?? []
+  if (results.length < count)
+    throw new Error(`it has results for ${results.length} of the ${count} transactions in its block ${height}`)
+  return new Set(results.flatMap(({ code }, index) => (code === 0 ? [] : [index])))
+}

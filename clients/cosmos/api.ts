@@ -1,0 +1,106 @@
+// Asks a node of a Cosmos SDK chain: CometBFT's API, limited to what the application has executed. The transactions of a block
+// are those that succeeded.
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { RecentMap } from '../../foundation/bounded-map.ts'
+import { cometbftApi } from '../cometbft/api.ts'
+import { askCometbft, failedTransactions } from '../cometbft/rpc.ts'
+import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
+import { TRANSFERS_PER_REQUEST } from '../presets/cosmos.ts'
+import { type ChainFacts, canaryKey, FACTS_FILE } from '../presets/cosmos-accounts.ts'
+import { cosmosGovernance } from './governance.ts'
+import { CosmosWallet } from './wallet.ts'
+
+/** Blocks whose failures are kept. The results of a full block are megabytes of events, so they are read once. */
+const KEPT_RESULTS = 2_000
+const MAX_REASON_CHARS = 300
+const MAX_PARAMETER_CHARS = 256
+/** What the runner submits; any other bytes are a transaction already. */
+const CANARY = /^trellis-\d+-(\d{1,2})$/
+
+/** Replaces the SDK's words for validators without power, which name a constant of its source, by the field that sets their stake. */
+const withStakeAdvice = (reason: string): string =>
+  reason.replace(
+    /validator set is empty after InitGenesis.*/,
+    'no validator has enough tokens for one unit of power: raise `spec.chain.cosmos.stake`',
+  )
+
+export function cosmosApi(parts: ChainApiParts): ChainApi {
+  const { client, dataDir } = parts.config
+  const url = `http://${client.host}:${client.api}`
+  const comet = cometbftApi(parts)
+  // For the program's own commands: the folder has the operators' keys.
+  const home = dataDir.length <= MAX_PARAMETER_CHARS && { nodeHome: dataDir }
+  const failuresByHeight = new RecentMap<number, ReadonlySet<number>>(KEPT_RESULTS)
+  // The setup has written the file by the time that the client answers.
+  let facts: ChainFacts | undefined
+  const readFacts = (): ChainFacts => (facts ??= JSON.parse(readFileSync(join(dataDir, FACTS_FILE), 'utf8')))
+  let wallet: CosmosWallet | undefined
+  const transfer: CosmosWallet['transfer'] = (keys, memo) => {
+    wallet ??= new CosmosWallet(url, readFacts())
+    return wallet.transfer(keys, memo)
+  }
+
+  async function readFailures(height: number, count: number): Promise<ReadonlySet<number>> {
+    const failures = failuresByHeight.get(height) ?? (await failedTransactions(url, height, count))
+    failuresByHeight.set(height, failures)
+    return failures
+  }
+
+  async function readResults(block: Pick<ClientBlock, 'hash' | 'height'>) {
+    const ids = await comet.transactions(block)
+    const failures = await readFailures(block.height, ids.length)
+    return ids.map((id, index) => ({ id, succeeded: !failures.has(index) }))
+  }
+
+  return {
+    ...comet,
+    withAdvice: withStakeAdvice,
+    governance: cosmosGovernance(parts, url, readFacts),
+    async head() {
+      const { finalized: _, hash: storedHash, ...stored } = await comet.head()
+      const { prefix, denoms, gasPrice = `0${denoms[0]}`, evmDenom } = readFacts()
+      const own = { prefix, denom: denoms[0], gasPrice, ...(evmDenom && { evmDenom }), ...home }
+      const about = { ...stored, parameters: { ...stored.parameters, ...own } }
+      if (!storedHash) return about
+      // CometBFT stores a block before the application executes it. At a halt height it never does.
+      const height = Math.min(stored.height, stored.state?.height ?? 0)
+      const hash = height === stored.height ? storedHash : (await comet.blocks(height, height))[0]?.hash
+      if (!hash && height > 0) throw new Error(`it does not serve its block ${height}, the last that it executed`)
+      return { ...about, height, ...(hash && { hash, finalized: { hash, height } }) }
+    },
+    async blocks(from, to) {
+      const blocks: ClientBlock[] = []
+      for (const block of await comet.blocks(from, to)) {
+        const failed = (await readFailures(block.height, block.transactionCount)).size
+        blocks.push({ ...block, transactionCount: block.transactionCount - failed })
+      }
+      return blocks
+    },
+    transactions: async block => (await readResults(block)).flatMap(({ id, succeeded }) => (succeeded ? [id] : [])),
+    async transaction(id) {
+      const found = await comet.transaction(id)
+      if (found?.state !== 'included') return found
+      const { code, log } = (await askCometbft(url, 'tx', { hash: Uint8Array.fromHex(id).toBase64() })).tx_result
+      const reason = `code ${code}: ${log}`.slice(0, MAX_REASON_CHARS)
+      return code === 0 ? found : { id, state: 'failed', block: found.block, height: found.height, reason }
+    },
+    async submit(bytes) {
+      const [text, index] = CANARY.exec(Buffer.from(bytes).toString('latin1')) ?? []
+      if (!text) return await comet.submit(bytes)
+      // With an old state the node would accept a sequence that is used up, and the transfer would count as lost.
+      if ((await askCometbft(url, 'status')).sync_info.catching_up) return { kind: 'busy', reason: 'it is catching up' }
+      return (await transfer([canaryKey(Number(index)).toHex()], text))[0]!
+    },
+    load({ accounts: keys, payloadBytes }) {
+      // The pool's cache refuses a transaction that it has dropped before, so no memo is used twice.
+      let count = Date.now() * 1_000
+      const send = (accounts: readonly number[]) =>
+        transfer(
+          accounts.map(index => keys[index]!),
+          (count++).toString(36).padEnd(payloadBytes, '.'),
+        )
+      return { batch: TRANSFERS_PER_REQUEST, send, results: readResults }
+    },
+  }
+}

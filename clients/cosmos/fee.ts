@@ -1,0 +1,38 @@
+// The fee of a transfer on a Cosmos SDK chain, from a gas price or from the words with which a node refuses it. Pure.
+import { COIN } from '../../api/cosmos.ts'
+import type { Submission } from '../../runtime/http/view.ts'
+import { type Coin, TRANSFER_GAS_LIMIT } from './transfer.ts'
+
+/** A price that a node names is a base fee, which may rise before the transfer is in a block. Ethereum's wallets also offer twice as much. */
+const BASE_FEE_FACTOR = 2
+/** The list after `required: `, after `fee for this tx is: `, or in `minimum global fee (1stake < 500stake)`. */
+const REQUIRED = /(?:required: ?|fee for this tx is: |fee \(\S* < )(\d\S*?)[:,;.)]*(?:\s|$)/
+/** A node does not execute a transfer before it is in a block, so only the fee can exceed the funds. */
+const ABOUT_FEE = /\bfees?\b|insufficient funds/
+
+/** Returns the product, rounded up; undefined if the text is no coin. */
+function multiplied(coin: string, factor: number): Coin | undefined {
+  const [, amount, denom] = COIN.exec(coin) ?? []
+  if (!amount || !denom) return undefined
+  const [whole, decimals = ''] = amount.split('.')
+  const unit = 10n ** BigInt(decimals.length)
+  return { amount: String((BigInt(whole + decimals) * BigInt(factor) + unit - 1n) / unit), denom }
+}
+
+/** Returns the fee at a price such as `0.025uatom`. */
+export const feeAtPrice = (price: string): Coin | undefined => multiplied(price, TRANSFER_GAS_LIMIT)
+
+/** Returns the fee that a refusal names, as a sum or as a price. Prefers a denomination of which the accounts have funds. */
+export function requiredFee(reason: string, funded: readonly string[]): Coin | undefined {
+  if (!ABOUT_FEE.test(reason)) return undefined
+  const factor = /gas prices? too low/.test(reason) ? TRANSFER_GAS_LIMIT * BASE_FEE_FACTOR : 1
+  const [, listed = ''] = REQUIRED.exec(reason) ?? []
+  const coins = listed.split(',').flatMap(coin => multiplied(coin, factor) ?? [])
+  return coins.find(({ denom }) => funded.includes(denom)) ?? coins[0]
+}
+
+/** Returns the last answer to a transfer. If that still refuses the fee, it begins with the field that sets it. */
+export const withFeeAdvice = (answer: Submission): Submission =>
+  answer.kind === 'refused' && ABOUT_FEE.test(answer.reason)
+    ? { ...answer, reason: `set \`spec.chain.cosmos.gasPrice\`, because the fee is refused (${answer.reason})` }
+    : answer

@@ -1,0 +1,131 @@
+// Asks any client with the JSON-RPC API of Ethereum (github.com/ethereum/execution-apis). It needs only the namespace `eth`.
+import { z } from 'zod'
+import { hashKey } from '../../api/hash.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
+import type { TransactionView } from '../../runtime/http/view.ts'
+import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
+import { ethereumAddress, nodeKey, quantity } from '../presets/ethereum.ts'
+import { askDateHeader } from '../sidecar/client-clock.ts'
+import { EthereumError, EthereumRpc, ethereumHash, ethereumNumber } from './rpc.ts'
+import { EthereumWallet } from './wallet.ts'
+
+const blockSchema = z.object({
+  hash: ethereumHash,
+  parentHash: ethereumHash,
+  number: ethereumNumber,
+  timestamp: ethereumNumber,
+  miner: z.string().nullish(),
+  transactions: z.array(ethereumHash),
+})
+const receiptSchema = z.object({
+  blockHash: ethereumHash,
+  blockNumber: ethereumNumber,
+  status: ethereumNumber.nullish(),
+})
+const poolSchema = z.object({ pending: z.coerce.number(), queued: z.coerce.number() })
+const PUBLIC_KEY = /^[0-9a-f]{64}$/
+
+export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
+  const { client, nodes, genesisHash } = config
+  const rpc = new EthereumRpc(config)
+  const wallet = new EthereumWallet(rpc, config)
+  /** Validators by the addresses of `{validator.key.secp256k1}` and `{key.secp256k1}`. */
+  const producers = new Map(
+    nodes.flatMap(({ validator, peerId }) =>
+      (validator ? [validator, peerId] : [])
+        .filter(key => PUBLIC_KEY.test(key))
+        .map(key => [ethereumAddress(nodeKey(key)).toLowerCase(), validator!] as const),
+    ),
+  )
+  let about: { readonly version: string; readonly chainId: string | undefined } | undefined
+  let showsPool = true
+
+  const blockAt = (at: number | 'latest' | 'finalized') =>
+    rpc.ask(blockSchema.nullable(), 'eth_getBlockByNumber', typeof at === 'number' ? quantity(at) : at, false)
+
+  const shown = (block: z.infer<typeof blockSchema>): ClientBlock => ({
+    hash: block.hash,
+    parent: block.number === 1 ? genesisHash : block.parentHash,
+    height: block.number,
+    timestamp: block.timestamp * 1_000,
+    producer: producers.get(block.miner?.toLowerCase() ?? '') ?? '',
+    transactionCount: block.transactions.length,
+  })
+
+  return {
+    reportsBlocks: false,
+    hasOwnNotation: true,
+    async head() {
+      // Before the head, so that it is one of its ancestors.
+      const tagged =
+        client.finality === 'none' || client.finality === 'instant' ? null : await optional(blockAt('finalized'))
+      const latest = await blockAt('latest')
+      if (!latest) throw new Error('it has no latest block')
+      about ??= {
+        version: (await optional(rpc.ask(z.string(), 'web3_clientVersion')))?.slice(0, 256) ?? '',
+        chainId: (await optional(rpc.ask(ethereumNumber, 'eth_chainId')))?.toString(),
+      }
+      const final = client.finality === 'instant' ? latest : tagged
+      return {
+        height: latest.number,
+        version: about.version,
+        ...(latest.number > 0 && { hash: latest.hash }),
+        ...(final && final.number > 0 && { finalized: { height: final.number, hash: final.hash } }),
+        ...(about.chainId && { parameters: { chainId: about.chainId } }),
+      }
+    },
+    async blocks(from, to) {
+      const heights = Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => from + index)
+      const blocks = await Promise.all(heights.map(height => blockAt(height).catch(unlessPruned)))
+      return blocks.flatMap(block => (block ? [shown(block)] : []))
+    },
+    transactions: async ({ hash }) => (await rpc.ask(blockSchema, 'eth_getBlockByHash', hash, false)).transactions,
+    peers: async () => connections(),
+    async pool() {
+      const pool = showsPool ? await optional(rpc.ask(poolSchema, 'txpool_status')) : undefined
+      showsPool = pool !== undefined
+      return { count: pool ? pool.pending + pool.queued : 0, bytes: 0 }
+    },
+    submit: bytes => wallet.submit(bytes),
+    load(load) {
+      return wallet.load(load, this)
+    },
+    time: () => askDateHeader(client),
+    async transaction(id): Promise<TransactionView | undefined> {
+      const hash = `0x${hashKey(id)}`
+      try {
+        const receipt = await rpc.ask(receiptSchema.nullable(), 'eth_getTransactionReceipt', hash)
+        if (receipt && (await blockAt(receipt.blockNumber))?.hash === receipt.blockHash) {
+          const place = { id, block: receipt.blockHash, height: receipt.blockNumber }
+          if (receipt.status === 0) return { ...place, state: 'failed', reason: 'its receipt has the status 0' }
+          return {
+            ...place,
+            state: 'included',
+            finalized: place.height <= ((await this.head()).finalized?.height ?? 0),
+          }
+        }
+        if (await wallet.isKnown(hash)) return { id, state: 'pending' }
+        if (await wallet.isDisplaced(hash))
+          throw new HttpError('gone', 'another transaction of its account took its nonce; give each node two accounts')
+        return undefined
+      } catch (error) {
+        // For example while it builds its index of transactions.
+        throw error instanceof EthereumError ? new HttpError('busy', error.message) : error
+      }
+    },
+    async start() {},
+  }
+}
+
+/** Resolves with undefined when the client refuses the call, as one does that lacks the method or the tag. */
+const optional = <T>(call: Promise<T>): Promise<T | undefined> =>
+  call.catch(error => {
+    if (!(error instanceof EthereumError)) throw error
+    return undefined
+  })
+
+/** A client that has pruned a block answers with null, or with the error of EIP-4444. */
+function unlessPruned(error: unknown): null {
+  if (!(error instanceof EthereumError && /pruned/i.test(error.message))) throw error
+  return null
+}

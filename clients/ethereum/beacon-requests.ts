@@ -1,0 +1,49 @@
+// Requests to the Beacon API (github.com/ethereum/beacon-APIs), and the forms that several answers share.
+import { z } from 'zod'
+import { getJson } from '../observer/json-request.ts'
+import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
+
+/** A block with its transactions, or a state: with the mainnet preset that has 6 MB, and 500 bytes for each validator. */
+const MAX_ANSWER_BYTES = 32 * 1_024 * 1_024
+const MAX_SHOWN_CHARS = 200
+
+/** 64 hex digits; the client writes `0x` before them. */
+export const prefixedHash = z
+  .string()
+  .regex(/^0x[0-9a-f]{64}$/)
+  .transform(text => text.slice(2))
+
+export const decimal = z
+  .string()
+  .regex(/^\d{1,15}$/)
+  .transform(Number)
+
+export const withData = <S extends z.ZodType>(data: S) =>
+  z.object({ data, execution_optimistic: z.boolean().nullish() })
+
+export const headerSchema = withData(
+  z.object({
+    root: prefixedHash,
+    header: z.object({
+      message: z.object({
+        slot: decimal,
+        proposer_index: decimal,
+        parent_root: prefixedHash,
+        state_root: prefixedHash,
+      }),
+    }),
+  }),
+)
+
+/** `path` begins after `/eth/`. @throws Error when the client does not answer, or with something else */
+export type AskBeacon = <S extends z.ZodType>(schema: S, path: string) => Promise<z.infer<S>>
+
+export function beaconRequests({ host, api }: { readonly host: string; readonly api: number }): AskBeacon {
+  return async (schema, path) => {
+    const limits = { withinMs: QUERY_WITHIN_MS, maxBytes: MAX_ANSWER_BYTES }
+    const answer = await getJson(`http://${host}:${api}/eth/${path}`, limits)
+    const { success, data } = schema.safeParse(answer)
+    if (success) return data
+    throw new Error(`unexpected answer to ${path}: ${JSON.stringify(answer).slice(0, MAX_SHOWN_CHARS)}`)
+  }
+}

@@ -1,0 +1,72 @@
+// Asks an execution client of Ethereum over its JSON-RPC port, and over the engine port, which only consensus clients may use.
+
+import { createHmac } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { z } from 'zod'
+import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
+import { apiTargetOf } from '../observer/json-request.ts'
+import { callRpc, parseResult, RpcError } from '../observer/json-rpc.ts'
+import { prefixedHash } from './beacon-requests.ts'
+
+export const ETHEREUM_ANSWER_WITHIN_MS = 3_000
+const limits = { withinMs: workLimitMs(ETHEREUM_ANSWER_WITHIN_MS), maxBytes: 16 * 1_024 * 1_024 }
+/** geth makes it at its first start, below `--datadir`. */
+const SECRET_FILE = 'data/geth/jwtsecret'
+
+export const ZERO_HASH = `0x${'0'.repeat(64)}`
+export const ethereumNumber = z
+  .string()
+  .regex(/^0x[0-9a-f]{1,13}$/)
+  .transform(Number)
+/** With its `0x`. */
+export const ethereumHash = z.string().regex(/^0x[0-9a-f]{64}$/)
+export const ethereumBlock = z.object({
+  hash: prefixedHash,
+  number: ethereumNumber,
+  /** Seconds since the epoch. */
+  timestamp: ethereumNumber,
+})
+
+/** Server error, timeout and internal error. They say nothing about a block, so they count as no answer. */
+const OWN_FAILURES = new Set([-32000, -32002, -32603])
+
+/** The client answered with an error. */
+export class EthereumError extends Error {}
+
+export class EthereumRpc {
+  readonly #config: Pick<SidecarConfig, 'client' | 'dataDir'>
+  readonly #clientTime: () => number
+
+  /** `clientTime`: what the client's clock shows. It refuses tokens of another time. */
+  constructor(config: Pick<SidecarConfig, 'client' | 'dataDir'>, clientTime: () => number = Date.now) {
+    this.#config = config
+    this.#clientTime = clientTime
+  }
+
+  /** @throws EthereumError for an error that the client answers with, Error when it does not answer */
+  async ask<S extends z.ZodType>(schema: S, method: string, ...params: readonly unknown[]): Promise<z.infer<S>> {
+    const { client } = this.#config
+    const isEngine = method.startsWith('engine_')
+    const { url, headers } = isEngine
+      ? { url: `http://${client.host}:${client.ports.engine}`, headers: { authorization: `Bearer ${this.#token()}` } }
+      : apiTargetOf(client)
+    try {
+      return parseResult(schema, method, await callRpc(url, { jsonrpc: '2.0', method, params }, { ...limits, headers }))
+    } catch (error) {
+      const isRefusal = error instanceof RpcError && !(isEngine && OWN_FAILURES.has(error.code))
+      throw isRefusal ? new EthereumError(error.message) : error
+    }
+  }
+
+  /** A JSON Web Token that is valid for a minute (execution-apis, engine/authentication.md). */
+  #token(): string {
+    const secret = readFileSync(join(this.#config.dataDir, SECRET_FILE), 'utf8').trim().replace(/^0x/, '')
+    const [head, claims] = [{ alg: 'HS256', typ: 'JWT' }, { iat: Math.floor(this.#clientTime() / 1_000) }].map(part =>
+      Buffer.from(JSON.stringify(part)).toString('base64url'),
+    )
+    const signature = createHmac('sha256', Buffer.from(secret, 'hex')).update(`${head}.${claims}`).digest('base64url')
+    return `${head}.${claims}.${signature}`
+  }
+}

@@ -1,0 +1,134 @@
+// Sends the requests that a testnet's file describes (docs/guides/json-apis.md).
+import { type ApiRequest, isExpression } from '../../api/client-api.ts'
+import { fill } from '../../api/placeholders.ts'
+import { tryParseJson } from '../../foundation/json.ts'
+import { ContractError } from '../observer/contract-error.ts'
+import { type ApiClient, apiTargetOf, exchangeText, shownJson } from '../observer/json-request.ts'
+import { METHOD_NOT_FOUND } from '../observer/json-rpc.ts'
+import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
+import { type Evaluation, evaluate, type RequestFunctions, type Variables, wrongExpression } from './expressions.ts'
+
+const MAX_ANSWER_BYTES = 16 * 1_024 * 1_024
+const NOT_FOUND = 404
+/** These say that the request is wrong, and not the moment. */
+const WRONG_STATUSES: readonly number[] = [NOT_FOUND, 405, 415]
+const WRONG_CALLS: readonly unknown[] = [-32600, METHOD_NOT_FOUND, -32602]
+
+/** The client has answered with an error. */
+export class ClientRefusal extends Error {}
+/** The client has answered that it has no such block. */
+export class AbsentBlock extends Error {}
+
+export interface Reply {
+  /** The body, or the `result` of a call. */
+  readonly value: unknown
+  /** The `Date` header. */
+  readonly date: string | undefined
+}
+
+export interface SendOptions {
+  readonly variables?: Variables
+  readonly withinMs?: number
+  /** For a request of blocks: the expression `absent`, if the file has one. It also applies to the requests inside this one. */
+  readonly blocks?: { readonly absent: string | undefined }
+}
+
+export class ApiRequests {
+  readonly #target: ReturnType<typeof apiTargetOf>
+  readonly #notReady: string | undefined
+
+  constructor(client: ApiClient) {
+    this.#target = apiTargetOf(client)
+    this.#notReady = client.speaks?.notReady
+  }
+
+  /**
+   * Sends the request at `field`, a path below `exec`.
+   * @throws ContractError for a mistake in the file, ClientRefusal, AbsentBlock, or Error when the client is silent or not ready
+   */
+  async send(field: string, request: ApiRequest, options: SendOptions = {}): Promise<Reply> {
+    const { variables = {} } = options
+    const resolve = async (value: unknown, at: string, encode: (text: string) => string = String): Promise<unknown> => {
+      if (isExpression(value)) {
+        const evaluation = { field: at, text: value, variables }
+        const result = await evaluate(evaluation, this.#functions(field, options))
+        if (result === undefined) throw wrongExpression(evaluation, 'gave nothing')
+        return result
+      }
+      if (typeof value === 'string')
+        return fill(value, name => (Object.hasOwn(variables, name) ? encode(String(variables[name])) : undefined))
+      if (typeof value !== 'object' || value === null) return value
+      const entries = await Promise.all(
+        Object.entries(value).map(async ([name, each]) => [name, await resolve(each, `${at}.${name}`)] as const),
+      )
+      return Array.isArray(value) ? entries.map(([, each]) => each) : Object.fromEntries(entries)
+    }
+    const resolved: Record<string, unknown> = { rpc: request.rpc }
+    for (const name of ['get', 'post'] as const)
+      resolved[name] = await resolve(request[name], `${field}.${name}`, encodeURIComponent)
+    for (const name of ['params', 'body'] as const) resolved[name] = await resolve(request[name], `${field}.${name}`)
+    return await this.#exchange(field, resolved, options)
+  }
+
+  /** Returns the value of an expression, which may send requests. */
+  evaluate(evaluation: Evaluation): Promise<unknown> {
+    return evaluate(evaluation, this.#functions(evaluation.field, {}))
+  }
+
+  #functions(field: string, options: SendOptions): RequestFunctions {
+    const ask = async (request: ApiRequest) => (await this.#exchange(field, request, options)).value
+    return {
+      rpc: (rpc, params) => ask({ rpc, params }),
+      get: get => ask({ get }),
+      post: (post, body) => ask({ post, body }),
+    }
+  }
+
+  async #exchange(field: string, request: ApiRequest, options: SendOptions): Promise<Reply> {
+    const { rpc, params, get, post, body = {} } = request
+    const { blocks, variables, withinMs = QUERY_WITHIN_MS } = options
+    const url = new URL(get ?? post ?? '', this.#target.url).href
+    const sent = rpc === undefined ? body : { jsonrpc: '2.0', id: 1, method: rpc, params }
+    const text = get !== undefined ? undefined : typeof sent === 'string' ? sent : JSON.stringify(sent)
+    const answer = await exchangeText(url, text, {
+      headers: this.#target.headers,
+      withinMs,
+      maxBytes: MAX_ANSWER_BYTES,
+    })
+    const { status } = answer
+    const json = tryParseJson(answer.text)
+    const whole = json === undefined ? answer.text.trim() : json
+    const { result, error = null } = rpc === undefined ? {} : (Object(whole) as { result?: unknown; error?: unknown })
+    const value = rpc === undefined ? whole : result
+    const hasFailed = error !== null || status >= 300
+    const label = rpc ?? (get === undefined ? `POST ${post}` : `GET ${get}`)
+    const answered = () => `${label} answered ${status >= 300 ? `HTTP ${status} ` : ''}${shownJson(error ?? whole)}`
+    const holds = async (at: string, test: string): Promise<boolean> =>
+      (await evaluate(
+        { field: at, text: test, input: value, variables: { ...variables, status, error } },
+        noRequests,
+      )) === true
+
+    if (this.#notReady && (await holds('api.notReady', this.#notReady))) throw new Error(`not ready: ${answered()}`)
+    if (blocks) {
+      const { absent } = blocks
+      const isAbsent = absent
+        ? await holds(`${field}.absent`, absent)
+        : hasFailed
+          ? status === NOT_FOUND
+          : value === null
+      if (isAbsent) throw new AbsentBlock(answered())
+    }
+    const isNoCall = !hasFailed && value === undefined
+    if (isNoCall || WRONG_STATUSES.includes(status) || WRONG_CALLS.includes(Object(error).code))
+      throw new ContractError(`exec.${field}: ${answered()}; correct the request, or \`api.url\``, field)
+    if (hasFailed) throw new ClientRefusal(`exec.${field}: ${answered()}`)
+    return { value, date: answer.headers.date }
+  }
+}
+
+/** The answer to a request in a test of answers would have to be tested again, without an end. */
+const refuse = async (): Promise<never> => {
+  throw new ContractError('`notReady` and `absent` cannot send requests', 'api')
+}
+const noRequests: RequestFunctions = { rpc: refuse, get: refuse, post: refuse }

@@ -1,0 +1,102 @@
+// Runs the commands of the testnet's file that query a client and send it transactions.
+import pLimit from 'p-limit'
+import { endText } from '../../foundation/process-end.ts'
+import { type CommandExit, RunningCommand } from '../../foundation/running-command.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
+import { exemptFromFaults } from '../../runtime/host/native.ts'
+import type { ChainApiParts } from '../observer/chain-api.ts'
+import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
+import { clientEnvironment } from '../sidecar/client-environment.ts'
+
+/** A command that keeps running loads its libraries first. */
+const FIRST_ANSWER_WITHIN_MS = workLimitMs(10_000)
+/** The end of its errors is enough for the reason and a stack trace below it. */
+const MAX_CHARS = { stdout: 16 * 1_024 * 1_024, stderr: 8_192 }
+export const MAX_SHOWN_CHARS = 200
+
+interface Place extends Pick<ChainApiParts, 'node'> {
+  readonly config: { readonly dataDir: string; readonly client: Pick<ChainApiParts['config']['client'], 'env'> }
+}
+
+/** Starts a command in the node's process group, so that it pauses and ends with the node. */
+function start({ node, config: { client, dataDir } }: Place, words: readonly string[], onPrint = (): void => {}) {
+  const name = words.join(' ').slice(0, MAX_SHOWN_CHARS)
+  const child = node.spawn(words, {
+    cwd: dataDir,
+    env: { ...clientEnvironment(dataDir, client), ...exemptFromFaults },
+    hasInput: true,
+  })
+  const command = new RunningCommand(child, { maxChars: MAX_CHARS })
+  child.stdout.on('data', () => (command.stdout.isCut ? command.close() : onPrint()))
+  const failure = ({ code, signal, error }: CommandExit): Error =>
+    command.stdout.isCut
+      ? new Error(`${name} printed more than ${MAX_CHARS.stdout} characters`)
+      : (error ?? new Error(`${name} ${endText(code, signal, command.stderr.text)}`))
+  return { name, command, input: child.stdin!, failure }
+}
+
+/** Returns a function that runs a command and resolves with what it prints. One that takes too long must end before the next starts. */
+export function commandRunner(place: Place, withinMs = QUERY_WITHIN_MS): (words: readonly string[]) => Promise<string> {
+  let late: string | undefined
+  return async words => {
+    if (late) throw new Error(`${late}, and still runs`)
+    const { name, command, input, failure } = start(place, words)
+    input.end()
+    const end = await command.within(withinMs, command.ended)
+    if (end?.code === 0 && !command.stdout.isCut) return command.stdout.text
+    if (end) throw failure(end)
+    late = `${name} did not end within ${withinMs / 1_000} s`
+    void command.ended.then(() => {
+      late = undefined
+    })
+    throw new Error(late)
+  }
+}
+
+/**
+ * Returns a function that writes a line to a command that keeps running, and resolves with the line that it prints. A command that
+ * has ended, or was too slow, is started again for the next line, so that no answer is taken for that of another question.
+ */
+export function lineRunner(place: Place, words: readonly string[]): (line: string) => Promise<string> {
+  let running: ReturnType<typeof start> | undefined
+  /** The answer to the last line. */
+  let answer = Promise.withResolvers<string>()
+  const inTurn = pLimit(1)
+
+  function launch(): ReturnType<typeof start> {
+    const started = start(place, words, () => {
+      const { text } = started.command.stdout
+      const end = text.indexOf('\n')
+      if (running === started && end >= 0) answer.resolve(text.slice(0, end))
+    })
+    void started.command.ended.then(end => {
+      if (running !== started) return
+      running = undefined
+      answer.reject(started.failure(end))
+    })
+    return started
+  }
+
+  async function ask(line: string): Promise<string> {
+    const ms = running ? QUERY_WITHIN_MS : FIRST_ANSWER_WITHIN_MS
+    answer = Promise.withResolvers()
+    running ??= launch()
+    const { name, command, input } = running
+    try {
+      const { text } = command.stdout
+      if (text.slice(text.indexOf('\n') + 1).trim() !== '')
+        throw new Error(`${name} printed more than one line for a height; write other output to standard error`)
+      command.stdout.clear()
+      input.write(`${line}\n`)
+      const printed = await command.within(ms, answer.promise)
+      if (printed !== undefined) return printed
+      throw new Error(`${name} printed no line within ${ms / 1_000} s; it must flush its output after each`)
+    } catch (error) {
+      running = undefined
+      command.close()
+      throw error
+    }
+  }
+
+  return line => inTurn(ask, line)
+}

@@ -1,0 +1,87 @@
+// Evaluates the JSONata expressions of a testnet's file, within bounds (docs/guides/json-apis.md).
+import { createHash } from 'node:crypto'
+import type { Expression } from 'jsonata'
+import type { ownFunctions } from '../../api/client-api.ts'
+import { loadJsonata } from '../../foundation/load-jsonata.cjs'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
+import { truncated } from '../../foundation/truncated.ts'
+import { ContractError } from '../observer/contract-error.ts'
+import { shownJson } from '../observer/json-request.ts'
+
+const bounds = { timeout: workLimitMs(3_000), stack: 200, sequence: 100_000 }
+/** JSONata's code for an evaluation that took too long. */
+const TOO_SLOW = 'D1012'
+const MAX_EXPRESSION_CHARS = 200
+const encodings: readonly unknown[] = ['utf8', 'hex', 'base64']
+
+type RequestFunction = 'rpc' | 'get' | 'post'
+/** The functions with which an expression sends requests. */
+export type RequestFunctions = Readonly<Record<RequestFunction, (target: string, data: unknown) => Promise<unknown>>>
+export type Variables = Readonly<Record<string, unknown>>
+
+export interface Evaluation {
+  /** The path of the expression below `exec`, such as `api.head.height`. */
+  readonly field: string
+  readonly text: string
+  /** The client's answer, or a part of it. Absent in a request. */
+  readonly input?: unknown
+  readonly variables: Variables
+}
+
+function encoding(name: unknown): BufferEncoding {
+  if (!encodings.includes(name)) throw new Error(`${name} is not one of ${encodings.join(', ')}`)
+  return name as BufferEncoding
+}
+const bytesOf = (text: string, from: unknown = 'utf8'): Buffer =>
+  Buffer.from(from === 'hex' ? text.replace(/^0x/, '') : text, encoding(from))
+
+const conversions = {
+  hex: (value: number | string) =>
+    `0x${typeof value === 'number' ? value.toString(16) : bytesOf(value).toString('hex')}`,
+  sha256: (text: string, from?: string) => createHash('sha256').update(bytesOf(text, from)).digest('hex'),
+  recode: (text: string, from?: string, to?: string) => bytesOf(text, from).toString(encoding(to)),
+  json: (text: string) => JSON.parse(text),
+} satisfies Record<Exclude<(typeof ownFunctions)[number], RequestFunction>, unknown>
+
+/** Parsed expressions by their text. Only the file adds to them. */
+const parsed = new Map<string, Expression>()
+
+function parse(text: string): Expression {
+  const expression = loadJsonata()(text, bounds)
+  // Like JSONata's own functions, these give nothing for nothing.
+  for (const [name, convert] of Object.entries<(value: never, from?: string, to?: string) => unknown>(conversions))
+    expression.assign(name, (value: never, from?: string, to?: string) =>
+      value === undefined ? undefined : convert(value, from, to),
+    )
+  return expression
+}
+
+/** Returns the value of an expression. @throws ContractError when it fails, or the error of a request that it sends */
+export async function evaluate(evaluation: Evaluation, requests: RequestFunctions): Promise<unknown> {
+  const { text, input, variables } = evaluation
+  const failures = new Set<unknown>()
+  const noted = (error: unknown): never => {
+    failures.add(error)
+    throw error
+  }
+  const functions = Object.entries(requests).map(([name, send]) => [
+    name,
+    (target: string, data: unknown) => send(target, data).catch(noted),
+  ])
+  try {
+    return await parsed
+      .getOrInsertComputed(text, parse)
+      .evaluate(input, { ...Object.fromEntries(functions), ...variables })
+  } catch (error) {
+    if (failures.has(error)) throw error
+    const { code, message } = error as { readonly code?: string; readonly message: string }
+    throw wrongExpression(evaluation, `failed: ${message}`, code === TOO_SLOW)
+  }
+}
+
+/** Returns the error for an expression of which `what` is true, such as "gave nothing". */
+export function wrongExpression({ field, text, input }: Evaluation, what: string, mayPass = false): ContractError {
+  const answer = input === undefined ? '' : `; the client's answer is ${shownJson(input)}`
+  const expression = truncated(text.trim(), MAX_EXPRESSION_CHARS)
+  return new ContractError(`exec.${field}: \`${expression}\` ${what}${answer}`, field, { mayPass })
+}

@@ -1,0 +1,219 @@
+// Makes the answer of docs/guides/own-client.md from the requests and expressions in `exec.api` (docs/guides/json-apis.md).
+import { type ApiSettings, blockFieldNames, headFieldNames } from '../../api/client-api.ts'
+import { ContractError } from '../observer/contract-error.ts'
+import type { ApiClient } from '../observer/json-request.ts'
+import { shownJson } from '../observer/json-request.ts'
+import { AbsentBlock, ApiRequests } from './api-requests.ts'
+import type { AnswerSource } from './exec-api.ts'
+import { type Evaluation, type Variables, wrongExpression } from './expressions.ts'
+
+/** The heights that are read together, with a request for each and with one for all. */
+const PAGE = { block: 16, blocks: 100 }
+/** After so many pages without a block, the heights count as pruned and not as skipped. */
+const MAX_EMPTY_PAGES = 32
+/** A time below this is in seconds. One that is above it by a factor of 1,000 is in microseconds or nanoseconds. */
+const LEAST_TIME_MS = 1e11
+
+type FieldName = (typeof headFieldNames | typeof blockFieldNames)[number]
+interface Ref {
+  readonly height: number
+  readonly hash?: string
+}
+
+/** `read` returns the value as the answer has it, or undefined when it is not of this form. */
+interface Form {
+  readonly expected: string
+  readonly read: (value: unknown) => unknown
+  readonly isList?: true
+}
+
+function numberOf(value: unknown): number | undefined {
+  if (typeof value === 'number') return value
+  return typeof value === 'string' && /^(\d+(\.\d+)?|0x[0-9a-f]+)$/i.test(value) ? Number(value) : undefined
+}
+const textOf = (value: unknown) => (typeof value === 'string' || typeof value === 'number' ? String(value) : undefined)
+const objectOf = (value: unknown) =>
+  typeof value === 'object' && !Array.isArray(value) ? { ...(value as Record<string, unknown>) } : undefined
+
+export function wholeNumberOf(value: unknown): number | undefined {
+  const height = numberOf(value) ?? -1
+  return Number.isSafeInteger(height) && height >= 0 ? height : undefined
+}
+
+const ZONE = /:\d\d(\.\d+)?\s*(Z|[+-]\d)|\s[+-]\d{4}\b|\b(GMT|UTC?|[ECMP][SD]T)\b/i
+
+/** A date without a zone is in UTC, whatever the zone of this machine. */
+const parseDate = (date: string): number =>
+  Date.parse(ZONE.test(date) ? date : `${date}${/\dT\d/i.test(date) ? 'Z' : ' UTC'}`)
+
+function millisecondsOf(value: unknown): number | undefined {
+  let ms = numberOf(value) ?? (typeof value === 'string' ? parseDate(value) : Number.NaN)
+  if (!Number.isFinite(ms)) return undefined
+  if (ms < LEAST_TIME_MS) ms *= 1_000
+  while (ms >= 1_000 * LEAST_TIME_MS) ms /= 1_000
+  return ms >= LEAST_TIME_MS ? Math.floor(ms) : undefined
+}
+
+function refOf(value: unknown): Ref | undefined {
+  const given = objectOf(value)
+  const [height, hash] = [wholeNumberOf(given ? given.height : value), textOf(given?.hash)]
+  return height === undefined ? undefined : { height, ...(hash && { hash }) }
+}
+
+/** JSONata gives a list of one item as that item. */
+function textsOf(value: unknown): string[] | undefined {
+  const texts = [value].flat().map(textOf)
+  return texts.every(each => each !== undefined) ? texts : undefined
+}
+
+function weightsOf(value: unknown): unknown {
+  const weights = objectOf(value)
+  return weights && Object.fromEntries(Object.entries(weights).map(([name, each]) => [name, numberOf(each) ?? each]))
+}
+
+function consensusOf(value: unknown): unknown {
+  const { height, round, step, missing, ...others } = objectOf(value) ?? {}
+  if (wholeNumberOf(round) === undefined) return undefined
+  return {
+    ...others,
+    height: wholeNumberOf(height),
+    round: wholeNumberOf(round),
+    step: textOf(step),
+    missing: textsOf(missing),
+  }
+}
+
+const text: Form = { expected: 'a text', read: textOf }
+const time: Form = { expected: 'a time since the epoch, or a date', read: millisecondsOf }
+const list: Form = { expected: 'a list of texts', read: textsOf, isList: true }
+const forms: Readonly<Record<FieldName, Form>> = {
+  height: { expected: 'a whole number', read: wholeNumberOf },
+  finalized: { expected: 'a height, or an object with `height` and `hash`', read: refOf },
+  validators: { expected: 'an object with weights', read: weightsOf },
+  consensus: { expected: 'an object with `round`', read: consensusOf },
+  ...{ time, now: time },
+  ...{ peers: list, transactions: list, signers: list, doubleSigners: list },
+  ...{ hash: text, parent: text, producer: text, nextProposer: text },
+  ...{ version: text, chainId: text, stateRoot: text, problem: text },
+}
+
+/** Returns the source of the answers of a client whose `api` has `head`, and `block` or `blocks`. */
+export function mappedSource(client: ApiClient): AnswerSource {
+  const api = client.speaks!
+  const requests = new ApiRequests(client)
+  const kind = api.block ? 'block' : 'blocks'
+  const mapping: NonNullable<ApiSettings['blocks']> = api[kind]!
+  const blockFields = { height: api.block ? '$height' : 'height', hash: 'hash', parent: 'parent', time: 'time ?? null' }
+  const place = `api.${kind}`
+
+  let hasListedTransactions = false
+
+  /** Returns undefined where an optional field is null. */
+  async function readField(name: FieldName, evaluation: Evaluation, isRequired: boolean): Promise<unknown> {
+    const { expected, read, isList } = forms[name]
+    const value = await requests.evaluate(evaluation)
+    hasListedTransactions ||= name === 'transactions' && value !== undefined && value !== null
+    if (value === undefined && isList) return []
+    if (value === null && !isRequired) return undefined
+    const found = value === undefined || value === null ? undefined : read(value)
+    if (found !== undefined) return found
+    const fix = value === undefined && !isRequired ? ' (if it may be missing, add `?? null`)' : ''
+    throw wrongExpression(evaluation, `gave ${shownJson(value)}, not ${expected}${fix}`)
+  }
+
+  async function readHead(): Promise<Ref & { readonly finalized?: Ref }> {
+    const { value: input, date } = await requests.send('api.head', api.head!)
+    const texts = { height: 'height', ...api.head }
+    const head: Record<string, unknown> = { now: millisecondsOf(date) }
+    for (const name of headFieldNames) {
+      const text = texts[name]
+      // A chain without blocks may have no hash and no state.
+      if (text === undefined || (head.height === 0 && ['hash', 'stateRoot', 'finalized'].includes(name))) continue
+      head[name] = await readField(name, { field: `api.head.${name}`, text, input, variables: {} }, name === 'height')
+    }
+    return head as unknown as Ref
+  }
+
+  const blockField = (name: (typeof blockFieldNames)[number], input: unknown, variables: Variables) => {
+    const text = { ...blockFields, ...mapping }[name]
+    const isRequired = ['height', 'hash', 'parent'].includes(name)
+    return text && readField(name, { field: `${place}.${name}`, text, input, variables }, isRequired)
+  }
+
+  /** Why the last request for blocks brought none. */
+  let absence = ''
+
+  /** Returns the client's objects for the blocks that one request asks for. */
+  async function itemsOf(variables: Variables): Promise<unknown[]> {
+    try {
+      const { value: input } = await requests.send(place, mapping, { variables, blocks: { absent: mapping.absent } })
+      if (api.block) return [input]
+      const evaluation = { field: `${place}.each`, text: mapping.each ?? '$', input, variables }
+      const items = [(await requests.evaluate(evaluation)) ?? []].flat()
+      absence = `\`${evaluation.text}\` found no such block in ${shownJson(input)}`
+      return items
+    } catch (error) {
+      if (!(error instanceof AbsentBlock)) throw error
+      absence = error.message
+      return []
+    }
+  }
+
+  /** Returns the blocks of one request that are in the range, lowest first. */
+  async function request(from: number, to: number, variables: Variables): Promise<Required<Ref>[]> {
+    const items: { readonly input: unknown; readonly height: number }[] = []
+    for (const input of await itemsOf(variables))
+      items.push({ input, height: (await blockField('height', input, variables)) as number })
+    items.sort((a, b) => a.height - b.height)
+    const blocks: Required<Ref>[] = []
+    for (const [index, { input, height }] of items.entries()) {
+      if (height < from || height > to) continue
+      const [block, previous]: [Record<string, unknown>, unknown] = [{ height }, items[index - 1]?.input]
+      for (const name of blockFieldNames) block[name] ??= await blockField(name, input, { ...variables, previous })
+      blocks.push(block as unknown as Required<Ref>)
+    }
+    return blocks
+  }
+
+  async function readPage(from: number, to: number): Promise<Required<Ref>[]> {
+    if (api.blocks) return await request(from, to, { from, to, limit: to - from + 1 })
+    const heights = Array.from({ length: to - from + 1 }, (_, index) => from + index)
+    return (await Promise.all(heights.map(height => request(height, height, { height })))).flat()
+  }
+
+  /** Returns the first page of the range that has blocks. */
+  async function readBlocks(from: number, to: number): Promise<Required<Ref>[]> {
+    const size = PAGE[kind]
+    for (let low = from; low <= to && low < from + MAX_EMPTY_PAGES * size; low += size) {
+      const blocks = await readPage(low, Math.min(to, low + size - 1))
+      if (blocks.length > 0) return blocks
+    }
+    return []
+  }
+
+  return {
+    name: '`exec.api`',
+    whyNoTransactions: () =>
+      hasListedTransactions
+        ? undefined
+        : `\`exec.${place}.transactions\` has never given a value, so its path is wrong or all blocks are empty`,
+    async ask(from, to = Number.POSITIVE_INFINITY) {
+      const { finalized, ...head } = await readHead()
+      if (head.height === 0) return { ...head, blocks: [] }
+      const blocks = await readBlocks(from, Math.min(to, head.height))
+      const hashAt = async (height: number): Promise<string | undefined> =>
+        (blocks.find(block => block.height === height) ?? (await readPage(height, height))[0])?.hash
+      const hash = head.hash ?? (await hashAt(head.height))
+      if (hash === undefined || (blocks.length === 0 && from === head.height))
+        throw new ContractError(`exec.${place} gave no block for the head at height ${head.height}: ${absence}`, place)
+      if (!finalized?.height) return { ...head, hash, blocks }
+      const finalHash = finalized.hash ?? (finalized.height === head.height ? hash : await hashAt(finalized.height))
+      if (finalHash === undefined)
+        throw new ContractError(
+          `exec.${place} gave no block for the final height ${finalized.height}: ${absence}`,
+          place,
+        )
+      return { ...head, hash, blocks, finalized: { height: finalized.height, hash: finalHash } }
+    },
+  }
+}

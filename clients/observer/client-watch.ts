@@ -1,0 +1,481 @@
+// Keeps what the client reports of its chain, peers and pool, and turns changes into events. Asks at every new block, and every
+// second without one.
+import { type BlockRef, type NodeStatus, type PeerStatus, UNKNOWN_SENDER, UNSEEN } from '../../api/observation.ts'
+import { unsignedField } from '../../api/signers.ts'
+import { dropOldest } from '../../foundation/bounded-map.ts'
+import { firstWhere } from '../../foundation/first-where.ts'
+import { pause } from '../../foundation/pause.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
+import type { Observer } from '../../runtime/observe/observer.ts'
+import type { Production } from '../sidecar/production.ts'
+import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
+import { ConsensusWatch } from './consensus-watch.ts'
+import { ContractError } from './contract-error.ts'
+import { QUERY_WITHIN_MS } from './query-limit.ts'
+
+const POLL_EVERY_MS = 1_000
+/** A poll comes up to this much earlier, by chance: in step with the blocks, two sidecars might never see the same head. */
+const POLL_JITTER_MS = 300
+/** For so long after its start, a client is asked more often for its first answer. */
+const FIRST_ANSWER_MS = workLimitMs(5_000)
+const FIRST_POLL_EVERY_MS = 200
+/** After a reported block the next one usually causes the next poll, also when it is a little late. */
+const POLL_AFTER_BLOCK_MS = 1_500
+/** The list of peers is the longest answer. While it agrees with the carried connections, it is requested only so often. */
+const PEERS_EVERY_MS = 5_000
+/** Blocks that the status lists. */
+const LISTED_BLOCKS = 64
+/** Blocks of one question: a client that catches up answers several, and its height in between is right. */
+const BLOCKS_AT_ONCE = 40
+/**
+ * Blocks that are kept, and the most that one poll reports: a client that synchronises a long chain commits thousands in a second.
+ * A deeper reorganisation is reported with this depth.
+ */
+const KEPT_BLOCKS = 2_000
+/** A block that the client still lacked at this age was synchronised, not gossiped. */
+const FRESH_MS = 4_000
+/** Failed polls in a row after which only a complete one counts as an answer. A reorg or a pause can make one fail. */
+const MAX_FAILED_POLLS = 3
+/** The client counts as silent after this. */
+const SILENT_AFTER_MS = 4_000
+/** ... and as unable to run after this, which is longer than the delays of a busy machine. */
+const FAILED_AFTER_MS = workLimitMs(15_000)
+
+export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
+  readonly api: ChainApi
+  readonly observer: Observer
+  /** Present where the sidecar asks the client for blocks. */
+  readonly production?: Pick<Production, 'madeAt' | 'settled'> | undefined
+  readonly now: () => number
+  readonly blockIntervalMs: number
+  /** With `other`, a block is dated by when it is first seen, like one without a time. */
+  readonly blockTimes?: 'other' | undefined
+  /** The time until its first answer. */
+  readonly startTimeoutMs: number
+  /** The positions of the validators in the genesis, by key. */
+  readonly validators?: ReadonlyMap<string, number>
+  /** Name of the node with this identity; empty when it is not one of the testnet. */
+  readonly nameOf: (peerId: string) => string
+}
+
+type Peer = Omit<PeerStatus, 'name' | 'score' | 'latencyMs' | 'head'>
+
+type DatedBlock = ClientBlock & { readonly timestamp: number }
+
+const strayError = ({ height, parent }: ClientBlock, below: BlockRef): ContractError =>
+  new ContractError(
+    `its block ${height} is not the child of its block ${below.height}: its \`parent\` is ${parent}, not ${below.hash}`,
+    'parent',
+  )
+
+export class ClientWatch {
+  readonly #parts: ClientWatchParts
+  readonly #consensus: ConsensusWatch
+  /** When the client was started; undefined before that. */
+  #startedAt: number | undefined
+  readonly #ended = new AbortController()
+  readonly #firstAnswer = Promise.withResolvers<void>()
+  /** Ends the wait for the next poll. Not a signal: each abort would build two errors with their stacks. */
+  #wake = (): void => {}
+  #answeredAt: number | undefined
+  /** When the client answered with the head that is shown. */
+  #headAt: number | undefined
+  /** When the poll began that brought this answer. */
+  #askedAt: number | undefined
+  #error = 'no answer yet'
+  /** The last error, and since when the polls have failed like this, while the answers break the contract. */
+  #mistake: { readonly error: ContractError; readonly since: number } | undefined
+  #failedPolls = 0
+  #peersAt = 0
+  #isDue = false
+  /** Undefined while they are unknown. */
+  #peers: Map<string, Peer> | undefined = new Map()
+  /** The newest blocks of the main chain, newest first. */
+  #chain: readonly DatedBlock[] = []
+  /** Hashes of reported blocks. A client that returns to a branch that it had left does not import its blocks again. */
+  readonly #seen = new Set<string>()
+  /** When the head was first seen. */
+  headSince = 0
+  version = ''
+  /** The newest final block; undefined before there is one. */
+  finalized: BlockRef | undefined
+  state: NodeStatus['state']
+  parameters: NodeStatus['parameters']
+  /** What the client says is wrong, and since when it has reported any problem besides catching up. */
+  problem: { readonly text: string; readonly since: number } | undefined
+  /** What the client had at its first answer; a block is absent where that is the genesis. */
+  startedWith: Readonly<Record<'head' | 'finalized', BlockRef | undefined>> | undefined
+  pool: { readonly count: number; readonly bytes: number } = { count: 0, bytes: 0 }
+
+  constructor(parts: ClientWatchParts) {
+    this.#parts = parts
+    this.#consensus = new ConsensusWatch(parts)
+  }
+
+  /** Resolves when the client is set up, and has answered or is slow to do so. */
+  async start(): Promise<void> {
+    const { signal } = this.#ended
+    this.#startedAt = this.#parts.now()
+    void this.#run()
+    await this.#parts.api.start(() => this.pollNow(), signal)
+    for (let ms = 0; ms < FIRST_ANSWER_MS && !this.startedWith && !signal.aborted; ms += FIRST_POLL_EVERY_MS) {
+      this.pollNow()
+      await Promise.race([this.#firstAnswer.promise, pause(FIRST_POLL_EVERY_MS, signal)])
+    }
+  }
+
+  stop(): void {
+    this.#ended.abort()
+    this.pollNow()
+  }
+
+  /** Asks again now. */
+  pollNow(): void {
+    this.#isDue = true
+    this.#wake()
+  }
+
+  /** Undefined before the first block. */
+  get head(): DatedBlock | undefined {
+    return this.#chain[0]
+  }
+
+  get recent(): readonly BlockRef[] {
+    return this.#chain.slice(0, LISTED_BLOCKS).map(({ hash, height }) => ({ hash, height }))
+  }
+
+  get consensus(): NodeStatus['consensus'] {
+    return this.#consensus.roundAbove(this.head?.height ?? 0)
+  }
+
+  get reorgs(): Observer['reorgs'] {
+    return this.#parts.observer.reorgs
+  }
+
+  /** Undefined when they are unknown. */
+  get peers(): readonly Peer[] | undefined {
+    return this.#peers && [...this.#peers.values()]
+  }
+
+  /** Age of the head in milliseconds. 0 for clients that report their blocks, because each one causes a poll, until one is overdue. */
+  get ageMs(): number {
+    const { api, now } = this.#parts
+    if (this.#headAt === undefined) return 0
+    if (!api.reportsBlocks) return now() - this.#headAt
+    const quietMs = now() - (this.#answeredAt ?? this.#headAt)
+    return quietMs > POLL_AFTER_BLOCK_MS + POLL_EVERY_MS ? quietMs : 0
+  }
+
+  get hasAnswered(): boolean {
+    return this.#answeredAt !== undefined
+  }
+
+  /** Why the figures are out of date; undefined while the client answers. */
+  get silence(): string | undefined {
+    if (this.#ended.signal.aborted) return 'it is shutting down'
+    const since = this.#answeredAt
+    const isSilent = since === undefined || this.#parts.now() - since > SILENT_AFTER_MS
+    return isSilent ? this.#error : undefined
+  }
+
+  /** The same, when it has lasted for too long. */
+  get failure(): string | undefined {
+    const startEndsAt = (this.#startedAt ?? Number.POSITIVE_INFINITY) + workLimitMs(this.#parts.startTimeoutMs)
+    const failsAt = this.#answeredAt === undefined ? startEndsAt : this.#answeredAt + FAILED_AFTER_MS
+    return this.#parts.now() < failsAt || this.#ended.signal.aborted ? undefined : this.silence
+  }
+
+  /** Why the figures are out of date, where the reason is a mistake in the answers. */
+  get mistake(): ContractError | undefined {
+    return this.silence === undefined ? undefined : this.#mistake?.error
+  }
+
+  /** The same, once nobody should wait for it to pass. */
+  get lastingMistake(): string | undefined {
+    const { mistake } = this
+    if (!mistake || mistake.mayPass) return undefined
+    return this.#parts.now() - this.#mistake!.since >= SILENT_AFTER_MS ? mistake.message : undefined
+  }
+
+  async #run(): Promise<void> {
+    const { signal } = this.#ended
+    while (!signal.aborted) {
+      this.#isDue = false
+      const [before, from] = [this.head, this.#parts.now()]
+      try {
+        await this.#poll()
+        this.#answeredAt = this.#parts.now()
+        this.#failedPolls = 0
+        this.#mistake = undefined
+        void this.#consensus.poll(this.headSince)
+      } catch (error) {
+        this.#failedPolls++
+        this.#mistake =
+          error instanceof ContractError ? { error, since: this.#mistake?.since ?? this.#parts.now() } : undefined
+        const { message, cause } = error as Error
+        this.#error = cause instanceof Error ? `${message}: ${cause.message}` : message
+        if (!signal.aborted && this.#parts.now() - from >= QUERY_WITHIN_MS)
+          this.#parts.observer.events.emit({ kind: 'timeout', reason: this.#error })
+      }
+      if (this.#isDue) continue
+      const wasReported = this.#parts.api.reportsBlocks && this.head !== before
+      const { promise, resolve } = Promise.withResolvers<void>()
+      const timer = setTimeout(
+        resolve,
+        wasReported ? POLL_AFTER_BLOCK_MS : POLL_EVERY_MS - Math.random() * POLL_JITTER_MS,
+      )
+      this.#wake = resolve
+      await promise
+      clearTimeout(timer)
+    }
+  }
+
+  /** A poll has advanced. That does not count before the first one is complete, or while all fail at a later question. */
+  #heard(): void {
+    if (this.hasAnswered && this.#failedPolls < MAX_FAILED_POLLS) this.#answeredAt = this.#parts.now()
+  }
+
+  async #poll(): Promise<void> {
+    const { api, now } = this.#parts
+    const askedAt = now()
+    const { hash, height, version, finalized, state, problem, isCatchingUp, parameters } = await api.head(() =>
+      this.#heard(),
+    )
+    const headAt = now()
+    this.#heard()
+    this.version = version
+    this.parameters = parameters
+    const since = isCatchingUp ? headAt : (this.problem?.since ?? headAt)
+    this.problem = problem === undefined ? undefined : { text: problem, since }
+    const head = hash === undefined ? undefined : { hash, height }
+    if (!head && height > 0 && !this.head) throw new Error(`it names no block for its height ${height}`)
+    this.startedWith ??= { head, finalized }
+    this.#firstAnswer.resolve()
+    // A step back shows at once, also if the rest of the poll fails.
+    const kept = finalized && height < Math.min(finalized.height, this.head?.height ?? 0) ? head : finalized
+    // A client may count a block that it has failed to store, as CometBFT does. It then names no head, but has lost nothing.
+    const hasOnlyCounted = !head && height >= (this.head?.height ?? 1)
+    if (!hasOnlyCounted && (kept?.height ?? 0) < (this.finalized?.height ?? 0)) this.finalized = kept
+    const isNew = hash !== undefined && hash !== this.head?.hash
+    if (isNew) await this.#follow(height)
+    // A client that catches up may prune these blocks before they are read. It must not be shown at its genesis.
+    if (isNew && !this.head) throw new Error(`it serves no block up to its head at height ${height}`)
+    // btcd shows such heads for a moment during a reorg. If it lasts, the blocks above must not be shown as its chain.
+    if (this.head && height < this.head.height)
+      throw new Error(`its chain shrank from ${this.head.height} to ${height} blocks`)
+    this.#headAt = headAt
+    this.#askedAt = askedAt
+    if (finalized && finalized.hash !== this.finalized?.hash) this.#finalize(finalized)
+    const executed = state && (state.hash ?? this.#chain.find(block => block.height === state.height)?.hash)
+    if (executed) this.state = { ...state, hash: executed }
+    const arePeersDue = this.#arePeersDue()
+    if (arePeersDue) this.#comparePeers(await api.peers())
+    // While empty blocks follow each other, an empty pool is checked only as often as the peers.
+    const isIdle = isNew && this.head?.transactionCount === 0 && this.pool.count === 0
+    if (arePeersDue || !isIdle) this.pool = await api.pool()
+  }
+
+  #arePeersDue(): boolean {
+    const { api, connections, now } = this.#parts
+    const carried = connections()
+    const agree = carried?.length === this.#peers?.size && carried?.every(({ id }) => this.#peers?.has(id))
+    return !api.reportsBlocks || !agree || now() - this.#peersAt >= PEERS_EVERY_MS
+  }
+
+  #finalize(block: BlockRef): void {
+    this.finalized = block
+    this.#parts.observer.justified(block)
+    this.#parts.observer.finalized(block)
+  }
+
+  async #follow(height: number): Promise<void> {
+    const last = this.head
+    if (last && height <= last.height) return this.#reorganise(height)
+    const oldest = height - (last ? KEPT_BLOCKS : LISTED_BLOCKS) + 1
+    for await (const blocks of this.#read(Math.max(oldest, (last?.height ?? 0) + 1), height)) {
+      const first = blocks[0]!
+      const { head } = this
+      if (head && first.parent !== head.hash) {
+        // Otherwise the blocks in between were pruned, or are too many.
+        const isReorg =
+          first.height - 1 === head.height || (this.#parts.api.maySkipHeights && (await this.#isReverted(head, height)))
+        if (isReorg) return this.#reorganise(height)
+      }
+      this.#report(blocks)
+    }
+  }
+
+  /** Blocks of the main chain, lowest first, in batches that are not empty. They begin above those that the client has pruned. */
+  async *#read(from: number, to: number): AsyncGenerator<readonly ClientBlock[]> {
+    let hasSearched = false
+    for (let [next, due] = [from, from]; next <= to && !this.#ended.signal.aborted; ) {
+      const blocks = await this.#batch(next, to)
+      if (blocks.length === 0) {
+        // A client that prunes its oldest block during each search would escape them all, so the second miss skips half.
+        next = hasSearched
+          ? next + Math.ceil((to + 1 - next) / 2)
+          : await firstWhere(next + 1, to + 1, async height => (await this.#firstFrom(height, to)) !== undefined)
+        hasSearched = true
+        continue
+      }
+      hasSearched = false
+      const first = blocks[0]!
+      if (first.height > due && due > 1 && first.parent !== this.head?.hash) {
+        const below = await this.#hashAt(due - 1)
+        if (below !== undefined && below !== first.parent)
+          throw new Error(`it serves its blocks ${due - 1} and ${first.height}, but not those in between`)
+      }
+      const stray = blocks.findIndex((block, index) => index > 0 && block.parent !== blocks[index - 1]!.hash)
+      if (stray > 0) throw strayError(blocks[stray]!, blocks[stray - 1]!)
+      yield blocks
+      due = blocks.at(-1)!.height + 1
+      next = due
+    }
+  }
+
+  /** Returns the first blocks of a range of heights. */
+  async #batch(from: number, to: number): Promise<readonly ClientBlock[]> {
+    const { api } = this.#parts
+    const blocks = await api.blocks(from, api.maySkipHeights ? to : Math.min(to, from + BLOCKS_AT_ONCE - 1))
+    this.#heard()
+    await this.#parts.production?.settled()
+    return blocks
+  }
+
+  /** undefined when the client serves no block at this height. */
+  async #hashAt(height: number): Promise<string | undefined> {
+    return (await this.#batch(height, height))[0]?.hash
+  }
+
+  /** Returns the block at a height, or where that may be a gap, the next one up to `to`. */
+  async #firstFrom(height: number, to: number): Promise<ClientBlock | undefined> {
+    // Usually there is one, and a range may cost a request for each height.
+    const [block] = await this.#batch(height, height)
+    return block ?? (this.#parts.api.maySkipHeights && to > height ? (await this.#batch(height + 1, to))[0] : undefined)
+  }
+
+  /** Whether the client's chain of this height is known to lack a block. One that it has pruned counts as kept. */
+  async #isReverted(kept: BlockRef, height: number): Promise<boolean> {
+    if (kept.height > height) return true
+    const found = await this.#firstFrom(kept.height, height)
+    if (!found || found.parent === kept.hash) return false
+    if (found.height === kept.height) return found.hash !== kept.hash
+    // The height is a gap, and not pruned, if the chain goes on below it.
+    const isParentBelow = this.#chain.some(block => block.hash === found.parent && block.height < kept.height)
+    return isParentBelow || (await this.#firstFrom(1, kept.height)) !== undefined
+  }
+
+  /** The client left blocks for others, up to this height. */
+  async #reorganise(height: number): Promise<void> {
+    const reverted = await this.#reverted(height)
+    const kept = this.#chain[reverted.length]
+    const from = kept ? kept.height + 1 : reverted.at(-1)!.height
+    const batches = await Array.fromAsync(this.#read(from, Math.min(height, this.head!.height + KEPT_BLOCKS)))
+    const branch = batches.flat()
+    const [first, newest] = [branch[0], branch.at(-1)]
+    if (first === undefined || newest === undefined) return
+    if (branch.some((block, index) => index > 0 && block.parent !== branch[index - 1]!.hash))
+      throw new Error('a reorg changed the chain while it was read')
+    if (kept && first.parent !== kept.hash) {
+      // The client still serves that block by its height, and a block of another branch above it.
+      if ((await this.#hashAt(kept.height)) !== undefined) throw strayError(first, kept)
+      // It has pruned the fork. The judge finds the depth from the blocks of other nodes.
+      this.#report(branch)
+    } else {
+      const returned = (await this.#transactionsOf(reverted)).difference(await this.#transactionsOf(branch))
+      this.#chain = this.#chain.slice(reverted.length)
+      this.#take(branch)
+      const ancestor = { hash: reverted.at(-1)?.parent ?? first.parent, height: from - 1 }
+      this.#parts.observer.head(
+        { ...this.head!, work: 0n },
+        { reverted: reverted.map(({ hash }) => hash), ancestor, fromHeight: reverted[0]?.height ?? from },
+        returned.size,
+      )
+    }
+    if (newest.height < height) await this.#follow(height)
+  }
+
+  /** The kept blocks that are not in the client's chain of this height, newest first: all above the fork, or above the pruned ones. */
+  async #reverted(height: number): Promise<readonly ClientBlock[]> {
+    const depth = await firstWhere(
+      0,
+      this.#chain.length,
+      async index => !(await this.#isReverted(this.#chain[index]!, height)),
+    )
+    return this.#chain.slice(0, depth)
+  }
+
+  async #transactionsOf(blocks: readonly ClientBlock[]): Promise<Set<string>> {
+    const ids = new Set<string>()
+    for (const block of blocks.filter(({ transactionCount }) => transactionCount > 0)) {
+      // They are only counted, and a client may not have kept a reverted block.
+      for (const id of await this.#parts.api.transactions(block).catch(() => [])) ids.add(id)
+      this.#heard()
+    }
+    return ids
+  }
+
+  #report(blocks: readonly ClientBlock[]): void {
+    this.#take(blocks)
+    const newest = this.head!
+    this.#parts.observer.head(
+      { ...newest, work: 0n },
+      { reverted: [], ancestor: { hash: newest.parent, height: newest.height - 1 } },
+    )
+  }
+
+  /** Adds blocks of the main chain, lowest first. */
+  #take(taken: readonly ClientBlock[]): void {
+    const { observer, now, production } = this.#parts
+    const last = this.head
+    const receivedAt = now()
+    // A block without a time came after the poll before, or counts as fresh if that was long ago.
+    const earliest = Math.max(this.#askedAt ?? receivedAt, receivedAt - FRESH_MS)
+    const timeOf = (block: ClientBlock) => (this.#parts.blockTimes === 'other' ? undefined : block.timestamp)
+    const blocks = taken.map(block => ({
+      ...block,
+      timestamp: timeOf(block) ?? production?.madeAt(block.hash) ?? earliest,
+    }))
+    // Each block of the list is the parent of the next.
+    const below = last?.hash === blocks[0]!.parent ? this.#chain : []
+    this.#chain = [...blocks.toReversed(), ...below].slice(0, KEPT_BLOCKS)
+    const lowest = blocks[0]!.height
+    const isFirstPoll = !last && this.startedWith?.head !== undefined
+    if (below.length === 0 && lowest > 1 && !isFirstPoll) observer.skipped(lowest - 1)
+    this.headSince = receivedAt
+    for (const [index, block] of blocks.entries()) {
+      if (this.#seen.has(block.hash)) continue
+      this.#seen.add(block.hash)
+      dropOldest(this.#seen, 2 * KEPT_BLOCKS)
+      // The client had it before it was started.
+      const isOld =
+        timeOf(taken[index]!) === undefined ? this.#askedAt === undefined : block.timestamp < this.#startedAt!
+      if (last === undefined && isOld) continue
+      const madeAt = production?.madeAt(block.hash)
+      const sender = madeAt === undefined ? this.#senderOf(block, receivedAt) : 'self'
+      const { unsigned, ...rest } = block
+      const signers = unsigned && unsignedField(unsigned, this.#parts.validators ?? new Map())
+      observer.block({ ...rest, ...signers }, block.transactionCount, sender, madeAt ?? receivedAt)
+      for (const proof of block.equivocations ?? []) observer.equivocation(proof)
+    }
+  }
+
+  /** A block that is seen late has arrived late only if the poll before lacked it. Otherwise the poll may be what was late. */
+  #senderOf({ timestamp }: DatedBlock, seenAt: number): string {
+    if ((this.#headAt ?? this.#startedAt!) - timestamp > FRESH_MS) return `sync:${UNKNOWN_SENDER}`
+    return this.#parts.api.reportsBlocks && seenAt - timestamp <= FRESH_MS + POLL_AFTER_BLOCK_MS
+      ? UNKNOWN_SENDER
+      : UNSEEN
+  }
+
+  #comparePeers(found: Awaited<ReturnType<ChainApi['peers']>>): void {
+    const { observer, nameOf, now } = this.#parts
+    const before = this.#peers ?? new Map<string, Peer>()
+    this.#peersAt = now()
+    this.#peers = found && new Map(found.map(peer => [peer.id, before.get(peer.id) ?? { ...peer, connectedAt: now() }]))
+    for (const peer of before.values())
+      if (!this.#peers?.has(peer.id)) observer.peer('disconnected', peer, nameOf(peer.id), 'no longer listed')
+    for (const peer of this.#peers?.values() ?? [])
+      if (!before.has(peer.id)) observer.peer('connected', peer, nameOf(peer.id), '')
+  }
+}

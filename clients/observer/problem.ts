@@ -1,0 +1,58 @@
+// Why a client that runs and answers does not work: what its API says, a line of its output, or its refusal to make blocks.
+
+import { workLimitMs } from '../../foundation/time-lapse.ts'
+import type { Production } from '../sidecar/production.ts'
+import type { ChainApi } from './chain-api.ts'
+import type { ClientWatch } from './client-watch.ts'
+
+/** A client that has a block made so long after the line has recovered. Allows for the clocks of other machines. */
+const RECOVERED_AFTER_MS = 5_000
+/** What an API reports may pass by itself, as while a client starts. */
+const LASTING_MS = workLimitMs(10_000)
+
+export class ClientProblem {
+  readonly #api: Pick<ChainApi, 'crashIn'>
+  readonly #watch: Pick<ClientWatch, 'head' | 'headSince' | 'problem'>
+  readonly #production: Pick<Production, 'problem'> | undefined
+  #printed: { readonly text: string; readonly since: number } | undefined
+
+  constructor(
+    api: Pick<ChainApi, 'crashIn'>,
+    watch: Pick<ClientWatch, 'head' | 'headSince' | 'problem'>,
+    production?: Pick<Production, 'problem'>,
+  ) {
+    this.#production = production
+    this.#api = api
+    this.#watch = watch
+  }
+
+  /** Takes a line that the client has written. Returns the cause if the client gives up with it. */
+  read(line: string): string | undefined {
+    const text = this.#api.crashIn?.(line)
+    // Later errors usually follow from the first.
+    if (text !== undefined && this.#stillPrinted === undefined) this.#printed = { text, since: Date.now() }
+    return text
+  }
+
+  /** Undefined while the client works. */
+  get text(): string | undefined {
+    return this.#stillPrinted ?? this.#production?.problem ?? this.#watch.problem?.text
+  }
+
+  /** The same, once nobody should wait for it to pass. */
+  get lasting(): string | undefined {
+    const { problem } = this.#watch
+    return (
+      this.#stillPrinted ??
+      this.#production?.problem ??
+      (problem && Date.now() - problem.since >= LASTING_MS ? problem.text : undefined)
+    )
+  }
+
+  get #stillPrinted(): string | undefined {
+    const printed = this.#printed
+    // With a clock that is ahead, a block has a later time than that at which it was seen.
+    const madeAt = Math.min(this.#watch.head?.timestamp ?? 0, this.#watch.headSince)
+    return printed && madeAt < printed.since + RECOVERED_AFTER_MS ? printed.text : undefined
+  }
+}

@@ -1,0 +1,183 @@
+// What a sidecar shows of its client over HTTP, as a node shows itself.
+
+import type { BlockRef, HeadRef, NodeStatus, PeerStatus } from '../../api/observation.ts'
+import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
+import type { BlockDetail, BlockView, NodeReader, Submission, TransactionView } from '../../runtime/http/view.ts'
+import type { ClientClock } from '../sidecar/client-clock.ts'
+import type { EndpointPorts } from '../sidecar/ports.ts'
+import type { ChainApi, ClientBlock } from './chain-api.ts'
+import type { ClientWatch } from './client-watch.ts'
+import type { ClientProblem } from './problem.ts'
+import { servedBlocks } from './served-blocks.ts'
+import { explainSilence, type Listener } from './silence.ts'
+
+export interface ClientViewParts {
+  readonly config: SidecarConfig
+  readonly api: ChainApi
+  readonly watch: ClientWatch
+  readonly problem: ClientProblem
+  readonly ports: EndpointPorts
+  readonly listeners: () => readonly Listener[]
+  readonly clock: Pick<ClientClock, 'counts'>
+  readonly pid: number
+  readonly startedAt: number
+  readonly isSlowed: () => boolean
+  readonly lagMs: () => number
+  readonly dialFailure: () => string | undefined
+  readonly nameOf: (peerId: string) => string
+}
+
+export class ClientView implements NodeReader {
+  readonly #parts: ClientViewParts
+
+  constructor(parts: ClientViewParts) {
+    this.#parts = parts
+  }
+
+  get hasOwnNotation(): boolean {
+    return this.#parts.api.hasOwnNotation === true
+  }
+
+  ready(): boolean {
+    const { watch, problem, ports } = this.#parts
+    return watch.silence === undefined && problem.text === undefined && ports.isSettled
+  }
+
+  problem(): string | undefined {
+    return this.#parts.problem.lasting ?? this.#parts.watch.lastingMistake
+  }
+
+  storeFailure(): string | undefined {
+    const { watch, config, isSlowed } = this.#parts
+    if (isSlowed()) return undefined
+    if (watch.mistake) return watch.failure
+    return watch.failure && explainSilence(config.client, this.#parts.listeners(), watch.failure)
+  }
+
+  waitsFor(): string | undefined {
+    const { watch, config, problem } = this.#parts
+    // Any other mistake is about to become the node's problem.
+    if (watch.mistake) return watch.mistake.mayPass ? watch.mistake.message : undefined
+    if (watch.silence === undefined) return problem.text
+    // A client without an open port is most likely still starting.
+    const listeners = this.#parts.listeners()
+    return listeners.length > 0 ? explainSilence(config.client, listeners, watch.silence) : undefined
+  }
+
+  /** @throws HttpError while the client does not answer: old figures would look like a chain that stands still */
+  status(): NodeStatus {
+    const { config, watch, startedAt } = this.#parts
+    if (watch.mistake) throw new HttpError('bad-answer', watch.mistake.message, watch.mistake.field)
+    if (watch.silence !== undefined) throw new HttpError('busy', `${config.client.name}: ${watch.silence}`)
+    const { name, testnet, role, group, region, peerId, client, genesisHash: genesis } = config
+    const { peers } = watch
+    const inbound = peers?.filter(({ direction }) => direction === 'inbound').length ?? 0
+    const dialFailure = peers?.length === 0 ? this.#parts.dialFailure() : undefined
+    const head = this.#head()
+    const orGenesis = (block: BlockRef | undefined): BlockRef => (block ? refOf(block) : { hash: genesis, height: 0 })
+    const finalized = orGenesis(watch.finalized)
+    const { startedWith, parameters, consensus } = watch
+    const problem = this.#parts.problem.text
+    const closedPorts = this.#parts.ports.closed
+    const validators = this.#parts.api.validators?.()
+    const timestamps = this.#parts.clock.counts
+    return {
+      name,
+      testnet,
+      role,
+      group,
+      region,
+      version: watch.version,
+      stack: client.name,
+      peerId,
+      pid: this.#parts.pid,
+      startedAt,
+      now: Date.now(),
+      genesis,
+      head,
+      justified: finalized,
+      finalized,
+      recent: watch.recent,
+      sync: { state: 'idle', target: head.height },
+      ...(peers && { peers: { inbound, outbound: peers.length - inbound } }),
+      mesh: {},
+      pool: watch.pool,
+      reorgs: watch.reorgs,
+      lagMs: Math.round(this.#parts.lagMs()),
+      ...(watch.state && { state: watch.state }),
+      ...(startedWith && {
+        startedWith: { head: orGenesis(startedWith.head), finalized: orGenesis(startedWith.finalized) },
+      }),
+      ...(validators && { validators }),
+      ...(consensus && { consensus }),
+      ...(watch.ageMs > 0 && { ageMs: watch.ageMs }),
+      ...(dialFailure !== undefined && { dialFailure }),
+      ...(problem !== undefined && { problem }),
+      ...(closedPorts.length > 0 && { closedPorts }),
+      ...(parameters && { parameters }),
+      ...(timestamps && { timestamps }),
+    }
+  }
+
+  /** @throws HttpError when they are unknown */
+  peers(): PeerStatus[] {
+    const { watch, nameOf } = this.#parts
+    if (!watch.peers) throw new HttpError('refused', 'the client reports no peers, and those over UDP cannot be seen')
+    return watch.peers.map(peer => ({ ...peer, name: nameOf(peer.id), score: 0, latencyMs: null, head: null }))
+  }
+
+  async blocks(from: number, limit: number): Promise<BlockView[]> {
+    const { api, watch } = this.#parts
+    const to = Math.min(from + limit - 1, watch.head?.height ?? 0)
+    return (await servedBlocks(api, from, to)).map(block => this.#viewOf(block))
+  }
+
+  /** Finds a block. By hash it finds only the latest ones. */
+  async block(id: string | number): Promise<BlockDetail | undefined> {
+    const { api, watch } = this.#parts
+    const height = typeof id === 'number' ? id : watch.recent.find(({ hash }) => hash === id)?.height
+    if (height === undefined || height < 1 || height > (watch.head?.height ?? 0)) return undefined
+    const [block] = await api.blocks(height, height)
+    if (!block) return undefined
+    const transactions = await api.transactions(block)
+    return { ...this.#viewOf(block), canonical: true, stateRoot: '', bodyRoot: '', transactions }
+  }
+
+  async equivocations(): Promise<[]> {
+    return []
+  }
+
+  async account(): Promise<undefined> {
+    return undefined
+  }
+
+  transaction(id: string): Promise<TransactionView | undefined> {
+    return this.#parts.api.transaction(id)
+  }
+
+  async submit(bytes: Uint8Array): Promise<Submission> {
+    const { api, config } = this.#parts
+    try {
+      return await api.submit(bytes)
+    } catch (error) {
+      if (error instanceof HttpError) throw error
+      // The client does not answer, as while it starts or stops.
+      return { kind: 'busy', reason: `${config.client.name}: ${(error as Error).message}` }
+    }
+  }
+
+  #viewOf(block: ClientBlock): BlockView {
+    const { hash, height, parent, headerTime: timestamp = block.timestamp ?? 0, producer, transactionCount } = block
+    const finalized = height <= (this.#parts.watch.finalized?.height ?? 0)
+    return { hash, height, parents: [parent], timestamp, producer, difficulty: 0, transactionCount, finalized }
+  }
+
+  #head(): HeadRef {
+    const { head } = this.#parts.watch
+    if (head) return { ...refOf(head), timestamp: head.timestamp, producer: head.producer, work: '0' }
+    return { hash: this.#parts.config.genesisHash, height: 0, timestamp: 0, producer: '', work: '0' }
+  }
+}
+
+const refOf = ({ hash, height }: BlockRef): BlockRef => ({ hash, height })
