@@ -1,4 +1,4 @@
-// A branch of the chain with the nodes that follow it. chaos/branches.ts finds and names branches.
+// A branch of the chain with the nodes that follow it. chaos/model/branches.ts finds and names branches.
 
 export interface Branch {
   /**

@@ -1,4 +1,4 @@
-// The configuration of a node with an execution client: written by the supervisor or the operator, read by clients/execution/main.ts.
+// The configuration of a node with an execution client: written by the supervisor or the operator, read by clients/ethereum/execution/main.ts.
 import { z } from 'zod'
 import { nodeConfigSchema } from './node-config.ts'
 import { sidecarConfigSchema } from './sidecar-config.ts'

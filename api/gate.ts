@@ -1,4 +1,4 @@
-// How the sidecar in a pod controls the kernel's gate, which keeps the packets of peers from a starting client (chaos/agent/gate.ts).
+// How the sidecar in a pod controls the kernel's gate, which keeps the packets of peers from a starting client (runtime/network/gate.ts).
 // It sends datagrams to loopback, so it needs no privileges. The gate drops them, and the error shows the sidecar that it exists.
 
 export const GATE = {

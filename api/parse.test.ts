@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { parseResources } from '../chaos/resources.ts'
+import { parseResources } from '../chaos/experiment/resources.ts'
 import { formatProblem, InputError } from './errors.ts'
 import { MAX_DOCUMENTS, MAX_INPUT_CHARS, MAX_PROBLEMS } from './parse.ts'
 

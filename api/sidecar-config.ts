@@ -48,7 +48,7 @@ export const sidecarRosterSchema = z.object(roster)
 export type SidecarRoster = z.infer<typeof sidecarRosterSchema>
 
 const setupStepsSchema = z.strictObject({
-  /** One of clients/setup/recipes.ts, which runs first. */
+  /** One of clients/families/recipes.ts, which runs first. */
   recipe: z.strictObject({ name, program: z.string(), input: z.unknown(), file: z.string().optional() }).optional(),
   commands: z.array(command),
   /** The texts of the files that the commands name, by placeholder. */

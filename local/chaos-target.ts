@@ -2,11 +2,11 @@
 
 import type { SidecarConfig } from '../api/sidecar-config.ts'
 import type { Testnet } from '../api/testnet.ts'
-import type { Experiment } from '../chaos/experiment/values.ts'
 import { rowsNeeded, whyUnsupported } from '../chaos/injector/injector.ts'
+import type { Experiment } from '../chaos/model/values.ts'
 import { nodeFaultStores } from '../chaos/runner/node-fault-stores.ts'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'
-import type { ChaosTarget } from '../chaos/runner/target.ts'
+import type { ChaosTarget } from '../chaos/target/target.ts'
 import { canarySource } from '../testnet/canary.ts'
 import { expand } from '../testnet/expand.ts'
 import { testnetFacts } from '../testnet/facts.ts'

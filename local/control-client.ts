@@ -2,7 +2,7 @@
 
 import { z } from 'zod'
 import { USUAL_STOP_TIMEOUT_MS } from '../api/exec.ts'
-import type { ProcessAct } from '../chaos/runner/target.ts'
+import type { ProcessAct } from '../chaos/target/target.ts'
 import { requestText } from '../foundation/http-request.ts'
 import { tryParseJson } from '../foundation/json.ts'
 import { LocalError } from './errors.ts'

@@ -3,10 +3,10 @@
 import { z } from 'zod'
 import { attackFiguresSchema } from '../api/attack.ts'
 import type { Verdict } from '../api/verdict.ts'
+import type { RunLength } from '../chaos/model/run-length.ts'
 import { attackFiguresOf } from '../chaos/report/attack-figures.ts'
 import { figureOf } from '../chaos/report/outcome.ts'
 import { statusLines } from '../chaos/report/status-lines.ts'
-import type { RunLength } from '../chaos/run-length.ts'
 import type { FaultProgress, RunProgress } from '../chaos/runner/progress.ts'
 import { progressFile, readJson, writeFileWhole } from './state-folder.ts'
 

@@ -1,5 +1,5 @@
 // Orders for maintenance on this machine.
-import type { MaintenanceOrders } from '../chaos/runner/target.ts'
+import type { MaintenanceOrders } from '../chaos/target/target.ts'
 import { MaintenanceFile } from '../runtime/supervisor/maintenance-file.ts'
 import { nodeDataFolder } from './state-folder.ts'
 

@@ -2,7 +2,7 @@
 // control endpoint this port needs no token, and serves nothing else.
 import type { IncomingMessage } from 'node:http'
 import { testnetMetrics } from '../api/metrics/testnet.ts'
-import { BranchNames } from '../chaos/branches.ts'
+import { BranchNames } from '../chaos/model/branches.ts'
 import { registerMetrics } from '../foundation/metrics-registry.ts'
 import { metricsAnswer, servePlain } from '../foundation/plain-server.ts'
 import { OutsideMetrics } from '../testnet/outside-metrics.ts'

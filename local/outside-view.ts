@@ -1,6 +1,6 @@
 // Collects the values of the metrics in api/metrics/testnet.ts for a testnet of this machine. Pure.
 import { followsChain } from '../api/roles.ts'
-import { BranchNames } from '../chaos/branches.ts'
+import { BranchNames } from '../chaos/model/branches.ts'
 import { experimentPhaseOf } from '../chaos/runner/run-phase.ts'
 import { localConditions, type Observation } from '../testnet/convergence.ts'
 import { followers, statusBranches } from '../testnet/head-groups.ts'

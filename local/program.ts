@@ -20,7 +20,7 @@ export const sidecarEnvironment: NodeJS.ProcessEnv = { MALLOC_MMAP_THRESHOLD_: '
 const sources = {
   node: 'node/main.ts',
   sidecar: 'clients/sidecar/main.ts',
-  execution: 'clients/execution/main.ts',
+  execution: 'clients/ethereum/execution/main.ts',
 }
 
 /**

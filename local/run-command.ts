@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import type { Duplex } from 'node:stream'
-import type { CommandEnd, CommandRequest } from '../chaos/runner/target.ts'
+import type { CommandEnd, CommandRequest } from '../chaos/target/target.ts'
 import { RunningCommand } from '../foundation/running-command.ts'
 
 /**

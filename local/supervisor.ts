@@ -2,7 +2,7 @@
 
 import { availableParallelism } from 'node:os'
 import { followsChain } from '../api/roles.ts'
-import type { ProcessAct } from '../chaos/runner/target.ts'
+import type { ProcessAct } from '../chaos/target/target.ts'
 import { LocalError } from './errors.ts'
 import type { Namespaces } from './network/namespaces.ts'
 import { niceValue } from './priority.ts'

@@ -1,7 +1,7 @@
 // A testnet in a time lapse. Its nodes and the runner count in the chain's time, and the supervisor and the kernel in true time.
 import { type Link, linkValue, linkWith } from '../api/link.ts'
 import { runsClients, type Testnet } from '../api/testnet.ts'
-import type { ChaosTarget, Lifecycle } from '../chaos/runner/target.ts'
+import type { ChaosTarget, Lifecycle } from '../chaos/target/target.ts'
 import { type TimeLapse, toChainTime, toTrueTime } from '../foundation/time-lapse.ts'
 import { LocalError } from './errors.ts'
 import { limitsOf } from './limits.ts'

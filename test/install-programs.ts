@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process'
 import pLimit from 'p-limit'
 import type { ClientName } from '../api/protocols.ts'
-import { clients } from '../clients/presets/index.ts'
+import { clients } from '../clients/families/presets.ts'
 import { goProgram } from '../foundation/go-tool.ts'
 import { canInstall, install } from '../tools/debian-packages.ts'
 import { missingPackages } from './agent/tools.ts'

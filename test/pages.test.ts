@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { parseResources } from '../chaos/resources.ts'
+import { parseResources } from '../chaos/experiment/resources.ts'
 import { commandsOf, readme, readmeCommands, repository } from './readme-commands.ts'
 
 const read = (path: string): string => readFileSync(join(repository, path), 'utf8')

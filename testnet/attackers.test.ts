@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { checkTestnet } from '../api/check/testnet.ts'
 import { API_VERSION } from '../api/metadata.ts'
 import { testnetSchema } from '../api/testnet.ts'
-import { checkAgainst } from '../chaos/check.ts'
+import { checkAgainst } from '../chaos/experiment/check.ts'
 import { experimentSchema } from '../chaos/experiment/schema.ts'
 import { placements } from './expand.ts'
 

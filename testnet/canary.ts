@@ -1,6 +1,6 @@
 // Signs the canary transactions of a chaos run, from the accounts that the genesis funds for them.
 import { APPLICATION_ACCOUNTS, CANARY_ACCOUNTS } from '../api/testnet.ts'
-import type { CanarySource } from '../chaos/runner/target.ts'
+import type { CanarySource } from '../chaos/target/target.ts'
 import { signingKey } from '../foundation/ed25519.ts'
 import { genesisBlock } from '../node/chain/genesis.ts'
 import { transactionRoot } from '../node/chain/roots.ts'

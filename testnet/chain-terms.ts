@@ -1,6 +1,6 @@
 // What the conditions of a testnet demand of its chain, in every world.
 import { isFinalByVotes } from '../api/promises.ts'
-import { checkpointBlocks } from '../chaos/convergence.ts'
+import { checkpointBlocks } from '../chaos/model/convergence.ts'
 import type { ChainTerms } from './convergence.ts'
 import type { ExpandedTestnet } from './spec.ts'
 

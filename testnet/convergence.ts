@@ -3,7 +3,7 @@
 import { isHonest } from '../api/attack.ts'
 import type { TestnetCondition } from '../api/conditions.ts'
 import type { NodeStatus } from '../api/observation.ts'
-import { blocksAbove, chainInStatus, MAX_LAG_BLOCKS, type NodeChain } from '../chaos/convergence.ts'
+import { blocksAbove, chainInStatus, MAX_LAG_BLOCKS, type NodeChain } from '../chaos/model/convergence.ts'
 import { plural, pluralIs } from '../foundation/format.ts'
 import { listed } from '../foundation/listed.ts'
 import { followers, type HeadStatus, statusHeadGroups } from './head-groups.ts'

@@ -24,9 +24,9 @@ import {
   topologyOf,
 } from '../api/testnet.ts'
 import { byteCount } from '../api/units.ts'
-import type { SelectableNode } from '../chaos/select.ts'
+import type { SelectableNode } from '../chaos/model/select.ts'
+import { clients } from '../clients/families/presets.ts'
 import { anyProgram, withExec } from '../clients/presets/exec.ts'
-import { clients } from '../clients/presets/index.ts'
 import { seededRng } from '../foundation/random.ts'
 import { genesisOf } from './genesis.ts'
 import { derive } from './identity.ts'
@@ -41,7 +41,7 @@ import { followings, peerings, twinPeerings, withListedPeers } from './topology.
 export const DEFAULT_REGION = 'default'
 
 /**
- * Expands a parsed testnet (chaos/resources.ts). Nodes are in the order of its groups.
+ * Expands a parsed testnet (chaos/experiment/resources.ts). Nodes are in the order of its groups.
  * `given` is the genesis that the testnet began with; without it, one is made from the document.
  */
 export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {

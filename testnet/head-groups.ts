@@ -1,8 +1,8 @@
 // Groups the nodes of a testnet by the chain they follow, as the verdict does. Pure.
 import type { Branch } from '../api/branch.ts'
 import type { NodeStatus } from '../api/observation.ts'
-import type { BranchNames } from '../chaos/branches.ts'
-import { chainInStatus, headGroups as group, type HeadGroup } from '../chaos/convergence.ts'
+import type { BranchNames } from '../chaos/model/branches.ts'
+import { chainInStatus, headGroups as group, type HeadGroup } from '../chaos/model/convergence.ts'
 
 export type HeadStatus = Pick<NodeStatus, 'name' | 'head' | 'recent' | 'storeFailure'>
 

@@ -1,6 +1,6 @@
 // The processes of a node that a fault can name, as in `validator-3/app`. Pure.
 import { MAIN_PROCESS } from '../api/exec.ts'
-import type { NamedProcess } from '../chaos/select.ts'
+import type { NamedProcess } from '../chaos/model/select.ts'
 import type { NodeSpec } from './spec.ts'
 
 /** `ports`: the numbers of the client's ports, where Trellis has moved them. */

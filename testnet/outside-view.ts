@@ -2,7 +2,7 @@
 // machine. Pure.
 import type { Branch } from '../api/branch.ts'
 import type { TestnetMetrics } from '../api/metrics/testnet.ts'
-import { branchByNode, branchNumber, chainsOf, FAR_APART_BLOCKS } from '../chaos/branches.ts'
+import { branchByNode, branchNumber, chainsOf, FAR_APART_BLOCKS } from '../chaos/model/branches.ts'
 
 interface SeenNode {
   readonly name: string

@@ -8,8 +8,8 @@ import {
   type nodePlaceholders,
   type PlaceholderValues,
 } from '../api/placeholders.ts'
+import { enodeId, nodeKey } from '../clients/ethereum/preset/ethereum.ts'
 import type { ClientNode } from '../clients/presets/client.ts'
-import { enodeId, nodeKey } from '../clients/presets/ethereum.ts'
 import { CHAIN_FILE } from '../clients/presets/exec.ts'
 import { peerIdOf } from './identity.ts'
 import type { ClientMember } from './members.ts'

@@ -6,7 +6,7 @@ import { type ClientSettings, clientNameOf, presetAlone } from '../api/protocols
 import { isProducer } from '../api/roles.ts'
 import { protocolOf, type Testnet } from '../api/testnet.ts'
 import type { TestnetFacts } from '../chaos/journal/record.ts'
-import { clients } from '../clients/presets/index.ts'
+import { clients } from '../clients/families/presets.ts'
 
 /** A checkpoint becomes final two epochs after its slot, and stays the newest final one for a third. */
 const FINALITY_EPOCHS = 3

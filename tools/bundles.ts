@@ -9,7 +9,7 @@ export const bundleSources = {
   'pod-supervisor': ['runtime/supervisor/pod-supervisor.ts'],
   'throttle-child': ['runtime/host/throttle-child.ts'],
   'signature-worker': ['node/validation/signature-worker.ts'],
-  execution: ['clients/execution/main.ts'],
+  execution: ['clients/ethereum/execution/main.ts'],
   keeper: ['clients/sidecar/containers/keeper.ts'],
   sidecar: ['clients/sidecar/main.ts'],
   network: ['local/network/main.ts'],

@@ -5,7 +5,7 @@ import type { Command } from 'commander'
 import { marked } from 'marked'
 import { expect, test } from 'vitest'
 import { $ } from 'zx'
-import { parseResources } from '../chaos/resources.ts'
+import { parseResources } from '../chaos/experiment/resources.ts'
 import { silentProgram } from './generate/command-page.ts'
 
 const MAX_WORDS = 35_000

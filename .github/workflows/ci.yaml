@@ -51,7 +51,7 @@ jobs:
         uses: actions/cache@v4
         with:
           path: /cache/trellis/tools-*
-          key: tools-${{ env.IS_FULL }}-${{ hashFiles('clients/presets/*.ts', 'test/support/test-tools.ts', 'test/clients/testnet.ts') }}
+          key: tools-${{ env.IS_FULL }}-${{ hashFiles('clients/*/preset/*.ts', 'test/support/test-tools.ts', 'test/clients/testnet.ts') }}
           restore-keys: tools-
       - name: Let git read the checkout of another user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { parseResources } from '../../chaos/resources.ts'
+import { parseResources } from '../../chaos/experiment/resources.ts'
 import { bad, good } from '../../test/fixtures/api/testnet-cases.ts'
 import { InputError } from '../errors.ts'
 

@@ -1,4 +1,4 @@
-// Rules between the fields of a fault. Those of one kind are in its module, and those about the testnet's nodes in chaos/check.ts.
+// Rules between the fields of a fault. Those of one kind are in its module, and those about the testnet's nodes in chaos/experiment/check.ts.
 
 import type { RuleViolation } from '../../api/errors.ts'
 import { milliseconds } from '../../api/units.ts'
@@ -7,7 +7,7 @@ import { listed } from '../../foundation/listed.ts'
 import type { FaultRule } from '../faults/fault-type.ts'
 import { processRules } from '../faults/one-process.ts'
 import { faultKinds, lastingKinds, typesIn, writtenTraits } from '../faults/table.ts'
-import { stopsNodes } from '../faults/traits.ts'
+import { stopsNodes } from '../model/traits.ts'
 import { timeRules } from './check-times.ts'
 import type { ChaosExperiment, FaultSpec } from './schema.ts'
 import { durationOf, MAX_RUN_FAULTS } from './schema.ts'

@@ -2,7 +2,15 @@
 import type { Path, RuleViolation } from '../../api/errors.ts'
 import { didYouMean } from '../../api/explain.ts'
 import { checkPlain } from '../../api/parse.ts'
-import { absoluteFigures, boundNames, factorOf, figures, type LimitSpec, resolveLimit, wholePhases } from './limits.ts'
+import {
+  absoluteFigures,
+  boundNames,
+  factorOf,
+  figures,
+  type LimitSpec,
+  resolveLimit,
+  wholePhases,
+} from '../model/limits.ts'
 
 interface Limited {
   readonly limits?: readonly LimitSpec[] | undefined

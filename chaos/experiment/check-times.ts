@@ -2,8 +2,8 @@ import { didYouMean } from '../../api/explain.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { FaultRule } from '../faults/fault-type.ts'
 import { writtenTraits } from '../faults/table.ts'
+import { repetitionName } from '../model/values.ts'
 import { type ChaosExperiment, durationOf, type FaultSpec, MAX_FAULT_NAME } from './schema.ts'
-import { repetitionName } from './values.ts'
 
 export const timeRules = (fault: FaultSpec, { faults, expect }: ChaosExperiment['spec']): FaultRule[] => [
   ...stageRules(fault, faults, expect),

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import { InputError } from '../../api/errors.ts'
 import type { Testnet } from '../../api/testnet.ts'
-import { parseResources } from '../resources.ts'
+import { resolveExperiment } from '../model/values.ts'
 import { runsOf, testnetOfRun, violationsInRuns } from './document.ts'
+import { parseResources } from './resources.ts'
 import type { ChaosExperiment } from './schema.ts'
-import { resolveExperiment } from './values.ts'
 
 const document = (matrix: string, more = ''): string => `apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment

@@ -17,11 +17,11 @@ import type { Kind } from '../../api/parse.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { atItsValue, type Varied, vary } from '../../api/vary.ts'
 import { typesIn, writtenTraits } from '../faults/table.ts'
+import { figureNames } from '../model/limits.ts'
 import { checkFaults } from './check-faults.ts'
 import { checkLimits } from './check-limits.ts'
 import { checkProbeFields } from './check-probes.ts'
 import { checkSeries } from './check-series.ts'
-import { figureNames } from './limits.ts'
 import { type ChaosExperiment, experimentSchema, runName } from './schema.ts'
 
 /** One run of an experiment. */

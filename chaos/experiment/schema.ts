@@ -11,7 +11,7 @@ import { MAX_FAULTS } from '../../api/status.ts'
 import { duration, percent } from '../../api/units.ts'
 import { listed } from '../../foundation/listed.ts'
 import { actionFields, faultKinds, lastingKinds, typesIn, writtenTraits } from '../faults/table.ts'
-import { limitListSchema } from './limits.ts'
+import { limitListSchema } from '../model/limits.ts'
 
 /** The most faults of a run, with their repetitions. Each has a window in the record and in the resume state. */
 export const MAX_RUN_FAULTS = 256

@@ -8,7 +8,7 @@ import { CRON_PATTERN } from '../../api/cron.ts'
 import { onlyOwnTestnets, TESTNET } from '../../api/experiment-matrix.ts'
 import { listed } from '../../foundation/listed.ts'
 import { allFaultTypes, faultKinds, lastingKinds } from '../faults/table.ts'
-import { boundNames, type Figure, figureNames, figures } from './limits.ts'
+import { boundNames, type Figure, figureNames, figures } from '../model/limits.ts'
 import { experimentSpecSchema, MAX_SERIES_NAME } from './schema.ts'
 
 const FAULT = 'spec.faults[]'

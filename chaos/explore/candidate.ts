@@ -3,11 +3,11 @@ import type { z } from 'zod'
 import type { SearchKind } from '../../api/search.ts'
 import type { testnetSchema } from '../../api/testnet.ts'
 import { secondsText } from '../../foundation/format.ts'
-import { limitsFor } from '../experiment/limits.ts'
 import type { experimentSchema } from '../experiment/schema.ts'
-import { writtenStages } from '../experiment/stages.ts'
 import type { RunRecord, TestnetFacts } from '../journal/record.ts'
-import type { CompiledFault } from '../link-rules.ts'
+import { limitsFor } from '../model/limits.ts'
+import type { CompiledFault } from '../model/link-rules.ts'
+import { writtenStages } from '../model/stages.ts'
 
 export type WrittenTestnet = z.input<typeof testnetSchema>
 export type WrittenExperiment = z.input<typeof experimentSchema>

@@ -1,13 +1,13 @@
 // Which faults a chain must survive, by its promises. A failure beyond these bounds is expected, so a search does not look there.
 
 import { listed } from '../../foundation/listed.ts'
-import type { TimeSpan } from '../connectivity.ts'
-import { stagesOf } from '../experiment/stages.ts'
-import { actsOnProcesses } from '../faults/traits.ts'
 import type { TestnetFacts } from '../journal/record.ts'
-import { actsOnLinks, type CompiledFault, endOf, isLasting } from '../link-rules.ts'
-import { isSafeWith, votingPower } from '../quorum.ts'
-import { plannedConnectivity, plannedSpan } from '../timeline.ts'
+import type { TimeSpan } from '../model/connectivity.ts'
+import { actsOnLinks, type CompiledFault, endOf, isLasting } from '../model/link-rules.ts'
+import { isSafeWith, votingPower } from '../model/quorum.ts'
+import { stagesOf } from '../model/stages.ts'
+import { plannedConnectivity, plannedSpan } from '../model/timeline.ts'
+import { actsOnProcesses } from '../model/traits.ts'
 import type { CheckedCandidate } from './candidate.ts'
 import { searchKindOf } from './candidate.ts'
 

@@ -2,12 +2,12 @@
 
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { Verdict } from '../../api/verdict.ts'
-import { highestHead } from '../convergence.ts'
 import { effectsOf } from '../history/effects.ts'
 import { historyOf, type RunHistory } from '../history/history.ts'
 import { timelinesOf } from '../history/timeline.ts'
 import type { RunRecord, TestnetFacts } from '../journal/record.ts'
-import { isSynced } from '../triggers.ts'
+import { highestHead } from '../model/convergence.ts'
+import { isSynced } from '../model/triggers.ts'
 import { searchKindOf } from './candidate.ts'
 import type { SearchState } from './state.ts'
 

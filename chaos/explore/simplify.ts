@@ -2,11 +2,12 @@
 
 import { isProducer } from '../../api/roles.ts'
 import { milliseconds } from '../../api/units.ts'
-import { timeInStage } from '../experiment/stages.ts'
-import { isFirst, writtenName } from '../experiment/values.ts'
+import { SHORTEST_MS } from '../faults/choices.ts'
 import { faultTypeOf, typesIn } from '../faults/table.ts'
-import { stopsNodes } from '../faults/traits.ts'
-import type { CompiledFault } from '../link-rules.ts'
+import type { CompiledFault } from '../model/link-rules.ts'
+import { timeInStage } from '../model/stages.ts'
+import { stopsNodes } from '../model/traits.ts'
+import { isFirst, writtenName } from '../model/values.ts'
 import {
   type Candidate,
   type CheckedCandidate,
@@ -18,7 +19,6 @@ import {
   withEnd,
   withStages,
 } from './candidate.ts'
-import { SHORTEST_MS } from './choices.ts'
 
 export interface Simplification {
   /** Names the step. It stays the same while other steps are taken. */

@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import { linkWith } from '../../api/link.ts'
 import { percent, percentage } from '../../api/units.ts'
-import { anySize, faultOn } from '../explore/choices.ts'
+import { anySize, faultOn } from './choices.ts'
 import { byExpectedHits, countBytes, holdLinks, notCounted } from './families/links.ts'
 import type { FaultType } from './fault-type.ts'
 

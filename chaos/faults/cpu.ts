@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import { cpu, milliCores } from '../../api/quantity.ts'
 import { span } from '../../foundation/format.ts'
-import { faultOn } from '../explore/choices.ts'
+import { faultOn } from './choices.ts'
 import { byCounters, holdCounted } from './families/host.ts'
 import type { FaultType } from './fault-type.ts'
 

@@ -1,7 +1,7 @@
 // `kill` ends processes without warning, and may take their pods or their chains too.
 
 import { z } from 'zod'
-import { faultOn, inTurn } from '../explore/choices.ts'
+import { faultOn, inTurn } from './choices.ts'
 import { processEffect } from './families/process-effect.ts'
 import type { Stagger } from './families/processes.ts'
 import { holdDown, plainKill, stagger, staggered } from './families/processes.ts'

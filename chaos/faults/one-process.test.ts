@@ -3,11 +3,11 @@ import { InputError } from '../../api/errors.ts'
 import { parseDocuments } from '../../api/parse.ts'
 import { anotherFault, lastWindow, withEvent } from '../../test/fixtures/chaos/record-changes.ts'
 import { testFinding } from '../../test/fixtures/chaos/verdict-tables.ts'
-import { checkAgainst } from '../check.ts'
-import { compile } from '../compile.ts'
+import { checkAgainst } from '../experiment/check.ts'
 import { experimentKind } from '../experiment/document.ts'
-import { resolveExperiment } from '../experiment/values.ts'
-import { rowsOf } from '../link-rules.ts'
+import { rowsOf } from '../model/link-rules.ts'
+import { resolveExperiment } from '../model/values.ts'
+import { compile } from './compile.ts'
 
 const processes = Object.entries({ app: [7], signer: [8], log: [], main: [7, 8] }).map(([name, ports]) => ({
   name,

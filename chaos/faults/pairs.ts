@@ -1,5 +1,5 @@
 // Faults that must meet on the same nodes at the right moment. Independent draws seldom bring them together.
-import { type FaultChoices, type FaultDraft, faultOn, type MeetingFault, type Variant } from '../explore/choices.ts'
+import { type FaultChoices, type FaultDraft, faultOn, type MeetingFault, type Variant } from './choices.ts'
 import { drawDamage } from './disk.ts'
 import { isolation } from './partition/partition.ts'
 import { drawPowerLoss } from './power-loss.ts'

@@ -1,7 +1,7 @@
 // `pause` freezes processes.
 
 import { z } from 'zod'
-import { anySize, faultOn } from '../explore/choices.ts'
+import { anySize, faultOn } from './choices.ts'
 import { processEffect } from './families/process-effect.ts'
 import type { Stagger } from './families/processes.ts'
 import { holdDown, stagger, staggered } from './families/processes.ts'

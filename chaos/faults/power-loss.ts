@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { type FaultChoices, faultOn } from '../explore/choices.ts'
+import { type FaultChoices, faultOn } from './choices.ts'
 import type { Stagger } from './families/processes.ts'
 import { holdDown, lostDataEffect, plainKill, stagger, staggered } from './families/processes.ts'
 import type { FaultType } from './fault-type.ts'

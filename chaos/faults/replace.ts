@@ -2,7 +2,7 @@
 // findings: a release that does not start fails them.
 
 import { z } from 'zod'
-import type { Build } from '../runner/target.ts'
+import type { Build } from '../target/target.ts'
 import {
   buildFields,
   buildServerRules,

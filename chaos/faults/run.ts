@@ -3,9 +3,9 @@
 import { z } from 'zod'
 import type { UserCommand } from '../../api/commands.ts'
 import { commandFields, needsImage, resolveCommand } from '../../api/commands.ts'
-import { commandEndText, commandRunOf } from '../command-runs.ts'
-import { endOf } from '../link-rules.ts'
-import { COMMAND_START_MS } from '../run-length.ts'
+import { commandEndText, commandRunOf } from '../history/command-runs.ts'
+import { endOf } from '../model/link-rules.ts'
+import { COMMAND_START_MS } from '../model/run-length.ts'
 import type { FaultType } from './fault-type.ts'
 
 const schema = z.strictObject(commandFields)

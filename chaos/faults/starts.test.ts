@@ -12,7 +12,7 @@ import {
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { times } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../test/fixtures/chaos/verdict-tables.ts'
-import type { Trigger } from '../experiment/values.ts'
+import type { Trigger } from '../model/values.ts'
 
 /** Makes repetitions of the cut, each with the counters that its change gives it. */
 const repeated =

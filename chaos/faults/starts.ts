@@ -2,12 +2,12 @@
 
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import type { ExperimentFault } from '../experiment/values.ts'
+import { REPEATS } from '../history/constants.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import type { FaultStart, RunRecord } from '../journal/record.ts'
-import { eventTypes } from '../triggers.ts'
-import { REPEATS } from '../verdict/constants.ts'
-import { actsOnProcesses, stopsNodes } from './traits.ts'
+import { actsOnProcesses, stopsNodes } from '../model/traits.ts'
+import { eventTypes } from '../model/triggers.ts'
+import type { ExperimentFault } from '../model/values.ts'
 
 const startOf = ({ record }: RunHistory, window: Window): FaultStart | undefined =>
   record.starts?.find(({ fault }) => fault === window.record.fault)

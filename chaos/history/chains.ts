@@ -1,7 +1,7 @@
 // Chains that reach further back than the 64 blocks of a sample, from all parents that the record contains.
 
 import type { BlockRef } from '../../api/observation.ts'
-import { blocksAbove, hashAt, type NodeChain } from '../convergence.ts'
+import { blocksAbove, hashAt, type NodeChain } from '../model/convergence.ts'
 import { ancestorAt, headOfChain } from './blocks.ts'
 import type { RunHistory } from './history.ts'
 

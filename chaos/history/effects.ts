@@ -1,9 +1,9 @@
 // What the record shows of the effect of each fault. The module of a fault knows its counters.
 
-import type { TimeSpan } from '../connectivity.ts'
 import type { FaultEffect } from '../faults/effect.ts'
 import { faultTypeOf } from '../faults/table.ts'
-import { stopsNodes } from '../faults/traits.ts'
+import type { TimeSpan } from '../model/connectivity.ts'
+import { stopsNodes } from '../model/traits.ts'
 import { type Answer, doubts, fails } from '../verdict/answer.ts'
 import { type RunHistory, serviceHistoryOf, type Window } from './history.ts'
 import { oncePerHistory } from './once.ts'

@@ -2,10 +2,10 @@
 
 import { milliseconds } from '../../api/units.ts'
 import { median } from '../../foundation/statistics.ts'
-import { chainOf, firstStable, highestHead, isOneHead, MAX_LAG_BLOCKS } from '../convergence.ts'
 import type { TestnetFacts } from '../journal/record.ts'
-import { DEEP_BLOCKS, RESPONDS_WITHIN_MS, SPELL_MS } from '../verdict/constants.ts'
+import { chainOf, firstStable, highestHead, isOneHead, MAX_LAG_BLOCKS } from '../model/convergence.ts'
 import { ancestry } from './blocks.ts'
+import { DEEP_BLOCKS, RESPONDS_WITHIN_MS, SPELL_MS } from './constants.ts'
 import type { RunHistory } from './history.ts'
 import { lateMs } from './lateness.ts'
 import { oncePerHistory } from './once.ts'

@@ -1,12 +1,12 @@
 // When each node owes its work. A node is healthy from the steady state on, except while a fault touches it and until it has recovered.
 
 import { mayHaveLeader } from '../../api/promises.ts'
-import type { TimeSpan } from '../connectivity.ts'
-import { blocksAbove, highestOf, MAX_LAG_BLOCKS, type NodeChain, sameChain } from '../convergence.ts'
-import { drops } from '../grudge.ts'
-import { isLasting, staggerOf } from '../link-rules.ts'
-import { votingPower } from '../quorum.ts'
-import { LEASE_MS } from '../run-length.ts'
+import type { TimeSpan } from '../model/connectivity.ts'
+import { blocksAbove, highestOf, MAX_LAG_BLOCKS, type NodeChain, sameChain } from '../model/convergence.ts'
+import { drops } from '../model/grudge.ts'
+import { isLasting, staggerOf } from '../model/link-rules.ts'
+import { votingPower } from '../model/quorum.ts'
+import { LEASE_MS } from '../model/run-length.ts'
 import { effectsOf, partitionsOf } from './effects.ts'
 import type { RunHistory } from './history.ts'
 import { lateMs } from './lateness.ts'

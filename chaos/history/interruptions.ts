@@ -1,9 +1,9 @@
 // What the platform did to nodes. Like a late machine, it is local doubt: it takes away a pass, and excuses only what it can explain.
 
 import type { Finding } from '../../api/verdict.ts'
-import type { TimeSpan } from '../connectivity.ts'
 import type { Interruption, RunRecord } from '../journal/record.ts'
-import { NOTICED_WITHIN_MS, POLL_MS } from '../verdict/constants.ts'
+import type { TimeSpan } from '../model/connectivity.ts'
+import { NOTICED_WITHIN_MS, POLL_MS } from './constants.ts'
 import { isWithin, partsInside, totalMs } from './spans.ts'
 import { type ProcessStop, startedAgain } from './stops.ts'
 

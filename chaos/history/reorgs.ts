@@ -1,8 +1,8 @@
 // How many blocks each node reverted.
 
 import type { BlockRef } from '../../api/observation.ts'
-import type { TimeSpan } from '../connectivity.ts'
-import type { NodeChain } from '../convergence.ts'
+import type { TimeSpan } from '../model/connectivity.ts'
+import type { NodeChain } from '../model/convergence.ts'
 import { headOfChain, parentOf } from './blocks.ts'
 import { chainContains } from './chains.ts'
 import type { RunHistory } from './history.ts'

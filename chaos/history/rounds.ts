@@ -3,8 +3,8 @@
 import type { NodeEvent, NodeEventKind } from '../../api/observation.ts'
 import { listed } from '../../foundation/listed.ts'
 import { median } from '../../foundation/statistics.ts'
-import { highestHead, type NodeChain, type SampleRound } from '../convergence.ts'
 import type { RunRecord, StatusDigest } from '../journal/record.ts'
+import { highestHead, type NodeChain, type SampleRound } from '../model/convergence.ts'
 
 export type EventOf<K extends NodeEventKind> = Extract<NodeEvent, { kind: K }>
 

@@ -1,7 +1,7 @@
 // Arithmetic on times. A span includes its start and not its end.
 
-import type { TimeSpan } from '../connectivity.ts'
-import { POLL_MS, SPELL_WINDOWS } from '../verdict/constants.ts'
+import type { TimeSpan } from '../model/connectivity.ts'
+import { POLL_MS, SPELL_WINDOWS } from './constants.ts'
 
 export const isWithin = (spans: readonly TimeSpan[], at: number): boolean =>
   spans.some(({ from, to }) => from <= at && at < to)

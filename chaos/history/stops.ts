@@ -1,9 +1,9 @@
 // What faults did to the processes of nodes, also where they reached only some of their targets.
 
-import type { TimeSpan } from '../connectivity.ts'
-import { actsOnProcesses, keepsNodesDead, losesData } from '../faults/traits.ts'
 import type { FaultWindow, RunRecord } from '../journal/record.ts'
-import { type CompiledFault, isLasting } from '../link-rules.ts'
+import type { TimeSpan } from '../model/connectivity.ts'
+import { type CompiledFault, isLasting } from '../model/link-rules.ts'
+import { actsOnProcesses, keepsNodesDead, losesData } from '../model/traits.ts'
 
 /** From the end or the pause of a process until the node may run again. */
 export interface ProcessStop extends TimeSpan {

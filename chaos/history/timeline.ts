@@ -2,11 +2,11 @@
 // that decides whether a node was down, and whether that was allowed.
 
 import { isCrash, shutdownOf } from '../../api/node-exit.ts'
-import type { TimeSpan } from '../connectivity.ts'
-import { chainOf, type NodeChain } from '../convergence.ts'
-import type { FaultTraits } from '../faults/traits.ts'
 import type { FaultWindow, NodeExit, StatusDigest } from '../journal/record.ts'
-import { CLOCK_MS, ENDING_MS, POLL_MS, SPELL_MS } from '../verdict/constants.ts'
+import type { TimeSpan } from '../model/connectivity.ts'
+import { chainOf, type NodeChain } from '../model/convergence.ts'
+import type { FaultTraits } from '../model/traits.ts'
+import { CLOCK_MS, ENDING_MS, POLL_MS, SPELL_MS } from './constants.ts'
 import type { RunHistory } from './history.ts'
 import { takenSpans } from './interruptions.ts'
 import { oncePerHistory } from './once.ts'

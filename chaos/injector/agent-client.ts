@@ -1,11 +1,11 @@
-// Client of the net agent for one node (chaos/agent/protocol.ts).
+// Client of the net agent for one node (runtime/network/protocol.ts).
 
 import { isWorthPacking, withoutPeerIds } from '../../api/compact.ts'
 import type { LinkRow } from '../../api/link.ts'
 import { packText, textDigest } from '../../foundation/packed-text.ts'
-import type { ClassesReference } from '../agent/packed-classes.ts'
-import type { PodReference, Preflight, Report } from '../agent/protocol.ts'
-import { callNode, type NodeCallOptions, NodeRefused } from '../runner/node-client.ts'
+import type { ClassesReference } from '../../runtime/network/packed-classes.ts'
+import type { PodReference, Preflight, Report } from '../../runtime/network/protocol.ts'
+import { callNode, type NodeCallOptions, NodeRefused } from '../target/node-client.ts'
 
 const MAX_ANSWER_BYTES = 8 * 1024 * 1024
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Link } from '../../api/link.ts'
-import type { PartReport } from '../agent/protocol.ts'
+import type { PartReport } from '../../runtime/network/protocol.ts'
 import { faultStatus } from './agent-links.ts'
 
 const part = (link: Partial<Link>): PartReport => ({

@@ -3,8 +3,8 @@
 import { createHash } from 'node:crypto'
 import { dropsEverything, type LinkRow } from '../../api/link.ts'
 import type { FaultStatus, LinkCounters } from '../../api/observation.ts'
-import type { Report } from '../agent/protocol.ts'
-import type { FaultStore } from '../runner/target.ts'
+import type { Report } from '../../runtime/network/protocol.ts'
+import type { FaultStore } from '../target/target.ts'
 import type { AgentClient } from './agent-client.ts'
 
 export interface AgentLinksOptions {

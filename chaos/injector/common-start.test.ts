@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { rowOf } from '../../test/fixtures/chaos/agent-rows.ts'
-import type { FaultStore } from '../runner/target.ts'
+import { rowOf } from '../../test/fixtures/runtime/network-rows.ts'
+import type { FaultStore } from '../target/target.ts'
 import { CommonStart } from './common-start.ts'
 
 const cut = rowOf('cut', 'out', { drop: true }, '10.0.0.2')

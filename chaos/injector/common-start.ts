@@ -1,10 +1,10 @@
 // Makes a fault cut its links at the same moment at all nodes, although the agents apply their rows at different times:
-// every row has the same start, a second in the near future, and the kernels wait for it (chaos/agent/protocol.ts,
+// every row has the same start, a second in the near future, and the kernels wait for it (runtime/network/protocol.ts,
 // `startsAt`).
 import type { LinkRow } from '../../api/link.ts'
 import { pause } from '../../foundation/pause.ts'
-import { hasRules } from '../agent/steering.ts'
-import type { FaultStore } from '../runner/target.ts'
+import { hasRules } from '../../runtime/network/steering.ts'
+import type { FaultStore } from '../target/target.ts'
 
 /** Time for all agents to apply their rows; on two busy cores ten took 0.3 s. A row of a slower agent starts late. */
 const LEAD_MS = 500
@@ -12,7 +12,7 @@ const LEAD_A_NODE_MS = 20
 /** Applying a row takes an agent about as long as so many answers, because it runs two commands. */
 const ROW_IN_ANSWERS = 3
 /**
- * Rounding up adds up to a second, and rows last four seconds longer than their fault (chaos/run-length.ts,
+ * Rounding up adds up to a second, and rows last four seconds longer than their fault (chaos/model/run-length.ts,
  * ALLOWANCE_MS).
  */
 const MAX_LEAD_MS = 2_500

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { Link, LinkRow } from '../../api/link.ts'
-import { primitiveNames } from '../agent/preflight.ts'
-import type { ExperimentFault } from '../experiment/values.ts'
+import { primitiveNames } from '../../runtime/network/preflight.ts'
+import type { ExperimentFault } from '../model/values.ts'
 import { chooseInjector, whyUnsupported } from './injector.ts'
 
 const row = (link: Partial<Link>): LinkRow => ({

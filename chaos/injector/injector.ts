@@ -2,11 +2,11 @@
 
 import type { LinkRow } from '../../api/link.ts'
 import { listed } from '../../foundation/listed.ts'
-import { missingFor, type Primitive } from '../agent/preflight.ts'
-import { compile, whyOnlyKernel } from '../compile.ts'
-import type { Experiment } from '../experiment/values.ts'
+import { missingFor, type Primitive } from '../../runtime/network/preflight.ts'
+import { compile, whyOnlyKernel } from '../faults/compile.ts'
 import type { TestnetFacts } from '../journal/record.ts'
-import { rowsOf } from '../link-rules.ts'
+import { rowsOf } from '../model/link-rules.ts'
+import type { Experiment } from '../model/values.ts'
 
 export interface AgentStatus {
   readonly node: string

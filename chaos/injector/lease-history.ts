@@ -1,7 +1,7 @@
 // Finds the time in which the kernel was without a row, because its lease was not renewed in time.
 import type { LinkRow } from '../../api/link.ts'
 import { span } from '../../foundation/format.ts'
-import type { FaultStore } from '../runner/target.ts'
+import type { FaultStore } from '../target/target.ts'
 
 /** The leases of one row at one node. Times are milliseconds since the epoch. */
 export class LeaseHistory {

@@ -22,12 +22,12 @@ import {
 } from '../../api/read-node.ts'
 import { MAX_SERVICES, MAX_USED_NODES, readingSchema } from '../../api/service.ts'
 import { truncated } from '../../foundation/truncated.ts'
-import { figureNames } from '../experiment/limits.ts'
 import { MAX_RUN_FAULTS } from '../experiment/schema.ts'
-import type { Experiment } from '../experiment/values.ts'
 import { MAX_HOST_COUNTERS } from '../faults/families/host.ts'
 import { faultKinds } from '../faults/table.ts'
-import { MAX_SAMPLES } from '../run-length.ts'
+import { figureNames } from '../model/limits.ts'
+import { MAX_SAMPLES } from '../model/run-length.ts'
+import type { Experiment } from '../model/values.ts'
 import { sharedSamplesSchema } from './shared-lists.ts'
 
 export const RUN_VERSION = 1

@@ -3,9 +3,9 @@
 import { shortHash } from '../../api/hash.ts'
 import { type NodeEvent, UNSEEN } from '../../api/observation.ts'
 import { plural, span } from '../../foundation/format.ts'
+import { clientStartText } from '../history/process-lines.ts'
 import type { TestnetFacts } from '../journal/record.ts'
-import { alarmLines } from './alarm-text.ts'
-import { clientStartText } from './process-lines.ts'
+import { alarmLines } from '../verdict/liveness/alarm-text.ts'
 
 /** Returns a function that words an event, with the names of these nodes in the place of their ids and keys. */
 export function eventTexts({ nodes }: TestnetFacts): (event: NodeEvent) => string {

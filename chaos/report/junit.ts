@@ -3,10 +3,10 @@
 
 import type { SearchReport } from '../../api/search.ts'
 import type { ComparedRun, Finding, Verdict } from '../../api/verdict.ts'
+import { clockText, sentenceOf } from '../history/wording.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import { imageLines } from './image-lines.ts'
 import { causeSuffix, remarkTexts } from './outcome.ts'
-import { clockText, sentenceOf } from './wording.ts'
 
 type ReportedVerdict = Omit<Verdict, 'fidelity'> & Partial<Verdict>
 type JudgedRun = Pick<ComparedRun, 'seconds'> &

@@ -3,8 +3,8 @@
 import type { FaultTargets, PhaseFigures, Verdict } from '../../api/verdict.ts'
 import { percentText, plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import { figures } from '../experiment/limits.ts'
-import { type UsageFigure, usersOf } from '../usage-figures.ts'
+import { type UsageFigure, usersOf } from '../history/usage-figures.ts'
+import { figures } from '../model/limits.ts'
 
 /** Nodes that are named of one fault, or of one side. */
 const MAX_NAMED = 12

@@ -2,12 +2,12 @@ import { stripVTControlCharacters } from 'node:util'
 import { expect, test } from 'vitest'
 import { reorgsUpTo } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { unlike } from '../history/wording.ts'
 import { parseRunRecord, type RunRecord } from '../journal/record.ts'
 import { judge } from '../verdict/judge.ts'
 import { runJson, verdictJson } from './json.ts'
 import { verdictJunit } from './junit.ts'
 import { verdictText } from './text.ts'
-import { unlike } from './wording.ts'
 
 const judged = (change: (run: RunRecord) => void = () => {}) => {
   const run = healthyRun()

@@ -1,8 +1,8 @@
 // A verdict as the lines of a status, which kubectl, the dashboard and the web page show. sdk/watch/verdict-sections.ts reads them.
 import { MAX_VERDICT_LINE_CHARS, MAX_VERDICT_REMARKS } from '../../api/status.ts'
 import type { Finding, Verdict } from '../../api/verdict.ts'
+import { firstLines } from '../history/wording.ts'
 import { causeSuffix, findingOutcome, groupedFindings, REMARKS_TITLE, remarkTexts } from './outcome.ts'
-import { firstLines } from './wording.ts'
 
 /** Returns the title of each group, followed by a line for each of its findings, and then the remarks in the same way. */
 export function statusLines(verdict: Pick<Verdict, 'findings' | 'remarks'>): string[] {

@@ -6,6 +6,7 @@ import type { Doubt, Finding, Verdict } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { cut, wrap } from '../../foundation/width.ts'
+import { clockText, sentenceOf } from '../history/wording.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import { fidelityDetails } from './fidelity.ts'
@@ -14,7 +15,6 @@ import { logEntriesOf } from './log-kinds.ts'
 import { groupedFindings, resultWords } from './outcome.ts'
 import { targetTexts } from './phase-table.ts'
 import { tellingLines } from './telling-lines.ts'
-import { clockText, sentenceOf } from './wording.ts'
 
 export interface SummaryOptions extends LineOptions {
   /** With both, a run that did not pass shows the lines of the logs that may tell why. */

@@ -2,13 +2,13 @@
 
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import { wrap } from '../../foundation/width.ts'
+import { clockText } from '../history/wording.ts'
 import { fidelityDetails, fidelityLines } from './fidelity.ts'
 import { imageLines } from './image-lines.ts'
 import { aligned, type LineOptions, page, type ResultTone } from './lines.ts'
 import { causeSuffix, groupedFindings, REMARKS_TITLE, remarkTexts } from './outcome.ts'
 import { PHASES_NOTE, phaseTable, targetTexts } from './phase-table.ts'
 import { type SummaryOptions, summaryLines } from './summary.ts'
-import { clockText } from './wording.ts'
 
 export interface TextOptions extends SummaryOptions {
   /** Shows the whole verdict before the summary. */

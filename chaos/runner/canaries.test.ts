@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Canary } from '../journal/record.ts'
+import { type NodeClient, NodeRefused } from '../target/node-client.ts'
 import { findFates } from './canaries.ts'
-import { type NodeClient, NodeRefused } from './node-client.ts'
 import type { Recorder } from './recorder.ts'
 
 /** A node without blocks that answers the question for a transaction with this HTTP status. */

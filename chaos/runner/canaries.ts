@@ -1,14 +1,14 @@
 // Canary transactions: submitted to every side during the faults and after the heal, and looked up at the end.
 import { hashKey } from '../../api/hash.ts'
 import type { BlockRef } from '../../api/observation.ts'
-import type { TimeSpan } from '../connectivity.ts'
-import { highestHead, type SampleRound } from '../convergence.ts'
 import type { Canary } from '../journal/record.ts'
-import { type NodeClient, NodeRefused, type ServedBlock } from './node-client.ts'
+import type { TimeSpan } from '../model/connectivity.ts'
+import { highestHead, type SampleRound } from '../model/convergence.ts'
+import { type NodeClient, NodeRefused, type ServedBlock } from '../target/node-client.ts'
+import type { CanarySource } from '../target/target.ts'
 import { reasonOf } from './reason.ts'
 import type { Recorder } from './recorder.ts'
 import type { SeenBlocks } from './seen-blocks.ts'
-import type { CanarySource } from './target.ts'
 import { elapse } from './time.ts'
 
 /** Enough to reach all sides several times, too few to count as load. */

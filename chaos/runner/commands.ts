@@ -5,13 +5,13 @@ import { type CommandRun, MAX_OUTPUT_CHARS, type UserCommand } from '../../api/c
 import { isProducer } from '../../api/roles.ts'
 import { span } from '../../foundation/format.ts'
 import { Redactor } from '../../foundation/redaction.ts'
-import { commandRunOf, failedStep } from '../command-runs.ts'
-import { commandsOf, type Experiment } from '../experiment/values.ts'
 import { traitsOf } from '../faults/table.ts'
+import { commandRunOf, failedStep } from '../history/command-runs.ts'
 import type { FaultWindow } from '../journal/record.ts'
+import { commandsOf, type Experiment } from '../model/values.ts'
+import type { CommandEnd, Commands } from '../target/target.ts'
 import { reasonOf } from './reason.ts'
 import type { Session } from './session.ts'
-import type { CommandEnd, Commands } from './target.ts'
 
 /** The limit for the output of all commands of a run together, because a resume state must fit into a ConfigMap. */
 const MAX_RUN_OUTPUT_CHARS = 128 * 1_024

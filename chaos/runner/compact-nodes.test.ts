@@ -11,9 +11,9 @@ import type { NodeControl, NodeReader } from '../../runtime/http/view.ts'
 import { LinkRows } from '../../runtime/links/link-rows.ts'
 import { Events } from '../../runtime/observe/events.ts'
 import { SimulatedChain } from '../../test/support/simulated-chain.ts'
+import { NodeClient, type NodeEndpoint } from '../target/node-client.ts'
 import { CompactReaders, withCompactRows } from './compact-nodes.ts'
 import { collectEvents } from './event-collector.ts'
-import { NodeClient, type NodeEndpoint } from './node-client.ts'
 import { nodeFaultStores } from './node-fault-stores.ts'
 
 const options = { signal: new AbortController().signal }

@@ -16,8 +16,14 @@ import { dropOldest, RecentMap } from '../../foundation/bounded-map.ts'
 import { requestText } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { isPacked, packText, streamUnpacker, textDigest, unpackText } from '../../foundation/packed-text.ts'
-import { CALL_TIMEOUT_MS, callNode, type NodeCallOptions, type NodeEndpoint, NodeRefused } from './node-client.ts'
-import type { FaultStore } from './target.ts'
+import {
+  CALL_TIMEOUT_MS,
+  callNode,
+  type NodeCallOptions,
+  type NodeEndpoint,
+  NodeRefused,
+} from '../target/node-client.ts'
+import type { FaultStore } from '../target/target.ts'
 
 const MAX_STATUS_BYTES = 1_024 * 1_024
 const MAX_KEPT_LISTS = 256

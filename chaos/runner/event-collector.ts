@@ -2,7 +2,7 @@
 import { createParser } from 'eventsource-parser'
 import { readNodeEvent } from '../../api/read-node.ts'
 import { requestText } from '../../foundation/http-request.ts'
-import type { NodeClient } from './node-client.ts'
+import type { NodeClient } from '../target/node-client.ts'
 import type { Recorder } from './recorder.ts'
 import { elapse } from './time.ts'
 

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import { compile } from '../compile.ts'
+import { compile } from '../faults/compile.ts'
 import type { FaultAction } from '../faults/table.ts'
 import type { FaultWindow } from '../journal/record.ts'
-import type { CompiledFault } from '../link-rules.ts'
+import type { CompiledFault } from '../model/link-rules.ts'
+import type { ChaosTarget } from '../target/target.ts'
 import { type FaultContext, runFault } from './fault.ts'
-import type { ChaosTarget } from './target.ts'
 
 const nodes = ['a', 'b', 'c'].map(name => ({ name, group: 'miner', role: 'miner' as const, region: 'here', weight: 1 }))
 

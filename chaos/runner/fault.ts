@@ -2,12 +2,12 @@
 // can continue from the window alone.
 // No fault is left behind: rows and faults of machines expire with their leases, and the fault is always lifted before the promise resolves.
 
+import type { ActuatorContext, FaultActuator } from '../faults/actuator.ts'
 import type { HoldOptions } from '../faults/fault-type.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import type { FaultWindow } from '../journal/record.ts'
-import { type CompiledFault, isLasting, staggerOf } from '../link-rules.ts'
-import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../run-length.ts'
-import type { ActuatorContext, FaultActuator } from './actuator.ts'
+import { type CompiledFault, isLasting, staggerOf } from '../model/link-rules.ts'
+import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../model/run-length.ts'
 import { runStep } from './commands.ts'
 import { leasedActuator } from './leases.ts'
 import { maintenanceActuator } from './maintenance.ts'

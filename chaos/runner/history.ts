@@ -1,8 +1,8 @@
 // Reads old blocks before and after the faults, so that the judge can see whether a node now tells another history.
 import { createHash } from 'node:crypto'
-import { commonHeight, heightBelow } from '../convergence.ts'
 import { HISTORY_PAGE_BLOCKS, MAX_HISTORY_NODES, type OldBlock, pageStarts, type RunRecord } from '../journal/record.ts'
-import { type NodeClient, NodeRefused } from './node-client.ts'
+import { commonHeight, heightBelow } from '../model/convergence.ts'
+import { type NodeClient, NodeRefused } from '../target/node-client.ts'
 import { reasonOf } from './reason.ts'
 import type { Session } from './session.ts'
 import { asChainMs, elapse } from './time.ts'

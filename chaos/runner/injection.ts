@@ -1,11 +1,11 @@
 // The injection phase: runs every fault at its time and sends canary transactions.
 
-import type { Connectivity } from '../connectivity.ts'
-import { stagesOf } from '../experiment/stages.ts'
 import type { FaultWindow } from '../journal/record.ts'
-import { type CompiledFault, endOf, isLasting, lengthOf, rowId, staggerOf, untilHealOf } from '../link-rules.ts'
-import { runLength } from '../run-length.ts'
-import { plannedConnectivity } from '../timeline.ts'
+import type { Connectivity } from '../model/connectivity.ts'
+import { type CompiledFault, endOf, isLasting, lengthOf, rowId, staggerOf, untilHealOf } from '../model/link-rules.ts'
+import { runLength } from '../model/run-length.ts'
+import { stagesOf } from '../model/stages.ts'
+import { plannedConnectivity } from '../model/timeline.ts'
 import { type CanaryPlan, sendCanaries } from './canaries.ts'
 import { type FaultContext, runFault } from './fault.ts'
 import { healBeforeStage } from './recovery.ts'

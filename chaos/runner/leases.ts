@@ -1,8 +1,8 @@
 // Injects a fault into one node under a lease, and lifts it again. fault.ts decides when.
 
-import { ALLOWANCE_MS } from '../run-length.ts'
-import type { ActuatorContext, FaultActuator } from './actuator.ts'
-import type { FaultStore } from './target.ts'
+import type { ActuatorContext, FaultActuator } from '../faults/actuator.ts'
+import { ALLOWANCE_MS } from '../model/run-length.ts'
+import type { FaultStore } from '../target/target.ts'
 import { elapse } from './time.ts'
 
 /** Injection fails when a node has not accepted its row within this time. */

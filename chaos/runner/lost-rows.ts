@@ -4,9 +4,9 @@
 import { pause } from '../../foundation/pause.ts'
 import { addCounters } from '../faults/families/links.ts'
 import type { RunRecord } from '../journal/record.ts'
-import { type CompiledFault, linkUnder, rowId } from '../link-rules.ts'
-import type { NodeClient } from './node-client.ts'
-import type { ChaosTarget, Lifecycle } from './target.ts'
+import { type CompiledFault, linkUnder, rowId } from '../model/link-rules.ts'
+import type { NodeClient } from '../target/node-client.ts'
+import type { ChaosTarget, Lifecycle } from '../target/target.ts'
 
 /** The longest that a node waits for others. It is below ALLOWANCE_MS, after which the supervisor starts a killed node by itself. */
 const ROWS_WITHIN_MS = 3_000

@@ -1,6 +1,6 @@
 // Rows, faults of machines and orders for maintenance, held by the nodes themselves, through their administration ports.
-import { NodeClient, type NodeEndpoint } from './node-client.ts'
-import type { ChaosTarget } from './target.ts'
+import { NodeClient, type NodeEndpoint } from '../target/node-client.ts'
+import type { ChaosTarget } from '../target/target.ts'
 
 export function nodeFaultStores(
   nodes: readonly NodeEndpoint[],

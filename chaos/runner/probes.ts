@@ -2,11 +2,11 @@
 
 import { CANNOT_TELL, MAX_OUTPUT_CHARS } from '../../api/commands.ts'
 import { MAX_PROBE_MISSES, MAX_PROBE_PASSES, type Probe, type ProbeRun, type ProbeTry } from '../../api/probes.ts'
-import { COMMAND_START_MS } from '../run-length.ts'
+import { COMMAND_START_MS } from '../model/run-length.ts'
+import type { CommandEnd, Commands, RepeatRequest } from '../target/target.ts'
 import { chooseNode, recordedText } from './commands.ts'
 import { reasonOf } from './reason.ts'
 import type { Session } from './session.ts'
-import type { CommandEnd, Commands, RepeatRequest } from './target.ts'
 import { elapse } from './time.ts'
 
 /** The output of a try that does not break its probe is cut shorter, because a resume state must fit into a ConfigMap. */

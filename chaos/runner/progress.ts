@@ -1,8 +1,8 @@
 // The state of a running experiment, for display.
 import type { Branch } from '../../api/branch.ts'
-import type { NodeChain } from '../convergence.ts'
-import type { Repetition } from '../experiment/values.ts'
 import type { PhaseName } from '../journal/record.ts'
+import type { NodeChain } from '../model/convergence.ts'
+import type { Repetition } from '../model/values.ts'
 
 export interface FaultProgress {
   /** The name, as in the file. */

@@ -5,7 +5,7 @@ import { type Alarm, alarmSchema, assertionSchema, MAX_ASSERTIONS, placeOfAlarm 
 import { exitSchema, isCrash } from '../../api/node-exit.ts'
 import type { NodeEvent, NodeStatus } from '../../api/observation.ts'
 import { truncated } from '../../foundation/truncated.ts'
-import { chainInStatus } from '../convergence.ts'
+import { Newcomers } from '../history/newcomers.ts'
 import type { RunRound } from '../history/rounds.ts'
 import {
   type Canary,
@@ -22,8 +22,8 @@ import {
   type RunRecord,
   type StatusDigest,
 } from '../journal/record.ts'
-import { Newcomers } from '../newcomers.ts'
-import { MAX_SAMPLES } from '../run-length.ts'
+import { chainInStatus } from '../model/convergence.ts'
+import { MAX_SAMPLES } from '../model/run-length.ts'
 import type { ResumeState } from './resume-state.ts'
 
 const MAX_NOTES = 1_000

@@ -1,10 +1,10 @@
 // The phases after the faults: observes the network until the judge has the evidence that it needs.
 
 import type { Finding, FindingId } from '../../api/verdict.ts'
-import { firstStable, type SampleRound } from '../convergence.ts'
 import { followsWithinMs, healOf } from '../history/heal.ts'
 import { historyOf } from '../history/history.ts'
-import { observeMs, settleMs } from '../run-length.ts'
+import { firstStable, type SampleRound } from '../model/convergence.ts'
+import { observeMs, settleMs } from '../model/run-length.ts'
 import { hasFailed, judgedBeforeHeal, openFindings } from '../verdict/judge.ts'
 import { type CanarySearch, findFates, noteDuringFault, sendLastCanaries } from './canaries.ts'
 import { readHistory, targetsFirst, withinPhase } from './history.ts'

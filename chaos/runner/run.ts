@@ -3,8 +3,9 @@
 // is killed twice, and faults whose lease expired are injected again.
 
 import { toChainTime } from '../../foundation/time-lapse.ts'
-import type { Experiment } from '../experiment/values.ts'
 import type { RunRecord } from '../journal/record.ts'
+import type { Experiment } from '../model/values.ts'
+import type { ChaosTarget } from '../target/target.ts'
 import { feedChain, sampleUsage } from './background.ts'
 import { runChecks } from './commands.ts'
 import { collectEvents } from './event-collector.ts'
@@ -19,7 +20,6 @@ import { injectScript, type ScriptSource } from './script.ts'
 import { Session } from './session.ts'
 import { reachSteadyState } from './steady-state.ts'
 import { SyncWatch } from './sync-watch.ts'
-import type { ChaosTarget } from './target.ts'
 import { withFactor } from './time.ts'
 
 /** The event history of larger testnets would not fit into the record. */

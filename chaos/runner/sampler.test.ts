@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { pause } from '../../foundation/pause.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
-import type { NodeClient } from './node-client.ts'
+import type { NodeClient } from '../target/node-client.ts'
 import { Recorder } from './recorder.ts'
 import { Sampler } from './sampler.ts'
 

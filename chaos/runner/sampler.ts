@@ -1,8 +1,8 @@
 // Requests the status of every node in rounds, until it is stopped.
 
-import { withoutNodes } from '../convergence.ts'
 import type { RunRound } from '../history/rounds.ts'
-import { type NodeClient, NodeRefused } from './node-client.ts'
+import { withoutNodes } from '../model/convergence.ts'
+import { type NodeClient, NodeRefused } from '../target/node-client.ts'
 import type { Recorder } from './recorder.ts'
 import { asChainMs, asTrueMs, elapse } from './time.ts'
 

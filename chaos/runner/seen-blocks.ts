@@ -2,9 +2,9 @@
 
 import type { BlockRef, NodeEvent } from '../../api/observation.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import { heightAtDepth } from '../convergence.ts'
 import type { RunRecord } from '../journal/record.ts'
-import type { NodeClient, ServedBlock } from './node-client.ts'
+import { heightAtDepth } from '../model/convergence.ts'
+import type { NodeClient, ServedBlock } from '../target/node-client.ts'
 import type { Sampler } from './sampler.ts'
 import { elapse } from './time.ts'
 

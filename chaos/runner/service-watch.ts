@@ -2,13 +2,13 @@
 // progress and data are read only before and after the faults, because those requests would count as traffic of their links.
 
 import { truncated } from '../../foundation/truncated.ts'
+import { whyBehind, withServicesAsNodes } from '../history/services.ts'
 import { MAX_READINGS, type NodeExit, type RecordedReading, type RunService } from '../journal/record.ts'
-import { SAMPLE_MS, settleMs } from '../run-length.ts'
-import { servicesOf } from '../select.ts'
-import { whyBehind, withServicesAsNodes } from '../services.ts'
+import { SAMPLE_MS, settleMs } from '../model/run-length.ts'
+import { servicesOf } from '../model/select.ts'
+import type { NodeClient } from '../target/node-client.ts'
 import { sampleUsage } from './background.ts'
 import { collectEvents } from './event-collector.ts'
-import type { NodeClient } from './node-client.ts'
 import { reasonOf } from './reason.ts'
 import { Recorder } from './recorder.ts'
 import { Sampler } from './sampler.ts'

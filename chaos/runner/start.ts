@@ -2,16 +2,16 @@
 // another runner neither waits again nor picks other nodes.
 
 import { span } from '../../foundation/format.ts'
-import { commandRunOf } from '../command-runs.ts'
-import type { ExperimentFault, Trigger } from '../experiment/values.ts'
 import { faultTypeOf } from '../faults/table.ts'
-import { actsOnProcesses } from '../faults/traits.ts'
+import { commandRunOf } from '../history/command-runs.ts'
 import { heightAt } from '../history/rounds.ts'
 import type { FaultStart, RecordedEvent } from '../journal/record.ts'
-import type { CompiledFault } from '../link-rules.ts'
-import { longestWaitMs, usualWaitMs } from '../run-length.ts'
-import { heaviestNodes, matchingNodes } from '../select.ts'
-import { eventTypes, isSynced, watchedNodes, watchedText } from '../triggers.ts'
+import type { CompiledFault } from '../model/link-rules.ts'
+import { longestWaitMs, usualWaitMs } from '../model/run-length.ts'
+import { heaviestNodes, matchingNodes } from '../model/select.ts'
+import { actsOnProcesses } from '../model/traits.ts'
+import { eventTypes, isSynced, watchedNodes, watchedText } from '../model/triggers.ts'
+import type { ExperimentFault, Trigger } from '../model/values.ts'
 import type { Session } from './session.ts'
 import { elapse } from './time.ts'
 

@@ -4,7 +4,16 @@ import { hasSlots } from '../../api/promises.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { median } from '../../foundation/statistics.ts'
-import { contradictionOf, isFarFrom, LEAST_WAITS, type MeasuredInterval, measureInterval } from '../block-interval.ts'
+import {
+  contradictionOf,
+  isFarFrom,
+  LEAST_WAITS,
+  type MeasuredInterval,
+  measureInterval,
+} from '../history/block-interval.ts'
+import { historyOf } from '../history/history.ts'
+import { problemTexts, type RunRound } from '../history/rounds.ts'
+import type { TestnetFacts } from '../journal/record.ts'
 import {
   blocksAbove,
   checkpointBlocks,
@@ -13,11 +22,8 @@ import {
   highestHead,
   isOneHead,
   nodesBehind,
-} from '../convergence.ts'
-import { historyOf } from '../history/history.ts'
-import { problemTexts, type RunRound } from '../history/rounds.ts'
-import type { TestnetFacts } from '../journal/record.ts'
-import { baselineBlocks } from '../run-length.ts'
+} from '../model/convergence.ts'
+import { baselineBlocks } from '../model/run-length.ts'
 import { readHistoryBefore, withinPhase } from './history.ts'
 import { PreflightFailed } from './preflight.ts'
 import type { Session } from './session.ts'

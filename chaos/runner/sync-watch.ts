@@ -1,10 +1,10 @@
 // A power loss can drop only the writes that it knows to be without a sync. So the machines of its targets watch writes and syncs, under
 // a lease, from the start of the run until their last power loss.
 import { pause } from '../../foundation/pause.ts'
-import { stopsNodes } from '../faults/traits.ts'
-import { type CompiledFault, rowId } from '../link-rules.ts'
-import { RENEW_MS } from '../run-length.ts'
-import { NodeRefused } from './node-client.ts'
+import { type CompiledFault, rowId } from '../model/link-rules.ts'
+import { RENEW_MS } from '../model/run-length.ts'
+import { stopsNodes } from '../model/traits.ts'
+import { NodeRefused } from '../target/node-client.ts'
 import type { Session } from './session.ts'
 
 /** No fault has this name. */

@@ -1,10 +1,10 @@
 // What a check says: answers that are true, false or unknown. The worst of them becomes its finding.
 
 import type { Doubt, Finding, FindingCause, Ground } from '../../api/verdict.ts'
-import type { TimeSpan } from '../connectivity.ts'
 import type { RunHistory } from '../history/history.ts'
 import { interruptionText, mayExplain, takenTime } from '../history/interruptions.ts'
 import { lateMs, latenessText } from '../history/lateness.ts'
+import type { TimeSpan } from '../model/connectivity.ts'
 
 /** What happened. `limit` replaces that of the check, and names the field that changes it. */
 export interface Statement extends Partial<Pick<Finding, 'at' | 'nodes' | 'limit' | 'evidence'>> {

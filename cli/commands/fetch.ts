@@ -8,9 +8,9 @@ import {
   type ReleasedProgram,
   releasedPrograms,
 } from '../../api/protocols.ts'
+import { clients } from '../../clients/families/presets.ts'
+import { releaseOf } from '../../clients/families/releases.ts'
 import type { GoPreset } from '../../clients/presets/client.ts'
-import { clients } from '../../clients/presets/index.ts'
-import { releaseOf } from '../../clients/presets/releases.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'

@@ -4,7 +4,7 @@
 import type { Command } from 'commander'
 import { valuesOf } from '../../api/experiment-matrix.ts'
 import type { ParsedDocument } from '../../api/parse.ts'
-import type { Resource } from '../../chaos/resources.ts'
+import type { Resource } from '../../chaos/experiment/resources.ts'
 import { readDocuments, readExperiment, readTestnetFile, readTestnetOrName } from '../../sdk/documents.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { planRuns } from '../../sdk/experiment-plan.ts'

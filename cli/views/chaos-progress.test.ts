@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { BranchNames } from '../../chaos/branches.ts'
-import type { NodeChain } from '../../chaos/convergence.ts'
+import { BranchNames } from '../../chaos/model/branches.ts'
+import type { NodeChain } from '../../chaos/model/convergence.ts'
 import type { FaultProgress, RunProgress } from '../../chaos/runner/progress.ts'
 import { plain } from '../../foundation/theme.ts'
 import { progressBlock, progressLine } from './chaos-progress.ts'

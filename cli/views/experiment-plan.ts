@@ -1,6 +1,6 @@
 // The text of `trellis plan` for an experiment.
 import { valuesOf } from '../../api/experiment-matrix.ts'
-import type { ExperimentPlan, PlannedFault, PlannedSide, Warning } from '../../chaos/plan.ts'
+import type { ExperimentPlan, PlannedFault, PlannedSide, Warning } from '../../chaos/experiment/plan.ts'
 import { shortNames } from '../../chaos/report/comparison.ts'
 import { percentText, plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'

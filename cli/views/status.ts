@@ -1,6 +1,6 @@
 // The text of `trellis status`.
 import { shortHash } from '../../api/hash.ts'
-import { branchLabel } from '../../chaos/branches.ts'
+import { branchLabel } from '../../chaos/model/branches.ts'
 import { age } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { glyphs, type Paint } from '../../foundation/theme.ts'

@@ -7,8 +7,8 @@ import { ContractError } from '../observer/contract-error.ts'
 import { apiTargetOf } from '../observer/json-request.ts'
 import { callRpc, parseResult, RpcError } from '../observer/json-rpc.ts'
 import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
-import { STARTING_HEIGHT, startingBlock } from '../presets/bitcoin-blocks.ts'
 import { type BitcoinDialect, bitcoinHash } from './dialect.ts'
+import { STARTING_HEIGHT, startingBlock } from './preset/blocks.ts'
 
 /** The largest answer is a block of 4 MB, in hex. */
 const limits = { withinMs: QUERY_WITHIN_MS, maxBytes: 16 * 1_024 * 1_024 }

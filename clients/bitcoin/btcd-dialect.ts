@@ -3,9 +3,9 @@ import { type Block, Transaction } from 'bitcoinjs-lib'
 import { z } from 'zod'
 import type { ChainApiParts } from '../observer/chain-api.ts'
 import { RpcError } from '../observer/json-rpc.ts'
-import { type BlockTemplate, makeBlock, startingBlocks } from '../presets/bitcoin-blocks.ts'
 import { BtcdRpc } from './btcd-rpc.ts'
 import { type BitcoinDialect, bitcoinHash as hash } from './dialect.ts'
+import { type BlockTemplate, makeBlock, startingBlocks } from './preset/blocks.ts'
 
 /** An error code of the API. */
 const DOWNLOADING = -10

@@ -1,6 +1,6 @@
 // What differs between the APIs of Bitcoin's clients.
 import { z } from 'zod'
-import type { Mark } from '../presets/bitcoin-blocks.ts'
+import type { Mark } from './preset/blocks.ts'
 
 export const bitcoinHash = z.string().regex(/^[0-9a-f]{64}$/)
 

@@ -2,8 +2,8 @@
 // same in every run, so after a restart or a reorg the sender finds its place by asking which of them the client knows.
 
 import type { ChainApi } from '../observer/chain-api.ts'
-import { LOAD_COINS, type LoadCoin, loadCoin, spendLoadCoin } from '../presets/bitcoin-blocks.ts'
 import { allSucceeded, type ClientLoad, type LoadSender } from '../workload/load.ts'
+import { LOAD_COINS, type LoadCoin, loadCoin, spendLoadCoin } from './preset/blocks.ts'
 
 const COINS_PER_NODE = 32
 /** The search tries transactions so far ahead, the longest step first. */

@@ -6,9 +6,9 @@ import { RecentMap } from '../../foundation/bounded-map.ts'
 import { cometbftApi } from '../cometbft/api.ts'
 import { askCometbft, failedTransactions } from '../cometbft/rpc.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
-import { TRANSFERS_PER_REQUEST } from '../presets/cosmos.ts'
-import { type ChainFacts, canaryKey, FACTS_FILE } from '../presets/cosmos-accounts.ts'
 import { cosmosGovernance } from './governance.ts'
+import { type ChainFacts, canaryKey, FACTS_FILE } from './preset/accounts.ts'
+import { TRANSFERS_PER_REQUEST } from './preset/cosmos.ts'
 import { CosmosWallet } from './wallet.ts'
 
 /** Blocks whose failures are kept. The results of a full block are megabytes of events, so they are read once. */

@@ -3,8 +3,8 @@
 import type { Submission } from '../../runtime/http/view.ts'
 import { broadcast } from '../cometbft/load.ts'
 import { askCometbft } from '../cometbft/rpc.ts'
-import { bech32Address, type ChainFacts, cosmosPublicKey, RECIPIENT_KEY } from '../presets/cosmos-accounts.ts'
 import { feeAtPrice, requiredFee, withFeeAdvice } from './fee.ts'
+import { bech32Address, type ChainFacts, cosmosPublicKey, RECIPIENT_KEY } from './preset/accounts.ts'
 import {
   type Coin,
   decodeAccount,

@@ -9,9 +9,9 @@ import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { Submission } from '../../runtime/http/view.ts'
 import type { ChainApi } from '../observer/chain-api.ts'
-import { quantity } from '../presets/ethereum.ts'
 import { isTextCanary } from '../presets/exec.ts'
 import { allSucceeded, type ClientLoad, type LoadSender } from '../workload/load.ts'
+import { quantity } from './preset/ethereum.ts'
 import { EthereumError, type EthereumRpc, ethereumHash, ethereumNumber } from './rpc.ts'
 
 /** A hundred times the base fee with which a chain usually begins. */

@@ -25,7 +25,7 @@ export function execProduce(parts: ChainApiParts): Produce {
 /** Returns the hash in a value that is one, or a list with one. Another text does no harm, because no block has it. */
 const hashIn = (value: unknown): string | undefined => hashSchema.safeParse([value].flat().at(-1)).data
 
-/** The mark has the form that clients/presets/bitcoin-blocks.ts reads in a coinbase. */
+/** The mark has the form that clients/bitcoin/preset/blocks.ts reads in a coinbase. */
 const variablesOf = ({ height, producer, madeAt }: Parameters<Produce>[0]) => ({
   height,
   mark: `${producer}${madeAt.toString(16).padStart(16, '0')}`,

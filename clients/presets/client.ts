@@ -78,7 +78,7 @@ export interface Launch {
   /** The files with which it serves its API over TLS. */
   readonly tls?: { readonly certificate: string; readonly key: string }
   /**
-   * Makes files once for all nodes: the name of a recipe in clients/setup/recipes.ts, and its input as JSON. `changes`: the paths
+   * Makes files once for all nodes: the name of a recipe in clients/families/recipes.ts, and its input as JSON. `changes`: the paths
    * among `files` whose fields change the file that the recipe made. `file`: one of the user's that the recipe reads, written
    * like a path in a command.
    */

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import { clientNames } from '../../api/protocols.ts'
+import { cometbft } from '../cometbft/preset/cometbft.ts'
+import { clients } from '../families/presets.ts'
+import { releaseOf } from '../families/releases.ts'
 import type { ClientNode } from './client.ts'
-import { cometbft } from './cometbft.ts'
-import { clients } from './index.ts'
-import { releaseOf } from './releases.ts'
 
 const key = (digit: string) => ({ seed: digit.repeat(64), publicKey: digit.repeat(64) })
 const node = (

@@ -5,7 +5,7 @@ import { commandIn, type ExecSettings, hasOwnQuery, parsePort, sendsTransactions
 import { placeholdersIn } from '../../api/placeholders.ts'
 import { usualPorts } from '../../api/protocols.ts'
 import { milliseconds } from '../../api/units.ts'
-import { btcd } from './btcd.ts'
+import { btcd } from '../bitcoin/preset/btcd.ts'
 import type { Client, ClientNode } from './client.ts'
 import { portsIn, usualEndpoint } from './endpoints.ts'
 
@@ -87,7 +87,7 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
   }
 }
 
-const regtestAccounts = async () => (await import('./bitcoin-blocks.ts')).fundedAccounts('regtest')
+const regtestAccounts = async () => (await import('../bitcoin/preset/blocks.ts')).fundedAccounts('regtest')
 
 /** A canary that is plain text, from which a command or a sidecar makes the transaction. */
 export const textCanary = async (runAt: number, index: number): Promise<Uint8Array> =>

@@ -7,10 +7,10 @@ import { fill } from '../../api/placeholders.ts'
 import type { ClientConfig, SetupSteps } from '../../api/sidecar-config.ts'
 import { endText } from '../../foundation/process-end.ts'
 import { type CommandChild, RunningCommand } from '../../foundation/running-command.ts'
+import { recipes } from '../families/recipes.ts'
 import { pack, type SetupArchive } from './archive.ts'
 import { SetupError } from './error.ts'
 import type { RecipeParts } from './recipe.ts'
-import { recipes } from './recipes.ts'
 
 /** A recipe may read a whole genesis from either output. */
 const MAX_CHARS = { stdout: 2 * 1_024 * 1_024, stderr: 2 * 1_024 * 1_024 }

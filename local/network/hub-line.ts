@@ -1,6 +1,6 @@
-// Connects the delay line (chaos/agent/delay-line.ts) to the hub, where a rule sends the packets of slow links into its tunnel.
-import { DelayLine } from '../../chaos/agent/delay-line.ts'
-import { runIp, toolsIn } from '../../chaos/agent/kernel.ts'
+// Connects the delay line (runtime/network/delay-line.ts) to the hub, where a rule sends the packets of slow links into its tunnel.
+import { DelayLine } from '../../runtime/network/delay-line.ts'
+import { runIp, toolsIn } from '../../runtime/network/kernel.ts'
 import { HUB_NAMESPACE, LINE, lineCommands, portAt } from './plan.ts'
 
 const TABLE = 'netdev trellis_line'

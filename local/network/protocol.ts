@@ -1,7 +1,7 @@
 // What the supervisor asks of the network process, over the channel of `child_process`.
 import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus } from '../../api/observation.ts'
-import type { Primitive } from '../../chaos/agent/preflight.ts'
+import type { Primitive } from '../../runtime/network/preflight.ts'
 import type { TestnetRecord } from '../record.ts'
 
 export interface LinkSupport {
@@ -14,7 +14,7 @@ export interface LinkSupport {
 export interface LinkCalls {
   /** Ends the rows of earlier runs, and prepares these nodes for rows. */
   begin(request: { readonly nodes: readonly string[] }): Promise<LinkSupport>
-  /** Resolves when the row is installed. `startsAt`: as in chaos/agent/protocol.ts. */
+  /** Resolves when the row is installed. `startsAt`: as in runtime/network/protocol.ts. */
   put(request: { readonly node: string; readonly row: LinkRow; readonly startsAt?: number | undefined }): Promise<void>
   /** `liftedAt`: until when the row had to be in force; by default until now. */
   end(request: {

@@ -1,14 +1,14 @@
 // The link rows of a run on a testnet with namespaces. The supervisor passes them to the network process.
 
 import type { LinkRow } from '../../api/link.ts'
-import { primitivesFor } from '../../chaos/agent/preflight.ts'
-import type { Experiment } from '../../chaos/experiment/values.ts'
 import { CommonStart } from '../../chaos/injector/common-start.ts'
 import { chooseInjector, rowsNeeded } from '../../chaos/injector/injector.ts'
 import type { TestnetFacts } from '../../chaos/journal/record.ts'
+import type { Experiment } from '../../chaos/model/values.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { reasonOf } from '../../chaos/runner/reason.ts'
-import type { FaultStore } from '../../chaos/runner/target.ts'
+import type { FaultStore } from '../../chaos/target/target.ts'
+import { primitivesFor } from '../../runtime/network/preflight.ts'
 import { askNetwork } from '../control-client.ts'
 import { OPT_OUT } from './support.ts'
 

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { promisify } from 'node:util'
-import { toolPath } from '../../chaos/agent/kernel.ts'
+import { toolPath } from '../../runtime/network/kernel.ts'
 import { gateRules } from './plan.ts'
 
 const TRY_WITHIN_MS = 20_000

@@ -2,7 +2,7 @@
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { MOVED_FILE } from '../../api/wipe.ts'
-import { NodeClient } from '../../chaos/runner/node-client.ts'
+import { NodeClient } from '../../chaos/target/node-client.ts'
 import { pause } from '../../foundation/pause.ts'
 import { LocalError } from '../errors.ts'
 import { tailLog } from '../log-file.ts'

@@ -1,5 +1,5 @@
 // The interface between the node and an execution client (`chain.execution`), after Ethereum's engine API. The node orders
-// payloads without reading them. clients/execution/ implements it.
+// payloads without reading them. clients/ethereum/execution/ implements it.
 import type { Address, Hash, Millis } from '../chain/index.ts'
 
 /** A block of the execution client. */

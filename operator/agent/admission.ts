@@ -3,7 +3,7 @@
 //
 //   token -> its pod -> Job -> ChaosExperiment -(spec.testnet)-> Testnet <- StatefulSet <- the pod of the request
 import { endPhases } from '../../api/status.ts'
-import { AgentRefusal, type PodReference } from '../../chaos/agent/protocol.ts'
+import { AgentRefusal, type PodReference } from '../../runtime/network/protocol.ts'
 import { AGENT_AUDIENCE } from '../chaos/names.ts'
 import { experiments } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'

@@ -1,8 +1,8 @@
 // The process of the net agent on a machine of the cluster (README.md). Logs one JSON line for each event on stdout.
 // Exit codes: 0 after SIGTERM or SIGINT, 3 for wrong arguments or an unsuitable environment, 1 for a defect.
 import { parseArgs } from 'node:util'
-import { isNetem, tryPrimitives } from '../../chaos/agent/preflight.ts'
-import { startServer } from '../../chaos/agent/server.ts'
+import { isNetem, tryPrimitives } from '../../runtime/network/preflight.ts'
+import { startServer } from '../../runtime/network/server.ts'
 import { Log } from '../../runtime/observe/log.ts'
 import { Api } from '../runtime/api.ts'
 import { credentials } from '../runtime/credentials.ts'

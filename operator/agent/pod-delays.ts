@@ -1,4 +1,4 @@
-// Connects the delay line (chaos/agent/delay-line.ts) to pods, on a machine whose kernel lacks netem.
+// Connects the delay line (runtime/network/delay-line.ts) to pods, on a machine whose kernel lacks netem.
 //
 //   pod: eth0 -> line ==VXLAN==> hub -> sockets of this process -> hub ==> line -> eth0 -> the peer
 //
@@ -8,13 +8,13 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readlinkSync } from 'node:fs'
 import { isOpen } from '../../api/link.ts'
-import type { AgentDelays } from '../../chaos/agent/agent.ts'
-import { DelayLine, overloadText, splitForLine } from '../../chaos/agent/delay-line.ts'
-import { pair } from '../../chaos/agent/frames.ts'
-import { runIp, toolPath, toolsIn } from '../../chaos/agent/kernel.ts'
-import { MIN_TIMEOUT_MS } from '../../chaos/agent/limits.ts'
-import type { ActiveRow } from '../../chaos/agent/parts.ts'
 import { pause } from '../../foundation/pause.ts'
+import type { AgentDelays } from '../../runtime/network/agent.ts'
+import { DelayLine, overloadText, splitForLine } from '../../runtime/network/delay-line.ts'
+import { pair } from '../../runtime/network/frames.ts'
+import { runIp, toolPath, toolsIn } from '../../runtime/network/kernel.ts'
+import { MIN_TIMEOUT_MS } from '../../runtime/network/limits.ts'
+import type { ActiveRow } from '../../runtime/network/parts.ts'
 import type { PodNetwork } from './pod-network.ts'
 
 /** Link-local addresses, which no cluster gives to its pods. */

@@ -1,9 +1,9 @@
 // Finds the network namespace of a pod in /proc, without the help of the container runtime: the kubelet names the cgroup of each pod
 // after its uid. It needs the machine's process namespace and the capability SYS_PTRACE.
 import { closeSync, fstatSync, openSync, readdirSync, readFileSync, statSync } from 'node:fs'
-import { toolsIn } from '../../chaos/agent/kernel.ts'
-import { AgentRefusal } from '../../chaos/agent/protocol.ts'
-import type { Device } from '../../chaos/agent/tc-commands.ts'
+import { toolsIn } from '../../runtime/network/kernel.ts'
+import { AgentRefusal } from '../../runtime/network/protocol.ts'
+import type { Device } from '../../runtime/network/tc-commands.ts'
 
 /** The requests for all pods of a machine come together, and share one walk through /proc. */
 const WALK_LASTS_MS = 1_000

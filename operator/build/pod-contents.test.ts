@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { LAYOUT_VARIABLE } from '../../api/pod-layout.ts'
-import { parseResources } from '../../chaos/resources.ts'
+import { parseResources } from '../../chaos/experiment/resources.ts'
 import { expand } from '../../testnet/expand.ts'
 import { operatorConfigSchema } from '../config.ts'
 import type { ConfigMap, NetworkPolicy, StatefulSet } from '../runtime/resource.ts'

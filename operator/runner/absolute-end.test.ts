@@ -1,6 +1,6 @@
 // Faults that a runner requests late in a run, and after its end.
 import { expect, test } from 'vitest'
-import type { FaultStore, Lifecycle } from '../../chaos/runner/target.ts'
+import type { FaultStore, Lifecycle } from '../../chaos/target/target.ts'
 import { doneUntil, heldUntil } from './absolute-end.ts'
 
 const signal = new AbortController().signal

@@ -1,6 +1,6 @@
 // Limits all faults to the absolute end of the run. Without this a runner that took over late would still give the
 // remaining faults their full time.
-import type { FaultStore, Lifecycle } from '../../chaos/runner/target.ts'
+import type { FaultStore, Lifecycle } from '../../chaos/target/target.ts'
 
 /** The same store; its faults end at `notAfter`, milliseconds since the epoch, at the latest. */
 export const heldUntil = <Item extends { readonly id: string; readonly endsAt: number }, Status>(

@@ -3,8 +3,8 @@
 import pLimit, { type LimitFunction } from 'p-limit'
 import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus } from '../../api/observation.ts'
-import type { NodeCallOptions } from '../../chaos/runner/node-client.ts'
-import type { FaultStore } from '../../chaos/runner/target.ts'
+import type { NodeCallOptions } from '../../chaos/target/node-client.ts'
+import type { FaultStore } from '../../chaos/target/target.ts'
 import { pause } from '../../foundation/pause.ts'
 
 /** Retry interval, because a pod may not listen yet when it gets its address. */

@@ -1,8 +1,8 @@
 // Notes about faults whose leases expired while their runner was replaced.
 import { expect, test } from 'vitest'
 import type { FaultWindow } from '../../chaos/journal/record.ts'
-import { rowId } from '../../chaos/link-rules.ts'
-import type { ChaosTarget } from '../../chaos/runner/target.ts'
+import { rowId } from '../../chaos/model/link-rules.ts'
+import type { ChaosTarget } from '../../chaos/target/target.ts'
 import { lapses } from './lapses.ts'
 
 const window = (fault: string, more: Partial<FaultWindow> = {}): FaultWindow => ({

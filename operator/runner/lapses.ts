@@ -1,8 +1,8 @@
 // Checks for a runner that takes over whether its predecessor's link rows are still in force.
 
 import type { FaultWindow } from '../../chaos/journal/record.ts'
-import { rowId } from '../../chaos/link-rules.ts'
-import type { ChaosTarget } from '../../chaos/runner/target.ts'
+import { rowId } from '../../chaos/model/link-rules.ts'
+import type { ChaosTarget } from '../../chaos/target/target.ts'
 
 /** Short, because the rows must be renewed soon. Nodes that do not answer in time are ignored. */
 const ANSWER_WITHIN_MS = 1_000

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { FaultProgress } from '../../chaos/runner/progress.ts'
-import type { FaultStore } from '../../chaos/runner/target.ts'
+import type { FaultStore } from '../../chaos/target/target.ts'
 import { RunnerMeters } from './metrics.ts'
 
 interface Item {

@@ -3,7 +3,7 @@
 
 import { runnerMetrics } from '../../api/metrics/runner.ts'
 import type { FaultProgress } from '../../chaos/runner/progress.ts'
-import type { FaultStore } from '../../chaos/runner/target.ts'
+import type { FaultStore } from '../../chaos/target/target.ts'
 import { type MetricsRegistry, registerMetrics } from '../../foundation/metrics-registry.ts'
 import type { RunnerStatus } from './outcome.ts'
 

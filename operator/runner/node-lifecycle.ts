@@ -1,8 +1,8 @@
 // Kills, pauses and restarts nodes in pods: by a request to the pod's supervisor, by deleting the pod, or by changing its image.
 // An action that needs a new container is done only when Kubernetes has started it, so that time is part of no fault and no heal.
 
-import { NodeRefused } from '../../chaos/runner/node-client.ts'
-import type { Lifecycle, ProcessAct } from '../../chaos/runner/target.ts'
+import { NodeRefused } from '../../chaos/target/node-client.ts'
+import type { Lifecycle, ProcessAct } from '../../chaos/target/target.ts'
 import { span } from '../../foundation/format.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { PodHistory } from './pod-history.ts'

@@ -1,8 +1,8 @@
 // One run in a cluster, from reading the stored experiment to writing its final status.
 
 import { endPhases } from '../../api/status.ts'
-import { commandsOf, writtenName } from '../../chaos/experiment/values.ts'
-import { rowId } from '../../chaos/link-rules.ts'
+import { rowId } from '../../chaos/model/link-rules.ts'
+import { commandsOf, writtenName } from '../../chaos/model/values.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { recordExperiment } from '../../chaos/runner/run.ts'
 import { withAnyCut } from '../../chaos/runner/script.ts'

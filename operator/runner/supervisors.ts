@@ -7,8 +7,8 @@ import {
   supervisorActSchema,
   supervisorReportSchema,
 } from '../../api/pod-supervisor.ts'
-import { NodeRefused } from '../../chaos/runner/node-client.ts'
-import type { ProcessAct } from '../../chaos/runner/target.ts'
+import { NodeRefused } from '../../chaos/target/node-client.ts'
+import type { ProcessAct } from '../../chaos/target/target.ts'
 import { requestText } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import type { PodHistory } from './pod-history.ts'

@@ -1,7 +1,7 @@
 // Polls the nodes of testnets for their status, in rounds. Independent of Kubernetes: `follow` sets which nodes to poll.
 import pLimit from 'p-limit'
 import type { Branch } from '../../api/branch.ts'
-import { BranchNames } from '../../chaos/branches.ts'
+import { BranchNames } from '../../chaos/model/branches.ts'
 import { askNode, type PollTarget, type StatusAnswer } from '../../runtime/http/request-status.ts'
 import { statusBranches } from '../../testnet/head-groups.ts'
 import type { Rounds } from './world.ts'

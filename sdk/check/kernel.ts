@@ -1,8 +1,8 @@
-// How clients of other projects connect here, and which link faults this kernel supports (chaos/agent/preflight.ts). It is tried in
+// How clients of other projects connect here, and which link faults this kernel supports (runtime/network/preflight.ts). It is tried in
 // new namespaces, so that the machine's network is not touched.
 import { resolve } from 'node:path'
-import { type Primitive, tryPrimitives, withDelayLine } from '../../chaos/agent/preflight.ts'
 import { findObstacle, OPT_OUT, tryInNamespaces } from '../../local/network/support.ts'
+import { type Primitive, tryPrimitives, withDelayLine } from '../../runtime/network/preflight.ts'
 import { type CheckRow, ok, without } from './row.ts'
 
 /** The hidden command that prints what `preflight` found. */

@@ -1,6 +1,6 @@
 // Checks which presets have their program on this machine.
 import { clientNames, type PresetFile, presetFiles } from '../../api/protocols.ts'
-import { clients } from '../../clients/presets/index.ts'
+import { clients } from '../../clients/families/presets.ts'
 import { builtProgram } from '../../foundation/cache-folder.ts'
 import { findInPath, isInPath } from '../shell-line.ts'
 import { type CheckRow, ok, without } from './row.ts'

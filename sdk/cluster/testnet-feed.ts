@@ -2,7 +2,7 @@
 
 import type { Branch } from '../../api/branch.ts'
 import { testnetDocument } from '../../api/testnet.ts'
-import { BranchNames } from '../../chaos/branches.ts'
+import { BranchNames } from '../../chaos/model/branches.ts'
 import { exponentialDelayMs } from '../../foundation/backoff.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'

@@ -3,8 +3,8 @@
 import { type ExperimentStatus, endPhases } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
-import { healWithinMs } from '../../chaos/experiment/values.ts'
-import type { SelectableNode } from '../../chaos/select.ts'
+import type { SelectableNode } from '../../chaos/model/select.ts'
+import { healWithinMs } from '../../chaos/model/values.ts'
 import {
   checkStoredExperiment,
   documentOf,

@@ -2,12 +2,12 @@
 import { describe, expect, test } from 'vitest'
 import { MAX_FAULTS } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
-import { stagesOf } from '../../chaos/experiment/stages.ts'
 import type { WrittenFault } from '../../chaos/explore/candidate.ts'
 import { searchKindOf, stagesIn } from '../../chaos/explore/candidate.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
-import { type CompiledFault, endOf, isLasting } from '../../chaos/link-rules.ts'
-import { plannedSpan } from '../../chaos/timeline.ts'
+import { type CompiledFault, endOf, isLasting } from '../../chaos/model/link-rules.ts'
+import { stagesOf } from '../../chaos/model/stages.ts'
+import { plannedSpan } from '../../chaos/model/timeline.ts'
 import { cometbft, miners, searchOf } from '../../test/fixtures/search.ts'
 
 const drawn = (spec: object, options?: Parameters<typeof searchOf>[1], length = 60) => {

@@ -18,12 +18,12 @@ import {
   type WrittenTestnet,
   withSeed,
 } from '../../chaos/explore/candidate.ts'
-import type { SearchSpace } from '../../chaos/explore/choices.ts'
 import { drawBareQuorum, drawFaults, drawOne } from '../../chaos/explore/draw.ts'
 import { possibleStates } from '../../chaos/explore/reached.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
+import type { SearchSpace } from '../../chaos/faults/choices.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
-import { endOf, isLasting } from '../../chaos/link-rules.ts'
+import { endOf, isLasting } from '../../chaos/model/link-rules.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import { firstFactor } from '../chosen-lapse.ts'

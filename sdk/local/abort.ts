@@ -1,5 +1,5 @@
 // The experiments that run on this machine, and their abort.
-import { LEASE_MS } from '../../chaos/run-length.ts'
+import { LEASE_MS } from '../../chaos/model/run-length.ts'
 import { abortExperiment, claimed, type ExperimentClaim } from '../../local/experiment-claim.ts'
 import { chooseTestnet, type LocalTestnet, listTestnets } from '../../local/testnets.ts'
 import { InterruptedError, UsageError } from '../errors.ts'

@@ -1,7 +1,7 @@
 // The steps, checks and probes of an experiment as processes of this machine.
 import { probedUrl } from '../../api/probes.ts'
 import type { Testnet } from '../../api/testnet.ts'
-import type { Commands } from '../../chaos/runner/target.ts'
+import type { Commands } from '../../chaos/target/target.ts'
 import { requestSender } from '../../clients/probes/request-sender.ts'
 import { secretsIn } from '../../foundation/redaction.ts'
 import type { TestnetRecord } from '../../local/record.ts'

@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs'
 import { joinsText } from '../../api/join-time.ts'
 import type { Testnet } from '../../api/testnet.ts'
-import { BranchNames } from '../../chaos/branches.ts'
+import { BranchNames } from '../../chaos/model/branches.ts'
 import { pause } from '../../foundation/pause.ts'
 import { tailLog } from '../../local/log-file.ts'
 import { type NodeRecord, pendingJoins, type TestnetRecord } from '../../local/record.ts'

@@ -2,7 +2,7 @@
 import type { Branch } from '../../api/branch.ts'
 import { isProgressCondition, testnetConditions } from '../../api/conditions.ts'
 import type { TestnetStatus } from '../../api/status.ts'
-import { BRANCH_COLOURS, chainsOf } from '../../chaos/branches.ts'
+import { BRANCH_COLOURS, chainsOf } from '../../chaos/model/branches.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import type { ConditionRow, TestnetReport } from './testnet-summary.ts'
 

@@ -1,5 +1,5 @@
 // The warnings of an experiment's runs, such as why one may prove nothing. Pure.
-import type { Warning } from '../../chaos/plan.ts'
+import type { Warning } from '../../chaos/experiment/plan.ts'
 import type { PlannedRun } from '../experiment-plan.ts'
 
 export interface RunWarning extends Warning {

@@ -2,7 +2,7 @@
 
 import type { Branch } from '../../api/branch.ts'
 import { followsChain, isService } from '../../api/roles.ts'
-import { BranchNames, chainsOf } from '../../chaos/branches.ts'
+import { BranchNames, chainsOf } from '../../chaos/model/branches.ts'
 import { plural } from '../../foundation/format.ts'
 import type { TestnetRecord } from '../../local/record.ts'
 import type { LocalState } from '../../local/testnets.ts'

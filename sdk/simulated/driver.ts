@@ -1,7 +1,7 @@
 // Testnets in virtual time. Each run starts its testnet anew, so the same seed gives the same run.
 import type { ParsedDocument } from '../../api/parse.ts'
 import { protocolOf, seedOf, type Testnet } from '../../api/testnet.ts'
-import { checkForMachine, checkWithoutKernel } from '../../chaos/check.ts'
+import { checkForMachine, checkWithoutKernel } from '../../chaos/experiment/check.ts'
 import { type ChaosExperiment, hasCommands } from '../../chaos/experiment/schema.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { truncated } from '../../foundation/truncated.ts'

@@ -1,3 +1,4 @@
 // The part of chaos/ that the dashboard needs. It imports nothing below sdk/ but api/ and foundation/.
-export { branchByNode, branchLabel, chainsOf, forkText, TRUNK } from '../../chaos/branches.ts'
-export { roundText } from '../../chaos/consensus-rounds.ts'
+
+export { roundText } from '../../chaos/history/consensus-rounds.ts'
+export { branchByNode, branchLabel, chainsOf, forkText, TRUNK } from '../../chaos/model/branches.ts'

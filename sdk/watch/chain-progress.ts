@@ -2,10 +2,10 @@
 // put the result into their pictures, so that the dashboard and the page say the same. Pure. docs/guides/watch.md states the rules.
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { Testnet } from '../../api/testnet.ts'
-import { LEAST_WAITS } from '../../chaos/block-interval.ts'
-import { roundLines } from '../../chaos/consensus-rounds.ts'
+import { LEAST_WAITS } from '../../chaos/history/block-interval.ts'
+import { roundLines } from '../../chaos/history/consensus-rounds.ts'
 import type { TestnetFacts } from '../../chaos/journal/record.ts'
-import { votingPower } from '../../chaos/quorum.ts'
+import { votingPower } from '../../chaos/model/quorum.ts'
 import { blockWithinMs } from '../../chaos/verdict/liveness/halt.ts'
 import { age, percentText } from '../../foundation/format.ts'
 import { expand } from '../../testnet/expand.ts'

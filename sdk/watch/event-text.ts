@@ -3,7 +3,7 @@
 import type { Branch } from '../../api/branch.ts'
 import { shortHash } from '../../api/hash.ts'
 import type { NodeEvent } from '../../api/observation.ts'
-import { branchByNode, branchLabel, chainsOf, isExcluded } from '../../chaos/branches.ts'
+import { branchByNode, branchLabel, chainsOf, isExcluded } from '../../chaos/model/branches.ts'
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { Style } from '../../foundation/theme.ts'

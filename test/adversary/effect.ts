@@ -1,8 +1,8 @@
 // Whether a fault took effect in the sense of docs/how-it-works/verdicts.md, according to the simulated injector.
 
-import type { TimeSpan } from '../../chaos/connectivity.ts'
 import type { FaultWindow } from '../../chaos/journal/record.ts'
-import { type CompiledFault, linkUnder } from '../../chaos/link-rules.ts'
+import type { TimeSpan } from '../../chaos/model/connectivity.ts'
+import { type CompiledFault, linkUnder } from '../../chaos/model/link-rules.ts'
 import { IDLE_FAULT } from './injector.ts'
 import type { SimulatedNetwork } from './network.ts'
 import { hasLightRole, type SimulatedNode } from './node.ts'

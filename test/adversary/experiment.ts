@@ -1,9 +1,9 @@
 // Draws an experiment for a testnet: one to three faults that may overlap, and what must hold afterwards.
 
-import type { Experiment, ExperimentFault, Select } from '../../chaos/experiment/values.ts'
 import type { Shape } from '../../chaos/faults/partition/shapes/index.ts'
 import type { FaultAction } from '../../chaos/faults/table.ts'
 import type { RunNode, TestnetFacts } from '../../chaos/journal/record.ts'
+import type { Experiment, ExperimentFault, Select } from '../../chaos/model/values.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { ProcessAction } from './processes.ts'
 import { enoughForFinality } from './testnet.ts'

@@ -1,9 +1,9 @@
 // Injects the faults of an experiment into the simulated network, and records their windows as the runner does.
 
 import { isOpen } from '../../api/link.ts'
-import { actsOnProcesses } from '../../chaos/faults/traits.ts'
 import type { FaultWindow, RunRecord } from '../../chaos/journal/record.ts'
-import { type CompiledFault, linkUnder, staggerOf } from '../../chaos/link-rules.ts'
+import { type CompiledFault, linkUnder, staggerOf } from '../../chaos/model/link-rules.ts'
+import { actsOnProcesses } from '../../chaos/model/traits.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { Agenda } from './agenda.ts'
 import type { SimulatedNetwork } from './network.ts'

@@ -1,7 +1,7 @@
 // Adds a limit to an experiment after its run, for which the simulator knows whether it was kept.
 
-import type { Limit } from '../../chaos/experiment/limits.ts'
-import { type Experiment, writtenName } from '../../chaos/experiment/values.ts'
+import type { Limit } from '../../chaos/model/limits.ts'
+import { type Experiment, writtenName } from '../../chaos/model/values.ts'
 import { shuffled } from '../../foundation/random.ts'
 import { includedAt } from './canaries.ts'
 import { hasWeakFault } from './effect.ts'

@@ -1,7 +1,7 @@
 // Draws a limit on a phase from its true figures. A new figure without a draw does not compile.
 
 import { hasRotation } from '../../api/promises.ts'
-import type { Figure, Limit } from '../../chaos/experiment/limits.ts'
+import type { Figure, Limit } from '../../chaos/model/limits.ts'
 import { includedAt } from './canaries.ts'
 import { isSimulatedAncestor, type SimulatedBlock } from './ledger.ts'
 import type { SimulatedNode } from './node.ts'

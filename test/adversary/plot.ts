@@ -2,7 +2,7 @@
 
 import type { ChainPromises } from '../../api/promises.ts'
 import type { FaultAction } from '../../chaos/faults/table.ts'
-import { actsOnProcesses } from '../../chaos/faults/traits.ts'
+import { actsOnProcesses } from '../../chaos/model/traits.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import { type DrawnKind, drawExperiment } from './experiment.ts'
 import type { SimulatedNode } from './node.ts'

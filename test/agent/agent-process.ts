@@ -1,10 +1,10 @@
 // The agent's server for the network of its own process: `node agent-process.ts STATE_FILE PORT`. It has no API server, so a token is
 // the name of a run and its end, with a colon between them. test/operator/agent.api.test.ts tests the real admission.
-import { Agent } from '../../chaos/agent/agent.ts'
-import { DEFAULT_MAX_LEASE_MS } from '../../chaos/agent/limits.ts'
-import { tryPrimitives } from '../../chaos/agent/preflight.ts'
-import { AgentRefusal } from '../../chaos/agent/protocol.ts'
-import { startServer } from '../../chaos/agent/server.ts'
+import { Agent } from '../../runtime/network/agent.ts'
+import { DEFAULT_MAX_LEASE_MS } from '../../runtime/network/limits.ts'
+import { tryPrimitives } from '../../runtime/network/preflight.ts'
+import { AgentRefusal } from '../../runtime/network/protocol.ts'
+import { startServer } from '../../runtime/network/server.ts'
 
 const [stateFile = '', port] = process.argv.slice(2)
 let primitives = await tryPrimitives()

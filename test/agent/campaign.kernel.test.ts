@@ -5,7 +5,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
 import type { FaultAction } from '../../chaos/faults/table.ts'
-import { ALLOWANCE_MS } from '../../chaos/run-length.ts'
+import { ALLOWANCE_MS } from '../../chaos/model/run-length.ts'
 import { seededRng } from '../../foundation/random.ts'
 import { until } from '../cluster/until.ts'
 import { RunningRunner } from './running-runner.ts'

@@ -1,7 +1,7 @@
 // Partitions by the kernel on a real Kubernetes: how far apart in time the targets are cut, what still crosses, when the cut
 // lapses after everything of ours was killed, and how long the network takes to heal.
 import { setTimeout as delay } from 'node:timers/promises'
-import { LEASE_MS } from '../../chaos/run-length.ts'
+import { LEASE_MS } from '../../chaos/model/run-length.ts'
 import { cacheFolder } from '../../foundation/cache-folder.ts'
 import { type Pod, resource, resources } from '../../operator/runtime/resource.ts'
 import { down, up } from '../cluster/cluster.ts'

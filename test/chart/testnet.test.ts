@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { $ } from 'zx'
-import { parseResources } from '../../chaos/resources.ts'
+import { parseResources } from '../../chaos/experiment/resources.ts'
 import { helmLines, testTool } from '../support/test-tools.ts'
 import { objectsOf, readText, templateOptions, testnetChart } from './chart.ts'
 

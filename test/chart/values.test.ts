@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
-import { parseResources } from '../../chaos/resources.ts'
+import { parseResources } from '../../chaos/experiment/resources.ts'
 import { operatorConfigSchema } from '../../operator/config.ts'
 import { chartValuesSchema } from '../../tools/generate/chart-values.ts'
 import { readText } from './chart.ts'

@@ -1,7 +1,7 @@
 // What the tests of Cosmos SDK chains share.
 import { stringify } from 'yaml'
 import { API_VERSION } from '../../api/metadata.ts'
-import { cosmos } from '../../clients/presets/cosmos.ts'
+import { cosmos } from '../../clients/cosmos/preset/cosmos.ts'
 import { goProgram } from '../../foundation/go-tool.ts'
 import { skipped } from './testnet.ts'
 

@@ -3,8 +3,8 @@ import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { commitmentToVersionedHash, concat, fromRlp, type Hex, pad, parseGwei, slice, toHex, toRlp } from 'viem'
 import { privateKeyToAccount } from 'viem/accounts'
 import type { ExecutionConfig } from '../../api/execution-config.ts'
-import { CHAIN_ID, canarySender, canaryText, signToSelf } from '../../clients/presets/ethereum.ts'
-import { developerKeys } from '../../clients/presets/ethereum-keys.ts'
+import { CHAIN_ID, canarySender, canaryText, signToSelf } from '../../clients/ethereum/preset/ethereum.ts'
+import { developerKeys } from '../../clients/ethereum/preset/keys.ts'
 import { until } from '../cluster/until.ts'
 
 /** From the canary account of this index, without a timeout, because it cannot be sent twice. Returns the id that geth gives it. */

@@ -2,7 +2,7 @@
 // @module-tag full
 // @module-tag judging
 import { test as base, expect } from 'vitest'
-import { developerAccounts } from '../../clients/presets/ethereum.ts'
+import { developerAccounts } from '../../clients/ethereum/preset/ethereum.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
 import { remarksOn } from '../support/findings.ts'
 import { envOf, getJson, patiently, sidecarUrl } from './application.ts'

@@ -3,10 +3,10 @@
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
+import { POLL_MS } from '../../chaos/history/constants.ts'
 import { historyOf } from '../../chaos/history/history.ts'
 import { parseRunRecord } from '../../chaos/journal/record.ts'
 import { blockDelays } from '../../chaos/report/html/delays.ts'
-import { POLL_MS } from '../../chaos/verdict/constants.ts'
 
 const text = gunzipSync(
   readFileSync(new URL('../mutants/records/sound-slots.halves.json.gz', import.meta.url)),

@@ -15,7 +15,7 @@ import {
 import { join, relative } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Testnet } from '../../api/testnet.ts'
-import { parseResources } from '../../chaos/resources.ts'
+import { parseResources } from '../../chaos/experiment/resources.ts'
 import { tailLog } from '../../local/log-file.ts'
 import { nodeProgram } from '../../local/program.ts'
 import { provision } from '../../local/provision.ts'

@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { NodeClient } from '../../chaos/runner/node-client.ts'
+import { NodeClient } from '../../chaos/target/node-client.ts'
 import { ruleFile } from '../../dashboards/alerts/rules.ts'
 import { type NodeRecord, readRecord } from '../../local/record.ts'
 import { targetsFile, testnetFolder } from '../../local/state-folder.ts'

@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
 import type { Testnet } from '../../api/testnet.ts'
+import { parseResources } from '../../chaos/experiment/resources.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { runRecordSchema } from '../../chaos/journal/record.ts'
-import { parseResources } from '../../chaos/resources.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import {
   RESULTS_ACCESS_OBJECT,

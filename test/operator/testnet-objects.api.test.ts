@@ -1,7 +1,7 @@
 // What is built for a testnet, judged by a real API server.
 import { readFileSync } from 'node:fs'
 import { afterEach, beforeEach, describe, expect, inject, test } from 'vitest'
-import { parseResources } from '../../chaos/resources.ts'
+import { parseResources } from '../../chaos/experiment/resources.ts'
 import type { BuildInput } from '../../operator/build/input.ts'
 import { testnetObjects } from '../../operator/build/testnet-objects.ts'
 import { operatorConfigSchema } from '../../operator/config.ts'

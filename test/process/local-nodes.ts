@@ -1,7 +1,7 @@
 // Nodes of a testnet on this machine, found by its record and asked on their own ports.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { NodeClient } from '../../chaos/runner/node-client.ts'
+import { NodeClient } from '../../chaos/target/node-client.ts'
 import type { TestnetRecord } from '../../local/record.ts'
 
 export class LocalNodes {

@@ -1,7 +1,7 @@
 // @module-tag full
 import { afterEach, expect, test } from 'vitest'
 import type { LinkRow } from '../../api/link.ts'
-import type { FaultStore } from '../../chaos/runner/target.ts'
+import type { FaultStore } from '../../chaos/target/target.ts'
 import { CoveringLinks, type NodeHosts } from '../../operator/runner/covering-links.ts'
 import { until } from '../cluster/until.ts'
 

@@ -2,11 +2,11 @@
 // own moments. All must show the winner that the record has, under one name. records/README.md says how the runs were made.
 
 import { describe, expect, test } from 'vitest'
-import { branchHistory } from '../../chaos/branch-history.ts'
-import { BranchNames } from '../../chaos/branches.ts'
 import { ancestry, headOfChain } from '../../chaos/history/blocks.ts'
 import type { RunHistory } from '../../chaos/history/history.ts'
 import type { RunRound } from '../../chaos/history/rounds.ts'
+import { branchHistory } from '../../chaos/model/branch-history.ts'
+import { BranchNames } from '../../chaos/model/branches.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { progressLine } from '../../cli/views/chaos-progress.ts'

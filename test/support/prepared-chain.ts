@@ -4,7 +4,7 @@ import { cp, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Testnet } from '../../api/testnet.ts'
-import { parseResources } from '../../chaos/resources.ts'
+import { parseResources } from '../../chaos/experiment/resources.ts'
 import { signingKey } from '../../foundation/ed25519.ts'
 import {
   type Address,

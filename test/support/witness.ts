@@ -3,7 +3,7 @@
 import type { JsonLogLine } from '../../api/json-log.ts'
 import { healOf } from '../../chaos/history/heal.ts'
 import type { RunHistory } from '../../chaos/history/history.ts'
-import { observeMs } from '../../chaos/run-length.ts'
+import { observeMs } from '../../chaos/model/run-length.ts'
 import { WITNESSED } from '../../chaos/runner/simulation-job.ts'
 import type { WitnessedChain } from '../../sim/witness.ts'
 

@@ -2,9 +2,9 @@
 import { unchangeableFields } from '../../api/check/unchangeable.ts'
 import { experimentStatusSchema, testnetStatusSchema } from '../../api/status.ts'
 import { testnetSchema } from '../../api/testnet.ts'
-import { absoluteFigures, figures } from '../../chaos/experiment/limits.ts'
 import { experimentSchema } from '../../chaos/experiment/schema.ts'
 import { faultKinds } from '../../chaos/faults/table.ts'
+import { absoluteFigures, figures } from '../../chaos/model/limits.ts'
 import { asCode, type FieldSchema, toDocumentedSchema } from './documented.ts'
 import { fieldList, fieldSections, fieldsOf, innerObjectOf } from './field-lists.ts'
 

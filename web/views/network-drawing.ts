@@ -1,6 +1,6 @@
 // Draws regions or the sides of a cut, links and nodes on a canvas. Blocks in flight have a canvas of their own (flights.ts).
 import type { Branch } from '../../api/branch.ts'
-import { TRUNK } from '../../chaos/branches.ts'
+import { TRUNK } from '../../chaos/model/branches.ts'
 import type { NetworkLayout, Spot } from '../../chaos/report/html/network-layout.ts'
 import { plural } from '../../foundation/format.ts'
 import type { CutInForce } from '../model/cut.ts'

@@ -1,6 +1,6 @@
 // The picture of the network. The list of nodes above it and the key below it give the same to keyboards and screen readers.
 import { useEffect, useMemo, useRef } from 'preact/hooks'
-import { branchByNode, chainsOf } from '../../chaos/branches.ts'
+import { branchByNode, chainsOf } from '../../chaos/model/branches.ts'
 import { type NetworkLayout, networkLayout } from '../../chaos/report/html/network-layout.ts'
 import { plural } from '../../foundation/format.ts'
 import { faultsInForce, type TestnetPicture } from '../../sdk/watch/picture.ts'

@@ -1,6 +1,6 @@
 // The whole page: header, key figures and cards.
 import { useState } from 'preact/hooks'
-import { FAR_APART_BLOCKS } from '../../chaos/branches.ts'
+import { FAR_APART_BLOCKS } from '../../chaos/model/branches.ts'
 import { age } from '../../foundation/format.ts'
 import { faultsInForce, type TestnetPicture } from '../../sdk/watch/picture.ts'
 import { testnetNameOf, type WatchState } from '../../sdk/watch/state.ts'

@@ -5,11 +5,11 @@ import type { Rule } from '../../../api/check/rules.ts'
 import { image } from '../../../api/pod-settings.ts'
 import { span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
+import { haltHeightOf } from '../../history/halts.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { timelineOf } from '../../history/timeline.ts'
-import type { Build } from '../../runner/target.ts'
+import type { Build } from '../../target/target.ts'
 import type { FaultRule, ProgramFinder } from '../fault-type.ts'
-import { haltHeightOf } from '../upgrade/halts.ts'
 
 export const buildFields = {
   command: z

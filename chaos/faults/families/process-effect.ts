@@ -5,14 +5,14 @@ import { crashesOf } from '../../../api/node-exit.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
+import { crashText, whySilent } from '../../history/process-lines.ts'
 import { startedAgain } from '../../history/stops.ts'
 import { crashesIn } from '../../history/timeline.ts'
 import type { NodeExit } from '../../journal/record.ts'
-import { isLasting, staggerOf } from '../../link-rules.ts'
-import { crashText, whySilent } from '../../report/process-lines.ts'
+import { isLasting, staggerOf } from '../../model/link-rules.ts'
+import { keepsNodesDead, stopsNodes } from '../../model/traits.ts'
 import type { FaultEffect } from '../effect.ts'
 import { both } from '../effect.ts'
-import { keepsNodesDead, stopsNodes } from '../traits.ts'
 
 type Hit = NonNullable<Window['record']['hits']>[number]
 

@@ -3,8 +3,8 @@
 import { byteText, plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { type BlockFacts, proposedAfter } from '../../history/blocks.ts'
+import { CLOCK_MS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
-import { CLOCK_MS } from '../../verdict/constants.ts'
 import type { FaultEffect } from '../effect.ts'
 
 /** Nodes named as the connection between two sides. */

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { healthyRun } from '../../../test/fixtures/chaos/recorded-runs.ts'
-import { compile } from '../../compile.ts'
 import { faultProblems } from '../../runner/preflight.ts'
-import type { ChaosTarget } from '../../runner/target.ts'
+import type { ChaosTarget } from '../../target/target.ts'
+import { compile } from '../compile.ts'
 
 test('refuses a reorg whose second repetition hits the nodes with the quorum', () => {
   const testnet = { ...healthyRun().testnet, triggersBlocks: true }

@@ -2,11 +2,11 @@
 // then the partition ends. The window holds all the state, so another runner can continue.
 
 import type { BlockRef } from '../../../api/observation.ts'
-import type { NodeChain } from '../../convergence.ts'
 import { heightAt } from '../../history/rounds.ts'
 import type { FaultWindow } from '../../journal/record.ts'
-import { type CompiledFault, rowId } from '../../link-rules.ts'
-import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../../run-length.ts'
+import type { NodeChain } from '../../model/convergence.ts'
+import { type CompiledFault, rowId } from '../../model/link-rules.ts'
+import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../../model/run-length.ts'
 import type { Session } from '../../runner/session.ts'
 import { inFlightMs } from '../../verdict/limits/phases.ts'
 import { linkActuator } from '../families/links.ts'

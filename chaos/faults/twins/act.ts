@@ -2,9 +2,9 @@
 // Each twin knows when it has to end, so none outlives its fault when the runner is gone (runtime/supervisor/dormant.ts).
 
 import { span } from '../../../foundation/format.ts'
-import { highestHead, MAX_LAG_BLOCKS } from '../../convergence.ts'
-import type { CompiledFault } from '../../link-rules.ts'
-import { ALLOWANCE_MS } from '../../run-length.ts'
+import { highestHead, MAX_LAG_BLOCKS } from '../../model/convergence.ts'
+import type { CompiledFault } from '../../model/link-rules.ts'
+import { ALLOWANCE_MS } from '../../model/run-length.ts'
 import { reasonOf } from '../../runner/reason.ts'
 import type { Session } from '../../runner/session.ts'
 import type { FaultRun } from '../fault-type.ts'

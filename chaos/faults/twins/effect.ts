@@ -3,8 +3,8 @@
 import { hasSignatureOf } from '../../../api/signers.ts'
 import { plural } from '../../../foundation/format.ts'
 import { proposedAfter } from '../../history/blocks.ts'
+import { CLOCK_MS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
-import { CLOCK_MS } from '../../verdict/constants.ts'
 import type { FaultEffect } from '../effect.ts'
 import { partitionEffect } from '../partition/effect.ts'
 /** The proofs that the validator signed twice at a height that the chain had not passed before that time, earliest first. */

@@ -3,8 +3,8 @@
 import { percentText } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { isSafeWith, votingPower } from '../../quorum.ts'
-import { moment } from '../../report/wording.ts'
+import { moment } from '../../history/wording.ts'
+import { isSafeWith, votingPower } from '../../model/quorum.ts'
 import { proofsAgainst } from './effect.ts'
 
 /** Returns, by validator, when its twin was first asked to start. That includes faults which then failed. */

@@ -1,8 +1,8 @@
 // The partition of the fault `twins`: the selected validators are on one side, and their twins on the other.
 import { isProducer } from '../../../api/roles.ts'
-import type { Cut } from '../../grudge.ts'
-import { grudgeBetween } from '../../grudge.ts'
-import type { SelectableNode } from '../../select.ts'
+import type { Cut } from '../../model/grudge.ts'
+import { grudgeBetween } from '../../model/grudge.ts'
+import type { SelectableNode } from '../../model/select.ts'
 import { halves } from '../partition/shapes/halves.ts'
 
 /**

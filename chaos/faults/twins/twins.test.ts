@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import { checkAgainst } from '../../check.ts'
-import { compile } from '../../compile.ts'
-import { Reachability } from '../../connectivity.ts'
+import { checkAgainst } from '../../experiment/check.ts'
 import { experimentKind } from '../../experiment/document.ts'
-import { resolveExperiment } from '../../experiment/values.ts'
-import { rowsOf } from '../../link-rules.ts'
+import { Reachability } from '../../model/connectivity.ts'
+import { rowsOf } from '../../model/link-rules.ts'
+import { resolveExperiment } from '../../model/values.ts'
+import { compile } from '../compile.ts'
 
 const nodesOf = (validators: number, twins: number) =>
   Array.from({ length: validators }, (_, index) => ({

@@ -1,14 +1,14 @@
 // Runs an upgrade: finds its height, waits for the first halt, and then gives each target its next release when it has halted.
 
 import { span } from '../../../foundation/format.ts'
-import { highestHead } from '../../convergence.ts'
+import { highestHaltedHead } from '../../history/halts.ts'
 import type { FaultStart } from '../../journal/record.ts'
-import type { CompiledFault } from '../../link-rules.ts'
-import { haltWithinMs } from '../../run-length.ts'
+import { highestHead } from '../../model/convergence.ts'
+import type { CompiledFault } from '../../model/link-rules.ts'
+import { haltWithinMs } from '../../model/run-length.ts'
 import type { Session } from '../../runner/session.ts'
 import { holdProcesses } from '../families/processes.ts'
 import type { FaultRun } from '../fault-type.ts'
-import { highestHaltedHead } from './halts.ts'
 import { noteAppliedPlan, passProposal } from './proposal.ts'
 import type { UpgradeAction } from './upgrade.ts'
 

@@ -1,11 +1,11 @@
 // An upgrade took effect when each target halted, got its next release, and applied the plan if there is one.
 
 import { listed } from '../../../foundation/listed.ts'
+import { haltHeightOf } from '../../history/halts.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import type { FaultEffect } from '../effect.ts'
 import { haltStory } from '../families/builds.ts'
 import { processEffect } from '../families/process-effect.ts'
-import { haltHeightOf } from './halts.ts'
 import type { UpgradeAction } from './upgrade.ts'
 
 export function upgradeEffect(history: RunHistory, window: Window<UpgradeAction>): FaultEffect {

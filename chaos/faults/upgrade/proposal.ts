@@ -2,12 +2,12 @@
 
 import pLimit from 'p-limit'
 import type { ProposalState } from '../../../api/governance.ts'
-import { highestOf } from '../../convergence.ts'
+import { POLL_MS, REPEATS } from '../../history/constants.ts'
 import type { FaultStart, FaultWindow } from '../../journal/record.ts'
-import type { NodeClient } from '../../runner/node-client.ts'
+import { highestOf } from '../../model/convergence.ts'
 import { reasonOf } from '../../runner/reason.ts'
 import type { Session } from '../../runner/session.ts'
-import { POLL_MS, REPEATS } from '../../verdict/constants.ts'
+import type { NodeClient } from '../../target/node-client.ts'
 import type { UpgradeAction } from './upgrade.ts'
 
 /** Each vote is a process of the chain's program. */

@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import { type ProposalVote, planName, proposalVote } from '../../../api/governance.ts'
 import { duration, milliseconds } from '../../../api/units.ts'
-import type { Build } from '../../runner/target.ts'
+import type { Build } from '../../target/target.ts'
 import { buildFields, buildServerRules, localBuildRules, namesBuild, withBuildPrograms } from '../families/builds.ts'
 import type { FaultType } from '../fault-type.ts'
 import { beginUpgrade, runUpgrade } from './act.ts'

@@ -2,9 +2,9 @@
 // are left out: their delay only shows the length of the cut.
 
 import { UNSEEN } from '../../../api/observation.ts'
-import type { TimeSpan } from '../../connectivity.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
+import type { TimeSpan } from '../../model/connectivity.ts'
 
 export interface DelaySpread {
   readonly name: 'before' | 'during' | 'after'

@@ -2,10 +2,10 @@
 
 import { isCrash } from '../../../api/node-exit.ts'
 import { plural, utcTimeText } from '../../../foundation/format.ts'
-import type { BranchHistory } from '../../branch-history.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { FaultWindow, NodeExit } from '../../journal/record.ts'
-import { staggerOf } from '../../link-rules.ts'
+import type { BranchHistory } from '../../model/branch-history.ts'
+import { staggerOf } from '../../model/link-rules.ts'
 import { bands, chart, offset, rowLabel, type TimeAxis, timeTicks, WIDTH } from './axes.ts'
 import { crashMark, ROW, runMark } from './head-run.ts'
 import { element, textElement } from './markup.ts'

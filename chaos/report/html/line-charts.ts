@@ -1,7 +1,13 @@
 // Heights of the branches, and connections across the cuts, over time.
 
-import { type BranchHistory, type BranchSample, fateLabel, heightOn, longestBranches } from '../../branch-history.ts'
 import type { RunHistory } from '../../history/history.ts'
+import {
+  type BranchHistory,
+  type BranchSample,
+  fateLabel,
+  heightOn,
+  longestBranches,
+} from '../../model/branch-history.ts'
 import { bands, chart, scale, type TimeAxis, ticks, timeTicks, valueTicks } from './axes.ts'
 import { element, rounded, textElement } from './markup.ts'
 import type { Point } from './peers.ts'

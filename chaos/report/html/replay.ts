@@ -2,10 +2,10 @@
 // shows its moment by CSS, so that it needs no script.
 
 import { plural } from '../../../foundation/format.ts'
-import type { BranchFate, BranchHistory } from '../../branch-history.ts'
-import { branchLabel, TRUNK } from '../../branches.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { FaultWindow, RunNode } from '../../journal/record.ts'
+import type { BranchFate, BranchHistory } from '../../model/branch-history.ts'
+import { branchLabel, TRUNK } from '../../model/branches.ts'
 import { chart, offset, shortLabel, type TimeAxis, WIDTH } from './axes.ts'
 import { rowNames } from './heads-chart.ts'
 import { element, textElement, voidElement } from './markup.ts'

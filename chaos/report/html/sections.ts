@@ -1,8 +1,8 @@
 // The charts of a report with their titles, keys and notes.
 
 import { plural } from '../../../foundation/format.ts'
-import type { BranchHistory } from '../../branch-history.ts'
 import type { RunHistory } from '../../history/history.ts'
+import type { BranchHistory } from '../../model/branch-history.ts'
 import type { TimeAxis } from './axes.ts'
 import { delayChart, reorgChart, reorgsByNode } from './bar-charts.ts'
 import { canariesChart, canariesTable, fates } from './canaries-chart.ts'

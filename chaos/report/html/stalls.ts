@@ -1,8 +1,8 @@
 // The times in which a node answered but had no new block, so that a halt does not look like a growing chain.
 
 import { span } from '../../../foundation/format.ts'
-import type { TimeSpan } from '../../connectivity.ts'
 import type { RunHistory } from '../../history/history.ts'
+import type { TimeSpan } from '../../model/connectivity.ts'
 import type { TimeAxis } from './axes.ts'
 import { NAME_WIDTH, ROW } from './head-run.ts'
 import { element, textElement } from './markup.ts'

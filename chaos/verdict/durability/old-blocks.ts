@@ -4,12 +4,12 @@ import { shortHash } from '../../../api/hash.ts'
 import { plural } from '../../../foundation/format.ts'
 import { keptBlocks, recordedHeights } from '../../history/blocks.ts'
 import { chainContains } from '../../history/chains.ts'
+import { REPEATS } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { moment } from '../../history/wording.ts'
 import { HISTORY_PAGE_BLOCKS, type OldBlock, pageStarts, type RunRecord } from '../../journal/record.ts'
-import { moment } from '../../report/wording.ts'
 import { type Answer, type CheckResult, doubts, fails, orPasses, proofsOf, type Violation } from '../answer.ts'
-import { REPEATS } from '../constants.ts'
 
 type Reading = RunRecord['history'][number]
 

@@ -3,13 +3,13 @@
 import { shortHash } from '../../../api/hash.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
+import { INCLUDING_BLOCKS, REPEATS, RESPONDS_WITHIN_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { heightAt } from '../../history/rounds.ts'
 import { wasEndedSince } from '../../history/timeline.ts'
+import { moment } from '../../history/wording.ts'
 import type { Canary } from '../../journal/record.ts'
-import { moment } from '../../report/wording.ts'
 import { type Answer, type CheckResult, doubts, fails, missedLimit, passes } from '../answer.ts'
-import { INCLUDING_BLOCKS, REPEATS, RESPONDS_WITHIN_MS } from '../constants.ts'
 
 export function checkTransactions(history: RunHistory): CheckResult {
   const { record, faults } = history

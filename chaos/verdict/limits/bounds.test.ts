@@ -19,7 +19,7 @@ import {
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { healthySample, names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
-import type { Figure, Limit } from '../../experiment/limits.ts'
+import type { Figure, Limit } from '../../model/limits.ts'
 
 const nothing: RecordChange = () => {}
 const turns = testnet({ blocks: 'turns' })

@@ -1,12 +1,12 @@
 // How far nodes were behind the highest head. The answers of one round differ in age, because a sidecar asks some clients only
 // every second, and the chain grows between them.
 
-import type { TimeSpan } from '../../connectivity.ts'
-import { highestHead } from '../../convergence.ts'
+import { MOMENT_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { RunRound } from '../../history/rounds.ts'
 import { isWithin } from '../../history/spans.ts'
-import { MOMENT_MS } from '../constants.ts'
+import type { TimeSpan } from '../../model/connectivity.ts'
+import { highestHead } from '../../model/convergence.ts'
 
 const roundsIn = ({ rounds }: RunHistory, spans: readonly TimeSpan[]): [number, RunRound][] =>
   [...rounds.entries()].filter(([, { at, views }]) => views.length > 0 && isWithin(spans, at))

@@ -16,7 +16,7 @@ import {
   silent,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
-import type { Limit } from '../../experiment/limits.ts'
+import type { Limit } from '../../model/limits.ts'
 
 const limitsWith = (change: RecordChange) => finding('limits', all(reorgsUpTo(undefined), change))
 

@@ -2,11 +2,11 @@
 
 import type { PhaseFigures } from '../../../api/verdict.ts'
 import { largest, nearestRank } from '../../../foundation/statistics.ts'
-import type { TimeSpan } from '../../connectivity.ts'
 import { keptBlocks } from '../../history/blocks.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { distance, type EmptySlot, emptySlots } from '../../history/slots.ts'
 import { isWithin, totalMs } from '../../history/spans.ts'
+import type { TimeSpan } from '../../model/connectivity.ts'
 
 /** Returns the times inside the spans in which no node produced a block; none when no block is recorded. */
 export function pausesIn({ blocks }: RunHistory, spans: readonly TimeSpan[]): TimeSpan[] {

@@ -14,7 +14,7 @@ import {
   testnet,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
-import type { Figure, Limit } from '../../experiment/limits.ts'
+import type { Figure, Limit } from '../../model/limits.ts'
 
 const phaseWith = (name: string, change: RecordChange) => judgeWith(change).phases.find(phase => phase.name === name)!
 

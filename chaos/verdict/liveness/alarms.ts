@@ -4,10 +4,10 @@ import { type Alarm, MAX_ALARM_CHARS, PANIC_ALARM } from '../../../api/alarm.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { isWithin } from '../../history/spans.ts'
 import { timelineOf } from '../../history/timeline.ts'
+import { unlike } from '../../history/wording.ts'
 import type { NodeExit } from '../../journal/record.ts'
-import { alarmLines, alarmText, assertionRemarks } from '../../report/alarm-text.ts'
-import { unlike } from '../../report/wording.ts'
 import { type CheckResult, orPasses, proofsOf } from '../answer.ts'
+import { alarmLines, alarmText, assertionRemarks } from './alarm-text.ts'
 
 export function checkAlarms(history: RunHistory): CheckResult {
   const all = history

@@ -2,14 +2,14 @@
 
 import type { AttackTally } from '../../../api/attack.ts'
 import { plural, span } from '../../../foundation/format.ts'
-import { highestOf, MAX_LAG_BLOCKS } from '../../convergence.ts'
 import { type AttackAction, attackCost, talliesOf } from '../../faults/attack.ts'
+import { POLL_MS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import type { RunRound } from '../../history/rounds.ts'
 import { partsInside } from '../../history/spans.ts'
 import { hasEventGap, timelineOf } from '../../history/timeline.ts'
+import { highestOf, MAX_LAG_BLOCKS } from '../../model/convergence.ts'
 import { type Answer, type CheckResult, doubts, fails, missedLimit, orPasses, passes } from '../answer.ts'
-import { POLL_MS } from '../constants.ts'
 import { honestDelivery } from './honest-delivery.ts'
 
 export interface AttackWindow extends Window {

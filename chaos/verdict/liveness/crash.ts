@@ -2,12 +2,12 @@
 
 import { shutdownOf } from '../../../api/node-exit.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { crashText } from '../../history/process-lines.ts'
 import { crashesIn, type NodeTimeline, timelinesOf } from '../../history/timeline.ts'
+import { moment } from '../../history/wording.ts'
 import type { NodeExit } from '../../journal/record.ts'
-import { alarmLines } from '../../report/alarm-text.ts'
-import { crashText } from '../../report/process-lines.ts'
-import { moment } from '../../report/wording.ts'
 import { type Answer, type CheckResult, fails, missedLimit, orPasses, proofsOf, type Violation } from '../answer.ts'
+import { alarmLines } from './alarm-text.ts'
 import { hasEndedWith } from './alarms.ts'
 
 export function checkCrash(history: RunHistory): CheckResult {

@@ -3,11 +3,11 @@
 
 import type { Participation } from '../../../api/observation.ts'
 import { percentText, plural } from '../../../foundation/format.ts'
+import { MISSED_TURNS, REPEATS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { type EmptySlot, emptySlots, whoMissed } from '../../history/slots.ts'
-import { moment } from '../../report/wording.ts'
+import { moment } from '../../history/wording.ts'
 import { type Answer, type CheckResult, doubts, missedCount, orPasses } from '../answer.ts'
-import { MISSED_TURNS, REPEATS } from '../constants.ts'
 import type { Work } from './validators.ts'
 
 /** Returns the votes that the final chain contains, oldest epoch first. */

@@ -1,19 +1,19 @@
 // Finding: after the heal every node finalizes new blocks, and finality keeps up with the chain.
 
 import { listed } from '../../../foundation/listed.ts'
-import { blocksToFinalize, highestHead, highestOf, MAX_LAG_BLOCKS } from '../../convergence.ts'
-import { findLimit } from '../../experiment/limits.ts'
 import { headOfChain } from '../../history/blocks.ts'
 import { chainContains } from '../../history/chains.ts'
+import { CLOCK_MS, DEEP_BLOCKS } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { heightAt, highestFinalized } from '../../history/rounds.ts'
 import { distance, distanceText } from '../../history/slots.ts'
 import { timelineOf } from '../../history/timeline.ts'
-import { votingPower } from '../../quorum.ts'
-import { moment } from '../../report/wording.ts'
+import { moment } from '../../history/wording.ts'
+import { blocksToFinalize, highestHead, highestOf, MAX_LAG_BLOCKS } from '../../model/convergence.ts'
+import { findLimit } from '../../model/limits.ts'
+import { votingPower } from '../../model/quorum.ts'
 import { type CheckResult, doubts, fails, missedCount, orPasses } from '../answer.ts'
-import { CLOCK_MS, DEEP_BLOCKS } from '../constants.ts'
 import { lastParticipationText } from './duties.ts'
 
 export function checkFinalizing(history: RunHistory): CheckResult {

@@ -15,8 +15,8 @@ import {
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
+import { Newcomers } from '../../history/newcomers.ts'
 import type { RunNode } from '../../journal/record.ts'
-import { Newcomers } from '../../newcomers.ts'
 
 const fork = forked(times.gone, Infinity)
 const instant = all(testnet({ finality: 'instant' }), run => {

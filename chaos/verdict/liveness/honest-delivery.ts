@@ -3,15 +3,15 @@
 import { percentText, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { median, quantile } from '../../../foundation/statistics.ts'
-import type { TimeSpan } from '../../connectivity.ts'
 import { USUAL_TIMELY_SHARE } from '../../faults/attack.ts'
-import { disturbsNodes } from '../../faults/traits.ts'
+import { CLOCK_MS, FEWEST_DELIVERIES, STALL_MEDIANS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { lateMs } from '../../history/lateness.ts'
 import { isWithin } from '../../history/spans.ts'
 import { hasEventGap } from '../../history/timeline.ts'
+import type { TimeSpan } from '../../model/connectivity.ts'
+import { disturbsNodes } from '../../model/traits.ts'
 import { type Answer, type CheckResult, doubts, fails, passes } from '../answer.ts'
-import { CLOCK_MS, FEWEST_DELIVERIES, STALL_MEDIANS } from '../constants.ts'
 import type { AttackWindow } from './attack.ts'
 
 interface Delivery {

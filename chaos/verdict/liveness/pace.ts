@@ -3,16 +3,8 @@
 import { hasRotation } from '../../../api/promises.ts'
 import { percentText, span } from '../../../foundation/format.ts'
 import { batchMeans, meanOf, poissonAtMost, ratioTest, relativeError } from '../../../foundation/significance.ts'
-import { longestMeasuredMs } from '../../block-interval.ts'
-import type { TimeSpan } from '../../connectivity.ts'
-import { highestHead } from '../../convergence.ts'
-import { findLimit } from '../../experiment/limits.ts'
+import { longestMeasuredMs } from '../../history/block-interval.ts'
 import { blockGaps } from '../../history/blocks.ts'
-import { healOf } from '../../history/heal.ts'
-import type { RunHistory } from '../../history/history.ts'
-import { lateMs, latenessText, lateTimersMs } from '../../history/lateness.ts'
-import { intervalWith, sumOfWeights } from '../../quorum.ts'
-import { type Answer, type CheckResult, doubts, fails, passes } from '../answer.ts'
 import {
   DOUBTED_BELOW,
   FAILS_BELOW,
@@ -21,7 +13,15 @@ import {
   RULED_OUT_PACE,
   SETTLED_BLOCKS,
   USUAL_PACE,
-} from '../constants.ts'
+} from '../../history/constants.ts'
+import { healOf } from '../../history/heal.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { lateMs, latenessText, lateTimersMs } from '../../history/lateness.ts'
+import type { TimeSpan } from '../../model/connectivity.ts'
+import { highestHead } from '../../model/convergence.ts'
+import { findLimit } from '../../model/limits.ts'
+import { intervalWith, sumOfWeights } from '../../model/quorum.ts'
+import { type Answer, type CheckResult, doubts, fails, passes } from '../answer.ts'
 import { blockWithinMs } from './halt.ts'
 
 /** The blocks of the healed network in `time`: how many were `made`, and the times between them `before` the faults and `after` them. */

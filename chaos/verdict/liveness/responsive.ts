@@ -3,19 +3,20 @@
 import { hasRotation, mayHaveLeader } from '../../../api/promises.ts'
 import { span } from '../../../foundation/format.ts'
 import { median } from '../../../foundation/statistics.ts'
-import type { Reachability, TimeSpan } from '../../connectivity.ts'
-import { nodesBehind } from '../../convergence.ts'
 import { keptBlocks } from '../../history/blocks.ts'
+import { POLL_MS, SPELL_MS } from '../../history/constants.ts'
 import { followsWithinMs, healOf, respondsWithinMs, usualPeers } from '../../history/heal.ts'
 import { answersOwed, healthOf, holdsQuorum } from '../../history/health.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { lateMs } from '../../history/lateness.ts'
 import { oncePerHistory } from '../../history/once.ts'
+import { whySilent } from '../../history/process-lines.ts'
 import { type RunRound, usualRoundMs } from '../../history/rounds.ts'
 import { isWithin, lastIndexUpTo, mayAddUp, overruns, partsInside, type Spell, totalMs } from '../../history/spans.ts'
 import { type NodeTimeline, timelinesOf } from '../../history/timeline.ts'
-import { whySilent } from '../../report/process-lines.ts'
-import { moment } from '../../report/wording.ts'
+import { moment } from '../../history/wording.ts'
+import type { Reachability, TimeSpan } from '../../model/connectivity.ts'
+import { nodesBehind } from '../../model/convergence.ts'
 import {
   type Answer,
   type CheckResult,
@@ -26,7 +27,6 @@ import {
   passes,
   type Statement,
 } from '../answer.ts'
-import { POLL_MS, SPELL_MS } from '../constants.ts'
 import { blockWithinMs } from './halt.ts'
 
 export function checkResponsive(history: RunHistory): CheckResult {

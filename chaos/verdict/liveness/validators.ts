@@ -4,20 +4,8 @@ import { hasRotation } from '../../../api/promises.ts'
 import { hasSignatureOf } from '../../../api/signers.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
-import { highestHead } from '../../convergence.ts'
-import type { Experiment } from '../../experiment/values.ts'
 import { twinnedSince } from '../../faults/twins/reactions.ts'
 import { type BlockFacts, keptBlocks } from '../../history/blocks.ts'
-import { missedHarm } from '../../history/effects.ts'
-import { healOf } from '../../history/heal.ts'
-import type { RunHistory } from '../../history/history.ts'
-import { emptySlots } from '../../history/slots.ts'
-import type { RunNode } from '../../journal/record.ts'
-import { aimedAt } from '../../link-rules.ts'
-import { sumOfWeights } from '../../quorum.ts'
-import { moment } from '../../report/wording.ts'
-import { settleMs } from '../../run-length.ts'
-import { type Answer, type CheckResult, doubts, fails, missedCount, orPasses, passes } from '../answer.ts'
 import {
   DOUBTED_BELOW,
   FAILS_BELOW,
@@ -27,7 +15,19 @@ import {
   SHARED_BLOCKS,
   UNSIGNED_BLOCKS,
   USUAL_TURNS,
-} from '../constants.ts'
+} from '../../history/constants.ts'
+import { missedHarm } from '../../history/effects.ts'
+import { healOf } from '../../history/heal.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { emptySlots } from '../../history/slots.ts'
+import { moment } from '../../history/wording.ts'
+import type { RunNode } from '../../journal/record.ts'
+import { highestHead } from '../../model/convergence.ts'
+import { aimedAt } from '../../model/link-rules.ts'
+import { sumOfWeights } from '../../model/quorum.ts'
+import { settleMs } from '../../model/run-length.ts'
+import type { Experiment } from '../../model/values.ts'
+import { type Answer, type CheckResult, doubts, fails, missedCount, orPasses, passes } from '../answer.ts'
 import { doingDuties } from './duties.ts'
 
 type SetRules = NonNullable<Experiment['heal']['validators']>

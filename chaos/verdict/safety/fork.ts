@@ -6,14 +6,14 @@ import { isFinalByVotes } from '../../../api/promises.ts'
 import { plural } from '../../../foundation/format.ts'
 import { type BlockFacts, madeAfter, proposedAfter } from '../../history/blocks.ts'
 import { areOnOneChain } from '../../history/chains.ts'
+import { CLOCK_MS, SPELL_MS } from '../../history/constants.ts'
 import { unprovenBarriers } from '../../history/effects.ts'
 import { connectivityUnder, type RunHistory } from '../../history/history.ts'
 import { setbacksOf } from '../../history/setbacks.ts'
 import type { Weights } from '../../history/validator-sets.ts'
-import { hasQuorum } from '../../quorum.ts'
-import { moment } from '../../report/wording.ts'
+import { moment } from '../../history/wording.ts'
+import { hasQuorum } from '../../model/quorum.ts'
 import { type CheckResult, doubts, orPasses, proofsOf, type Violation } from '../answer.ts'
-import { CLOCK_MS, SPELL_MS } from '../constants.ts'
 
 /** A node's report of a finalized block, which other nodes may have finalized long before. */
 export interface FinalityReport {

@@ -2,11 +2,11 @@
 
 import { isFinalByVotes } from '../../../api/promises.ts'
 import { listed } from '../../../foundation/listed.ts'
-import { highestHead } from '../../convergence.ts'
 import { twinnedSince, twinRemarks } from '../../faults/twins/reactions.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { EventOf } from '../../history/rounds.ts'
-import { moment } from '../../report/wording.ts'
+import { moment } from '../../history/wording.ts'
+import { highestHead } from '../../model/convergence.ts'
 import { type CheckResult, orPasses, proofsOf } from '../answer.ts'
 
 export function checkSigning(history: RunHistory): CheckResult {

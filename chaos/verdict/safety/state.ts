@@ -3,11 +3,11 @@
 import { shortHash } from '../../../api/hash.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
+import { REPEATS } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { moment, outsiders } from '../../report/wording.ts'
+import { moment, outsiders } from '../../history/wording.ts'
 import { type CheckResult, doubts, orPasses, proofsOf, type Violation } from '../answer.ts'
-import { REPEATS } from '../constants.ts'
 
 export function checkState(history: RunHistory): CheckResult {
   const reports = history.record.samples.flatMap(({ node, at, status }) =>

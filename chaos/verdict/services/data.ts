@@ -2,12 +2,12 @@
 // lags, so only a difference that stays can fail a run.
 
 import { span } from '../../../foundation/format.ts'
+import { REPEATS } from '../../history/constants.ts'
 import { followsWithinMs } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { moment } from '../../history/wording.ts'
 import type { RecordedReading } from '../../journal/record.ts'
-import { moment } from '../../report/wording.ts'
 import { type Answer, doubts, missedLimit, passes } from '../answer.ts'
-import { REPEATS } from '../constants.ts'
 
 interface Times {
   /** When the nodes had healed, when the service had caught up, and when its time is over. */

@@ -5,6 +5,7 @@ import { span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { median } from '../../../foundation/statistics.ts'
 import { blockGaps } from '../../history/blocks.ts'
+import { DEEP_BLOCKS, ENDING_MS, LAPSE_SLOWDOWN, POLL_MS } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { disturbancesOf, interruptionText } from '../../history/interruptions.ts'
@@ -12,9 +13,8 @@ import { lateMs, lateTimersMs } from '../../history/lateness.ts'
 import { usualRoundMs } from '../../history/rounds.ts'
 import { isWithin } from '../../history/spans.ts'
 import { timelineOf } from '../../history/timeline.ts'
-import { changesText } from '../../report/network-state.ts'
 import { type Answer, type CheckResult, doubts, orPasses } from '../answer.ts'
-import { DEEP_BLOCKS, ENDING_MS, LAPSE_SLOWDOWN, POLL_MS } from '../constants.ts'
+import { changesText } from '../liveness/network-state.ts'
 
 export function checkConditions(history: RunHistory): CheckResult {
   const { record, changes, began, ended, lastRoundAt } = history

@@ -29,7 +29,7 @@ import {
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
-import type { ExperimentFault } from '../../experiment/values.ts'
+import type { ExperimentFault } from '../../model/values.ts'
 
 /** `false`: the record shows that the fault had no effect. `null`: it does not show that it had one. */
 type EffectCase = readonly [name: string, holds: boolean | null, text: string, ...changes: RecordChange[]]

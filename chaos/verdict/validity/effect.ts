@@ -1,12 +1,12 @@
 // Finding: each fault took effect, shown by its own counters. One that did not takes away the pass, and leaves every failure standing.
 
-import { commandEndText, failedStep } from '../../command-runs.ts'
-import { writtenName } from '../../experiment/values.ts'
 import { causeText, missingText, turnOf, turnsSummary } from '../../faults/starts.ts'
+import { commandEndText, failedStep } from '../../history/command-runs.ts'
 import { effectsOf, type WindowEffect } from '../../history/effects.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
-import { isLasting, stopsForGood } from '../../link-rules.ts'
-import { ALLOWANCE_MS } from '../../run-length.ts'
+import { isLasting, stopsForGood } from '../../model/link-rules.ts'
+import { ALLOWANCE_MS } from '../../model/run-length.ts'
+import { writtenName } from '../../model/values.ts'
 import { type Answer, type CheckResult, doubts, passes } from '../answer.ts'
 
 export function checkEffect(history: RunHistory): CheckResult {

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { type Alarm, type AlarmSettings, exceptPanic } from '../../../api/alarm.ts'
 import { Events } from '../../../runtime/observe/events.ts'
-import { cometbft } from '../../presets/cometbft.ts'
+import { cometbft } from '../../cometbft/preset/cometbft.ts'
 import { Alarms } from './alarms.ts'
 
 function folder(): string {

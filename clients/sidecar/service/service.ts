@@ -154,7 +154,10 @@ export class ServiceClient {
 async function presetOf({ client, exec }: ServiceConfig['chain']): Promise<Client | undefined> {
   if (!client) return undefined
   const { anyProgram, withExec } = await import('../../presets/exec.ts')
-  return withExec(client === 'exec' ? anyProgram({}) : (await import('../../presets/index.ts')).clients[client], exec)
+  return withExec(
+    client === 'exec' ? anyProgram({}) : (await import('../../families/presets.ts')).clients[client],
+    exec,
+  )
 }
 
 /** Returns the chain's id and accounts as `trellis env` does, from the parameters that a node reports. */

@@ -1,6 +1,6 @@
 // Real validators of CometBFT in pods on two kubelets of this machine, with a partition.
 import { loadavg } from 'node:os'
-import { clients } from '../../../clients/presets/index.ts'
+import { clients } from '../../../clients/families/presets.ts'
 import { cacheFolder } from '../../../foundation/cache-folder.ts'
 import { goProgram } from '../../../foundation/go-tool.ts'
 import { down, up } from '../../cluster/cluster.ts'

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { testnetConditions } from '../../../api/conditions.ts'
 import type { PeerStatus } from '../../../api/observation.ts'
 import type { Testnet } from '../../../api/testnet.ts'
-import { parseResources } from '../../../chaos/resources.ts'
+import { parseResources } from '../../../chaos/experiment/resources.ts'
 import { expand } from '../../../testnet/expand.ts'
 import { commandLine } from '../../local/command-line.ts'
 import { readmeCommands } from '../../readme-commands.ts'

@@ -1,9 +1,9 @@
 // The shapes of partitions by name: selected nodes -> grudge.
 
 import { type Rng, sampleInOrder } from '../../../../foundation/random.ts'
-import type { Cut } from '../../../grudge.ts'
-import { grudgeBetween } from '../../../grudge.ts'
-import type { SelectableNode } from '../../../select.ts'
+import type { Cut } from '../../../model/grudge.ts'
+import { grudgeBetween } from '../../../model/grudge.ts'
+import type { SelectableNode } from '../../../model/select.ts'
 import type { PartitionAction } from '../partition.ts'
 import { bridge } from './bridge.ts'
 import { halves, randomHalves } from './halves.ts'

@@ -1,0 +1,289 @@
+// What is wrong with an experiment for the testnet it names.
+
+import { isHonest } from '../../api/attack.ts'
+import type { Criteria } from '../../api/criteria.ts'
+import type { Path, RuleViolation } from '../../api/errors.ts'
+import { didYouMean } from '../../api/explain.ts'
+import { isTwin, roleNames, roleWords } from '../../api/roles.ts'
+import { milliseconds } from '../../api/units.ts'
+import { plural, secondsText } from '../../foundation/format.ts'
+import { seededRng } from '../../foundation/random.ts'
+import { compile, servicesNamedBy, whyOnlyKernel } from '../faults/compile.ts'
+import type { FaultRule } from '../faults/fault-type.ts'
+import { faultTypeOf, resolveAction } from '../faults/table.ts'
+import { MAX_RUN_NODES } from '../journal/record.ts'
+import { actsOnLinks, type CompiledFault, endOf, lengthOf, staggerOf } from '../model/link-rules.ts'
+import { MAX_FAULT_MS } from '../model/run-length.ts'
+import { matchingNodes, type SelectableNode, servicesOf } from '../model/select.ts'
+import { plannedSpan } from '../model/timeline.ts'
+import { actsOnProcesses } from '../model/traits.ts'
+import { isFirst, resolveExperiment, writtenName } from '../model/values.ts'
+import { brokenRules } from './check-faults.ts'
+import { violationsInRuns } from './document.ts'
+import type { ChaosExperiment } from './schema.ts'
+
+/** Violations of any run of the experiment on these nodes. The document must have passed `experimentKind`. */
+export const checkAgainst = (
+  experiment: ChaosExperiment,
+  testnet: string,
+  nodes: readonly SelectableNode[],
+): RuleViolation[] => violationsInRuns(experiment, run => checkRun(run.experiment, testnet, nodes))
+
+/** Undefined when the record of a run can hold these nodes. */
+export function checkNodeCount({ length }: readonly SelectableNode[]): RuleViolation | undefined {
+  if (length <= MAX_RUN_NODES) return undefined
+  const message = `the testnet has ${length} nodes, and the record of a run holds ${MAX_RUN_NODES}`
+  return { path: ['spec', 'testnet'], message, fix: 'use a smaller one' }
+}
+
+function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly SelectableNode[]): RuleViolation[] {
+  const { spec } = experiment
+  const tooLarge = checkNodeCount(nodes)
+  if (tooLarge) return [tooLarge]
+  const violations: RuleViolation[] = []
+  if (spec.testnet !== testnet)
+    violations.push({
+      path: ['spec', 'testnet'],
+      message: `\`${spec.testnet}\` is not the selected testnet, \`${testnet}\``,
+      fix: `write \`testnet: ${testnet}\` or select the other testnet`,
+    })
+  const selectable = nodes.filter(node => !isTwin(node))
+  const known = {
+    groups: unique(selectable.map(({ group }) => group)),
+    roles: unique(selectable.map(({ role }) => role)),
+    regions: unique(nodes.map(({ region }) => region)),
+    names: selectable.map(({ name }) => name),
+  }
+  const unknown = (path: Path, what: string, value: string, valid: readonly string[]): RuleViolation =>
+    nodes.some(node => isTwin(node) && [node.name, node.group, node.role].includes(value))
+      ? { path, message: `\`${value}\` names twins, which an experiment cannot select`, fix: 'name their validators' }
+      : servicesOf(nodes).some(({ name }) => name === value)
+        ? {
+            path,
+            message: `\`${value}\` is a service`,
+            fix: 'only `select.names` of a fault and the sides of a partition can name one',
+          }
+        : {
+            path,
+            message: `the testnet has no ${what} \`${value}\``,
+            fix:
+              didYouMean(value, valid) ?? `it has ${valid.slice(0, 16).join(', ')}${valid.length > 16 ? ', ...' : ''}`,
+          }
+  const hasRole = (role: string): boolean => roleWords(role).some(word => known.roles.includes(word))
+  // A list of roles may name some that the testnet lacks, so that it fits several testnets.
+  const isRoleAmong = (role: string, roles: readonly string[]): boolean =>
+    roleNames.some(name => name === role) && !isTwin({ role }) && roles.some(hasRole)
+  const unknownIn = (select: Criteria, path: Path, services: readonly string[] = []): RuleViolation[] =>
+    (['groups', 'roles', 'regions', 'names'] as const).flatMap(criterion => {
+      const valid = [...known[criterion], ...(criterion === 'names' ? services : [])]
+      return (select[criterion] ?? []).flatMap((value, position, all) =>
+        (criterion === 'roles' ? isRoleAmong(value, all) : valid.includes(value))
+          ? []
+          : unknown([...path, criterion, position], criterion.slice(0, -1), value, valid),
+      )
+    })
+  for (const [index, { select }] of (spec.limits ?? []).entries()) {
+    if (!select) continue
+    const path = ['spec', 'limits', index]
+    const wrong = unknownIn(select, [...path, 'select'])
+    const isEmpty = wrong.length === 0 && matchingNodes(selectable.filter(isHonest), select).length === 0
+    violations.push(...wrong, ...(isEmpty ? [noMatch(path)] : []))
+  }
+  const services = servicesOf(nodes).map(({ name }) => name)
+  const probed = [...known.names, ...services]
+  for (const [index, { node }] of (spec.probes ?? []).entries())
+    if (node !== undefined && !probed.includes(node))
+      violations.push(unknown(['spec', 'probes', index, 'node'], 'node', node, probed))
+  const all = compile(resolveExperiment(experiment), nodes)
+  const compiled = all.filter(({ fault }) => isFirst(fault))
+  for (const [index, fault] of spec.faults.entries()) {
+    const path: Path = ['spec', 'faults', index]
+    const before = violations.length
+    violations.push(...unknownIn(compiled[index]!.fault.select, [...path, 'select'], services))
+    violations.push(...unknownIn(fault.when?.nodes ?? {}, [...path, 'when', 'nodes']))
+    const { action } = compiled[index]!.fault
+    const { nodeNames, testnetRules } = faultTypeOf(action)
+    const named = [...known.groups, ...known.names, ...services]
+    for (const [field, name] of nodeNames?.(action) ?? []) {
+      const { message, fix } = unknown(path, 'group or node', name, named)
+      violations.push(...brokenRules([[!named.includes(name), field, message, fix]], index))
+    }
+    if (violations.length > before) continue
+    const setting = { nodes, earlier: compiled.slice(0, index), staysApart: spec.expect === 'apart' }
+    const own = compiled[index]!.isOnServices ? serviceFaultRules : attackerRules
+    const rules = [...own(compiled[index]!, nodes), ...(testnetRules?.(compiled[index]!, setting) ?? [])]
+    violations.push(...brokenRules(rules, index).slice(0, 1))
+    if (violations.length > before) continue
+    const { selected, targets } = compiled[index]!
+    if (selected.size === 0) {
+      violations.push(noMatch(path))
+    } else if (targets.length === 0) {
+      violations.push({
+        path,
+        message: `cuts no link in a testnet of ${plural(selectable.length, 'node')}`,
+        fix: 'use a testnet with more nodes, another shape or another selection',
+      })
+    }
+    const every = fault.repeat?.every
+    if (every !== undefined && milliseconds(every) <= lengthOf(compiled[index]!))
+      violations.push({
+        path: [...path, 'repeat', 'every'],
+        message: `with ${targets.length} targets in turn one repetition takes ${secondsText(lengthOf(compiled[index]!))}`,
+        fix: 'choose a longer period, or a smaller stagger',
+      })
+    const end = endOf(all.filter(each => writtenName(each.fault) === fault.name))
+    const bound = spec.duration === undefined ? MAX_FAULT_MS : milliseconds(spec.duration)
+    if (fault.when && staggerOf(compiled[index]!) === 0 && end > bound)
+      violations.push({
+        path: [...path, 'when'],
+        message: `the fault ends after ${secondsText(end)} at the earliest, and the run allows ${spec.duration ?? '24h'}`,
+        fix: `shorten it or the faults before it${spec.duration === undefined ? '' : ', or raise spec.duration'}`,
+      })
+    if (staggerOf(compiled[index]!) > 0 && end > bound) {
+      const run = spec.duration ?? '24h'
+      violations.push({
+        path: [...path, action.kind, 'stagger'],
+        message: `with ${targets.length} targets the fault ends ${secondsText(end)} after the start, but the run allows ${run}`,
+        fix: `choose a smaller stagger or fewer targets${spec.duration === undefined ? '' : ', or raise spec.duration'}`,
+      })
+    }
+  }
+  return [...violations, ...(violations.length === 0 ? buildClashes(all) : [])]
+}
+
+const attackerRules = (compiled: CompiledFault, nodes: readonly SelectableNode[]): FaultRule[] => [
+  [
+    actsOnLinks(compiled) && !nodes.every(isHonest),
+    compiled.fault.action.kind,
+    'the attackers of the testnet would relay around this fault',
+    'set delay, rate or loss in `spec.network.links` of the testnet, which attackers obey, or remove the attackers',
+  ],
+  [
+    actsOnProcesses(compiled.traits) && nodes.some(node => !isHonest(node) && node.weight),
+    compiled.fault.action.kind,
+    'the verdict cannot tell who has the quorum while attackers vote',
+    'remove the `weight` of the attackers',
+  ],
+]
+
+/** A fault acts on nodes or on services, so that the judge of the nodes has nothing to know of the services. */
+function serviceFaultRules({ fault, traits, targets }: CompiledFault, nodes: readonly SelectableNode[]): FaultRule[] {
+  const { action, select } = fault
+  const { suitsServices, cut } = faultTypeOf(action)
+  const services = servicesNamedBy(fault, nodes)
+  const [first] = services
+  const { names = [], groups, roles, regions, pick } = select
+  const amongNodes = select.names ? undefined : cut?.(action, [], nodes, seededRng('')).grudge
+  const isMixed = names.some(name => !services.includes(name)) || amongNodes?.values().some(({ size }) => size > 0)
+  const { uses } = servicesOf(nodes).find(({ name }) => name === first)!
+  return [
+    [!suitsServices, action.kind, `cannot hit the service ${first}`, `select a node, such as ${uses[0]}`],
+    [
+      traits.maintenance ?? traits.oneProcess,
+      action.kind,
+      `cannot act inside the service ${first}`,
+      'name the service alone, without `run`, `files` or a process',
+    ],
+    [
+      isMixed,
+      select.names ? 'select.names' : action.kind,
+      `acts on the service ${first} and on nodes`,
+      'write a fault for each, with the same times',
+    ],
+    [
+      groups ?? roles ?? regions ?? pick,
+      'select',
+      `names the service ${first}, which has no group, role or region`,
+      'keep only `names`',
+    ],
+    [
+      traits.splitsNetwork && targets.length === 0,
+      action.kind,
+      `cuts no link between ${first} and a node that it uses`,
+      `write \`shape: isolate\`, or \`groups: [[${first}], [${uses[0]}]]\``,
+    ],
+  ]
+}
+
+const noMatch = (path: Path): RuleViolation => ({
+  path: [...path, 'select'],
+  message: 'no node matches all its criteria',
+  fix: 'remove one of them',
+})
+
+/**
+ * Faults that cannot act on a node while another one changes its build: a second build, a pause in which the build would have to
+ * change, and a new pod, which has the first build.
+ */
+function buildClashes(all: readonly CompiledFault[]): RuleViolation[] {
+  const names = unique(all.map(({ fault }) => writtenName(fault)))
+  const compiled = all.filter(({ isTentative }) => !isTentative)
+  return compiled.flatMap((fault, index) => {
+    const name = writtenName(fault.fault)
+    if (!fault.traits.changesBuild) return []
+    const time = plannedSpan(fault)
+    return compiled.flatMap((other, position) => {
+      const node = other.targets.find(target => fault.targets.includes(target))
+      const { from, to } = plannedSpan(other)
+      if (other === fault || node === undefined || to <= time.from || time.to <= from) return []
+      const theirs = other.traits
+      const clashes =
+        (theirs.changesBuild && position > index) ||
+        (theirs.freezesProcess && (from <= time.from || time.to < to)) ||
+        theirs.replacesPod
+      if (!clashes) return []
+      return [
+        {
+          path: ['spec', 'faults', names.indexOf(writtenName(other.fault)), other.fault.action.kind],
+          message: `acts on ${node} while \`${name}\` changes its build`,
+          fix: 'choose another time or other nodes',
+        },
+      ]
+    })
+  })
+}
+
+/** Fields of the experiment that work in clusters only, or that cannot be simulated. */
+export function checkForMachine(document: ChaosExperiment, isSimulated = false): RuleViolation[] {
+  const violations: RuleViolation[] = []
+  for (const field of ['schedule', 'repeat'] as const)
+    if (document.spec[field] !== undefined)
+      violations.push({
+        path: ['spec', field],
+        atKey: true,
+        message: `works in clusters only: this machine has no operator to start the runs`,
+        fix: 'remove it for a single run, or apply the experiment to a cluster',
+      })
+  const ofFaults = violationsInRuns(document, ({ experiment }) =>
+    experiment.spec.faults
+      .map(resolveAction)
+      .flatMap((action, index) => brokenRules(faultTypeOf(action).localRules?.(action, isSimulated) ?? [], index)),
+  )
+  return [...violations, ...ofFaults]
+}
+
+/** Fields of the experiment that need the kernel, for Trellis' own nodes outside a cluster. */
+export const checkWithoutKernel = (document: ChaosExperiment): RuleViolation[] =>
+  violationsInRuns(document, ({ experiment }) => checkRunWithoutKernel(experiment))
+
+function checkRunWithoutKernel(document: ChaosExperiment): RuleViolation[] {
+  const violations: RuleViolation[] = []
+  for (const [index, fault] of resolveExperiment(document).faults.filter(isFirst).entries()) {
+    const why = whyOnlyKernel(fault)
+    if (why === undefined) continue
+    violations.push({
+      path: ['spec', 'faults', index, fault.action.kind],
+      message: `${why}, and Trellis' own nodes have net agents only in clusters`,
+      fix: 'remove it, or apply the experiment to a cluster',
+    })
+  }
+  if (document.spec.injector === 'kernel')
+    violations.push({
+      path: ['spec', 'injector'],
+      message: "needs net agents, which Trellis' own nodes have only in clusters",
+      fix: 'write `auto` or `userspace`; the verdict then says `fidelity: userspace`',
+    })
+  return violations
+}
+
+const unique = (values: readonly string[]): string[] => [...new Set(values)]

@@ -1,0 +1,534 @@
+// Predicts the run of an experiment: the nodes that each fault hits, the sides it leaves and which of them keep the quorum,
+// and what would make the run inconclusive. Pure.
+
+import type { UnsupportedFaults } from '../../api/host-faults.ts'
+import { isOpen } from '../../api/link.ts'
+import { hasRotation, hasSlots, isFinalByVotes } from '../../api/promises.ts'
+import { plural, span } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
+import { compile } from '../faults/compile.ts'
+import type { FaultOutlook } from '../faults/fault-type.ts'
+import { meetingOf } from '../faults/partition/effect.ts'
+import type { FaultKind } from '../faults/table.ts'
+import { faultTypeOf } from '../faults/table.ts'
+import { FAILS_BELOW } from '../history/constants.ts'
+import type { TestnetFacts } from '../journal/record.ts'
+import type { Reachability } from '../model/connectivity.ts'
+import { type Figure, findLimit } from '../model/limits.ts'
+import {
+  actsOnLinks,
+  type CompiledFault,
+  endOf,
+  isLasting,
+  linkUnder,
+  staggerOf,
+  stopsForGood,
+} from '../model/link-rules.ts'
+import { votingPower } from '../model/quorum.ts'
+import { observeMs, runLength, SAMPLE_MS } from '../model/run-length.ts'
+import { matchingNodes } from '../model/select.ts'
+import { plannedConnectivity, plannedOutages, plannedSpan } from '../model/timeline.ts'
+import { actsOnProcesses, keepsNodesDown, stopsNodes } from '../model/traits.ts'
+import { triggerText, watchedNodes, whyNeverBegins } from '../model/triggers.ts'
+import { type Experiment, writtenName } from '../model/values.ts'
+import { inFlightMs } from '../verdict/limits/phases.ts'
+import type { TargetPick } from './schema.ts'
+
+export interface PlannedSide {
+  readonly nodes: readonly string[]
+  /** Share of the testnet's weight, 0..1, of the running validators that the first node of the side can hear. */
+  readonly weight: number
+  readonly hasQuorum: boolean
+  /** Its quorum needs nodes whose CPU or disk has a fault, and these may not vote. */
+  readonly needsImpaired?: true
+}
+
+export interface PlannedFault {
+  readonly name: string
+  readonly kind: FaultKind
+  /** Present when it hits only this process of each target. */
+  readonly process?: string
+  /** Milliseconds after the injection begins; null where only the run shows it. */
+  readonly fromMs: number | null
+  /** What it waits for, for people. */
+  readonly when?: string
+  /** How its targets are picked when it begins. `targets` are then the candidates, and `sides` is empty. */
+  readonly pick?: TargetPick
+  /** Present with `repeat`. The other fields describe the first repetition, but `toMs` is the end of the last. */
+  readonly repeat?: { readonly times: number; readonly hasSameTargets: boolean }
+  /** null: until the end of the run. */
+  readonly toMs: number | null
+  readonly targets: readonly string[]
+  /** Groups of nodes that hear each other while the fault is in force, together with other faults of that time. */
+  readonly sides: readonly PlannedSide[]
+}
+
+export interface Warning {
+  /** The run would be inconclusive in any case. */
+  readonly fatal: boolean
+  readonly fault?: string | undefined
+  /** What is wrong, and what to change. */
+  readonly text: string
+}
+
+export interface ExperimentPlan {
+  readonly experiment: string
+  readonly testnet: string
+  readonly seed: string
+  readonly finality: TestnetFacts['finality']
+  readonly faults: readonly PlannedFault[]
+  readonly warnings: readonly Warning[]
+  /** The whole run at the longest, milliseconds. */
+  readonly longestMs: number
+}
+
+/** What is known about the testnet besides the recorded facts. */
+export interface TestnetOutlook {
+  /** Bytes of transactions a second, of the whole testnet; undefined when not known. */
+  readonly loadBytes?: number | undefined
+  /** Whether large blocks are sent without their transactions. */
+  readonly hasCompactRelay?: boolean
+  /** When the testnet's ttl removes it, milliseconds from now; undefined without a ttl. */
+  readonly endsInMs?: number | undefined
+  readonly unsupported?: UnsupportedFaults | undefined
+}
+
+export function planExperiment(
+  experiment: Experiment,
+  testnet: TestnetFacts,
+  around: TestnetOutlook = {},
+): ExperimentPlan {
+  const compiled = compile(experiment, testnet.nodes)
+  const { steadyMs, restMs } = runLength(experiment, compiled, testnet)
+  const faults = compiled.map(fault => plannedFault(fault, compiled, testnet))
+  return {
+    experiment: experiment.name,
+    testnet: testnet.name,
+    seed: experiment.seed,
+    finality: testnet.finality,
+    faults: asWritten(faults, compiled, testnet),
+    warnings: withoutRepeats(compiled, [
+      ...compiled.flatMap(fault => [
+        ...unsupportedWarnings(fault, around),
+        ...startWarnings(fault, compiled, testnet),
+        ...meetingWarnings(fault, testnet),
+        ...briefWarnings(fault, testnet),
+        ...idleWarnings(fault, onSameClock(fault, compiled), testnet),
+        ...lagWarnings(fault, experiment),
+        // Those of a module are about blocks and votes.
+        ...(fault.isOnServices ? [] : ownWarnings(fault, { ...around, testnet, all: compiled })),
+      ]),
+      ...finalityWarnings(experiment, faults, compiled, testnet),
+      ...promiseWarnings(experiment, testnet),
+      ...chanceWarnings(experiment, faults, testnet),
+      ...producerWarnings(experiment, testnet),
+      ...endWarnings(endOf(compiled), steadyMs + restMs, around.endsInMs),
+    ]),
+    longestMs: steadyMs + restMs,
+  }
+}
+
+function plannedFault(fault: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): PlannedFault {
+  const { from, to } = plannedSpan(fault)
+  const { name, action } = fault.fault
+  // At this time the fault is in force at all targets.
+  const middle = Number.isFinite(to) ? (from + to) / 2 : from + 1
+  const network = plannedConnectivity(testnet.nodes, onSameClock(fault, all)).at(middle)
+  const overlapping = onSameClock(fault, all).filter(
+    other => plannedSpan(other).from < to && plannedSpan(other).to > from,
+  )
+  const impaired = new Set(overlapping.flatMap(other => (other.traits.impairsNodes ? other.targets : [])))
+  const withTwins = (nodes: string[]): string[] => [
+    ...nodes,
+    ...[...(fault.twinNodes?.keys() ?? [])].filter(twin => network.heardBy(nodes[0]!).has(twin)),
+  ]
+  const sideOf = (nodes: readonly string[]): PlannedSide => {
+    const heard = network.heardBy(nodes[0]!)
+    const power = votingPower(heard, testnet)
+    const needsImpaired = power.hasQuorum && !votingPower(heard.difference(impaired), testnet).hasQuorum
+    return { nodes, ...power, ...(needsImpaired && { needsImpaired }) }
+  }
+  return {
+    name,
+    kind: action.kind,
+    ...(fault.traits.oneProcess && { process: fault.traits.oneProcess.name }),
+    fromMs: clocksOf(all).get(name) === START ? from : null,
+    toMs: isLasting(fault) ? null : to,
+    targets: fault.twinNodes ? [...fault.selected] : fault.targets,
+    sides: network.sides().map(withTwins).map(sideOf),
+  }
+}
+
+/** Returns one entry for each fault of the file, without what only the run can show. */
+function asWritten(
+  planned: readonly PlannedFault[],
+  compiled: readonly CompiledFault[],
+  { nodes }: TestnetFacts,
+): PlannedFault[] {
+  return compiled.flatMap(({ fault }, index) => {
+    const { number = 1, times = 1, hasSameTargets = true } = fault.repetition ?? {}
+    if (number > 1) return []
+    const { pick } = fault.select
+    const matching = pick === 'event-node' ? watchedNodes(fault, nodes) : matchingNodes(nodes, fault.select)
+    const candidates = matching.filter(
+      node => node.validator || (pick === 'event-node' && fault.when?.event !== 'signed'),
+    )
+    return {
+      ...planned[index]!,
+      name: writtenName(fault),
+      toMs: planned[index + times - 1]!.toMs,
+      ...((fault.when || fault.stage) && { when: triggerText(fault, nodes) }),
+      ...(pick && { pick, targets: candidates.map(({ name }) => name), sides: [] }),
+      ...(fault.repetition && { repeat: { times, hasSameTargets } }),
+    }
+  })
+}
+
+/** Different warnings that are shown for the repetitions of one fault. */
+const MAX_REPEATED_WARNINGS = 3
+
+/** Gives the warnings of repetitions the name of their fault, and leaves out those that it has already. */
+function withoutRepeats(compiled: readonly CompiledFault[], warnings: readonly Warning[]): Warning[] {
+  const kept: Warning[] = []
+  for (const warning of warnings) {
+    const fault = compiled.find(each => each.fault.name === warning.fault)?.fault.repetition?.of
+    const own = kept.filter(other => fault !== undefined && other.fault === fault)
+    if (own.every(({ text }) => text !== warning.text) && (warning.fatal || own.length < MAX_REPEATED_WARNINGS))
+      kept.push(fault === undefined ? warning : { ...warning, fault })
+  }
+  return kept
+}
+
+const START = 'start'
+
+const knownClocks = new WeakMap<readonly CompiledFault[], Map<string, string>>()
+
+/**
+ * Names the moment from which the planned times of each fault count, by its name. Only the run shows when a height is reached or an
+ * event comes.
+ */
+function clocksOf(all: readonly CompiledFault[]): ReadonlyMap<string, string> {
+  const clocks = knownClocks.getOrInsert(all, new Map())
+  if (clocks.size > 0) return clocks
+  const byName = new Map(all.map(compiled => [compiled.fault.name, compiled]))
+  const clockOf = ({ fault }: CompiledFault): string =>
+    clocks.getOrInsertComputed(fault.name, () => {
+      const { after, height, event, halt } = fault.when ?? {}
+      const before = after && byName.get(after.fault)
+      if (
+        event ||
+        halt ||
+        fault.select.pick === 'next-proposer' ||
+        (before && (height || staggerOf(before) > 0 || before.traits.step))
+      )
+        return `fault ${fault.name}`
+      if (before) return clockOf(before)
+      return fault.stage ? `stage ${fault.stage.number} ${height}` : height ? `height ${height}` : START
+    })
+  all.forEach(clockOf)
+  return clocks
+}
+
+/** The faults whose times can be compared with those of this one, and whose targets are known. */
+function onSameClock({ fault }: CompiledFault, all: readonly CompiledFault[]): CompiledFault[] {
+  const clocks = clocksOf(all)
+  return all.filter(other =>
+    other.isTentative
+      ? other.fault === fault
+      : clocks.get(other.fault.name) === clocks.get(fault.name) || isBeforeForGood(other, fault.when?.height),
+  )
+}
+
+/** Whether the fault lasts until the end, and has certainly begun at this height. */
+function isBeforeForGood(compiled: CompiledFault, height: number | undefined): boolean {
+  const { when, atMs } = compiled.fault
+  return isLasting(compiled) && height !== undefined && atMs === 0 && (!when || (when.height ?? Infinity) < height)
+}
+
+/** Returns why the fault can never begin or be made on this chain, with the fix; undefined when it can. */
+export const whyImpossible = (compiled: CompiledFault, testnet: TestnetFacts): string | undefined =>
+  whyNeverBegins(compiled.fault, testnet) ?? faultTypeOf(compiled.fault.action).whyImpossible?.(compiled, testnet)
+
+/** Events that never come, and targets that cannot be picked. */
+function startWarnings(compiled: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): Warning[] {
+  const { fault } = compiled
+  const never = whyImpossible(compiled, testnet)
+  if (never !== undefined) return [{ fatal: true, fault: fault.name, text: never }]
+  if (!fault.when?.event) return []
+  const watched = watchedNodes(fault, testnet.nodes).map(({ name }) => name)
+  const others = all.filter(other => writtenName(other.fault) !== writtenName(fault))
+  const warn = (text: string): Warning[] => [{ fatal: false, fault: fault.name, text }]
+  const gone = others.filter(
+    other => stopsForGood(other) && !other.isTentative && !other.fault.when && other.fault.atMs <= fault.atMs,
+  )
+  if (watched.every(node => gone.some(({ targets }) => targets.includes(node))))
+    return warn(
+      `it waits for an event at ${listed(watched)}, which another fault has stopped for good: wait at other nodes`,
+    )
+  const isRestarted = others.some(
+    ({ traits, targets, isTentative }) =>
+      traits.endsProcess && (isTentative || targets.some(node => watched.includes(node))),
+  )
+  return fault.when.event !== 'restarted' || isRestarted
+    ? []
+    : warn('it waits for a restart, and no other fault restarts these nodes: add a `kill` or a `restart`')
+}
+
+const ownWarnings = (compiled: CompiledFault, outlook: FaultOutlook): Warning[] =>
+  (faultTypeOf(compiled.fault.action).warnings?.(compiled, outlook) ?? []).flatMap(text =>
+    text ? { fatal: false, fault: compiled.fault.name, text } : [],
+  )
+
+function unsupportedWarnings({ fault, traits: { needs } }: CompiledFault, { unsupported }: TestnetOutlook): Warning[] {
+  const text = needs && unsupported?.[needs]
+  return text ? [{ fatal: true, fault: fault.name, text }] : []
+}
+
+/** Warns when nodes outside the sides still connect them. */
+function meetingWarnings(fault: CompiledFault, testnet: TestnetFacts): Warning[] {
+  if (!fault.sides) return []
+  const network = plannedConnectivity(testnet.nodes, [fault]).at(fault.fault.atMs)
+  const way = meetingOf(fault.sides, node => network.heardBy(node))
+  if (!way) return []
+  return [
+    {
+      fatal: true,
+      fault: fault.fault.name,
+      text: `no partition: ${way}; put every node on a side, or name two single nodes to cut only the link between them`,
+    },
+  ]
+}
+
+/** Rounds of samples that a fault on processes must last to be visible in the figures. */
+const FEWEST_ROUNDS = 4
+
+function briefWarnings(fault: CompiledFault, { blockIntervalMs }: TestnetFacts): Warning[] {
+  const { durationMs, name } = fault.fault
+  // The supervisor reports a kill, however short it is.
+  if (durationMs === null || fault.traits.isMomentary || fault.traits.killsProcess) return []
+  const blocks = stopsNodes(fault.traits) ? 0 : 3 * blockIntervalMs
+  const least = Math.max(FEWEST_ROUNDS * SAMPLE_MS, blocks)
+  if (durationMs >= least) return []
+  const why =
+    blocks > FEWEST_ROUNDS * SAMPLE_MS
+      ? `a block comes every ${span(blockIntervalMs)}`
+      : `nodes are sampled every ${span(SAMPLE_MS)}`
+  return [
+    {
+      fatal: false,
+      fault: name,
+      text: `${span(durationMs)} is too short to be observed, because ${why}: choose at least ${span(least)}`,
+    },
+  ]
+}
+
+/** Returns warnings for a fault that will have nothing to act on. `all`: the faults whose times can be compared with its own. */
+const idleWarnings = (fault: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): Warning[] =>
+  fault.isTentative || (fault.isOnServices && actsOnLinks(fault))
+    ? []
+    : actsOnLinks(fault)
+      ? unlinkedWarnings(fault, all, testnet)
+      : downWarnings(fault, all)
+
+/** Faults on links that a fixed topology does not have, or whose ends are killed for all that time. */
+function unlinkedWarnings(fault: CompiledFault, all: readonly CompiledFault[], { nodes }: TestnetFacts): Warning[] {
+  const { from, to } = plannedSpan(fault)
+  const killed = plannedOutages(all).filter(outage => !outage.isPause && outage.from <= from && to <= outage.to)
+  const running = new Set(nodes.map(({ name }) => name)).difference(new Set(killed.map(({ node }) => node)))
+  const isAimedAt = (a: string, b: string): boolean =>
+    !isOpen(linkUnder(fault, a, b)) || !isOpen(linkUnder(fault, b, a))
+  const hasLink = nodes.some(
+    ({ name, peers = [...running] }) =>
+      running.has(name) && peers.some(peer => running.has(peer) && isAimedAt(name, peer)),
+  )
+  const text = 'it acts on no link that running nodes have in this topology: choose other nodes or another time'
+  return hasLink ? [] : [{ fatal: false, fault: fault.fault.name, text }]
+}
+
+/** Kills and pauses of nodes that another fault keeps down at the time. */
+function downWarnings(fault: CompiledFault, all: readonly CompiledFault[]): Warning[] {
+  const { name } = fault.fault
+  if (!actsOnProcesses(fault.traits)) return []
+  const others = all.filter(
+    other =>
+      other !== fault &&
+      other.fault.name !== fault.fault.when?.after?.fault &&
+      (other.traits.killsProcess || fault.traits.freezesProcess),
+  )
+  return plannedOutages([{ ...fault, traits: { ...fault.traits, killsProcess: true } }]).flatMap(({ node, from }) => {
+    // Of two faults at the same time, the first in the list acts first. A fault ends a moment later than planned.
+    const other = others.find(each =>
+      plannedOutages([each]).some(
+        hit => hit.node === node && (hit.from - from || all.indexOf(each) - all.indexOf(fault)) < 0 && from <= hit.to,
+      ),
+    )
+    if (!other) return []
+    return [
+      {
+        fatal: false,
+        fault: name,
+        text: `fault ${other.fault.name} already keeps ${node} down: choose another node or time`,
+      },
+    ]
+  })
+}
+
+/** The lag of a fault is that of its targets, which have to answer for it. */
+function lagWarnings(compiled: CompiledFault, experiment: Experiment): Warning[] {
+  const { name } = compiled.fault
+  if (
+    !findLimit(experiment, 'lag', writtenName(compiled.fault)) ||
+    !keepsNodesDown(compiled.traits) ||
+    staggerOf(compiled) > 0
+  )
+    return []
+  const text = 'limit on lag: stopped nodes report no height; limit the lag of the others with `during: faults`'
+  return [{ fatal: false, fault: name, text }]
+}
+
+/** Limits on finality that the sides cannot keep. */
+function finalityWarnings(
+  experiment: Experiment,
+  faults: readonly PlannedFault[],
+  compiled: readonly CompiledFault[],
+  testnet: TestnetFacts,
+): Warning[] {
+  const expected = (during: string) => findLimit(experiment, 'finality', during)?.is
+  const wanted = expected('faults')
+  if (testnet.finality === 'none') return []
+  const warnings: Warning[] = []
+  const warn = (text: string, fault?: string): void => void warnings.push({ fatal: false, fault, text })
+  const quorum = (fault: PlannedFault): boolean => fault.sides.some(({ hasQuorum }) => hasQuorum)
+  if (isFinalByVotes(testnet.finality)) {
+    for (const [index, fault] of faults.entries()) {
+      const own = expected(writtenName(compiled[index]!.fault))
+      if ((own ?? wanted) === 'stalls' && fault.sides.some(side => side.hasQuorum && !side.needsImpaired))
+        warn('limit on finality: a side keeps the quorum, so it will continue to finalize', fault.name)
+      const isStalled = wanted === 'advances' && !faults.some(other => mayOutlast(other, fault) && quorum(other))
+      if ((isStalled || own === 'advances') && !everHasQuorum(compiled[index]!, compiled, testnet))
+        warn('limit on finality: nothing can be finalized, because no side has the quorum', fault.name)
+    }
+    const divides = faults.find(({ sides }) => sides.filter(({ hasQuorum }) => hasQuorum).length > 1)
+    if (divides && experiment.expect !== 'apart')
+      warn(
+        'several sides have the quorum and may finalize different blocks: set `expect: apart` if you expect that',
+        divides.name,
+      )
+    if (!divides && experiment.expect === 'apart')
+      warn(
+        'expect: no fault leaves two sides with the quorum, so they will not stay apart: lower the quorum of the testnet',
+      )
+    const later = expected('recovery')
+    const isWeak = !hasQuorumAtEnd(compiled, testnet)
+    if (later === 'stalls' && !isWeak)
+      warn('limit on finality: a side has the quorum after the faults, so it will finalize')
+    if (later === 'advances' && isWeak)
+      warn('limit on finality: nothing can be finalized after the faults, because no side has the quorum')
+    if (later === undefined && isWeak && experiment.steadyState.finalizing)
+      warn(
+        'no side has the quorum at the end, so the run will fail: if you expect that, add the limit `{ figure: finality, during: recovery, is: stalls }`',
+      )
+  }
+  const shortest = inFlightMs(testnet.blockIntervalMs) + 2 * SAMPLE_MS
+  for (const fault of experiment.faults) {
+    const { name, durationMs } = fault
+    if ((expected(writtenName(fault)) ?? wanted) !== undefined && durationMs !== null && durationMs < shortest)
+      warn(`finality cannot be judged within ${span(durationMs)}: choose at least ${span(shortest)}`, name)
+  }
+  return warnings
+}
+
+/** Whether a side has the quorum once only the faults are left that last until the end. */
+function hasQuorumAtEnd(all: readonly CompiledFault[], testnet: TestnetFacts): boolean {
+  return anySideHasQuorum(
+    plannedConnectivity(testnet.nodes, all.filter(isLasting)).at(Number.MAX_SAFE_INTEGER),
+    testnet,
+  )
+}
+
+/** Whether a side has the quorum at some time while the fault is in force. */
+const everHasQuorum = (fault: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): boolean =>
+  plannedConnectivity(testnet.nodes, onSameClock(fault, all))
+    .between(plannedSpan(fault))
+    .some(({ network }) => anySideHasQuorum(network, testnet))
+
+const anySideHasQuorum = (network: Reachability, testnet: TestnetFacts): boolean =>
+  network.sides().some(([first]) => votingPower(network.heardBy(first!), testnet).hasQuorum)
+
+/** Settings that ask for what the chain does not promise. They are refused, not ignored. */
+function promiseWarnings(experiment: Experiment, { finality, blocks, validators }: TestnetFacts): Warning[] {
+  const has = (name: Figure): boolean => (experiment.limits ?? []).some(({ figure }) => figure === name)
+  const NEVER_FINAL = 'blocks of this testnet are never final'
+  const refusals = [
+    [finality === 'none' && has('finality'), `${NEVER_FINAL}: remove the limit on \`finality\``],
+    [finality === 'none' && has('finalityLag'), `${NEVER_FINAL}: remove the limit on \`finalityLag\``],
+    [finality === 'none' && experiment.steadyState.finalizing, `${NEVER_FINAL}: remove \`steadyState.finalizing\``],
+    [
+      !hasSlots({ blocks }) && has('missedSlots'),
+      'this chain does not promise `blocks: slots`: remove the limit on `missedSlots`',
+    ],
+    [
+      validators === 'fixed' && Object.values(experiment.heal.validators ?? {}).includes('expected'),
+      'the validators of this chain are fixed: remove `heal.validators`',
+    ],
+  ] as const
+  return refusals.flatMap(([applies, text]) => (applies ? [{ fatal: true, text }] : []))
+}
+
+/** Lower limits on the block rate that even a chain without any block could miss by chance. */
+function chanceWarnings(experiment: Experiment, faults: readonly PlannedFault[], testnet: TestnetFacts): Warning[] {
+  if (hasRotation(testnet)) return []
+  const phases = [
+    { fault: undefined, during: 'faults', ms: faults.length > 0 ? coveredMs(faults) : observeMs(experiment, testnet) },
+    ...faults.map((fault, index) => ({
+      fault: fault.name,
+      during: writtenName(experiment.faults[index]!),
+      ms: coveredMs([fault]),
+    })),
+  ]
+  return phases.flatMap(({ fault, during, ms }) => {
+    const limit = findLimit(experiment, 'blockRate', during)
+    // Before the faults the rate is about 100%.
+    const least = limit?.atLeast ?? limit?.atLeastTimes ?? 0
+    const neededMs = (-Math.log(FAILS_BELOW) * testnet.blockIntervalMs) / least
+    if (least === 0 || ms > neededMs) return []
+    const text = `the limit on blockRate cannot fail in ${span(ms)}, because chance explains even no block at all: choose more than ${span(neededMs)}`
+    return [{ fatal: false, fault, text }]
+  })
+}
+
+/** Returns for how long at least one of the faults is in force; Infinity when that is not known in advance. */
+function coveredMs(faults: readonly PlannedFault[]): number {
+  let [ms, end] = [0, 0]
+  for (const { fromMs, toMs } of faults.toSorted((a, b) => (a.fromMs ?? 0) - (b.fromMs ?? 0))) {
+    if (fromMs === null || toMs === null) return Infinity
+    ms += Math.max(0, toMs - Math.max(fromMs, end))
+    end = Math.max(end, toMs)
+  }
+  return ms
+}
+
+/** Whether `a` may be in force at the end of `b`, and beyond it. */
+const mayOutlast = (a: PlannedFault, b: PlannedFault): boolean =>
+  a.fromMs === null || b.fromMs === null || (b.toMs !== null && a.fromMs <= b.toMs && b.toMs < (a.toMs ?? Infinity))
+
+/** Limits on the number of producers that the testnet cannot reach. */
+function producerWarnings({ limits = [] }: Experiment, { nodes }: TestnetFacts): Warning[] {
+  const validators = nodes.filter(({ weight }) => weight > 0).length
+  const wanted = Math.max(0, ...limits.map(({ figure, atLeast = 0 }) => (figure === 'producers' ? atLeast : 0)))
+  if (wanted <= validators) return []
+  return [
+    {
+      fatal: true,
+      text: `a limit asks for ${wanted} producers, but the testnet has ${plural(validators, 'validator')}`,
+    },
+  ]
+}
+
+function endWarnings(faultsMs: number, longestMs: number, endsInMs: number | undefined): Warning[] {
+  if (endsInMs === undefined || endsInMs >= longestMs) return []
+  const fatal = endsInMs <= faultsMs
+  const needed = fatal ? `the faults alone last ${span(faultsMs)}` : `the run may take ${span(longestMs)}`
+  const text = `the testnet is removed in ${span(Math.max(0, endsInMs))} by its ttl, but ${needed}: raise spec.ttl of the testnet`
+  return [{ fatal, text }]
+}

@@ -1,0 +1,16 @@
+// The kinds of documents that a file can contain.
+
+import { testnetKind } from '../../api/check/testnet.ts'
+import { type Kind, type ParsedDocument, parseDocuments } from '../../api/parse.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import { experimentKind } from './document.ts'
+import type { ChaosExperiment } from './schema.ts'
+
+export type Resource = Testnet | ChaosExperiment
+
+/**
+ * The documents of a file, distinguished by `value.kind`. `file` is used in messages only.
+ * @throws InputError with the problems of all documents.
+ */
+export const parseResources = (text: string, file: string, testnets = testnetKind): ParsedDocument<Resource>[] =>
+  parseDocuments(text, file, [testnets as Kind<Resource>, experimentKind as Kind<Resource>])

@@ -1,0 +1,29 @@
+// What the runner and the judge both know of services. Pure.
+
+import { shortHash } from '../../api/hash.ts'
+import { SERVICE_ROLE } from '../../api/roles.ts'
+import { plural } from '../../foundation/format.ts'
+import type { RecordedReading, TestnetFacts } from '../journal/record.ts'
+import { servicesOf } from '../model/select.ts'
+
+/** Returns the facts with the services in the place of the nodes, for code that samples processes or reads their lives. */
+export const withServicesAsNodes = (testnet: TestnetFacts): TestnetFacts => ({
+  ...testnet,
+  nodes: servicesOf(testnet.nodes).map(({ name, peerId, host }) => ({
+    ...{ name, peerId, host },
+    ...{ group: name, role: SERVICE_ROLE, region: '', weight: 0 },
+  })),
+})
+
+/** Returns how a reading falls short of this height, to follow the name of the service; undefined when it has caught up. */
+export function whyBehind(
+  { silence, progress, progressFailure, node }: RecordedReading,
+  goal: number,
+): string | undefined {
+  if (!progress) return `gives no progress (${silence ?? progressFailure?.message})`
+  const { height, hash, pending } = progress
+  if (hash !== undefined && height === undefined)
+    return `is at the block ${shortHash(hash)}, which is not on the chain of ${node}`
+  if (height !== undefined && height < goal) return `is at height ${height}, and ${node} had ${goal}`
+  return pending ? `has ${plural(pending, 'job')} pending` : undefined
+}

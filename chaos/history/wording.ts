@@ -1,0 +1,44 @@
+// The phrases that findings share.
+
+import type { Finding } from '../../api/verdict.ts'
+import { span } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
+import type { TimeSpan } from '../model/connectivity.ts'
+import type { Halt } from './halts.ts'
+
+/** Returns a time as the logs of clients have it: `12:00:41.539 UTC`. */
+export const clockText = (at: number): string => `${new Date(at).toISOString().slice(11, 23)} UTC`
+
+/** Returns a time of the run as `3.2 s after the last fault`, or relative to the first. */
+export function moment({ faults }: { readonly faults: TimeSpan | null }, at: number): string {
+  if (!faults || at < faults.from) return 'before the faults'
+  const [since, what] = at < faults.to ? [faults.from, 'the first fault began'] : [faults.to, 'the last fault']
+  return `${span(at - since)} after ${what}`
+}
+
+/** Returns the end of a sentence that names the nodes that halted and got no upgrade; empty without any. */
+export function withoutUpgradeText({ halts }: { readonly halts: readonly Halt[] }): string {
+  const left = halts.filter(({ to }) => to === Infinity)
+  if (left.length === 0) return ''
+  return `; ${listed(left.map(({ node }) => node))} halted at height ${left[0]!.height} and got no upgrade`
+}
+
+/** Returns at most so many lines, of which the last counts those that are left out. */
+export const firstLines = (lines: readonly string[], most: number): readonly string[] =>
+  lines.length <= most ? lines : [...lines.slice(0, most - 1), `and ${lines.length - most + 1} more`]
+
+/** Returns the first of all sentences that differ only in their numbers, hashes, numbered nodes and times. */
+export function unlike(texts: readonly string[]): string[] {
+  const details = /(\S*\d\S* ?|m?s |before the faults |after the (first fault began|last fault) )+/g
+  return [...Map.groupBy(texts, text => text.replace(details, '#')).values()].map(([first]) => first!)
+}
+
+/** Returns the nodes that are not in the largest group, or all of them when no group is the largest. */
+export function outsiders(groups: readonly (readonly string[])[]): string[] {
+  const sorted = groups.toSorted((a, b) => b.length - a.length)
+  return [...new Set(sorted.slice(sorted[0]?.length === sorted[1]?.length ? 0 : 1).flat())]
+}
+
+/** Returns the finding as a sentence that stands by itself, which the value of a user's check does not. */
+export const sentenceOf = ({ id, title, value }: Finding): string =>
+  id.startsWith('own-') ? `${title}: ${value}` : value

@@ -1,0 +1,47 @@
+import type { TestnetFacts } from '../journal/record.ts'
+
+/** Longest time that a missing validator costs at its turn to propose: CometBFT waits 3 s for the block and 1 s for further votes. */
+const MISSED_TURN_MS = 5_000
+
+/**
+ * Mean time between blocks while validators with this share of the weight run, given the time when all do. Where any validator
+ * makes blocks alone or has its own slots, fewer make fewer. With turns, the next one steps in after a wait. A leader needs no other producer.
+ */
+export function intervalWith(share: number, intervalMs: number, { blocks }: Pick<TestnetFacts, 'blocks'>): number {
+  if (share <= 0) return Number.POSITIVE_INFINITY
+  if (blocks === 'leader') return intervalMs
+  return blocks === 'turns' ? intervalMs + ((1 - share) / share) * MISSED_TURN_MS : intervalMs / share
+}
+
+/** Returns the weight of these nodes together. */
+export const sumOfWeights = (nodes: readonly { readonly weight: number }[]): number =>
+  nodes.reduce((sum, { weight }) => sum + weight, 0)
+
+/** Whether finality needs more than the quorum, and not only as much. */
+const exceedsQuorum = ({ quorum, finality }: Pick<TestnetFacts, 'quorum' | 'finality'>): boolean =>
+  finality === 'instant' || quorum.isMajority === true
+
+/** Whether validators of this weight can finalize blocks. */
+export function hasQuorum(weight: number, total: number, testnet: Pick<TestnetFacts, 'quorum' | 'finality'>): boolean {
+  const { numerator, denominator } = testnet.quorum
+  const [has, needed] = [weight * denominator, total * numerator]
+  return total > 0 && (exceedsQuorum(testnet) ? has > needed : has >= needed)
+}
+
+/** The weight of these nodes as a share of the testnet's, 0..1, and whether they can finalize blocks. */
+export function votingPower(
+  names: ReadonlySet<string>,
+  testnet: TestnetFacts,
+): { readonly weight: number; readonly hasQuorum: boolean } {
+  const { nodes } = testnet
+  const total = sumOfWeights(nodes)
+  const weight = nodes.reduce((sum, node) => sum + (names.has(node.name) ? node.weight : 0), 0)
+  return { weight: total > 0 ? weight / total : 0, hasQuorum: hasQuorum(weight, total, testnet) }
+}
+
+/** Whether two quorums always share a validator that is not among these. With a quorum of 2/3 they must have less than a third, and with a majority no weight. */
+export function isSafeWith(faulty: ReadonlySet<string>, { nodes, quorum }: TestnetFacts): boolean {
+  const weight = sumOfWeights(nodes.filter(({ name }) => faulty.has(name)))
+  if (quorum.isMajority) return weight === 0
+  return weight * quorum.denominator < sumOfWeights(nodes) * (2 * quorum.numerator - quorum.denominator)
+}

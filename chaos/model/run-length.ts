@@ -1,0 +1,158 @@
+// The maximum length of an experiment's run. Pure.
+
+import { hasRotation } from '../../api/promises.ts'
+import type { TestnetFacts } from '../journal/record.ts'
+import { blocksToFinalize, checkpointBlocks } from './convergence.ts'
+import { type CompiledFault, endOf, untilHealOf } from './link-rules.ts'
+import { stagesOf, timeInStage } from './stages.ts'
+import type { Experiment } from './values.ts'
+
+/** Longest fault: nodes refuse link rows that end later. */
+export const MAX_FAULT_MS = 24 * 3_600_000
+/** The record of a run holds so many samples. */
+export const MAX_SAMPLES = 200_000
+
+/** Block intervals that show the pace of a chain: few where blocks come regularly, and more where they come by chance. */
+const BASELINE_BLOCKS = { regular: 4, byChance: 8 }
+const MIN_OBSERVE_MS = 5_000
+const MIN_WAIT_MS = 60_000
+/** A height that a fault waits for may come later than the nominal block rate predicts, by this factor. */
+const LATE_HEIGHT_FACTOR = 2
+/** Checkpoint intervals in which a healthy chain almost certainly finalizes a new block, despite forks. */
+const CERTAIN_CHECKPOINTS = 8
+
+/** The default time limit for an event, in block intervals. */
+const EVENT_BLOCKS = 64
+/** The longest observation, in block intervals. So many show that one of eight equal miners has stopped. */
+const DOUBTFUL_BLOCKS = 128
+/** A fault may outlive its planned end by this much: time to inject the last target and to lift the fault in order. */
+export const ALLOWANCE_MS = 4_000
+
+/** Leases expire this long after their last renewal: the longest that a fault outlives a runner that was killed. */
+export const LEASE_MS = 10_000
+export const RENEW_MS = 3_000
+
+/** A step or a check may take this long to start, because a cluster has to pull its image. Its timeout counts from then. */
+export const COMMAND_START_MS = 120_000
+
+/** Milliseconds between rounds of samples; longer when the record could not hold so many. */
+export const SAMPLE_MS = 500
+
+/** The properties of a testnet that the length of a run depends on. */
+export type Pace = Pick<TestnetFacts, 'blockIntervalMs' | 'checkpointInterval' | 'finalityDistance'> &
+  Partial<Pick<TestnetFacts, 'blocks' | 'finality'>>
+
+/** Returns the least number of block intervals for which a chain is observed before the faults, and after the heal. */
+export const baselineBlocks = ({ blocks = 'unknown' }: Pick<Pace, 'blocks'>): number =>
+  BASELINE_BLOCKS[hasRotation({ blocks }) || blocks === 'leader' ? 'regular' : 'byChance']
+
+/** Returns the default of `heal.observe` in milliseconds, which is enough for the pace and for finality. */
+export function usualObserveMs(isFinalizing: boolean, pace: Pace): number {
+  const blocks = isFinalizing ? blocksToFinalize(checkpointBlocks(pace)) : 0
+  return Math.max(MIN_OBSERVE_MS, Math.max(baselineBlocks(pace), blocks) * pace.blockIntervalMs)
+}
+
+/** Returns the time in which a healthy chain almost certainly reaches its steady state, in milliseconds. */
+export const usualSteadyMs = (pace: Pace): number => (20 + 6 * checkpointBlocks(pace)) * pace.blockIntervalMs
+
+/** Returns the time limit of the heal at this pace, in milliseconds. */
+export const healLimitMs = ({ heal }: Pick<Experiment, 'heal'>, pace: Pace): number =>
+  Math.max(heal.withinMs, Math.round((heal.withinBlocks ?? 0) * pace.blockIntervalMs))
+
+/** Minimum observation of a healed network, milliseconds. */
+export const observeMs = ({ heal, steadyState }: Pick<Experiment, 'heal' | 'steadyState'>, pace: Pace): number =>
+  heal.observeMs ?? usualObserveMs(steadyState.finalizing, pace)
+
+/** Maximum observation of a healed network while something has not settled, milliseconds. */
+export function settleMs(experiment: Pick<Experiment, 'heal' | 'steadyState'>, pace: Pace): number {
+  const finality =
+    experiment.steadyState.finalizing || pace.finalityDistance !== undefined
+      ? CERTAIN_CHECKPOINTS * checkpointBlocks(pace) * pace.blockIntervalMs
+      : 0
+  return Math.max(
+    observeMs(experiment, pace),
+    finality,
+    DOUBTFUL_BLOCKS * pace.blockIntervalMs,
+    experiment.heal.includedWithinMs ?? 0,
+  )
+}
+
+/** Returns the default time limit for an event, and that for the turn of a proposer, in milliseconds. */
+export const usualWaitMs = (pace: Pace): number =>
+  Math.max(MIN_WAIT_MS, Math.max(EVENT_BLOCKS, CERTAIN_CHECKPOINTS * checkpointBlocks(pace)) * pace.blockIntervalMs)
+
+/** Returns how long a fault waits for its height or its event, in milliseconds. */
+export function longestWaitMs({ fault }: CompiledFault, all: readonly CompiledFault[], pace: Pace): number {
+  const { after, height, event, withinMs } = fault.when ?? {}
+  if (height !== undefined)
+    return withinMs ?? Math.min(MAX_FAULT_MS, height * pace.blockIntervalMs * LATE_HEIGHT_FACTOR)
+  if (event === undefined) return 0
+  // Other faults may have to cause the event.
+  const timed = after ? [] : all.filter(other => !other.fault.when && other.fault.stage?.number === fault.stage?.number)
+  return withinMs ?? usualWaitMs(pace) + Math.max(0, endOf(timed) - (fault.stage?.atMs ?? 0))
+}
+
+/** Returns how long an upgrade waits for its vote and its halts, in milliseconds; 0 for other faults. Any of those may delay it. */
+export function haltWithinMs({ traits }: CompiledFault, all: readonly CompiledFault[], pace: Pace): number {
+  if (!traits.awaitsHalt) return 0
+  const { height = 0, withinMs } = traits.awaitsHalt
+  const usualMs = LATE_HEIGHT_FACTOR * (height * pace.blockIntervalMs + usualWaitMs(pace)) + endOf(all)
+  return withinMs ?? Math.min(MAX_FAULT_MS, usualMs)
+}
+
+/** Returns when each fault begins at the latest, by its name: milliseconds after the start of the injection phase. */
+export function latestStarts(
+  experiment: Pick<Experiment, 'heal'>,
+  all: readonly CompiledFault[],
+  pace: Pace,
+): ReadonlyMap<string, number> {
+  const starts = new Map<string, number>()
+  let stageAtMs = 0
+  const endMs = (compiled: CompiledFault): number => startOf(compiled) + untilHealOf(compiled) + ALLOWANCE_MS
+  const startOf = (compiled: CompiledFault): number => {
+    const { name, when, select } = compiled.fault
+    if (starts.has(name)) return starts.get(name)!
+    const before = all.find(({ fault }) => fault.name === when?.after?.fault)
+    const since = before ? Math.max(endMs(before), startOf(before) + (when?.after?.periodMs ?? 0)) : stageAtMs
+    const awaited = since + (when ? longestWaitMs(compiled, all, pace) + when.delayMs : timeInStage(compiled.fault))
+    const due = awaited + haltWithinMs(compiled, all, pace) + (compiled.traits.extraMs ?? 0)
+    starts.set(name, Math.min(MAX_FAULT_MS, due + (select.pick === 'next-proposer' ? usualWaitMs(pace) : 0)))
+    return starts.get(name)!
+  }
+  for (const stage of stagesOf(all)) stageAtMs = Math.max(...stage.map(endMs)) + healLimitMs(experiment, pace)
+  return starts
+}
+
+/** Milliseconds of the wait for a steady state and of everything after it, without the verdict. */
+export interface RunLength {
+  readonly steadyMs: number
+  readonly restMs: number
+}
+
+export function runLength(
+  experiment: Pick<Experiment, 'steadyState' | 'heal' | 'probes'>,
+  compiled: readonly CompiledFault[],
+  pace: Pace,
+): RunLength {
+  const latest = latestStarts(experiment, compiled, pace)
+  const waits = Math.max(0, ...compiled.map(({ fault }) => latest.get(fault.name)! - fault.atMs))
+  return {
+    steadyMs: experiment.steadyState.withinMs,
+    restMs: endOf(compiled) + waits + healLimitMs(experiment, pace) + settleMs(experiment, pace) + checksMs(experiment),
+  }
+}
+
+/** Returns the longest time that the user's checks take, with the first and the last try of the probes, in milliseconds. */
+export const checksMs = ({ heal, probes = [] }: Pick<Experiment, 'heal' | 'probes'>): number =>
+  (heal.checks ?? []).reduce((sum, { timeoutMs }) => sum + COMMAND_START_MS + timeoutMs, 0) +
+  Math.max(0, ...probes.map(({ timeoutMs }) => COMMAND_START_MS + 2 * timeoutMs))
+
+/** Shortest interval between rounds of samples with which the record can hold the whole run, milliseconds. */
+export function sampleIntervalMs(
+  experiment: Pick<Experiment, 'steadyState' | 'heal'>,
+  compiled: readonly CompiledFault[],
+  testnet: Pace & Pick<TestnetFacts, 'nodes'>,
+): number {
+  const { steadyMs, restMs } = runLength(experiment, compiled, testnet)
+  return Math.ceil(((steadyMs + restMs) * testnet.nodes.length * 2) / MAX_SAMPLES)
+}

@@ -1,0 +1,59 @@
+// Selects the nodes that a fault is aimed at.
+
+import type { Criteria } from '../../api/criteria.ts'
+import { roleWords } from '../../api/roles.ts'
+import { shareOf } from '../../api/shares.ts'
+import { type Rng, sampleInOrder } from '../../foundation/random.ts'
+import type { Select } from './values.ts'
+
+/** A process of a node's client, with the TCP ports through which it talks to the others of that node. */
+export interface NamedProcess {
+  name: string
+  ports: number[]
+}
+
+/** The properties of a node that a selection can use. */
+export interface SelectableNode {
+  readonly name: string
+  readonly group: string
+  readonly role: string
+  readonly region: string
+  /** Needed of attackers, and to pick by weight. */
+  readonly weight?: number
+  readonly twin?: { readonly name: string } | undefined
+  /** The services that use it. Only `select.names` and the sides of a partition can name them. */
+  readonly services?: readonly { readonly name: string; readonly uses: readonly string[] }[] | undefined
+  /** Absent for a node without a client. */
+  readonly processes?: readonly NamedProcess[] | undefined
+}
+
+/** Returns the services of all nodes, each once. */
+export const servicesOf = <Service extends { readonly name: string }>(
+  nodes: readonly { readonly services?: readonly Service[] | undefined }[],
+): Service[] => [...new Map(nodes.flatMap(({ services = [] }) => services.map(each => [each.name, each]))).values()]
+
+/** Returns the nodes that match every criterion given, in the testnet's order. */
+export function matchingNodes<N extends SelectableNode>(nodes: readonly N[], criteria: Criteria): N[] {
+  const among = (list: readonly string[] | undefined, value: string): boolean => !list || list.includes(value)
+  return nodes.filter(
+    ({ name, group, role, region }) =>
+      among(criteria.names, name) &&
+      among(criteria.groups, group) &&
+      roleWords(role).some(word => among(criteria.roles, word)) &&
+      among(criteria.regions, region),
+  )
+}
+
+/** Returns the nodes with the most weight, in the testnet's order; of equal ones the first. */
+export function heaviestNodes<N extends SelectableNode>(nodes: readonly N[], count = 1): N[] {
+  const heaviest = new Set(nodes.toSorted((a, b) => (b.weight ?? 0) - (a.weight ?? 0)).slice(0, count))
+  return nodes.filter(node => heaviest.has(node))
+}
+
+/** Returns a seeded sample of the matching nodes, in the testnet's order; with `pick`, placeholders for planning. May be empty. */
+export function selectNodes<N extends SelectableNode>(nodes: readonly N[], select: Select, rng: Rng): N[] {
+  const matching = matchingNodes(nodes, select)
+  if (select.pick) return heaviestNodes(matching, select.count)
+  const wanted = select.count ?? shareOf(matching.length, select.share ?? 1)
+  return sampleInOrder(matching, wanted, rng)
+}

@@ -1,0 +1,35 @@
+// The planned faults as times, and which nodes will be able to hear each other at each of them.
+
+import { type ConnectedNode, Connectivity, type Outage, type TimeSpan } from './connectivity.ts'
+import { actsOnLinks, type CompiledFault, lengthOf, staggerOf } from './link-rules.ts'
+import { stopsNodes } from './traits.ts'
+
+/** Planned start and end of the fault, milliseconds after the injection begins; infinite for one that lasts until the end of the run. */
+export const plannedSpan = (compiled: CompiledFault): TimeSpan => ({
+  from: compiled.fault.atMs,
+  to: compiled.fault.atMs + lengthOf(compiled),
+})
+
+/** Planned times in which kills and pauses keep a node from running. */
+export function plannedOutages(faults: readonly CompiledFault[]): Outage[] {
+  return faults.flatMap(compiled => {
+    const { atMs, durationMs } = compiled.fault
+    if (!stopsNodes(compiled.traits)) return []
+    return compiled.targets.map((node, turn) => {
+      const from = atMs + turn * staggerOf(compiled)
+      return {
+        node,
+        from,
+        to: from + (durationMs ?? Number.POSITIVE_INFINITY),
+        isPause: Boolean(compiled.traits.freezesProcess),
+      }
+    })
+  })
+}
+
+export const plannedConnectivity = (nodes: readonly ConnectedNode[], faults: readonly CompiledFault[]): Connectivity =>
+  new Connectivity(
+    nodes,
+    faults.filter(actsOnLinks).map(fault => ({ fault, ...plannedSpan(fault) })),
+    plannedOutages(faults),
+  )

@@ -1,0 +1,129 @@
+// What a fault can wait for, and how it picks its targets when it begins: one entry for each event. Pure.
+
+import type { NodeEvent } from '../../api/observation.ts'
+import { hasSignatureOf } from '../../api/signers.ts'
+import { span } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
+import type { TriggerEvent } from '../experiment/schema.ts'
+import type { RunNode, TestnetFacts } from '../journal/record.ts'
+import { matchingNodes } from './select.ts'
+import { timeInStage } from './stages.ts'
+import type { ExperimentFault, Trigger } from './values.ts'
+
+interface EventType {
+  /** What a node did, for people. */
+  readonly did: string
+  /** True for events that a healthy network has all the time. An old one is skipped, because a new one will follow. */
+  readonly recurs: boolean
+  /**
+   * Returns the height of the node's report if it shows the event. `finalized`: the highest final block when the wait began. Absent
+   * for an event that only the samples show.
+   */
+  readonly heightIn?: (report: NodeEvent, node: RunNode, finalized: number) => number | undefined
+  /** Why these nodes of this chain never have the event. */
+  readonly whyNever?: (testnet: TestnetFacts, nodes: readonly RunNode[]) => string | undefined
+}
+
+/** True for a block that the node fetched while it caught up. */
+export const isSynced = ({ from }: { readonly from: string }): boolean => from.startsWith('sync:')
+
+export const eventTypes: Readonly<Record<TriggerEvent, EventType>> = {
+  syncing: {
+    did: 'began to sync',
+    recurs: false,
+    // A sidecar sees only the blocks that its client has fetched.
+    heightIn: report =>
+      (report.kind === 'sync' && report.state === 'started') || (report.kind === 'block' && isSynced(report))
+        ? report.height
+        : undefined,
+  },
+  restarted: { did: 'restarted', recurs: false },
+  signed: {
+    did: 'signed',
+    recurs: true,
+    heightIn: (report, node) => {
+      const { validator } = node
+      if (report.kind === 'voted') return report.height
+      if (report.kind !== 'block' || isSynced(report) || validator === undefined) return undefined
+      // A client whose blocks name no producer is known to have made those that its sidecar asked for.
+      const hasSigned = report.from === 'self' || report.producer === validator || hasSignatureOf(report, node)
+      return hasSigned ? report.height : undefined
+    },
+    whyNever: (_, nodes) =>
+      nodes.some(({ validator }) => validator !== undefined) ? undefined : 'none of these nodes is a validator',
+  },
+  reorged: {
+    did: 'had a reorg',
+    recurs: false,
+    heightIn: report => (report.kind === 'reorg' ? report.to.height : undefined),
+    whyNever: ({ finality }) =>
+      finality === 'instant' ? 'every block of this chain is final at once, so it has no reorgs' : undefined,
+  },
+  finalized: {
+    did: 'finalized a block',
+    recurs: true,
+    heightIn: (report, _, finalized) =>
+      report.kind === 'finalized' && report.height > finalized ? report.height : undefined,
+    whyNever: ({ finality }) => (finality === 'none' ? 'blocks of this chain are never final' : undefined),
+  },
+}
+
+/** Returns the nodes at which the fault's event counts. */
+export function watchedNodes<N extends RunNode>({ when, select }: ExperimentFault, nodes: readonly N[]): N[] {
+  const named = matchingNodes(nodes, when?.nodes ?? {})
+  return select.pick === 'event-node' ? matchingNodes(named, select) : named
+}
+
+const unknownProposers: Partial<Record<TestnetFacts['blocks'], string>> = {
+  lottery:
+    'a lottery or proof of work decides it, so it is known only with its block: pick `most-weight`, or hit the last one with `when: { event: signed }` and `pick: event-node`',
+  unknown:
+    'the chain does not say who produces its blocks: set `chain.promises.blocks`, and let `exec.status` print `nextProposer` (docs/guides/own-client.md)',
+}
+
+/** Returns why the fault can never begin on this testnet, with the fix; undefined when it can. */
+export function whyNeverBegins(fault: ExperimentFault, testnet: TestnetFacts): string | undefined {
+  const { when, select } = fault
+  if (when?.event) {
+    const watched = watchedNodes(fault, testnet.nodes)
+    if (watched.length === 0) return 'no node matches both `when.nodes` and `select`: remove some of their criteria'
+    const why = eventTypes[when.event].whyNever?.(testnet, watched)
+    if (why) return `the event \`${when.event}\` never comes, because ${why}: wait for something else`
+  }
+  if (select.pick === undefined || select.pick === 'event-node') return undefined
+  if (!matchingNodes(testnet.nodes, select).some(({ validator }) => validator !== undefined))
+    return `\`${select.pick}\` is a validator, and \`select\` matches none: change its criteria`
+  const why = select.pick === 'next-proposer' && unknownProposers[testnet.blocks]
+  return why ? `the next proposer cannot be picked: ${why}` : undefined
+}
+
+/** Returns `200 ms after miner-0 restarted, once down has ended`, or the like; empty for a fault that begins at a time of the first stage. */
+export function triggerText(fault: ExperimentFault, nodes: readonly RunNode[]): string {
+  const { when, stage } = fault
+  if (when) return `${stage ? `in stage ${stage.number}, ` : ''}${whenText(fault, when, nodes)}`
+  return stage
+    ? `${timeInStage(fault) > 0 ? `${span(timeInStage(fault))} into` : 'at the start of'} stage ${stage.number}`
+    : ''
+}
+
+function whenText(
+  fault: ExperimentFault,
+  { after, height, event, delayMs, halt }: Trigger,
+  nodes: readonly RunNode[],
+): string {
+  const first = delayMs > 0 ? `${span(delayMs)} after` : 'when'
+  const ended = after && `${after.fault} has ended`
+  const awaited = event
+    ? `${watchedText(fault, nodes, 'any node', 'one of')} ${eventTypes[event].did}`
+    : height && `height ${height} is reached`
+  const text = awaited ? `${first} ${awaited}${ended ? `, once ${ended}` : ''}` : ended && `${first} ${ended}`
+  if (!halt) return text ?? ''
+  const start = text ?? (delayMs > 0 && `after ${span(delayMs)}`)
+  return start ? `${start}, and once its targets have halted` : 'when its targets have halted'
+}
+
+/** Names the nodes at which the fault's event counts: one by its name, `all` for the whole testnet, or else `some` and a list. */
+export function watchedText(fault: ExperimentFault, nodes: readonly RunNode[], all: string, some: string): string {
+  const names = watchedNodes(fault, nodes).map(({ name }) => name)
+  return names.length === 1 ? names[0]! : names.length === nodes.length ? all : `${some} ${listed(names)}`
+}

@@ -1,0 +1,68 @@
+// The alarms and assertions of clients, as a verdict lists them.
+
+import type { Alarm } from '../../../api/alarm.ts'
+import { shutdownOf } from '../../../api/node-exit.ts'
+import type { AssertionState } from '../../../api/verdict.ts'
+import { PANIC_FRAME } from '../../../foundation/alarm-patterns.ts'
+import { listed } from '../../../foundation/listed.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { moment } from '../../history/wording.ts'
+
+/** An exit gets the time of the sidecar's end, which is about so much later. */
+const EXIT_SEEN_MS = 250
+
+const deeds = new Map([
+  ['race', 'reported a race'],
+  ['sanitizer', 'wrote the report of a sanitizer'],
+  ['panic', 'logged a panic'],
+  ['assertion', 'violated an assertion'],
+])
+
+/** Returns a sentence such as `miner-0 reported a race 1.2 s after the last fault: WARNING: DATA RACE (pool.go:31)`. */
+export function alarmText(history: RunHistory, node: string, { name, process, at, text }: Alarm): string {
+  const deed = deeds.get(name) ?? `raised the alarm \`${name}\``
+  const { exits = [], timeLapse = 1 } = history.record
+  const isInShutdown = exits.some(
+    exit =>
+      exit.node === node &&
+      exit.sent?.some(signal => signal !== 'SIGKILL') &&
+      at <= exit.at &&
+      at >= shutdownOf(exit, timeLapse).from - EXIT_SEEN_MS * timeLapse,
+  )
+  const when = at < history.began ? 'before the run' : isInShutdown ? 'during its shutdown' : moment(history, at)
+  return `${node} ${deed}${process ? ` in its process ${process}` : ''} ${when}: ${text}`
+}
+
+/** Returns the lines of the report that its sentence lacks, with a line for each frame of Go, from where a panic began. */
+export function alarmLines({ text, lines }: Alarm): string[] {
+  const joined = lines
+    .join('\n')
+    .replaceAll(/\n\s+(\S+\.go:\d+).*/g, ' $1')
+    .replaceAll(/(?<=\w)\(.{40,}\)(?= \S+\.go:\d+$)/gm, '(…)')
+    .replaceAll('\t', '  ')
+    .split('\n')
+  // Before its stack, the message of a panic may go on with a dump of many lines.
+  const stackAt = joined.findIndex(line => /^goroutine \d+ .*\[running/.test(line))
+  const cause = joined.slice(
+    Math.max(
+      stackAt,
+      joined.findLastIndex(line => PANIC_FRAME.test(line)),
+    ) + 1,
+  )
+  return cause.filter(line => !text.includes(line.trim()))
+}
+
+/** Returns each `sometimes` and `reachable` that the clients have named, with the node that first reported that it was reached. */
+export function assertionsOf(history: RunHistory): AssertionState[] {
+  const byMessage = Map.groupBy(history.events('assertion'), ({ event }) => event.message)
+  return [...byMessage.keys()].sort().map(message => {
+    const reached = byMessage.get(message)!.find(({ event }) => event.isReached)
+    return { message, isReached: Boolean(reached), ...(reached && { node: reached.node, at: reached.event.at }) }
+  })
+}
+
+export function assertionRemarks(history: RunHistory): string[] {
+  const groups = Map.groupBy(assertionsOf(history), ({ isReached }) => (isReached ? 'reached' : 'not reached'))
+  const parts = [...groups].map(([state, some]) => `${state}: ${listed(some.map(({ message }) => `"${message}"`))}`)
+  return parts.length > 0 ? [`the clients' own assertions, ${parts.sort().reverse().join('; ')}`] : []
+}

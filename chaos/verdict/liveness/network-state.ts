@@ -1,0 +1,104 @@
+// Describes the state of the network for the findings on a halt and on the heal. It decides nothing.
+
+import { shortHash } from '../../../api/hash.ts'
+import { plural, span } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { ancestry, headOfChain } from '../../history/blocks.ts'
+import { SPELL_MS } from '../../history/constants.ts'
+import { usualPeers } from '../../history/heal.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { whySilent } from '../../history/process-lines.ts'
+import { heightAt, problemTexts, type RunRound } from '../../history/rounds.ts'
+import { timelineOf } from '../../history/timeline.ts'
+import { outsiders } from '../../history/wording.ts'
+import type { TestnetChange } from '../../journal/record.ts'
+import {
+  chainOf,
+  type HeadGroup,
+  headGroups,
+  highestHead,
+  MAX_LAG_BLOCKS,
+  type NodeChain,
+  nodesBehind,
+} from '../../model/convergence.ts'
+
+/** Says which nodes are silent, on another branch or behind. The `troubled` ones are silent, or have lost most of their peers. */
+export function stateOf(history: RunHistory, round: RunRound) {
+  const { silent, digests } = round
+  const groups = chainGroups(history, round)
+  const [behind, problems] = [nodesBehind(round), problemTexts(round)]
+  const lonely = [...digests].flatMap(([name, { peers = Infinity }]) => {
+    const usual = usualPeers(history, name)
+    return peers < usual / 2 ? { name, text: `${name} had ${peers} of ${plural(usual, 'peer')} left` } : []
+  })
+  const [why] = silent.flatMap(node => {
+    const since = timelineOf(history, node).answers.findLast(({ at }) => at < round.at)?.at ?? 0
+    return whySilent(history, node, since) ?? []
+  })
+  const heights = listed(
+    behind.map(node => `${node} only at ${digests.get(node)!.head.height}`),
+    2,
+  )
+  const astray = groups.length > 1 ? outsiders(groups.map(({ members }) => members)) : behind
+  const apart = astray.length < round.views.length ? `, with ${listed(astray, 2)} apart from the others` : ''
+  const [first = `all nodes stood at height ${highestHead(round)}`, ...others] = [
+    silent.length > 0 && `${listed(silent, 3)} gave no answer${why ? ` (${why})` : ''}`,
+    groups.length > 1 && `the chain had ${groups.length} branches${apart}`,
+    groups.length === 1 && behind.length > 0 && `the chain was at height ${highestHead(round)}, but ${heights}`,
+    ...problems,
+  ].flatMap(part => part || [])
+  const lost = lonely.length > 1 ? `${lonely.length} nodes had lost most of their peers` : lonely[0]?.text
+  const heads = groups.map(
+    ({ height, hash, members }) => `${listed(members, 3)} at height ${height} (${shortHash(hash)})`,
+  )
+  const troubled = [...silent, ...lonely.map(({ name }) => name)]
+  return {
+    text: lost ? `${first}, and ${lost}` : first,
+    nodes: [...troubled, ...astray],
+    evidence: [...(groups.length > 1 ? heads.slice(0, 3) : []), ...others, ...lonely.map(({ text }) => text)],
+    limit: `\`heal.within\` is ${span(history.record.experiment.heal.withinMs)}`,
+    troubled,
+  }
+}
+
+/** Returns the height at which a chain with instant finality stood still in the second half of the last fault, if it did. */
+export function haltedHeight({ record, rounds, faults, windows }: RunHistory): number | undefined {
+  const { from, to } = windows.find(({ gone }) => gone === faults!.to) ?? faults!
+  const since = Math.min((from + to) / 2, to - Math.max(SPELL_MS, MAX_LAG_BLOCKS * record.testnet.blockIntervalMs))
+  const height = heightAt(rounds, to)
+  return record.testnet.finality === 'instant' && height === heightAt(rounds, since) ? height : undefined
+}
+
+const changeVerbs: Readonly<Record<TestnetChange['change'], string>> = {
+  joined: 'joined',
+  removed: 'was removed',
+  restarted: 'was restarted',
+  suspended: 'was suspended',
+  reconfigured: 'was changed',
+}
+
+/** Returns a text such as `miner-6, miner-7 joined`. */
+export const changesText = (changes: readonly TestnetChange[]): string =>
+  [...Map.groupBy(changes, ({ change }) => change)]
+    .map(([kind, own]) => {
+      const nodes = [...new Set(own.map(({ node }) => node))]
+      return `${listed(nodes)} ${nodes.length > 1 ? changeVerbs[kind].replace('was', 'were') : changeVerbs[kind]}`
+    })
+    .join('; ')
+
+/** Groups nodes by their chain. A node that is far behind on the chain of the others is in their group. */
+function chainGroups(history: RunHistory, { views }: RunRound): HeadGroup[] {
+  const lowest = Math.min(...views.map(({ height }) => height)) - 1
+  const deepened = new Map<string, NodeChain>()
+  // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
+  const empty = views.some(({ height }) => height > 0) ? views.filter(({ height }) => height === 0) : []
+  const deepen = (view: NodeChain): NodeChain => {
+    const head = headOfChain(view)
+    const chain = deepened.getOrInsertComputed(head.hash, () => chainOf('', ancestry(history, head, lowest)))
+    return chain.recent.length > view.recent.length ? { ...chain, name: view.name } : view
+  }
+  const groups = headGroups(views.filter(view => !empty.includes(view)).map(deepen))
+  return groups.map((group, index) =>
+    index === 0 ? { ...group, members: [...group.members, ...empty.map(({ name }) => name)] } : group,
+  )
+}

@@ -1,0 +1,112 @@
+// btcd (github.com/btcsuite/btcd): full nodes of Bitcoin on a simnet chain. On regtest btcd forgets its chain at every start.
+import { MAX_ROSTER } from '../../../api/node-config.ts'
+import { isOlder, usualPorts } from '../../../api/protocols.ts'
+import type { ClientNode, Fields, GoPreset } from '../../presets/client.ts'
+import { SIMNET_GENESIS } from './simnet.ts'
+
+const CONFIG = 'btcd.conf'
+/** What btcd accepts for `blockmaxsize`. */
+const BLOCK_BYTES = { least: 1_000, most: 999_000 }
+
+/** Blocks that some nodes missed. */
+const CATCH_UP_MS = 30_000
+/** A peer that owes an answer is dropped after this; an unanswered handshake ends after the same time (peer/peer.go). */
+const STALL_MS = 30_000
+/** It dials again after one, two, three times this, and so on, up to the longest (connmgr). */
+const REDIAL = { stepMs: 5_000, longestMs: 300_000 }
+
+/** The longest wait for the next dial to end when it has failed for this time. */
+function backoff(ms: number): number {
+  let [wait, elapsed] = [0, 0]
+  for (let tries = 1; elapsed < ms; tries++) {
+    wait = STALL_MS + Math.min(tries * REDIAL.stepMs, REDIAL.longestMs)
+    elapsed += wait
+  }
+  return wait
+}
+
+/** The methods that stop a node, change its peers, its clock or its choice of blocks, or use its files. */
+const closedMethods = [
+  ...['stop', 'debuglevel', 'logging', 'setmocktime', 'mockscheduler', 'echoipc'],
+  ...['node', 'addnode', 'disconnectnode', 'addconnection', 'addpeeraddress', 'sendmsgtopeer'],
+  ...['setban', 'clearbanned', 'setnetworkactive'],
+  ...['generate*', 'setgenerate', 'submitblock', 'submitheader', 'prioritisetransaction'],
+  ...['invalidateblock', 'reconsiderblock', 'preciousblock', 'pruneblockchain'],
+  ...['dumptxoutset', 'loadtxoutset', 'savemempool', 'importmempool'],
+  ...['dumpwallet', 'backupwallet', 'importwallet', 'restorewallet'],
+]
+const tls = { certificate: 'rpc.cert', key: 'rpc.key' }
+
+const inConfig = (fields: Fields) => ({ client: { files: { [CONFIG]: fields } } })
+
+export const btcd: GoPreset = {
+  name: 'btcd',
+  api: 'btcd',
+  isTriggered: true,
+  program: 'btcd',
+  module: { path: 'github.com/btcsuite/btcd', version: 'v0.26.2', takes: '1 minute' },
+  ports: usualPorts.btcd,
+  endpoints: {
+    rpc: 'https://trellis:{password}@{host}:{port.api}',
+    websocket: 'wss://trellis:{password}@{host}:{port.api}/ws',
+  },
+  closedMethods,
+  chainId: 'simnet',
+  accounts: async () => (await import('./blocks.ts')).fundedAccounts('simnet'),
+  // Bitcoin's nodes have no identities: the sidecars know which connection leads where.
+  peerId: publicKey => publicKey,
+  canary: async (runAt, index) => {
+    // Not needed to start a testnet, and large.
+    const { canaryTransaction } = await import('./blocks.ts')
+    return canaryTransaction(runAt, index)
+  },
+  variations: {
+    size: true,
+    weights: true,
+    load: true,
+    lateNode: true,
+    // It then writes the unspent outputs after each block.
+    cache: { nodes: 'some', since: 'v0.24.0', oneOf: { none: inConfig({ utxocachemaxsize: 0 }) } },
+    indexes: {
+      nodes: 'some',
+      oneOf: { addresses: inConfig({ addrindex: 1 }), 'no filters': inConfig({ nocfilters: 1 }) },
+    },
+  },
+  timersMs: [STALL_MS],
+  healMs: cutMs => CATCH_UP_MS + backoff(cutMs - STALL_MS),
+  launch: node => ({
+    args: [`--configfile=${node.home}/${CONFIG}`],
+    files: { [CONFIG]: config(node) },
+    genesis: SIMNET_GENESIS,
+    initial: {},
+    // Applications may have read the certificate.
+    keep: Object.values(tls),
+    password: node.password,
+    tls,
+  }),
+}
+
+/** Returns only what differs from btcd's defaults. */
+const config = ({ home, listen: { host, p2p, api }, peers, chain, password, version }: ClientNode) => ({
+  simnet: 1,
+  datadir: `${home}/data`,
+  logdir: `${home}/logs`,
+  listen: `${host}:${p2p}`,
+  // No peers but these.
+  connect: peers.map(peer => `${peer.host}:${peer.port}`),
+  nodnsseed: 1,
+  maxpeers: MAX_ROSTER,
+  // Never banned: through relays all peers have the same address. In namespaces they are in its subnet.
+  whitelist: ['127.0.0.0/8', `${host}/24`],
+  // It waits 10 s before it passes on transactions.
+  trickleinterval: '100ms',
+  blockmaxsize: Math.min(BLOCK_BYTES.most, Math.max(BLOCK_BYTES.least, chain.maxBlockBytes)),
+  txindex: 1,
+  // It reserves all of this at its start: 250 MiB unless told otherwise.
+  ...(!isOlder(version, 'v0.24.0') && { utxocachemaxsize: 16 }),
+  rpclisten: `${host}:${api}`,
+  rpcuser: 'trellis',
+  rpcpass: password,
+  rpccert: `${home}/${tls.certificate}`,
+  rpckey: `${home}/${tls.key}`,
+})

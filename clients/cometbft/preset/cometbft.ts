@@ -1,0 +1,228 @@
+// CometBFT (github.com/cometbft/cometbft), validators, full nodes and seeds, with its built-in key-value application.
+import { sha256 } from '@noble/hashes/sha2.js'
+import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js'
+import { MAX_ROSTER } from '../../../api/node-config.ts'
+import { isOlder, usualPorts } from '../../../api/protocols.ts'
+import { SNAPSHOT_INTERVALS } from '../../../api/state-sync.ts'
+import type { ClientNode, Fields, GoPreset, KeyPair } from '../../presets/client.ts'
+import { textCanary } from '../../presets/exec.ts'
+
+/** Identities are the first 20 bytes of the hash of a public key. */
+const ID_BYTES = 20
+
+/**
+ * Time that a block takes besides the wait after a commit: three exchanges of messages, each delayed by up to 100 ms
+ * (`flush_throttle_timeout`). Measured: 200 ms.
+ */
+const VOTING_MS = 200
+
+/** Votes, and blocks that some nodes missed. */
+const CATCH_UP_MS = 30_000
+/** Time between two pings (p2p/conn). */
+const PING_MS = 60_000
+/** A peer is dropped when it has not answered a ping for this time (p2p/conn). */
+const SILENT_MS = 45_000
+/** Number and interval of its first redials. Each may take 3 s of jitter and a handshake timeout of 20 s more (p2p/switch). */
+const QUICK_DIALS = 20
+const DIALS_APART_MS = 5_000
+const DIAL_MS = DIALS_APART_MS + 3_000 + 20_000
+/** Discovered peers are dialled in rounds of 30 s, by a seed at most every two minutes (p2p/pex). */
+const CRAWL_MS = 150_000
+
+/** The longest wait between two dials once it has dialled less and less often for this time: after 3, 9, 27 s and so on. */
+function backoff(ms: number): number {
+  let [wait, elapsed] = [3_000, 3_000]
+  while (elapsed < ms) {
+    wait *= 3
+    elapsed += wait
+  }
+  return ms > 0 ? wait : 0
+}
+
+/** From v0.40 on, this replaces its own transport by QUIC. */
+interface Libp2pSwitch {
+  readonly p2p?: { readonly libp2p?: { readonly enabled?: unknown } }
+}
+
+/** Without this file a validator could sign a second block of a height. */
+const LAST_SIGNATURE = 'data/priv_validator_state.json'
+
+const STORED = ['--proxy_app', 'persistent_kvstore']
+/** A proposal still arrives in time if its validator is one block's votes behind the others. */
+const SHORT_TIMEOUTS = {
+  timeout_propose: '750ms',
+  timeout_propose_delta: '50ms',
+  timeout_prevote: '100ms',
+  timeout_prevote_delta: '50ms',
+  timeout_precommit: '100ms',
+  timeout_precommit_delta: '50ms',
+}
+
+const namesOtherApplication = (settings: object): boolean =>
+  /proxy[_-]app(?!\W+((persistent_)?kvstore|e2e)\b)/.test(JSON.stringify(settings))
+
+const VERSION = 'v0.38.26'
+
+export const cometbft: GoPreset<'metrics'> = {
+  name: 'cometbft',
+  api: 'cometbft',
+  hasOtherApplication: settings =>
+    Boolean(settings.command ?? settings.exec?.command ?? settings.exec?.processes) && namesOtherApplication(settings),
+  // Its own applications punish only double signing.
+  keepsAbsentValidators: settings => !settings.command && !settings.exec && !namesOtherApplication(settings),
+  program: 'cometbft',
+  module: { path: 'github.com/cometbft/cometbft/cmd/cometbft', version: VERSION, takes: '1 minute' },
+  image: `cometbft/cometbft:${VERSION}`,
+  ports: usualPorts.cometbft,
+  peer: '{id}@{host}:{port}',
+  endpoints: {
+    rpc: 'http://{host}:{port.api}',
+    websocket: 'ws://{host}:{port.api}/websocket',
+    metrics: 'http://{host}:{port.metrics}/metrics',
+  },
+  peerId: publicKey => bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ID_BYTES)),
+  canary: textCanary,
+  // It drops a peer whose message it rejects, such as a late answer, by a panic that the connection recovers (p2p/peer.go).
+  // Its RPC server ends a request in the same way when a shutdown has closed the store, and that is often a poll of the sidecar.
+  intendedPanic: 'rejected msg on chID |in RPC HTTP handler.*leveldb: closed',
+  timersMs: [SILENT_MS, PING_MS + SILENT_MS],
+  variations: {
+    size: true,
+    weights: true,
+    load: true,
+    lateNode: true,
+    application: {
+      share: '75%',
+      oneOf: {
+        stored: { client: { args: STORED } },
+        // Releases before v0.38 ignore this.
+        'stored, with vote extensions': {
+          client: {
+            args: STORED,
+            files: { 'config/genesis.json': { consensus_params: { abci: { vote_extensions_enable_height: '1' } } } },
+          },
+        },
+      },
+    },
+    // A height then takes many rounds under a slow fault, so that validators lock on blocks and unlock again.
+    timeouts: {
+      share: '35%',
+      oneOf: { short: { client: { files: { 'config/config.toml': { consensus: SHORT_TIMEOUTS } } } } },
+    },
+    recheck: {
+      share: '20%',
+      nodes: 'some',
+      oneOf: { off: { client: { files: { 'config/config.toml': { mempool: { recheck: false } } } } } },
+    },
+    // It needs the application e2e, so only the runs without `application` can have it.
+    sync: { share: '80%', oneOf: { snapshot: { sync: 'snapshot' } } },
+  },
+  healMs: (cutMs, hasSeeds) =>
+    CATCH_UP_MS +
+    (hasSeeds ? CRAWL_MS : 0) +
+    (cutMs < SILENT_MS ? 0 : DIAL_MS + backoff(cutMs - SILENT_MS - QUICK_DIALS * DIALS_APART_MS)),
+  peersOverUdp: ({ files }) => {
+    const config = files['config/config.toml']
+    return typeof config === 'object' && (config as Libp2pSwitch).p2p?.libp2p?.enabled === true
+  },
+  promises: ({ args, files }) => {
+    const config = files['config/config.toml'] ?? ''
+    const settings = [...args, typeof config === 'string' ? config : JSON.stringify(config)].join(' ')
+    return /create_empty_blocks"?\s*[=:]\s*false/.test(settings) ? { emptyBlocks: false } : {}
+  },
+  launch: node => ({
+    args: [isOlder(node.version, 'v0.34.1') ? 'node' : 'start', '--home', node.home],
+    files: {
+      'config/config.toml': config(node),
+      'config/genesis.json': genesis(node),
+      'config/node_key.json': { priv_key: privateKey(node.keys.network) },
+      ...(node.keys.validator && { 'config/priv_validator_key.json': validatorKey(node.keys.validator) }),
+    },
+    genesis: 'config/genesis.json',
+    initial: { ...(node.keys.validator && { [LAST_SIGNATURE]: { height: '0' } }) },
+    keep: [LAST_SIGNATURE],
+  }),
+}
+
+/** Returns only what differs from CometBFT's defaults. */
+const config = ({
+  name,
+  listen: { host, p2p, api, metrics },
+  peers,
+  discovery,
+  chain,
+  firstSnapshotHeight,
+}: ClientNode<'metrics'>) => ({
+  moniker: name,
+  // Of the built-in applications, only that of its end-to-end tests takes snapshots.
+  proxy_app: firstSnapshotHeight ? 'e2e' : 'kvstore',
+  // This is the least that it allows. The sidecar adds the rest at a start without data.
+  ...(firstSnapshotHeight && { statesync: { discovery_time: '5s' } }),
+  rpc: { laddr: `tcp://${host}:${api}` },
+  p2p: {
+    laddr: `tcp://${host}:${p2p}`,
+    ...peering({ name, peers }, discovery),
+    ...libp2pPeering(peers),
+    addr_book_strict: false,
+    allow_duplicate_ip: true,
+    // Persistent peers count as well.
+    max_num_inbound_peers: MAX_ROSTER,
+  },
+  instrumentation: { prometheus: true, prometheus_listen_addr: `${host}:${metrics}` },
+  consensus: { timeout_commit: `${Math.max(1, chain.blockIntervalMs - VOTING_MS)}ms` },
+})
+
+/** A seed knows all nodes and stays connected to them, so that it follows the chain. The others know only the seeds. */
+function peering({ name, peers }: Pick<ClientNode, 'name' | 'peers'>, discovery: ClientNode['discovery']): Fields {
+  if (!discovery) return { persistent_peers: addressesOf(peers), pex: false }
+  const { seeds, announce: external_address } = discovery
+  if (seeds.includes(name)) return { external_address, seed_mode: true, persistent_peers: addressesOf(peers) }
+  return { external_address, seeds: addressesOf(peers.filter(peer => seeds.includes(peer.name))) }
+}
+
+function libp2pPeering(peers: ClientNode['peers']): Fields {
+  const known = peers.flatMap(({ libp2pId: id, host, port }) =>
+    id ? [{ id, host: `${host}:${port}`, persistent: true }] : [],
+  )
+  return known.length > 0 ? { libp2p: { bootstrap_peers: known } } : {}
+}
+
+const addressesOf = (peers: ClientNode['peers']): string =>
+  peers.map(({ peerId, host, port }) => `${peerId}@${host}:${port}`).join(',')
+
+const genesis = ({ chain, firstSnapshotHeight }: ClientNode) => ({
+  genesis_time: new Date(chain.genesisTime).toISOString(),
+  chain_id: chain.id,
+  validators: chain.validators.map(({ name, publicKey, weight }) => ({
+    name,
+    pub_key: publicKeyOf(publicKey),
+    power: String(weight),
+  })),
+  app_hash: '',
+  consensus_params: {
+    // v0.34 demands `time_iota_ms`. Each release ignores the fields that it does not know.
+    block: { max_bytes: String(chain.maxBlockBytes), max_gas: '-1', time_iota_ms: '1' },
+    // The client's own values. Evidence is part of a block.
+    evidence: {
+      max_age_num_blocks: '100000',
+      max_age_duration: '172800000000000',
+      max_bytes: String(Math.min(chain.maxBlockBytes, 1_048_576)),
+    },
+    validator: { pub_key_types: ['ed25519'] },
+    // A state sync compares it with the version of the application.
+    version: { app: firstSnapshotHeight === SNAPSHOT_INTERVALS.cometbft ? '1' : '0' },
+    abci: { vote_extensions_enable_height: '0' },
+  },
+})
+
+const base64 = (hex: string): string => hexToBytes(hex).toBase64()
+const publicKeyOf = (publicKey: string) => ({ type: 'tendermint/PubKeyEd25519', value: base64(publicKey) })
+const privateKey = ({ seed, publicKey }: KeyPair) => ({
+  type: 'tendermint/PrivKeyEd25519',
+  value: base64(seed + publicKey),
+})
+const validatorKey = (key: KeyPair) => ({
+  address: cometbft.peerId(key.publicKey).toUpperCase(),
+  pub_key: publicKeyOf(key.publicKey),
+  priv_key: privateKey(key),
+})

@@ -1,0 +1,169 @@
+// Any application of the Cosmos SDK: CometBFT's preset, with a genesis that the application makes (clients/cosmos/setup/recipe.ts).
+import { sha256 } from '@noble/hashes/sha2.js'
+import { utf8ToBytes } from '@noble/hashes/utils.js'
+import { mergeLayers } from '../../../api/config-layers.ts'
+import type { CosmosSettings } from '../../../api/cosmos.ts'
+import { usualPorts } from '../../../api/protocols.ts'
+import { SNAPSHOT_INTERVALS } from '../../../api/state-sync.ts'
+import type { Variations } from '../../../api/variations.ts'
+import { cometbft } from '../../cometbft/preset/cometbft.ts'
+import type { ClientNode, Fields, GoPreset } from '../../presets/client.ts'
+import { textCanary } from '../../presets/exec.ts'
+
+type Port = 'metrics' | 'grpc' | 'rest' | 'evm-rpc' | 'evm-websocket'
+
+/** The input of the setup. */
+export interface CosmosSetup extends Pick<ClientNode['chain'], 'validators' | 'loadKeys' | 'maxBlockBytes'> {
+  readonly chainId: string
+  /** Milliseconds since the epoch. */
+  readonly time: number
+  readonly settings: Omit<CosmosSettings, 'genesisFile'>
+  /** The path of the export is no part of the input, because it does not identify the chain. */
+  readonly isExport?: true
+}
+
+/** A request costs the sidecar as much as twenty signatures. */
+export const TRANSFERS_PER_REQUEST = 64
+/** Without this file a validator could sign a second block of a height. It is outside `data`, which operators replace as a whole. */
+const LAST_SIGNATURE = 'config/priv_validator_state.json'
+/** A node offers its newest ten. A peer that has chosen one may be cut off for a while before it gets the chunks. */
+const SNAPSHOTS = { 'snapshot-interval': SNAPSHOT_INTERVALS.cosmos, 'snapshot-keep-recent': 10 }
+
+const inAppToml = (fields: Fields) => ({ client: { files: { 'config/app.toml': fields } } })
+const EVIDENCE = { evidence: { max_age_num_blocks: '30' } }
+
+const stateVariations: Variations = {
+  sync: { share: '40%', oneOf: { snapshot: { sync: 'snapshot' } } },
+  // This is what `everything` means, which the SDK refuses beside snapshots.
+  statePruning: {
+    oneOf: { tight: inAppToml({ pruning: 'custom', 'pruning-keep-recent': '2', 'pruning-interval': '10' }) },
+  },
+  // No node prunes a block that evidence may still name. SDK v0.50 has moved the parameters.
+  evidenceAge: {
+    share: '80%',
+    oneOf: {
+      short: {
+        client: { files: { 'config/genesis.json': { consensus: { params: EVIDENCE }, consensus_params: EVIDENCE } } },
+      },
+    },
+  },
+  blockPruning: {
+    nodes: 'some',
+    oneOf: { tight: inAppToml({ 'min-retain-blocks': 30, 'state-sync': { 'snapshot-keep-recent': 2 } }) },
+  },
+}
+
+// Every application knows bank transfers, and its state changes in each block, so it has empty blocks whatever its settings say.
+const { hasOtherApplication: _, promises: __, image: ___, keepsAbsentValidators: ____, ...consensus } = cometbft
+
+export const cosmos: GoPreset<Port> = {
+  ...consensus,
+  name: 'cosmos',
+  api: 'cosmos',
+  hasSetup: true,
+  program: 'exampled',
+  // The version is that of the SDK and the start of the sources' hash, which a test checks.
+  module: { path: './examples/cosmos/exampled', version: 'v0.55.0-4a3ec1d7', takes: '5 minutes' },
+  ports: usualPorts.cosmos,
+  endpoints: {
+    ...cometbft.endpoints,
+    grpc: 'http://{host}:{port.grpc}',
+    rest: 'http://{host}:{port.rest}',
+    'evm-rpc': 'http://{host}:{port.evm-rpc}',
+    'evm-websocket': 'ws://{host}:{port.evm-websocket}',
+  },
+  portConditions: { 'evm-rpc': 'evmDenom', 'evm-websocket': 'evmDenom' },
+  async accounts({ prefix, evmDenom }) {
+    if (!prefix) return []
+    const { evmAccounts, userAccounts } = await import('./accounts.ts')
+    return evmDenom ? await evmAccounts(prefix) : userAccounts(prefix)
+  },
+  // The sidecar signs a transfer for it, because only a node knows the sequence and the fee.
+  canary: textCanary,
+  variations: {
+    size: true,
+    weights: true,
+    load: true,
+    lateNode: true,
+    // Nodes that differ in these must still compute the same state.
+    cache: {
+      nodes: 'some',
+      oneOf: {
+        small: inAppToml({ 'iavl-cache-size': 100, 'inter-block-cache': false }),
+        'no fast nodes': inAppToml({ 'iavl-disable-fastnode': true }),
+      },
+    },
+    ...stateVariations,
+  },
+  launch(node) {
+    const input = setupInput(node.chain)
+    const { 'config/genesis.json': _, ...files } = cometbft.launch(node).files
+    const settings = settingsOf(node, input.chainId, files['config/config.toml']!)
+    return {
+      args: ['start', '--home', node.home],
+      files: { ...files, ...settings },
+      setup: { name: 'cosmos', input, changes: Object.keys(settings), file: node.chain.cosmos?.genesisFile },
+      // Without names, which change when a testnet is scaled.
+      genesis: hashOf({ ...input, validators: input.validators.map(each => ({ ...each, name: '' })) }),
+      initial: { ...(node.keys.validator && { [LAST_SIGNATURE]: { height: '0', round: 0, step: 0 } }) },
+      keep: [LAST_SIGNATURE],
+    }
+  },
+}
+
+function setupInput({
+  id,
+  genesisTime,
+  validators,
+  loadKeys,
+  maxBlockBytes,
+  cosmos,
+}: ClientNode['chain']): CosmosSetup {
+  const { genesisFile, ...settings } = cosmos ?? {}
+  const chainId = String(settings.genesis?.chain_id ?? id)
+  return {
+    chainId,
+    time: genesisTime,
+    validators,
+    loadKeys,
+    maxBlockBytes,
+    settings,
+    ...(genesisFile && { isExport: true }),
+  }
+}
+
+const hashOf = (value: unknown): string => sha256(utf8ToBytes(JSON.stringify(value))).toHex()
+
+/** What differs from the files that the program's `init` writes. */
+function settingsOf(
+  { listen, outerHost, firstSnapshotHeight }: ClientNode<Port>,
+  chainId: string,
+  { proxy_app: _, ...config }: Fields,
+) {
+  const { host, api, grpc, rest } = listen
+  // The REST server of SDK 0.47 looks for gRPC on 127.0.0.1. A node with a namespace of its own can have that address too.
+  const grpcHost = outerHost === undefined ? host : '0.0.0.0'
+  const own = {
+    priv_validator_state_file: LAST_SIGNATURE,
+    // The defaults of pprof and gRPC-web are ports on localhost, which only one node can have.
+    rpc: { pprof_laddr: '', max_request_batch_size: TRANSFERS_PER_REQUEST },
+    // A program may turn these off to save space. Only they tell whether a transfer succeeded.
+    tx_index: { indexer: 'kv' },
+    storage: { discard_abci_responses: false },
+  }
+  return {
+    // A program may name the seeds of its public network.
+    'config/config.toml': mergeLayers({ p2p: { seeds: '' } }, config, own),
+    'config/app.toml': {
+      log_no_color: true,
+      api: { enable: true, address: `tcp://${host}:${rest}` },
+      grpc: { enable: true, address: `${grpcHost}:${grpc}` },
+      'grpc-web': { enable: false },
+      // The setup turns it on if the program has an EVM. Any other ignores it.
+      'json-rpc': { address: `${host}:${listen['evm-rpc']}`, 'ws-address': `${host}:${listen['evm-websocket']}` },
+      ...(firstSnapshotHeight && { 'state-sync': SNAPSHOTS }),
+    },
+    // With `--home` of a node, the commands of most programs need no other flags.
+    'config/client.toml': { 'chain-id': chainId, 'keyring-backend': 'test', node: `tcp://${outerHost ?? host}:${api}` },
+  }
+}

@@ -1,0 +1,257 @@
+// The node's execution port over the engine API of Ethereum (execution-apis, engine/paris.md to osaka.md).
+
+import { isDeepStrictEqual } from 'node:util'
+import { z } from 'zod'
+import { dropOldest } from '../../../foundation/bounded-map.ts'
+import { firstWhere } from '../../../foundation/first-where.ts'
+import type {
+  ExecutionPort,
+  Payload,
+  PayloadChoice,
+  PayloadOrGenesis,
+  PayloadRequest,
+} from '../../../node/execution/port.ts'
+import { BELOW_FINALIZED, ClientRestarted } from '../../../node/execution/port.ts'
+import { feeRecipient, quantity } from '../preset/ethereum.ts'
+import { EthereumError, ethereumBlock, ZERO_HASH } from '../rpc.ts'
+import type { PatientRpc } from './patient-rpc.ts'
+import {
+  builtPayloadSchema,
+  decodePayload,
+  type ExecutionPayload,
+  encodePayload,
+  hasBlobs,
+  payloadTransactionIds,
+} from './payload.ts'
+import type { SnapSync } from './snap-sync.ts'
+
+/** Executed blocks that are remembered, which saves two calls for each new block. */
+const MAX_EXECUTED = 64
+/** geth moves its head back to an ancestor by at most so many blocks at a time (`--engine.maxreorgdepth`). */
+const MAX_REWIND_BLOCKS = 32
+const MAX_HEIGHT = 2 ** 32
+
+const statusSchema = z.object({
+  status: z.enum(['VALID', 'INVALID', 'SYNCING', 'ACCEPTED']),
+  validationError: z.string().nullish(),
+})
+const updatedSchema = z.object({ payloadStatus: statusSchema }).transform(answer => answer.payloadStatus)
+type PayloadStatus = z.infer<typeof statusSchema>
+type PayloadHeader = Pick<ExecutionPayload, 'blockHash' | 'blockNumber' | 'timestamp'>
+
+/** Block hashes with `0x`, by the tags under which the client shows these blocks. */
+export type TaggedBlocks = Readonly<Record<'latest' | 'safe' | 'finalized', string>>
+
+export class Engine implements ExecutionPort {
+  readonly transactionIds = payloadTransactionIds
+  readonly #rpc: Pick<PatientRpc, 'ask' | 'attempt'>
+  readonly #onRefusal: (reason: string) => void
+  readonly #restart: () => Promise<void>
+  readonly #snapSync: SnapSync | undefined
+  readonly #executed = new Set<string>()
+  #genesis: PayloadHeader | undefined
+  #started: Promise<void> | undefined
+  #hasLostClient = false
+  /** The fork choice that the client has confirmed; undefined before the first, and while it changes. */
+  chosen: TaggedBlocks | undefined
+  /** Whether the client has taken a fork choice, or has answered and cannot get one yet because of its snap sync. */
+  hasStarted = false
+  /** Why the client did not build the last payload that it was asked for. */
+  buildFailure: string | undefined
+
+  /** `onRefusal`: the client refuses a block that a validator has signed. `restart` shuts the client down and starts it again. */
+  constructor(rpc: PatientRpc, onRefusal: (reason: string) => void, restart: () => Promise<void>, snapSync?: SnapSync) {
+    this.#snapSync = snapSync
+    this.#restart = restart
+    this.#rpc = {
+      ask: (...call) => this.#fromSameClient(rpc.ask(...call)),
+      attempt: (...call) => this.#fromSameClient(rpc.attempt(...call)),
+    }
+    this.#onRefusal = onRefusal
+  }
+
+  /** Takes note that a fault has ended the client. The call that gets the next answer rejects with ClientRestarted. */
+  loseClient(): void {
+    this.#hasLostClient = true
+    this.#forgetClient()
+  }
+
+  async #fromSameClient<T>(call: Promise<T>): Promise<T> {
+    const answer = await call
+    if (!this.#hasLostClient) return answer
+    this.#hasLostClient = false
+    this.#forgetClient()
+    throw new ClientRestarted()
+  }
+
+  #forgetClient(): void {
+    this.#executed.clear()
+    this.#started = this.chosen = undefined
+  }
+
+  /** Builds a payload without `engine_getPayload`, which returns an empty block unless the client was given enough time (ADR 22). */
+  async build({ parent, producer, timestamp, maxBytes }: PayloadRequest): Promise<Payload | undefined> {
+    const below = await this.#headerOf(parent)
+    const attributes = {
+      timestamp: quantity(Math.max(Number(below.timestamp) + 1, Math.floor(timestamp / 1_000))),
+      // There is no beacon chain. Every node knows this value, and each block has another.
+      prevRandao: below.blockHash,
+      parentBeaconBlockRoot: below.blockHash,
+      suggestedFeeRecipient: feeRecipient(producer),
+      withdrawals: [],
+    }
+    /** `null`: the client selects them. */
+    const buildWith = async (transactions: readonly string[] | null): Promise<Payload | undefined> => {
+      const given = [below.blockHash, attributes, transactions, null]
+      const built = await this.#rpc.attempt(builtPayloadSchema, 'testing_buildBlockV1', ...given)
+      this.buildFailure = built instanceof EthereumError ? built.message : undefined
+      if (built instanceof EthereumError) return undefined
+      const payload = encodePayload(built)
+      const taken = built.transactions
+      if (payload.length <= maxBytes || taken.length === 0) return payload
+      // The client limits gas, not bytes. It takes a transaction with blobs only from its pool, which has the blobs.
+      return await buildWith(taken.slice(0, Math.floor(taken.length / 2)).filter(signed => !hasBlobs(signed)))
+    }
+    return await buildWith(null)
+  }
+
+  async has(payload: Payload): Promise<boolean> {
+    const fields = decodePayload(payload)
+    if (fields === undefined) return false
+    if (this.#executed.has(fields.blockHash)) return true
+    return (await this.#rpc.ask(ethereumBlock.nullable(), 'eth_getBlockByHash', fields.blockHash, false)) !== null
+  }
+
+  async execute(payload: Payload, parent: PayloadOrGenesis): Promise<string | undefined> {
+    const fields = decodePayload(payload)
+    if (fields === undefined) return 'the body is not an execution payload'
+    await this.#start()
+    if (Number(fields.blockNumber) <= (this.#snapSync?.base ?? -1)) {
+      this.hasStarted = true
+      return (await this.#headerAt(fields.blockNumber)).blockHash === fields.blockHash ? undefined : BELOW_FINALIZED
+    }
+    const below = await this.#headerOf(parent)
+    const { blockHash } = below
+    const reason =
+      fields.parentHash === blockHash
+        ? reasonOf(await this.#newPayload(fields, below))
+        : `its parent is not ${parent === 'genesis' ? 'the genesis block of this client, ' : ''}${blockHash}`
+    if (reason === undefined) this.#executed.add(fields.blockHash)
+    else this.#onRefusal(`refused block ${Number(fields.blockNumber)}: ${reason}`)
+    dropOldest(this.#executed, MAX_EXECUTED)
+    return reason
+  }
+
+  async choose({ head, justified, finalized }: PayloadChoice): Promise<void> {
+    await this.#start()
+    const header = await this.#headerOf(head)
+    // The node has not caught up with its client yet.
+    if (Number(header.blockNumber) < (this.#snapSync?.base ?? 0)) {
+      this.hasStarted = true
+      return
+    }
+    const blocks = {
+      latest: header.blockHash,
+      safe: (await this.#headerOf(justified)).blockHash,
+      finalized: (await this.#headerOf(finalized)).blockHash,
+    }
+    if (isDeepStrictEqual(blocks, this.chosen)) return
+    // The node may have lost more blocks in a crash than the client.
+    if (this.chosen === undefined) await this.#rewindTowards(header)
+    const reason = reasonOf(await this.#forkchoiceUpdated(blocks))
+    if (reason === undefined) this.chosen = blocks
+    else this.#onRefusal(`refused ${blocks.latest} as its head: ${reason}`)
+    this.hasStarted ||= reason === undefined
+  }
+
+  #start(): Promise<void> {
+    this.#started ??= this.#confirmHead()
+    return this.#started
+  }
+
+  /** After its start, geth does not move along its stored chain until its own head was confirmed (eth/catalyst/api.go). */
+  async #confirmHead(): Promise<void> {
+    await this.#snapSync?.run(async () => {
+      const height = Number((await this.#headerAt('latest')).blockNumber)
+      this.hasStarted ||= height === 0
+      return height
+    })
+    const { blockHash, blockNumber } = await this.#headerAt('latest')
+    await this.#moveHead(blockHash)
+    if (Number(blockNumber) > 0) return
+    const newest = await this.#newestStored()
+    if (!newest) return
+    // A crash has left geth with blocks and only the state of the genesis. It takes that for an unfinished snap sync, and executes
+    // no new block until it has started with a later state (eth/downloader/syncmode.go, ADR 77). It executes all
+    // its blocks first, so that it keeps them.
+    await this.#moveHead(newest)
+    await this.#restart()
+    await this.#confirmHead()
+  }
+
+  /** Returns the hash of the newest block of the chain that the client has stored, which may be above its head; undefined if it has only the genesis. */
+  async #newestStored(): Promise<string | undefined> {
+    const isMissing = async (height: number): Promise<boolean> =>
+      (await this.#rpc.ask(ethereumBlock.nullable(), 'eth_getBlockByNumber', quantity(height), false)) === null
+    if (await isMissing(1)) return undefined
+    return (await this.#headerAt(quantity((await firstWhere(2, MAX_HEIGHT, isMissing)) - 1))).blockHash
+  }
+
+  async #newPayload(
+    { blobHashes, executionRequests, ...fields }: ExecutionPayload,
+    parent: PayloadHeader,
+  ): Promise<PayloadStatus> {
+    const given = [fields, blobHashes, fields.parentHash, executionRequests]
+    const send = (): Promise<PayloadStatus> =>
+      this.#rpc.attempt(statusSchema, 'engine_newPayloadV4', ...given).then(errorAsRefusal)
+    const first = await send()
+    if (first.status === 'VALID' || first.status === 'INVALID') return first
+    // The client lacks the state of the parent, or that of its head: geth keeps 128 states on top of each other. It computes the
+    // state of a block that becomes its head. The next `choose` moves the head back, because that may execute a whole branch again.
+    await this.#rewindTowards(parent)
+    const isHead = (await this.#headerAt('latest')).blockHash === parent.blockHash
+    const height = Number(parent.blockNumber)
+    if (isHead && height > 0) await this.#moveHead((await this.#headerAt(quantity(height - 1))).blockHash)
+    await this.#moveHead(parent.blockHash)
+    return await send()
+  }
+
+  /** If the block is an ancestor of the client's head, moves the head so near to it that one more fork choice reaches it. */
+  async #rewindTowards({ blockHash, blockNumber }: PayloadHeader): Promise<void> {
+    const from = Number((await this.#headerAt('latest')).blockNumber) - MAX_REWIND_BLOCKS
+    if (from <= Number(blockNumber) || (await this.#headerAt(blockNumber)).blockHash !== blockHash) return
+    for (let height = from; height > Number(blockNumber); height -= MAX_REWIND_BLOCKS)
+      await this.#moveHead((await this.#headerAt(quantity(height))).blockHash)
+  }
+
+  /** Leaves the checkpoints as they are. */
+  async #moveHead(latest: string): Promise<void> {
+    await this.#forkchoiceUpdated({ latest, safe: ZERO_HASH, finalized: ZERO_HASH })
+  }
+
+  async #forkchoiceUpdated({ latest, safe, finalized }: TaggedBlocks): Promise<PayloadStatus> {
+    this.chosen = undefined
+    const state = { headBlockHash: latest, safeBlockHash: safe, finalizedBlockHash: finalized }
+    return errorAsRefusal(await this.#rpc.attempt(updatedSchema, 'engine_forkchoiceUpdatedV3', state, null))
+  }
+
+  /** Returns the header of a block that the client has. */
+  async #headerOf(payload: PayloadOrGenesis): Promise<PayloadHeader> {
+    if (payload !== 'genesis') return decodePayload(payload)!
+    this.#genesis ??= await this.#headerAt(quantity(0))
+    return this.#genesis
+  }
+
+  async #headerAt(numberOrTag: string): Promise<PayloadHeader> {
+    const { hash, number, timestamp } = await this.#rpc.ask(ethereumBlock, 'eth_getBlockByNumber', numberOrTag, false)
+    return { blockHash: `0x${hash}`, blockNumber: quantity(number), timestamp: quantity(timestamp) }
+  }
+}
+
+const errorAsRefusal = (answer: PayloadStatus | EthereumError): PayloadStatus =>
+  answer instanceof EthereumError ? { status: 'INVALID', validationError: `it ${answer.message}` } : answer
+
+const SNAP_SYNC = ', as geth does in snap sync, for which its group needs `sync: snapshot`'
+
+const reasonOf = ({ status, validationError }: PayloadStatus): string | undefined =>
+  status === 'VALID' ? undefined : validationError || `it answered ${status}${status === 'SYNCING' ? SNAP_SYNC : ''}`

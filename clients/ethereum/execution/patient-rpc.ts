@@ -1,0 +1,92 @@
+// Repeats each call until the execution client answers it. The chain cannot skip a call, and a timeout says nothing about a block:
+// the client may be starting, or a fault may have paused both processes.
+import type { z } from 'zod'
+import { pause } from '../../../foundation/pause.ts'
+import { steadyNow } from '../../../runtime/clock.ts'
+import { ETHEREUM_ANSWER_WITHIN_MS, EthereumError, type EthereumRpc } from '../rpc.ts'
+
+const RETRY_MS = 200
+/** Blocks and votes queue up behind a call, and a client that hangs must not go unnoticed because it recovers. */
+const GIVE_UP_AFTER_MS = { starting: 120_000, running: 16_000 }
+
+/** An error that the client gives so often in a row is its answer. */
+const MAX_ERRORS = 5
+
+interface Call {
+  readonly method: string
+  readonly since: number
+  error: string
+}
+
+export class PatientRpc {
+  readonly #rpc: EthereumRpc
+  readonly #signal: AbortSignal
+  readonly #giveUp: (reason: string) => never
+  readonly #isSlowed: () => boolean
+  readonly #waiting = new Set<Call>()
+  #phase: keyof typeof GIVE_UP_AFTER_MS = 'starting'
+
+  constructor(rpc: EthereumRpc, signal: AbortSignal, giveUp: (reason: string) => never, isSlowed = () => false) {
+    this.#rpc = rpc
+    this.#signal = signal
+    this.#giveUp = giveUp
+    this.#isSlowed = isSlowed
+  }
+
+  /** From now on the client has less time for each call. */
+  started(): void {
+    this.#phase = 'running'
+  }
+
+  /** Describes the oldest call if it has waited longer than this. */
+  silence(afterMs: number): string | undefined {
+    const [oldest] = this.#waiting
+    return oldest && steadyNow() - oldest.since > afterMs ? describe(oldest) : undefined
+  }
+
+  /** Makes a call without which the node cannot work. @throws the reason of the signal once it has aborted */
+  ask<S extends z.ZodType>(schema: S, method: string, ...params: readonly unknown[]): Promise<z.infer<S>> {
+    return this.#repeat(method, () => this.#rpc.ask(schema, method, ...params))
+  }
+
+  /** Works like `ask`, but resolves with an error that the client keeps answering with. */
+  attempt<S extends z.ZodType>(
+    schema: S,
+    method: string,
+    ...params: readonly unknown[]
+  ): Promise<z.infer<S> | EthereumError> {
+    let errors = 0
+    return this.#repeat(method, () =>
+      this.#rpc.ask(schema, method, ...params).catch(error => {
+        errors = error instanceof EthereumError ? errors + 1 : 0
+        if (errors < MAX_ERRORS) throw error
+        return new EthereumError(`answers ${method} with an error: ${error.message}`)
+      }),
+    )
+  }
+
+  async #repeat<T>(method: string, send: () => Promise<T>): Promise<T> {
+    const call: Call = { method, since: steadyNow(), error: 'no answer yet' }
+    this.#waiting.add(call)
+    try {
+      let waitedMs = 0
+      while (waitedMs < GIVE_UP_AFTER_MS[this.#phase]) {
+        this.#signal.throwIfAborted()
+        const sentAt = steadyNow()
+        try {
+          return await send()
+        } catch (error) {
+          call.error = (error as Error).message
+        }
+        // A pause of this process does not count, and neither does a fault of its CPU.
+        if (!this.#isSlowed()) waitedMs += Math.min(steadyNow() - sentAt, ETHEREUM_ANSWER_WITHIN_MS) + RETRY_MS
+        await pause(RETRY_MS, this.#signal)
+      }
+      return this.#giveUp(describe(call))
+    } finally {
+      this.#waiting.delete(call)
+    }
+  }
+}
+
+const describe = ({ method, error }: Call): string => `does not answer ${method}: ${error}`

@@ -1,0 +1,57 @@
+// A payload in a block of Trellis is the JSON of an `ExecutionPayloadV3`, with the two lists that `engine_newPayloadV4` takes beside it
+// (execution-apis, engine/prague.md). Pure.
+import { sha256 } from '@noble/hashes/sha2.js'
+import { keccak_256 } from '@noble/hashes/sha3.js'
+import { bytesToHex } from '@noble/hashes/utils.js'
+import { z } from 'zod'
+import type { Payload } from '../../../node/execution/port.ts'
+
+const hash = z.string().regex(/^0x[0-9a-f]{64}$/)
+const number = z.string().regex(/^0x[0-9a-f]{1,13}$/)
+
+const byteStrings = z.array(z.string().startsWith('0x'))
+
+/** The client checks the other fields. */
+const blockSchema = z.looseObject({
+  blockHash: hash,
+  parentHash: hash,
+  blockNumber: number,
+  timestamp: number,
+  transactions: byteStrings,
+})
+const executionPayloadSchema = blockSchema.extend({ executionRequests: byteStrings, blobHashes: byteStrings })
+export type ExecutionPayload = z.infer<typeof executionPayloadSchema>
+
+/** The payload of a block that the client has built. Its blobs are left out, as on mainnet: they are no part of the block. */
+export const builtPayloadSchema = z
+  .object({
+    executionPayload: blockSchema,
+    executionRequests: byteStrings,
+    blobsBundle: z.object({ commitments: byteStrings }),
+  })
+  .transform(({ executionPayload, executionRequests, blobsBundle }) => ({
+    ...executionPayload,
+    executionRequests,
+    blobHashes: blobsBundle.commitments.map(versionedHash),
+  }))
+
+/** EIP-4844. */
+const versionedHash = (commitment: string): string => `0x01${bytesToHex(sha256(bytesOf(commitment)).subarray(1))}`
+const bytesOf = (text: string): Uint8Array => Buffer.from(text.slice(2), 'hex')
+
+export const hasBlobs = (signed: string): boolean => signed.startsWith('0x03')
+
+export const encodePayload = (fields: ExecutionPayload): Payload => Buffer.from(JSON.stringify(fields))
+
+/** Undefined for other bytes. The size of a block bounds them. */
+export function decodePayload(payload: Payload): ExecutionPayload | undefined {
+  try {
+    return executionPayloadSchema.parse(JSON.parse(new TextDecoder().decode(payload)))
+  } catch {
+    return undefined
+  }
+}
+
+/** 64 hex digits each, without `0x`. */
+export const payloadTransactionIds = (payload: Payload): string[] =>
+  (decodePayload(payload)?.transactions ?? []).map(signed => bytesToHex(keccak_256(bytesOf(signed))))

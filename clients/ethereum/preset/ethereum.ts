@@ -1,0 +1,115 @@
+// The chain of execution clients: its genesis, identities, and transactions of the chaos runner. Pure.
+import { secp256k1 } from '@noble/curves/secp256k1.js'
+import { sha256 } from '@noble/hashes/sha2.js'
+import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
+import { addr, Transaction } from 'micro-eth-signer'
+import { type ApplicationAccount, DEVELOPER_MNEMONIC } from '../../../api/access.ts'
+import { MAX_GENESIS_ACCOUNTS } from '../../../api/genesis-limits.ts'
+import { CANARY_ACCOUNTS } from '../../../api/testnet.ts'
+import { dropOldest } from '../../../foundation/bounded-map.ts'
+import type { ClientNode } from '../../presets/client.ts'
+import { systemContracts } from './contracts.ts'
+import { developerKeys } from './keys.ts'
+
+export const CHAIN_ID = 7_777
+/** The limit is that of mainnet. */
+export const BLOCK_GAS_LIMIT = 60_000_000
+/** 10,000 ether, as in Anvil and Hardhat. */
+const BALANCE_WEI = 10n ** 22n
+/** The most gas that one byte of a transaction costs (EIP-7623). */
+const GAS_PER_BYTE = 40
+const TRANSFER_GAS = 21_000
+const ADDRESS_BYTES = 20
+/** The base fee of an empty testnet falls from 1 gwei. */
+const MAX_FEE_WEI = 100n * 10n ** 9n
+
+/** All forks of mainnet are active from the first block on. Later ones need other engine calls. */
+const blockForks = [
+  ...['homestead', 'eip150', 'eip155', 'eip158', 'eip170', 'byzantium', 'constantinople', 'petersburg', 'istanbul'],
+  ...['muirGlacier', 'berlin', 'london', 'arrowGlacier', 'grayGlacier', 'mergeNetsplit'],
+]
+const timeForks = ['shanghai', 'cancun', 'prague', 'osaka', 'bpo1', 'bpo2']
+const blobSchedule = {
+  cancun: { target: 3, max: 6, baseFeeUpdateFraction: 3_338_477 },
+  prague: { target: 6, max: 9, baseFeeUpdateFraction: 5_007_716 },
+  bpo1: { target: 10, max: 15, baseFeeUpdateFraction: 8_346_193 },
+  bpo2: { target: 14, max: 21, baseFeeUpdateFraction: 11_684_671 },
+}
+
+const canaryKey = (index: number): Uint8Array => sha256(utf8ToBytes(`canary ${index}`))
+
+/** Addresses by key. Deriving one takes a millisecond, and each node of a testnet needs them all. */
+const addresses = new Map<string, string>()
+
+export function ethereumAddress(key: Uint8Array): string {
+  const address = addresses.getOrInsertComputed(bytesToHex(key), () => addr.fromPrivateKey(key))
+  dropOldest(addresses, MAX_GENESIS_ACCOUNTS)
+  return address
+}
+
+const keyBytes = (key: string): Uint8Array => hexToBytes(key.replace(/^0x/, ''))
+
+export const developerAccounts = (): ApplicationAccount[] =>
+  developerKeys.map((privateKey, index) => ({
+    address: ethereumAddress(keyBytes(privateKey)),
+    privateKey,
+    mnemonic: DEVELOPER_MNEMONIC,
+    hdPath: `m/44'/60'/0'/0/${index}`,
+  }))
+
+export function ethereumGenesis(chain: ClientNode['chain']) {
+  const canaries = Array.from({ length: CANARY_ACCOUNTS }, (_, index) => canaryKey(index))
+  const funded = [...[...developerKeys, ...chain.loadKeys].map(keyBytes), ...canaries]
+  return {
+    config: {
+      chainId: CHAIN_ID,
+      ...Object.fromEntries(blockForks.map(name => [`${name}Block`, 0])),
+      terminalTotalDifficulty: 0,
+      ...Object.fromEntries(timeForks.map(name => [`${name}Time`, 0])),
+      blobSchedule,
+    },
+    difficulty: '0x0',
+    gasLimit: quantity(BLOCK_GAS_LIMIT),
+    timestamp: quantity(Math.floor(chain.genesisTime / 1_000)),
+    alloc: Object.fromEntries([
+      ...Object.entries(systemContracts).map(([address, code]) => [address, { balance: '0x0', nonce: '0x1', code }]),
+      ...funded.map(key => [ethereumAddress(key), { balance: quantity(BALANCE_WEI) }]),
+    ]),
+  }
+}
+
+export const quantity = (value: number | bigint): string => `0x${value.toString(16)}`
+
+/** The key of a node, which its peers must know: it follows from the public key by which Trellis names the node. */
+export const nodeKey = (publicKey: string): Uint8Array => sha256(utf8ToBytes(`devp2p ${publicKey}`))
+/** 128 hex digits, as in `enode://ID@host:port`. */
+export const enodeId = (publicKey: string): string =>
+  bytesToHex(secp256k1.getPublicKey(nodeKey(publicKey), false).subarray(1))
+
+/** A validator's address: blocks name it as the recipient of their fees. */
+export const feeRecipient = (publicKey: string): string =>
+  `0x${bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ADDRESS_BYTES))}`
+
+/** What the sidecar signs once it knows the next nonce of the account: see `signToSelf`. */
+export const canaryText = (runAt: number, index: number): string => `canary ${index} of run ${runAt}`
+const CANARY = /^canary (\d{1,3}) of run \d{1,16}$/
+
+/** Returns the key of the account whose transaction this is; undefined for the bytes of a transaction that is signed already. */
+export function canarySender(bytes: Uint8Array): Uint8Array | undefined {
+  const index = CANARY.exec(Buffer.from(bytes).toString('latin1'))?.[1]
+  return index === undefined ? undefined : canaryKey(Number(index))
+}
+
+/** Returns a signed transaction to the account itself that contains the bytes. The signature has no randomness, so all nodes give it the same id. */
+export const signToSelf = (bytes: Uint8Array, key: Uint8Array, nonce: number): string =>
+  Transaction.prepare({
+    chainId: BigInt(CHAIN_ID),
+    to: ethereumAddress(key),
+    value: 0n,
+    nonce: BigInt(nonce),
+    maxFeePerGas: MAX_FEE_WEI,
+    gasLimit: BigInt(TRANSFER_GAS + GAS_PER_BYTE * bytes.length),
+    data: `0x${bytesToHex(bytes)}`,
+  })
+    .signBy(key, false)
+    .toHex()

@@ -1,0 +1,121 @@
+// geth (github.com/ethereum/go-ethereum): an execution client of Ethereum. It does not choose a chain: a node of Trellis is its
+// consensus layer (clients/execution/).
+import { bytesToHex } from '@noble/hashes/utils.js'
+import { MAX_ROSTER } from '../../../api/node-config.ts'
+import { usualPorts } from '../../../api/protocols.ts'
+import type { ClientNode, GoPreset } from '../../presets/client.ts'
+import {
+  BLOCK_GAS_LIMIT,
+  CHAIN_ID,
+  canaryText,
+  developerAccounts,
+  enodeId,
+  ethereumGenesis,
+  nodeKey,
+} from './ethereum.ts'
+
+/** Blocks that some nodes missed. */
+const CATCH_UP_MS = 30_000
+/** A silent peer is dropped after this (p2p/peer.go). */
+const SILENT_MS = 30_000
+/** The same peer is dialled at most so often (p2p/dial.go). */
+const REDIAL_MS = 35_000
+
+/** Returns the settings for an option of the store. `geth init` must know it too, and gets only the environment. */
+const storeWith = (option: string, value: string, ...more: string[]) => ({
+  client: { env: { [`GETH_${option.replace('.', '_').toUpperCase()}`]: value }, args: [`--${option}`, value, ...more] },
+})
+
+const VERSION = 'v1.17.11'
+
+export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
+  name: 'geth',
+  program: 'geth',
+  module: { path: 'github.com/ethereum/go-ethereum/cmd/geth', version: VERSION, takes: '4 minutes' },
+  image: `ethereum/client-go:${VERSION}`,
+  ports: usualPorts.geth,
+  // The engine port is left out, because its caller chooses the chain.
+  endpoints: {
+    rpc: 'http://{host}:{port.api}',
+    websocket: 'ws://{host}:{port.websocket}',
+    metrics: 'http://{host}:{port.metrics}/debug/metrics/prometheus',
+  },
+  // Its node needs `testing`, which can also commit blocks. The others are served only if the file's arguments ask for them.
+  closedMethods: ['testing_*', 'admin_*', 'debug_*', 'miner_*', 'engine_*', 'personal_*'],
+  takesPeerHost: true,
+  chainId: String(CHAIN_ID),
+  accounts: async () => developerAccounts(),
+  peerId: enodeId,
+  canary: async (runAt, index) => new TextEncoder().encode(canaryText(runAt, index)),
+  peersOverUdp: (_, hasSeeds) => hasSeeds,
+  variations: {
+    size: true,
+    weights: true,
+    load: true,
+    lateNode: true,
+    state: {
+      share: '40%',
+      nodes: 'some',
+      oneOf: {
+        hash: storeWith('state.scheme', 'hash'),
+        'hash archive': storeWith('state.scheme', 'hash', '--gcmode', 'archive'),
+        'path archive': storeWith('state.scheme', 'path', '--gcmode', 'archive'),
+      },
+    },
+    store: { share: '25%', nodes: 'some', oneOf: { leveldb: storeWith('db.engine', 'leveldb') } },
+    // Without a write buffer, each state that is 128 blocks old goes to the disk.
+    cache: { oneOf: { small: { client: { args: ['--cache', '16', '--cache.gc', '0'] } } } },
+    sync: { share: '80%', nodes: 'late', oneOf: { snapshot: { sync: 'snapshot' } } },
+  },
+  timersMs: [SILENT_MS, SILENT_MS + REDIAL_MS],
+  healMs: cutMs => CATCH_UP_MS + (cutMs < SILENT_MS ? 0 : REDIAL_MS),
+  launch: node => {
+    const { host, api, websocket, engine, metrics } = node.listen
+    return {
+      args: [
+        ...['--config', `${node.home}/config.toml`, '--datadir', `${node.home}/data`],
+        // In snap sync it executes no block after the first, so a new chain could not begin (ADR 77).
+        ...(node.startsFromSnapshot ? [] : ['--syncmode', 'full']),
+        ...['--networkid', `${CHAIN_ID}`, '--ipcdisable'],
+        ...discoveryArgs(node),
+        ...['--nodekeyhex', bytesToHex(nodeKey(node.keys.network.publicKey))],
+        ...['--http', '--http.addr', host, '--http.port', `${api}`, '--http.api', 'eth,net,web3,txpool,testing'],
+        ...['--ws', '--ws.addr', host, '--ws.port', `${websocket}`, '--ws.api', 'eth,net,web3,txpool'],
+        ...['--metrics', '--metrics.addr', host, '--metrics.port', `${metrics}`],
+        ...['--authrpc.addr', host, '--authrpc.port', `${engine}`, '--miner.gaslimit', `${BLOCK_GAS_LIMIT}`],
+      ],
+      files: { 'config.toml': config(node), 'genesis.json': ethereumGenesis(node.chain) },
+      genesis: 'genesis.json',
+      initial: {},
+      prepare: [['--datadir', `${node.home}/data`, 'init', `${node.home}/genesis.json`]],
+    }
+  },
+}
+
+const enodeOf = ({ peerId, host, port }: ClientNode['peers'][number]): string => `enode://${peerId}@${host}:${port}`
+
+/** Returns the arguments for discovery. With seeds, geth knows only those, and finds its peers over UDP. */
+function discoveryArgs({ name, discovery, peers, listen, peerHost }: ClientNode): string[] {
+  if (!discovery) return ['--nodiscover', '--nat', 'none']
+  // Nobody knows the address of a seed in a new pod, so it must find the others.
+  const knowsAll = peerHost !== undefined && discovery.seeds.includes(name)
+  const seeds = peers.filter(peer => knowsAll || discovery.seeds.includes(peer.name))
+  return [
+    '--bootnodes',
+    seeds.map(enodeOf).join(','),
+    '--discovery.dns',
+    '',
+    '--nat',
+    `extip:${peerHost ?? listen.host}`,
+  ]
+}
+
+const config = ({ listen: { host, p2p }, peerHost = host, peers, discovery }: ClientNode) => ({
+  Node: {
+    P2P: {
+      ListenAddr: `${peerHost}:${p2p}`,
+      MaxPeers: MAX_ROSTER,
+      StaticNodes: discovery ? [] : peers.map(enodeOf),
+    },
+  },
+})
