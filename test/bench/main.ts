@@ -1,8 +1,7 @@
 // `npm run bench -- [--long] NAME...`: runs benchmarks and prints their tables. A table that a page shows is replaced there.
 // `clients`, its part `cosmos`, `time-lapse`, `mutants`, `verdicts`, `worlds` and `explore` also take `--only REGEX` and `--trials N`, and `versus`, `validators`, `cluster-size` and `attacks` take `--only REGEX`. A selection
-// of rows is only printed, and so is everything with `--dry-run`.
+// of rows is only printed, and so is everything with `--dry-run`, and a speed that was measured on a busy machine.
 
-import { loadavg } from 'node:os'
 import { parseArgs } from 'node:util'
 import { attacks } from './attacks.ts'
 import { chaosCluster } from './chaos-cluster.ts'
@@ -18,10 +17,12 @@ import { explore } from './explore.ts'
 import { following } from './following.ts'
 import { commit, machine } from './machine.ts'
 import { mutants } from './mutants.ts'
+import { whyNotQuiet, withOtherWork } from './other-work.ts'
 import { pageBench } from './page.ts'
 import { record, table } from './report.ts'
 import { reportPageBench } from './report-page.ts'
 import type { Bench } from './row.ts'
+import { runCost } from './run-cost.ts'
 import { simulation } from './simulation.ts'
 import { verdicts } from './verdicts/index.ts'
 import { versus } from './versus/index.ts'
@@ -49,7 +50,10 @@ const benches: Readonly<Record<string, Bench>> = {
   mutants,
   verdicts,
   explore,
+  'run-cost': runCost,
 }
+/** These run in virtual time or only count verdicts, so other work cannot flatter or spoil a speed in their tables. */
+const withoutSpeeds: ReadonlySet<Bench> = new Set([attacks, mutants, worlds])
 
 const { values, positionals: names } = parseArgs({
   allowPositionals: true,
@@ -74,7 +78,8 @@ const selection = { only: new RegExp(values.only ?? ''), trials: values.trials ?
 for (const name of names) {
   console.error(`${name}:`)
   const options = { ...selection, long: values.long, say: (line: string) => console.error(`  ${line}`) }
-  const rows = await benches[name]!(options)
+  const bench = benches[name]!
+  const [rows, otherWork] = await withOtherWork(() => bench(options))
   if (rows.length === 0 && values.only !== undefined) {
     console.error(`--only ${values.only}: matches nothing in ${name}`)
     process.exit(3)
@@ -83,12 +88,18 @@ for (const name of names) {
     date: new Date().toISOString(),
     commit: commit(),
     machine: machine(),
-    load: loadavg()[2],
+    otherWork,
     long: values.long,
     rows,
   }
   console.log(`\n${name}\n${table(run)}\n`)
-  if (!values['dry-run'] && values.only === undefined) await record(name, run)
+  if (values['dry-run'] || values.only !== undefined) continue
+  const busy = withoutSpeeds.has(bench) ? undefined : whyNotQuiet(otherWork)
+  if (busy === undefined) await record(name, run)
+  else {
+    console.error(`${name}: the docs were not changed, because ${busy}. Run it again on a quiet machine.`)
+    process.exitCode = 2
+  }
 }
 // Keep-alive connections to nodes that are gone would hold the process.
 process.exit()

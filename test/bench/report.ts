@@ -2,14 +2,14 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import type { Machine } from './machine.ts'
+import { describeOtherWork, type OtherWork } from './other-work.ts'
 import type { Row } from './row.ts'
 
 interface BenchRun {
   readonly date: string
   readonly commit: string
   readonly machine: Machine
-  /** The load average of the machine over the last 15 minutes of the run. */
-  readonly load?: number | undefined
+  readonly otherWork: OtherWork | undefined
   /** False for the version of a few minutes. */
   readonly long: boolean
   readonly rows: readonly Row[]
@@ -29,14 +29,14 @@ export async function record(name: string, run: BenchRun): Promise<void> {
 }
 
 export function table(run: BenchRun): string {
-  const { machine, rows, load } = run
+  const { machine, rows, otherWork } = run
   const { compared, single } = Object.groupBy(rows, ({ column }) => (column === undefined ? 'single' : 'compared'))
   return [
     ...(compared ? [...sideBySide(compared), ''] : []),
     ...(single ? [...eachWithItsFloor(single), ''] : []),
     `${run.date.slice(0, 16).replace('T', ' ')} UTC, commit ${run.commit}, ${run.long ? 'long' : 'short'} run; ` +
       `${machine.cpu}, ${machine.cores} cores, ${machine.memoryGiB} GiB, Linux ${machine.kernel}, Node ${machine.node}` +
-      (load === undefined ? '.' : `; load average ${figure(load)}.`),
+      `; ${describeOtherWork(otherWork)}.`,
   ].join('\n')
 }
 
