@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { WebSocket } from 'ws'
 import { z } from 'zod'
-import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { RpcError, rpcAnswerSchema } from '../observer/json-rpc.ts'
+import type { ObservedNode } from '../observer/observed-node.ts'
 import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
 
 /** A block of 4 MB, in hex. */
@@ -16,14 +16,14 @@ const CERTIFICATE = 'rpc.cert'
 const messageSchema = rpcAnswerSchema.extend({ id: z.int().nullish() })
 
 export class BtcdRpc {
-  readonly #config: Pick<SidecarConfig, 'client' | 'dataDir'>
+  readonly #config: Pick<ObservedNode, 'client' | 'dataDir'>
   readonly #asked = new Map<number, PromiseWithResolvers<unknown>>()
   #socket: Promise<WebSocket> | undefined
   #lastId = 0
   /** Called for each new block. */
   onBlock = (): void => {}
 
-  constructor(config: Pick<SidecarConfig, 'client' | 'dataDir'>) {
+  constructor(config: Pick<ObservedNode, 'client' | 'dataDir'>) {
     this.#config = config
   }
 

@@ -46,7 +46,7 @@ export function cosmosGovernance(parts: ChainApiParts, url: string, readFacts: (
         parts,
         COMMAND_WITHIN_MS,
       )([
-        ...[client.command[0]!, 'tx', 'gov', ...words, '--from', from, '--gas', String(GAS_LIMIT), ...fee],
+        ...[client.command![0]!, 'tx', 'gov', ...words, '--from', from, '--gas', String(GAS_LIMIT), ...fee],
         ...['--home', dataDir, '--keyring-backend', 'test', '--chain-id', chainId],
         ...['--node', url.replace(/^http/, 'tcp'), '--broadcast-mode', 'sync', '--output', 'json', '--yes'],
       ])

@@ -1,23 +1,18 @@
 // Asks a consensus client of Ethereum over the Beacon API. Slots can be empty, and the API has no heights: the height of a block is
 // the number of its ancestors, which the sidecar counts.
 import { z } from 'zod'
-import type { Genesis } from '../../api/node-config.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { plural } from '../../foundation/format.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import { type CountedBlock, CountedBlocks, MAX_COUNTED_BLOCKS } from '../generic/counted-blocks.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
-import { askDateHeader } from '../sidecar/client-clock.ts'
+import { type ApiClient, askDateHeader } from '../observer/json-request.ts'
+import type { ObservedNode } from '../observer/observed-node.ts'
 import { type AskBeacon, beaconRequests, decimal, headerSchema, prefixedHash, withData } from './beacon-requests.ts'
 import { type BeaconChain, BeaconValidators, ownersOf, type ValidatorWork } from './beacon-validators.ts'
 
 export interface BeaconApiParts extends Pick<ChainApiParts, 'peerAt'> {
-  readonly config: {
-    readonly dataDir: string
-    readonly genesis: Genesis
-    readonly genesisHash: string
-    readonly client: { readonly host: string; readonly api: number }
-  }
+  readonly config: Pick<ObservedNode, 'dataDir' | 'genesis' | 'genesisHash'> & { readonly client: ApiClient }
 }
 
 const NO_TRANSACTIONS = 'Trellis does not know the transactions of this chain'
@@ -155,7 +150,7 @@ export function beaconApi({ config, peerAt }: BeaconApiParts): ChainApi {
   }
 }
 
-async function readFacts(ask: AskBeacon, genesis: Genesis): Promise<BeaconFacts> {
+async function readFacts(ask: AskBeacon, genesis: ObservedNode['genesis']): Promise<BeaconFacts> {
   const { version } = (await ask(versionSchema, 'v1/node/version')).data
   const { genesis_time } = (await ask(genesisSchema, 'v1/beacon/genesis')).data
   const { data: spec } = await ask(specSchema, 'v1/config/spec')
@@ -171,7 +166,7 @@ async function readFacts(ask: AskBeacon, genesis: Genesis): Promise<BeaconFacts>
 }
 
 /** The verdict takes slots and epochs from the testnet's file, and would be wrong about another chain. */
-function mismatchOf({ slotMs, slotsPerEpoch }: BeaconFacts, genesis: Genesis): string | undefined {
+function mismatchOf({ slotMs, slotsPerEpoch }: BeaconFacts, genesis: ObservedNode['genesis']): string | undefined {
   if (slotMs !== genesis.blockIntervalMs)
     return `its slots take ${slotMs} ms: write \`blockInterval: ${slotMs / 1_000}s\` in spec.chain`
   if (slotsPerEpoch !== genesis.checkpointInterval)

@@ -4,10 +4,10 @@ import { createHmac } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
-import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { apiTargetOf } from '../observer/json-request.ts'
 import { callRpc, parseResult, RpcError } from '../observer/json-rpc.ts'
+import type { ObservedNode } from '../observer/observed-node.ts'
 import { prefixedHash } from './beacon-requests.ts'
 
 export const ETHEREUM_ANSWER_WITHIN_MS = 3_000
@@ -36,11 +36,11 @@ const OWN_FAILURES = new Set([-32000, -32002, -32603])
 export class EthereumError extends Error {}
 
 export class EthereumRpc {
-  readonly #config: Pick<SidecarConfig, 'client' | 'dataDir'>
+  readonly #config: Pick<ObservedNode, 'client' | 'dataDir'>
   readonly #clientTime: () => number
 
   /** `clientTime`: what the client's clock shows. It refuses tokens of another time. */
-  constructor(config: Pick<SidecarConfig, 'client' | 'dataDir'>, clientTime: () => number = Date.now) {
+  constructor(config: Pick<ObservedNode, 'client' | 'dataDir'>, clientTime: () => number = Date.now) {
     this.#config = config
     this.#clientTime = clientTime
   }
@@ -50,7 +50,7 @@ export class EthereumRpc {
     const { client } = this.#config
     const isEngine = method.startsWith('engine_')
     const { url, headers } = isEngine
-      ? { url: `http://${client.host}:${client.ports.engine}`, headers: { authorization: `Bearer ${this.#token()}` } }
+      ? { url: `http://${client.host}:${client.ports?.engine}`, headers: { authorization: `Bearer ${this.#token()}` } }
       : apiTargetOf(client)
     try {
       return parseResult(schema, method, await callRpc(url, { jsonrpc: '2.0', method, params }, { ...limits, headers }))

@@ -2,13 +2,14 @@
 //
 // A canary contains its text, so no other transaction has its id. But two can get one nonce: nodes may share an account, and a node that
 // restarts forgets transactions that its peers still have. The one that gives way is not lost by the client, and `isDisplaced` tells that.
+
 import { keccak_256 } from '@noble/hashes/sha3.js'
 import { Transaction } from 'micro-eth-signer'
 import { z } from 'zod'
-import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { Submission } from '../../runtime/http/view.ts'
 import type { ChainApi } from '../observer/chain-api.ts'
+import type { ObservedNode } from '../observer/observed-node.ts'
 import { isTextCanary } from '../presets/exec.ts'
 import { allSucceeded, type ClientLoad, type LoadSender } from '../workload/load.ts'
 import { quantity } from './preset/ethereum.ts'
@@ -42,7 +43,7 @@ export class EthereumWallet {
   /** The accepted canaries, by id. */
   readonly #canaries = new Map<string, { readonly address: string; readonly nonce: number }>()
 
-  constructor(rpc: EthereumRpc, { client, name, nodes }: SidecarConfig) {
+  constructor(rpc: EthereumRpc, { client, name, nodes }: ObservedNode) {
     this.#rpc = rpc
     this.#given = client.accounts
     this.#nodeIndex = nodes.findIndex(node => node.name === name)

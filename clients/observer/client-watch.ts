@@ -7,10 +7,10 @@ import { firstWhere } from '../../foundation/first-where.ts'
 import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { Observer } from '../../runtime/observe/observer.ts'
-import type { Production } from '../sidecar/production.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 import { ConsensusWatch } from './consensus-watch.ts'
 import { ContractError } from './contract-error.ts'
+import type { Production } from './production.ts'
 import { QUERY_WITHIN_MS } from './query-limit.ts'
 
 const POLL_EVERY_MS = 1_000
@@ -241,6 +241,7 @@ export class ClientWatch {
     const { hash, height, version, finalized, state, problem, isCatchingUp, parameters } = await api.head(() =>
       this.#heard(),
     )
+    this.#ended.signal.throwIfAborted()
     const headAt = now()
     this.#heard()
     this.version = version
@@ -339,6 +340,8 @@ export class ClientWatch {
     const blocks = await api.blocks(from, api.maySkipHeights ? to : Math.min(to, from + BLOCKS_AT_ONCE - 1))
     this.#heard()
     await this.#parts.production?.settled()
+    // Another watch may report the next start of the client by now.
+    this.#ended.signal.throwIfAborted()
     return blocks
   }
 

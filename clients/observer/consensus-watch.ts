@@ -1,8 +1,8 @@
 // Asks a client for its consensus round while its head stands still. The round only explains a halt, so the query runs beside the
 // polls, and its failure does not make the node silent.
 import type { ConsensusRound } from '../../api/observation.ts'
-import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import type { ChainApi } from './chain-api.ts'
+import type { ObservedNode } from './observed-node.ts'
 import { QUERY_WITHIN_MS } from './query-limit.ts'
 
 /** A head stands still after so many block intervals, and at least this time. */
@@ -45,5 +45,5 @@ export class ConsensusWatch {
 }
 
 /** Returns the name of the node with this validator key, or else the key. */
-export const validatorName = ({ nodes }: Pick<SidecarConfig, 'nodes'>, key: string): string =>
+export const validatorName = ({ nodes }: Pick<ObservedNode, 'nodes'>, key: string): string =>
   nodes.find(({ validator }) => validator === key)?.name ?? key

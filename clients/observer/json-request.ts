@@ -1,10 +1,13 @@
 // Requests to a client's API.
+
 import { Agent } from 'node:http'
-import type { ClientConfig } from '../../api/sidecar-config.ts'
 import { requestText } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { truncated } from '../../foundation/truncated.ts'
+import type { ClientTime } from './client-times.ts'
 import { ContractError } from './contract-error.ts'
+import type { ObservedClient } from './observed-node.ts'
 
 /** An idle connection is closed before the client would close it, which could cross a request (CometBFT: after 10 s). */
 const IDLE_MS = 4_000
@@ -19,7 +22,7 @@ export interface JsonRequestOptions {
   readonly maxBytes: number
 }
 
-export type ApiClient = Pick<ClientConfig, 'host' | 'api' | 'speaks'>
+export type ApiClient = Pick<ObservedClient, 'host' | 'api' | 'speaks'>
 
 /** Returns the URL of the client's API, which may contain a user and a password, and the headers of its requests. */
 export const apiTargetOf = ({ host, api, speaks }: ApiClient) => ({
@@ -64,4 +67,13 @@ export async function exchangeText(url: string, body: string | undefined, option
   if (answer.status !== 401 && answer.status !== 403) return answer
   const fix = 'write the credentials in `api.url`, as in http://user:password@{host}:{port.api}, or in `api.headers`'
   throw new ContractError(`it answered HTTP ${answer.status} ${shownJson(answer.text)}; ${fix}`, 'api.url')
+}
+
+/** Returns the time in the Date header of the client's HTTP server. @throws Error when it does not answer */
+export async function askDateHeader(client: ApiClient): Promise<ClientTime | undefined> {
+  const from = Date.now()
+  const { origin } = new URL(apiTargetOf(client).url)
+  const { headers } = await requestText(origin, { method: 'HEAD', withinMs: workLimitMs(3_000), maxBytes: 0 })
+  const time = Date.parse(headers.date ?? '')
+  return Number.isNaN(time) ? undefined : { time, stepMs: 1_000, from, to: Date.now() }
 }

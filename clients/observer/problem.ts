@@ -1,9 +1,9 @@
 // Why a client that runs and answers does not work: what its API says, a line of its output, or its refusal to make blocks.
 
 import { workLimitMs } from '../../foundation/time-lapse.ts'
-import type { Production } from '../sidecar/production.ts'
 import type { ChainApi } from './chain-api.ts'
 import type { ClientWatch } from './client-watch.ts'
+import type { Production } from './production.ts'
 
 /** A client that has a block made so long after the line has recovered. Allows for the clocks of other machines. */
 const RECOVERED_AFTER_MS = 5_000

@@ -1,38 +1,38 @@
-// What a sidecar shows of its client over HTTP, as a node shows itself.
+// What the observer shows of a client, as a node shows itself.
 
 import type { BlockRef, HeadRef, NodeStatus, PeerStatus } from '../../api/observation.ts'
-import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { BlockDetail, BlockView, NodeReader, Submission, TransactionView } from '../../runtime/http/view.ts'
-import type { ClientClock } from '../sidecar/client-clock.ts'
-import type { EndpointPorts } from '../sidecar/ports.ts'
 import type { ChainApi, ClientBlock } from './chain-api.ts'
 import type { ClientWatch } from './client-watch.ts'
+import type { ObservedNode, ObservedProcess } from './observed-node.ts'
 import type { ClientProblem } from './problem.ts'
 import { servedBlocks } from './served-blocks.ts'
-import { explainSilence, type Listener } from './silence.ts'
 
-export interface ClientViewParts {
-  readonly config: SidecarConfig
+/** What is read from a client between its start and its end. */
+export interface ClientReading {
   readonly api: ChainApi
   readonly watch: ClientWatch
   readonly problem: ClientProblem
-  readonly ports: EndpointPorts
-  readonly listeners: () => readonly Listener[]
-  readonly clock: Pick<ClientClock, 'counts'>
-  readonly pid: number
   readonly startedAt: number
-  readonly isSlowed: () => boolean
-  readonly lagMs: () => number
-  readonly dialFailure: () => string | undefined
+}
+
+interface ClientViewParts {
+  readonly config: ObservedNode
+  readonly reading: () => ClientReading
+  readonly process: ObservedProcess | undefined
   readonly nameOf: (peerId: string) => string
 }
 
 export class ClientView implements NodeReader {
-  readonly #parts: ClientViewParts
+  readonly #given: ClientViewParts
 
   constructor(parts: ClientViewParts) {
-    this.#parts = parts
+    this.#given = parts
+  }
+
+  get #parts(): ClientViewParts & ClientReading {
+    return { ...this.#given, ...this.#given.reading() }
   }
 
   get hasOwnNotation(): boolean {
@@ -40,8 +40,8 @@ export class ClientView implements NodeReader {
   }
 
   ready(): boolean {
-    const { watch, problem, ports } = this.#parts
-    return watch.silence === undefined && problem.text === undefined && ports.isSettled
+    const { watch, problem, process } = this.#parts
+    return watch.silence === undefined && problem.text === undefined && process?.isServing() !== false
   }
 
   problem(): string | undefined {
@@ -49,20 +49,20 @@ export class ClientView implements NodeReader {
   }
 
   storeFailure(): string | undefined {
-    const { watch, config, isSlowed } = this.#parts
-    if (isSlowed()) return undefined
-    if (watch.mistake) return watch.failure
-    return watch.failure && explainSilence(config.client, this.#parts.listeners(), watch.failure)
+    const { watch, process } = this.#parts
+    if (process?.isSlowed()) return undefined
+    if (watch.mistake || !process) return watch.failure
+    return watch.failure && process.explainSilence(watch.failure)
   }
 
   waitsFor(): string | undefined {
-    const { watch, config, problem } = this.#parts
+    const { watch, process, problem } = this.#parts
     // Any other mistake is about to become the node's problem.
     if (watch.mistake) return watch.mistake.mayPass ? watch.mistake.message : undefined
     if (watch.silence === undefined) return problem.text
+    if (!process) return watch.silence
     // A client without an open port is most likely still starting.
-    const listeners = this.#parts.listeners()
-    return listeners.length > 0 ? explainSilence(config.client, listeners, watch.silence) : undefined
+    return process.isListening() ? process.explainSilence(watch.silence) : undefined
   }
 
   /** @throws HttpError while the client does not answer: old figures would look like a chain that stands still */
@@ -73,15 +73,12 @@ export class ClientView implements NodeReader {
     const { name, testnet, role, group, region, peerId, client, genesisHash: genesis } = config
     const { peers } = watch
     const inbound = peers?.filter(({ direction }) => direction === 'inbound').length ?? 0
-    const dialFailure = peers?.length === 0 ? this.#parts.dialFailure() : undefined
     const head = this.#head()
     const orGenesis = (block: BlockRef | undefined): BlockRef => (block ? refOf(block) : { hash: genesis, height: 0 })
     const finalized = orGenesis(watch.finalized)
     const { startedWith, parameters, consensus } = watch
     const problem = this.#parts.problem.text
-    const closedPorts = this.#parts.ports.closed
     const validators = this.#parts.api.validators?.()
-    const timestamps = this.#parts.clock.counts
     return {
       name,
       testnet,
@@ -91,7 +88,7 @@ export class ClientView implements NodeReader {
       version: watch.version,
       stack: client.name,
       peerId,
-      pid: this.#parts.pid,
+      ...(this.#parts.process?.status() ?? { pid: 0 }),
       startedAt,
       now: Date.now(),
       genesis,
@@ -104,7 +101,6 @@ export class ClientView implements NodeReader {
       mesh: {},
       pool: watch.pool,
       reorgs: watch.reorgs,
-      lagMs: Math.round(this.#parts.lagMs()),
       ...(watch.state && { state: watch.state }),
       ...(startedWith && {
         startedWith: { head: orGenesis(startedWith.head), finalized: orGenesis(startedWith.finalized) },
@@ -112,11 +108,8 @@ export class ClientView implements NodeReader {
       ...(validators && { validators }),
       ...(consensus && { consensus }),
       ...(watch.ageMs > 0 && { ageMs: watch.ageMs }),
-      ...(dialFailure !== undefined && { dialFailure }),
       ...(problem !== undefined && { problem }),
-      ...(closedPorts.length > 0 && { closedPorts }),
       ...(parameters && { parameters }),
-      ...(timestamps && { timestamps }),
     }
   }
 

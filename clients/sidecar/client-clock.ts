@@ -1,7 +1,5 @@
 // The evidence that a clock fault has reached the client: the times in the answers of its API, and the tracer's report.
 import type { TimestampCounts } from '../../api/observation.ts'
-import { requestText } from '../../foundation/http-request.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { type ClientTime, clockShown } from '../observer/client-times.ts'
 
 /** The interval is not a whole second, because an answer in seconds shows a small skew only at some moments. */
@@ -55,21 +53,4 @@ export class ClientClock {
     if (shown) counts[shown]++
     counts.patched = await this.#sources.hasSkewedAll()
   }
-}
-
-/** Returns the time in the Date header of an HTTP server. @throws Error when it does not answer */
-export async function askDateHeader({
-  host,
-  api: port,
-}: {
-  readonly host: string
-  readonly api: number
-}): Promise<ClientTime | undefined> {
-  const from = Date.now()
-  const { headers } = await requestText(
-    { host, port, path: '/' },
-    { method: 'HEAD', withinMs: workLimitMs(3_000), maxBytes: 0 },
-  )
-  const time = Date.parse(headers.date ?? '')
-  return Number.isNaN(time) ? undefined : { time, stepMs: 1_000, from, to: Date.now() }
 }

@@ -11,8 +11,8 @@ import { forwardConnections } from '../../foundation/forward-connections.ts'
 import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
-import type { Listener } from '../observer/silence.ts'
 import { hasPort } from '../presets/endpoints.ts'
+import type { Listener } from './silence.ts'
 import { readSockets } from './socket-table.ts'
 
 /** The processes of a killed client keep their ports for a moment. */

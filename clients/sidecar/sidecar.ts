@@ -3,7 +3,6 @@
 
 import { type HostFault, mayProduce } from '../../api/host-faults.ts'
 import type { SidecarConfig, SidecarRoster } from '../../api/sidecar-config.ts'
-import { validatorPositions } from '../../api/signers.ts'
 import type { RunningServer } from '../../foundation/http-listener.ts'
 import { steadyNow } from '../../runtime/clock.ts'
 import { HostLeases } from '../../runtime/host/leases.ts'
@@ -16,28 +15,24 @@ import { Lateness } from '../../runtime/observe/lateness.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import { measureLinks } from '../../runtime/observe/measure-links.ts'
 import { createMetrics, createSharedMetrics } from '../../runtime/observe/metrics.ts'
-import { Observer } from '../../runtime/observe/observer.ts'
 import { createUsageMeter } from '../../runtime/observe/usage.ts'
 import { StateSync } from '../cometbft/state-sync.ts'
-import type { ChainApi } from '../observer/chain-api.ts'
-import { ClientWatch } from '../observer/client-watch.ts'
-import { ClientProblem } from '../observer/problem.ts'
-import { ClientView } from '../observer/view.ts'
-import { runLoad } from '../workload/load.ts'
+import type { ChainApiFactory } from '../observer/load-api.ts'
+import { NodeObserver } from '../observer/node-observer.ts'
+import type { ObservedProcess } from '../observer/observed-node.ts'
 import { Alarms } from './alarms/alarms.ts'
 import { ClientClock } from './client-clock.ts'
 import { ClientProcess, type ClientProcessParts, launchFields } from './client-process.ts'
 import type { ClientConnections } from './connections.ts'
 import { DirectConnections } from './direct.ts'
 import { logShutdown } from './exit.ts'
-import type { ChainApiFactory } from './load-api.ts'
 import { maintain } from './maintenance.ts'
 import { holdPeers } from './peer-hold.ts'
 import { PodConnections } from './pod-connections.ts'
 import { EndpointPorts, listenersOf } from './ports.ts'
-import { Production } from './production.ts'
 import { ClientRelays } from './relays.ts'
 import type { ServiceClient } from './service/service.ts'
+import { explainSilence } from './silence.ts'
 
 /** A sidecar mostly sleeps, and each wake-up costs processor time. */
 const LAG_RESOLUTION_MS = 500
@@ -53,22 +48,16 @@ export interface SidecarParts extends Pick<ClientProcessParts, 'onEnd'> {
 
 export class Sidecar {
   readonly #parts: SidecarParts
-  readonly #startedAt = Date.now()
   readonly #lateness: Lateness
   readonly #clock: ClientClock
   readonly #metrics
-  readonly #observer: Observer
+  readonly #observer: NodeObserver
   readonly #links: LinkRows
   readonly #hostFaults: HostLeases
   readonly #stateSync: StateSync | undefined
-  readonly #api: ChainApi
   readonly #client: ClientProcess
-  readonly #watch: ClientWatch
-  readonly #production: Production | undefined
-  readonly #problem: ClientProblem
   readonly #connections: ClientConnections
   readonly #ports: EndpointPorts
-  readonly #view: ClientView
   readonly #stopped = new AbortController()
   readonly #servers: RunningServer[] = []
   #nodes: SidecarConfig['nodes']
@@ -82,7 +71,30 @@ export class Sidecar {
     this.#nodes = nodes
     const labels = { testnet, node: name, group }
     this.#metrics = remote ? createSharedMetrics(labels) : createMetrics(labels, LAG_RESOLUTION_MS)
-    this.#observer = new Observer({ log, metrics: this.#metrics, now: Date.now })
+    let faults: readonly HostFault[] = []
+    this.#observer = new NodeObserver({
+      node,
+      config,
+      log,
+      metrics: this.#metrics,
+      createApi: apiParts => {
+        const api = parts.createApi(apiParts)
+        return this.#stateSync?.watching(api) ?? api
+      },
+      nodes: () => this.#nodes,
+      mayProduce: height => mayProduce(faults, height),
+      restart: () =>
+        this.#client.restart(({ at: _, ...exit }) => this.#observer.events.emit({ kind: 'exit', ...exit })),
+      peerAt: address => this.#connections.peerAt(address),
+      connections: () => this.#connections.connections,
+      process: {
+        status: () => this.#processStatus(),
+        isServing: () => this.#ports.isSettled,
+        isSlowed: () => faultHost.isSlowed(),
+        isListening: () => listenersOf(config, node).length > 0,
+        explainSilence: error => explainSilence(config.client, listenersOf(config, node), error),
+      },
+    })
     this.#links = new LinkRows({
       ownHost: announce,
       standing: standingLinks(config, config),
@@ -97,8 +109,7 @@ export class Sidecar {
         processFaults: () => this.#client.faults,
       },
     })
-    this.#clock = new ClientClock({ askTime: () => this.#api.time?.(), hasSkewedAll: faultHost.hasSkewedAll })
-    let faults: readonly HostFault[] = []
+    this.#clock = new ClientClock({ askTime: () => this.#observer.api.time?.(), hasSkewedAll: faultHost.hasSkewedAll })
     this.#hostFaults = new HostLeases(faultHost, {
       onChange: (id, change, inForce) => {
         faults = inForce
@@ -108,13 +119,19 @@ export class Sidecar {
     })
     this.#stateSync =
       config.client.stateSync &&
-      new StateSync({ config, nodes: () => this.#nodes, observer: this.#observer, log, signal: this.#stopped.signal })
+      new StateSync({
+        config,
+        nodes: () => this.#nodes,
+        observer: this.#observer.reporter,
+        log,
+        signal: this.#stopped.signal,
+      })
     this.#client = new ClientProcess({
       ...parts,
-      onEnd: end => parts.onEnd({ ...end, reason: this.#api.withAdvice?.(end.reason) ?? end.reason }),
+      onEnd: end => parts.onEnd({ ...end, reason: this.#observer.api.withAdvice?.(end.reason) ?? end.reason }),
       beforeRun: () => this.#stateSync?.configure(),
       onPrograms: faultHost.setPrograms,
-      isStarting: () => this.#watch.startedWith === undefined,
+      isStarting: () => this.#observer.watch.startedWith === undefined,
       emit: event => this.#observer.events.emit(event),
       alarms: new Alarms({
         dataDir: config.dataDir,
@@ -122,7 +139,7 @@ export class Sidecar {
         events: this.#observer.events,
         log,
         // What fails in a client that is being stopped is no problem of the node.
-        crashIn: line => (this.#stopped.signal.aborted ? undefined : this.#problem.read(line)),
+        crashIn: line => (this.#stopped.signal.aborted ? undefined : this.#observer.problem.read(line)),
       }),
     })
     this.#connections = config.client.inPod
@@ -130,55 +147,8 @@ export class Sidecar {
       : config.client.direct
         ? new DirectConnections(config, node)
         : (parts.service?.createRelays(this.#links) ?? this.#createRelays())
-    const api = parts.createApi({
-      node,
-      config,
-      log,
-      restart: () =>
-        this.#client.restart(({ at: _, ...exit }) => this.#observer.events.emit({ kind: 'exit', ...exit })),
-      peerAt: address => this.#connections.peerAt(address),
-      connections: () => this.#connections.connections,
-    })
-    this.#api = this.#stateSync?.watching(api) ?? api
-    this.#production =
-      config.makes &&
-      new Production({
-        api: this.#api,
-        schedule: config.makes,
-        mayProduce: height => mayProduce(faults, height),
-        onBlock: () => this.#watch.pollNow(),
-        log,
-      })
-    this.#watch = new ClientWatch({
-      api: this.#api,
-      observer: this.#observer,
-      production: this.#production,
-      connections: () => this.#connections.connections,
-      now: Date.now,
-      blockIntervalMs: config.genesis.blockIntervalMs,
-      blockTimes: config.client.blockTimes,
-      validators: validatorPositions(config.genesis),
-      startTimeoutMs: config.client.startTimeoutMs,
-      nameOf: peer => this.#nameOf(peer),
-    })
-    this.#problem = new ClientProblem(this.#api, this.#watch, this.#production)
-    this.#ports = new EndpointPorts(config, () => this.#watch.parameters)
-    this.#view = new ClientView({
-      config,
-      api: this.#api,
-      watch: this.#watch,
-      problem: this.#problem,
-      ports: this.#ports,
-      listeners: () => listenersOf(config, node),
-      clock: this.#clock,
-      isSlowed: faultHost.isSlowed,
-      pid: node.pid,
-      startedAt: this.#startedAt,
-      lagMs: () => this.#lateness.worstMs,
-      dialFailure: () => this.#connections.dialFailure,
-      nameOf: peer => this.#nameOf(peer),
-    })
-    this.#metrics.onScrape(() => this.#measure())
+    this.#ports = new EndpointPorts(config, () => this.#observer.watch.parameters)
+    this.#metrics.onScrape(() => measureLinks(this.#metrics, this.#links))
   }
 
   /** @throws the system's error for a port */
@@ -198,9 +168,9 @@ export class Sidecar {
     // Before the hold, whose time the commands must not use up.
     const maintained = await maintain(config, this.#client)
     const { data } = this.#client
-    const seeds = this.#api.seedsChain === true
+    const seeds = this.#observer.api.seedsChain === true
     let isSetUp = false
-    const hasAnswered = (): boolean => this.#watch.startedWith !== undefined
+    const hasAnswered = (): boolean => this.#observer.watch.startedWith !== undefined
     const hold = holdPeers(
       {
         connections: this.#connections,
@@ -208,7 +178,7 @@ export class Sidecar {
         isDone: () => (seeds ? isSetUp && hasAnswered() : data.data !== 'kept' || hasAnswered()),
         isSettingUp: () => seeds && hasAnswered(),
         startTimeoutMs: config.client.startTimeoutMs,
-        askClient: () => hasAnswered() || this.#watch.pollNow(),
+        askClient: () => hasAnswered() || this.#observer.watch.pollNow(),
         untilRunning: remote && (() => new Promise(resolve => remote.whenRunning(resolve))),
       },
       signal,
@@ -221,26 +191,14 @@ export class Sidecar {
     void hold.then(
       held => signal.aborted || this.#observer.events.emit({ ...start, ...held, ...this.#client.priority }),
     )
-    void this.#watch.start().then(() => {
-      if (signal.aborted) return
+    void this.#observer.start().then(isStarted => {
+      if (!isStarted) return
       isSetUp = true
       // Not earlier, because the node is ready then: btcd first gets its starting blocks, and another start.
       this.#ports
-        .watch(() => this.#watch.hasAnswered, this.#stopped.signal)
+        .watch(() => this.#observer.watch.hasAnswered, this.#stopped.signal)
         .catch((error: Error) => this.#parts.onEnd({ wasRunning: false, reason: error.message }))
-      this.#startLoad()
-      void this.#production?.run(this.#stopped.signal)
     })
-  }
-
-  #startLoad(): void {
-    const { config, log } = this.#parts
-    const { load } = config.client
-    const sender = load && this.#api.load?.(load)
-    if (!load || !sender) return
-    const isReady = (): boolean => this.#view.ready()
-    const recent = () => this.#watch.recent
-    void runLoad({ load, sender, isReady, recent, metrics: this.#metrics, log }, this.#stopped.signal)
   }
 
   /** Takes over other nodes, whose clients may then connect, and other links between regions. */
@@ -256,7 +214,7 @@ export class Sidecar {
 
   async stop(): Promise<void> {
     this.#stopped.abort()
-    this.#watch.stop()
+    this.#observer.stop()
     logShutdown(await this.#client.stop(), this.#parts.log)
     await this.#connections.stop()
     await Promise.all(this.#servers.map(server => server.close()))
@@ -264,7 +222,18 @@ export class Sidecar {
     this.#hostFaults.stop()
     this.#clock.setOffset(undefined)
     this.#lateness.stop()
-    this.#metrics.stop()
+  }
+
+  #processStatus(): ReturnType<ObservedProcess['status']> {
+    const dialFailure = this.#observer.watch.peers?.length === 0 ? this.#connections.dialFailure : undefined
+    const [closedPorts, timestamps] = [this.#ports.closed, this.#clock.counts]
+    return {
+      pid: this.#parts.node.pid,
+      lagMs: Math.round(this.#lateness.worstMs),
+      ...(dialFailure !== undefined && { dialFailure }),
+      ...(closedPorts.length > 0 && { closedPorts }),
+      ...(timestamps && { timestamps }),
+    }
   }
 
   #createRelays(): ClientRelays {
@@ -274,13 +243,9 @@ export class Sidecar {
       nodes: () => this.#nodes,
       listen: config.listen,
       links: this.#links,
-      onChange: () => this.#api.reportsBlocks && this.#watch.pollNow(),
-      isStarting: () => !this.#watch.hasAnswered && this.#watch.failure === undefined,
+      onChange: () => this.#observer.api.reportsBlocks && this.#observer.watch.pollNow(),
+      isStarting: () => !this.#observer.watch.hasAnswered && this.#observer.watch.failure === undefined,
     })
-  }
-
-  #nameOf(peer: string): string {
-    return this.#nodes.find(({ peerId }) => peerId === peer)?.name ?? ''
   }
 
   async #serve(): Promise<void> {
@@ -294,11 +259,12 @@ export class Sidecar {
     const routes = (await import('./maintenance-routes.ts')).maintenanceRoutes(config)
     if (config.client.setup) routes.use((await import('./setup-exchange.ts')).setupRoutes(config.dataDir))
     if (this.#parts.service) routes.use(this.#parts.service.routes())
-    if (this.#api.governance) routes.use((await import('./governance.ts')).governanceRoutes(this.#api.governance))
+    if (this.#observer.api.governance)
+      routes.use((await import('./governance.ts')).governanceRoutes(this.#observer.api.governance))
     this.#servers.push(await startAdminServer({ ...access, control: this.#control(), routes, onDefect }))
-    const view = this.#view
+    const { view } = this.#observer
     const onClients = (count: number): void => this.#metrics.get('trellis_node_event_clients').set(count)
-    const events = { events: this.#observer.events, startedAt: this.#startedAt, onClients }
+    const events = { events: this.#observer.events, startedAt: this.#observer.startedAt, onClients }
     const usage = createUsageMeter(() => this.#client.pids, config.dataDir)
     this.#servers.push(
       await startPublicServer({
@@ -321,31 +287,5 @@ export class Sidecar {
       hostFaults: this.#hostFaults,
       disconnect: async () => false,
     }
-  }
-
-  #measure(): void {
-    const { config } = this.#parts
-    const { head, finalized, peers, pool, version } = this.#watch
-    const metrics = this.#metrics
-    measureLinks(metrics, this.#links)
-    metrics
-      .get('trellis_node_info')
-      .set({ version, stack: config.client.name, role: config.role, region: config.region }, 1)
-    metrics.get('trellis_node_block_interval_seconds').set(config.genesis.blockIntervalMs / 1_000)
-    metrics.get('trellis_node_head_height').set(head?.height ?? 0)
-    if (config.client.finality === 'instant') metrics.get('trellis_node_checkpoint_interval').set(1)
-    if (finalized)
-      for (const name of ['justified', 'finalized'] as const)
-        metrics.get(`trellis_node_${name}_height`).set(finalized.height)
-    metrics.get('trellis_node_head_age_seconds').set(head ? Math.max(0, Date.now() - head.timestamp) / 1_000 : 0)
-    metrics.get('trellis_node_branch_tips').set(1)
-    metrics.get('trellis_node_pool_transactions').set(pool.count)
-    metrics.get('trellis_node_pool_bytes').set(pool.bytes)
-    metrics.get('trellis_node_peers').reset()
-    if (!peers) return
-    for (const direction of ['inbound', 'outbound'] as const)
-      metrics
-        .get('trellis_node_peers')
-        .set({ direction, kind: 'static' }, peers.filter(peer => peer.direction === direction).length)
   }
 }

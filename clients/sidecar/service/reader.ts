@@ -8,7 +8,7 @@ import {
   type ReadingFailure,
   type ServiceReading,
 } from '../../../api/service.ts'
-import type { ServiceConfig } from '../../../api/sidecar-config.ts'
+import type { ServiceConfig, SidecarConfig } from '../../../api/sidecar-config.ts'
 import { requestText } from '../../../foundation/http-request.ts'
 import { tryParseJson } from '../../../foundation/json.ts'
 import { truncated } from '../../../foundation/truncated.ts'
@@ -45,12 +45,15 @@ const from = <T>(side: Side, field: string, answer: Promise<T>): Promise<T> =>
   answer.catch(error => Promise.reject(new SideError(side, field, error)))
 
 export class ServiceReader {
-  readonly #config: ChainApiParts['config']
+  readonly #config: SidecarConfig
   readonly #settings: Pick<ServiceConfig, 'progress' | 'compare'>
   readonly #requests: ApiRequests
   readonly #run: ReturnType<typeof commandRunner>
 
-  constructor(parts: Pick<ChainApiParts, 'node' | 'config'>, settings: Pick<ServiceConfig, 'progress' | 'compare'>) {
+  constructor(
+    parts: Pick<ChainApiParts, 'node'> & { readonly config: SidecarConfig },
+    settings: Pick<ServiceConfig, 'progress' | 'compare'>,
+  ) {
     this.#config = parts.config
     this.#settings = settings
     this.#requests = new ApiRequests(parts.config.client)

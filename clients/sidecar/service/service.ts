@@ -30,7 +30,7 @@ const ROWS_WITHIN_MS = 1_500
 type UsedNode = ServiceConfig['uses'][number]
 
 export class ServiceClient {
-  readonly #parts: Pick<ChainApiParts, 'node' | 'config' | 'log'>
+  readonly #parts: Pick<ChainApiParts, 'node' | 'log'> & { readonly config: SidecarConfig }
   readonly #service: ServiceConfig
   /** Undefined until the nodes have answered. */
   #reader: ServiceReader | undefined
@@ -53,7 +53,7 @@ export class ServiceClient {
     },
   }
 
-  constructor(parts: Pick<ChainApiParts, 'node' | 'config' | 'log'>) {
+  constructor(parts: Pick<ChainApiParts, 'node' | 'log'> & { readonly config: SidecarConfig }) {
     this.#parts = parts
     this.#service = parts.config.service!
   }

@@ -1,11 +1,11 @@
 // Asks a client that makes no blocks by itself for the blocks of its validator, and remembers which ones these are.
 import { hashKey } from '../../api/hash.ts'
-import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { Log } from '../../runtime/observe/log.ts'
-import type { ChainApi } from '../observer/chain-api.ts'
-import { ContractError } from '../observer/contract-error.ts'
+import type { ChainApi } from './chain-api.ts'
+import { ContractError } from './contract-error.ts'
+import type { ObservedNode } from './observed-node.ts'
 
 const RETRY_MS = 1_000
 /** A client that has just started, or that takes a block of a peer at that moment, may refuse once or twice. */
@@ -16,7 +16,7 @@ const KEPT_BLOCKS = 2_000
 
 export interface ProductionParts {
   readonly api: Pick<ChainApi, 'head' | 'produce' | 'untilProducing'>
-  readonly schedule: NonNullable<SidecarConfig['makes']>
+  readonly schedule: NonNullable<ObservedNode['makes']>
   /** Returns false while a fault forbids a block of this height. */
   readonly mayProduce: (height: number) => boolean
   readonly onBlock: () => void

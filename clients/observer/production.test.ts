@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest'
-import { ContractError } from '../observer/contract-error.ts'
+import { ContractError } from './contract-error.ts'
 import { Production } from './production.ts'
 
 /** Runs the production for a client whose chain is a counter. */

@@ -1,11 +1,11 @@
 // Chooses the reader of a client by its API. A sidecar loads the libraries of its own reader only.
 
-import type { ClientConfig } from '../../api/sidecar-config.ts'
 import { ConfigError } from '../../runtime/config.ts'
-import type { ChainApi, ChainApiParts } from '../observer/chain-api.ts'
+import type { ChainApi, ChainApiParts } from './chain-api.ts'
+import type { ObservedClient } from './observed-node.ts'
 
 export type ChainApiFactory = (parts: ChainApiParts) => ChainApi
-type Reader = NonNullable<NonNullable<ClientConfig['speaks']>['standard']> | 'commands' | 'mapping'
+type Reader = NonNullable<NonNullable<ObservedClient['speaks']>['standard']> | 'commands' | 'mapping'
 
 const loaders: Readonly<Record<Reader, () => Promise<ChainApiFactory>>> = {
   ethereum: async () => (await import('../ethereum/api.ts')).ethereumApi,
@@ -35,7 +35,7 @@ export async function loadApi({
   watch,
   submit,
   produce,
-}: ClientConfig): Promise<ChainApiFactory> {
+}: ObservedClient): Promise<ChainApiFactory> {
   const reader = status || watch ? 'commands' : speaks && (speaks.standard ?? 'mapping')
   if (!reader) throw new ConfigError(`client.name: ${name} is an execution client: run it with execution.js`)
   const read = await loaders[reader]()

@@ -1,0 +1,187 @@
+// Observes one node through its API, and sends its transactions. It starts no client, and outlives any number of them.
+import { validatorPositions } from '../../api/signers.ts'
+import type { Events } from '../../runtime/observe/events.ts'
+import { createSharedMetrics, type Metrics } from '../../runtime/observe/metrics.ts'
+import { Observer } from '../../runtime/observe/observer.ts'
+import { type LoadSender, runLoad } from '../workload/load.ts'
+import type { ChainApi, ChainApiParts } from './chain-api.ts'
+import { ClientWatch } from './client-watch.ts'
+import type { ChainApiFactory } from './load-api.ts'
+import type { ObservedNode, ObservedProcess } from './observed-node.ts'
+import { ClientProblem } from './problem.ts'
+import { Production } from './production.ts'
+import { type ClientReading, ClientView } from './view.ts'
+
+export interface NodeObserverParts
+  extends Pick<ChainApiParts, 'config' | 'log'>,
+    Partial<Omit<ChainApiParts, 'config' | 'log'>> {
+  /** The result of `loadApi`. It is called again for each start of the client. */
+  readonly createApi: ChainApiFactory
+  /** Default: a registry without the metrics of this process. */
+  readonly metrics?: Metrics
+  readonly process?: ObservedProcess
+  /** Returns the nodes of a testnet that changes. Default: `config.nodes`. */
+  readonly nodes?: () => ObservedNode['nodes']
+  /** Returns false while a fault forbids a block of this height. */
+  readonly mayProduce?: (height: number) => boolean
+}
+
+interface Reading extends ClientReading {
+  readonly production: Production | undefined
+  readonly ended: AbortController
+}
+
+function needsProcess(): never {
+  throw new Error('this needs a client that Trellis has started')
+}
+
+export class NodeObserver {
+  readonly metrics: Metrics
+  /** Turns what is seen into events, log lines and metrics. */
+  readonly reporter: Observer
+  /** The node's status, blocks and peers, and `submit`. */
+  readonly view: ClientView
+  readonly #parts: NodeObserverParts
+  readonly #stopped = new AbortController()
+  #current: Reading | undefined
+  #sendsLoad = false
+
+  constructor(parts: NodeObserverParts) {
+    this.#parts = parts
+    const { config, log, process } = parts
+    this.metrics =
+      parts.metrics ?? createSharedMetrics({ testnet: config.testnet, node: config.name, group: config.group })
+    this.reporter = new Observer({ log, metrics: this.metrics, now: Date.now })
+    this.view = new ClientView({ config, process, reading: () => this.#reading, nameOf: peer => this.#nameOf(peer) })
+    this.metrics.onScrape(() => this.#measure())
+  }
+
+  get events(): Events {
+    return this.reporter.events
+  }
+
+  /** `reset` replaces this and the next three. */
+  get api(): ChainApi {
+    return this.#reading.api
+  }
+
+  get watch(): ClientWatch {
+    return this.#reading.watch
+  }
+
+  get problem(): ClientProblem {
+    return this.#reading.problem
+  }
+
+  get startedAt(): number {
+    return this.#reading.startedAt
+  }
+
+  /** Begins to ask the client. Resolves with true when it is set up, and with false after a `reset` or a `stop`. */
+  async start(): Promise<boolean> {
+    const { watch, production, ended } = this.#reading
+    await watch.start()
+    if (ended.signal.aborted) return false
+    this.#startLoad()
+    void production?.run(ended.signal)
+    return true
+  }
+
+  /**
+   * Forgets what the client has said, because it has ended and may come back with any chain. The node is silent until
+   * the next `start`. The view, the events, the metrics and the load go on.
+   */
+  reset(): void {
+    if (this.#stopped.signal.aborted) return
+    this.#endReading()
+    this.#current = undefined
+  }
+
+  stop(): void {
+    this.#stopped.abort()
+    this.#endReading()
+    this.metrics.stop()
+  }
+
+  #endReading(): void {
+    this.#reading.ended.abort()
+    this.watch.stop()
+  }
+
+  get #reading(): Reading {
+    this.#current ??= this.#createReading()
+    return this.#current
+  }
+
+  #createReading(): Reading {
+    const { config, log, createApi, node = { spawn: needsProcess }, restart = needsProcess } = this.#parts
+    const { peerAt = () => undefined, connections = () => undefined, mayProduce = () => true } = this.#parts
+    const api = createApi({ node, config, log, restart, peerAt, connections })
+    const onBlock = (): void => watch.pollNow()
+    const production = config.makes && new Production({ api, schedule: config.makes, mayProduce, onBlock, log })
+    const watch: ClientWatch = new ClientWatch({
+      api,
+      observer: this.reporter,
+      production,
+      connections,
+      now: Date.now,
+      blockIntervalMs: config.genesis.blockIntervalMs,
+      blockTimes: config.client.blockTimes,
+      validators: validatorPositions(config.genesis),
+      startTimeoutMs: config.client.startTimeoutMs,
+      nameOf: peer => this.#nameOf(peer),
+    })
+    const problem = new ClientProblem(api, watch, production)
+    return { api, watch, problem, production, startedAt: Date.now(), ended: new AbortController() }
+  }
+
+  #startLoad(): void {
+    const { config, log } = this.#parts
+    const { load } = config.client
+    if (!load || !this.api.load || this.#sendsLoad) return
+    this.#sendsLoad = true
+    let [api, current] = [this.api, this.api.load(load)]
+    // A sender remembers nonces and coins, which a client that starts again may have forgotten.
+    const renewed = (): LoadSender => {
+      if (api !== this.api) [api, current] = [this.api, this.api.load!(load)]
+      return current
+    }
+    const sender: LoadSender = {
+      ...current,
+      send: accounts => renewed().send(accounts),
+      results: block => renewed().results(block),
+    }
+    const [isReady, recent] = [() => this.view.ready(), () => this.watch.recent]
+    void runLoad({ load, sender, isReady, recent, metrics: this.metrics, log }, this.#stopped.signal)
+  }
+
+  #nameOf(peer: string): string {
+    const { nodes, config } = this.#parts
+    return (nodes?.() ?? config.nodes).find(({ peerId }) => peerId === peer)?.name ?? ''
+  }
+
+  #measure(): void {
+    const { config } = this.#parts
+    const { head, finalized, peers, pool, version } = this.watch
+    const { metrics } = this
+    metrics
+      .get('trellis_node_info')
+      .set({ version, stack: config.client.name, role: config.role, region: config.region }, 1)
+    metrics.get('trellis_node_block_interval_seconds').set(config.genesis.blockIntervalMs / 1_000)
+    metrics.get('trellis_node_head_height').set(head?.height ?? 0)
+    if (config.client.finality === 'instant') metrics.get('trellis_node_checkpoint_interval').set(1)
+    if (finalized)
+      for (const name of ['justified', 'finalized'] as const)
+        metrics.get(`trellis_node_${name}_height`).set(finalized.height)
+    metrics.get('trellis_node_head_age_seconds').set(head ? Math.max(0, Date.now() - head.timestamp) / 1_000 : 0)
+    metrics.get('trellis_node_branch_tips').set(1)
+    metrics.get('trellis_node_pool_transactions').set(pool.count)
+    metrics.get('trellis_node_pool_bytes').set(pool.bytes)
+    metrics.get('trellis_node_peers').reset()
+    if (!peers) return
+    for (const direction of ['inbound', 'outbound'] as const)
+      metrics
+        .get('trellis_node_peers')
+        .set({ direction, kind: 'static' }, peers.filter(peer => peer.direction === direction).length)
+  }
+}

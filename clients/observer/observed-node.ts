@@ -1,0 +1,34 @@
+// What the observer is told about a node: its address and the declared facts, and what only its starter can know.
+import type { Genesis } from '../../api/node-config.ts'
+import type { NodeStatus } from '../../api/observation.ts'
+import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
+
+/** How a client is asked. Its address is `speaks.url`, or else `host` and `api`. */
+export interface ObservedClient
+  extends Pick<ClientConfig, 'name' | 'speaks' | 'status' | 'watch' | 'finality' | 'blockTimes' | 'startTimeoutMs'>,
+    Pick<ClientConfig, 'accounts' | 'submit' | 'produce' | 'load' | 'password'>,
+    Partial<Pick<ClientConfig, 'host' | 'api' | 'ports' | 'env' | 'command'>> {}
+
+export interface ObservedNode
+  extends Pick<SidecarConfig, 'name' | 'testnet' | 'group' | 'role' | 'region' | 'peerId' | 'genesisHash' | 'makes'> {
+  readonly client: ObservedClient
+  readonly genesis: Pick<Genesis, 'blockIntervalMs' | 'checkpointInterval' | 'validators'>
+  /** Every node of the testnet, this one included. */
+  readonly nodes: readonly Pick<SidecarConfig['nodes'][number], 'name' | 'peerId' | 'validator' | 'firstPeers'>[]
+  /** The folder in which the commands of the file run, and in which a reader may keep what it has counted. */
+  readonly dataDir: string
+}
+
+/** What is known about a client besides its answers. Only the program that started it can provide this. */
+export interface ObservedProcess {
+  /** Returns the fields of the status that describe the process. */
+  status(): Pick<NodeStatus, 'pid' | 'lagMs' | 'closedPorts' | 'timestamps' | 'dialFailure'>
+  /** Whether the ports for applications are open, or nobody waits for them any longer. */
+  isServing(): boolean
+  /** Whether a fault slows the client, so that its silence is no failure. */
+  isSlowed(): boolean
+  /** Whether the client has opened any port. */
+  isListening(): boolean
+  /** Returns why the client gives no answer, from the error of the last query. */
+  explainSilence(error: string): string
+}
