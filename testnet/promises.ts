@@ -5,7 +5,7 @@ import type { ChainPromises } from '../api/promises.ts'
 import { type ClientSettings, clientNameOf, presetAlone } from '../api/protocols.ts'
 import { isProducer } from '../api/roles.ts'
 import { protocolOf, type Testnet } from '../api/testnet.ts'
-import type { TestnetFacts } from '../chaos/journal/record.ts'
+import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import { clients } from '../clients/families/presets.ts'
 
 /** A checkpoint becomes final two epochs after its slot, and stays the newest final one for a third. */

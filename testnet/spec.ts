@@ -10,7 +10,7 @@ import type { Role, SERVICE_ROLE } from '../api/roles.ts'
 import type { ServiceSettings } from '../api/service.ts'
 import type { Settings } from '../api/settings.ts'
 import type { TestnetGroup } from '../api/testnet.ts'
-import type { TestnetFacts } from '../chaos/journal/record.ts'
+import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import type { Client } from '../clients/presets/client.ts'
 import type { StackParameters } from './stack-parameters.ts'
 

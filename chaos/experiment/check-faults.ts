@@ -8,9 +8,10 @@ import type { FaultRule } from '../faults/fault-type.ts'
 import { processRules } from '../faults/one-process.ts'
 import { faultKinds, lastingKinds, typesIn, writtenTraits } from '../faults/table.ts'
 import { stopsNodes } from '../model/traits.ts'
+import { MAX_RUN_FAULTS } from '../model/values.ts'
 import { timeRules } from './check-times.ts'
 import type { ChaosExperiment, FaultSpec } from './schema.ts'
-import { durationOf, MAX_RUN_FAULTS } from './schema.ts'
+import { durationOf } from './schema.ts'
 
 /** Returns the broken rules of the fault with this index. */
 export const brokenRules = (rules: readonly FaultRule[], index: number): RuleViolation[] =>

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { InputError } from '../../api/errors.ts'
 import type { Testnet } from '../../api/testnet.ts'
-import { resolveExperiment } from '../model/values.ts'
 import { runsOf, testnetOfRun, violationsInRuns } from './document.ts'
+import { resolveExperiment } from './resolve.ts'
 import { parseResources } from './resources.ts'
 import type { ChaosExperiment } from './schema.ts'
 

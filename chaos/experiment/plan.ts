@@ -12,7 +12,6 @@ import { meetingOf } from '../faults/partition/effect.ts'
 import type { FaultKind } from '../faults/table.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import { FAILS_BELOW } from '../history/constants.ts'
-import type { TestnetFacts } from '../journal/record.ts'
 import type { Reachability } from '../model/connectivity.ts'
 import { type Figure, findLimit } from '../model/limits.ts'
 import {
@@ -27,12 +26,13 @@ import {
 import { votingPower } from '../model/quorum.ts'
 import { observeMs, runLength, SAMPLE_MS } from '../model/run-length.ts'
 import { matchingNodes } from '../model/select.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { plannedConnectivity, plannedOutages, plannedSpan } from '../model/timeline.ts'
 import { actsOnProcesses, keepsNodesDown, stopsNodes } from '../model/traits.ts'
 import { triggerText, watchedNodes, whyNeverBegins } from '../model/triggers.ts'
+import type { TargetPick } from '../model/values.ts'
 import { type Experiment, writtenName } from '../model/values.ts'
 import { inFlightMs } from '../verdict/limits/phases.ts'
-import type { TargetPick } from './schema.ts'
 
 export interface PlannedSide {
   readonly nodes: readonly string[]

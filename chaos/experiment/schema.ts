@@ -12,9 +12,8 @@ import { duration, percent } from '../../api/units.ts'
 import { listed } from '../../foundation/listed.ts'
 import { actionFields, faultKinds, lastingKinds, typesIn, writtenTraits } from '../faults/table.ts'
 import { limitListSchema } from '../model/limits.ts'
+import { MAX_RUN_FAULTS, picks, setChangeRules, triggerEvents } from '../model/values.ts'
 
-/** The most faults of a run, with their repetitions. Each has a window in the record and in the resume state. */
-export const MAX_RUN_FAULTS = 256
 export const MAX_FAULT_NAME = 63
 /** The default of `heal.within`, unless clients need longer. */
 export const USUAL_HEAL_MS = 30_000
@@ -31,9 +30,6 @@ const name = z
   .max(MAX_FAULT_NAME)
   .regex(/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/, 'expected lowercase letters, digits and dashes')
   .meta({ examples: ['halves'] })
-
-const picks = ['event-node', 'next-proposer', 'most-weight'] as const
-export type TargetPick = (typeof picks)[number]
 
 const select = z.strictObject({
   ...criteriaFields,
@@ -65,9 +61,6 @@ const select = z.strictObject({
       "Faults with the same `select` and the same value here choose the same nodes. Default: the fault's name.",
     ),
 })
-
-const triggerEvents = ['syncing', 'restarted', 'signed', 'reorged', 'finalized'] as const
-export type TriggerEvent = (typeof triggerEvents)[number]
 
 const when = z.strictObject({
   after: name
@@ -159,7 +152,6 @@ const fault = z.strictObject({
 
 const limit = z.int().min(0).max(1_000_000)
 
-export const setChangeRules = ['forbidden', 'allowed', 'expected'] as const
 const setChange = (what: string, usual: (typeof setChangeRules)[number]) =>
   z
     .enum(setChangeRules)

@@ -2,12 +2,12 @@
 import type { z } from 'zod'
 import type { SearchKind } from '../../api/search.ts'
 import type { testnetSchema } from '../../api/testnet.ts'
-import { secondsText } from '../../foundation/format.ts'
 import type { experimentSchema } from '../experiment/schema.ts'
-import type { RunRecord, TestnetFacts } from '../journal/record.ts'
+import type { RunRecord } from '../journal/record.ts'
 import { limitsFor } from '../model/limits.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { writtenStages } from '../model/stages.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
 
 export type WrittenTestnet = z.input<typeof testnetSchema>
 export type WrittenExperiment = z.input<typeof experimentSchema>
@@ -101,9 +101,6 @@ export const withSeed = ({ testnet, experiment }: Candidate, seed: string): Cand
 export const searchKindOf = ({ fault, traits }: CompiledFault): SearchKind => traits.searchKind ?? fault.action.kind
 
 export const kindsOf = ({ faults }: CheckedCandidate): string[] => [...new Set(faults.map(searchKindOf))]
-
-/** Writes a duration to a tenth of a second. */
-export const tenthsText = (ms: number): string => secondsText(Math.round(ms / 100) * 100)
 
 /** Begins the names of drawn faults: `power-loss`. */
 export const nameOfKind = (kind: string): string => kind.replace(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)

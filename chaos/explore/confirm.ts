@@ -4,8 +4,9 @@ import { isFinalByVotes } from '../../api/promises.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { USUAL_HEAL_MS } from '../experiment/schema.ts'
+import { tenthsText } from '../faults/choices.ts'
+import { historyOf } from '../faults/history-of.ts'
 import { DEEP_BLOCKS } from '../history/constants.ts'
-import { historyOf } from '../history/history.ts'
 import { heightAt } from '../history/rounds.ts'
 import { timelinesOf } from '../history/timeline.ts'
 import type { RunRecord } from '../journal/record.ts'
@@ -17,7 +18,6 @@ import {
   type CheckedCandidate,
   checkedOf,
   lastStage,
-  tenthsText,
   withEnd,
   withFaults,
   withStages,

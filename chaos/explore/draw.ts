@@ -6,14 +6,21 @@ import type { SearchKind } from '../../api/search.ts'
 import { milliseconds } from '../../api/units.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { shuffled } from '../../foundation/random.ts'
-import type { TriggerEvent } from '../experiment/schema.ts'
-import { FaultChoices, type FaultDraft, type SearchSpace, SHORTEST_MS, type Variant } from '../faults/choices.ts'
+import {
+  FaultChoices,
+  type FaultDraft,
+  type SearchSpace,
+  SHORTEST_MS,
+  tenthsText,
+  type Variant,
+} from '../faults/choices.ts'
 import { bareQuorum } from '../faults/pairs.ts'
 import { drawPowerLoss } from '../faults/power-loss.ts'
 import { allVariants, typesIn, writtenTraits } from '../faults/table.ts'
 import type { FaultTraits } from '../model/traits.ts'
 import { actsOnProcesses } from '../model/traits.ts'
-import { nameOfKind, tenthsText, type WrittenFault } from './candidate.ts'
+import type { TriggerEvent } from '../model/values.ts'
+import { nameOfKind, type WrittenFault } from './candidate.ts'
 
 /** Most failures need at most three events (Yuan et al., OSDI 2014). */
 const FAULT_COUNTS = [1, 2, 2, 2, 3, 3, 3, 4, 5]

@@ -1,11 +1,11 @@
 // Which faults a chain must survive, by its promises. A failure beyond these bounds is expected, so a search does not look there.
 
 import { listed } from '../../foundation/listed.ts'
-import type { TestnetFacts } from '../journal/record.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import { actsOnLinks, type CompiledFault, endOf, isLasting } from '../model/link-rules.ts'
 import { isSafeWith, votingPower } from '../model/quorum.ts'
 import { stagesOf } from '../model/stages.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { plannedConnectivity, plannedSpan } from '../model/timeline.ts'
 import { actsOnProcesses } from '../model/traits.ts'
 import type { CheckedCandidate } from './candidate.ts'

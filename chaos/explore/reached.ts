@@ -2,12 +2,14 @@
 
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { Verdict } from '../../api/verdict.ts'
-import { effectsOf } from '../history/effects.ts'
-import { historyOf, type RunHistory } from '../history/history.ts'
+import { historyOf } from '../faults/history-of.ts'
+import type { RunHistory } from '../history/history.ts'
 import { timelinesOf } from '../history/timeline.ts'
-import type { RunRecord, TestnetFacts } from '../journal/record.ts'
+import type { RunRecord } from '../journal/record.ts'
 import { highestHead } from '../model/convergence.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { isSynced } from '../model/triggers.ts'
+import { effectsOf } from '../verdict/effects.ts'
 import { searchKindOf } from './candidate.ts'
 import type { SearchState } from './state.ts'
 

@@ -2,7 +2,7 @@
 
 import { isProducer } from '../../api/roles.ts'
 import { milliseconds } from '../../api/units.ts'
-import { SHORTEST_MS } from '../faults/choices.ts'
+import { SHORTEST_MS, tenthsText } from '../faults/choices.ts'
 import { faultTypeOf, typesIn } from '../faults/table.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { timeInStage } from '../model/stages.ts'
@@ -14,7 +14,6 @@ import {
   nameOfKind,
   searchKindOf,
   stagesIn,
-  tenthsText,
   type WrittenFault,
   withEnd,
   withStages,

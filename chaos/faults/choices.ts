@@ -3,12 +3,13 @@
 
 import type { SearchKind } from '../../api/search.ts'
 import type { Chance } from '../../foundation/chance.ts'
+import { secondsText } from '../../foundation/format.ts'
 import { shuffled } from '../../foundation/random.ts'
-import type { TriggerEvent } from '../experiment/schema.ts'
-import { tenthsText, type WrittenFault } from '../explore/candidate.ts'
+import type { WrittenFault } from '../explore/candidate.ts'
 import { canSpare, type StoragePromises } from '../explore/fault-model.ts'
-import type { RunNode, TestnetFacts } from '../journal/record.ts'
 import { votingPower } from '../model/quorum.ts'
+import type { RunNode, TestnetFacts } from '../model/testnet-facts.ts'
+import type { TriggerEvent } from '../model/values.ts'
 
 export interface SearchSpace extends StoragePromises {
   readonly testnet: TestnetFacts
@@ -172,3 +173,6 @@ export const faultOn =
 /** Sometimes gives a `stagger`. */
 export const inTurn = (choose: FaultChoices) =>
   choose.chance.is(0.3) ? { stagger: tenthsText(choose.chance.between(500, choose.blocks(3))) } : {}
+
+/** Writes a duration to a tenth of a second. */
+export const tenthsText = (ms: number): string => secondsText(Math.round(ms / 100) * 100)

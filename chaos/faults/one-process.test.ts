@@ -5,8 +5,8 @@ import { anotherFault, lastWindow, withEvent } from '../../test/fixtures/chaos/r
 import { testFinding } from '../../test/fixtures/chaos/verdict-tables.ts'
 import { checkAgainst } from '../experiment/check.ts'
 import { experimentKind } from '../experiment/document.ts'
+import { resolveExperiment } from '../experiment/resolve.ts'
 import { rowsOf } from '../model/link-rules.ts'
-import { resolveExperiment } from '../model/values.ts'
 import { compile } from './compile.ts'
 
 const processes = Object.entries({ app: [7], signer: [8], log: [], main: [7, 8] }).map(([name, ports]) => ({

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Chance } from '../../foundation/chance.ts'
-import type { TestnetFacts } from '../journal/record.ts'
 import { chainOf, type SampleRound } from '../model/convergence.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { contradictionOf, longestMeasuredMs, measureInterval } from './block-interval.ts'
 
 /** The rounds of 48 s on one node, which is asked as often as a sidecar does. `step` is the distance between its heights. */

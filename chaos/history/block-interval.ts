@@ -2,8 +2,9 @@
 
 import { span } from '../../foundation/format.ts'
 import { poissonAtLeast, poissonAtMost } from '../../foundation/significance.ts'
-import type { RunRecord, TestnetFacts } from '../journal/record.ts'
+import type { RunRecord } from '../journal/record.ts'
 import { blocksAbove, isOneHead, type SampleRound } from '../model/convergence.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
 
 /** The scatter of fewer waits for a new head says nothing. */
 export const LEAST_WAITS = 8

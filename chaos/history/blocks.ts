@@ -1,9 +1,9 @@
 // The blocks of a run: by which node and between which times each was made, when each node received it, and its parent.
 
 import type { BlockRef } from '../../api/observation.ts'
-import type { RunNode } from '../journal/record.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import { heightAtDepth, highestHead, highestOf, type NodeChain } from '../model/convergence.ts'
+import type { RunNode } from '../model/testnet-facts.ts'
 import type { RunHistory } from './history.ts'
 import type { EventOf, RunRound } from './rounds.ts'
 import { isWithin, lastIndexUpTo } from './spans.ts'

@@ -1,10 +1,11 @@
 // Decides which nodes have halted for an upgrade. The runner and the judge both read it from the record (ADR 79).
 
 import { PANIC_ALARM } from '../../api/alarm.ts'
-import type { RunRecord, StatusDigest, TestnetFacts } from '../journal/record.ts'
+import type { RunRecord, StatusDigest } from '../journal/record.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import { MAX_LAG_BLOCKS } from '../model/convergence.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { ENDING_MS, POLL_MS, SPELL_MS } from './constants.ts'
 
 /** The time in which a node waited for its next release. `to` is Infinity while nothing has ended it. */

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest'
 import { grows } from '../../test/fixtures/chaos/growing-runs.ts'
 import { all, forked, gaps, type RecordChange, runWith } from '../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { historyOf } from '../faults/history-of.ts'
 import { healOf } from './heal.ts'
-import { historyOf } from './history.ts'
 
 const head =
   (node: string, at: number, hash: string): RecordChange =>

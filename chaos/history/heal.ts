@@ -2,8 +2,8 @@
 
 import { milliseconds } from '../../api/units.ts'
 import { median } from '../../foundation/statistics.ts'
-import type { TestnetFacts } from '../journal/record.ts'
 import { chainOf, firstStable, highestHead, isOneHead, MAX_LAG_BLOCKS } from '../model/convergence.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { ancestry } from './blocks.ts'
 import { DEEP_BLOCKS, RESPONDS_WITHIN_MS, SPELL_MS } from './constants.ts'
 import type { RunHistory } from './history.ts'

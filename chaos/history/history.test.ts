@@ -18,7 +18,7 @@ import {
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../test/fixtures/chaos/verdict-tables.ts'
-import { healthOf } from './health.ts'
+import { healthOf } from '../verdict/health.ts'
 import { deepestReorgs } from './reorgs.ts'
 
 describe('an upgrade that lasts until the end', () => {

@@ -3,21 +3,19 @@
 import { hashKey } from '../../api/hash.ts'
 import { shutdownOf } from '../../api/node-exit.ts'
 import type { NodeEventKind } from '../../api/observation.ts'
-import { compile } from '../faults/compile.ts'
 import type { FaultAction } from '../faults/table.ts'
-import type { FaultWindow, PhaseName, RunNode, RunRecord, TestnetChange, TestnetFacts } from '../journal/record.ts'
+import type { FaultWindow, PhaseName, RunRecord, TestnetChange } from '../journal/record.ts'
 import { Connectivity, type TimeSpan } from '../model/connectivity.ts'
 import { blocksAbove, chainOf, checkpointBlocks, highestHead, withoutNodes } from '../model/convergence.ts'
-import { actsOnLinks, type CompiledFault, isLasting, staggerOf, withoutAction } from '../model/link-rules.ts'
+import { actsOnLinks, type CompiledFault, isLasting, staggerOf } from '../model/link-rules.ts'
 import { LEASE_MS } from '../model/run-length.ts'
+import type { RunNode, TestnetFacts } from '../model/testnet-facts.ts'
 import { type BlockHistory, blockHistory, lastChain } from './blocks.ts'
 import { CLOCK_MS, POLL_MS } from './constants.ts'
 import { type Halt, haltsOf } from './halts.ts'
 import { interruptionStops } from './interruptions.ts'
 import { type Newcomer, Newcomers } from './newcomers.ts'
-import { oncePerHistory } from './once.ts'
 import { type EventOf, highestFinalized, type RunRound, roundsOf } from './rounds.ts'
-import { withServicesAsNodes } from './services.ts'
 import { type ProcessStop, stopsOf } from './stops.ts'
 import { type ValidatorEra, validatorEras } from './validator-sets.ts'
 
@@ -83,27 +81,11 @@ export interface RunHistory {
   nodeOf(peer: string): RunNode | undefined
 }
 
-/** Returns the history of a run. With `side`, the other nodes count as stopped and their samples are left out. */
-export function historyOf(recorded: RunRecord, side?: ReadonlySet<string>): RunHistory {
-  const faults = compile(recorded.experiment, recorded.testnet.nodes, recorded.starts)
-  return historyUnder(
-    faults.map(fault => (fault.isOnServices ? withoutAction(fault) : fault)),
-    recorded,
-    side,
-  )
-}
-
-/** Returns the history of the same run with its services in the place of the nodes, so that all that reads processes works for them. */
-export const serviceHistoryOf = oncePerHistory(({ record }): RunHistory => {
-  const faults = compile(record.experiment, record.testnet.nodes, record.starts)
-  const nothing = { samples: [], events: [], exits: [], statusErrors: [], gaps: [], usage: [], canaries: [] }
-  return historyUnder(
-    faults.map(fault => (fault.isOnServices ? fault : withoutAction(fault))),
-    { ...record, ...nothing, ...record.services, testnet: withServicesAsNodes(record.testnet) },
-  )
-})
-
-function historyUnder(all: readonly CompiledFault[], recorded: RunRecord, side?: ReadonlySet<string>): RunHistory {
+export function historyUnder(
+  all: readonly CompiledFault[],
+  recorded: RunRecord,
+  side?: ReadonlySet<string>,
+): RunHistory {
   const samples = side ? recorded.samples.filter(({ node }) => side.has(node)) : recorded.samples
   const record = withDistinctCanaries({ ...recorded, samples })
   const eras = validatorEras(record)

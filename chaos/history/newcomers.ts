@@ -1,7 +1,7 @@
 // Nodes that join a testnet later and synchronise from genesis. Until such a node has caught up with the chain for the first
 // time, it only has to start when it is due and to make progress.
 import { hasCome, type JoinTime } from '../../api/join-time.ts'
-import type { RunNode, StatusDigest } from '../journal/record.ts'
+import type { StatusDigest } from '../journal/record.ts'
 import {
   blocksAbove,
   MAX_LAG_BLOCKS,
@@ -10,6 +10,7 @@ import {
   sameChain,
   withoutNodes,
 } from '../model/convergence.ts'
+import type { RunNode } from '../model/testnet-facts.ts'
 
 /** Time in which a node must answer once it is due: a cluster may have to pull its image first. */
 export const JOIN_MS = 30_000

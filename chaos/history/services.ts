@@ -3,8 +3,9 @@
 import { shortHash } from '../../api/hash.ts'
 import { SERVICE_ROLE } from '../../api/roles.ts'
 import { plural } from '../../foundation/format.ts'
-import type { RecordedReading, TestnetFacts } from '../journal/record.ts'
+import type { RecordedReading } from '../journal/record.ts'
 import { servicesOf } from '../model/select.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
 
 /** Returns the facts with the services in the place of the nodes, for code that samples processes or reads their lives. */
 export const withServicesAsNodes = (testnet: TestnetFacts): TestnetFacts => ({

@@ -3,7 +3,7 @@
 import type { BlockRef } from '../../api/observation.ts'
 import { hasSlots } from '../../api/promises.ts'
 import { plural } from '../../foundation/format.ts'
-import type { TestnetFacts } from '../journal/record.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { type BlockFacts, keptBlocks } from './blocks.ts'
 import { SPELL_MS } from './constants.ts'
 import type { RunHistory } from './history.ts'

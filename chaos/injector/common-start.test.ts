@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { rowOf } from '../../test/fixtures/runtime/network-rows.ts'
+import { rowOf } from '../../test/fixtures/chaos/agent-rows.ts'
 import type { FaultStore } from '../target/target.ts'
 import { CommonStart } from './common-start.ts'
 

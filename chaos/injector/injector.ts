@@ -4,8 +4,8 @@ import type { LinkRow } from '../../api/link.ts'
 import { listed } from '../../foundation/listed.ts'
 import { missingFor, type Primitive } from '../../runtime/network/preflight.ts'
 import { compile, whyOnlyKernel } from '../faults/compile.ts'
-import type { TestnetFacts } from '../journal/record.ts'
 import { rowsOf } from '../model/link-rules.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
 import type { Experiment } from '../model/values.ts'
 
 export interface AgentStatus {

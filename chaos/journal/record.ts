@@ -5,11 +5,9 @@ import { attackReportSchema } from '../../api/attack.ts'
 import { commandRunSchema, MAX_CHECKS } from '../../api/commands.ts'
 import { MAX_HASH_CHARS } from '../../api/hash.ts'
 import { hostFaultStatusSchema, lostDataSchema } from '../../api/host-faults.ts'
-import { joinTimeSchema } from '../../api/join-time.ts'
 import { exitSchema } from '../../api/node-exit.ts'
 import type { NodeEvent } from '../../api/observation.ts'
 import { MAX_PROBES, probeRunSchema } from '../../api/probes.ts'
-import { promiseFields } from '../../api/promises.ts'
 import { ranImagesSchema } from '../../api/ran-images.ts'
 import {
   consensusRoundSchema,
@@ -20,19 +18,18 @@ import {
   usageSchema,
   validatorSetSchema,
 } from '../../api/read-node.ts'
-import { MAX_SERVICES, MAX_USED_NODES, readingSchema } from '../../api/service.ts'
+import { MAX_SERVICES, readingSchema } from '../../api/service.ts'
 import { truncated } from '../../foundation/truncated.ts'
-import { MAX_RUN_FAULTS } from '../experiment/schema.ts'
-import { MAX_HOST_COUNTERS } from '../faults/families/host.ts'
 import { faultKinds } from '../faults/table.ts'
 import { figureNames } from '../model/limits.ts'
+import { MAX_TEXT_CHARS, millis, node, text } from '../model/record-fields.ts'
 import { MAX_SAMPLES } from '../model/run-length.ts'
+import { MAX_RUN_NODES, testnetFactsSchema } from '../model/testnet-facts.ts'
 import type { Experiment } from '../model/values.ts'
+import { MAX_RUN_FAULTS } from '../model/values.ts'
 import { sharedSamplesSchema } from './shared-lists.ts'
 
 export const RUN_VERSION = 1
-/** A thousand validators, with their seeds and other nodes. */
-export const MAX_RUN_NODES = 1_200
 export const MAX_EVENTS = 500_000
 const MAX_CANARIES = 256
 export const MAX_USAGE_SAMPLES = 50_000
@@ -45,86 +42,18 @@ export const MAX_RUN_BYTES = 512 * 1_024 * 1_024
 export const MAX_NODE_ERRORS = 4_000
 /** The most readings of one service. */
 export const MAX_READINGS = 400
+/** The most counters of one fault. A node that keeps restarting has many. */
+export const MAX_HOST_COUNTERS = 2_000
 const MAX_NOTES = 2_000
 const MAX_LINKS = 20_000
 /** Length of NodeStatus.recent. */
 export const MAX_RECENT = 64
 
-const millis = z.number().min(0)
 const height = z.int().min(0)
-const MAX_TEXT_CHARS = 4_096
-const text = z.string().max(MAX_TEXT_CHARS)
 /** A text for people. It may quote any error, so one that is too long is cut and does not cost the whole record. */
 const message = z.string().overwrite(all => truncated(all, MAX_TEXT_CHARS))
-const node = z.string().max(253)
 const hash = z.string().max(MAX_HASH_CHARS)
 const ref = z.object({ hash, height })
-
-const runServiceSchema = z.object({
-  name: node,
-  peerId: text,
-  host: text,
-  uses: z.array(node).min(1).max(MAX_USED_NODES),
-  hasProgress: z.boolean(),
-  hasCompare: z.boolean(),
-})
-
-const runNodeSchema = z.object({
-  name: node,
-  group: text,
-  role: text,
-  region: text,
-  /** Weight in the lottery and in votes; 0 for nodes that are not validators. */
-  weight: z.number().min(0),
-  peerId: text,
-  host: text,
-  /** Public key of the validator, hex: what blocks name as their producer. */
-  validator: text.optional(),
-  /** Its position in the genesis, where events have a bit for each validator (api/signers.ts). */
-  validatorIndex: z.int().min(0).optional(),
-  /** In a static topology, names of the nodes it can be connected to; absent when nodes find each other. */
-  peers: z.array(node).max(MAX_RUN_NODES).optional(),
-  /** The processes of its client, with the ports between them. */
-  processes: z
-    .array(z.object({ name: node, ports: z.array(z.int()).max(16) }))
-    .max(9)
-    .optional(),
-  /** Present for nodes that join later; they may have joined before the run. */
-  joins: joinTimeSchema.optional(),
-  /** The node with the same validator key. It is not among `nodes`, so it is neither sampled nor judged. */
-  twin: z
-    .object({ name: node, peerId: text, host: text, peers: z.array(node).max(MAX_RUN_NODES).optional() })
-    .optional(),
-  /** The services that use it. They are not among `nodes` either. */
-  services: z.array(runServiceSchema).max(MAX_SERVICES).optional(),
-})
-
-export const testnetFactsSchema = z.object({
-  name: node,
-  seed: text,
-  blockIntervalMs: z.number().positive(),
-  /** Absent where the interval is taken on trust, as when Trellis sets the pace. Until a `measurement` is made, `blockIntervalMs` is the default. */
-  blockIntervalFrom: z.enum(['file', 'measurement']).optional(),
-  /** The standard error of the measurement, as a share of it. */
-  blockIntervalError: z.number().min(0).optional(),
-  checkpointInterval: z.int().min(1),
-  /** `isMajority`: it takes more than this half of the weight, whatever the kind of finality. */
-  quorum: z.object({ numerator: z.int().min(1), denominator: z.int().min(1), isMajority: z.literal(true).optional() }),
-  ...promiseFields,
-  /** True when Trellis decides when blocks are produced. */
-  triggersBlocks: z.boolean().optional(),
-  /** Present when the clients may run an application that accepts the canary transactions, but has no use for them. */
-  guessesTransactions: z.literal(true).optional(),
-  /** Present when the sidecars can propose an upgrade, and vote on it. */
-  takesProposals: z.literal(true).optional(),
-  /** Longest one-way delay between two regions, with its jitter; 0 when absent. */
-  latencyMs: millis.optional(),
-  nodes: z.array(runNodeSchema).min(1).max(MAX_RUN_NODES),
-  /** Names of the attackers. They are not among `nodes`, so they are neither sampled nor judged. */
-  attackers: z.array(node).max(MAX_RUN_NODES).optional(),
-  /** The weight of all attackers together. */
-  attackerWeight: z.number().nonnegative().optional(),
-})
 
 export const digestSchema = z.object({
   pid: z.int(),
@@ -443,10 +372,7 @@ const experimentShape = z.object({
   injector: text,
 })
 
-export type RunNode = z.infer<typeof runNodeSchema>
-export type RunService = z.infer<typeof runServiceSchema>
 export type RecordedReading = NonNullable<RunRecord['services']>['readings'][number]
-export type TestnetFacts = z.infer<typeof testnetFactsSchema>
 export type StatusDigest = z.infer<typeof digestSchema>
 export type Sample = z.infer<typeof sampleSchema>
 export type FaultWindow = z.infer<typeof windowSchema>

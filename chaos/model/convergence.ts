@@ -1,6 +1,6 @@
 // Whether nodes agree, from the last blocks of each node's main chain. Shared by the runner, the verdict and the terminal.
 import type { BlockRef, NodeStatus } from '../../api/observation.ts'
-import type { TestnetFacts } from '../journal/record.ts'
+import type { TestnetFacts } from './testnet-facts.ts'
 
 export interface NodeChain {
   readonly name: string

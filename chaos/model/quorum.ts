@@ -1,4 +1,4 @@
-import type { TestnetFacts } from '../journal/record.ts'
+import type { TestnetFacts } from './testnet-facts.ts'
 
 /** Longest time that a missing validator costs at its turn to propose: CometBFT waits 3 s for the block and 1 s for further votes. */
 const MISSED_TURN_MS = 5_000

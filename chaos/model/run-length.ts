@@ -1,10 +1,10 @@
 // The maximum length of an experiment's run. Pure.
 
 import { hasRotation } from '../../api/promises.ts'
-import type { TestnetFacts } from '../journal/record.ts'
 import { blocksToFinalize, checkpointBlocks } from './convergence.ts'
 import { type CompiledFault, endOf, untilHealOf } from './link-rules.ts'
 import { stagesOf, timeInStage } from './stages.ts'
+import type { TestnetFacts } from './testnet-facts.ts'
 import type { Experiment } from './values.ts'
 
 /** Longest fault: nodes refuse link rows that end later. */

@@ -4,13 +4,13 @@ import type { NodeEvent } from '../../api/observation.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
 import { checkAgainst } from '../experiment/check.ts'
 import { planExperiment } from '../experiment/plan.ts'
+import { resolveExperiment } from '../experiment/resolve.ts'
 import { parseResources } from '../experiment/resources.ts'
 import type { ChaosExperiment } from '../experiment/schema.ts'
 import { compile } from '../faults/compile.ts'
-import type { TestnetFacts } from '../journal/record.ts'
 import { latestStarts } from './run-length.ts'
+import type { TestnetFacts } from './testnet-facts.ts'
 import { eventTypes } from './triggers.ts'
-import { resolveExperiment } from './values.ts'
 
 const documentOf = (...faults: string[]) =>
   parseResources(

@@ -4,11 +4,10 @@ import type { NodeEvent } from '../../api/observation.ts'
 import { hasSignatureOf } from '../../api/signers.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import type { TriggerEvent } from '../experiment/schema.ts'
-import type { RunNode, TestnetFacts } from '../journal/record.ts'
 import { matchingNodes } from './select.ts'
 import { timeInStage } from './stages.ts'
-import type { ExperimentFault, Trigger } from './values.ts'
+import type { RunNode, TestnetFacts } from './testnet-facts.ts'
+import type { ExperimentFault, Trigger, TriggerEvent } from './values.ts'
 
 interface EventType {
   /** What a node did, for people. */

@@ -1,24 +1,11 @@
 // An experiment as values, for the runner and the verdict.
 
-import { resolveCommand, type UserCommand } from '../../api/commands.ts'
+import type { UserCommand } from '../../api/commands.ts'
 import type { Criteria } from '../../api/criteria.ts'
-import { type Probe, resolveProbe } from '../../api/probes.ts'
-import { milliseconds, percentage } from '../../api/units.ts'
-import {
-  type ChaosExperiment,
-  durationOf,
-  type FaultSpec,
-  type TargetPick,
-  type TriggerEvent,
-  USUAL_HEAL_MS,
-} from '../experiment/schema.ts'
-import { type FaultAction, resolveAction, traitsOf } from '../faults/table.ts'
-import { type Limit, resolveLimit } from './limits.ts'
-import { nodeIn } from './process-names.ts'
-import { writtenStages } from './stages.ts'
-
-/** Two samples are the fewest that show a heal. */
-const LEAST_HEAL_MS = 500
+import type { Probe } from '../../api/probes.ts'
+import type { ChaosExperiment } from '../experiment/schema.ts'
+import type { FaultAction } from '../faults/table.ts'
+import type { Limit } from './limits.ts'
 
 export interface Select extends Criteria {
   /** 0..1 */
@@ -97,48 +84,6 @@ export interface Experiment {
   readonly injector: 'auto' | 'kernel' | 'userspace'
 }
 
-export const healWithinMs = ({ heal }: Pick<ChaosExperiment['spec'], 'heal'>): number =>
-  heal.within === undefined ? USUAL_HEAL_MS : milliseconds(heal.within)
-
-/**
- * Returns the values of a document that parsed and passed `checkExperiment`. `finalizes`: whether its testnet finalizes blocks by
- * votes. A field of the schema that is not resolved here does not compile.
- */
-export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes = true): Experiment {
-  const { within: steadyWithin, samples: steadySamples, finalizing = finalizes, ...unreadSteady } = spec.steadyState
-  const { within: _, samples, lostBlocks, lostTransactions, observe, ...more } = spec.heal
-  const { includedWithin, validators, checks, ...unreadHeal } = more
-  void ([unreadSteady, unreadHeal] satisfies Record<string, never>[])
-  return {
-    name: metadata.name,
-    testnet: spec.testnet,
-    seed: spec.seed ?? metadata.name,
-    steadyState: { withinMs: milliseconds(steadyWithin), samples: steadySamples, finalizing },
-    faults: resolveFaults(spec.faults),
-    ...(spec.limits && { limits: spec.limits.map(resolveLimit) }),
-    ...(spec.probes?.length && { probes: spec.probes.map(resolveProbe) }),
-    ...(spec.expect === 'apart' && { expect: spec.expect }),
-    heal: {
-      withinMs: healWithinMs(spec),
-      samples,
-      lostBlocks,
-      ...(lostTransactions !== undefined && { lostTransactions }),
-      ...(includedWithin !== undefined && { includedWithinMs: milliseconds(includedWithin) }),
-      ...(validators && { validators }),
-      ...(checks && { checks: checks.map(check => ({ name: check.name, ...resolveCommand(check) })) }),
-      ...(observe !== undefined && { observeMs: milliseconds(observe) }),
-    },
-    injector: spec.injector,
-  }
-}
-
-/** Returns the commands of the steps, the checks and the probes. */
-export const commandsOf = ({ faults, heal, probes = [] }: Experiment): UserCommand[] => [
-  ...faults.flatMap(({ action }) => traitsOf(action).step ?? []),
-  ...(heal.checks ?? []),
-  ...probes.flatMap(({ command, image, timeoutMs }) => (command ? { command, image, timeoutMs } : [])),
-]
-
 export const repetitionName = (name: string, number: number): string => `${name}-${number}`
 
 /** Returns the name that the fault has in the file, which its repetitions share. */
@@ -147,71 +92,15 @@ export const writtenName = ({ name, repetition }: ExperimentFault): string => re
 /** False for the second and later repetitions. The others correspond to `spec.faults`, in its order. */
 export const isFirst = ({ repetition }: ExperimentFault): boolean => (repetition?.number ?? 1) === 1
 
-/** Returns the faults with their repetitions in the order of the file, each stage after the end of the one before. */
-function resolveFaults(all: readonly FaultSpec[]): ExperimentFault[] {
-  const placed: ExperimentFault[] = []
-  for (const specs of writtenStages(all)) {
-    const own = withEarliestStarts(specs.flatMap(spec => repetitionsOf(spec, all)))
-    const atMs = LEAST_HEAL_MS + Math.max(...placed.map(fault => fault.atMs + (fault.durationMs ?? 0)))
-    const stage = placed.length > 0 && { number: specs[0]!.stage!, atMs }
-    placed.push(...own.map(fault => (stage ? { ...fault, stage, atMs: atMs + fault.atMs } : fault)))
-  }
-  const byName = Map.groupBy(placed, writtenName)
-  return all.flatMap(({ name }) => byName.get(name)!)
-}
+/** The most faults of a run, with their repetitions. Each has a window in the record and in the resume state. */
+export const MAX_RUN_FAULTS = 256
 
-function repetitionsOf(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFault[] {
-  const fault = resolveFault(spec, all)
-  if (!spec.repeat) return [fault]
-  const { times, every = '0s', targets } = spec.repeat
-  const { name, atMs, when, select } = fault
-  const periodMs = milliseconds(every)
-  // Where it is not known when a repetition begins, the next one counts from it.
-  const isChained = when !== undefined || select.pick === 'next-proposer'
-  return Array.from({ length: times }, (_, before) => {
-    const repetition = { of: name, number: before + 1, times, hasSameTargets: targets === 'same' }
-    const own = { ...fault, name: repetitionName(name, before + 1), repetition }
-    if (before === 0 || !isChained) return { ...own, atMs: atMs + before * periodMs }
-    const after = { fault: repetitionName(name, before), periodMs }
-    return { ...own, when: when?.event ? { ...when, after } : { after, delayMs: 0 } }
-  })
-}
+export const picks = ['event-node', 'next-proposer', 'most-weight'] as const
 
-/** `checkFaults` has refused faults that wait for each other. */
-function withEarliestStarts(faults: readonly ExperimentFault[]): ExperimentFault[] {
-  const byName = new Map(faults.map(fault => [fault.name, fault]))
-  const startOf = ({ atMs, when }: ExperimentFault): number => {
-    if (!when?.after) return when?.delayMs ?? atMs
-    const before = byName.get(when.after.fault)!
-    return startOf(before) + Math.max(before.durationMs ?? 0, when.after.periodMs ?? 0) + when.delayMs
-  }
-  return faults.map(fault => ({ ...fault, atMs: startOf(fault) }))
-}
+export type TargetPick = (typeof picks)[number]
 
-function resolveTrigger(spec: NonNullable<FaultSpec['when']>, all: readonly FaultSpec[]): Trigger {
-  const { after, within, delay = '0s', ...awaited } = spec
-  const times = all.find(({ name }) => name === after)?.repeat?.times
-  return {
-    ...(after !== undefined && { after: { fault: times ? repetitionName(after, times) : after } }),
-    ...awaited,
-    ...(within !== undefined && { withinMs: milliseconds(within) }),
-    delayMs: milliseconds(delay),
-  }
-}
+export const triggerEvents = ['syncing', 'restarted', 'signed', 'reorged', 'finalized'] as const
 
-function resolveFault(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFault {
-  const { percent: share, process: _, ...criteria } = spec.select ?? {}
-  if (criteria.names) criteria.names = criteria.names.map(nodeIn)
-  const duration = durationOf(spec)
-  const [atMs, action] = [milliseconds(spec.at ?? '0s'), resolveAction(spec)]
-  const written = spec.when && resolveTrigger(spec.when, all)
-  const when = traitsOf(action).awaitsHalt ? ({ delayMs: atMs, ...written, halt: true } as const) : written
-  return {
-    name: spec.name,
-    atMs,
-    ...(when && { when }),
-    durationMs: duration === undefined ? null : milliseconds(duration),
-    select: { ...criteria, ...(share !== undefined && { share: percentage(share) }) },
-    action,
-  }
-}
+export type TriggerEvent = (typeof triggerEvents)[number]
+
+export const setChangeRules = ['forbidden', 'allowed', 'expected'] as const

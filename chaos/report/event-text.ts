@@ -4,7 +4,7 @@ import { shortHash } from '../../api/hash.ts'
 import { type NodeEvent, UNSEEN } from '../../api/observation.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { clientStartText } from '../history/process-lines.ts'
-import type { TestnetFacts } from '../journal/record.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { alarmLines } from '../verdict/liveness/alarm-text.ts'
 
 /** Returns a function that words an event, with the names of these nodes in the place of their ids and keys. */

@@ -1,8 +1,8 @@
 // The phases after the faults: observes the network until the judge has the evidence that it needs.
 
 import type { Finding, FindingId } from '../../api/verdict.ts'
+import { historyOf } from '../faults/history-of.ts'
 import { followsWithinMs, healOf } from '../history/heal.ts'
-import { historyOf } from '../history/history.ts'
 import { firstStable, type SampleRound } from '../model/convergence.ts'
 import { observeMs, settleMs } from '../model/run-length.ts'
 import { hasFailed, judgedBeforeHeal, openFindings } from '../verdict/judge.ts'

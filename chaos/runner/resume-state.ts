@@ -2,14 +2,8 @@
 // verdict compares. Its size never decides what it has.
 
 import type { z } from 'zod'
-import {
-  type NodeExit,
-  type RunRecord,
-  runRecordSchema,
-  type Sample,
-  type StatusDigest,
-  testnetFactsSchema,
-} from '../journal/record.ts'
+import { type NodeExit, type RunRecord, runRecordSchema, type Sample, type StatusDigest } from '../journal/record.ts'
+import { testnetFactsSchema } from '../model/testnet-facts.ts'
 
 export const resumeStateSchema = runRecordSchema
   .pick({

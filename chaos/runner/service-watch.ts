@@ -3,9 +3,10 @@
 
 import { truncated } from '../../foundation/truncated.ts'
 import { whyBehind, withServicesAsNodes } from '../history/services.ts'
-import { MAX_READINGS, type NodeExit, type RecordedReading, type RunService } from '../journal/record.ts'
+import { MAX_READINGS, type NodeExit, type RecordedReading } from '../journal/record.ts'
 import { SAMPLE_MS, settleMs } from '../model/run-length.ts'
 import { servicesOf } from '../model/select.ts'
+import type { RunService } from '../model/testnet-facts.ts'
 import type { NodeClient } from '../target/node-client.ts'
 import { sampleUsage } from './background.ts'
 import { collectEvents } from './event-collector.ts'

@@ -4,6 +4,7 @@ import { hasSlots } from '../../api/promises.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { median } from '../../foundation/statistics.ts'
+import { historyOf } from '../faults/history-of.ts'
 import {
   contradictionOf,
   isFarFrom,
@@ -11,9 +12,7 @@ import {
   type MeasuredInterval,
   measureInterval,
 } from '../history/block-interval.ts'
-import { historyOf } from '../history/history.ts'
 import { problemTexts, type RunRound } from '../history/rounds.ts'
-import type { TestnetFacts } from '../journal/record.ts'
 import {
   blocksAbove,
   checkpointBlocks,
@@ -24,6 +23,7 @@ import {
   nodesBehind,
 } from '../model/convergence.ts'
 import { baselineBlocks } from '../model/run-length.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { readHistoryBefore, withinPhase } from './history.ts'
 import { PreflightFailed } from './preflight.ts'
 import type { Session } from './session.ts'

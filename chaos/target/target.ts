@@ -18,7 +18,8 @@ import type { FaultStatus } from '../../api/observation.ts'
 import type { ProbeRequest, ProbeTry } from '../../api/probes.ts'
 import type { RanImage } from '../../api/ran-images.ts'
 import type { TimeLapse } from '../../foundation/time-lapse.ts'
-import type { Interruption, NodeExit, TestnetChange, TestnetFacts } from '../journal/record.ts'
+import type { Interruption, NodeExit, TestnetChange } from '../journal/record.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
 import type { NodeCallOptions, NodeEndpoint } from './node-client.ts'
 
 export interface ChaosTarget {

@@ -9,7 +9,8 @@ import {
   type Remark,
   type Verdict,
 } from '../../api/verdict.ts'
-import { historyOf, type RunHistory, serviceHistoryOf } from '../history/history.ts'
+import { historyOf, serviceHistoryOf } from '../faults/history-of.ts'
+import type { RunHistory } from '../history/history.ts'
 import { processLines } from '../history/process-lines.ts'
 import { clockText, firstLines, sentenceOf, unlike } from '../history/wording.ts'
 import type { RunRecord } from '../journal/record.ts'

@@ -1,7 +1,7 @@
 // trellis chaos replay [RUN]: what happened in a recorded run, and the state of each node at the end of that time.
 import { type Command, InvalidArgumentError } from 'commander'
 import { milliseconds } from '../../api/units.ts'
-import { historyOf } from '../../chaos/history/history.ts'
+import { historyOf } from '../../chaos/faults/history-of.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { logEntriesOf } from '../../chaos/report/log-kinds.ts'
 import { type RunEntry, runEntryKinds, runTimelineOf } from '../../chaos/report/timeline.ts'

@@ -3,7 +3,7 @@
 import type { LinkRow } from '../../api/link.ts'
 import { CommonStart } from '../../chaos/injector/common-start.ts'
 import { chooseInjector, rowsNeeded } from '../../chaos/injector/injector.ts'
-import type { TestnetFacts } from '../../chaos/journal/record.ts'
+import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import type { Experiment } from '../../chaos/model/values.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { reasonOf } from '../../chaos/runner/reason.ts'

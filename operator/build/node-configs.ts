@@ -2,7 +2,7 @@
 
 import { MAX_SHORT_LIST } from '../../api/compact.ts'
 import { addressStandIn } from '../../api/pod-address.ts'
-import { MAX_RUN_NODES } from '../../chaos/journal/record.ts'
+import { MAX_RUN_NODES } from '../../chaos/model/testnet-facts.ts'
 import { keepsApiOnLoopback } from '../../testnet/direct.ts'
 import { type PodConfig, plannedConfigs } from '../../testnet/process-configs.ts'
 import { processesIn } from '../../testnet/services.ts'

@@ -1,9 +1,10 @@
 // The longest time a run may take. Pure.
 
 import { milliseconds } from '../../api/units.ts'
+import { resolveExperiment } from '../../chaos/experiment/resolve.ts'
 import type { CompiledFault } from '../../chaos/model/link-rules.ts'
 import { checksMs, type Pace, runLength, settleMs } from '../../chaos/model/run-length.ts'
-import { type Experiment, resolveExperiment } from '../../chaos/model/values.ts'
+import type { Experiment } from '../../chaos/model/values.ts'
 import { checkStoredExperiment, documentOf, type StoredExperiment } from './stored-experiment.ts'
 
 /** Allows for scheduling the runner, pulling its image and connecting to all nodes. */

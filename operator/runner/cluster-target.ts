@@ -14,8 +14,8 @@ import {
   whyUnsupported,
 } from '../../chaos/injector/injector.ts'
 import { reportingLapses } from '../../chaos/injector/lease-history.ts'
-import type { TestnetFacts } from '../../chaos/journal/record.ts'
 import { rowId } from '../../chaos/model/link-rules.ts'
+import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { CompactReaders, withCompactRows } from '../../chaos/runner/compact-nodes.ts'
 import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
 import { reasonOf } from '../../chaos/runner/reason.ts'

@@ -1,8 +1,9 @@
 // One run in a cluster, from reading the stored experiment to writing its final status.
 
 import { endPhases } from '../../api/status.ts'
+import { commandsOf } from '../../chaos/experiment/resolve.ts'
 import { rowId } from '../../chaos/model/link-rules.ts'
-import { commandsOf, writtenName } from '../../chaos/model/values.ts'
+import { writtenName } from '../../chaos/model/values.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { recordExperiment } from '../../chaos/runner/run.ts'
 import { withAnyCut } from '../../chaos/runner/script.ts'

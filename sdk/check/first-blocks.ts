@@ -3,7 +3,8 @@
 
 import { hashKey } from '../../api/hash.ts'
 import type { NodeStatus } from '../../api/observation.ts'
-import { MAX_RECENT, type TestnetFacts } from '../../chaos/journal/record.ts'
+import { MAX_RECENT } from '../../chaos/journal/record.ts'
+import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { NodeClient, NodeRefused } from '../../chaos/target/node-client.ts'
 import type { CanarySource } from '../../chaos/target/target.ts'
 import { pause } from '../../foundation/pause.ts'

@@ -1,6 +1,6 @@
 // Follows an experiment in a cluster to its end. On request aborts it and waits until its faults are lifted.
 
-import { healWithinMs } from '../../chaos/model/values.ts'
+import { healWithinMs } from '../../chaos/experiment/resolve.ts'
 import { pause } from '../../foundation/pause.ts'
 import { isOver } from '../../operator/chaos/run.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'

@@ -3,11 +3,12 @@ import type { Branch } from '../../api/branch.ts'
 import type { NodeView } from '../../api/read-api.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
+import { resolveExperiment } from '../../chaos/experiment/resolve.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { compile } from '../../chaos/faults/compile.ts'
 import { Reachability } from '../../chaos/model/connectivity.ts'
 import type { SelectableNode } from '../../chaos/model/select.ts'
-import { type ExperimentFault, resolveExperiment, writtenName } from '../../chaos/model/values.ts'
+import { type ExperimentFault, writtenName } from '../../chaos/model/values.ts'
 import type { FaultProgress, RunProgress } from '../../chaos/runner/progress.ts'
 
 /** The latest nodes and heads from the operator. */

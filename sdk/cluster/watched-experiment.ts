@@ -2,9 +2,9 @@
 
 import { type ExperimentStatus, endPhases } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
+import { healWithinMs } from '../../chaos/experiment/resolve.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import type { SelectableNode } from '../../chaos/model/select.ts'
-import { healWithinMs } from '../../chaos/model/values.ts'
 import {
   checkStoredExperiment,
   documentOf,

@@ -9,20 +9,15 @@ import { checkAgainst, checkForMachine, checkWithoutKernel } from '../../chaos/e
 import { experimentKind } from '../../chaos/experiment/document.ts'
 import { planExperiment, type Warning } from '../../chaos/experiment/plan.ts'
 import { type ChaosExperiment, USUAL_HEAL_MS } from '../../chaos/experiment/schema.ts'
-import {
-  type Candidate,
-  type CheckedCandidate,
-  tenthsText,
-  type WrittenExperiment,
-  type WrittenTestnet,
-} from '../../chaos/explore/candidate.ts'
+import type { Candidate, CheckedCandidate, WrittenExperiment, WrittenTestnet } from '../../chaos/explore/candidate.ts'
 import { isFarOff, type StoragePromises, whyBeyondFaultModel } from '../../chaos/explore/fault-model.ts'
+import { tenthsText } from '../../chaos/faults/choices.ts'
 import { compile, whyOnlyKernel } from '../../chaos/faults/compile.ts'
 import { longestIntervalMs } from '../../chaos/history/block-interval.ts'
-import type { TestnetFacts } from '../../chaos/journal/record.ts'
 import { endOf } from '../../chaos/model/link-rules.ts'
 import { usualSteadyMs } from '../../chaos/model/run-length.ts'
 import { stagesOf } from '../../chaos/model/stages.ts'
+import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { unsupportedHere } from '../../local/program.ts'
 import { expand, placements } from '../../testnet/expand.ts'

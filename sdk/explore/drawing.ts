@@ -3,7 +3,6 @@ import type { SearchKind } from '../../api/search.ts'
 import { MAX_FAULTS } from '../../api/status.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
-import { MAX_RUN_FAULTS } from '../../chaos/experiment/schema.ts'
 import {
   type Candidate,
   type CandidateCheck,
@@ -24,6 +23,7 @@ import type { SearchPlan } from '../../chaos/explore/search.ts'
 import type { SearchSpace } from '../../chaos/faults/choices.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
 import { endOf, isLasting } from '../../chaos/model/link-rules.ts'
+import { MAX_RUN_FAULTS } from '../../chaos/model/values.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import { firstFactor } from '../chosen-lapse.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { TestnetFacts } from '../../chaos/journal/record.ts'
+import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { NOW, node, picture } from '../../test/fixtures/watched-testnet.ts'
 import { ChainFollower } from './chain-progress.ts'
 import type { ChainProgress, WatchedExperiment } from './picture.ts'

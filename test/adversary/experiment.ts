@@ -2,7 +2,7 @@
 
 import type { Shape } from '../../chaos/faults/partition/shapes/index.ts'
 import type { FaultAction } from '../../chaos/faults/table.ts'
-import type { RunNode, TestnetFacts } from '../../chaos/journal/record.ts'
+import type { RunNode, TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import type { Experiment, ExperimentFault, Select } from '../../chaos/model/values.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { ProcessAction } from './processes.ts'

@@ -1,5 +1,5 @@
 // One node of the simulated network: its process, its data and its defects.
-import type { RunNode } from '../../chaos/journal/record.ts'
+import type { RunNode } from '../../chaos/model/testnet-facts.ts'
 import type { SimulatedBlock, SimulatedLedger, SimulatedVote } from './ledger.ts'
 
 export interface SimulatedNode extends RunNode {

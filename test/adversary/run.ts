@@ -1,8 +1,8 @@
 // One simulated run from the start of its testnet to its record: the phases of chaos/runner in virtual time.
 
 import { compile } from '../../chaos/faults/compile.ts'
+import { historyOf } from '../../chaos/faults/history-of.ts'
 import { healOf } from '../../chaos/history/heal.ts'
-import { historyOf } from '../../chaos/history/history.ts'
 import { type PhaseName, RUN_VERSION, type RunRecord } from '../../chaos/journal/record.ts'
 import type { CompiledFault } from '../../chaos/model/link-rules.ts'
 import { baselineBlocks, observeMs, settleMs } from '../../chaos/model/run-length.ts'

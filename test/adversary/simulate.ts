@@ -1,7 +1,7 @@
 // Plays one run of a simulated testnet with given faults.
 
 import { promisesOfProtocol } from '../../api/promises.ts'
-import type { TestnetFacts } from '../../chaos/journal/record.ts'
+import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import type { Experiment, ExperimentFault } from '../../chaos/model/values.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { SimulatedRun } from './run.ts'

@@ -2,7 +2,7 @@
 
 import type { ValidatorSet } from '../../api/observation.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
-import type { RunNode, TestnetFacts } from '../../chaos/journal/record.ts'
+import type { RunNode, TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { SimulatedClient } from './client.ts'
 import { type SimulatedBlock, SimulatedLedger } from './ledger.ts'

@@ -1,7 +1,8 @@
 // Where the time goes from the end of a cut to one head everywhere, by the recorded run of an experiment.
 
+import { historyOf } from '../../chaos/faults/history-of.ts'
 import { healOf } from '../../chaos/history/heal.ts'
-import { historyOf, type RunHistory } from '../../chaos/history/history.ts'
+import type { RunHistory } from '../../chaos/history/history.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 
 /** Milliseconds after the end of the fault. */

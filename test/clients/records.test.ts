@@ -3,7 +3,7 @@
 import { globSync, readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
-import { historyOf } from '../../chaos/history/history.ts'
+import { historyOf } from '../../chaos/faults/history-of.ts'
 import { parseRunRecord } from '../../chaos/journal/record.ts'
 import { judge, openFindings } from '../../chaos/verdict/judge.ts'
 import { Chance } from '../../foundation/chance.ts'

@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
+import { historyOf } from '../../chaos/faults/history-of.ts'
 import { POLL_MS } from '../../chaos/history/constants.ts'
-import { historyOf } from '../../chaos/history/history.ts'
 import { parseRunRecord } from '../../chaos/journal/record.ts'
 import { blockDelays } from '../../chaos/report/html/delays.ts'
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { JsonLogLine } from '../../api/json-log.ts'
-import { historyOf } from '../../chaos/history/history.ts'
+import { historyOf } from '../../chaos/faults/history-of.ts'
 import { WITNESSED } from '../../chaos/runner/simulation-job.ts'
 import type { WitnessedChain } from '../../sim/witness.ts'
 import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'

@@ -5,7 +5,7 @@
 import { afterAll, describe, expect, test } from 'vitest'
 import { readJsonLogLine } from '../../api/json-log.ts'
 import { stacks } from '../../api/stacks.ts'
-import { historyOf } from '../../chaos/history/history.ts'
+import { historyOf } from '../../chaos/faults/history-of.ts'
 import { Simulator } from '../../sdk/simulated/simulator.ts'
 import { miners, searchOf } from '../fixtures/search.ts'
 import { experimentYaml } from '../local/command-line.ts'

@@ -3,8 +3,8 @@
 // @module-tag untimed
 
 import { describe, expect, test } from 'vitest'
+import { historyOf } from '../../chaos/faults/history-of.ts'
 import { healOf } from '../../chaos/history/heal.ts'
-import { historyOf } from '../../chaos/history/history.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { verdictText } from '../../chaos/report/text.ts'
 import { experimentYaml } from '../local/command-line.ts'

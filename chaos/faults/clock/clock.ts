@@ -3,9 +3,8 @@
 import { z } from 'zod'
 import type { HostFault } from '../../../api/host-faults.ts'
 import { duration, milliseconds } from '../../../api/units.ts'
-import { tenthsText } from '../../explore/candidate.ts'
 import type { Variant } from '../choices.ts'
-import { faultOn } from '../choices.ts'
+import { faultOn, tenthsText } from '../choices.ts'
 import type { FaultType } from '../fault-type.ts'
 import { clockEffect } from './effect.ts'
 

@@ -4,6 +4,7 @@ import type { HostAction, HostCounters, HostFault, HostFaultStatus } from '../..
 import { listed } from '../../../foundation/listed.ts'
 import type { Window } from '../../history/history.ts'
 import type { FaultWindow } from '../../journal/record.ts'
+import { MAX_HOST_COUNTERS } from '../../journal/record.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
 import type { LeaseTerms } from '../../runner/leases.ts'
 import type { ChaosTarget } from '../../target/target.ts'
@@ -11,8 +12,6 @@ import type { FaultEffect } from '../effect.ts'
 import { both } from '../effect.ts'
 import type { FaultRun } from '../fault-type.ts'
 
-/** The most counters of one fault. A node that keeps restarting has many. */
-export const MAX_HOST_COUNTERS = 2_000
 /** Each renewal brings the counters, which are lost when another fault ends the process. So the first ones come soon. */
 const FIRST_RENEWAL_MS = 150
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { healthyRun, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
-import { historyOf } from '../../history/history.ts'
+import { historyOf } from '../history-of.ts'
 import { reorgEffect } from './effect.ts'
 
 // The cut of the healthy run is a reorg of five blocks at b and d.

@@ -1,12 +1,12 @@
 // Who does what in a `reorg`: a partition in which Trellis decides how many blocks each side produces.
 
 import { plural, span } from '../../../foundation/format.ts'
-import type { TestnetFacts } from '../../journal/record.ts'
 import { Reachability } from '../../model/connectivity.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
 import { intervalWith, votingPower } from '../../model/quorum.ts'
 import type { SelectableNode } from '../../model/select.ts'
 import { heaviestNodes } from '../../model/select.ts'
+import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import type { ReorgAction } from './reorg.ts'
 
 /** A lottery takes more than twice the mean time for six blocks in 2 % of the runs. */

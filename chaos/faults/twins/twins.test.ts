@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { checkAgainst } from '../../experiment/check.ts'
 import { experimentKind } from '../../experiment/document.ts'
+import { resolveExperiment } from '../../experiment/resolve.ts'
 import { Reachability } from '../../model/connectivity.ts'
 import { rowsOf } from '../../model/link-rules.ts'
-import { resolveExperiment } from '../../model/values.ts'
 import { compile } from '../compile.ts'
 
 const nodesOf = (validators: number, twins: number) =>

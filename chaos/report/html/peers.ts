@@ -1,9 +1,9 @@
 // Connections across the cuts and peers per node, over time.
 
 import { median } from '../../../foundation/statistics.ts'
-import { partitionsOf } from '../../history/effects.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { cutUnder } from '../../model/connectivity.ts'
+import { partitionsOf } from '../../verdict/effects.ts'
 
 export interface Point {
   readonly at: number

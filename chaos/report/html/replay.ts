@@ -3,9 +3,10 @@
 
 import { plural } from '../../../foundation/format.ts'
 import type { RunHistory } from '../../history/history.ts'
-import type { FaultWindow, RunNode } from '../../journal/record.ts'
+import type { FaultWindow } from '../../journal/record.ts'
 import type { BranchFate, BranchHistory } from '../../model/branch-history.ts'
 import { branchLabel, TRUNK } from '../../model/branches.ts'
+import type { RunNode } from '../../model/testnet-facts.ts'
 import { chart, offset, shortLabel, type TimeAxis, WIDTH } from './axes.ts'
 import { rowNames } from './heads-chart.ts'
 import { element, textElement, voidElement } from './markup.ts'

@@ -3,12 +3,12 @@
 import { listed } from '../../../foundation/listed.ts'
 import { poissonAtLeast, poissonAtMost } from '../../../foundation/significance.ts'
 import { FAILS_BELOW } from '../../history/constants.ts'
-import { missedHarm } from '../../history/effects.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { wasDown } from '../../history/timeline.ts'
 import { type Figure, figures, type Limit } from '../../model/limits.ts'
 import { matchingNodes } from '../../model/select.ts'
 import { type Answer, doubts, fails, missedLimit, passes } from '../answer.ts'
+import { missedHarm } from '../effects.ts'
 import { type JudgedPhase, judgedPhase, type Measure, measures } from './measures.ts'
 import { pausesIn } from './phase-figures.ts'
 

@@ -1,8 +1,9 @@
 // Findings: one for each step and each check of the user. Only the exit code of a check can fail a run.
 
 import { CANNOT_TELL, type CommandRun } from '../../../api/commands.ts'
+import { historyOf } from '../../faults/history-of.ts'
 import { commandEndText, commandRunOf, failedStep } from '../../history/command-runs.ts'
-import { historyOf, type RunHistory } from '../../history/history.ts'
+import type { RunHistory } from '../../history/history.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import { writtenName } from '../../model/values.ts'
 import { type Answer, doubts, fails, passes } from '../answer.ts'

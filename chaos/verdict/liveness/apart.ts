@@ -3,15 +3,16 @@
 import type { BlockRef } from '../../../api/observation.ts'
 import { span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
+import { historyOf } from '../../faults/history-of.ts'
 import { areOnOneChain } from '../../history/chains.ts'
-import { missedHarm, partitionsOf } from '../../history/effects.ts'
-import { historyOf, type RunHistory } from '../../history/history.ts'
+import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { isWithin } from '../../history/spans.ts'
 import { timelineOf } from '../../history/timeline.ts'
 import { moment } from '../../history/wording.ts'
 import { headGroups } from '../../model/convergence.ts'
 import { type Answer, type CheckResult, doubts, fails, passes } from '../answer.ts'
+import { missedHarm, partitionsOf } from '../effects.ts'
 import { checkHealed } from './healed.ts'
 
 type Check = (history: RunHistory) => CheckResult

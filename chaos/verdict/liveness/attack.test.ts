@@ -3,7 +3,7 @@ import { lateBy } from '../../../test/fixtures/chaos/growing-runs.ts'
 import { anotherFault, light } from '../../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, healthySample, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import type { AttackAction } from '../../faults/attack.ts'
-import { historyOf } from '../../history/history.ts'
+import { historyOf } from '../../faults/history-of.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import { checkAttack } from './attack.ts'
 

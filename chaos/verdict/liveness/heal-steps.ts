@@ -1,9 +1,9 @@
 // The steps between the end of the faults and one head. They explain a slow heal, and decide nothing.
 
-import { partitionsOf } from '../../history/effects.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { heightAt } from '../../history/rounds.ts'
 import { cutUnder } from '../../model/connectivity.ts'
+import { partitionsOf } from '../effects.ts'
 
 export interface HealStep {
   /** The name of its figure. */

@@ -16,7 +16,7 @@ import {
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { Newcomers } from '../../history/newcomers.ts'
-import type { RunNode } from '../../journal/record.ts'
+import type { RunNode } from '../../model/testnet-facts.ts'
 
 const fork = forked(times.gone, Infinity)
 const instant = all(testnet({ finality: 'instant' }), run => {

@@ -11,7 +11,7 @@ import {
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
-import { historyOf } from '../../history/history.ts'
+import { historyOf } from '../../faults/history-of.ts'
 import { checkPace } from './pace.ts'
 import { checkValidators } from './validators.ts'
 

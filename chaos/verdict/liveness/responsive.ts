@@ -6,7 +6,6 @@ import { median } from '../../../foundation/statistics.ts'
 import { keptBlocks } from '../../history/blocks.ts'
 import { POLL_MS, SPELL_MS } from '../../history/constants.ts'
 import { followsWithinMs, healOf, respondsWithinMs, usualPeers } from '../../history/heal.ts'
-import { answersOwed, healthOf, holdsQuorum } from '../../history/health.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { lateMs } from '../../history/lateness.ts'
 import { oncePerHistory } from '../../history/once.ts'
@@ -27,6 +26,7 @@ import {
   passes,
   type Statement,
 } from '../answer.ts'
+import { answersOwed, healthOf, holdsQuorum } from '../health.ts'
 import { blockWithinMs } from './halt.ts'
 
 export function checkResponsive(history: RunHistory): CheckResult {

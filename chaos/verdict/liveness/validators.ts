@@ -16,18 +16,18 @@ import {
   UNSIGNED_BLOCKS,
   USUAL_TURNS,
 } from '../../history/constants.ts'
-import { missedHarm } from '../../history/effects.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { emptySlots } from '../../history/slots.ts'
 import { moment } from '../../history/wording.ts'
-import type { RunNode } from '../../journal/record.ts'
 import { highestHead } from '../../model/convergence.ts'
 import { aimedAt } from '../../model/link-rules.ts'
 import { sumOfWeights } from '../../model/quorum.ts'
 import { settleMs } from '../../model/run-length.ts'
+import type { RunNode } from '../../model/testnet-facts.ts'
 import type { Experiment } from '../../model/values.ts'
 import { type Answer, type CheckResult, doubts, fails, missedCount, orPasses, passes } from '../answer.ts'
+import { missedHarm } from '../effects.ts'
 import { doingDuties } from './duties.ts'
 
 type SetRules = NonNullable<Experiment['heal']['validators']>

@@ -10,8 +10,9 @@ import {
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { healthySample, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
-import { historyOf } from '../../history/history.ts'
-import type { RecordedReading, RunService } from '../../journal/record.ts'
+import { historyOf } from '../../faults/history-of.ts'
+import type { RecordedReading } from '../../journal/record.ts'
+import type { RunService } from '../../model/testnet-facts.ts'
 import { openFindings } from '../judge.ts'
 
 /** `heal.within` is over at 50.15 s, and the run at 60 s. */

@@ -2,12 +2,12 @@
 
 import { causeText, missingText, turnOf, turnsSummary } from '../../faults/starts.ts'
 import { commandEndText, failedStep } from '../../history/command-runs.ts'
-import { effectsOf, type WindowEffect } from '../../history/effects.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { isLasting, stopsForGood } from '../../model/link-rules.ts'
 import { ALLOWANCE_MS } from '../../model/run-length.ts'
 import { writtenName } from '../../model/values.ts'
 import { type Answer, type CheckResult, doubts, passes } from '../answer.ts'
+import { effectsOf, type WindowEffect } from '../effects.ts'
 
 export function checkEffect(history: RunHistory): CheckResult {
   const { record, windows } = history

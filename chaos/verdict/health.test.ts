@@ -10,8 +10,8 @@ import {
   slightDelay,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { historyOf } from '../faults/history-of.ts'
 import { healthOf } from './health.ts'
-import { historyOf } from './history.ts'
 
 const cut = (shape: 'isolate' | 'halves', targets: string[], direction: 'both' | 'in' = 'both') =>
   faultOn({ kind: 'partition', shape, direction }, targets)

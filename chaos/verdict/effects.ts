@@ -1,12 +1,13 @@
 // What the record shows of the effect of each fault. The module of a fault knows its counters.
 
 import type { FaultEffect } from '../faults/effect.ts'
+import { serviceHistoryOf } from '../faults/history-of.ts'
 import { faultTypeOf } from '../faults/table.ts'
+import type { RunHistory, Window } from '../history/history.ts'
+import { oncePerHistory } from '../history/once.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import { stopsNodes } from '../model/traits.ts'
-import { type Answer, doubts, fails } from '../verdict/answer.ts'
-import { type RunHistory, serviceHistoryOf, type Window } from './history.ts'
-import { oncePerHistory } from './once.ts'
+import { type Answer, doubts, fails } from './answer.ts'
 
 export type WindowEffect = FaultEffect & { readonly window: Window }
 

@@ -1,6 +1,11 @@
 // When each node owes its work. A node is healthy from the steady state on, except while a fault touches it and until it has recovered.
 
 import { mayHaveLeader } from '../../api/promises.ts'
+import type { RunHistory } from '../history/history.ts'
+import { lateMs } from '../history/lateness.ts'
+import { oncePerHistory } from '../history/once.ts'
+import { isWithin, lastIndexUpTo, partsOutside, unionOf } from '../history/spans.ts'
+import { type NodeAnswer, type NodeTimeline, timelinesOf } from '../history/timeline.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import { blocksAbove, highestOf, MAX_LAG_BLOCKS, type NodeChain, sameChain } from '../model/convergence.ts'
 import { drops } from '../model/grudge.ts'
@@ -8,11 +13,6 @@ import { isLasting, staggerOf } from '../model/link-rules.ts'
 import { votingPower } from '../model/quorum.ts'
 import { LEASE_MS } from '../model/run-length.ts'
 import { effectsOf, partitionsOf } from './effects.ts'
-import type { RunHistory } from './history.ts'
-import { lateMs } from './lateness.ts'
-import { oncePerHistory } from './once.ts'
-import { isWithin, lastIndexUpTo, partsOutside, unionOf } from './spans.ts'
-import { type NodeAnswer, type NodeTimeline, timelinesOf } from './timeline.ts'
 
 interface Disturbance extends TimeSpan {
   /** Nothing shows that the fault did anything from which the node would have to recover. */

@@ -1,0 +1,82 @@
+// What an experiment knows of its testnet. The record of a run stores it.
+
+import { z } from 'zod'
+import { joinTimeSchema } from '../../api/join-time.ts'
+import { promiseFields } from '../../api/promises.ts'
+import { MAX_SERVICES, MAX_USED_NODES } from '../../api/service.ts'
+import { millis, node, text } from './record-fields.ts'
+
+/** A thousand validators, with their seeds and other nodes. */
+export const MAX_RUN_NODES = 1_200
+
+const runServiceSchema = z.object({
+  name: node,
+  peerId: text,
+  host: text,
+  uses: z.array(node).min(1).max(MAX_USED_NODES),
+  hasProgress: z.boolean(),
+  hasCompare: z.boolean(),
+})
+
+const runNodeSchema = z.object({
+  name: node,
+  group: text,
+  role: text,
+  region: text,
+  /** Weight in the lottery and in votes; 0 for nodes that are not validators. */
+  weight: z.number().min(0),
+  peerId: text,
+  host: text,
+  /** Public key of the validator, hex: what blocks name as their producer. */
+  validator: text.optional(),
+  /** Its position in the genesis, where events have a bit for each validator (api/signers.ts). */
+  validatorIndex: z.int().min(0).optional(),
+  /** In a static topology, names of the nodes it can be connected to; absent when nodes find each other. */
+  peers: z.array(node).max(MAX_RUN_NODES).optional(),
+  /** The processes of its client, with the ports between them. */
+  processes: z
+    .array(z.object({ name: node, ports: z.array(z.int()).max(16) }))
+    .max(9)
+    .optional(),
+  /** Present for nodes that join later; they may have joined before the run. */
+  joins: joinTimeSchema.optional(),
+  /** The node with the same validator key. It is not among `nodes`, so it is neither sampled nor judged. */
+  twin: z
+    .object({ name: node, peerId: text, host: text, peers: z.array(node).max(MAX_RUN_NODES).optional() })
+    .optional(),
+  /** The services that use it. They are not among `nodes` either. */
+  services: z.array(runServiceSchema).max(MAX_SERVICES).optional(),
+})
+
+export const testnetFactsSchema = z.object({
+  name: node,
+  seed: text,
+  blockIntervalMs: z.number().positive(),
+  /** Absent where the interval is taken on trust, as when Trellis sets the pace. Until a `measurement` is made, `blockIntervalMs` is the default. */
+  blockIntervalFrom: z.enum(['file', 'measurement']).optional(),
+  /** The standard error of the measurement, as a share of it. */
+  blockIntervalError: z.number().min(0).optional(),
+  checkpointInterval: z.int().min(1),
+  /** `isMajority`: it takes more than this half of the weight, whatever the kind of finality. */
+  quorum: z.object({ numerator: z.int().min(1), denominator: z.int().min(1), isMajority: z.literal(true).optional() }),
+  ...promiseFields,
+  /** True when Trellis decides when blocks are produced. */
+  triggersBlocks: z.boolean().optional(),
+  /** Present when the clients may run an application that accepts the canary transactions, but has no use for them. */
+  guessesTransactions: z.literal(true).optional(),
+  /** Present when the sidecars can propose an upgrade, and vote on it. */
+  takesProposals: z.literal(true).optional(),
+  /** Longest one-way delay between two regions, with its jitter; 0 when absent. */
+  latencyMs: millis.optional(),
+  nodes: z.array(runNodeSchema).min(1).max(MAX_RUN_NODES),
+  /** Names of the attackers. They are not among `nodes`, so they are neither sampled nor judged. */
+  attackers: z.array(node).max(MAX_RUN_NODES).optional(),
+  /** The weight of all attackers together. */
+  attackerWeight: z.number().nonnegative().optional(),
+})
+
+export type RunNode = z.infer<typeof runNodeSchema>
+
+export type RunService = z.infer<typeof runServiceSchema>
+
+export type TestnetFacts = z.infer<typeof testnetFactsSchema>
