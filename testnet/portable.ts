@@ -4,7 +4,8 @@ import { isFinalByVotes } from '../api/promises.ts'
 import { blockKeepers, hasStateSync, prunesBlocks } from '../api/state-sync.ts'
 import { runsClients, type Testnet } from '../api/testnet.ts'
 import { expectedPeers, MISSING_PEERS_MS } from '../api/wipe.ts'
-import { type StoragePromises, whyBeyondFaultModel } from '../chaos/explore/fault-model.ts'
+import { whyBeyondFaultModel } from '../chaos/explore/fault-model.ts'
+import type { StoragePromises } from '../chaos/faults/choices.ts'
 import { compile } from '../chaos/faults/compile.ts'
 import { longestIntervalMs } from '../chaos/history/block-interval.ts'
 import type { Reachability } from '../chaos/model/connectivity.ts'
@@ -113,7 +114,7 @@ function stretched(fault: ExperimentFault, stretch: (ms: number) => number): Exp
     atMs: stretch(atMs),
     ...(stage && { stage: { ...stage, atMs: stretch(stage.atMs) } }),
     durationMs: durationMs && stretch(durationMs),
-    action: 'staggerMs' in action && action.staggerMs ? { ...action, staggerMs: stretch(action.staggerMs) } : action,
+    action: action.staggerMs ? { ...action, staggerMs: stretch(action.staggerMs) } : action,
     ...(when && {
       when: {
         ...when,
@@ -140,9 +141,7 @@ function isPromised({ figure, during, is }: Limit, all: readonly CompiledFault[]
       : [plannedConnectivity(facts.nodes, all).at(Number.MAX_SAFE_INTEGER)]
   if (is === 'stalls') return networks.every(network => sidesWithQuorum(network, facts) === 0)
   // A slow node, or one with a wrong clock, may or may not vote.
-  const doubtful = new Set(
-    own.flatMap(({ traits, targets }) => (traits.impairsNodes || traits.clockOffsetMs ? targets : [])),
-  )
+  const doubtful = new Set(own.flatMap(({ traits, targets }) => (traits.impairs ? targets : [])))
   const lengthMs = own.length > 0 ? endOf(own) - Math.min(...own.map(({ fault }) => fault.atMs)) : Infinity
   return (
     lengthMs >= blocksToFinalize(checkpointBlocks(facts)) * facts.blockIntervalMs &&

@@ -57,7 +57,7 @@ function afterRules(fault: FaultSpec, faults: readonly FaultSpec[]): FaultRule[]
   return [
     [!awaited, 'when.after', `there is no fault \`${after}\``, didYouMean(after, names) ?? 'name another fault'],
     [
-      awaited && durationOf(awaited) === undefined && !writtenTraits(awaited).awaitsHalt,
+      awaited && durationOf(awaited) === undefined && writtenTraits(awaited).ends !== 'never',
       'when.after',
       `\`${after}\` lasts until the end of the run`,
       'give it a `duration`',

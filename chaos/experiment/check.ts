@@ -221,7 +221,7 @@ function buildClashes(all: readonly CompiledFault[]): RuleViolation[] {
   const compiled = all.filter(({ isTentative }) => !isTentative)
   return compiled.flatMap((fault, index) => {
     const name = writtenName(fault.fault)
-    if (!fault.traits.changesBuild) return []
+    if (fault.traits.process !== 'replace') return []
     const time = plannedSpan(fault)
     return compiled.flatMap((other, position) => {
       const node = other.targets.find(target => fault.targets.includes(target))
@@ -229,9 +229,10 @@ function buildClashes(all: readonly CompiledFault[]): RuleViolation[] {
       if (other === fault || node === undefined || to <= time.from || time.to <= from) return []
       const theirs = other.traits
       const clashes =
-        (theirs.changesBuild && position > index) ||
-        (theirs.freezesProcess && (from <= time.from || time.to < to)) ||
-        theirs.replacesPod
+        (theirs.process === 'replace' && position > index) ||
+        (theirs.process === 'pause' && (from <= time.from || time.to < to)) ||
+        // What replaces a killed node by itself, as Kubernetes does with a pod, has the build of the testnet.
+        (theirs.process === 'kill' && theirs.ends === 'by-itself')
       if (!clashes) return []
       return [
         {

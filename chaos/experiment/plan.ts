@@ -1,17 +1,17 @@
 // Predicts the run of an experiment: the nodes that each fault hits, the sides it leaves and which of them keep the quorum,
 // and what would make the run inconclusive. Pure.
 
-import type { UnsupportedFaults } from '../../api/host-faults.ts'
 import { isOpen } from '../../api/link.ts'
 import { hasRotation, hasSlots, isFinalByVotes } from '../../api/promises.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { compile } from '../faults/compile.ts'
-import type { FaultOutlook } from '../faults/fault-type.ts'
+import type { FaultOutlook, TestnetOutlook } from '../faults/fault-type.ts'
 import { meetingOf } from '../faults/partition/effect.ts'
 import type { FaultKind } from '../faults/table.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import { FAILS_BELOW } from '../history/constants.ts'
+import { inFlightMs } from '../history/spans.ts'
 import type { Reachability } from '../model/connectivity.ts'
 import { type Figure, findLimit } from '../model/limits.ts'
 import {
@@ -28,11 +28,10 @@ import { observeMs, runLength, SAMPLE_MS } from '../model/run-length.ts'
 import { matchingNodes } from '../model/select.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { plannedConnectivity, plannedOutages, plannedSpan } from '../model/timeline.ts'
-import { actsOnProcesses, keepsNodesDown, stopsNodes } from '../model/traits.ts'
+import { actsOnProcesses, endsProcess, isMomentary, keepsNodesDown, stopsNodes } from '../model/traits.ts'
 import { triggerText, watchedNodes, whyNeverBegins } from '../model/triggers.ts'
 import type { TargetPick } from '../model/values.ts'
 import { type Experiment, writtenName } from '../model/values.ts'
-import { inFlightMs } from '../verdict/limits/phases.ts'
 
 export interface PlannedSide {
   readonly nodes: readonly string[]
@@ -82,17 +81,6 @@ export interface ExperimentPlan {
   readonly longestMs: number
 }
 
-/** What is known about the testnet besides the recorded facts. */
-export interface TestnetOutlook {
-  /** Bytes of transactions a second, of the whole testnet; undefined when not known. */
-  readonly loadBytes?: number | undefined
-  /** Whether large blocks are sent without their transactions. */
-  readonly hasCompactRelay?: boolean
-  /** When the testnet's ttl removes it, milliseconds from now; undefined without a ttl. */
-  readonly endsInMs?: number | undefined
-  readonly unsupported?: UnsupportedFaults | undefined
-}
-
 export function planExperiment(
   experiment: Experiment,
   testnet: TestnetFacts,
@@ -137,7 +125,7 @@ function plannedFault(fault: CompiledFault, all: readonly CompiledFault[], testn
   const overlapping = onSameClock(fault, all).filter(
     other => plannedSpan(other).from < to && plannedSpan(other).to > from,
   )
-  const impaired = new Set(overlapping.flatMap(other => (other.traits.impairsNodes ? other.targets : [])))
+  const impaired = new Set(overlapping.flatMap(other => (other.traits.impairs === 'work' ? other.targets : [])))
   const withTwins = (nodes: string[]): string[] => [
     ...nodes,
     ...[...(fault.twinNodes?.keys() ?? [])].filter(twin => network.heardBy(nodes[0]!).has(twin)),
@@ -150,7 +138,7 @@ function plannedFault(fault: CompiledFault, all: readonly CompiledFault[], testn
   }
   return {
     name,
-    kind: action.kind,
+    kind: action.kind as FaultKind,
     ...(fault.traits.oneProcess && { process: fault.traits.oneProcess.name }),
     fromMs: clocksOf(all).get(name) === START ? from : null,
     toMs: isLasting(fault) ? null : to,
@@ -267,7 +255,7 @@ function startWarnings(compiled: CompiledFault, all: readonly CompiledFault[], t
     )
   const isRestarted = others.some(
     ({ traits, targets, isTentative }) =>
-      traits.endsProcess && (isTentative || targets.some(node => watched.includes(node))),
+      endsProcess(traits) && (isTentative || targets.some(node => watched.includes(node))),
   )
   return fault.when.event !== 'restarted' || isRestarted
     ? []
@@ -305,7 +293,7 @@ const FEWEST_ROUNDS = 4
 function briefWarnings(fault: CompiledFault, { blockIntervalMs }: TestnetFacts): Warning[] {
   const { durationMs, name } = fault.fault
   // The supervisor reports a kill, however short it is.
-  if (durationMs === null || fault.traits.isMomentary || fault.traits.killsProcess) return []
+  if (durationMs === null || isMomentary(fault.traits) || fault.traits.process === 'kill') return []
   const blocks = stopsNodes(fault.traits) ? 0 : 3 * blockIntervalMs
   const least = Math.max(FEWEST_ROUNDS * SAMPLE_MS, blocks)
   if (durationMs >= least) return []
@@ -353,9 +341,9 @@ function downWarnings(fault: CompiledFault, all: readonly CompiledFault[]): Warn
     other =>
       other !== fault &&
       other.fault.name !== fault.fault.when?.after?.fault &&
-      (other.traits.killsProcess || fault.traits.freezesProcess),
+      (other.traits.process === 'kill' || fault.traits.process === 'pause'),
   )
-  return plannedOutages([{ ...fault, traits: { ...fault.traits, killsProcess: true } }]).flatMap(({ node, from }) => {
+  return plannedOutages([{ ...fault, traits: { ...fault.traits, process: 'kill' } }]).flatMap(({ node, from }) => {
     // Of two faults at the same time, the first in the list acts first. A fault ends a moment later than planned.
     const other = others.find(each =>
       plannedOutages([each]).some(

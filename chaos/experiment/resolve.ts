@@ -3,7 +3,7 @@
 import { resolveCommand, type UserCommand } from '../../api/commands.ts'
 import { resolveProbe } from '../../api/probes.ts'
 import { milliseconds, percentage } from '../../api/units.ts'
-import { resolveAction, traitsOf } from '../faults/table.ts'
+import { faultTypeOf, resolveAction, traitsOf } from '../faults/table.ts'
 import { resolveLimit } from '../model/limits.ts'
 import { nodeIn } from '../model/process-names.ts'
 import { writtenStages } from '../model/stages.ts'
@@ -114,7 +114,8 @@ function resolveFault(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFau
   const duration = durationOf(spec)
   const [atMs, action] = [milliseconds(spec.at ?? '0s'), resolveAction(spec)]
   const written = spec.when && resolveTrigger(spec.when, all)
-  const when = traitsOf(action).awaitsHalt ? ({ delayMs: atMs, ...written, halt: true } as const) : written
+  const own = faultTypeOf(action).trigger?.adds
+  const when = own ? { delayMs: atMs, ...written, ...own } : written
   return {
     name: spec.name,
     atMs,

@@ -18,7 +18,7 @@ import { bareQuorum } from '../faults/pairs.ts'
 import { drawPowerLoss } from '../faults/power-loss.ts'
 import { allVariants, typesIn, writtenTraits } from '../faults/table.ts'
 import type { FaultTraits } from '../model/traits.ts'
-import { actsOnProcesses } from '../model/traits.ts'
+import { actsOnProcesses, endsProcess } from '../model/traits.ts'
 import type { TriggerEvent } from '../model/values.ts'
 import { nameOfKind, type WrittenFault } from './candidate.ts'
 
@@ -86,7 +86,9 @@ export function drawFaults(
 
 /** Returns the nodes that these faults leave running, with a true clock and a disk that works. */
 function nodesLeftBy(faults: readonly Placed[], { present }: FaultChoices): string[] {
-  const taken = faults.filter(({ traits }) => actsOnProcesses(traits) || traits.clockOffsetMs || traits.failsWrites)
+  const taken = faults.filter(
+    ({ traits }) => actsOnProcesses(traits) || traits.impairs === 'time' || traits.loses === 'failed-writes',
+  )
   return present.flatMap(({ name }) => (taken.some(({ nodes }) => nodes?.includes(name) ?? true) ? [] : name))
 }
 
@@ -119,7 +121,7 @@ function drawSeries(others: readonly Placed[], kinds: readonly SearchKind[], cho
     ...action,
   }
   const isDiskFree = kinds.includes('disk') && others.every(({ traits }) => traits.needs !== 'disk')
-  if (!isDiskFree || !writtenTraits(action).endsProcess) return [series]
+  if (!isDiskFree || !endsProcess(writtenTraits(action))) return [series]
   // On a fast disk hardly any crash falls between two writes, or between an answer and the write that it depends on.
   const slowDisk: WrittenFault = {
     name: `disk-${others.length + 2}`,
@@ -212,7 +214,7 @@ function afterEnd(before: Placed | undefined, gapMs: number): Moment {
 function drawStart(traits: FaultTraits, before: Placed | undefined, choose: FaultChoices, mayWait: boolean): Start {
   const { chance } = choose
   const { overlapShare, longestGap, eventWithin } = paceOf(choose.space)
-  if (traits.standsAlone || (before?.traits.standsAlone && !before.traits.killsProcess))
+  if (traits.standsAlone || (before?.traits.standsAlone && before.traits.process !== 'kill'))
     return afterEnd(before, choose.blocks(chance.between(4, 8)))
   if (before?.span && !before.traits.standsAlone && chance.is(overlapShare))
     return { after: before.span.from.after, ms: before.span.from.ms + chance.between(0.1, 1) * before.span.ms }
@@ -239,10 +241,11 @@ const promisedEvents = ({ testnet: { blocks, finality } }: SearchSpace): Trigger
 function recoveryEvents({ traits, nodes, fault }: Placed, { space, present }: FaultChoices): TriggerEvent[] {
   const isLong = milliseconds(fault.duration ?? '0s') >= 10 * space.testnet.blockIntervalMs
   const isFew = nodes !== undefined && nodes.length < present.length / 3
-  if (traits.killsProcess) return traits.wipesData || (isLong && isFew) ? ['restarted', 'syncing'] : ['restarted']
+  if (traits.process === 'kill')
+    return traits.loses === 'chain' || (isLong && isFew) ? ['restarted', 'syncing'] : ['restarted']
   if (!traits.splitsNetwork || !isLong || !isFew) return []
   const produces = present.some(({ name, weight }) => weight > 0 && nodes.includes(name))
-  return [produces && space.testnet.finality !== 'instant' && !traits.isOneWay ? 'reorged' : 'syncing']
+  return [produces && space.testnet.finality !== 'instant' && traits.mayFork ? 'reorged' : 'syncing']
 }
 
 function place(
@@ -278,7 +281,7 @@ function place(
     ...(!isAll && { select: { names: [...nodes] } }),
     ...action,
   }
-  const isTimed = onceMs !== undefined && !event && !traits.hasOwnLength
+  const isTimed = onceMs !== undefined && !event && traits.ends !== 'when-done'
   const span = isTimed ? { from: { after, ms }, ms: onceMs + turnsMs + (times - 1) * everyMs } : undefined
   return { fault, traits, nodes, span }
 }

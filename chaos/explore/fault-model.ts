@@ -1,59 +1,23 @@
 // Which faults a chain must survive, by its promises. A failure beyond these bounds is expected, so a search does not look there.
 
 import { listed } from '../../foundation/listed.ts'
+import type { StoragePromises } from '../faults/choices.ts'
+import { faultTypeOf } from '../faults/table.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import { actsOnLinks, type CompiledFault, endOf, isLasting } from '../model/link-rules.ts'
-import { isSafeWith, votingPower } from '../model/quorum.ts'
+import { canSpare, isSafeWith, votingPower } from '../model/quorum.ts'
 import { stagesOf } from '../model/stages.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { plannedConnectivity, plannedSpan } from '../model/timeline.ts'
-import { actsOnProcesses } from '../model/traits.ts'
+import { actsOnProcesses, endsProcess } from '../model/traits.ts'
 import type { CheckedCandidate } from './candidate.ts'
 import { searchKindOf } from './candidate.ts'
-
-/** What the nodes promise beyond the description of their chain. */
-export interface StoragePromises {
-  /** Whether a node works again without a restart when its disk does. */
-  readonly recoversFromFailedWrites: boolean
-  /** Whether a node starts with a log that ends within a record. */
-  readonly repairsTornLogs?: boolean
-  /** Globs of the files whose damage a node repairs by itself. */
-  readonly repairs: readonly string[]
-  /** Whether a validator that has lost its data still never signs twice. */
-  readonly signsSafelyAfterWipe: boolean
-  /** Whether the protocol assumes that the clock of every node is at most a minute behind. */
-  readonly boundsClockLag?: boolean
-  /** Whether a chain whose validators change keeps one that is away, for however long. */
-  readonly keepsAbsentValidators?: boolean
-  /** Whether a validator that alone has the quorum makes blocks without any peer. */
-  readonly startsAlone?: boolean
-  /** The nodes serve snapshots, whose files they do not sync. */
-  readonly needsPower?: boolean
-  /** Where some nodes lack old blocks: those from which any other can catch up. */
-  readonly keepers?: readonly string[] | undefined
-  /** Whether the others delete blocks, which a keeper that falls behind may need. */
-  readonly prunesBlocks?: boolean
-  /** Whether a node joins by a state sync, which it gives up when no peer answers. */
-  readonly joinsBySnapshot?: boolean
-  /** So many nodes that have lost their data and reach only each other wait so long for the rest, before they begin another chain. */
-  readonly waitTogether?: { readonly nodes: number; readonly ms: number }
-}
 
 /** Block intervals without another fault before a wipe, in which the chain moves on, and without a fault of links after it. */
 const BEFORE_WIPE_BLOCKS = 4
 const AFTER_WIPE_BLOCKS = 10
 /** A node that prunes keeps at least so many blocks. */
 const KEPT_BLOCKS = 20
-const MINUTE_MS = 60_000
-
-/** Whether its clocks are off by more than a run can wait for: over a minute, and 30 block intervals. */
-export const isFarOff = ({ traits }: CompiledFault, { blockIntervalMs }: TestnetFacts): boolean =>
-  Math.abs(traits.clockOffsetMs ?? 0) > Math.max(MINUTE_MS, 30 * blockIntervalMs)
-
-/** Whether the other validators have the quorum without these nodes. */
-export function canSpare(names: Iterable<string>, testnet: TestnetFacts): boolean {
-  return votingPower(new Set(testnet.nodes.map(({ name }) => name)).difference(new Set(names)), testnet).hasQuorum
-}
 
 /** Returns why the chain does not have to survive the faults; undefined when it does. */
 export function whyBeyondFaultModel(
@@ -65,8 +29,8 @@ export function whyBeyondFaultModel(
   for (const stage of stagesOf(faults)) {
     const why = whyBeyond(stage, gone, testnet, storage)
     if (why) return why
-    for (const { traits, selected } of stage)
-      if (traits.signsTwice && testnet.validators === 'changing') for (const name of selected) gone.add(name)
+    for (const { twinNodes, selected } of stage)
+      if (twinNodes && testnet.validators === 'changing') for (const name of selected) gone.add(name)
   }
   return undefined
 }
@@ -80,19 +44,23 @@ function whyBeyond(
   const faulty = gone.union(new Set(faults.flatMap(fault => (makesFaulty(fault, testnet) ? [...fault.selected] : []))))
   if (testnet.finality !== 'none' && !isSafeWith(new Set(), testnet))
     return 'with a quorum of a half or less, any delay may let two sides finalize different blocks'
-  if (storage.repairs.length === 0 && faults.some(({ traits }) => traits.damagesFiles))
-    return 'the clients do not promise to start with damaged files'
+  for (const compiled of faults) {
+    const others = faults.filter(other => other !== compiled)
+    const why = faultTypeOf(compiled.fault.action).search?.whyNotSurvived?.(compiled, others, { ...storage, testnet })
+    if (why) return why
+  }
   const lack = whyBlocksMayLack(faults, testnet, storage)
   if (lack) return lack
   if (isLossBehindCut(faults, testnet, storage)) return undefined
   if (!canSpare(faulty, testnet)) return whyNotSpared(faulty, faults, testnet)
-  const forgets = ({ traits: { wipesData = false }, selected }: CompiledFault): boolean =>
-    wipesData && !storage.signsSafelyAfterWipe && testnet.finality !== 'none' && hasValidator(selected, testnet)
+  const forgets = ({ traits, selected }: CompiledFault): boolean =>
+    traits.loses === 'chain' &&
+    !storage.signsSafelyAfterWipe &&
+    testnet.finality !== 'none' &&
+    hasValidator(selected, testnet)
   const { isMajority } = testnet.quorum
-  if (isMajority && faults.some(({ traits }) => traits.signsTwice))
-    return 'a chain whose quorum is a majority survives crashes, but no validator that signs twice'
   // There the others keep all that was final while a validator without its data catches up.
-  if (!isMajority && faults.some(fault => fault.traits.signsTwice || forgets(fault)) && !isSafeWith(faulty, testnet))
+  if (!isMajority && faults.some(fault => fault.twinNodes || forgets(fault)) && !isSafeWith(faulty, testnet))
     return `a third of the weight or more could sign twice${testnet.finality === 'reported' ? '; a chain without final blocks can say `promises.finality: none`' : ''}`
   for (const compiled of faults) {
     const { traits } = compiled
@@ -102,20 +70,8 @@ function whyBeyond(
       other.fault.when?.after?.fault !== compiled.fault.name && overlap(plannedSpan(other), plannedSpan(compiled))
     if (traits.standsAlone && others.some(mayOverlap))
       return `\`${searchKindOf(compiled)}\` must not overlap with another fault`
-    if (isFarOff(compiled, testnet) && traits.clockOffsetMs! > 0 && !['turns', 'leader'].includes(testnet.blocks))
-      return 'where the time decides who makes a block, a validator may have to wait for a time at which it has signed'
-    if (storage.boundsClockLag && (traits.clockOffsetMs ?? 0) < -MINUTE_MS)
-      return 'the protocol assumes that no clock is more than a minute behind'
-    if (isFarOff(compiled, testnet) && others.some(other => mayStartIn(other, compiled)))
-      return 'a node may refuse to start, or wait for its genesis, while its clock is far off'
     if (forgets(compiled) && others.some(other => isNearWipe(other, compiled, testnet)))
       return 'a validator without its data may sign twice, unless the chain moves on and it can catch up'
-    if (
-      traits.failsWrites &&
-      !storage.recoversFromFailedWrites &&
-      !others.some(other => restartsAfter(other, compiled))
-    )
-      return 'a client may give up after a failed write, so a restart must follow'
   }
   return whyNotStoppedForGood(faults.filter(isLasting), testnet, storage)
 }
@@ -127,17 +83,13 @@ function whyBlocksMayLack(
   storage: StoragePromises,
 ): string | undefined {
   const { keepers } = storage
-  if (storage.needsPower && faults.some(({ traits }) => traits.dropsUnsyncedWrites))
-    return 'the nodes do not sync the files of the snapshots that they serve'
   const stopped = new Set(faults.flatMap(({ traits, selected }) => (actsOnProcesses(traits) ? [...selected] : [])))
   if (storage.joinsBySnapshot && testnet.nodes.every(({ name, joins }) => joins || stopped.has(name)))
     return 'a node that joins may give up its state sync while no peer answers'
   if (!keepers) return undefined
-  const wiped = new Set(faults.flatMap(({ traits, selected }) => (traits.wipesData ? [...selected] : [])))
+  const wiped = new Set(faults.flatMap(({ traits, selected }) => (traits.loses === 'chain' ? [...selected] : [])))
   if (wiped.size > 0 && keepers.every(name => wiped.has(name)))
     return 'no peer of a wiped node is sure to have the blocks that it needs'
-  if (faults.some(({ traits }) => traits.signsTwice))
-    return 'a node that lacks old blocks cannot check a proof of double signing in them'
   const lengthMs = endOf(faults) - Math.min(...faults.map(fault => plannedSpan(fault).from))
   const mayFallBehind = (name: string): boolean => faults.some(fault => actsOnLinks(fault) || fault.selected.has(name))
   return storage.prunesBlocks && lengthMs > KEPT_BLOCKS * testnet.blockIntervalMs && keepers.every(mayFallBehind)
@@ -146,7 +98,7 @@ function whyBlocksMayLack(
 }
 
 function whyNotSpared(faulty: ReadonlySet<string>, faults: readonly CompiledFault[], testnet: TestnetFacts): string {
-  if (testnet.survivesCrash === 'nothing' && faults.some(({ traits }) => traits.endsProcess))
+  if (testnet.survivesCrash === 'nothing' && faults.some(({ traits }) => endsProcess(traits)))
     return 'its nodes may lose their blocks when they stop (`promises.survivesCrash: nothing`), and too few would keep running'
   const lack = testnet.finality === 'none' ? 'have too little of the weight' : 'not have the quorum'
   return `the other validators would ${lack} without ${listed([...faulty])}`
@@ -161,7 +113,7 @@ function isLossBehindCut(
   const [loss, cut, third] = faults
   if (!waitTogether || !loss || !cut || third || faults.some(isLasting)) return false
   return (
-    Boolean(loss.traits.wipesData || loss.traits.damagesFiles) &&
+    (loss.traits.loses === 'chain' || loss.traits.loses === 'integrity') &&
     Boolean(cut.traits.isolates) &&
     !cut.traits.standsAlone &&
     cut.fault.atMs >= loss.fault.atMs &&
@@ -176,8 +128,11 @@ function isLossBehindCut(
 function makesFaulty(compiled: CompiledFault, { survivesCrash }: TestnetFacts): boolean {
   const { traits } = compiled
   const forgets =
-    traits.failsWrites || traits.wipesData || traits.damagesFiles || (survivesCrash === 'nothing' && traits.endsProcess)
-  return isLasting(compiled) || Boolean(forgets || traits.signsTwice || traits.clockOffsetMs)
+    traits.loses === 'failed-writes' ||
+    traits.loses === 'chain' ||
+    traits.loses === 'integrity' ||
+    (survivesCrash === 'nothing' && endsProcess(traits))
+  return isLasting(compiled) || Boolean(forgets || compiled.twinNodes || traits.impairs === 'time')
 }
 
 const hasValidator = (names: ReadonlySet<string>, { nodes }: TestnetFacts): boolean =>
@@ -190,17 +145,6 @@ function isNearWipe(other: CompiledFault, wipe: CompiledFault, { blockIntervalMs
   const afterMs = actsOnLinks(other) ? AFTER_WIPE_BLOCKS * blockIntervalMs : 0
   return overlap(plannedSpan(other), { from: from - BEFORE_WIPE_BLOCKS * blockIntervalMs, to: to + afterMs })
 }
-
-/** The plan is not exact, so any start of its nodes in the same stage counts. */
-const mayStartIn = (restart: CompiledFault, skew: CompiledFault): boolean =>
-  Boolean(restart.traits.endsProcess || restart.traits.signsTwice) &&
-  (restart.isTentative || !restart.selected.isDisjointFrom(skew.selected))
-
-const restartsAfter = (restart: CompiledFault, failure: CompiledFault): boolean =>
-  Boolean(restart.traits.endsProcess) &&
-  !restart.isTentative &&
-  plannedSpan(restart).from >= plannedSpan(failure).to &&
-  failure.selected.isSubsetOf(restart.selected)
 
 function whyNotStoppedForGood(
   lasting: readonly CompiledFault[],

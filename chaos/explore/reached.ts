@@ -44,7 +44,7 @@ const states: Readonly<Record<string, NotableState>> = {
     isIn: ({ events, injecting, windows, newcomers }) =>
       newcomers.size > 0 ||
       events('block').some(({ event }) => event.height === 1 && event.at > injecting) ||
-      windows.some(({ compiled }) => compiled.traits.wipesData),
+      windows.some(({ compiled }) => compiled.traits.loses === 'chain'),
   },
   'a stall of finality': {
     canHave: ({ finality }) => isFinalByVotes(finality),
@@ -80,7 +80,8 @@ const states: Readonly<Record<string, NotableState>> = {
   'a write that was lost with the power': {
     isIn: ({ windows }) =>
       windows.some(
-        ({ compiled, record }) => compiled.traits.dropsUnsyncedWrites && record.hits?.some(({ lost }) => lost?.bytes),
+        ({ compiled, record }) =>
+          compiled.traits.loses === 'unsynced-writes' && record.hits?.some(({ lost }) => lost?.bytes),
       ),
   },
   'a write that failed': {

@@ -91,7 +91,7 @@ async function explore(
 
 const longCut: Bug = ({ faults }) =>
   faults.some(({ fault }) => fault.action.kind === 'partition' && fault.durationMs! >= 3_500) && 'state'
-const anyCrash: Bug = ({ faults }) => faults.some(({ traits }) => traits.killsProcess) && 'durability'
+const anyCrash: Bug = ({ faults }) => faults.some(({ traits }) => traits.process === 'kill') && 'durability'
 
 test('at the time limit the drawn runs still count, and no other begins', async () => {
   const { runs, finds, order } = await explore(() => 'state', { jobs: 3, timeLimitAt: 3 })

@@ -119,15 +119,15 @@ function without<T extends object>(fields: T, ...names: readonly string[]): T {
 type Change = readonly [step: string, simpler: WrittenFault]
 
 function* simplerForms(fault: WrittenFault, compiled: CompiledFault): Generator<Change> {
-  const { action } = compiled.fault
-  const { simpler, extras = [] } = faultTypeOf(action)
+  const { kind, search = {} } = typesIn(fault)[0]!
+  const { simpler, extras = [] } = search
   if (fault.repeat) yield ['once', without(fault, 'repeat')]
   if (fault.repeat && fault.repeat.times > 2)
     yield ['fewer times', { ...fault, repeat: { ...fault.repeat, times: Math.ceil(fault.repeat.times / 2) } }]
   const drawnName = new RegExp(`^${nameOfKind(searchKindOf(compiled))}(?=-\\d+$)`)
   for (const [step, fields] of simpler?.(compiled) ?? []) {
     const name = fault.name.replace(drawnName, nameOfKind(typesIn(fields)[0]!.kind))
-    yield [step, { ...without(fault, action.kind), name, ...fields }]
+    yield [step, { ...without(fault, kind), name, ...fields }]
   }
   if (fault.when)
     yield [
@@ -135,16 +135,15 @@ function* simplerForms(fault: WrittenFault, compiled: CompiledFault): Generator<
       startingAt({ ...fault, ...(fault.select?.pick && named(compiled.selected)) }, timeInStage(compiled.fault)),
     ]
   if (fault.duration === undefined && stopsNodes(compiled.traits)) yield ['with an end', withEnd(fault)]
-  const fields = fault[action.kind]!
-  for (const extra of extras)
-    if (extra in fields) yield [`no ${extra}`, { ...fault, [action.kind]: without(fields, extra) }]
+  const fields = fault[kind]!
+  for (const extra of extras) if (extra in fields) yield [`no ${extra}`, { ...fault, [kind]: without(fields, extra) }]
 }
 
 const named = (names: Iterable<string>): Pick<WrittenFault, 'select'> => ({ select: { names: [...names] } })
 
 function* fewerTargets(fault: WrittenFault, compiled: CompiledFault): Generator<Change> {
   if (compiled.isTentative) return
-  const targets = faultTypeOf(compiled.fault.action).shrinkableTargets?.(compiled) ?? [...compiled.selected]
+  const targets = faultTypeOf(compiled.fault.action).search?.shrinkableTargets?.(compiled) ?? [...compiled.selected]
   const pickedBySeed = fault.select?.count === undefined ? [] : [[...compiled.selected]]
   for (const names of [...smallerLists(targets, MAX_SINGLES), ...pickedBySeed])
     yield [`only ${names}`, { ...fault, ...named(names) }]

@@ -5,10 +5,10 @@ import type { AttackOrder, AttackTally, StrategyName, Tactic } from '../../api/a
 import { attackStrategies, floodRate, isHonest, strategyOfTactic, tacticSchema } from '../../api/attack.ts'
 import { isProducer } from '../../api/roles.ts'
 import { duration, milliseconds, percent, percentage } from '../../api/units.ts'
-import { byteText, plural } from '../../foundation/format.ts'
+import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { RunHistory, Window } from '../history/history.ts'
-import type { CheckResult } from '../verdict/answer.ts'
+import type { CompiledFault } from '../model/link-rules.ts'
 import { faultOn } from './choices.ts'
 import type { FaultEffect } from './effect.ts'
 import type { FaultType } from './fault-type.ts'
@@ -62,6 +62,7 @@ export const attackFault: FaultType<typeof schema, AttackAction> = {
     title: 'eclipse, Sybil, flood and other attacks',
     finds:
       'Weak defences of the peer-to-peer layer: a victim that leaves the honest chain, gets blocks late, or never drops its attackers.',
+    tookEffectWhen: 'every attacker reports that it attacked for the whole time, and each victim was attacked',
     example: { file: 'examples/attacks/flood.yaml', on: 'examples/attacks/loaded.yaml' },
     notes: [
       'Give the links of the testnet a delay and a rate in `network.links`. On links without limits, most attacks do no visible harm.',
@@ -78,7 +79,7 @@ export const attackFault: FaultType<typeof schema, AttackAction> = {
     ...(dropWithin && { dropWithinMs: milliseconds(dropWithin) }),
     ...(timelyBlocks && { timelyShare: percentage(timelyBlocks) }),
   }),
-  traits: attack => ({ attack, standsAlone: true }),
+  traits: () => ({ standsAlone: true }),
   rules: ({ strategy, tactic }, { repeat, select }) => [
     [
       tactic && strategyOfTactic[tactic] !== strategy,
@@ -114,12 +115,7 @@ export const attackFault: FaultType<typeof schema, AttackAction> = {
       'the attackers make no blocks',
       'give their group a `weight`',
     ],
-    [
-      earlier.some(({ traits }) => traits.attack),
-      'attack',
-      'an experiment has at most one attack',
-      'move it into another experiment',
-    ],
+    [earlier.some(isAttack), 'attack', 'an experiment has at most one attack', 'move it into another experiment'],
     [
       action.strategy === 'censor' && nodes.some(({ name, role }) => selected.has(name) && !isProducer({ role })),
       'attack',
@@ -145,33 +141,28 @@ export const attackFault: FaultType<typeof schema, AttackAction> = {
       }),
     )
   },
-  tookEffectWhen: 'every attacker reports that it attacked for the whole time, and each victim was attacked',
   effect: attackEffect,
-  variants: [
-    {
-      kind: 'attack',
-      weight: 2,
-      // The judge needs the deliveries of twenty blocks.
-      draw: faultOn(['one'], [27, 36], ({ chance }) => ({
-        attack: { strategy: chance.pick(['flood', 'sybil', 'lie'] as const) },
-      })),
-    },
-  ],
+  search: {
+    variants: [
+      {
+        kind: 'attack',
+        weight: 2,
+        // The judge needs the deliveries of twenty blocks.
+        draw: faultOn(['one'], [27, 36], ({ chance }) => ({
+          attack: { strategy: chance.pick(['flood', 'sybil', 'lie'] as const) },
+        })),
+      },
+    ],
+  },
 }
+
+export const isAttack = (compiled: CompiledFault): compiled is CompiledFault<AttackAction> =>
+  compiled.fault.action.kind === 'attack'
 
 export const talliesOf = ({ record }: Window): AttackTally[] =>
   (record.attacks ?? []).flatMap(({ identities }) => identities)
-const tallied = (tallies: readonly AttackTally[], field: 'acts' | 'sentBytes' | 'servedBytes'): number =>
+export const tallied = (tallies: readonly AttackTally[], field: 'acts' | 'sentBytes' | 'servedBytes'): number =>
   tallies.reduce((sum, tally) => sum + tally[field], 0)
-
-/** Returns the bytes that the attackers sent and were served, as a part of the finding `attack` that decides nothing. */
-export function attackCost(tallies: readonly AttackTally[]): CheckResult {
-  if (tallies.length === 0) return { answers: [] }
-  const [sentBytes, servedBytes] = [tallied(tallies, 'sentBytes'), tallied(tallies, 'servedBytes')]
-  const identities = `${tallies.length} ${tallies.length === 1 ? 'identity' : 'identities'}`
-  const text = `${identities} sent ${byteText(sentBytes)}, victims served ${byteText(servedBytes)}`
-  return { answers: [], figures: { sentBytes, servedBytes }, remarks: [text] }
-}
 
 function attackEffect({ record }: RunHistory, window: Window): FaultEffect {
   const tallies = talliesOf(window)

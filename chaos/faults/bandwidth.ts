@@ -28,6 +28,7 @@ export const bandwidthFault: FaultType<typeof schema, BandwidthAction> = {
     title: 'limited bandwidth',
     finds:
       'Votes that wait behind blocks and transactions, queues that grow without a limit, and a node on a slow link that never catches up.',
+    tookEffectWhen: 'the busiest of its links used at least 10 % of the rate',
     example: { file: 'examples/chaos/slow-best-miner.yaml', on: 'examples/weights.yaml' },
     notes: [
       'An idle testnet needs only a few kilobits a second on each link, so a generous limit has no effect. Choose a low rate, or add `load` to the Testnet.',
@@ -50,16 +51,17 @@ export const bandwidthFault: FaultType<typeof schema, BandwidthAction> = {
     ]
   },
   act: holdLinks,
-  tookEffectWhen: 'the busiest of its links used at least 10 % of the rate',
   effect: bandwidthEffect,
-  variants: [
-    {
-      kind: 'bandwidth',
-      draw: faultOn(anySize, [5, 20], ({ chance }) => ({
-        bandwidth: { rate: `${Math.round(chance.logarithmic(4, 64))}kbit/s` },
-      })),
-    },
-  ],
+  search: {
+    variants: [
+      {
+        kind: 'bandwidth',
+        draw: faultOn(anySize, [5, 20], ({ chance }) => ({
+          bandwidth: { rate: `${Math.round(chance.logarithmic(4, 64))}kbit/s` },
+        })),
+      },
+    ],
+  },
 }
 
 /** Bytes that an empty block, its votes and its gossip use on a link. Source: the measurement of the stacks in docs/benchmarks.md. */

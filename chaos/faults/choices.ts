@@ -5,9 +5,7 @@ import type { SearchKind } from '../../api/search.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import { secondsText } from '../../foundation/format.ts'
 import { shuffled } from '../../foundation/random.ts'
-import type { WrittenFault } from '../explore/candidate.ts'
-import { canSpare, type StoragePromises } from '../explore/fault-model.ts'
-import { votingPower } from '../model/quorum.ts'
+import { canSpare, votingPower } from '../model/quorum.ts'
 import type { RunNode, TestnetFacts } from '../model/testnet-facts.ts'
 import type { TriggerEvent } from '../model/values.ts'
 
@@ -21,9 +19,12 @@ export interface SearchSpace extends StoragePromises {
   readonly height?: number
 }
 
+/** The field of a fault that says what it does, as a file has it: `{ kill: { wipe: true } }`. */
+export type WrittenAction = Readonly<Record<string, object>>
+
 /** A fault without its name and its start. */
 export interface FaultDraft {
-  readonly action: Partial<WrittenFault>
+  readonly action: WrittenAction
   /** Absent for a fault that chooses among all nodes itself. */
   readonly nodes?: readonly string[]
   /** Absent for a fault that lasts until the end of the run. */
@@ -163,7 +164,7 @@ export const anySize: Size[] = ['one', 'one', 'spare', 'blocking', 'half', 'all'
 
 /** A fault with this action on nodes of these sizes, for a number of block intervals in this range. */
 export const faultOn =
-  (sizes: Size[], [fewest, most]: [number, number], action: (choose: FaultChoices) => Partial<WrittenFault>) =>
+  (sizes: Size[], [fewest, most]: [number, number], action: (choose: FaultChoices) => WrittenAction) =>
   (choose: FaultChoices): FaultDraft => ({
     action: action(choose),
     nodes: choose.nodes(...sizes),
@@ -176,3 +177,31 @@ export const inTurn = (choose: FaultChoices) =>
 
 /** Writes a duration to a tenth of a second. */
 export const tenthsText = (ms: number): string => secondsText(Math.round(ms / 100) * 100)
+
+/** What the nodes promise beyond the description of their chain. */
+export interface StoragePromises {
+  /** Whether a node works again without a restart when its disk does. */
+  readonly recoversFromFailedWrites: boolean
+  /** Whether a node starts with a log that ends within a record. */
+  readonly repairsTornLogs?: boolean
+  /** Globs of the files whose damage a node repairs by itself. */
+  readonly repairs: readonly string[]
+  /** Whether a validator that has lost its data still never signs twice. */
+  readonly signsSafelyAfterWipe: boolean
+  /** Whether the protocol assumes that the clock of every node is at most a minute behind. */
+  readonly boundsClockLag?: boolean
+  /** Whether a chain whose validators change keeps one that is away, for however long. */
+  readonly keepsAbsentValidators?: boolean
+  /** Whether a validator that alone has the quorum makes blocks without any peer. */
+  readonly startsAlone?: boolean
+  /** The nodes serve snapshots, whose files they do not sync. */
+  readonly needsPower?: boolean
+  /** Where some nodes lack old blocks: those from which any other can catch up. */
+  readonly keepers?: readonly string[] | undefined
+  /** Whether the others delete blocks, which a keeper that falls behind may need. */
+  readonly prunesBlocks?: boolean
+  /** Whether a node joins by a state sync, which it gives up when no peer answers. */
+  readonly joinsBySnapshot?: boolean
+  /** So many nodes that have lost their data and reach only each other wait so long for the rest, before they begin another chain. */
+  readonly waitTogether?: { readonly nodes: number; readonly ms: number }
+}

@@ -39,7 +39,7 @@ function compileFault(
   const { traits: describe, canSelect, cut } = faultTypeOf(fault.action)
   if (servicesNamedBy(fault, nodes).length > 0) return compileOnServices(fault, nodes, rng)
   const chosen = selectNodes(canSelect ? nodes.filter(node => canSelect(node, fault.action)) : nodes, select, rng)
-  const traits = describe(fault.action)
+  const traits = describe(fault.action, fault.when)
   const compiled = { fault, traits, link: traits.link ?? openLink, selected: new Set(chosen.map(({ name }) => name)) }
   if (!cut) return { ...compiled, targets: [...compiled.selected], grudge: new Map() }
   const { grudge, ...sides } = cut(fault.action, chosen, nodes, rng)
@@ -63,7 +63,7 @@ function compileOnServices(fault: ExperimentFault, nodes: readonly SelectableNod
     .map(service => ({ ...service, group: service.name, role: SERVICE_ROLE, region: '' }))
   const chosen = selectNodes(services, fault.select, rng)
   const selected = new Set(chosen.map(({ name }) => name))
-  const traits = describe(fault.action)
+  const traits = describe(fault.action, fault.when)
   const compiled = { fault, traits, link: traits.link ?? openLink, selected, isOnServices: true }
   if (!cut) return { ...compiled, targets: [...selected], grudge: new Map() }
   const uses = (service: string, node: string): boolean =>

@@ -17,6 +17,8 @@ export const corruptionFault: FaultType<typeof schema, { readonly kind: 'corrupt
   page: {
     title: 'packet corruption',
     finds: 'The same problems as packet loss, because the receiver discards a packet with a wrong checksum.',
+    tookEffectWhen:
+      'its links carried so many bytes that some packets must have been corrupted; there is no counter for them',
     example: { fault: '{ name: noisy, duration: 20s, select: { count: 1 }, corruption: { percent: 10% } }' },
     notes: [
       'It does not send invalid messages to a client. For nodes that misbehave, see [`twins`](twins.md) and [`attack`](attack.md).',
@@ -27,18 +29,18 @@ export const corruptionFault: FaultType<typeof schema, { readonly kind: 'corrupt
   suitsServices: true,
   traits: ({ corruption }) => ({ link: linkWith({ corruption }) }),
   act: holdLinks,
-  tookEffectWhen:
-    'its links carried so many bytes that some packets must have been corrupted; there is no counter for them',
   effect: (_, window) => {
     const bytes = countBytes(window)
     if (!bytes) return notCounted
     const { corruption } = window.compiled.fault.action
     return byExpectedHits(bytes.delayed, corruption, ['corruption', 'corrupted'], { delayedBytes: bytes.delayed })
   },
-  variants: [
-    {
-      kind: 'corruption',
-      draw: faultOn(anySize, [8, 20], ({ chance }) => ({ corruption: { percent: `${chance.whole(10, 30)}%` } })),
-    },
-  ],
+  search: {
+    variants: [
+      {
+        kind: 'corruption',
+        draw: faultOn(anySize, [8, 20], ({ chance }) => ({ corruption: { percent: `${chance.whole(10, 30)}%` } })),
+      },
+    ],
+  },
 }

@@ -20,6 +20,7 @@ export const cpuFault: FaultType<typeof schema, { readonly kind: 'cpu'; readonly
     title: 'slow CPU',
     finds:
       'Timeouts that are too tight for a slow machine, a slow validator that holds up the others, and a node that never catches up with its backlog.',
+    tookEffectWhen: 'it kept each target from running for some time',
     example: { file: 'examples/chaos/slow-cpu.yaml', on: 'examples/quickstart.yaml' },
     notes: [
       'Trellis stops the processes of a node with SIGSTOP whenever they have used their share, which needs no root. That is coarser than a cgroup: at `50m`, a busy thread runs for about 10 ms and then waits for 190 ms.',
@@ -30,11 +31,10 @@ export const cpuFault: FaultType<typeof schema, { readonly kind: 'cpu'; readonly
   schema,
   resolve: ({ limit }) => ({ kind: 'cpu', milliCores: milliCores(limit) }),
   suitsServices: true,
-  traits: () => ({ impairsNodes: true, needs: 'cpu', needsTrueTime: true, leasesHostFault: true }),
+  traits: () => ({ impairs: 'work', needs: 'cpu', needsTrueTime: true, leasesHostFault: true }),
   // The node may also be too slow to handle the request that lifts the limit.
   act: (compiled, run) =>
     holdCounted(compiled, run, compiled.fault.action, { endsWithLease: true, leaseMs: CPU_LEASE_MS }),
-  tookEffectWhen: 'it kept each target from running for some time',
   effect: (_, window) =>
     byCounters(
       window,
@@ -42,12 +42,14 @@ export const cpuFault: FaultType<typeof schema, { readonly kind: 'cpu'; readonly
       ['stoppedMs'],
       of => `stopped for ${span(of('stoppedMs'))}, ran for ${span(of('cpuMs'))}`,
     ),
-  variants: [
-    {
-      kind: 'cpu',
-      draw: faultOn(['one', 'one', 'spare', 'blocking'], [8, 20], ({ chance }) => ({
-        cpu: { limit: `${chance.pick([10, 10, 20, 50])}m` },
-      })),
-    },
-  ],
+  search: {
+    variants: [
+      {
+        kind: 'cpu',
+        draw: faultOn(['one', 'one', 'spare', 'blocking'], [8, 20], ({ chance }) => ({
+          cpu: { limit: `${chance.pick([10, 10, 20, 50])}m` },
+        })),
+      },
+    ],
+  },
 }

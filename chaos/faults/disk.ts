@@ -5,9 +5,11 @@ import type { FileLoss, HostAction } from '../../api/host-faults.ts'
 import { duration, milliseconds, percent, percentage } from '../../api/units.ts'
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import type { WrittenFault } from '../explore/candidate.ts'
 import type { RunHistory, Window } from '../history/history.ts'
-import type { FaultChoices } from './choices.ts'
+import type { CompiledFault } from '../model/link-rules.ts'
+import { plannedSpan } from '../model/timeline.ts'
+import { endsProcess } from '../model/traits.ts'
+import type { FaultChoices, WrittenAction } from './choices.ts'
 import { anySize, faultOn, SHORTEST_MS } from './choices.ts'
 import type { FaultEffect } from './effect.ts'
 import { byCounters, holdCounted } from './families/host.ts'
@@ -44,7 +46,7 @@ type FailingDisk = Extract<HostAction, { kind: 'disk' }>
 type Damage = Omit<Extract<FileLoss, { kind: 'damage' }>, 'kind'>
 type DiskAction = FailingDisk | { readonly kind: 'disk'; readonly damage: Damage }
 
-export const drawDamage = ({ chance, space }: FaultChoices): Partial<WrittenFault> => ({
+export const drawDamage = ({ chance, space }: FaultChoices): WrittenAction => ({
   disk: {
     damage: {
       file: chance.pick(space.repairs) ?? '*',
@@ -61,6 +63,8 @@ export const diskFault: FaultType<typeof schema, DiskAction> = {
     title: 'full, slow, failing or corrupted disk',
     finds:
       'Write errors that are ignored, blocks that are reported as final before they are stored, a node that does not recover when there is space again, and corrupt data that is served to others.',
+    tookEffectWhen:
+      'it delayed or failed calls of each target. With only `errors` below 100%, one target is enough, and the finding names those that were not hit. With `damage`: it killed each target and changed at least one of its files',
     example: { file: 'examples/chaos/disk-full.yaml', on: 'examples/quickstart.yaml' },
     notes: [
       "`full` fails writes in the node's data folder with `ENOSPC`, and `errors` fails writes and syncs with `EIO`. Reads, `mmap`, io_uring, and creating or deleting files are not affected.",
@@ -77,17 +81,10 @@ export const diskFault: FaultType<typeof schema, DiskAction> = {
   suitsServices: true,
   traits: action =>
     'damage' in action
-      ? {
-          endsProcess: true,
-          killsProcess: true,
-          damagesFiles: true,
-          needs: 'damage',
-          standsAlone: true,
-          searchKind: 'damage',
-        }
+      ? { process: 'kill', loses: 'integrity', needs: 'damage', standsAlone: true, searchKind: 'damage' }
       : {
-          impairsNodes: true,
-          failsWrites: action.full || action.errors > 0,
+          impairs: 'work',
+          ...((action.full || action.errors > 0) && { loses: 'failed-writes' }),
           needs: 'disk',
           needsTrueTime: true,
           leasesHostFault: true,
@@ -120,38 +117,45 @@ export const diskFault: FaultType<typeof schema, DiskAction> = {
     if ('damage' in action) return holdDown(compiled, run, { loss: { kind: 'damage', ...action.damage } })
     // A node that cannot write may crash at each start, until its driver gives up. The user asks whether it works once it can.
     const revive = (node: string) => run.processes.reviveCrashed(node)
-    return holdCounted(compiled, run, action, compiled.traits.failsWrites ? { endsWithLease: true, revive } : {})
+    return holdCounted(compiled, run, action, compiled.traits.loses ? { endsWithLease: true, revive } : {})
   },
-  tookEffectWhen:
-    'it delayed or failed calls of each target. With only `errors` below 100%, one target is enough, and the finding names those that were not hit. With `damage`: it killed each target and changed at least one of its files',
   effect: (history, window) => {
     const { action } = window.compiled.fault
     return 'damage' in action ? damageEffect(history, window, action.damage) : callsEffect(window, action)
   },
-  variants: [
-    {
-      kind: 'disk',
-      draw: faultOn(['one'], [4, 12], ({ chance }) => ({
-        disk: chance.is(0.6) ? { full: true } : { errors: `${chance.pick([20, 50, 100])}%` },
-      })),
-      // A node that ignored the error has to read what it wrote, and one that gave up gets its restart.
-      afterwards: ({ space, chance }, first) =>
-        !space.recoversFromFailedWrites || chance.is(0.3)
-          ? { ...first, action: { kill: {} }, durationMs: SHORTEST_MS }
-          : undefined,
+  search: {
+    variants: [
+      {
+        kind: 'disk',
+        draw: faultOn(['one'], [4, 12], ({ chance }) => ({
+          disk: chance.is(0.6) ? { full: true } : { errors: `${chance.pick([20, 50, 100])}%` },
+        })),
+        // A node that ignored the error has to read what it wrote, and one that gave up gets its restart.
+        afterwards: ({ space, chance }, first) =>
+          !space.recoversFromFailedWrites || chance.is(0.3)
+            ? { ...first, action: { kill: {} }, durationMs: SHORTEST_MS }
+            : undefined,
+      },
+      {
+        kind: 'disk',
+        draw: faultOn(anySize, [4, 16], ({ chance }) => ({
+          disk: { delay: `${Math.round(chance.logarithmic(20, 1_000))}ms` },
+        })),
+      },
+      {
+        kind: 'damage',
+        draw: faultOn(['one'], [5, 8], drawDamage),
+      },
+    ],
+    whyNotSurvived: (compiled, others, { repairs, recoversFromFailedWrites }) => {
+      if ('damage' in compiled.fault.action)
+        return repairs.length === 0 && 'the clients do not promise to start with damaged files'
+      const isSurvived =
+        !compiled.traits.loses || recoversFromFailedWrites || others.some(other => restartsAfter(other, compiled))
+      return !isSurvived && 'a client may give up after a failed write, so a restart must follow'
     },
-    {
-      kind: 'disk',
-      draw: faultOn(anySize, [4, 16], ({ chance }) => ({
-        disk: { delay: `${Math.round(chance.logarithmic(20, 1_000))}ms` },
-      })),
-    },
-    {
-      kind: 'damage',
-      draw: faultOn(['one'], [5, 8], drawDamage),
-    },
-  ],
-  simpler: ({ traits }) => (traits.damagesFiles ? [plainKill] : []),
+    simpler: ({ traits }) => (traits.process ? [plainKill] : []),
+  },
 }
 
 function callsEffect(window: Window, { full, errors, delayMs }: FailingDisk): FaultEffect {
@@ -176,3 +180,9 @@ function damageEffect(history: RunHistory, window: Window, { file, how }: Damage
   if (!effect.holds || missed.length === 0) return effect
   return { ...effect, holds: false, text: `\`${file}\` matches no file with content at ${listed(missed)}` }
 }
+
+const restartsAfter = (restart: CompiledFault, failure: CompiledFault): boolean =>
+  endsProcess(restart.traits) &&
+  !restart.isTentative &&
+  plannedSpan(restart).from >= plannedSpan(failure).to &&
+  failure.selected.isSubsetOf(restart.selected)

@@ -4,27 +4,24 @@
 import type { z } from 'zod'
 import type { KindRules } from '../../api/check/rules.ts'
 import type { UserCommand } from '../../api/commands.ts'
-import type { ProcessFault } from '../../api/host-faults.ts'
+import type { ProcessFault, UnsupportedFaults } from '../../api/host-faults.ts'
 import type { Maintenance } from '../../api/maintenance.ts'
 import type { Rng } from '../../foundation/random.ts'
-import type { TestnetOutlook } from '../experiment/plan.ts'
-import type { FaultSpec } from '../experiment/schema.ts'
-import type { WrittenFault } from '../explore/candidate.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import type { Cut } from '../model/grudge.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import type { SelectableNode } from '../model/select.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import type { FaultTraits } from '../model/traits.ts'
+import type { ActionValues, Select, Trigger } from '../model/values.ts'
 import type { Leased, LeaseTerms } from '../runner/leases.ts'
 import type { Session } from '../runner/session.ts'
 import type { ActuatorContext, FaultActuator } from './actuator.ts'
-import type { Variant } from './choices.ts'
+import type { StoragePromises, Variant, WrittenAction } from './choices.ts'
 import type { FaultEffect } from './effect.ts'
-import type { FaultAction } from './table.ts'
 
 /** `Schema` describes the field that the user writes, and `Action` its values, whose `kind` is the name of that field. */
-export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = FaultAction> {
+export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = ActionValues> {
   /** Describes the field in the reference. */
   readonly meaning: string
   readonly page: FaultPage
@@ -34,13 +31,18 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = FaultA
   /** True when it may omit `duration`, and then lasts until the end of the run. */
   readonly mayLast?: true
   /** Gives the time limit of a fault that needs no `duration`. `inCel` does the same for an API server. */
-  readonly timeLimit?: { of(fields: z.infer<Schema>, duration: string | undefined): string; readonly inCel: string }
+  readonly timeLimit?: {
+    of(fields: z.infer<Schema>, duration: string | undefined): string
+    readonly inCel: string
+    /** Returns how many block intervals it takes at least. Canary transactions are sent within these. */
+    blocks?(action: Action): number
+  }
 
   /** What it does to one process of a node, if it can name one. one-process.ts then replaces most of this module. */
   readonly onOneProcess?: ProcessFault['does']
 
   /** Returns what the fault does, which is all that other code knows about it. */
-  traits(action: Action): FaultTraits
+  traits(action: Action, when?: Trigger): FaultTraits
   /** True when it needs nothing but a process or its links, so that it can hit a service too. */
   readonly suitsServices?: true
   /** Whether `select` may choose the node. Default: any node. */
@@ -49,7 +51,7 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = FaultA
   cut?(action: Action, selected: readonly SelectableNode[], all: readonly SelectableNode[], rng: Rng): Cut
 
   /** Returns the rules between its fields, and between them and the other fields of the fault. */
-  rules?(fields: z.infer<Schema>, fault: FaultSpec): FaultRule[]
+  rules?(fields: z.infer<Schema>, fault: SharedFields): FaultRule[]
   /** The same for an API server, as far as CEL can say it, and the rules that hold only in a cluster. */
   readonly serverRules?: Partial<KindRules>
   /** Returns the rules of a run outside a cluster. The traits `needs` and `link` say what it needs of a host or a kernel. */
@@ -65,19 +67,34 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = FaultA
   /** Returns its fields with the absolute paths of the user's programs that they name. */
   withPrograms?(fields: z.infer<Schema>, find: ProgramFinder): z.infer<Schema>
 
-  /** Waits for what the fault itself needs, after its `when`. Resolves with the reason if it cannot begin, and never rejects. */
-  begin?(fault: CompiledFault<Action>, session: Session): Promise<string | undefined>
+  /** What the fault itself waits for, after its `when`. */
+  readonly trigger?: {
+    readonly adds: Partial<Trigger>
+    /** Resolves with the reason if the fault cannot begin, and never rejects. */
+    wait(fault: CompiledFault<Action>, session: Session): Promise<string | undefined>
+  }
   /** Runs the fault from its start to its end, and fills in `run.window`. It continues from that window, and never rejects. */
   act(fault: CompiledFault<Action>, run: FaultRun): Promise<void>
   /** Ends what an earlier run may have left that has no lease. It is called before every run, also one without this fault. */
   cleanUp?(session: Session): Promise<void>
-  /** Completes "it took effect when" in the reference. */
-  readonly tookEffectWhen: string
   /** Returns what the record shows of its effect. No run passes without that proof. */
   effect(history: RunHistory, window: Window<Action>): FaultEffect
 
+  readonly search?: FaultSearch<Action>
+}
+
+/** What only a search asks of a fault. */
+interface FaultSearch<Action> {
   /** How a search draws it. It is never drawn without any. */
   readonly variants?: readonly Variant[]
+  /** Returns why a chain need not survive it beside the other faults of its stage. */
+  whyNotSurvived?(
+    fault: CompiledFault<Action>,
+    others: readonly CompiledFault[],
+    chain: StoragePromises & { readonly testnet: TestnetFacts },
+  ): string | false | undefined
+  /** Returns how much longer than usual a chain may take to heal after it. */
+  extraHealMs?(action: Action, testnet: TestnetFacts): number
   /** The fields that shrinking tries to leave out. */
   readonly extras?: readonly string[]
   /** Returns other faults that shrinking tries in its place, each with a name for that step. */
@@ -92,6 +109,8 @@ type FaultPage = {
   readonly title: string
   /** The bugs that it can find. */
   readonly finds: string
+  /** Completes "The fault took effect if". */
+  readonly tookEffectWhen: string
   /** A file with an experiment and the file of a testnet for it, or else one entry of `spec.faults` in YAML. */
   readonly example: { readonly file: string; readonly on: string } | { readonly fault: string }
   /** The few facts that its user must know. */
@@ -101,6 +120,15 @@ type FaultPage = {
   readonly onlyOn?: 'built-in node' | 'clients'
   /** What it needs of a chain, if not every client has that. */
   readonly requires?: string
+}
+
+/** The fields that all faults have in a file, as far as the rules of a module read them. */
+export interface SharedFields {
+  readonly name: string
+  readonly duration?: string
+  readonly when?: { readonly after?: string }
+  readonly repeat?: object
+  readonly select?: Omit<Select, 'share'> & { readonly process?: string }
 }
 
 /** Whether the rule is broken, the field below the fault such as `kill.wipe`, what is wrong, and the fix. */
@@ -130,7 +158,7 @@ export interface ProgramFinder {
   buildArguments(words: readonly string[]): string[]
 }
 
-export type SimplerFault = readonly [step: string, fields: Partial<WrittenFault>]
+export type SimplerFault = readonly [step: string, fields: WrittenAction]
 
 /** What the runner offers to a fault. */
 export interface FaultRun extends ActuatorContext {
@@ -153,4 +181,15 @@ export interface HoldOptions {
   readonly signal?: AbortSignal
   /** Does what the fault needs before it is injected and after it is lifted, and calls `work` in between. */
   readonly around?: (work: () => Promise<void>) => Promise<void>
+}
+
+/** What is known about the testnet besides the recorded facts. */
+export interface TestnetOutlook {
+  /** Bytes of transactions a second, of the whole testnet; undefined when not known. */
+  readonly loadBytes?: number | undefined
+  /** Whether large blocks are sent without their transactions. */
+  readonly hasCompactRelay?: boolean
+  /** When the testnet's ttl removes it, milliseconds from now; undefined without a ttl. */
+  readonly endsInMs?: number | undefined
+  readonly unsupported?: UnsupportedFaults | undefined
 }

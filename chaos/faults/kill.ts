@@ -35,6 +35,7 @@ export const killFault: FaultType<typeof schema, KillAction> = {
     title: 'crash a node',
     finds:
       'A node that cannot start after a crash, forgets final blocks, signs twice, or does not catch up. With `wipe`, a node that cannot sync from the beginning.',
+    tookEffectWhen: 'it killed the process of each target; a node that was already down does not count',
     example: { file: 'examples/chaos/rolling-kills.yaml', on: 'examples/quickstart.yaml' },
     notes: [
       'The process gets SIGKILL. The kernel keeps what it has written, so `kill` cannot find a missing `fsync`. Use [`powerLoss`](powerLoss.md) for that.',
@@ -54,11 +55,11 @@ export const killFault: FaultType<typeof schema, KillAction> = {
   suitsServices: true,
   onOneProcess: 'kill',
   traits: ({ staggerMs, how, wipe }) => ({
-    endsProcess: true,
-    killsProcess: true,
+    process: 'kill',
     staggerMs,
-    ...(how === 'pod' && { replacesPod: true, undoesItself: true }),
-    ...(wipe && { wipesData: true, standsAlone: true, searchKind: 'wipe' }),
+    // A new pod may have no data.
+    ...(how === 'pod' && { loses: Infinity, ends: 'by-itself' }),
+    ...(wipe && { loses: 'chain', standsAlone: true, searchKind: 'wipe' }),
   }),
   rules: ({ wipe }, { duration }) => [
     [
@@ -73,14 +74,15 @@ export const killFault: FaultType<typeof schema, KillAction> = {
     const { how, wipe } = compiled.fault.action
     return holdDown(compiled, run, { how, loss: wipe && { kind: 'wipe' } })
   },
-  tookEffectWhen: 'it killed the process of each target; a node that was already down does not count',
-  effect: (observations, window) => processEffect('kill', observations, window),
-  variants: [
-    { kind: 'kill', weight: 2, draw: faultOn(['one', 'one', 'spare', 'blocking'], [0, 20], () => ({ kill: {} })) },
-    { kind: 'kill', draw: faultOn(['all'], [0, 6], choose => ({ kill: inTurn(choose) })) },
-    { kind: 'kill', draw: choose => ({ action: { kill: {} }, nodes: [choose.validator()] }) },
-    { kind: 'wipe', draw: faultOn(['one', 'one', 'spare'], [5, 12], () => ({ kill: { wipe: true } })) },
-  ],
-  extras: ['stagger'],
-  simpler: ({ fault }) => (fault.action.wipe ? [plainKill] : []),
+  effect: processEffect,
+  search: {
+    variants: [
+      { kind: 'kill', weight: 2, draw: faultOn(['one', 'one', 'spare', 'blocking'], [0, 20], () => ({ kill: {} })) },
+      { kind: 'kill', draw: faultOn(['all'], [0, 6], choose => ({ kill: inTurn(choose) })) },
+      { kind: 'kill', draw: choose => ({ action: { kill: {} }, nodes: [choose.validator()] }) },
+      { kind: 'wipe', draw: faultOn(['one', 'one', 'spare'], [5, 12], () => ({ kill: { wipe: true } })) },
+    ],
+    extras: ['stagger'],
+    simpler: ({ fault }) => (fault.action.wipe ? [plainKill] : []),
+  },
 }

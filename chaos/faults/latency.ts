@@ -45,6 +45,8 @@ export const latencyFault: FaultType<typeof schema, LatencyAction> = {
     title: 'network delay',
     finds:
       'Consensus timeouts that are too short for distant nodes, sync requests that time out again and again, and validators whose blocks come too late to count.',
+    tookEffectWhen:
+      'it delayed traffic on its links. With a delay of 100 ms or more, blocks must also have arrived later than before',
     example: { file: 'examples/chaos/slow-best-miner.yaml', on: 'examples/weights.yaml' },
     notes: [
       'For a delay that lasts as long as the testnet, use `network.regions` or `network.links` of the [Testnet](../testnet.md#network).',
@@ -64,20 +66,20 @@ export const latencyFault: FaultType<typeof schema, LatencyAction> = {
   suitsServices: true,
   traits: ({ kind: _, ...link }) => ({ link: linkWith(link) }),
   act: holdLinks,
-  tookEffectWhen:
-    'it delayed traffic on its links. With a delay of 100 ms or more, blocks must also have arrived later than before',
   effect: latencyEffect,
-  variants: [
-    {
-      kind: 'latency',
-      draw: faultOn(anySize, [5, 20], choose => {
-        const delayMs = Math.round(choose.chance.logarithmic(50, Math.min(5_000, choose.blocks(2))))
-        const jitter = `${Math.round(delayMs * choose.chance.between(0.1, 0.5))}ms`
-        return { latency: { delay: `${delayMs}ms`, ...(choose.chance.is(0.5) && { jitter }) } }
-      }),
-    },
-  ],
-  extras: ['jitter', 'correlation', 'reordering'],
+  search: {
+    variants: [
+      {
+        kind: 'latency',
+        draw: faultOn(anySize, [5, 20], choose => {
+          const delayMs = Math.round(choose.chance.logarithmic(50, Math.min(5_000, choose.blocks(2))))
+          const jitter = `${Math.round(delayMs * choose.chance.between(0.1, 0.5))}ms`
+          return { latency: { delay: `${delayMs}ms`, ...(choose.chance.is(0.5) && { jitter }) } }
+        }),
+      },
+    ],
+    extras: ['jitter', 'correlation', 'reordering'],
+  },
 }
 
 function latencyEffect(history: RunHistory, window: Window<LatencyAction>): FaultEffect {

@@ -25,6 +25,7 @@ export const lossFault: FaultType<typeof schema, LossAction> = {
   page: {
     title: 'packet loss',
     finds: 'Peers that are dropped or banned for being slow, and messages over UDP that are never sent again.',
+    tookEffectWhen: 'its links carried bytes, and it dropped some',
     example: { file: 'examples/chaos/three-regions-loss.yaml', on: 'examples/three-regions.yaml' },
     notes: [
       'Where the kernel does not inject the fault, no real packet is dropped. Trellis then delays the bytes as a retransmission would.',
@@ -35,14 +36,15 @@ export const lossFault: FaultType<typeof schema, LossAction> = {
   suitsServices: true,
   traits: ({ loss }) => ({ link: linkWith({ loss }) }),
   act: holdLinks,
-  tookEffectWhen: 'its links carried bytes, and it dropped some',
   effect: lossEffect,
-  variants: [
-    {
-      kind: 'loss',
-      draw: faultOn(anySize, [5, 20], ({ chance }) => ({ loss: { percent: `${chance.whole(5, 40)}%` } })),
-    },
-  ],
+  search: {
+    variants: [
+      {
+        kind: 'loss',
+        draw: faultOn(anySize, [5, 20], ({ chance }) => ({ loss: { percent: `${chance.whole(5, 40)}%` } })),
+      },
+    ],
+  },
 }
 
 function lossEffect(_history: RunHistory, window: Window<LossAction>): FaultEffect {

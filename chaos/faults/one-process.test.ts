@@ -36,7 +36,7 @@ test.each([
   ['select: {names: [v-0], process: main}, partition: {shape: isolate}', ['v-0'], [7, 8]],
 ])('%s hits %j, and cuts only the ports %j', (fields, targets, ports) => {
   const compiled = read(fields)
-  expect(compiled).toMatchObject({ targets, grudge: new Map(), traits: { impairsNodes: true } })
+  expect(compiled).toMatchObject({ targets, grudge: new Map(), traits: { impairs: 'work' } })
   const rows = [...rowsOf(compiled, nodes, 'id', 1).values()]
   expect(rows.flatMap(({ classes }) => classes[0]!.peers.map(({ port }) => port))).toEqual(ports)
 })

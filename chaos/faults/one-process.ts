@@ -5,27 +5,27 @@ import { MAIN_PROCESS } from '../../api/exec.ts'
 import type { ProcessFault } from '../../api/host-faults.ts'
 import { byteText } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import type { FaultSpec } from '../experiment/schema.ts'
 import { CLOCK_MS } from '../history/constants.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { nodeIn, type ProcessAim, peersAcross, processIn } from '../model/process-names.ts'
 import type { SelectableNode } from '../model/select.ts'
+import type { ActionValues } from '../model/values.ts'
 import type { FaultActuator } from './actuator.ts'
 import { both, type FaultEffect } from './effect.ts'
 import { linkActuator } from './families/links.ts'
-import type { FaultRule, FaultRun, FaultType } from './fault-type.ts'
-import type { FaultAction } from './table.ts'
+import type { FaultRule, FaultRun, FaultType, SharedFields } from './fault-type.ts'
+import type { PartitionAction } from './partition/shapes/index.ts'
 
-type Aimed = FaultAction & { readonly process: ProcessAim; readonly staggerMs?: number }
+type Aimed = ActionValues & { readonly process: ProcessAim }
 
 /** The fields of a fault that can name a process. */
 export interface ProcessNaming {
-  readonly select?: Pick<NonNullable<FaultSpec['select']>, 'process'> & { readonly names?: readonly string[] }
+  readonly select?: SharedFields['select']
   readonly partition?: unknown
 }
 
-const sidesIn = ({ partition }: ProcessNaming) => (partition as FaultSpec['partition'])?.groups ?? []
+const sidesIn = ({ partition }: ProcessNaming) => (partition as PartitionAction | undefined)?.groups ?? []
 
 /** Returns the process at which a written fault is aimed; undefined when it is aimed at whole nodes. */
 export function processAimOf(fault: ProcessNaming, does: ProcessFault['does']): ProcessAim | undefined {
@@ -36,12 +36,16 @@ export function processAimOf(fault: ProcessNaming, does: ProcessFault['does']): 
 }
 
 /** Returns the rules of a fault that names a process. `does`: what its kind does to one; undefined when it cannot. */
-export function processRules(fault: FaultSpec, kind: string, does: ProcessFault['does'] | undefined): FaultRule[] {
+export function processRules(
+  fault: SharedFields & Record<string, unknown>,
+  kind: string,
+  does: ProcessFault['does'] | undefined,
+): FaultRule[] {
   if (!processAimOf(fault, 'cut')) return []
   const [sides, { process, names } = {}] = [sidesIn(fault), fault.select]
   const isMixed = (list: readonly string[]): boolean => new Set(list.map(name => processIn(name) ?? process)).size > 1
   const [first, second] = sides.map(side => side.map(nodeIn).sort().join())
-  const { stagger: _, shape, groups: _groups, ...more } = Object(fault[kind as 'kill']) as Record<string, unknown>
+  const { stagger: _, shape, groups: _groups, ...more } = Object(fault[kind]) as Record<string, unknown>
   const [stray] =
     Object.entries(more).find(([, value]) => ![undefined, false, 'process', 'both'].includes(value as never)) ?? []
   return [
@@ -91,11 +95,9 @@ export const oneProcessFault: Pick<
 > = {
   traits: ({ process, staggerMs }) => ({
     oneProcess: process,
-    endsOneProcess: process.does === 'kill' || process.does === 'restart',
-    impairsNodes: true,
+    impairs: 'work',
     leasesHostFault: true,
-    isMomentary: process.does === 'restart',
-    undoesItself: process.does === 'restart',
+    ...(process.does === 'restart' && { ends: 'by-itself' }),
     staggerMs,
   }),
   canSelect: (node, { process }) => !lacking(node, process) && (!process.nodes || isNamed(process.nodes, node)),

@@ -15,6 +15,7 @@ export const pauseFault: FaultType<typeof schema, Stagger & { readonly kind: 'pa
     title: 'freeze a node',
     finds:
       'Peers that wait for ever for a silent node, and a node that acts on an outdated state when it wakes, as after a long garbage collection or a suspended virtual machine.',
+    tookEffectWhen: 'all threads of each target were seen stopped; a node that was already down does not count',
     example: { file: 'examples/chaos/pause-half.yaml', on: 'examples/quickstart.yaml' },
     notes: [
       'The processes are stopped with SIGSTOP and continued with SIGCONT. Their clocks run on in between.',
@@ -26,10 +27,11 @@ export const pauseFault: FaultType<typeof schema, Stagger & { readonly kind: 'pa
   mayLast: true,
   suitsServices: true,
   onOneProcess: 'pause',
-  traits: ({ staggerMs }) => ({ freezesProcess: true, staggerMs }),
+  traits: ({ staggerMs }) => ({ process: 'pause', staggerMs }),
   act: holdDown,
-  tookEffectWhen: 'all threads of each target were seen stopped; a node that was already down does not count',
-  effect: (observations, window) => processEffect('pause', observations, window),
-  variants: [{ kind: 'pause', draw: faultOn(anySize, [3, 20], () => ({ pause: {} })) }],
-  extras: ['stagger'],
+  effect: processEffect,
+  search: {
+    variants: [{ kind: 'pause', draw: faultOn(anySize, [3, 20], () => ({ pause: {} })) }],
+    extras: ['stagger'],
+  },
 }

@@ -27,6 +27,8 @@ export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind:
       title: 'a power loss that drops unsynced writes',
       finds:
         'A missing or late `fsync`: a node that comes back without blocks that it had reported as final, signs twice because it forgot its vote, or cannot open its database.',
+      tookEffectWhen:
+        'it killed the process of each target. The finding says how many bytes were dropped, which may be 0',
       example: { file: 'examples/chaos/power-loss.yaml', on: 'examples/clients/cometbft.yaml' },
       notes: [
         "Each file in the node's data folder returns to its content at its last sync, or at the start of the run. Creating, renaming and deleting files is never undone, so a missing `fsync` of a folder is not found.",
@@ -39,17 +41,14 @@ export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind:
     resolve: fields => ({ kind: 'powerLoss', ...staggered(fields), ...(fields.torn && { torn: true }) }),
     suitsServices: true,
     traits: ({ staggerMs }) => ({
-      endsProcess: true,
-      killsProcess: true,
-      dropsUnsyncedWrites: true,
+      process: 'kill',
+      loses: 'unsynced-writes',
       needs: 'powerLoss',
       needsTrueTime: true,
       staggerMs,
     }),
     act: (compiled, run) =>
       holdDown(compiled, run, { loss: { kind: 'powerLoss', ...(compiled.fault.action.torn && { torn: true }) } }),
-    tookEffectWhen:
-      'it killed the process of each target. The finding says how many bytes were dropped, which may be 0',
     effect: (history, window) => {
       const effect = lostDataEffect(history, window, { name: 'power loss', how: 'dropped', figure: 'droppedBytes' })
       const blind = window.record.hits?.map(whyNothingDropped).find(Boolean)
@@ -57,7 +56,13 @@ export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind:
         ? { ...effect, holds: null, text: `durability was not measured: ${blind}` }
         : effect
     },
-    variants: [{ kind: 'powerLoss', draw: faultOn(['one', 'blocking', 'most', 'all', 'all'], [0, 6], drawPowerLoss) }],
-    extras: ['stagger', 'torn'],
-    simpler: () => [plainKill],
+    search: {
+      variants: [
+        { kind: 'powerLoss', draw: faultOn(['one', 'blocking', 'most', 'all', 'all'], [0, 6], drawPowerLoss) },
+      ],
+      whyNotSurvived: (_, __, { needsPower }) =>
+        needsPower && 'the nodes do not sync the files of the snapshots that they serve',
+      extras: ['stagger', 'torn'],
+      simpler: () => [plainKill],
+    },
   }

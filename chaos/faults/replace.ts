@@ -34,6 +34,8 @@ export const replaceFault: FaultType<typeof schema, Stagger & Build & { readonly
     title: 'rolling upgrade or downgrade',
     finds:
       'A new build that cannot read the data of the old one, cannot talk to it, or computes another state. With a `duration`, the same for the downgrade.',
+    tookEffectWhen:
+      'the other build of each target answered or ended during the fault. Without a `duration`, it is enough that the build was started',
     example: { fault: '{ name: roll, replace: { command: ./build/new, stagger: 10s } }' },
     notes: [
       'Without a `duration`, the nodes run the other build until the end of the run, so the verdict is about the upgraded network. If the other build exits, the run fails with its exit code and its last error.',
@@ -45,7 +47,12 @@ export const replaceFault: FaultType<typeof schema, Stagger & Build & { readonly
   resolve: ({ stagger, ...build }) => ({ kind: 'replace', ...staggered({ stagger }), ...build }),
   mayLast: true,
   suitsServices: true,
-  traits: ({ staggerMs, keep = false }) => ({ endsProcess: true, changesBuild: true, outlastsRun: keep, staggerMs }),
+  traits: ({ staggerMs, keep }, when) => ({
+    process: 'replace',
+    staggerMs,
+    ...(keep && { ends: 'never' }),
+    ...(when?.height !== undefined && { halt: { height: when.height } }),
+  }),
   rules: (build, { duration }) => [
     [
       !namesBuild(build),
@@ -80,11 +87,9 @@ export const replaceFault: FaultType<typeof schema, Stagger & Build & { readonly
       lift: async node => (action.keep ? undefined : await run.processes.restore(node)),
     })
   },
-  tookEffectWhen:
-    'the other build of each target answered or ended during the fault. Without a `duration`, it is enough that the build was started',
   effect: (history, window) => {
-    const [effect, story] = [processEffect('replace', history, window), haltStory(history, window)]
+    const [effect, story] = [processEffect(history, window), haltStory(history, window)]
     return effect.holds && story ? { ...effect, text: `${effect.text}: ${story}` } : effect
   },
-  extras: ['stagger'],
+  search: { extras: ['stagger'] },
 }

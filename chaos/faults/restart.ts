@@ -45,6 +45,7 @@ export const restartFault: FaultType<typeof schema, RestartAction> = {
     title: 'restart, roll back or restore a node',
     finds:
       'A shutdown that hangs or panics, data that is lost in a clean shutdown, and peers that do not find each other again. With `run`, a rollback or a restore that does not work.',
+    tookEffectWhen: 'it restarted the process of each target; a node that was already down does not count',
     example: { file: 'examples/chaos/restart-all.yaml', on: 'examples/quickstart.yaml' },
     notes: [
       'The process gets SIGTERM, or its `stopSignal`. If it then exits with an error, or has to be killed after its `stopTimeout`, that counts as a crash.',
@@ -63,12 +64,11 @@ export const restartFault: FaultType<typeof schema, RestartAction> = {
   suitsServices: true,
   onOneProcess: 'restart',
   traits: ({ staggerMs, maintenance, loses }) => ({
-    endsProcess: true,
-    undoesItself: true,
-    isMomentary: true,
+    process: 'restart',
+    ends: 'by-itself',
     staggerMs,
     ...(maintenance && { maintenance, extraMs: maintenance.timeoutMs }),
-    ...(loses && { losesBlocks: typeof loses.blocks === 'number' ? loses.blocks : Infinity }),
+    ...(loses && { loses: typeof loses.blocks === 'number' ? loses.blocks : Infinity }),
   }),
   rules: ({ run, files = {}, timeout, loses }) => {
     const unknown = placeholdersIn([run, files]).find(name => !isKnown(name))
@@ -108,15 +108,16 @@ export const restartFault: FaultType<typeof schema, RestartAction> = {
     const plain = { inject: (node: string) => run.processes.restart(node), lift: async () => {} }
     return holdProcesses(compiled, run, maintenance ? run.maintaining(maintenance) : plain)
   },
-  tookEffectWhen: 'it restarted the process of each target; a node that was already down does not count',
-  effect: (observations, window) => processEffect('restart', observations, window),
-  variants: [
-    {
-      kind: 'restart',
-      weight: 2,
-      draw: faultOn(['one', 'half', 'all'], [0, 3], choose => ({ restart: inTurn(choose) })),
-    },
-  ],
-  extras: ['stagger'],
-  simpler: () => [plainKill],
+  effect: processEffect,
+  search: {
+    variants: [
+      {
+        kind: 'restart',
+        weight: 2,
+        draw: faultOn(['one', 'half', 'all'], [0, 3], choose => ({ restart: inTurn(choose) })),
+      },
+    ],
+    extras: ['stagger'],
+    simpler: () => [plainKill],
+  },
 }

@@ -17,6 +17,7 @@ export const runStepFault: FaultType<typeof schema, UserCommand & { readonly kin
     title: 'your own command as a step',
     finds:
       'Bugs that need your own workload during a fault, such as transfers, a deployment or a change of the validators. Let a check in `heal.checks` judge the outcome.',
+    tookEffectWhen: 'its command ended with exit code 0',
     example: { file: 'examples/commands/transfers.yaml', on: 'examples/quickstart.yaml' },
     notes: [
       'The command gets the variables that `trellis env` prints, such as `TRELLIS_RPC_URL`.',
@@ -26,7 +27,7 @@ export const runStepFault: FaultType<typeof schema, UserCommand & { readonly kin
   schema,
   resolve: fields => ({ kind: 'run', ...resolveCommand(fields) }),
   timeLimit: { of: ({ timeout }) => timeout, inCel: 'self.run.timeout' },
-  traits: step => ({ step, isMomentary: true, extraMs: COMMAND_START_MS }),
+  traits: step => ({ step, extraMs: COMMAND_START_MS }),
   rules: (_, { duration }) => [
     [
       duration,
@@ -57,11 +58,10 @@ export const runStepFault: FaultType<typeof schema, UserCommand & { readonly kin
   },
   withPrograms: (fields, find) => find.command(fields),
   act: ({ fault }, run) => run.step(fault.action),
-  tookEffectWhen: 'its command ended with exit code 0',
   effect: ({ record }, { record: { fault } }) => {
     const run = commandRunOf(record, 'step', fault)
     const text = `the step ${fault} ${run ? commandEndText(run) : 'did not run'}`
     return { holds: run?.exitCode === 0 || null, text, lines: [], figures: {} }
   },
-  shrinkableTargets: () => [],
+  search: { shrinkableTargets: () => [] },
 }

@@ -3,6 +3,7 @@
 import type { z } from 'zod'
 import type { ProcessAim } from '../model/process-names.ts'
 import type { FaultTraits } from '../model/traits.ts'
+import type { ActionValues } from '../model/values.ts'
 import { attackFault } from './attack.ts'
 import { bandwidthFault } from './bandwidth.ts'
 import type { Variant } from './choices.ts'
@@ -55,13 +56,17 @@ export type FaultAction = ReturnType<FaultTypes[FaultKind]['resolve']> & { reado
 
 export const faultKinds = Object.keys(faultTypes) as [FaultKind, ...FaultKind[]]
 
-/** Returns the module of a fault. */
-export const faultTypeOf = ({ kind, process }: Pick<FaultAction, 'kind' | 'process'>): FaultType =>
-  (process ? { ...faultTypes[kind], ...oneProcessFault } : faultTypes[kind]) as FaultType
+/** Returns the module of a fault. Throws for an unknown kind, which only a record can have. */
+export function faultTypeOf({ kind, process }: ActionValues): FaultType {
+  if (!Object.hasOwn(faultTypes, kind))
+    throw new Error(`the fault \`${kind}\` is unknown; use the version of Trellis that recorded it`)
+  const type = faultTypes[kind as FaultKind]
+  return (process ? { ...type, ...oneProcessFault } : type) as FaultType
+}
 
 export const allFaultTypes = faultKinds.map(kind => ({ kind, ...faultTypeOf({ kind }) }))
 
-export const traitsOf = (action: FaultAction): FaultTraits => faultTypeOf(action).traits(action)
+export const traitsOf = (action: ActionValues): FaultTraits => faultTypeOf(action).traits(action)
 
 /** One optional field for each kind, for the schema of a fault. */
 export const actionFields = Object.fromEntries(
@@ -74,13 +79,13 @@ type ActionFields = { readonly [Kind in FaultKind]?: unknown } & ProcessNaming
 export const typesIn = (fault: ActionFields) => allFaultTypes.filter(({ kind }) => fault[kind] !== undefined)
 
 /** Returns the action of a fault that has passed `checkFaults`. */
-export function resolveAction(fault: ActionFields): FaultAction {
+export function resolveAction(fault: ActionFields): ActionValues {
   const [type] = typesIn(fault)
   if (!type) throw new Error('a fault has no action: checkFaults refuses it')
   return withAim(type.resolve(fault[type.kind]), fault)
 }
 
-function withAim(action: FaultAction, fault: ProcessNaming): FaultAction {
+function withAim(action: ActionValues, fault: ProcessNaming): ActionValues {
   const { onOneProcess } = faultTypeOf(action)
   const process = onOneProcess && processAimOf(fault, onOneProcess)
   return process ? { ...action, process } : action
@@ -97,5 +102,8 @@ export function writtenTraits(fault: ActionFields): FaultTraits {
 export const lastingKinds = allFaultTypes.flatMap(({ kind, mayLast }) => (mayLast ? [kind] : []))
 
 /** Everything that a search can draw. */
-export const allVariants: readonly Variant[] = [...allFaultTypes.flatMap(({ variants = [] }) => variants), ...pairs]
+export const allVariants: readonly Variant[] = [
+  ...allFaultTypes.flatMap(({ search }) => search?.variants ?? []),
+  ...pairs,
+]
 export const searchKinds = [...new Set(allVariants.map(({ kind }) => kind))]

@@ -21,7 +21,7 @@ export function unseenWrites(history: RunHistory): string[] {
     return `the writes of ${node} were watched only for the last ${span(Math.max(0, at - since))} before its power loss`
   }
   return windows
-    .filter(({ compiled }) => compiled.traits.dropsUnsyncedWrites)
+    .filter(({ compiled }) => compiled.traits.loses === 'unsynced-writes')
     .flatMap(({ record }) => record.hits ?? [])
     .flatMap(hit => whyNothingDropped(hit) ?? whyElsewhere(history, hit) ?? whyTooFew(hit) ?? [])
 }

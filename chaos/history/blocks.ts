@@ -1,10 +1,10 @@
 // The blocks of a run: by which node and between which times each was made, when each node received it, and its parent.
 
 import type { BlockRef } from '../../api/observation.ts'
+import type { RunRecord } from '../journal/record.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import { heightAtDepth, highestHead, highestOf, type NodeChain } from '../model/convergence.ts'
 import type { RunNode } from '../model/testnet-facts.ts'
-import type { RunHistory } from './history.ts'
 import type { EventOf, RunRound } from './rounds.ts'
 import { isWithin, lastIndexUpTo } from './spans.ts'
 
@@ -108,12 +108,19 @@ export const madeAfter = (block: BlockFacts | undefined): number =>
  * Returns the time after which a block was proposed and voted for. With instant finality that is after its parent was made, because
  * a block appears only when its votes are complete.
  */
-export function proposedAfter({ blocks, record }: Pick<RunHistory, 'blocks' | 'record'>, block: BlockFacts): number {
+export function proposedAfter({ blocks, record }: Pick<SeenChain, 'blocks' | 'record'>, block: BlockFacts): number {
   return record.testnet.finality === 'instant' ? madeAfter(blocks.known.get(block.parent)) : block.notBefore
 }
 
+/** The part of a run's history that the questions about blocks need. */
+interface SeenChain {
+  readonly record: RunRecord
+  readonly blocks: BlockHistory
+  readonly finalChain: ReadonlyMap<number, string>
+}
+
 /** Returns the blocks of the final chain of which an event was recorded, oldest first. */
-export const keptBlocks = ({ blocks, finalChain }: Pick<RunHistory, 'blocks' | 'finalChain'>): BlockFacts[] =>
+export const keptBlocks = ({ blocks, finalChain }: Pick<SeenChain, 'blocks' | 'finalChain'>): BlockFacts[] =>
   [...finalChain.values()].flatMap(hash => blocks.known.get(hash) ?? []).reverse()
 
 /** Returns the recorded parent of a block. One whose height is not recorded is taken to be right below. */
@@ -124,7 +131,7 @@ export function parentOf({ parents, heights }: BlockHistory, { hash, height }: B
 }
 
 /** Returns a block and its recorded ancestors, newest first, down to the first one at or below the height `lowest`. */
-export function ancestry({ blocks }: Pick<RunHistory, 'blocks'>, { hash, height }: BlockRef, lowest = 0): BlockRef[] {
+export function ancestry({ blocks }: Pick<SeenChain, 'blocks'>, { hash, height }: BlockRef, lowest = 0): BlockRef[] {
   const chain: BlockRef[] = []
   for (let next: BlockRef | undefined = { hash, height }; next; next = parentOf(blocks, next)) {
     chain.push(next)
@@ -156,7 +163,7 @@ export function recordedHeights(chain: ReadonlyMap<number, string>): (height: nu
 }
 
 /** Returns the time from each block of the final chain in a span back to its parent. With `whole`, the parent must be in the span too. */
-export function blockGaps(history: RunHistory, time: TimeSpan, whole?: 'whole'): number[] {
+export function blockGaps(history: SeenChain, time: TimeSpan, whole?: 'whole'): number[] {
   // An estimate may lie before that of the parent. It must not make the next gap longer.
   let latest = Number.NEGATIVE_INFINITY
   return keptBlocks(history).flatMap(({ parent, madeAt }) => {

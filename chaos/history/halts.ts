@@ -21,8 +21,8 @@ export interface Halt extends TimeSpan {
 
 /** Returns the height at which a fault expects nodes to halt; undefined when it expects none, or does not know it yet. */
 export function haltHeightOf({ fault, traits }: CompiledFault<unknown>, { starts }: RunRecord): number | undefined {
-  if (!traits.awaitsHalt) return traits.changesBuild ? fault.when?.height : undefined
-  return traits.awaitsHalt.height ?? starts?.find(start => start.fault === fault.name)?.upgrade?.height
+  if (!traits.halt) return undefined
+  return traits.halt.height ?? starts?.find(start => start.fault === fault.name)?.upgrade?.height
 }
 
 /** Returns the highest head that a node can show if it halts at this height. It may take more blocks while it ends. */
@@ -53,12 +53,11 @@ export function haltsOf(record: RunRecord, faults: readonly CompiledFault[]): Ha
       const top = highestHaltedHead(height, record.testnet)
       const wentOnAt = answers.find(({ at, status }) => at > sign.at && status.head.height > top)?.at ?? Infinity
       const declared = faults.find(
-        each =>
-          each.traits.awaitsHalt?.backWithinMs && each.targets.includes(node) && haltHeightOf(each, record) === height,
+        each => each.traits.halt?.backWithinMs && each.targets.includes(node) && haltHeightOf(each, record) === height,
       )
       const swap = swaps.find(each => each.from >= sign.at)
       if (declared) {
-        const to = Math.min(wentOnAt, from + declared.traits.awaitsHalt!.backWithinMs!)
+        const to = Math.min(wentOnAt, from + declared.traits.halt!.backWithinMs!)
         halts.push({ node, height, from, to, fault: declared.fault.name, restartsItself: true })
       } else if (wentOnAt >= (swap?.from ?? Infinity)) {
         const to = swap?.from ?? Infinity
@@ -103,7 +102,7 @@ function signsOf({ events, exits = [] }: RunRecord, node: string, answers: reado
 /** Returns the times in which a fault had given the node another build, in order. What that build says is no halt. */
 const swapsOf = ({ windows }: RunRecord, faults: readonly CompiledFault[], node: string) =>
   windows
-    .filter(window => faults.some(({ fault, traits }) => fault.name === window.fault && traits.changesBuild))
+    .filter(window => faults.some(({ fault, traits }) => fault.name === window.fault && traits.process === 'replace'))
     .flatMap(({ fault, hits = [] }) =>
       hits.flatMap(hit => (hit.node === node ? { fault, from: hit.at, to: hit.until ?? Infinity } : [])),
     )

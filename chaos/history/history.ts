@@ -3,13 +3,13 @@
 import { hashKey } from '../../api/hash.ts'
 import { shutdownOf } from '../../api/node-exit.ts'
 import type { NodeEventKind } from '../../api/observation.ts'
-import type { FaultAction } from '../faults/table.ts'
 import type { FaultWindow, PhaseName, RunRecord, TestnetChange } from '../journal/record.ts'
 import { Connectivity, type TimeSpan } from '../model/connectivity.ts'
 import { blocksAbove, chainOf, checkpointBlocks, highestHead, withoutNodes } from '../model/convergence.ts'
 import { actsOnLinks, type CompiledFault, isLasting, staggerOf } from '../model/link-rules.ts'
 import { LEASE_MS } from '../model/run-length.ts'
 import type { RunNode, TestnetFacts } from '../model/testnet-facts.ts'
+import type { ActionValues } from '../model/values.ts'
 import { type BlockHistory, blockHistory, lastChain } from './blocks.ts'
 import { CLOCK_MS, POLL_MS } from './constants.ts'
 import { type Halt, haltsOf } from './halts.ts'
@@ -19,7 +19,7 @@ import { type EventOf, highestFinalized, type RunRound, roundsOf } from './round
 import { type ProcessStop, stopsOf } from './stops.ts'
 import { type ValidatorEra, validatorEras } from './validator-sets.ts'
 
-export interface Window<Action = FaultAction> {
+export interface Window<Action = ActionValues> {
   readonly compiled: CompiledFault<Action>
   readonly record: FaultWindow
   /** The time in which the fault was in force at every target; a staggered fault counts from its first turn. */
@@ -186,7 +186,7 @@ function windowsOf(record: RunRecord, compiled: RunHistory['compiled'], ended: n
     const fault = compiled.get(window.fault)
     if (!fault || window.injectedAt === null) return []
     if (!isLasting(fault) && (window.liftedAt === null || window.endedAt === null)) return []
-    const turns = staggerOf(fault) > 0 || fault.traits.awaitsHalt ? (window.hits ?? []).map(({ at }) => at) : []
+    const turns = staggerOf(fault) > 0 || fault.fault.when?.halt ? (window.hits ?? []).map(({ at }) => at) : []
     const from = Math.min(window.injectedAt, ...turns)
     return [{ compiled: fault, record: window, from, to: window.liftedAt ?? ended, gone: window.endedAt ?? ended }]
   })

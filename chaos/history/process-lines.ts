@@ -67,7 +67,7 @@ export function crashText(history: RunHistory, { node, at, askedBy, reason, proc
   const how = `${process ? 'its' : 'it'} ${reason}`
   if (askedBy) return `${node} failed to shut down cleanly: ${how}`
   const swap = history.windows
-    .filter(({ compiled }) => compiled.traits.changesBuild)
+    .filter(({ compiled }) => compiled.traits.process === 'replace')
     .flatMap(({ record: { fault, hits = [] } }) => hits.map(hit => ({ fault, ...hit })))
     .find(hit => hit.node === node && hit.at <= at && at <= (hit.until ?? at))
   if (swap) return `${node} crashed ${span(at - swap.at)} after ${swap.fault} started the other build: ${how}`

@@ -1,7 +1,8 @@
 // Arithmetic on times. A span includes its start and not its end.
 
 import type { TimeSpan } from '../model/connectivity.ts'
-import { POLL_MS, SPELL_WINDOWS } from './constants.ts'
+import { MAX_LAG_BLOCKS } from '../model/convergence.ts'
+import { POLL_MS, SPELL_MS, SPELL_WINDOWS } from './constants.ts'
 
 export const isWithin = (spans: readonly TimeSpan[], at: number): boolean =>
   spans.some(({ from, to }) => from <= at && at < to)
@@ -64,3 +65,6 @@ export function overruns<S extends Spell>(spells: readonly S[], limitMs: number,
 /** Whether the last spell could still add up with one that begins at this time. */
 export const mayAddUp = (spells: readonly Spell[], limitMs: number, now: number): boolean =>
   spells.some(({ from, certainMs }) => certainMs >= POLL_MS && from > now - SPELL_WINDOWS * limitMs)
+
+/** Returns for how long votes and blocks from before a moment may still arrive. */
+export const inFlightMs = (blockIntervalMs: number): number => Math.max(SPELL_MS, MAX_LAG_BLOCKS * blockIntervalMs)

@@ -25,15 +25,16 @@ export function stopsOf(record: RunRecord, compiled: ReadonlyMap<string, Compile
     const of = compiled.get(window.fault)
     if (!of || !actsOnProcesses(of.traits)) return []
     const { traits } = of
-    const data = losesData(traits) ? 'lost' : traits.dropsUnsyncedWrites ? 'synced' : 'kept'
+    const data = losesData(traits) ? 'lost' : traits.loses === 'unsynced-writes' ? 'synced' : 'kept'
+    const losesBlocks = typeof traits.loses === 'number' ? traits.loses : undefined
     return hitsOf(window).flatMap(({ node, at, until, pid = null }): ProcessStop[] => {
-      const stop = { node, fault: window.fault, pid, data, losesBlocks: traits.losesBlocks, from: at } as const
+      const stop = { node, fault: window.fault, pid, data, losesBlocks, from: at } as const
       const to = until ?? (isLasting(of) ? Number.POSITIVE_INFINITY : ended)
-      if (traits.freezesProcess) return [{ ...stop, how: 'pause', to }]
+      if (traits.process === 'pause') return [{ ...stop, how: 'pause', to }]
       if (keepsNodesDead(traits))
         return [{ ...stop, how: 'kill', to: Math.min(to, startedAgain(record, node, at) ?? to) }]
       // At the end of the fault, the node's own build starts again.
-      const back = traits.changesBuild && until !== null ? [{ ...stop, pid: null, from: until }] : []
+      const back = traits.process === 'replace' && until !== null ? [{ ...stop, pid: null, from: until }] : []
       return [stop, ...back].map(each => ({ ...each, how: 'restart', to: each.from }))
     })
   })

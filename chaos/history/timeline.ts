@@ -77,22 +77,28 @@ export const timelinesOf = oncePerHistory((history): ReadonlyMap<string, NodeTim
 
 export const timelineOf = (history: RunHistory, node: string): NodeTimeline => timelinesOf(history).get(node)!
 
+type TraitTest = (traits: FaultTraits) => unknown
+const losing = (what: FaultTraits['loses']) => (traits: FaultTraits) => traits.loses === what
+const endsOneProcess: TraitTest = ({ oneProcess }) => oneProcess?.does === 'kill' || oneProcess?.does === 'restart'
+
 function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): NodeTimeline {
   const { record, compiled, halts } = history
   const own = <T extends { readonly node: string }>(all: readonly T[]): T[] => all.filter(({ node }) => node === name)
-  const windows = (trait: keyof FaultTraits): FaultWindow[] =>
-    record.windows.filter(({ fault, targets }) => compiled.get(fault)?.traits[trait] && targets.includes(name))
-  const spans = (trait: keyof FaultTraits, moreMs = 0): TimeSpan[] =>
-    windows(trait).map(({ plannedStart, endedAt }) => ({ from: plannedStart, to: (endedAt ?? Infinity) + moreMs }))
-  const hits = (trait: keyof FaultTraits): number[] =>
-    windows(trait).flatMap(({ hits = [] }) => own(hits).map(({ at }) => at))
+  const windows = (has: TraitTest): FaultWindow[] =>
+    record.windows.filter(({ fault, targets }) => has(compiled.get(fault)?.traits ?? {}) && targets.includes(name))
+  const spans = (has: TraitTest, moreMs = 0): TimeSpan[] =>
+    windows(has).map(({ plannedStart, endedAt }) => ({ from: plannedStart, to: (endedAt ?? Infinity) + moreMs }))
+  const hits = (has: TraitTest): number[] => windows(has).flatMap(({ hits = [] }) => own(hits).map(({ at }) => at))
   const stops = own(history.stops).sort((a, b) => a.from - b.from)
-  const damages = hits('damagesFiles').map(from => {
-    const wipedAt = hits('wipesData').find(at => at > from)
+  const damages = hits(losing('integrity')).map(from => {
+    const wipedAt = hits(losing('chain')).find(at => at > from)
     return { from, to: wipedAt ?? answers.find(({ status }) => status.startedAt > from)?.at ?? Infinity }
   })
   // A span does not include its end, and the old release may end in the very moment of its swap.
-  const mayEnd = [...spans('failsWrites', ENDING_MS), ...damages, ...own(halts)].map(it => ({ ...it, to: it.to + 1 }))
+  const mayEnd = [...spans(losing('failed-writes'), ENDING_MS), ...damages, ...own(halts)].map(it => ({
+    ...it,
+    to: it.to + 1,
+  }))
   const exits = own(record.exits ?? []).sort((a, b) => a.at - b.at)
   const { allowed = [], crashes = [] } = Object.groupBy(exits.filter(isCrash), ({ at }) =>
     isWithin([...mayEnd, ...takenSpans(record, name)], at) ? 'allowed' : 'crashes',
@@ -114,13 +120,14 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
     answers,
     processes,
     stops,
-    slowed: [...stops.filter(({ how }) => how === 'pause'), ...spans('impairsNodes')],
+    slowed: [...stops.filter(({ how }) => how === 'pause'), ...spans(({ impairs }) => impairs === 'work')],
     mayEnd,
-    incomplete: [...spans('oneProcess', ENDING_MS), ...consequences],
-    partlyEnded: [...spans('endsOneProcess', ENDING_MS), ...consequences],
+    incomplete: [...spans(({ oneProcess }) => oneProcess, ENDING_MS), ...consequences],
+    partlyEnded: [...spans(endsOneProcess, ENDING_MS), ...consequences],
     crashes,
-    damagedAt: Math.min(...hits('damagesFiles')),
-    mayHaveLostWrites: [...windows('failsWrites'), ...windows('dropsUnsyncedWrites'), ...damages].length > 0,
+    damagedAt: Math.min(...hits(losing('integrity'))),
+    mayHaveLostWrites:
+      [...windows(losing('failed-writes')), ...windows(losing('unsynced-writes')), ...damages].length > 0,
     silences: silencesOf(history, answers, away),
     eventGaps: own(record.gaps).filter(({ to }) => to > joinedAt && !isWithin(reconnects, to)),
   }

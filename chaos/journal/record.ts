@@ -20,7 +20,6 @@ import {
 } from '../../api/read-node.ts'
 import { MAX_SERVICES, readingSchema } from '../../api/service.ts'
 import { truncated } from '../../foundation/truncated.ts'
-import { faultKinds } from '../faults/table.ts'
 import { figureNames } from '../model/limits.ts'
 import { MAX_TEXT_CHARS, millis, node, text } from '../model/record-fields.ts'
 import { MAX_SAMPLES } from '../model/run-length.ts'
@@ -363,7 +362,7 @@ const experimentShape = z.object({
         atMs: millis,
         durationMs: millis.nullable(),
         select: z.object({}).loose(),
-        action: z.object({ kind: z.enum(faultKinds) }).loose(),
+        action: z.object({ kind: text }).loose(),
       }),
     )
     .max(MAX_RUN_FAULTS),

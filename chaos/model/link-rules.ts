@@ -7,17 +7,16 @@ import {
   type LinkRow,
   openLink,
 } from '../../api/link.ts'
-import type { FaultAction } from '../faults/table.ts'
 import type { Cut } from './grudge.ts'
 import { drops } from './grudge.ts'
 import { peersAcross } from './process-names.ts'
 import { type SelectableNode, servicesOf } from './select.ts'
 import type { FaultTraits } from './traits.ts'
 import { keepsNodesDown } from './traits.ts'
-import type { ExperimentFault } from './values.ts'
+import type { ActionValues, ExperimentFault } from './values.ts'
 
 /** A fault with its random choices made. */
-export interface CompiledFault<Action = FaultAction> extends Cut {
+export interface CompiledFault<Action = ActionValues> extends Cut {
   readonly fault: ExperimentFault<Action>
   readonly traits: FaultTraits
   /** The link between two nodes that the fault is aimed at; open for faults on processes or machines. */

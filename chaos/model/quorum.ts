@@ -45,3 +45,8 @@ export function isSafeWith(faulty: ReadonlySet<string>, { nodes, quorum }: Testn
   if (quorum.isMajority) return weight === 0
   return weight * quorum.denominator < sumOfWeights(nodes) * (2 * quorum.numerator - quorum.denominator)
 }
+
+/** Whether the other validators have the quorum without these nodes. */
+export function canSpare(names: Iterable<string>, testnet: TestnetFacts): boolean {
+  return votingPower(new Set(testnet.nodes.map(({ name }) => name)).difference(new Set(names)), testnet).hasQuorum
+}

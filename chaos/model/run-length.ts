@@ -4,7 +4,7 @@ import { hasRotation } from '../../api/promises.ts'
 import { blocksToFinalize, checkpointBlocks } from './convergence.ts'
 import { type CompiledFault, endOf, untilHealOf } from './link-rules.ts'
 import { stagesOf, timeInStage } from './stages.ts'
-import type { TestnetFacts } from './testnet-facts.ts'
+import type { Pace, TestnetFacts } from './testnet-facts.ts'
 import type { Experiment } from './values.ts'
 
 /** Longest fault: nodes refuse link rows that end later. */
@@ -17,7 +17,7 @@ const BASELINE_BLOCKS = { regular: 4, byChance: 8 }
 const MIN_OBSERVE_MS = 5_000
 const MIN_WAIT_MS = 60_000
 /** A height that a fault waits for may come later than the nominal block rate predicts, by this factor. */
-const LATE_HEIGHT_FACTOR = 2
+export const LATE_HEIGHT_FACTOR = 2
 /** Checkpoint intervals in which a healthy chain almost certainly finalizes a new block, despite forks. */
 const CERTAIN_CHECKPOINTS = 8
 
@@ -37,10 +37,6 @@ export const COMMAND_START_MS = 120_000
 
 /** Milliseconds between rounds of samples; longer when the record could not hold so many. */
 export const SAMPLE_MS = 500
-
-/** The properties of a testnet that the length of a run depends on. */
-export type Pace = Pick<TestnetFacts, 'blockIntervalMs' | 'checkpointInterval' | 'finalityDistance'> &
-  Partial<Pick<TestnetFacts, 'blocks' | 'finality'>>
 
 /** Returns the least number of block intervals for which a chain is observed before the faults, and after the heal. */
 export const baselineBlocks = ({ blocks = 'unknown' }: Pick<Pace, 'blocks'>): number =>
@@ -92,14 +88,6 @@ export function longestWaitMs({ fault }: CompiledFault, all: readonly CompiledFa
   return withinMs ?? usualWaitMs(pace) + Math.max(0, endOf(timed) - (fault.stage?.atMs ?? 0))
 }
 
-/** Returns how long an upgrade waits for its vote and its halts, in milliseconds; 0 for other faults. Any of those may delay it. */
-export function haltWithinMs({ traits }: CompiledFault, all: readonly CompiledFault[], pace: Pace): number {
-  if (!traits.awaitsHalt) return 0
-  const { height = 0, withinMs } = traits.awaitsHalt
-  const usualMs = LATE_HEIGHT_FACTOR * (height * pace.blockIntervalMs + usualWaitMs(pace)) + endOf(all)
-  return withinMs ?? Math.min(MAX_FAULT_MS, usualMs)
-}
-
 /** Returns when each fault begins at the latest, by its name: milliseconds after the start of the injection phase. */
 export function latestStarts(
   experiment: Pick<Experiment, 'heal'>,
@@ -115,7 +103,8 @@ export function latestStarts(
     const before = all.find(({ fault }) => fault.name === when?.after?.fault)
     const since = before ? Math.max(endMs(before), startOf(before) + (when?.after?.periodMs ?? 0)) : stageAtMs
     const awaited = since + (when ? longestWaitMs(compiled, all, pace) + when.delayMs : timeInStage(compiled.fault))
-    const due = awaited + haltWithinMs(compiled, all, pace) + (compiled.traits.extraMs ?? 0)
+    const { extraMs = 0 } = compiled.traits
+    const due = awaited + (typeof extraMs === 'number' ? extraMs : extraMs(pace, endOf(all)))
     starts.set(name, Math.min(MAX_FAULT_MS, due + (select.pick === 'next-proposer' ? usualWaitMs(pace) : 0)))
     return starts.get(name)!
   }

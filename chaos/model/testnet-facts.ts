@@ -80,3 +80,7 @@ export type RunNode = z.infer<typeof runNodeSchema>
 export type RunService = z.infer<typeof runServiceSchema>
 
 export type TestnetFacts = z.infer<typeof testnetFactsSchema>
+
+/** The properties of a testnet that the length of a run depends on. */
+export type Pace = Pick<TestnetFacts, 'blockIntervalMs' | 'checkpointInterval' | 'finalityDistance'> &
+  Partial<Pick<TestnetFacts, 'blocks' | 'finality'>>

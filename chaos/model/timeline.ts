@@ -21,7 +21,7 @@ export function plannedOutages(faults: readonly CompiledFault[]): Outage[] {
         node,
         from,
         to: from + (durationMs ?? Number.POSITIVE_INFINITY),
-        isPause: Boolean(compiled.traits.freezesProcess),
+        isPause: compiled.traits.process === 'pause',
       }
     })
   })

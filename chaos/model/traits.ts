@@ -1,12 +1,16 @@
-// What a fault does, in the terms in which the planner, the runner, the judge and the search ask for it. They never ask for its kind.
+// What a fault does, in the terms in which the planner, the runner, the judge and the search ask for it. They never ask
+// for its kind. Several faults set each trait: what only one fault needs belongs in its module (ADR 97).
 
 import type { UserCommand } from '../../api/commands.ts'
 import type { HostAbility } from '../../api/host-faults.ts'
 import type { Link } from '../../api/link.ts'
 import type { Maintenance } from '../../api/maintenance.ts'
 import type { SearchKind } from '../../api/search.ts'
-import type { AttackAction } from '../faults/attack.ts'
 import type { ProcessAim } from './process-names.ts'
+import type { Pace } from './testnet-facts.ts'
+
+/** What the supervisor does. `replace` starts another build, and the node's own one again when the fault ends. */
+export type ProcessChange = 'kill' | 'pause' | 'restart' | 'replace'
 
 /** A trait that is absent does not apply. */
 export interface FaultTraits {
@@ -16,53 +20,27 @@ export interface FaultTraits {
   readonly splitsNetwork?: boolean
   /** It is aimed at all its sides but the last, which is the rest of the network. */
   readonly isolates?: boolean
-  /** It cuts links in one direction only. */
-  readonly isOneWay?: boolean
+  /** Each of its sides may build a branch of its own. */
+  readonly mayFork?: boolean
 
-  /** The process of each target ends, and a new one follows. */
-  readonly endsProcess?: boolean
-  /** That end comes without warning, and the node is meant to stay down until the fault ends. */
-  readonly killsProcess?: boolean
-  /** The process keeps its connections but does not run until the fault ends. */
-  readonly freezesProcess?: boolean
-  /** The node comes back immediately, and not when the fault ends. */
-  readonly undoesItself?: boolean
-  /** The node gets a new pod, which has the testnet's build and perhaps no data. */
-  readonly replacesPod?: boolean
-  /** The node runs another build, so its process ends at the start and again at the end of the fault. */
-  readonly changesBuild?: boolean
-  /** What it does to each target while that is stopped. The record has that as a step. */
-  readonly maintenance?: Maintenance
+  /** What it does to the process of each target. */
+  readonly process?: ProcessChange
   /** It acts on one process of each target, whose other processes run on, or end because they need it. */
   readonly oneProcess?: ProcessAim
-  /** It ends that process, which loses what it has in memory. */
-  readonly endsOneProcess?: boolean
+  /** Its targets keep running. With `work` they may be slow or silent, and with `time` they act at wrong times. */
+  readonly impairs?: 'work' | 'time'
   /**
-   * It acts on each target when that has halted for an upgrade, and is over when all have it. `height` is absent where only the run
-   * shows it. With `backWithinMs` the targets restart by themselves, and have that long for it.
+   * What each target loses: its whole chain, the integrity of its files, the writes that it did not sync, or writes
+   * that fail, at which it may end. A number is how many of its newest blocks it may lack; Infinity for any.
    */
-  readonly awaitsHalt?: Readonly<Record<'height' | 'withinMs' | 'backWithinMs', number | undefined>>
-  /** It stays in force after the run. */
-  readonly outlastsRun?: boolean
-
-  /** The node comes back without its chain. */
-  readonly wipesData?: boolean
-  /** The node may come back without so many of its newest blocks; Infinity for all. */
-  readonly losesBlocks?: number
-  /** The node comes back with damaged files. */
-  readonly damagesFiles?: boolean
-  /** The node loses what it wrote and did not sync. The runner has its writes watched before the fault. */
-  readonly dropsUnsyncedWrites?: boolean
-  /** Its targets may end, because they cannot write. */
-  readonly failsWrites?: boolean
-  /** Its targets run, but may be slow, silent or unable to work. */
-  readonly impairsNodes?: boolean
-  /** How far the clocks of its targets are ahead; behind when negative. */
-  readonly clockOffsetMs?: number
-  /** The keys of its selected nodes may sign twice. */
-  readonly signsTwice?: boolean
-  /** The terms on which attackers act against its targets. */
-  readonly attack?: AttackAction
+  readonly loses?: 'chain' | 'integrity' | 'unsynced-writes' | 'failed-writes' | number
+  /**
+   * Nodes may halt at a height, which is absent where only the run shows it. With `backWithinMs` the targets restart
+   * by themselves, and have that long for it.
+   */
+  readonly halt?: { readonly height?: number; readonly backWithinMs?: number }
+  /** What it does to each target while that is stopped. The record has that as a step. */
+  readonly maintenance?: Maintenance
   /** The user's command that it runs. It is then a step, which does nothing to nodes by itself and ends with the command. */
   readonly step?: UserCommand
 
@@ -75,36 +53,42 @@ export interface FaultTraits {
 
   /** The time from one target to the next, when they are not hit at once. */
   readonly staggerMs?: number | undefined
-  /** It acts only for a moment, so its duration may be too short for samples. */
-  readonly isMomentary?: boolean
-  /** Its real length depends on the chain, and only the run shows it. */
-  readonly hasOwnLength?: boolean
-  /** The longest time that it needs beside its duration. It counts as a later start. */
-  readonly extraMs?: number
-  /** Its canary transactions must be sent within so many block intervals. */
-  readonly canaryBlocks?: number
+  /**
+   * When it ends, if not after its duration. `by-itself`: its targets come back immediately. `when-done`: its length
+   * depends on the chain. `never`: it stays in force after the run.
+   */
+  readonly ends?: 'by-itself' | 'when-done' | 'never'
+  /** The longest time that it needs beside its duration, which counts as a later start. All faults take `faultsMs`. */
+  readonly extraMs?: number | ((pace: Pace, faultsMs: number) => number)
 
-  /** A chain need not survive it together with another fault, which might take the last copy of a block, or change sides or victims. */
+  /** A chain need not survive it beside another fault, which might take the last copy of a block, or change sides. */
   readonly standsAlone?: boolean
   /** Its name in a search, where that is not its kind. */
   readonly searchKind?: SearchKind
 }
 
 /** True when it ends, stops or restarts processes. */
-export const actsOnProcesses = (traits: FaultTraits): boolean => Boolean(traits.endsProcess || traits.freezesProcess)
+export const actsOnProcesses = ({ process }: FaultTraits): boolean => process !== undefined
+
+/** True when the process of each target ends, and a new one follows. */
+export const endsProcess = ({ process }: FaultTraits): boolean => process !== undefined && process !== 'pause'
 
 /** True when it keeps its targets from working as usual. */
-export const disturbsNodes = (traits: FaultTraits): boolean => actsOnProcesses(traits) || Boolean(traits.impairsNodes)
+export const disturbsNodes = (traits: FaultTraits): boolean => actsOnProcesses(traits) || traits.impairs === 'work'
 
 /** True when it is meant to stop its targets for all of its duration. */
-export const stopsNodes = (traits: FaultTraits): boolean => Boolean(traits.killsProcess || traits.freezesProcess)
+export const stopsNodes = ({ process }: FaultTraits): boolean => process === 'kill' || process === 'pause'
 
 /** True when it stops its targets, and nothing else starts them. */
-export const keepsNodesDown = (traits: FaultTraits): boolean => stopsNodes(traits) && !traits.undoesItself
+export const keepsNodesDown = (traits: FaultTraits): boolean => stopsNodes(traits) && traits.ends !== 'by-itself'
 
 /** True when its targets have no process until it ends. */
-export const keepsNodesDead = (traits: FaultTraits): boolean => Boolean(traits.killsProcess) && !traits.undoesItself
+export const keepsNodesDead = (traits: FaultTraits): boolean => keepsNodesDown(traits) && endsProcess(traits)
+
+/** True when it acts only for a moment, so that its duration may be too short for samples. */
+export const isMomentary = (traits: FaultTraits): boolean =>
+  Boolean(traits.step) || (traits.ends === 'by-itself' && !stopsNodes(traits))
 
 /** True when its targets may come back without data that they had synced. */
-export const losesData = (traits: FaultTraits): boolean =>
-  Boolean(traits.wipesData || traits.damagesFiles || traits.replacesPod) || traits.losesBlocks === Infinity
+export const losesData = ({ loses }: FaultTraits): boolean =>
+  loses === 'chain' || loses === 'integrity' || loses === Infinity

@@ -3,9 +3,8 @@
 import type { UserCommand } from '../../api/commands.ts'
 import type { Criteria } from '../../api/criteria.ts'
 import type { Probe } from '../../api/probes.ts'
-import type { ChaosExperiment } from '../experiment/schema.ts'
-import type { FaultAction } from '../faults/table.ts'
 import type { Limit } from './limits.ts'
+import type { ProcessAim } from './process-names.ts'
 
 export interface Select extends Criteria {
   /** 0..1 */
@@ -43,7 +42,11 @@ export interface Repetition {
   readonly hasSameTargets: boolean
 }
 
-export interface ExperimentFault<Action = FaultAction> {
+type SharedValues = { readonly kind: string; readonly staggerMs?: number; readonly process?: ProcessAim }
+/** The values of the field that says what a fault does. Only the module of its kind reads more than the shared ones. */
+export type ActionValues = SharedValues | (SharedValues & Readonly<Record<string, unknown>>)
+
+export interface ExperimentFault<Action = ActionValues> {
   readonly name: string
   /** The time after the start of the injection phase. With `when` or in a later stage, the earliest start. */
   readonly atMs: number
@@ -77,7 +80,7 @@ export interface Experiment {
     readonly lostTransactions?: number | undefined
     readonly lostBlocks: number
     readonly includedWithinMs?: number | undefined
-    readonly validators?: ChaosExperiment['spec']['heal']['validators']
+    readonly validators?: Record<'leave' | 'join' | 'loseWeight', (typeof setChangeRules)[number]>
     readonly observeMs?: number | undefined
     readonly checks?: readonly (UserCommand & { readonly name: string })[] | undefined
   }

@@ -1,5 +1,6 @@
 // The injection phase: runs every fault at its time and sends canary transactions.
 
+import { faultTypeOf } from '../faults/table.ts'
 import type { FaultWindow } from '../journal/record.ts'
 import type { Connectivity } from '../model/connectivity.ts'
 import { type CompiledFault, endOf, isLasting, lengthOf, rowId, staggerOf, untilHealOf } from '../model/link-rules.ts'
@@ -169,7 +170,8 @@ async function sendCanariesOf(
   const { target, fullClients: clients, recorder, now, signal } = session
   if (!target.canaries) return
   const from = beginningOf(session, compiled)!
-  const lastsMs = (compiled.traits.canaryBlocks ?? Number.POSITIVE_INFINITY) * session.testnet.blockIntervalMs
+  const { action } = compiled.fault
+  const lastsMs = (faultTypeOf(action).timeLimit?.blocks?.(action) ?? Infinity) * session.testnet.blockIntervalMs
   const plan: CanaryPlan = {
     position: session.compiled.findIndex(({ fault }) => fault.name === compiled.fault.name),
     faults: lifted ? SCRIPTED_FAULTS_WITH_CANARIES : session.compiled.length,

@@ -240,13 +240,13 @@ export class Session {
     if (this.recorder.newcomers.isAwaited(node) || this.#isHalted(node)) return true
     return this.compiled.some(compiled => {
       const window = this.record.windows.find(({ fault }) => fault === compiled.fault.name)
-      if (compiled.traits.impairsNodes)
+      if (compiled.traits.impairs === 'work')
         return Boolean(window?.injectedAt) && compiled.targets.includes(node) && this.#silent.has(node)
       if (!actsOnProcesses(compiled.traits)) return false
       const hit = window?.hits?.find(other => other.node === node)
       if (!hit) return false
       // Another build runs as soon as its process has answered.
-      const isBack = compiled.traits.changesBuild && (this.#starts.get(node) ?? 0) >= hit.at
+      const isBack = compiled.traits.process === 'replace' && (this.#starts.get(node) ?? 0) >= hit.at
       return (hit.until === null && !isBack) || this.#silent.has(node)
     })
   }

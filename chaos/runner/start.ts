@@ -9,7 +9,7 @@ import type { FaultStart, RecordedEvent } from '../journal/record.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { longestWaitMs, usualWaitMs } from '../model/run-length.ts'
 import { heaviestNodes, matchingNodes } from '../model/select.ts'
-import { actsOnProcesses } from '../model/traits.ts'
+import { actsOnProcesses, isMomentary } from '../model/traits.ts'
 import { eventTypes, isSynced, watchedNodes, watchedText } from '../model/triggers.ts'
 import type { ExperimentFault, Trigger } from '../model/values.ts'
 import type { Session } from './session.ts'
@@ -46,9 +46,9 @@ export async function waitForStart(session: Session, compiled: CompiledFault, st
     const before = record.windows.find(window => window.fault === when.after?.fault)
     const step = when.after && commandRunOf(record, 'step', when.after.fault)
     if (step && step.exitCode !== 0) return giveUp(`the step ${step.name} failed`)
-    // Of the faults that are never lifted, only an upgrade can be awaited. It is over when all its targets have it.
-    const isUpgrade = session.compiled.some(each => each.fault.name === before?.fault && each.traits.awaitsHalt)
-    const overAt = isUpgrade ? before?.injectedAt : before?.liftedAt
+    // A fault that is never undone is over when all its targets have it.
+    const isPermanent = session.compiled.some(each => each.fault.name === before?.fault && each.traits.ends === 'never')
+    const overAt = isPermanent ? before?.injectedAt : before?.liftedAt
     if (when.after && !overAt) return false
     if (!start.cause) {
       // From the start of the lifting, because the first nodes are back before the last.
@@ -72,7 +72,7 @@ export async function waitForStart(session: Session, compiled: CompiledFault, st
     session.retarget(fault.name)
   }
   const aimed = session.compiled.find(each => each.fault.name === fault.name)!
-  const failure = signal.aborted ? undefined : await faultTypeOf(fault.action).begin?.(aimed, session)
+  const failure = signal.aborted ? undefined : await faultTypeOf(fault.action).trigger?.wait(aimed, session)
   if (failure !== undefined) return giveUp(failure)
   // Faults on processes store the state themselves before they act.
   if (!actsOnProcesses(compiled.traits)) await session.save()
@@ -141,7 +141,7 @@ async function firstEvent<T>(
 /** Returns the start of the fault of `when.after` if it acts only then, as a restart does. Quick nodes are back before it is lifted. */
 function restartedFrom({ compiled, record }: Session, { fault: { when } }: CompiledFault): number | undefined {
   const before = compiled.find(({ fault }) => fault.name === when?.after?.fault)
-  if (!before?.traits.isMomentary || before.traits.staggerMs) return undefined
+  if (!before || !isMomentary(before.traits) || before.traits.staggerMs) return undefined
   return record.windows.find(({ fault }) => fault === before.fault.name)?.plannedStart
 }
 

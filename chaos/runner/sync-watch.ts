@@ -33,7 +33,7 @@ export class SyncWatch {
 
   /** Resolves when each target has answered, or has had its time. Does nothing in an experiment without a power loss. */
   async start(): Promise<void> {
-    if (this.#session.compiled.some(({ traits }) => traits.dropsUnsyncedWrites)) this.#keeping ??= this.#keep()
+    if (this.#session.compiled.some(({ traits }) => traits.loses === 'unsynced-writes')) this.#keeping ??= this.#keep()
     await Promise.all(this.#requests.values())
   }
 
@@ -72,7 +72,7 @@ export class SyncWatch {
   /** Returns the nodes that may still lose power by this fault. */
   #dueFor({ fault, targets, traits, isTentative }: CompiledFault): readonly string[] {
     const { record, testnet } = this.#session
-    if (!traits.dropsUnsyncedWrites) return []
+    if (traits.loses !== 'unsynced-writes') return []
     const { endedAt = null, hits = [] } = record.windows.find(window => window.fault === fault.name) ?? {}
     if (endedAt !== null) return []
     const done = new Set(hits.flatMap(({ node, pid }) => (pid === undefined ? [] : node)))

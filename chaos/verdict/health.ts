@@ -61,11 +61,11 @@ function touches(history: RunHistory): (Disturbance & { readonly node: string })
   return history.record.windows.flatMap(window => {
     const compiled = history.compiled.get(window.fault)
     const effect = effectsOf(history).find(effect => effect.window.record === window)
-    if (!compiled || effect?.isIdle || compiled.traits.awaitsHalt) return []
+    if (!compiled || effect?.isIdle || compiled.fault.when?.halt) return []
     const { traits } = compiled
-    if (effect && traits.splitsNetwork && !traits.signsTwice && !traits.hasOwnLength) return []
+    if (effect && traits.splitsNetwork && traits.ends !== 'when-done') return []
     const end = (isLasting(compiled) ? window.injectedAt : window.endedAt) ?? window.plannedEnd + LEASE_MS
-    const staggerMs = traits.changesBuild ? 0 : staggerOf(compiled)
+    const staggerMs = traits.process === 'replace' ? 0 : staggerOf(compiled)
     const isUnproven = effect?.holds === null && window.counters.length === 0 && traits.link !== undefined
     return window.targets.map((node, turn) => {
       const hit = staggerMs > 0 ? window.hits?.find(hit => hit.node === node) : undefined

@@ -18,7 +18,7 @@ export async function startUploaded(
 ): Promise<string> {
   const { spec } = readExperiment(name, parseResources(text, name)).value
   // The token must not be enough to run a program as the user.
-  if (spec.faults.some(fault => writtenTraits(fault).changesBuild))
+  if (spec.faults.some(fault => writtenTraits(fault).process === 'replace'))
     throw new UsageError(
       `${name} has a fault with another build, and the page does not start other programs`,
       'use `trellis chaos run`',

@@ -3,7 +3,8 @@
 import { milliseconds } from '../../api/units.ts'
 import { resolveExperiment } from '../../chaos/experiment/resolve.ts'
 import type { CompiledFault } from '../../chaos/model/link-rules.ts'
-import { checksMs, type Pace, runLength, settleMs } from '../../chaos/model/run-length.ts'
+import { checksMs, runLength, settleMs } from '../../chaos/model/run-length.ts'
+import type { Pace } from '../../chaos/model/testnet-facts.ts'
 import type { Experiment } from '../../chaos/model/values.ts'
 import { checkStoredExperiment, documentOf, type StoredExperiment } from './stored-experiment.ts'
 

@@ -10,9 +10,11 @@ import { experimentKind } from '../../chaos/experiment/document.ts'
 import { planExperiment, type Warning } from '../../chaos/experiment/plan.ts'
 import { type ChaosExperiment, USUAL_HEAL_MS } from '../../chaos/experiment/schema.ts'
 import type { Candidate, CheckedCandidate, WrittenExperiment, WrittenTestnet } from '../../chaos/explore/candidate.ts'
-import { isFarOff, type StoragePromises, whyBeyondFaultModel } from '../../chaos/explore/fault-model.ts'
+import { whyBeyondFaultModel } from '../../chaos/explore/fault-model.ts'
+import type { StoragePromises } from '../../chaos/faults/choices.ts'
 import { tenthsText } from '../../chaos/faults/choices.ts'
 import { compile, whyOnlyKernel } from '../../chaos/faults/compile.ts'
+import { faultTypeOf } from '../../chaos/faults/table.ts'
 import { longestIntervalMs } from '../../chaos/history/block-interval.ts'
 import { endOf } from '../../chaos/model/link-rules.ts'
 import { usualSteadyMs } from '../../chaos/model/run-length.ts'
@@ -117,10 +119,13 @@ export function withPromisedLimits(planned: PlannedCandidate, given: Partial<Wri
   }
   // A node may not have reached its peers between the faults either, and its backoff has then grown all the time.
   const silence = { name: 'all', duration: tenthsText(spanMs), pause: { stagger: '0s' } }
-  const skewMs = Math.max(
+  const extraMs = Math.max(
     0,
     ...stages.map(stage =>
-      stage.reduce((sum, each) => sum + (isFarOff(each, facts) ? 0 : Math.abs(each.traits.clockOffsetMs ?? 0)), 0),
+      stage.reduce(
+        (sum, { fault: { action } }) => sum + (faultTypeOf(action).search?.extraHealMs?.(action, facts) ?? 0),
+        0,
+      ),
     ),
   )
   const healMs = Math.max(
@@ -132,7 +137,7 @@ export function withPromisedLimits(planned: PlannedCandidate, given: Partial<Wri
   const steadyMs = usualSteadyMs(facts)
   const inFives = (ms: number, mostMs: number): string => tenthsText(Math.min(mostMs, Math.ceil(ms / 5_000) * 5_000))
   const heal = {
-    within: inFives(healMs + skewMs, 7_200_000),
+    within: inFives(healMs + extraMs, 7_200_000),
     ...given.heal,
     // Such a chain does not say for how long a validator may be away.
     ...(facts.validators === 'changing' && { validators: { leave: 'allowed' as const, ...given.heal?.validators } }),

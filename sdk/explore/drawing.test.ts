@@ -1,4 +1,5 @@
 // @module-tag gate
+
 import { describe, expect, test } from 'vitest'
 import { MAX_FAULTS } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
@@ -8,6 +9,7 @@ import { searchKinds } from '../../chaos/faults/table.ts'
 import { type CompiledFault, endOf, isLasting } from '../../chaos/model/link-rules.ts'
 import { stagesOf } from '../../chaos/model/stages.ts'
 import { plannedSpan } from '../../chaos/model/timeline.ts'
+import { endsProcess } from '../../chaos/model/traits.ts'
 import { cometbft, miners, searchOf } from '../../test/fixtures/search.ts'
 
 const drawn = (spec: object, options?: Parameters<typeof searchOf>[1], length = 60) => {
@@ -70,13 +72,13 @@ test('processes end in series beside other faults, on changing nodes, and a node
   )
   const runs = [10, 11, 12].map(number => stagesOf(plan.draw(number)!.faults))
   const hasSeries = (stage: readonly CompiledFault[]): boolean => {
-    const crashes = stage.filter(({ traits, fault }) => traits.endsProcess && fault.repetition)
+    const crashes = stage.filter(({ traits, fault }) => endsProcess(traits) && fault.repetition)
     return new Set(crashes.map(({ targets }) => `${targets}`)).size > 2 && stage.some(({ traits }) => traits.link)
   }
   expect(runs.flat().some(hasSeries)).toBe(true)
   const hitsLate = runs.flatMap(run =>
     run.flatMap((stage, index) =>
-      stage.some(({ traits, targets }) => traits.endsProcess && targets.includes('late-0')) ? index : [],
+      stage.some(({ traits, targets }) => endsProcess(traits) && targets.includes('late-0')) ? index : [],
     ),
   )
   expect(hitsLate).not.toEqual([])
@@ -92,10 +94,11 @@ test('some series are a crash loop of one node', () => {
 test.each([1, 4])('series of crashes meet a slow disk, with %i validators', count => {
   const { plan } = searchOf(miners(count), { faults: ['kill', 'disk'] }, 3_600_000)
   const crashesOnSlowDisks = stagesOf(plan.draw(10)!.faults).map(stage => {
-    const slow = stage.filter(({ traits }) => traits.needs === 'disk' && !traits.failsWrites)
+    const slow = stage.filter(({ traits }) => traits.needs === 'disk' && traits.loses !== 'failed-writes')
     const isOnSlowDisk = (crash: CompiledFault): boolean =>
       slow.some(disk => crash.selected.isSubsetOf(disk.selected) && endOf([crash]) < endOf([disk]))
-    return stage.filter(fault => fault.traits.killsProcess && fault.fault.repetition && isOnSlowDisk(fault)).length
+    return stage.filter(fault => fault.traits.process === 'kill' && fault.fault.repetition && isOnSlowDisk(fault))
+      .length
   })
   expect(crashesOnSlowDisks.filter(crashes => crashes >= 3).length).toBeGreaterThanOrEqual(2)
 })
@@ -110,8 +113,8 @@ test('a wiped full node of another project is restarted while it catches up on a
   const stages = stagesOf(plan.draw(10)!.faults)
   const wiped = stages.flatMap(faults => {
     const [wipe, disk, restart] = faults.slice(-5)
-    const isDuringSync = restart?.traits.endsProcess && restart.fault.when?.event === 'syncing'
-    return wipe?.traits.wipesData && disk?.traits.needs === 'disk' && isDuringSync ? [...wipe.selected] : []
+    const isDuringSync = restart && endsProcess(restart.traits) && restart.fault.when?.event === 'syncing'
+    return wipe?.traits.loses === 'chain' && disk?.traits.needs === 'disk' && isDuringSync ? [...wipe.selected] : []
   })
   expect(new Set(wiped)).toEqual(new Set(['full-0']))
 })
@@ -142,7 +145,7 @@ test('a series of power losses tears writes', () => {
 
 test('a clock may be hours off, and the heal does not get that time', () => {
   const far = drawn(cometbft(4), { faults: ['clock'], asWritten: true }).filter(({ faults }) =>
-    faults.some(({ traits }) => Math.abs(traits.clockOffsetMs!) > 3_600_000),
+    faults.some(({ fault: { action } }) => 'offsetMs' in action && Math.abs(Number(action.offsetMs)) > 3_600_000),
   )
   expect(far.length).toBeGreaterThan(0)
   for (const { candidate } of far) expect(milliseconds(candidate.experiment.spec.heal!.within!)).toBeLessThan(600_000)

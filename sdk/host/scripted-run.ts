@@ -173,10 +173,10 @@ function assertUntimed({ name, stage, at, when, repeat, duration, ...action }: W
   if (repeat !== undefined) refuse('has `repeat`, but is injected once', 'inject it in a loop')
   const traits = writtenTraits(action)
   if (traits.step && duration !== undefined) refuse('has `duration`, but ends with its command', 'set `run.timeout`')
-  if (traits.outlastsRun)
+  if (traits.ends === 'never')
     refuse('stays in force after the run, but a script lifts all its faults', 'run it as an experiment of its own')
   // These undo themselves, so the time until they are lifted would hide a slow recovery.
-  if (traits.undoesItself && duration === undefined)
+  if (traits.ends === 'by-itself' && duration === undefined)
     refuse('is over as soon as the node is back, and cannot be held', 'add a `duration`, after which the heal begins')
   if (traits.staggerMs && duration === undefined)
     refuse('has `stagger`, and cannot be lifted early', 'add a `duration`')

@@ -1,5 +1,6 @@
 // Whether a fault took effect in the sense of docs/how-it-works/verdicts.md, according to the simulated injector.
 
+import type { FaultAction } from '../../chaos/faults/table.ts'
 import type { FaultWindow } from '../../chaos/journal/record.ts'
 import type { TimeSpan } from '../../chaos/model/connectivity.ts'
 import { type CompiledFault, linkUnder } from '../../chaos/model/link-rules.ts'
@@ -16,7 +17,8 @@ const SEEN_MS = 2_000
 /** Why the fault had no effect, or possibly none; undefined when it certainly took effect. */
 export function weakness(simulation: Simulation, window: FaultWindow): TrueFinding | undefined {
   const compiled = simulation.compiled.find(({ fault }) => fault.name === window.fault)!
-  const { action, name } = compiled.fault
+  const { name } = compiled.fault
+  const action = compiled.fault.action as FaultAction
   const finding = (certainty: TrueFinding['certainty'], why: string): TrueFinding => ({
     says: 'obstacle',
     certainty,
@@ -86,7 +88,7 @@ function isSeen({ rounds }: Simulation, { targets, injectedAt, liftedAt }: Fault
 
 /** True when the sides of a partition are still connected through other nodes. Bridges and rings leave such paths on purpose. */
 function sidesMeet(compiled: CompiledFault, network: SimulatedNetwork): boolean {
-  const { action } = compiled.fault
+  const action = compiled.fault.action as FaultAction
   if (action.kind !== 'partition' || action.shape === 'bridge' || action.shape === 'majorities-ring') return false
   const isCut = (from: SimulatedNode, to: SimulatedNode): boolean => linkUnder(compiled, from.name, to.name).drop
   return network.nodes.some(from => {

@@ -1,6 +1,7 @@
 // Injects the faults of an experiment into the simulated network, and records their windows as the runner does.
 
 import { isOpen } from '../../api/link.ts'
+import type { ClockAction } from '../../chaos/faults/clock/effect.ts'
 import type { FaultWindow, RunRecord } from '../../chaos/journal/record.ts'
 import { type CompiledFault, linkUnder, staggerOf } from '../../chaos/model/link-rules.ts'
 import { actsOnProcesses } from '../../chaos/model/traits.ts'
@@ -127,7 +128,7 @@ export class Injector {
   }
 
   #skew({ fault: { action } }: CompiledFault, node: SimulatedNode): () => void {
-    const offsetMs = action.kind === 'clock' ? action.offsetMs : 0
+    const offsetMs = action.kind === 'clock' ? (action as ClockAction).offsetMs : 0
     node.skewMs += offsetMs
     return () => {
       node.skewMs -= offsetMs

@@ -120,7 +120,7 @@ function otherTargets({ onOneProcess, suitsServices }: Fault): string {
 }
 
 function faultPage(fault: Fault, fields: string): string {
-  const { kind, meaning, page, tookEffectWhen } = fault
+  const { kind, meaning, page } = fault
   const forms = formsOf(fault)
   const rows = Object.entries(places).map(([place, label]) => [
     label,
@@ -137,7 +137,7 @@ function faultPage(fault: Fault, fields: string): string {
     fields,
     'Every fault also has [the fields for its time and its targets](../experiment.md#faults).',
     '## When it took effect',
-    `The fault took effect if ${tookEffectWhen}. A run cannot pass without that proof.`,
+    `The fault took effect if ${page.tookEffectWhen}. A run cannot pass without that proof.`,
     '## Where it works',
     page.requires,
     table(['Where', ...forms.map(([label]) => label)], rows),

@@ -3,10 +3,16 @@
 import { z } from 'zod'
 import type { HostFault } from '../../../api/host-faults.ts'
 import { duration, milliseconds } from '../../../api/units.ts'
+import type { CompiledFault } from '../../model/link-rules.ts'
+import type { TestnetFacts } from '../../model/testnet-facts.ts'
+import { endsProcess } from '../../model/traits.ts'
 import type { Variant } from '../choices.ts'
 import { faultOn, tenthsText } from '../choices.ts'
 import type { FaultType } from '../fault-type.ts'
+import type { ClockAction } from './effect.ts'
 import { clockEffect } from './effect.ts'
+
+const MINUTE_MS = 60_000
 
 const skew = duration({ min: '100ms', max: '24h' })
 const schema = z.strictObject({
@@ -14,13 +20,15 @@ const schema = z.strictObject({
   behind: skew.optional().describe('How far the clock is behind.'),
 })
 
-export const clockFault: FaultType<typeof schema, { readonly kind: 'clock'; readonly offsetMs: number }> = {
+export const clockFault: FaultType<typeof schema, ClockAction> = {
   meaning:
     'Skews the wall clocks of the selected nodes. Needs either `ahead` or `behind`, and for clients of other projects Linux on x86-64.',
   page: {
     title: 'clock skew',
     finds:
       'Validators that reject valid blocks or stop producing because of timestamps, timers that depend on the wall clock, and a chain whose time one wrong clock can move.',
+    tookEffectWhen:
+      'the clock of each target was off by the offset. For a client, its own timestamps must show that. If it reports none, it is enough that Trellis has changed the clock functions of all its processes',
     example: { file: 'examples/chaos/clock-ahead.yaml', on: 'examples/quickstart.yaml' },
     notes: [
       'The wall clock jumps by the offset, and jumps back when the fault ends. Monotonic clocks and the times of files do not change. The fault needs no root, and also reaches static Go programs.',
@@ -33,7 +41,7 @@ export const clockFault: FaultType<typeof schema, { readonly kind: 'clock'; read
     offsetMs: ahead ? milliseconds(ahead) : -milliseconds(behind),
   }),
   suitsServices: true,
-  traits: ({ offsetMs }) => ({ clockOffsetMs: offsetMs, needs: 'clock', leasesHostFault: true }),
+  traits: () => ({ impairs: 'time', needs: 'clock', leasesHostFault: true }),
   rules: ({ ahead, behind }) => [
     [
       !ahead === !behind,
@@ -55,24 +63,43 @@ export const clockFault: FaultType<typeof schema, { readonly kind: 'clock'; read
     hold(
       leased({ targets, store: target.machines, item: (_, endsAt): HostFault => ({ ...fault.action, id, endsAt }) }),
     ),
-  tookEffectWhen:
-    'the clock of each target was off by the offset. For a client, its own timestamps must show that. If it reports none, it is enough that Trellis has changed the clock functions of all its processes',
   effect: clockEffect,
-  variants: [
-    ...(['ahead', 'behind'] as const).map(
-      (direction): Variant => ({
+  search: {
+    variants: [
+      ...(['ahead', 'behind'] as const).map(
+        (direction): Variant => ({
+          kind: 'clock',
+          draw: faultOn(['one', 'one', 'spare'], [5, 20], choose => ({
+            clock: { [direction]: tenthsText(choose.chance.logarithmic(1_500, choose.blocks(16))) },
+          })),
+        }),
+      ),
+      {
+        // A wrong time zone, or a clock that starts from an old value.
         kind: 'clock',
-        draw: faultOn(['one', 'one', 'spare'], [5, 20], choose => ({
-          clock: { [direction]: tenthsText(choose.chance.logarithmic(1_500, choose.blocks(16))) },
+        draw: faultOn(['one', 'one', 'spare'], [5, 20], ({ chance }) => ({
+          clock: { [chance.pick(['ahead', 'behind'])]: `${Math.round(chance.logarithmic(2, 720))}m` },
         })),
-      }),
-    ),
-    {
-      // A wrong time zone, or a clock that starts from an old value.
-      kind: 'clock',
-      draw: faultOn(['one', 'one', 'spare'], [5, 20], ({ chance }) => ({
-        clock: { [chance.pick(['ahead', 'behind'])]: `${Math.round(chance.logarithmic(2, 720))}m` },
-      })),
+      },
+    ],
+    whyNotSurvived: (compiled, others, { testnet, boundsClockLag }) => {
+      const { offsetMs } = compiled.fault.action
+      if (isFarOff(offsetMs, testnet) && offsetMs > 0 && !['turns', 'leader'].includes(testnet.blocks))
+        return 'where the time decides who makes a block, a validator may have to wait for a time at which it has signed'
+      if (boundsClockLag && offsetMs < -MINUTE_MS)
+        return 'the protocol assumes that no clock is more than a minute behind'
+      const mayStart = isFarOff(offsetMs, testnet) && others.some(other => mayStartIn(other, compiled))
+      return mayStart && 'a node may refuse to start, or wait for its genesis, while its clock is far off'
     },
-  ],
+    extraHealMs: ({ offsetMs }, testnet) => (isFarOff(offsetMs, testnet) ? 0 : Math.abs(offsetMs)),
+  },
 }
+
+/** Whether a clock is off by more than a run can wait for: over a minute, and 30 block intervals. */
+const isFarOff = (offsetMs: number, { blockIntervalMs }: TestnetFacts): boolean =>
+  Math.abs(offsetMs) > Math.max(MINUTE_MS, 30 * blockIntervalMs)
+
+/** Whether the other fault may start a node with a wrong clock. The plan is not exact, so the whole stage counts. */
+const mayStartIn = (other: CompiledFault, skewed: CompiledFault): boolean =>
+  (endsProcess(other.traits) || other.twinNodes !== undefined) &&
+  (other.isTentative || !other.selected.isDisjointFrom(skewed.selected))

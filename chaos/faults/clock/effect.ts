@@ -14,8 +14,13 @@ import { both } from '../effect.ts'
 const TOLERANCE_MS = 50
 const TOLERANCE_SHARE = 0.1
 
-export function clockEffect(history: RunHistory, window: Window): FaultEffect {
-  const wanted = window.compiled.traits.clockOffsetMs!
+/** `offsetMs` is negative for a clock that is behind. */
+export type ClockAction = { readonly kind: 'clock'; readonly offsetMs: number }
+
+const isSkew = (window: Window): window is Window<ClockAction> => window.compiled.fault.action.kind === 'clock'
+
+export function clockEffect(history: RunHistory, window: Window<ClockAction>): FaultEffect {
+  const wanted = window.compiled.fault.action.offsetMs
   const inside = history.rounds.filter(({ at }) => at > window.from && at < window.to)
   const tolerance = Math.max(TOLERANCE_MS, Math.abs(wanted) * TOLERANCE_SHARE)
   const lines: string[] = []
@@ -93,9 +98,9 @@ function offset(
   node: string,
   except?: Window,
 ): number | undefined {
-  const others = windows.filter(
-    ({ compiled }) => compiled !== except?.compiled && compiled.traits.clockOffsetMs && compiled.targets.includes(node),
-  )
+  const others = windows
+    .filter(isSkew)
+    .filter(({ compiled }) => compiled !== except?.compiled && compiled.targets.includes(node))
   const offsets = rounds.flatMap(({ digests, answeredAt }) => {
     const clock = digests.get(node)?.clock
     const at = answeredAt.get(node)
@@ -104,7 +109,7 @@ function offset(
     if (others.some(({ record, from, to, gone }) => near(record.plannedStart, from) || near(to, gone))) return []
     const wrong = others
       .filter(({ from, to }) => from < at && at < to)
-      .reduce((sum, { compiled }) => sum + compiled.traits.clockOffsetMs!, 0)
+      .reduce((sum, { compiled }) => sum + compiled.fault.action.offsetMs, 0)
     return [clock - at - wrong]
   })
   return median(offsets)

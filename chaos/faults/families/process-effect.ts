@@ -10,21 +10,20 @@ import { startedAgain } from '../../history/stops.ts'
 import { crashesIn } from '../../history/timeline.ts'
 import type { NodeExit } from '../../journal/record.ts'
 import { isLasting, staggerOf } from '../../model/link-rules.ts'
+import type { ProcessChange } from '../../model/traits.ts'
 import { keepsNodesDead, stopsNodes } from '../../model/traits.ts'
 import type { FaultEffect } from '../effect.ts'
 import { both } from '../effect.ts'
 
 type Hit = NonNullable<Window['record']['hits']>[number]
 
-/** What the runner did to the processes. */
-type ProcessChange = 'kill' | 'pause' | 'restart' | 'replace'
-
-export function processEffect(kind: ProcessChange, history: RunHistory, window: Window): FaultEffect {
+export function processEffect(history: RunHistory, window: Window): FaultEffect {
   const { compiled, record, from, gone } = window
+  const kind = compiled.traits.process!
   const lines: string[] = []
   const without: string[] = []
   const crashes = crashesIn(history)
-  const isFreshStart = compiled.traits.changesBuild || compiled.traits.wipesData
+  const isFreshStart = compiled.traits.process === 'replace' || compiled.traits.loses === 'chain'
   let holds: boolean | null = true
   let alreadyDown = 0
   for (const node of compiled.targets) {
@@ -70,8 +69,9 @@ const holding = ({ record, compiled }: RunHistory, window: Window, node: string,
 /** Name of the fault that had already stopped the node; undefined when none had. */
 const downBy = (history: RunHistory, window: Window, { node, at }: Hit): string | undefined =>
   // A pause does not keep a kill from ending the process.
-  holding(history, window, node, at).find(({ traits }) => traits.killsProcess || window.compiled.traits.freezesProcess)
-    ?.fault
+  holding(history, window, node, at).find(
+    ({ traits }) => traits.process === 'kill' || window.compiled.traits.process === 'pause',
+  )?.fault
 
 /** Time in which an answer sent before the hit may still arrive, and by which a node may run before the end of the hit is confirmed. */
 const IN_FLIGHT_MS = 1_000

@@ -54,7 +54,7 @@ export function holdDown(
   options: Pick<KillOptions, 'how' | 'loss'> = {},
 ): Promise<void> {
   const { processes } = run
-  const kills = compiled.traits.killsProcess
+  const kills = compiled.traits.process === 'kill'
   /** The end tells this fault from others on the same node. */
   const ends = new Map<string, number>()
   return holdProcesses(compiled, run, {
@@ -79,7 +79,7 @@ export function lostDataEffect(
   window: Window,
   { name, how, figure }: Record<'name' | 'how' | 'figure', string>,
 ): FaultEffect {
-  const kill = processEffect('kill', history, window)
+  const kill = processEffect(history, window)
   if (kill.holds !== true) return kill
   const { hits = [] } = window.record
   const bytes = hits.reduce((sum, { lost }) => sum + (lost?.bytes ?? 0), 0)

@@ -3,14 +3,13 @@
 import { z } from 'zod'
 import { namesSchema } from '../../../api/criteria.ts'
 import { pluralIs } from '../../../foundation/format.ts'
-import type { Direction } from '../../model/grudge.ts'
 import { directions } from '../../model/grudge.ts'
 import type { FaultDraft } from '../choices.ts'
 import { faultOn } from '../choices.ts'
 import { holdLinks } from '../families/links.ts'
 import type { FaultRule, FaultType, SimplerFault } from '../fault-type.ts'
 import { partitionEffect } from './effect.ts'
-import type { Shape, Together } from './shapes/index.ts'
+import type { PartitionAction, Shape } from './shapes/index.ts'
 import { cutOf, fewestNodes, namedNodes, shapes, togetherness } from './shapes/index.ts'
 
 const MAX_GROUP_LISTS = 16
@@ -49,14 +48,6 @@ const schema = z.strictObject({
     ),
 })
 
-export interface PartitionAction {
-  readonly kind: 'partition'
-  readonly shape: Shape
-  readonly direction: Direction
-  readonly groups?: readonly (readonly string[])[] | undefined
-  readonly each?: Together | undefined
-}
-
 export const isolation = { partition: { shape: 'isolate' } } as const
 
 /** Returns the simplest partition of these nodes, for shrinking. */
@@ -71,6 +62,8 @@ export const partitionFault: FaultType<typeof schema, PartitionAction> = {
     title: 'network partition',
     finds:
       'Conflicting final blocks, a chain that stays halted or forked when the network is whole again, peers that never reconnect, and transactions that are lost in a reorg.',
+    tookEffectWhen:
+      'it blocked traffic or attempts to connect, its sides could not reach each other, and no bytes and no new block crossed the cut',
     example: { file: 'examples/chaos/halves.yaml', on: 'examples/quickstart.yaml' },
     notes: [
       '`trellis plan` shows the sides before the run, and which of them keep the quorum.',
@@ -84,7 +77,7 @@ export const partitionFault: FaultType<typeof schema, PartitionAction> = {
     link: { drop: true },
     splitsNetwork: true,
     isolates: shape === 'isolate',
-    isOneWay: direction !== 'both',
+    mayFork: direction === 'both',
   }),
   cut: cutOf,
   onOneProcess: 'cut',
@@ -188,39 +181,39 @@ export const partitionFault: FaultType<typeof schema, PartitionAction> = {
     ]
   },
   act: holdLinks,
-  tookEffectWhen:
-    'it blocked traffic or attempts to connect, its sides could not reach each other, and no bytes and no new block crossed the cut',
   effect: partitionEffect,
-  variants: [
-    { kind: 'partition', weight: 3, draw: faultOn(['one', 'one', 'spare'], [8, 26], () => isolation) },
-    { kind: 'partition', weight: 2, draw: faultOn(['half', 'half', 'blocking'], [6, 26], () => isolation) },
-    {
-      kind: 'partition',
-      draw: faultOn(['one', 'blocking', 'half'], [4, 24], ({ chance }) => ({
-        partition: { shape: 'isolate', direction: chance.pick(['in', 'out'] as const) },
-      })),
+  search: {
+    variants: [
+      { kind: 'partition', weight: 3, draw: faultOn(['one', 'one', 'spare'], [8, 26], () => isolation) },
+      { kind: 'partition', weight: 2, draw: faultOn(['half', 'half', 'blocking'], [6, 26], () => isolation) },
+      {
+        kind: 'partition',
+        draw: faultOn(['one', 'blocking', 'half'], [4, 24], ({ chance }) => ({
+          partition: { shape: 'isolate', direction: chance.pick(['in', 'out'] as const) },
+        })),
+      },
+      {
+        kind: 'partition',
+        draw: choose => ({
+          durationMs: choose.duration(4, 24),
+          ...choose.chance.pick<FaultDraft>([
+            { action: { partition: { shape: 'bridge' } } },
+            { action: { partition: { shape: 'majorities-ring' } } },
+            { action: { partition: { shape: 'isolate', each: 'alone' } }, nodes: choose.nodes('blocking', 'half') },
+          ]),
+        }),
+      },
+    ],
+    extras: ['direction', 'each'],
+    simpler: ({ fault, sides, selected }) => {
+      if (fault.action.shape === 'isolate') return []
+      const smallest = sides?.toSorted((a, b) => a.length - b.length)[0]
+      return (smallest ? [smallest] : [...selected].slice(0, MAX_ISOLATED).map(name => [name])).map(isolated)
     },
-    {
-      kind: 'partition',
-      draw: choose => ({
-        durationMs: choose.duration(4, 24),
-        ...choose.chance.pick<FaultDraft>([
-          { action: { partition: { shape: 'bridge' } } },
-          { action: { partition: { shape: 'majorities-ring' } } },
-          { action: { partition: { shape: 'isolate', each: 'alone' } }, nodes: choose.nodes('blocking', 'half') },
-        ]),
-      }),
+    shrinkableTargets: ({ fault: { action }, sides, selected }) => {
+      if (action.shape !== 'isolate') return []
+      return action.each === 'alone' ? [...selected] : (sides?.[0] ?? [])
     },
-  ],
-  extras: ['direction', 'each'],
-  simpler: ({ fault, sides, selected }) => {
-    if (fault.action.shape === 'isolate') return []
-    const smallest = sides?.toSorted((a, b) => a.length - b.length)[0]
-    return (smallest ? [smallest] : [...selected].slice(0, MAX_ISOLATED).map(name => [name])).map(isolated)
-  },
-  shrinkableTargets: ({ fault: { action }, sides, selected }) => {
-    if (action.shape !== 'isolate') return []
-    return action.each === 'alone' ? [...selected] : (sides?.[0] ?? [])
   },
 }
 

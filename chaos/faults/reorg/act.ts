@@ -3,15 +3,15 @@
 
 import type { BlockRef } from '../../../api/observation.ts'
 import { heightAt } from '../../history/rounds.ts'
+import { inFlightMs } from '../../history/spans.ts'
 import type { FaultWindow } from '../../journal/record.ts'
 import type { NodeChain } from '../../model/convergence.ts'
 import { type CompiledFault, rowId } from '../../model/link-rules.ts'
 import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../../model/run-length.ts'
 import type { Session } from '../../runner/session.ts'
-import { inFlightMs } from '../../verdict/limits/phases.ts'
 import { linkActuator } from '../families/links.ts'
 import type { FaultRun } from '../fault-type.ts'
-import type { ReorgAction } from './reorg.ts'
+import type { ReorgAction } from './roles.ts'
 import { producersAmong, type ReorgRoles, rolesIn } from './roles.ts'
 
 /** The heights at which a producer may produce blocks. */

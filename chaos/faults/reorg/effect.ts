@@ -6,7 +6,7 @@ import { chainContains } from '../../history/chains.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import type { FaultEffect } from '../effect.ts'
 import { partitionEffect } from '../partition/effect.ts'
-import type { ReorgAction } from './reorg.ts'
+import type { ReorgAction } from './roles.ts'
 
 /** A node that stays on its branch had the fault: that it does not follow the better chain is for the heal to judge. */
 export function reorgEffect(history: RunHistory, window: Window<ReorgAction>): FaultEffect {

@@ -7,6 +7,7 @@ import { isolated } from '../partition/partition.ts'
 import { cutOf } from '../partition/shapes/index.ts'
 import { runReorg } from './act.ts'
 import { reorgEffect } from './effect.ts'
+import type { ReorgAction } from './roles.ts'
 import { losingSide, whyNoReorg } from './roles.ts'
 
 const MAX_REORG_BLOCKS = 100
@@ -22,14 +23,6 @@ const schema = z.strictObject({
     .describe('Blocks of the branch that replaces them; more than `depth`. Default: one more.'),
 })
 
-export interface ReorgAction {
-  readonly kind: 'reorg'
-  /** Blocks that the selected nodes give up. */
-  readonly depth: number
-  /** Blocks of the other branch, at least. */
-  readonly newBlocks: number
-}
-
 export const reorgFault: FaultType<typeof schema, ReorgAction> = {
   meaning:
     'Makes the selected nodes give up exactly `depth` blocks. Only on chains whose blocks Trellis triggers. It ends as soon as both branches are built, and `duration` is the limit for that: 5m by default.',
@@ -37,6 +30,8 @@ export const reorgFault: FaultType<typeof schema, ReorgAction> = {
     title: 'a reorg of a chosen depth',
     finds:
       'Nodes, wallets, indexers and bridges that keep data of abandoned blocks, or lose the transactions that were in them.',
+    tookEffectWhen:
+      'the cut took effect like a partition, both branches were built, and each selected node either gave up exactly `depth` blocks or kept its branch',
     example: { file: 'examples/chaos/reorg-of-six.yaml', on: 'examples/quickstart.yaml' },
     notes: [
       'Trellis cuts the selected nodes from the others, lets their side build `depth` blocks and the other side more, and then ends the cut. If no selected node produces blocks, one producer joins their side.',
@@ -50,17 +45,17 @@ export const reorgFault: FaultType<typeof schema, ReorgAction> = {
   resolve: ({ depth, newBlocks = depth + 1 }) => ({ kind: 'reorg', depth, newBlocks }),
   timeLimit: {
     of: (_, written = USUAL_LIMIT) => written,
+    blocks: ({ depth }) => depth,
     inCel: `(has(self.duration) ? self.duration : '${USUAL_LIMIT}')`,
   },
-  traits: ({ depth }) => ({
+  traits: () => ({
     link: { drop: true },
     splitsNetwork: true,
     isolates: true,
+    mayFork: true,
     leasesHostFault: true,
-    hasOwnLength: true,
+    ends: 'when-done',
     standsAlone: true,
-    // Its canaries go into the blocks that are given up.
-    canaryBlocks: depth,
   }),
   cut: (_, selected, all, rng) => cutOf({ shape: 'isolate', direction: 'both' }, losingSide(selected, all), all, rng),
   rules: ({ depth, newBlocks }) => [
@@ -83,21 +78,21 @@ export const reorgFault: FaultType<typeof schema, ReorgAction> = {
   },
   whyImpossible: whyNoReorg,
   act: runReorg,
-  tookEffectWhen:
-    'the cut took effect like a partition, both branches were built, and each selected node either gave up exactly `depth` blocks or kept its branch',
   effect: reorgEffect,
-  variants: [
-    {
-      kind: 'reorg',
-      draw: choose => {
-        const { testnet } = choose.space
-        const [node, depth] = [choose.validator(), choose.chance.whole(2, 6)]
-        // It ends as soon as the branches are built, and a lottery may need several times the mean for that.
-        const meanMs = (depth * testnet.blockIntervalMs) / votingPower(new Set([node]), testnet).weight
-        return { action: { reorg: { depth } }, nodes: [node], durationMs: 3 * meanMs }
+  search: {
+    variants: [
+      {
+        kind: 'reorg',
+        draw: choose => {
+          const { testnet } = choose.space
+          const [node, depth] = [choose.validator(), choose.chance.whole(2, 6)]
+          // It ends as soon as the branches are built, and a lottery may need several times the mean for that.
+          const meanMs = (depth * testnet.blockIntervalMs) / votingPower(new Set([node]), testnet).weight
+          return { action: { reorg: { depth } }, nodes: [node], durationMs: 3 * meanMs }
+        },
       },
-    },
-  ],
-  extras: ['newBlocks'],
-  simpler: ({ selected }) => [isolated(selected)],
+    ],
+    extras: ['newBlocks'],
+    simpler: ({ selected }) => [isolated(selected)],
+  },
 }

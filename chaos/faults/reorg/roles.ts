@@ -7,7 +7,6 @@ import { intervalWith, votingPower } from '../../model/quorum.ts'
 import type { SelectableNode } from '../../model/select.ts'
 import { heaviestNodes } from '../../model/select.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
-import type { ReorgAction } from './reorg.ts'
 
 /** A lottery takes more than twice the mean time for six blocks in 2 % of the runs. */
 const TIME_RESERVE = 2
@@ -61,4 +60,12 @@ export function whyNoReorg(compiled: CompiledFault<ReorgAction>, testnet: Testne
   const usualMs = Math.max(timeFor(size.depth, [maker]), timeFor(size.newBlocks, winners))
   if (TIME_RESERVE * usualMs <= (compiled.fault.durationMs ?? 0)) return undefined
   return `branches of ${size.depth} and ${plural(size.newBlocks, 'block')} take about ${span(usualMs)}: allow at least twice as much in \`duration\``
+}
+
+export interface ReorgAction {
+  readonly kind: 'reorg'
+  /** Blocks that the selected nodes give up. */
+  readonly depth: number
+  /** Blocks of the other branch, at least. */
+  readonly newBlocks: number
 }

@@ -8,7 +8,6 @@ import { ALLOWANCE_MS } from '../../model/run-length.ts'
 import { reasonOf } from '../../runner/reason.ts'
 import type { Session } from '../../runner/session.ts'
 import type { FaultRun } from '../fault-type.ts'
-import type { TwinsAction } from './twins.ts'
 
 const POLL_EVERY_MS = 250
 const ANSWER_WITHIN_MS = 2_000
@@ -97,4 +96,12 @@ async function stopTwin(session: Session, node: string): Promise<void> {
   await session.processes.restart(node)
   for (const deadline = session.now() + asChainMs(STOP_WITHIN_MS); await isRunning(); await elapse(POLL_EVERY_MS))
     if (session.now() >= deadline) throw new Error(`${node} still runs`)
+}
+
+export interface TwinsAction {
+  readonly kind: 'twins'
+  /** Groups and nodes on the side of the twins. */
+  readonly with?: readonly string[] | undefined
+  readonly togetherMs: number
+  readonly catchUpWithinMs: number
 }

@@ -14,6 +14,7 @@ import { linkActuator } from '../families/links.ts'
 import type { FaultRule, FaultSetting, FaultType } from '../fault-type.ts'
 import { isolated } from '../partition/partition.ts'
 import { namedNodes } from '../partition/shapes/index.ts'
+import type { TwinsAction } from './act.ts'
 import { stopAllTwins, withTwins } from './act.ts'
 import { twinsEffect } from './effect.ts'
 import { twinsCut } from './sides.ts'
@@ -32,14 +33,6 @@ const schema = z.strictObject({
     .describe('Time limit for the twins to start and follow the chain. The partition begins when they do.'),
 })
 
-export interface TwinsAction {
-  readonly kind: 'twins'
-  /** Groups and nodes on the side of the twins. */
-  readonly with?: readonly string[] | undefined
-  readonly togetherMs: number
-  readonly catchUpWithinMs: number
-}
-
 export const twinsFault: FaultType<typeof schema, TwinsAction> = {
   meaning:
     'Starts the twins of the selected validators, which sign with the same keys, and puts the two copies of each on different sides of a partition for the `duration`. The testnet needs a group of role `twin` (docs/guides/byzantine.md).',
@@ -47,6 +40,8 @@ export const twinsFault: FaultType<typeof schema, TwinsAction> = {
     title: 'a validator that signs twice',
     finds:
       'Safety violations with less than a third of Byzantine weight, and nodes that crash or halt when they see double signing (equivocation).',
+    tookEffectWhen:
+      'the cut took effect like a partition, and both copies of each validator signed, or a node has a proof of the double signing',
     example: { file: 'examples/chaos/twins.yaml', on: 'examples/twins.yaml' },
     notes: [
       'A twin is a second node with the key of a validator. It syncs before the partition begins. After the partition, both copies keep running for the time in `together`, and then the twin stops.',
@@ -65,8 +60,8 @@ export const twinsFault: FaultType<typeof schema, TwinsAction> = {
   traits: ({ catchUpWithinMs, togetherMs }) => ({
     link: { drop: true },
     splitsNetwork: true,
-    signsTwice: true,
-    hasOwnLength: true,
+    mayFork: true,
+    ends: 'when-done',
     standsAlone: true,
     extraMs: catchUpWithinMs + togetherMs,
   }),
@@ -83,20 +78,27 @@ export const twinsFault: FaultType<typeof schema, TwinsAction> = {
   ],
   act: (compiled, run) => run.hold(linkActuator(compiled, run), { around: work => withTwins(compiled, run, work) }),
   cleanUp: stopAllTwins,
-  tookEffectWhen:
-    'the cut took effect like a partition, and both copies of each validator signed, or a node has a proof of the double signing',
   effect: twinsEffect,
-  variants: [
-    {
-      kind: 'twins',
-      draw: choose => ({
-        action: { twins: {} },
-        nodes: [(choose.chance.pick(choose.present.filter(({ twin }) => twin)) ?? choose.present[0]!).name],
-        durationMs: choose.longDuration(12, 26),
-      }),
+  search: {
+    variants: [
+      {
+        kind: 'twins',
+        draw: choose => ({
+          action: { twins: {} },
+          nodes: [(choose.chance.pick(choose.present.filter(({ twin }) => twin)) ?? choose.present[0]!).name],
+          durationMs: choose.longDuration(12, 26),
+        }),
+      },
+    ],
+    whyNotSurvived: (_, __, { testnet, keepers }) => {
+      if (keepers) return 'a node that lacks old blocks cannot check a proof of double signing in them'
+      return (
+        testnet.quorum.isMajority &&
+        'a chain whose quorum is a majority survives crashes, but no validator that signs twice'
+      )
     },
-  ],
-  simpler: ({ selected }) => [isolated(selected)],
+    simpler: ({ selected }) => [isolated(selected)],
+  },
 }
 
 function testnetRules(compiled: CompiledFault, { nodes, earlier }: FaultSetting): FaultRule[] {

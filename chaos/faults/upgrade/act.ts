@@ -5,12 +5,13 @@ import { highestHaltedHead } from '../../history/halts.ts'
 import type { FaultStart } from '../../journal/record.ts'
 import { highestHead } from '../../model/convergence.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
-import { haltWithinMs } from '../../model/run-length.ts'
+import { endOf } from '../../model/link-rules.ts'
 import type { Session } from '../../runner/session.ts'
 import { holdProcesses } from '../families/processes.ts'
 import type { FaultRun } from '../fault-type.ts'
+import type { UpgradeAction } from './action.ts'
+import { haltWithinMs } from './action.ts'
 import { noteAppliedPlan, passProposal } from './proposal.ts'
-import type { UpgradeAction } from './upgrade.ts'
 
 type Upgrade = CompiledFault<UpgradeAction>
 
@@ -34,7 +35,7 @@ export async function beginUpgrade(compiled: Upgrade, session: Session): Promise
 export function runUpgrade(compiled: Upgrade, run: FaultRun): Promise<void> {
   const { session, processes } = run
   const { name, action } = compiled.fault
-  const { changesBuild } = compiled.traits
+  const changesBuild = compiled.traits.process === 'replace'
   const { plan } = session.recorder.start(name).upgrade!
   return holdProcesses(compiled, run, {
     // Not all together: a node that is cut off reaches the height only through others, which may have to run for that.
@@ -56,7 +57,7 @@ export function runUpgrade(compiled: Upgrade, run: FaultRun): Promise<void> {
 }
 
 const deadlineOf = (compiled: Upgrade, { compiled: all, testnet }: Session, { cause }: FaultStart): number =>
-  cause!.at + compiled.fault.when!.delayMs + haltWithinMs(compiled, all, testnet)
+  cause!.at + compiled.fault.when!.delayMs + haltWithinMs(compiled.fault.action, testnet, endOf(all))
 
 /** Waits until one of the nodes has halted. Resolves with the reason when one has passed the height instead, or the time is over. */
 async function whyNoHalt(compiled: Upgrade, session: Session, nodes: readonly string[]): Promise<string | undefined> {
@@ -75,6 +76,6 @@ async function whyNoHalt(compiled: Upgrade, session: Session, nodes: readonly st
   const what = `${halted().length === 0 ? 'no node halted' : 'no halt was seen'} at height ${height}`
   const view = beyond()
   if (view) return `${what}, and ${view.name} went on to height ${view.height}`
-  const limit = span(haltWithinMs(compiled, session.compiled, testnet))
+  const limit = span(haltWithinMs(compiled.fault.action, testnet, endOf(session.compiled)))
   return `${what} within ${limit} (\`upgrade.within\`), and the highest head is at ${highestHead(sampler.lastAnswered)}`
 }

@@ -6,11 +6,11 @@ import type { RunHistory, Window } from '../../history/history.ts'
 import type { FaultEffect } from '../effect.ts'
 import { haltStory } from '../families/builds.ts'
 import { processEffect } from '../families/process-effect.ts'
-import type { UpgradeAction } from './upgrade.ts'
+import type { UpgradeAction } from './action.ts'
 
 export function upgradeEffect(history: RunHistory, window: Window<UpgradeAction>): FaultEffect {
   const { compiled, record } = window
-  const swap = compiled.traits.changesBuild ? processEffect('replace', history, window) : undefined
+  const swap = compiled.traits.process === 'replace' ? processEffect(history, window) : undefined
   if (swap && !swap.holds) return swap
   const effect = (holds: boolean | null, text: string): FaultEffect => ({
     holds,

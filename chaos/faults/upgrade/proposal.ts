@@ -8,7 +8,7 @@ import { highestOf } from '../../model/convergence.ts'
 import { reasonOf } from '../../runner/reason.ts'
 import type { Session } from '../../runner/session.ts'
 import type { NodeClient } from '../../target/node-client.ts'
-import type { UpgradeAction } from './upgrade.ts'
+import type { UpgradeAction } from './action.ts'
 
 /** Each vote is a process of the chain's program. */
 const CONCURRENT_VOTES = 4

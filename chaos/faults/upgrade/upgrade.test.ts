@@ -17,7 +17,7 @@ import {
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
-import type { UpgradeAction } from './upgrade.ts'
+import type { UpgradeAction } from './action.ts'
 
 const [HEIGHT, HALTED_AT, SWAPPED_AT] = [21, 21_000, 23_000]
 const NEEDED = `UPGRADE "v2" NEEDED at height: ${HEIGHT}`

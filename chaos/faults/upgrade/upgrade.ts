@@ -1,12 +1,14 @@
 // `upgrade` demands that its targets halt at a height, and gives each its next release when it has (docs/guides/upgrades.md).
 
 import { z } from 'zod'
-import { type ProposalVote, planName, proposalVote } from '../../../api/governance.ts'
+import { planName, proposalVote } from '../../../api/governance.ts'
 import { duration, milliseconds } from '../../../api/units.ts'
-import type { Build } from '../../target/target.ts'
+import type { CompiledFault } from '../../model/link-rules.ts'
 import { buildFields, buildServerRules, localBuildRules, namesBuild, withBuildPrograms } from '../families/builds.ts'
 import type { FaultType } from '../fault-type.ts'
 import { beginUpgrade, runUpgrade } from './act.ts'
+import type { UpgradeAction } from './action.ts'
+import { haltWithinMs } from './action.ts'
 import { upgradeEffect } from './effect.ts'
 
 const USUAL_RETURN = '1m'
@@ -39,15 +41,8 @@ const schema = z.strictObject({
     ),
 })
 
-export interface UpgradeAction extends Build {
-  readonly kind: 'upgrade'
-  readonly height?: number | undefined
-  readonly plan?: string | undefined
-  readonly vote?: ProposalVote | undefined
-  readonly withinMs?: number
-  /** Present when the nodes restart by themselves. */
-  readonly backWithinMs?: number
-}
+const isUpgrade = (compiled: CompiledFault): compiled is CompiledFault<UpgradeAction> =>
+  compiled.fault.action.kind === 'upgrade'
 
 const NO_DURATION = 'does not apply to an upgrade, which is not undone'
 
@@ -58,6 +53,8 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
     title: 'upgrade at a halt height',
     finds:
       'A migration that fails or gives nodes different states, a chain that does not resume, and a late validator that cannot join again.',
+    tookEffectWhen:
+      'each target halted at the height, and then ran its next release or restarted by itself. With a `plan`, each target must also report at the end that the plan was applied at that height',
     example: { file: 'examples/cosmos/upgrade.yaml', on: 'examples/cosmos/upgrade.yaml' },
     notes: [
       'Trellis recognizes a halt by a clean exit at that height, or by a log message that names the halt and its height. Silence does not count, because a hang looks the same.',
@@ -74,10 +71,11 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
     ...(!namesBuild(fields) && { backWithinMs: milliseconds(backWithin) }),
   }),
   mayLast: true,
-  traits: ({ height, withinMs, backWithinMs }) => ({
-    awaitsHalt: { height, withinMs, backWithinMs },
-    outlastsRun: true,
-    ...(backWithinMs ? { extraMs: backWithinMs } : { endsProcess: true, changesBuild: true }),
+  traits: action => ({
+    halt: { height: action.height, backWithinMs: action.backWithinMs },
+    ends: 'never',
+    extraMs: (pace, faultsMs) => haltWithinMs(action, pace, faultsMs) + (action.backWithinMs ?? 0),
+    ...(!action.backWithinMs && { process: 'replace' }),
   }),
   rules: (fields, { duration, when }) => [
     [duration, 'duration', NO_DURATION, 'remove it; `replace` tests a downgrade'],
@@ -110,13 +108,13 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
   testnetRules: ({ fault: { action, when } }, { earlier }) => [
     [
       !(action.height ?? action.plan) &&
-        !earlier.some(({ fault, traits }) => fault.name === when?.after?.fault && traits.awaitsHalt),
+        !earlier.filter(isUpgrade).some(({ fault }) => fault.name === when?.after?.fault),
       'when.after',
       'names no upgrade above this fault, from which it could take its height',
       'name that upgrade, or add `upgrade.height`',
     ],
     [
-      action.plan && earlier.some(({ fault }) => fault.action.kind === 'upgrade' && fault.action.plan === action.plan),
+      action.plan && earlier.filter(isUpgrade).some(({ fault }) => fault.action.plan === action.plan),
       'upgrade.plan',
       'is already proposed by a fault above',
       'remove it; for a late node, write `when: { after: NAME }` with the name of that fault',
@@ -127,9 +125,7 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
       ? '`upgrade.plan` needs the governance of a Cosmos SDK chain: write the `height` at which these clients halt'
       : undefined,
   withPrograms: withBuildPrograms,
-  begin: beginUpgrade,
+  trigger: { adds: { halt: true }, wait: beginUpgrade },
   act: runUpgrade,
-  tookEffectWhen:
-    'each target halted at the height, and then ran its next release or restarted by itself. With a `plan`, each target must also report at the end that the plan was applied at that height',
   effect: upgradeEffect,
 }

@@ -6,11 +6,11 @@ import { unseenWrites } from '../../faults/unseen-writes.ts'
 import { DEEP_BLOCKS, POLL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { highestFinalized } from '../../history/rounds.ts'
-import { setbacksOf } from '../../history/setbacks.ts'
 import { clientStarts, timelineOf, timelinesOf } from '../../history/timeline.ts'
 import { moment } from '../../history/wording.ts'
 import { blocksAbove, commonHeight, heightBelow } from '../../model/convergence.ts'
 import { type CheckResult, passes, proofsOf, type Violation } from '../answer.ts'
+import { setbacksOf } from '../setbacks.ts'
 import { hasEndedProcess, type LostStretch, losesDataAfter, lostStretches } from './lost-blocks.ts'
 
 export function checkDurability(history: RunHistory): CheckResult {

@@ -6,6 +6,7 @@ import { listed } from '../../../foundation/listed.ts'
 import { CLOCK_MS, STALLED_CHECKPOINTS } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { inFlightMs } from '../../history/spans.ts'
 import { wasDown } from '../../history/timeline.ts'
 import type { Reachability, TimeSpan } from '../../model/connectivity.ts'
 import { blocksToFinalize, highestHead } from '../../model/convergence.ts'
@@ -18,7 +19,7 @@ import { missedHarm } from '../effects.ts'
 import { finalityReports } from '../safety/fork.ts'
 import { judgeBounds } from './bounds.ts'
 import { type JudgedPhase, judgedPhase, measures } from './measures.ts'
-import { heldByAll, inFlightMs, inForce, isOneEarlierCheckpoint, phaseOf } from './phases.ts'
+import { heldByAll, inForce, isOneEarlierCheckpoint, phaseOf } from './phases.ts'
 
 export function checkOwnLimits(history: RunHistory): CheckResult {
   const { limits = [] } = history.record.experiment

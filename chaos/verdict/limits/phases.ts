@@ -4,18 +4,15 @@ import { isFinalByVotes } from '../../../api/promises.ts'
 import type { PhaseFigures } from '../../../api/verdict.ts'
 import { meanOf } from '../../../foundation/significance.ts'
 import { type BlockFacts, lastChain } from '../../history/blocks.ts'
-import { CLOCK_MS, SPELL_MS } from '../../history/constants.ts'
+import { CLOCK_MS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { heightAt, highestFinalized } from '../../history/rounds.ts'
-import { isWithin, totalMs, unionOf } from '../../history/spans.ts'
+import { inFlightMs, isWithin, totalMs, unionOf } from '../../history/spans.ts'
 import { usageIn } from '../../history/usage-figures.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
-import { highestHead, MAX_LAG_BLOCKS } from '../../model/convergence.ts'
+import { highestHead } from '../../model/convergence.ts'
 import { lagIn } from './lag.ts'
 import { emptySlotsIn, finalityLagIn, inclusionIn, longestPauseIn, transactionRateIn } from './phase-figures.ts'
-
-/** Returns for how long votes and blocks from before a moment may still arrive. */
-export const inFlightMs = (blockIntervalMs: number): number => Math.max(SPELL_MS, MAX_LAG_BLOCKS * blockIntervalMs)
 
 /** The steady state, the time in which any fault was in force, and the time after the last one. */
 export function phasesOf(history: RunHistory): PhaseFigures[] {
@@ -37,7 +34,7 @@ export function phasesOf(history: RunHistory): PhaseFigures[] {
  * the first to the last. So does an upgrade: the time in which two builds run side by side is what it tests.
  */
 export function heldByAll({ compiled, record, from, to }: Window): TimeSpan {
-  if (compiled.traits.changesBuild) return { from, to }
+  if (compiled.traits.process === 'replace') return { from, to }
   const hits = record.hits ?? []
   const all = {
     from: Math.max(from, ...hits.map(({ at }) => at)),

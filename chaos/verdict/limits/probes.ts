@@ -8,6 +8,7 @@ import type { RunHistory, Window } from '../../history/history.ts'
 import { runnerShare } from '../../history/lateness.ts'
 import { partsInside, totalMs } from '../../history/spans.ts'
 import { moment } from '../../history/wording.ts'
+import { isMomentary } from '../../model/traits.ts'
 import { writtenName } from '../../model/values.ts'
 import { type Answer, doubts, fails, missedLimit, orPasses } from '../answer.ts'
 import type { NamedResult } from '../judge.ts'
@@ -72,7 +73,7 @@ function judgeMiss(history: RunHistory, { name, request, timeoutMs }: Probe, run
 function unprobedFaults({ windows }: RunHistory, { name, passes }: ProbeRun): Answer[] {
   const isMet = (window: Window): boolean =>
     passes.some(pass =>
-      window.compiled.traits.isMomentary
+      isMomentary(window.compiled.traits)
         ? pass.to > window.from
         : pass.to >= window.from &&
           pass.from < window.to &&

@@ -1,8 +1,8 @@
 // Finding: the honest nodes kept the limits that the fault `attack` sets. A run has at most one attack.
 
 import type { AttackTally } from '../../../api/attack.ts'
-import { plural, span } from '../../../foundation/format.ts'
-import { type AttackAction, attackCost, talliesOf } from '../../faults/attack.ts'
+import { byteText, plural, span } from '../../../foundation/format.ts'
+import { type AttackAction, isAttack, tallied, talliesOf } from '../../faults/attack.ts'
 import { POLL_MS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import type { RunRound } from '../../history/rounds.ts'
@@ -18,9 +18,10 @@ export interface AttackWindow extends Window {
 }
 
 export function checkAttack(history: RunHistory): CheckResult {
-  const window = history.windows.find(({ compiled }) => compiled.traits.attack)
-  if (!window) return { answers: [] }
-  const attack = { ...window, action: window.compiled.traits.attack!, tallies: talliesOf(window) }
+  const [attack] = history.windows.flatMap(window =>
+    isAttack(window.compiled) ? { ...window, action: window.compiled.fault.action, tallies: talliesOf(window) } : [],
+  )
+  if (!attack) return { answers: [] }
   const checks = [victimsView, honestDelivery, droppedAttackers, joiningNodes, doubleSigningProofs]
   const parts = [...checks.map(check => check(history, attack)), attackCost(attack.tallies)]
   return {
@@ -160,4 +161,13 @@ function doubleSigningProofs(history: RunHistory, attack: AttackWindow): CheckRe
         : fails('promise', `${node} found no proof that the attacker signed twice`),
     )
   return { answers: orPasses(answers, `nodes found ${plural(proofs.length, 'proof')}`), limit }
+}
+
+/** Returns the bytes that the attackers sent and were served, as a part of the finding `attack` that decides nothing. */
+function attackCost(tallies: readonly AttackTally[]): CheckResult {
+  if (tallies.length === 0) return { answers: [] }
+  const [sentBytes, servedBytes] = [tallied(tallies, 'sentBytes'), tallied(tallies, 'servedBytes')]
+  const identities = `${tallies.length} ${tallies.length === 1 ? 'identity' : 'identities'}`
+  const text = `${identities} sent ${byteText(sentBytes)}, victims served ${byteText(servedBytes)}`
+  return { answers: [], figures: { sentBytes, servedBytes }, remarks: [text] }
 }

@@ -9,7 +9,7 @@ import { BLOCK_WITHIN_INTERVALS, BLOCK_WITHIN_MS, CHANCE_INTERVALS, POLL_MS } fr
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { heightAt } from '../../history/rounds.ts'
-import { isWithin, partsInside, totalMs, unionOf } from '../../history/spans.ts'
+import { inFlightMs, isWithin, partsInside, totalMs, unionOf } from '../../history/spans.ts'
 import { moment, withoutUpgradeText } from '../../history/wording.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import { Reachability, type TimeSpan } from '../../model/connectivity.ts'
@@ -17,7 +17,6 @@ import { highestHead } from '../../model/convergence.ts'
 import { sumOfWeights } from '../../model/quorum.ts'
 import { type Answer, type CheckResult, doubts, missedLimit, passes } from '../answer.ts'
 import { healthOf, holdsQuorum } from '../health.ts'
-import { inFlightMs } from '../limits/phases.ts'
 import { stateOf } from './network-state.ts'
 
 /** A time in which healthy nodes answered, and none of them had a new head. `nextAt` is when one had; Infinity when none did. */

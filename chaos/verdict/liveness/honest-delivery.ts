@@ -65,7 +65,7 @@ export function honestDelivery(history: RunHistory, attack: AttackWindow): Check
 /** Returns the nodes that have no other reason to be late. Victims of an eclipse have time to recover, unless all nodes are victims. */
 function judgedNodes(history: RunHistory, { action, compiled, from }: AttackWindow): string[] {
   const disturbed = history.windows
-    .filter(({ compiled: { traits } }) => disturbsNodes(traits) || traits.clockOffsetMs)
+    .filter(({ compiled: { traits } }) => disturbsNodes(traits) || traits.impairs === 'time')
     .flatMap(window => window.compiled.targets)
   const running = history.full.filter(node => !disturbed.includes(node) && followsFrom(history, node) <= from)
   const bystanders = running.filter(node => !compiled.selected.has(node))

@@ -8,12 +8,12 @@ import { type BlockFacts, madeAfter, proposedAfter } from '../../history/blocks.
 import { areOnOneChain } from '../../history/chains.ts'
 import { CLOCK_MS, SPELL_MS } from '../../history/constants.ts'
 import { connectivityUnder, type RunHistory } from '../../history/history.ts'
-import { setbacksOf } from '../../history/setbacks.ts'
 import type { Weights } from '../../history/validator-sets.ts'
 import { moment } from '../../history/wording.ts'
 import { hasQuorum } from '../../model/quorum.ts'
 import { type CheckResult, doubts, orPasses, proofsOf, type Violation } from '../answer.ts'
 import { unprovenBarriers } from '../effects.ts'
+import { setbacksOf } from '../setbacks.ts'
 
 /** A node's report of a finalized block, which other nodes may have finalized long before. */
 export interface FinalityReport {

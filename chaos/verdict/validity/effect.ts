@@ -79,7 +79,8 @@ function unproven(repetitions: readonly WindowEffect[]): WindowEffect[] {
 /** The supervisor ends even a lasting fault after its planned time, in case the runner is gone. A stopped node then answers again. */
 function hasLapsed({ rounds, ended, record: { timeLapse = 1 } }: RunHistory, { compiled, record }: Window): boolean {
   const lapsedAt = record.plannedEnd + timeLapse * ALLOWANCE_MS
-  const { changesBuild = false, outlastsRun } = compiled.traits
-  if (!stopsForGood(compiled)) return changesBuild && !outlastsRun && isLasting(compiled) && ended > lapsedAt
+  const { process, ends } = compiled.traits
+  if (!stopsForGood(compiled))
+    return process === 'replace' && ends !== 'never' && isLasting(compiled) && ended > lapsedAt
   return rounds.some(({ at, digests }) => at > lapsedAt && compiled.targets.some(node => digests.has(node)))
 }

@@ -1,10 +1,9 @@
 // The shapes of partitions by name: selected nodes -> grudge.
 
 import { type Rng, sampleInOrder } from '../../../../foundation/random.ts'
-import type { Cut } from '../../../model/grudge.ts'
+import type { Cut, Direction } from '../../../model/grudge.ts'
 import { grudgeBetween } from '../../../model/grudge.ts'
 import type { SelectableNode } from '../../../model/select.ts'
-import type { PartitionAction } from '../partition.ts'
 import { bridge } from './bridge.ts'
 import { halves, randomHalves } from './halves.ts'
 import { MIN_RING_NODES, majoritiesRing } from './majorities-ring.ts'
@@ -21,7 +20,7 @@ export const shapes = [
 ] as const
 export type Shape = (typeof shapes)[number]
 export const togetherness = ['together', 'alone'] as const
-export type Together = (typeof togetherness)[number]
+type Together = (typeof togetherness)[number]
 
 /** Fewest selected nodes with which a shape cuts anything; `isolate` and `minority-third` cut from the rest of the testnet. */
 export const fewestNodes: Readonly<Record<PartitionAction['shape'], number>> = {
@@ -81,3 +80,11 @@ export function cutOf(
 /** Nodes that are named themselves or by their group. */
 export const namedNodes = (names: readonly string[], all: readonly SelectableNode[]): string[] =>
   all.filter(({ name, group }) => names.includes(group) || names.includes(name)).map(({ name }) => name)
+
+export interface PartitionAction {
+  readonly kind: 'partition'
+  readonly shape: Shape
+  readonly direction: Direction
+  readonly groups?: readonly (readonly string[])[] | undefined
+  readonly each?: Together | undefined
+}

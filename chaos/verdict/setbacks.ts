@@ -4,13 +4,13 @@
 import { shortHash } from '../../api/hash.ts'
 import type { BlockRef } from '../../api/observation.ts'
 import { plural } from '../../foundation/format.ts'
+import { containing } from '../history/chains.ts'
+import type { RunHistory } from '../history/history.ts'
+import { oncePerHistory } from '../history/once.ts'
+import { type NodeTimeline, timelinesOf } from '../history/timeline.ts'
+import { moment } from '../history/wording.ts'
 import { blocksAbove } from '../model/convergence.ts'
-import type { Violation } from '../verdict/answer.ts'
-import { containing } from './chains.ts'
-import type { RunHistory } from './history.ts'
-import { oncePerHistory } from './once.ts'
-import { type NodeTimeline, timelinesOf } from './timeline.ts'
-import { moment } from './wording.ts'
+import type { Violation } from './answer.ts'
 
 export interface Setback extends Violation {
   /** A new process came back with less. Otherwise a running one went back. */
