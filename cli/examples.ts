@@ -72,7 +72,6 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
       'trellis plan examples/partition-halves.yaml --on examples/quickstart.yaml',
       'what an experiment does to a testnet',
     ),
-    example('trellis plan examples/quickstart.yaml -n default', 'what would change in a cluster'),
   ],
   chaos: [
     example('trellis chaos run examples/partition-halves.yaml', 'break, heal, judge'),
@@ -96,13 +95,6 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
       'trellis chaos run examples/chaos --on examples/clients/cometbft.yaml',
       'all experiments of the library that fit this testnet',
     ),
-  ],
-  'chaos replay': [
-    example('trellis chaos replay --from -1s --to 2s', 'the last run around its first fault'),
-    example('trellis chaos replay --from 12:00:41 --node miner-0 --event log', 'what one node logged from then on'),
-    example('trellis chaos replay run.json --to reorg:2', 'everything up to the second reorg'),
-    example('trellis chaos replay run.json --event reorg finalized', 'all reorgs and finalized blocks'),
-    example('trellis chaos replay nightly-12 -n default --event fault', 'the faults of a run in a cluster'),
   ],
   'chaos report': [
     example('trellis chaos report', 'the last run on this machine'),
@@ -142,8 +134,8 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
     ),
   ],
   dump: [
-    example('trellis dump quickstart', 'quickstart-dump-TIME.tar.gz in this folder'),
-    example('trellis dump quickstart -n default -o report.tar.gz', 'from a cluster, into a file of your choice'),
+    example('trellis dump quickstart', 'quickstart-dump-TIME in this folder'),
+    example('trellis dump quickstart -n default -o report', 'from a cluster, into a folder of your choice'),
   ],
   check: [
     example('trellis check', 'can this machine run testnets?'),

@@ -19,6 +19,8 @@ const otherWords: Readonly<Record<string, readonly string[]>> = {
 export function withNearMiss(error: string, program: string, commands: readonly Command[]): string {
   const [unknown, word = ''] = /^unknown command '(.*)'/.exec(error) ?? []
   if (!unknown) return error
+  if (word === 'replay')
+    return `\`chaos replay\` was removed; \`${program} chaos report\` has the timeline with the events and the logs\n`
   const paths = new Map(commands.toReversed().map(command => [command.name(), commandPathOf(command)]))
   const exact = paths.get(word) ?? Object.keys(otherWords).find(path => otherWords[path]!.includes(word))
   // Commander compares the spelling only with the commands of one level.

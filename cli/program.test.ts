@@ -71,7 +71,10 @@ test.each([
   [['statsu'], 'Did you mean status?'],
   [['nodes', '--wtch'], 'Did you mean --watch?'],
   [['run', 'cut.yaml', '--on', 'net.yaml'], 'Did you mean `trellis chaos run`?'],
-  [['repaly'], 'Did you mean `trellis chaos replay`?'],
+  [['reprot'], 'Did you mean `trellis chaos report`?'],
+  [['chaos', 'replay'], 'was removed; `trellis chaos report` has the timeline'],
+  [['plan', 'net.yaml', '-n', 'lab'], 'kubectl diff'],
+  [['dump', '-o', 'net.tar.gz'], 'write `-o FOLDER`'],
   [['chaos', 'explore'], 'Did you mean `trellis explore`?'],
   [['stop'], 'Did you mean `trellis down`?'],
   [['chaos', 'lst'], 'Did you mean list?'],
@@ -89,7 +92,7 @@ test('a file with a namespace is refused on this machine, with what to do', asyn
     const text = readFileSync(new URL('../examples/quickstart.yaml', import.meta.url), 'utf8')
     writeFileSync(file, text.replace(/^( *)name: quickstart$/m, '$&\n$1namespace: lab'))
     const terminal = recorder()
-    expect(await main(['plan', file], { ...terminal, env: { HOME: folder } })).toBe(3)
+    expect(await main(['up', file], { ...terminal, env: { HOME: folder } })).toBe(3)
     expect(terminal.text()).toMatch(
       /`metadata.namespace: lab`, and testnets on this machine have no namespace; .*--context/,
     )

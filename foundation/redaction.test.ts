@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { REDACTED, Redactor, secretsIn } from './redaction.ts'
+import { REDACTED, Redactor } from './redaction.ts'
+import { replaceSecrets, secretsIn } from './secret-fields.ts'
 
 const key = 'a1'.repeat(32)
 const account = 'b2'.repeat(32)
@@ -18,7 +19,7 @@ test('finds private keys, load accounts and tokens, and nothing public', () => {
 
 test('redacts values and keeps the names of fields', () => {
   const { genesis } = config
-  expect(new Redactor().value(config)).toEqual({
+  expect(replaceSecrets(config, () => REDACTED)).toEqual({
     name: 'miner-0',
     genesis,
     keys: { network: REDACTED },
@@ -30,12 +31,10 @@ test('redacts values and keeps the names of fields', () => {
 const json = JSON.stringify({ keys: { network: key } })
 const base64 = Buffer.from(json).toString('base64')
 test.each<[string, unknown, unknown]>([
-  ['a seed', { spec: { seed: '42', load: {} } }, { spec: { seed: REDACTED, load: {} } }],
-  ['a seed that is a number', { seed: 42 }, { seed: REDACTED }],
   ['a Secret', { kind: 'Secret', data: { 'keys.json': base64 } }, { kind: 'Secret', data: { 'keys.json': REDACTED } }],
   ['a variable', { env: [{ name: 'API_TOKEN', value: 'x' }] }, { env: [{ name: 'API_TOKEN', value: REDACTED }] }],
   ['no other variable', { env: [{ name: 'LEVEL', value: 'x' }] }, { env: [{ name: 'LEVEL', value: 'x' }] }],
-  ['a variable of a client', { env: { SIGNER_KEY: 'x', A: 'x' } }, { env: { SIGNER_KEY: REDACTED, A: 'x' } }],
+  ['a variable of a client', { env: { SIGNER_KEY: key, A: 'x' } }, { env: { SIGNER_KEY: REDACTED, A: 'x' } }],
   [
     'the values of secret options',
     ['node', '--private-key', 'x', '--rpc.password=y', '--pubkey', 'z', '--key', '{key}', '--no-key', '--port', '1'],
@@ -53,20 +52,23 @@ test.each<[string, unknown, unknown]>([
       '1',
     ],
   ],
-  ['options in a line for a shell', ['-c', 'run --mnemonic "a b c" -v'], ['-c', `run --mnemonic ${REDACTED} -v`]],
-  ['fields that repeat the object', { metadata: { name: 'a', managedFields: [{}] } }, { metadata: { name: 'a' } }],
-])('redacts %s', (_what, value, expected) => expect(new Redactor().value(value)).toEqual(expected))
+  ['options in a line for a shell', ['-c', 'run --mnemonic "a b c" -v'], ['-c', `run --mnemonic "${REDACTED}" -v`]],
+])('redacts %s', (_what, value, expected) => expect(replaceSecrets(value, () => REDACTED)).toEqual(expected))
 
 test('finds the secrets in a JSON document of a Secret', () => {
   expect(secretsIn({ kind: 'Secret', data: { 'keys.json': base64 } })).toEqual([key, json, base64])
 })
 
-const redactor = new Redactor()
-redactor.learn([key, token, 'a phrase with "blanks" in it', 'short'])
+const redactor = new Redactor([key, token, 'a phrase with "blanks" in it', 'short', 'c0ffee'])
 test.each<[string, string]>([
   [`key=${key}`, `key=${REDACTED}`],
   [`{"k":"0x${key}${token}!"}`, `{"k":"0x${REDACTED}${REDACTED}!"}`],
   [`hash ${'f'.repeat(64)}`, `hash ${'f'.repeat(64)}`],
+  ['DB_PASSWORD=short', `DB_PASSWORD=${REDACTED}`],
+  ['c0ffee in 12c0ffee34', `${REDACTED} in 12c0ffee34`],
+  [key.toUpperCase(), REDACTED],
+  [Buffer.from(key, 'hex').toString('base64'), REDACTED],
+  ['redis://:unknown@db', `redis://:${REDACTED}@db`],
   ['short words stay', 'short words stay'],
   ['says a phrase with \\"blanks\\" in it', `says ${REDACTED}`],
   ['authorization: Bearer abcdefgh.ijkl', `authorization: Bearer ${REDACTED}`],

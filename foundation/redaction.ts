@@ -1,153 +1,105 @@
-// Removes secrets from files and output: the values of secret fields, and every copy of them in other text. Pure.
-import { tryParseJson } from './json.ts'
+// Removes secrets from text: the copies of known ones, also encoded, and those that their form gives away. Pure.
+import { unescape as decodeUrl } from 'node:querystring'
+import { assignmentPatterns, replaceUrlPasswords } from './secret-fields.ts'
 
 export const REDACTED = '(redacted)'
-/** Shorter secrets are redacted only in their fields: replaced everywhere, they would also hit words of logs. */
-const MIN_LITERAL_CHARS = 16
-/** Fields that are secret in every object. `seed`: all keys of a testnet derive from it. */
-const secretField =
-  /^(seed|token|adminToken|bearerToken|password|passphrase|secret|secretKey|privateKey|authorization)$/i
-/** Fields below which every text is secret: a node's keys, those of CometBFT, and the accounts that a load node spends from. */
-const secretBranch = (name: string, parent: string): boolean =>
-  name === 'keys' || name === 'priv_key' || (name === 'accounts' && parent === 'load')
-const secretVariable = /TOKEN|SECRET|PASSWORD|CREDENTIAL|MNEMONIC|(?<!PUB|PUBLIC)_KEY$|PRIVATE_KEY/i
-/** Options of commands whose value is secret, such as `--private-key`. */
-const OPTION = '--?[\\w.-]{0,64}(?:(?<!pub|public[-_.]?)key|keyhex|secret|token|password|rpcpass|mnemonic)'
-const secretOption = new RegExp(`^${OPTION}$`, 'i')
-/** The same with its value in one text: `--key=VALUE`, or a line for a shell. A placeholder or an option is no value. */
-const optionWithValue = new RegExp(`(?<=(?:^|\\s)${OPTION}(?:=| ))(?:"[^"]*"|'[^']*'|[^\\s{-]\\S*)`, 'gi')
-/** Secrets that are recognized by their form. */
-const bearer = /\b(Bearer|Basic)[ \t]+[A-Za-z0-9._~+/=-]{8,}/gi
-const pem = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z0-9 ]*PRIVATE KEY-----|$)/g
-const run = /[A-Za-z0-9+/=_-]{16,}/g
+/** No text has this many characters of a key by chance. */
+const KEY_CHARS = 16
+const KEY_RUN = new RegExp(`[\\w+/=-]{${KEY_CHARS},}`, 'g')
+/** A longer secret is a whole file, of which no line has a copy. */
+const MAX_SEARCHED_CHARS = 4_096
+/** A sentence may have such a word or number by chance, unlike `hunter2`. */
+const COMMON_WORD = /^(.{0,5}|[A-Z]?[a-z]{0,12}|[A-Z]{0,12}|[\d.]{0,9})$/
+const BEARER = /\b(Bearer|Basic)[ \t]+[A-Za-z0-9._~+/=-]{8,}/gi
+const PEM = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z0-9 ]*PRIVATE KEY-----|$)/g
 
-/** `field` is given for a field that is secret by its own name. */
-type Visit = (text: string, field?: string) => unknown
-
-/** Returns a copy of a value in which each secret text is what `replace` returns for it. */
-export const replaceSecrets = (value: unknown, replace: Visit): unknown => walk(value, '', '', replace)
-
-/** Every secret text of a value: a configuration, or an object of a cluster. */
-export function secretsIn(value: unknown): string[] {
-  const found: string[] = []
-  replaceSecrets(value, text => found.push(text))
-  return found
-}
-
-/** Redacts secret fields, and the texts that it has learned. */
 export class Redactor {
-  readonly #known = new Set<string>()
-  readonly #lengths = new Set<number>()
-  /** Secrets with other characters than keys have. */
-  readonly #phrases: string[] = []
+  readonly #known = new Set([REDACTED, ''])
+  /** The secrets that look like keys, by their beginning. A large testnet has thousands. */
+  readonly #keys = new Map<string, string[]>()
+  readonly #phrases = new Set<string>()
+  #phrasePattern: RegExp | undefined
+  /** The common words, which are replaced only behind the name of a secret. */
+  readonly #words: string[] = []
 
-  /** Call it before redacting anything that may repeat these secrets. */
-  learn(secrets: Iterable<string>): void {
-    for (const secret of secrets) {
-      if (secret.length < MIN_LITERAL_CHARS || this.#known.has(secret)) continue
-      this.#known.add(secret)
-      if (/^[A-Za-z0-9+/=_-]+$/.test(secret)) this.#lengths.add(secret.length)
-      else this.#phrases.push(secret)
+  constructor(secrets: Iterable<string> = []) {
+    for (const secret of secrets) this.learn(secret)
+  }
+
+  /** Adds a secret. Call it before redacting anything that may repeat it. */
+  learn(secret: string): void {
+    if (this.#known.has(secret) || secret.length > MAX_SEARCHED_CHARS) return
+    this.#known.add(secret)
+    if (COMMON_WORD.test(secret)) this.#words.push(secret)
+    for (const form of new Set(spellings(secret))) {
+      if (form.match(KEY_RUN)?.[0] === form) this.#keys.getOrInsert(form.slice(0, KEY_CHARS), []).push(form)
+      else if (!COMMON_WORD.test(form)) this.#phrases.add(form)
     }
+    this.#phrasePattern = undefined
   }
 
-  /** A copy without secrets, and without managedFields and the last-applied annotation, which repeat the object. */
-  value(value: unknown): unknown {
-    const copy = replaceSecrets(value, () => REDACTED)
-    return JSON.parse(this.text(JSON.stringify(copy ?? null)))
-  }
-
+  /** Returns the text without secrets. */
   text(text: string): string {
-    let result = text.replace(pem, REDACTED).replace(bearer, (all, scheme: string) =>
-      // As in "basic validation failed".
-      /^[Bb]asic [A-Z]?[a-z]+\.?$/.test(all) ? all : `${scheme} ${REDACTED}`,
-    )
-    for (const phrase of this.#phrases) {
-      result = result.replaceAll(phrase, REDACTED)
-      // As it is escaped in JSON.
-      result = result.replaceAll(JSON.stringify(phrase).slice(1, -1), REDACTED)
+    this.#phrasePattern ??= anyOf(this.#phrases)
+    const rest = replaceUrlPasswords(text, () => REDACTED)
+      .replace(PEM, REDACTED)
+      // The exception is for sentences such as "basic validation failed".
+      .replace(BEARER, (all, scheme) => (/^[Bb]asic [A-Z]?[a-z]+\.?$/.test(all) ? all : `${scheme} ${REDACTED}`))
+      .replace(KEY_RUN, run => this.#withoutKeys(run))
+      .replace(this.#phrasePattern, REDACTED)
+    return this.#words.filter(word => rest.includes(word)).reduce(withoutAssigned, rest)
+  }
+
+  #withoutKeys(run: string): string {
+    let rest = run
+    for (let at = 0; at + KEY_CHARS <= rest.length; at++) {
+      const found = this.#keys.get(rest.slice(at, at + KEY_CHARS))?.filter(key => rest.startsWith(key, at))
+      if (found?.length) rest = rest.slice(0, at) + REDACTED + rest.slice(at + Math.max(...found.map(it => it.length)))
     }
-    return this.#lengths.size === 0 ? result : result.replace(run, word => this.#word(word))
-  }
-
-  #word(word: string): string {
-    if (this.#known.has(word)) return REDACTED
-    for (const length of this.#lengths)
-      for (let at = 0; at + length <= word.length; at++)
-        if (this.#known.has(word.slice(at, at + length)))
-          return this.#word(word.slice(0, at)) + REDACTED + this.#word(word.slice(at + length))
-    return word
+    return rest
   }
 }
 
-/** A copy with every secret text replaced by what `visit` gives for it. */
-function walk(value: unknown, name: string, parent: string, visit: Visit): unknown {
-  if (Array.isArray(value))
-    return value.map((item, at) =>
-      typeof item === 'string' ? ofArgument(item, value[at - 1], visit) : walk(item, name, parent, visit),
-    )
-  if (typeof value !== 'object' || value === null) return value
-  const object = value as Record<string, unknown>
-  const isSecret = object.kind === 'Secret'
-  const copy: Record<string, unknown> = {}
-  for (const [field, inner] of Object.entries(object)) {
-    if (field === 'managedFields' || field === 'kubectl.kubernetes.io/last-applied-configuration') continue
-    if (isSecret && (field === 'data' || field === 'stringData')) copy[field] = ofSecret(inner, field, visit)
-    else if (secretBranch(field, name)) copy[field] = everyText(inner, visit)
-    else if (isText(inner) && (secretField.test(field) || isVariable(object, field, name)))
-      copy[field] = ofField(inner, field, visit)
-    else if (name === 'files' && typeof inner === 'string') copy[field] = ofFile(inner, visit)
-    else copy[field] = walk(inner, field, name, visit)
-  }
-  return copy
-}
-
-/** A number that `visit` leaves as it is stays a number. */
-function ofField(value: unknown, field: string, visit: Visit): unknown {
-  const replaced = visit(String(value), field)
-  return replaced === String(value) ? value : replaced
-}
-
-const isText = (value: unknown): boolean => (typeof value === 'string' && value !== '') || typeof value === 'number'
-
-/** An environment variable whose name says what it is: in the list of a container, or in the map of a client. */
-const isVariable = (object: Record<string, unknown>, field: string, name: string): boolean =>
-  field === 'value' && typeof object.name === 'string'
-    ? secretVariable.test(object.name)
-    : name === 'env' && secretVariable.test(field)
-
-function ofArgument(word: string, before: unknown, visit: Visit): unknown {
-  if (typeof before === 'string' && secretOption.test(before) && /^[^{-]/.test(word)) return visit(word)
-  return word.replace(optionWithValue, value => {
-    const bare = value.replace(/^(["'])(.*)\1$/, '$2')
-    const replaced = visit(bare)
-    return replaced === bare ? value : String(replaced)
-  })
-}
-
-/** A client's file is text, and may be a JSON document with secret fields. */
-function ofFile(text: string, visit: Visit): string {
-  const document = tryParseJson(text)
-  return secretsIn(document).length === 0 ? text : JSON.stringify(walk(document, '', '', visit))
-}
-
-function everyText(value: unknown, visit: Visit): unknown {
-  if (typeof value === 'string') return value === '' ? value : visit(value)
-  if (Array.isArray(value)) return value.map(item => everyText(item, visit))
-  if (typeof value !== 'object' || value === null) return value
-  return Object.fromEntries(Object.entries(value).map(([field, inner]) => [field, everyText(inner, visit)]))
-}
-
-/** The values of a Secret: as stored, decoded, and every text of a JSON document in one of them. */
-function ofSecret(data: unknown, field: string, visit: Visit): unknown {
-  const entries = Object.entries((data ?? {}) as Record<string, unknown>)
-  return Object.fromEntries(
-    entries.map(([name, value]) => {
-      const stored = String(value)
-      const read = field === 'data' ? Buffer.from(stored, 'base64').toString('utf8') : stored
-      everyText(tryParseJson(read), visit)
-      visit(read)
-      return [name, visit(stored)]
-    }),
+const withoutAssigned = (text: string, word: string): string =>
+  assignmentPatterns.reduce(
+    (rest, pattern) => rest.replace(pattern, (_, name, sign, value) => name + sign + value.replace(word, REDACTED)),
+    text,
   )
+
+/** Returns a pattern for the longest of these texts. A few hex digits match only alone, and not within a hash. */
+export function anyOf(texts: Iterable<string>): RegExp {
+  const patterns = [...texts]
+    .sort((a, b) => b.length - a.length)
+    .map(text => (/^[\da-f]{1,15}$/i.test(text) ? `\\b${text}\\b` : RegExp.escape(text)))
+  return new RegExp(patterns.join('|') || '(?!)', 'g')
+}
+
+/** Returns the ways in which a program may print a secret. */
+function spellings(secret: string): string[] {
+  const bare = secret.replace(/^(0x|Bearer |Basic )/, '').trim()
+  if (/^([\da-f]{2}){8,}$/i.test(bare)) {
+    const inBase64 = [Buffer.from(bare, 'hex'), Buffer.from(bare)].flatMap(base64Spellings)
+    return [secret, bare, bare.toLowerCase(), bare.toUpperCase(), ...inBase64]
+  }
+  // A password that was found in a URL is encoded already.
+  return [bare, decodeUrl(bare)].flatMap(text => [
+    text,
+    JSON.stringify(text).slice(1, -1),
+    encodeURIComponent(text.toWellFormed()),
+    new URLSearchParams({ '': text }).toString().slice(1),
+    Buffer.from(text).toString('hex'),
+    ...base64Spellings(Buffer.from(text)),
+  ])
+}
+
+/** Returns the base64 of the bytes alone, and the part that only they decide at each offset in longer data. */
+function base64Spellings(bytes: Buffer): string[] {
+  return (['base64', 'base64url'] as const).flatMap(encoding => [
+    bytes.toString(encoding),
+    ...[0, 1, 2].map(offset =>
+      Buffer.concat([Buffer.alloc(offset), bytes])
+        .toString(encoding)
+        .slice(Math.ceil((offset * 4) / 3), Math.floor(((offset + bytes.length) * 4) / 3)),
+    ),
+  ])
 }

@@ -17,13 +17,11 @@ import type { TestnetRecord } from '../local/record.ts'
 import type { EndCause } from '../local/supervise.ts'
 import type { Lifetime } from '../local/supervisor-process.ts'
 import type { ExperimentFile, TestnetFile } from './documents.ts'
-import type { Archive } from './dump/archive.ts'
 import type { PlannedRun } from './experiment-plan.ts'
 import type { LogSelection } from './logs/select.ts'
 import type { TestnetAccess } from './model/access.ts'
 import type { ExperimentRow } from './model/experiment-rows.ts'
 import type { NodeRow } from './model/node-rows.ts'
-import type { TestnetPreview } from './model/testnet-preview.ts'
 import type { TestnetReport } from './model/testnet-summary.ts'
 import type { WithNotes } from './model/with-notes.ts'
 import type { Script } from './script.ts'
@@ -59,8 +57,6 @@ export interface Driver {
     signal: AbortSignal,
   ): Promise<{ readonly height: number }>
 
-  /** Returns what `up` would create or change. */
-  preview(document: TestnetFile, file: string): Promise<WithNotes<TestnetPreview>>
   /** Finds the named testnet, or the only one, for `trellis dump`. */
   dump(name: string | undefined, signal: AbortSignal): Promise<DumpSource>
   /** Returns the running experiments, and in a cluster also those that have ended. */
@@ -232,10 +228,12 @@ interface EndedTestnet {
   readonly orphans: number
 }
 
-interface DumpSource {
+export interface DumpSource {
   readonly name: string
-  readonly place: string
-  fill(archive: Archive, onProgress: (text: string) => void): Promise<void>
+  /** Undefined when its record is lost. */
+  readonly testnet: Testnet | undefined
+  /** The files that only this world has, by their path. Each function returns text, plain data or nothing. */
+  readonly files: Record<string, () => unknown>
 }
 
 interface RestartRequest {

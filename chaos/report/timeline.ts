@@ -1,4 +1,4 @@
-// All that happened in a run, in order and on one clock. The HTML report and `chaos replay` show this list. Pure.
+// All that happened in a run, in order and on one clock. The HTML report shows this list. Pure.
 
 import { isCrash } from '../../api/node-exit.ts'
 import type { Verdict } from '../../api/verdict.ts'
@@ -17,27 +17,6 @@ import { eventTexts } from './event-text.ts'
 import { entriesOfNewKinds, type LogEntry } from './log-kinds.ts'
 import type { Severity } from './log-message.ts'
 import { figureOf } from './outcome.ts'
-
-/** The kinds that `chaos replay` can choose. The other events of nodes have their own kinds too. */
-export const runEntryKinds = [
-  'phase',
-  'fault',
-  'finding',
-  'alarm',
-  'change',
-  'kubernetes',
-  'process',
-  'status',
-  'head',
-  'block',
-  'reorg',
-  'finalized',
-  'equivocation',
-  'peer',
-  'mesh',
-  'log',
-  'trellis',
-] as const
 
 export interface RunEntry {
   /** Milliseconds on the clock of the record. */

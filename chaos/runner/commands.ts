@@ -113,9 +113,7 @@ export function outputRoom(experiment: Experiment): number {
 
 /** Returns the end of a command's output as a record may contain it. */
 export function recordedText({ secrets }: Pick<Commands, 'secrets'>, output: string, maxChars: number): string {
-  const redactor = new Redactor()
-  redactor.learn(secrets.flatMap(secret => [secret, secret.replace(/^0x/, '')]))
-  return lastChars(redactor.text(printable(output)), maxChars)
+  return lastChars(new Redactor(secrets).text(printable(output)), maxChars)
 }
 
 /** Removes what would control the terminal that shows a report. */

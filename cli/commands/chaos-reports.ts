@@ -33,7 +33,7 @@ export const addReportOptions = (command: Command): Command =>
     .option('--report <file>', 'write a report as one HTML file')
     .option('--report-json <file>', 'write the verdict as JSON')
     .option('--junit <file>', 'write the verdict as JUnit XML')
-    .option('--record <file>', 'write the recorded run, for `trellis chaos judge` and `replay`')
+    .option('--record <file>', 'write the recorded run, for `trellis chaos judge` and `report`')
     .option('-v, --verbose', 'show all findings with their evidence, and the figures')
     .addOption(outputOption(['table', 'json', 'yaml']))
 

@@ -6,7 +6,6 @@ import type { SetExit } from '../exit-codes.ts'
 import type { Terminal } from '../terminal.ts'
 import { addJudge } from './chaos-judge.ts'
 import { addList } from './chaos-list.ts'
-import { addReplay } from './chaos-replay.ts'
 import { addReportOptions } from './chaos-reports.ts'
 import { chaosRun, type RunOptions } from './chaos-run.ts'
 import { numberFrom, timeLapseOption } from './numbers.ts'
@@ -35,7 +34,6 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
     .action(async (file: string, options: RunOptions) => void (await chaosRun(file, options, terminal, setExit)))
   addList(chaos, terminal)
   addJudge(chaos, terminal, setExit)
-  addReplay(chaos, terminal)
   addPlaceOptions(
     chaos
       .command('abort [name]')

@@ -39,7 +39,7 @@ export function addCheck(program: Command, terminal: Terminal, setExit: SetExit)
       ),
   )
     .option('--all-nodes', 'start all nodes of the file, for a client that cannot run with fewer')
-    .option('--record <file>', 'write the recorded run, for `trellis chaos judge` and `replay`')
+    .option('--record <file>', 'write the recorded run, for `trellis chaos judge` and `report`')
     .addOption(outputOption(['table', 'json', 'yaml']))
     .action((file: string | undefined, options: CheckOptions) =>
       file === undefined ? checkPlace(options, terminal, setExit) : checkFile(file, options, terminal, setExit),

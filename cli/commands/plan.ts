@@ -1,4 +1,4 @@
-// trellis plan FILE: what `up` would create, and in a cluster what it would change. For an experiment: which nodes its
+// trellis plan FILE: what `up` would create. For an experiment: which nodes its
 // faults hit, which sides they leave, and what is wrong with it.
 
 import type { Command } from 'commander'
@@ -8,6 +8,7 @@ import type { Resource } from '../../chaos/experiment/resources.ts'
 import { readDocuments, readExperiment, readTestnetFile, readTestnetOrName } from '../../sdk/documents.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { planRuns } from '../../sdk/experiment-plan.ts'
+import { previewHere } from '../../sdk/local/driver.ts'
 import { localTestnetUnderTest } from '../../sdk/local/run.ts'
 import { withScripts } from '../../sdk/scripts.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
@@ -16,7 +17,7 @@ import type { Terminal } from '../terminal.ts'
 import { experimentPlanText, runsPlanText } from '../views/experiment-plan.ts'
 import { planText } from '../views/plan.ts'
 import { checkReports, type ReportOptions } from './chaos-reports.ts'
-import { addPlaceOptions, clusterOf, driverOf, type PlaceOptions } from './place.ts'
+import { addPlaceOptions, type PlaceOptions } from './place.ts'
 
 interface PlanOptions extends PlaceOptions, Pick<ReportOptions, 'report' | 'reportJson' | 'junit'> {
   readonly name?: string
@@ -26,14 +27,14 @@ interface PlanOptions extends PlaceOptions, Pick<ReportOptions, 'report' | 'repo
 }
 
 export function addPlan(program: Command, terminal: Terminal, setExit: SetExit): void {
-  addPlaceOptions(
-    program
-      .command('plan <file>')
-      .summary('show what `up` would create or change')
-      .description(
-        'For a Testnet, shows what `up` would create or change: nodes, regions, addresses, links, objects in a cluster. For a ChaosExperiment, shows which nodes its faults hit, which sides they leave, which of them keep the quorum, and what would make the run inconclusive.',
-      ),
-  )
+  const plan = addPlaceOptions(program.command('plan <file>'))
+  // The flags of a cluster are accepted only to say what has replaced them.
+  for (const option of plan.options) option.hideHelp()
+  plan
+    .summary('show what `up` would create')
+    .description(
+      'For a Testnet, shows what `up` would create: nodes, regions, addresses on this machine, and links. For a ChaosExperiment, shows which nodes its faults hit, which sides they leave, which of them keep the quorum, and what would make the run inconclusive.',
+    )
     .option('--name <name>', 'use another name, as with `up`')
     .option(
       '--resolved',
@@ -45,6 +46,11 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
     .option('--junit <file>', 'the same for JUnit XML')
     .addOption(outputOption(['table', 'wide', 'yaml', 'json']))
     .action(async (file: string, options: PlanOptions) => {
+      if (!options.resolved && (options.context ?? options.namespace ?? options.kubeconfig))
+        throw new UsageError(
+          '`plan` no longer reads a cluster',
+          'leave out the flag, or see what would change with `trellis plan FILE --resolved | kubectl diff -f -`',
+        )
       const documents = readDocuments(file)
       if (options.resolved) {
         const document = readTestnetFile(file, options.name, documents)
@@ -55,14 +61,10 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
       if (documents.every(({ kind }) => kind === 'ChaosExperiment'))
         return experimentPlan(file, documents, options, terminal, setExit)
       if (options.on !== undefined) throw new UsageError('--on is only for experiments', 'leave it out')
-      const cluster = await clusterOf(options, terminal)
-      const testnet = readTestnetFile(file, options.name, documents)
-      const driver = await driverOf(cluster?.withNamespaceOf(testnet.written), terminal)
-      const { value: result, notes } = await driver.preview(testnet, file).finally(() => driver.close())
+      const result = await previewHere(readTestnetFile(file, options.name, documents).testnet, terminal.env)
       const format = options.output ?? 'table'
       if (format === 'json' || format === 'yaml') terminal.out(encode(result, format))
       else terminal.out(planText(result, { wide: format === 'wide', columns: terminal.columns }))
-      for (const note of notes) terminal.err(note)
     })
 }
 

@@ -1,8 +1,7 @@
-// The argument of `chaos report`, `judge` and `replay`: a run of this machine, or the name of an experiment in a cluster.
+// The argument of `chaos report` and `judge`: a run of this machine, or the name of an experiment in a cluster.
 
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
-import type { RunRecord } from '../../chaos/journal/record.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import type { StepListener } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
@@ -81,22 +80,3 @@ export async function withClusterOf<T>(
 }
 
 export const notesTo = (terminal: Terminal): StepListener => ({ update: () => {}, line: text => terminal.err(text) })
-
-/** Returns the record that the argument means, with the logs in its folder. @throws UsageError, ApiError, ConnectionError */
-export async function loadRun(
-  run: string | undefined,
-  options: PlaceOptions,
-  terminal: Terminal,
-): Promise<Pick<RunEvidence, 'logs'> & { readonly record: RunRecord }> {
-  const found = findRun(run, options, terminal)
-  if (typeof found !== 'string') {
-    const { record, logs, folder, verdict } = found
-    if (record) return { record, logs }
-    throw new UsageError(`the run has left no record: ${verdict?.reason}`, `read the other files in ${folder}`)
-  }
-  const { finishedExperiment, requireRecord } = await import('../../sdk/cluster/chaos-results.ts')
-  return await withClusterOf(options, terminal, async (cluster, ...rest) => {
-    const { record, logs } = await requireRecord(cluster, await finishedExperiment(cluster, found, ...rest), ...rest)
-    return { record, logs: await logs() }
-  })
-}

@@ -1,7 +1,6 @@
 // The text of `trellis plan` for a Testnet.
 import { isService } from '../../api/roles.ts'
 import { plural } from '../../foundation/format.ts'
-import type { ObjectChange } from '../../sdk/model/object-changes.ts'
 import type { PlannedNode, TestnetPreview } from '../../sdk/model/testnet-preview.ts'
 import { linksText } from './links.ts'
 import { formatTable } from './table.ts'
@@ -38,13 +37,7 @@ export function planText(plan: TestnetPreview, options: { wide: boolean; columns
     options,
   )
   const links = linksText(plan.links, options.columns)
-  return [
-    ...head,
-    '',
-    nodes,
-    ...(links ? ['', links] : []),
-    ...(plan.objects ? ['', objectTable(plan.objects, options)] : []),
-  ].join('\n')
+  return [...head, '', nodes, ...(links ? ['', links] : [])].join('\n')
 }
 
 function finalityText({ chain: { finality, checkpointInterval, quorum }, promises }: TestnetPreview): string {
@@ -58,16 +51,4 @@ function finalityText({ chain: { finality, checkpointInterval, quorum }, promise
 const twoSidesCanFinalize = (quorum: string): boolean => {
   const [numerator = 1, denominator = 1] = quorum.split('/').map(Number)
   return numerator * 2 <= denominator
-}
-
-function objectTable(objects: readonly ObjectChange[], options: { wide: boolean; columns: number }): string {
-  return formatTable<ObjectChange>(
-    objects,
-    [
-      { title: 'OBJECT', cell: ({ kind, name }) => `${kind}/${name}` },
-      { title: 'ACTION', cell: ({ action }) => action },
-      { title: 'CHANGES', cell: ({ changes }) => changes.join(', ') },
-    ],
-    options,
-  )
 }

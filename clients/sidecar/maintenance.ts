@@ -5,7 +5,8 @@ import type { ClientStart } from '../../api/observation.ts'
 import { fill, placeholdersIn } from '../../api/placeholders.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { span } from '../../foundation/format.ts'
-import { Redactor, secretsIn } from '../../foundation/redaction.ts'
+import { Redactor } from '../../foundation/redaction.ts'
+import { secretsIn } from '../../foundation/secret-fields.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { MaintenanceFile } from '../../runtime/supervisor/maintenance-file.ts'
@@ -29,8 +30,7 @@ export async function maintain(
   if (!order || earlier || Date.now() > order.endsAt) return {}
   const startedAt = Date.now()
   file.write({ order, report: { startedAt, endedAt: null, output: '' } })
-  const redactor = new Redactor()
-  redactor.learn(secretsIn(config))
+  const redactor = new Redactor(secretsIn(config))
   const shown = (text: string): string => truncated(redactor.text(text), MAX_SHOWN_CHARS)
   const done = { files: [] as string[], commands: [] as string[], output: '' }
   const { exitCode, problem } = await carryOut(order, config, client, done).catch(

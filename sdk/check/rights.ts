@@ -47,7 +47,7 @@ export const rights: readonly Right[] = [
   ...right('get', '', 'configmaps', 'the results of `chaos run` and `chaos report`', 'there is no report').map(
     each => ({ ...each, name: RESULTS_ACCESS_OBJECT }),
   ),
-  ...right('list', 'events.k8s.io', 'events', 'events in `dump`', 'the archive has none'),
+  ...right('list', 'events.k8s.io', 'events', 'events in `dump`', 'the dump has none'),
 ]
 
 const nameOf = ({ group, resource, subresource }: Right): string =>

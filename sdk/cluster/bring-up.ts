@@ -34,11 +34,7 @@ export async function applyTestnet(
   { metadata, spec }: TestnetFile['written'],
   { force, dryRun = false }: { readonly force: boolean; readonly dryRun?: boolean },
   signal: AbortSignal,
-): Promise<{
-  readonly testnet: StoredTestnet
-  readonly before: StoredTestnet | undefined
-  readonly applied: ApplyResult
-}> {
+): Promise<{ readonly testnet: StoredTestnet; readonly applied: ApplyResult }> {
   // The operator would only say it in the status.
   const [problem] = checkStored({ metadata, spec } as StoredTestnet).problems ?? []
   if (problem !== undefined) throw new UsageError(problem, 'nothing was applied')
@@ -51,7 +47,7 @@ export async function applyTestnet(
     )
   const testnet = await applyStored(cluster, testnets, { metadata, spec }, { force, dryRun }, signal)
   const same = before?.metadata.generation === testnet.metadata.generation
-  return { testnet, before, applied: before === undefined ? 'created' : same ? 'unchanged' : 'changed' }
+  return { testnet, applied: before === undefined ? 'created' : same ? 'unchanged' : 'changed' }
 }
 
 /** Returns how long a testnet may take to be ready, in milliseconds: longer when its file gives a client a `startTimeout`. */

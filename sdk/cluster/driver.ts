@@ -5,14 +5,12 @@ import { nearestOf } from '../../api/explain.ts'
 import { isOver } from '../../operator/chaos/run.ts'
 import { objectPath, resources } from '../../operator/runtime/resource.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
-import { expand } from '../../testnet/expand.ts'
 import type { Driver } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { assertNotAborted, planRuns } from '../experiment-plan.ts'
 import { clusterReport } from '../model/cluster-report.ts'
 import { clusterRow } from '../model/experiment-rows.ts'
 import { podRows } from '../model/node-rows.ts'
-import { previewTestnet } from '../model/testnet-preview.ts'
 import { rootOfRunFolders } from '../run-folder/store.ts'
 import { withScripts } from '../scripts.ts'
 import { clusterAccess } from './access.ts'
@@ -22,7 +20,6 @@ import { awaitAborted } from './chaos-follow.ts'
 import type { Cluster } from './connect.ts'
 import { clusterLiveDriver } from './live.ts'
 import { nodesFromPods } from './nodes-from-pods.ts'
-import { podAddresses } from './pod-addresses.ts'
 import { podLogs } from './pod-logs.ts'
 import { listTestnetPods } from './pods.ts'
 import { OperatorSilent, ReadApiClient } from './read-api.ts'
@@ -96,21 +93,9 @@ export function clusterDriver(
       return status.phase === 'Aborted' ? { name } : { name, ended: status }
     },
     experiments: async stop => (await listExperiments(cluster, listed, stop)).map(each => clusterRow(each, Date.now())),
-    preview: async ({ testnet, written }, file) => {
-      const { planAhead } = await import('./plan-ahead.ts')
-      const { objects, notes } = await planAhead(cluster, withScripts({ testnet, written }, file), env, signal)
-      const expanded = expand(testnet)
-      return { value: { ...previewTestnet(expanded, podAddresses(expanded, cluster.namespace)), objects }, notes }
-    },
     dump: async (name, stop) => {
-      const testnet = await chooseClusterTestnet(cluster, name, stop)
-      const { dumpCluster } = await import('../dump/cluster.ts')
-      return {
-        name: testnet.metadata.name,
-        place: `namespace ${cluster.namespace} of context ${cluster.context}`,
-        fill: (archive, onProgress) =>
-          dumpCluster(cluster, testnet, () => listNodes(testnet), archive, env, onProgress, stop),
-      }
+      const { clusterDumpSource } = await import('../dump/cluster.ts')
+      return await clusterDumpSource(cluster, await chooseClusterTestnet(cluster, name, stop), env, stop)
     },
     testnet: async name => (await clusterTestnetUnderTest(cluster, name, signal)).testnet,
     reports: async name => {

@@ -7,18 +7,19 @@ import type { Branch } from '../../api/branch.ts'
 import type { NodeView } from '../../api/read-api.ts'
 import { isService } from '../../api/roles.ts'
 import { BranchNames } from '../../chaos/model/branches.ts'
-import { ports } from '../../operator/build/names.ts'
+import { ports, TESTNET_LABEL } from '../../operator/build/names.ts'
 import { operatorConfigSchema } from '../../operator/config.ts'
+import { ApiError } from '../../operator/runtime/api-error.ts'
 import { objectPath, resources } from '../../operator/runtime/resource.ts'
 import { Planner } from '../../operator/testnet/plan.ts'
 import { checkStored } from '../../operator/testnet/stored-testnet.ts'
-import type { StoredTestnet } from '../../operator/testnet/world.ts'
+import type { StoredTestnet, TestnetWorld, ValidTestnet } from '../../operator/testnet/world.ts'
 import { askNode, type StatusAnswer } from '../../runtime/http/request-status.ts'
 import { statusBranches } from '../../testnet/head-groups.ts'
 import { UsageError } from '../errors.ts'
 import type { Cluster } from './connect.ts'
-import { observedWorld } from './observed-world.ts'
 import { FORWARD_HOST, forwardPort } from './port-forward.ts'
+import { listAll } from './testnet-objects.ts'
 import { fetchText } from './text.ts'
 
 /** Each answer costs the API server and a kubelet a tunnel, so the nodes of larger testnets are not asked. */
@@ -54,7 +55,7 @@ export async function nodesFromPods(
       `this version of trellis does not understand the Testnet ${testnet.metadata.name}: ${problems.join('; ')}`,
       "use the operator's version of trellis, or fix the Testnet",
     )
-  const { world } = await observedWorld(cluster, valid, 'pods', signal)
+  const world = await observeWorld(cluster, valid, signal)
   const planner = new Planner(anyConfig)
   const nodes = planner.nodeViews(world, Date.now())
   const running = nodes.filter(node => node.url !== '' && !isService(node))
@@ -77,6 +78,31 @@ export async function nodesFromPods(
     nodes: planner.nodeViews(asked, Date.now()),
     heads: statusBranches(names, statuses),
     source: `${share} nodes themselves, through port-forward`,
+  }
+}
+
+/** Returns the testnet as the operator would see it, from the objects that the caller may read. */
+async function observeWorld(cluster: Cluster, testnet: ValidTestnet, signal: AbortSignal): Promise<TestnetWorld> {
+  const selection = { namespace: cluster.namespace, labelSelector: `${TESTNET_LABEL}=${testnet.metadata.name}` }
+  const noneIfForbidden = (error: unknown) =>
+    error instanceof ApiError && error.status === 403 ? [] : Promise.reject(error)
+  const [pods, statefulSets, claims] = await Promise.all([
+    listAll(cluster, resources.pods, selection, signal),
+    listAll(cluster, resources.statefulSets, selection, signal).catch(noneIfForbidden),
+    listAll(cluster, resources.persistentVolumeClaims, selection, signal).catch(noneIfForbidden),
+  ])
+  return {
+    testnet,
+    stored: new Map(),
+    statefulSets,
+    pods,
+    claims,
+    warnings: [],
+    lostMachines: new Map(),
+    rounds: { latest: new Map(), earlier: new Map() },
+    adminToken: '',
+    refusals: [],
+    statusWrittenAt: undefined,
   }
 }
 

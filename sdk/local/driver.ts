@@ -15,14 +15,14 @@ import { chooseTestnet, type LocalTestnet, listTestnets } from '../../local/test
 import { localConditions } from '../../testnet/convergence.ts'
 import { expand } from '../../testnet/expand.ts'
 import { processesIn } from '../../testnet/services.ts'
-import { assertNoNamespace } from '../documents.ts'
 import type { Driver } from '../driver.ts'
+import { localDumpSource } from '../dump/local.ts'
 import { UsageError } from '../errors.ts'
 import { withoutAccess } from '../model/access.ts'
 import { localRow } from '../model/experiment-rows.ts'
 import { type NodeRow, nodeRows } from '../model/node-rows.ts'
 import { nodeTroubles } from '../model/node-troubles.ts'
-import { previewTestnet } from '../model/testnet-preview.ts'
+import { previewTestnet, type TestnetPreview } from '../model/testnet-preview.ts'
 import { serviceConditions, summarize, type TestnetReport } from '../model/testnet-summary.ts'
 import type { WithNotes } from '../model/with-notes.ts'
 import { rootOfRunFolders } from '../run-folder/store.ts'
@@ -53,19 +53,7 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
     abort: (name, _onProgress, signal) => abortHere(root, name, signal),
     experiments: async () =>
       busyTestnets(root).map(({ name, folder, claim }) => localRow(name, claim, readProgress(folder), Date.now())),
-    preview: async ({ testnet }) => {
-      assertNoNamespace(testnet)
-      const expanded = expand(testnet)
-      const { name } = testnet.metadata
-      const names = processesIn(expanded).map(node => node.name)
-      const addresses = await planAddresses(names, testnetFolder(root, name), usedHosts(root, name))
-      return { value: previewTestnet(expanded, addresses), notes: [] }
-    },
-    dump: async name => {
-      const testnet = chooseTestnet(root, name)
-      const { dumpLocal } = await import('../dump/local.ts')
-      return { name: testnet.name, place: 'this machine', fill: (...rest) => dumpLocal(testnet, ...rest) }
-    },
+    dump: async name => localDumpSource(chooseTestnet(root, name)),
     testnet: async name => requireRunning(root, name).record.testnet as Testnet,
     reports: async (name): Promise<WithNotes<TestnetReport[]>> => {
       const testnets = name === undefined ? listTestnets(root) : [chooseTestnet(root, name)]
@@ -107,6 +95,14 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
     },
     close: () => {},
   }
+}
+
+/** Returns what `up` would create, with the addresses that the nodes would have on this machine. */
+export async function previewHere(testnet: Testnet, env: NodeJS.ProcessEnv): Promise<TestnetPreview> {
+  const [root, expanded] = [rootOfStateFolders(env), expand(testnet)]
+  const { name } = testnet.metadata
+  const names = processesIn(expanded).map(node => node.name)
+  return previewTestnet(expanded, await planAddresses(names, testnetFolder(root, name), usedHosts(root, name)))
 }
 
 async function listNodes(testnet: LocalTestnet): Promise<WithNotes<NodeRow[]>> {

@@ -3,7 +3,6 @@ import { openLink } from '../../api/link.ts'
 import type { ChainPromises, FinalityKind } from '../../api/promises.ts'
 import type { NodeAddress } from '../../local/record.ts'
 import type { ExpandedTestnet, RegionLink } from '../../testnet/spec.ts'
-import type { ObjectChange } from './object-changes.ts'
 
 export interface PlannedNode {
   readonly name: string
@@ -35,8 +34,6 @@ export interface TestnetPreview {
   readonly nodes: readonly PlannedNode[]
   /** Every ordered pair of regions that have nodes. */
   readonly links: readonly RegionLink[]
-  /** Objects in the cluster, in the order in which they would be applied; absent on this machine. */
-  readonly objects?: readonly ObjectChange[]
 }
 
 export function previewTestnet(

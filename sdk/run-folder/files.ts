@@ -44,14 +44,19 @@ export function writeRecording(folder: string, documents: Candidate, record: Run
 /** Writes the logs, the report and the verdict. A folder is complete when it has verdict.json. @throws the system's error */
 export function writeEvidence(folder: string, { verdict, record, logs = [] }: RunEvidence): void {
   try {
-    if (logs.length > 0) mkdirSync(join(folder, runFiles.logs), { recursive: true })
-    for (const [node, lines] of Map.groupBy(logs, ({ node }) => node))
-      writeFileSync(join(folder, runFiles.logs, `${basename(node)}.log`), formatLog(lines))
+    writeLogs(folder, logs)
     if (record) writeFileSync(join(folder, runFiles.report), verdictHtml(record, verdict, logs))
   } finally {
     writeFileSync(join(folder, runFiles.text), verdictText(verdict, { color: false, verbose: true, record, logs }))
     writeFileSync(join(folder, runFiles.verdict), verdictJson(verdict))
   }
+}
+
+/** Writes one file for each node. @throws the system's error */
+export function writeLogs(folder: string, logs: readonly LogLine[]): void {
+  if (logs.length > 0) mkdirSync(join(folder, runFiles.logs), { recursive: true })
+  for (const [node, lines] of Map.groupBy(logs, ({ node }) => node))
+    writeFileSync(join(folder, runFiles.logs, `${basename(node)}.log`), formatLog(lines))
 }
 
 /** The fields by which runs are listed and pruned. */
@@ -93,7 +98,7 @@ export function readRunFolder(folder: string): Partial<RunEvidence> {
   }
 }
 
-/** Short lists and mappings take one line, as in the examples. */
+/** Returns the text of a YAML file. Short lists and mappings take one line, as in the examples. */
 function yamlOf(value: object): string {
   const document = new Document(value, { aliasDuplicateObjects: false })
   visit(document, (_key, node, path) => {

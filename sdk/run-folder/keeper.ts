@@ -37,7 +37,7 @@ export class EvidenceKeeper {
     const { record, reported, secrets = [] } = recording
     if ((record?.injector ?? reported?.fidelity) !== 'simulated')
       this.#secrets = new RunSecrets(documentsOf(request), [...secrets, ...keysOfTestnet(request.testnet)])
-    this.record = record && (this.#secrets?.record(record) ?? record)
+    this.record = record && (this.#secrets?.recorded(record) ?? record)
   }
 
   /** Creates the folder with the files that were run and the record, unless it exists. Returns its path. */
@@ -59,7 +59,7 @@ export class EvidenceKeeper {
   /** Completes the folder, if the run has or needs one. A second call replaces the verdict. */
   async keep(judged: Verdict): Promise<KeptEvidence> {
     const { record } = this
-    const verdict = this.#secrets?.texts(judged) ?? judged
+    const verdict = this.#secrets?.recorded(judged) ?? judged
     const { needsFolder, keepsLogs } = this.#request
     if (needsFolder?.(verdict)) this.begin()
     if (needsFolder && !this.#folder) return { record, verdict }

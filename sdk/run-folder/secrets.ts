@@ -1,108 +1,126 @@
 // Keeps tokens, keys and the user's secrets out of all that a run leaves. Pure.
 
 import type { LogLine } from '../../api/log-line.ts'
-import { placeholdersIn } from '../../api/placeholders.ts'
-import type { Testnet } from '../../api/testnet.ts'
+import { seedOf, type Testnet } from '../../api/testnet.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
-import type { RunRecord } from '../../chaos/journal/record.ts'
-import { REDACTED, Redactor, replaceSecrets, secretsIn } from '../../foundation/redaction.ts'
+import { MAX_RUN_NODES } from '../../chaos/model/testnet-facts.ts'
+import { apiPassword } from '../../clients/presets/endpoints.ts'
+import { anyOf, REDACTED, Redactor } from '../../foundation/redaction.ts'
+import { replaceSecrets, secretsIn } from '../../foundation/secret-fields.ts'
 import { expand } from '../../testnet/expand.ts'
-import { clientKeys } from '../dump/client-keys.ts'
-import { isRelativeWord } from '../local/programs.ts'
+import { clientKeysOf } from '../../testnet/placeholders.ts'
 
-/** The bytes of a key whose base64 does not depend on what follows them, such as the public key. */
-const BASE64_BYTES = 30
+/** A shorter seed can be guessed. It stays, so that the files repeat the run. */
+const MIN_SECRET_SEED_CHARS = 16
+/** A shorter secret would be found in many words. */
+const MIN_NUMBERED_CHARS = 6
+/** No text for people in a record has a lower limit on its length. */
+const MIN_TEXT_LIMIT = 200
 
-/** Returns the private keys and the password that derive from the seed of a testnet, in hex and base64, and the seed itself. */
+/** The fields of records and verdicts that hold names, hashes, public keys and fixed words. The judge compares them. */
+const structuralFields: ReadonlySet<string> = new Set([
+  ...['name', 'node', 'nodes', 'service', 'fault', 'targets', 'sides', 'group', 'role', 'region', 'host'],
+  ...['id', 'hash', 'parent', 'recent', 'root', 'body', 'address', 'peer', 'peers', 'peerId', 'from'],
+  ...['validator', 'key', 'producer', 'nextProposer', 'unsigned', 'unsignedBits', 'absent'],
+  ...['kind', 'phase', 'change', 'state', 'fate', 'signal', 'result', 'cause', 'finding'],
+])
+
+/** Returns the seed of a testnet, and the private keys and the password that derive from it. */
 export function keysOfTestnet(testnet: Testnet): string[] {
   const { nodes, canaries } = expand(testnet)
-  const keys = [
-    ...clientKeys(testnet),
-    ...nodes.flatMap(({ keys }) => [keys.network, keys.validator ?? '']),
+  return [
+    ...nodes.flatMap(node => [...clientKeysOf(node), node.keys.network, node.keys.validator ?? '']),
     ...canaries.map(({ seed }) => seed),
+    apiPassword(seedOf(testnet)),
+    secretSeedOf(testnet),
   ]
-  const inBase64 = keys.map(key => Buffer.from(key, 'hex').subarray(0, BASE64_BYTES).toString('base64'))
-  return [...keys, ...inBase64, secretSeedOf(testnet)]
 }
 
-/** Returns the seed, or nothing if the name gives it away. The redactor ignores one that is short enough to be guessed. */
+/** Returns the seed, or nothing if it is short or the name gives it away. */
 export function secretSeedOf({ metadata, spec }: Candidate['testnet']): string {
   const seed = String(spec.seed ?? '')
-  return metadata.name.startsWith(seed) ? '' : seed
+  return seed.length < MIN_SECRET_SEED_CHARS || metadata.name.startsWith(seed) ? '' : seed
 }
 
 /** Returns the functions that put numbers in place of the secrets of `files` in any plain data, and the secrets back. */
 export function numberedSecrets(files: unknown) {
-  const secrets = [...new Set(secretsIn(files))].filter(text => text.length >= 16 || SHORT_SECRET.test(text))
-  const longestFirst = secrets.toSorted((a, b) => b.length - a.length).map(text => RegExp.escape(text))
+  const secrets = secretsIn(files)
+  const names = namesIn(files).join('\n')
+  // Lists of searches read the names in the state without restoring it.
+  const isHidden = (text: string): boolean => text.length >= MIN_NUMBERED_CHARS && !names.includes(text)
   const replacing =
     (pattern: RegExp, by: (found: string, number: string) => string) =>
     <T>(value: T): T =>
       JSON.parse(JSON.stringify(value), (_, each) => (typeof each === 'string' ? each.replace(pattern, by) : each))
   return {
-    hide: replacing(new RegExp(longestFirst.join('|') || '(?!)', 'g'), found => `(secret ${secrets.indexOf(found)})`),
+    hide: replacing(anyOf(secrets.filter(isHidden)), found => `(secret ${secrets.indexOf(found)})`),
     restore: replacing(/\(secret (\d+)\)/g, (found, number) => secrets[Number(number)] ?? found),
   }
 }
 
-/** The name of a file with an extension, such as `jwt.hex`. */
-const FILE = /^[\w./-]+\.[a-z]{2,5}$/
+/** Returns the names of all parts of the documents, with those of the nodes of a group and of a fault's repetitions. */
+function namesIn(value: unknown): string[] {
+  if (typeof value !== 'object' || value === null) return []
+  const { name, repeat, count = repeat?.times ?? 1, env: _, files: __, ...rest } = value as NamedPart
+  const length = typeof name === 'string' ? Math.min(count, MAX_RUN_NODES) + 1 : 0
+  return [...Array.from({ length }, (_, index) => `${name}-${index}`), ...Object.values(rest).flatMap(namesIn)]
+}
+type NamedPart = Record<string, unknown> & { count?: number; repeat?: { times?: number } }
 
-/** Whether the text of a secret field must stay, so that the files run again: it only says where the secret is, or it is a seed. */
-const isHarmless = (text: string, field?: string): boolean =>
-  field === 'seed' || isRelativeWord(text) || FILE.test(text) || placeholdersIn(text).length > 0
-
-/** A secret that is too short for the redactor, but neither a word nor a number, such as `hunter2`. */
-const SHORT_SECRET = /^(?=.*[a-z])(?=.*[^a-z])\S{6,15}$/i
+/** Replaces the texts of plain data. Parts that do not change are not copied, because large runs share long lists. */
+function mapTexts<T>(value: T, replace: (text: string) => string, skipped?: ReadonlySet<string>): T {
+  const visit = (part: unknown, field: string): unknown => {
+    if (typeof part === 'string') return skipped?.has(field) ? part : replace(part)
+    if (typeof part !== 'object' || part === null) return part
+    const isList = Array.isArray(part)
+    if (isList && typeof part[0] === 'string' && skipped?.has(field)) return part
+    let copy: Record<string, unknown> | undefined
+    for (const [name, inner] of Object.entries(part)) {
+      const replaced = visit(inner, name)
+      if (Object.is(replaced, inner)) continue
+      copy ??= Object.assign(isList ? [] : {}, part) as Record<string, unknown>
+      copy[name] = replaced
+    }
+    return copy ?? part
+  }
+  return visit(value, '') as T
+}
 
 export class RunSecrets {
   readonly #redactor = new Redactor()
-  readonly #short = new Set<string>()
+  /** What every report shows anyway, one name a line. The judge draws the targets again from the experiment's seed. */
+  readonly #public: string
 
   /** Learns the secrets that are written in the files that were run, and the others. */
-  constructor(documents: Candidate, others: readonly string[] = []) {
-    this.#redactor.learn(others)
-    this.documents(documents)
+  constructor(documents: Partial<Candidate>, others: readonly string[] = []) {
+    this.#public = [...namesIn(documents), documents.experiment?.spec.seed].join('\n')
+    for (const secret of [...others, ...secretsIn(documents)]) this.#learn(secret)
   }
 
-  /** Returns a copy without secrets. The value of a field, variable or option with the name of a secret is one, however short. */
+  /** Returns what the user or a world has written, without the values of secret fields and without their copies. */
   documents<T>(value: T): T {
-    const copy = replaceSecrets(value, (text, field) => {
-      if (isHarmless(text, field)) return text
-      this.#redactor.learn([text])
-      if (SHORT_SECRET.test(text)) this.#short.add(text)
-      return REDACTED
-    })
-    return this.texts(copy as T)
+    const copy = replaceSecrets(value, (text, isSuspect) => (this.#learn(text) || !isSuspect ? REDACTED : text))
+    return mapTexts(copy, text => this.#redactor.text(text))
   }
 
-  /** Returns a copy of plain data without secrets in any of its texts. */
-  texts<T>(value: T): T {
-    const redacted = this.#redactEach()
-    return JSON.parse(JSON.stringify(value, (_, each) => (typeof each === 'string' ? redacted(each) : each)))
-  }
-
-  /** Returns the record without secrets. Samples that have none are not copied, because those of a large run share their long lists. */
-  record(record: RunRecord): RunRecord {
-    const rest = this.texts({ ...record, samples: [], experiment: this.documents(record.experiment) })
-    const redacted = this.#redactEach()
-    const lists = new Map<unknown, boolean>()
-    const hasSecret = (value: unknown): boolean => {
-      if (typeof value === 'string') return redacted(value) !== value
-      if (Array.isArray(value)) return lists.getOrInsertComputed(value, () => value.some(hasSecret))
-      return typeof value === 'object' && value !== null && Object.values(value).some(hasSecret)
+  /** Returns a record, one entry of a journal or a verdict without secrets. Its names and hashes never change. */
+  recorded<T extends object>(value: T): T {
+    const experiment = 'experiment' in value && { experiment: this.documents(value.experiment) }
+    const redact = (text: string): string => {
+      const safe = this.#redactor.text(text)
+      // A text that grows beyond its limit would make the whole record unreadable.
+      const fits = safe.length <= Math.max(text.length, MIN_TEXT_LIMIT)
+      return fits ? safe : safe.replaceAll(REDACTED, '***').slice(0, text.length)
     }
-    return { ...rest, samples: record.samples.map(sample => (hasSecret(sample) ? this.texts(sample) : sample)) }
+    return mapTexts({ ...value, ...experiment }, redact, structuralFields)
   }
 
-  /** Returns the function that redacts one text. It remembers them, because a record repeats each hash hundreds of times. */
-  #redactEach(): (text: string) => string {
-    // In a single word a short secret may be a part of a name or a hash by chance.
-    const redacted = (text: string): string => (/\s/.test(text) ? this.#prose(text) : this.#redactor.text(text))
-    const known = new Map<string, string>()
-    return text => known.getOrInsertComputed(text, redacted)
+  /** Returns what a program has printed without secrets. */
+  text(text: string): string {
+    return this.#redactor.text(text)
   }
 
+  /** Returns the lines without secrets. */
   logs(lines: readonly LogLine[]): LogLine[] {
     // A key in PEM takes several lines, and the redactor recognizes only its first.
     const inKey = new Set<string>()
@@ -111,11 +129,14 @@ export class RunSecrets {
       if (inKey.has(node) && /^\s*[A-Za-z0-9+/=]+$/.test(text)) return { ...line, text: REDACTED }
       if (/-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----\s*$/.test(text)) inKey.add(node)
       else if (line.source === 'client') inKey.delete(node)
-      return { ...line, text: this.#prose(text) }
+      return { ...line, text: this.#redactor.text(text) }
     })
   }
 
-  #prose(text: string): string {
-    return this.#short.values().reduce((rest, secret) => rest.replaceAll(secret, REDACTED), this.#redactor.text(text))
+  /** Returns false for a text that is public. Its copies stay, because they are the names of nodes and faults. */
+  #learn(text: string): boolean {
+    if (this.#public.includes(text)) return false
+    this.#redactor.learn(text)
+    return true
   }
 }

@@ -1,17 +1,8 @@
-// An archive of a testnet of real nodes, half of them dead: what is in it, what it says is missing, and that no secret is.
+// A dump of a testnet of real nodes, half of them dead: what is in it, what it says is missing, and that no secret is.
 // @module-tag full
-import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process'
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import {
-  appendFileSync,
-  closeSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
+import { appendFileSync, closeSync, openSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Testnet } from '../../api/testnet.ts'
@@ -39,7 +30,6 @@ spec:
     - { name: full, role: full }
     - { name: load, role: load }
 `
-const MAX_LOG_BYTES = 1024 * 1024
 
 let cli: CommandLine
 const alive: ChildProcess[] = []
@@ -102,9 +92,8 @@ test('a dump with half of the nodes and the supervisor dead has the rest, and no
   const secrets = secretsOf(folder)
   // Four network keys, two validator keys, two accounts, a token.
   expect(secrets.length).toBe(9)
-  // What nodes must never say, should one say it: in words, within a word, in JSON, as a header; and a log that is long.
+  // What nodes must never say, should one say it: in words, within a word, in JSON, as a header.
   const log = join(folder, 'nodes', 'miner-1', 'node.log')
-  appendFileSync(log, `${'x'.repeat(99)}\n`.repeat(2 * (MAX_LOG_BYTES / 100)))
   for (const secret of secrets)
     appendFileSync(
       log,
@@ -113,30 +102,23 @@ test('a dump with half of the nodes and the supervisor dead has the rest, and no
   appendFileSync(log, `${JSON.stringify({ seed })}\n`)
 
   const files = cli.folder
-  const dump = await cli.run('dump', 'net', '-o', 'out.tar.gz')
-  expect(dump).toMatchObject({ code: 0, stdout: `${join(files, 'out.tar.gz')}\n` })
-  expect(dump.stderr).toMatch(/missing, such as nodes\/\S+: the node's answers: .*README\.txt lists all/)
-  expect(statSync(join(files, 'out.tar.gz')).mode & 0o777).toBe(0o600)
+  const root = join(files, 'out')
+  const dump = await cli.run('dump', 'net', '-o', 'out')
+  expect(dump).toMatchObject({ code: 0, stdout: `${root}\n` })
+  expect(dump.stderr).toMatch(/missing, such as nodes\/\S+: .*README\.txt lists all/)
+  expect(statSync(root).mode & 0o777).toBe(0o700)
 
-  const unpacked = join(files, 'unpacked')
-  mkdirSync(unpacked)
-  execFileSync('tar', ['-xzf', join(files, 'out.tar.gz'), '-C', unpacked])
-  const [top, ...others] = readdirSync(unpacked)
-  expect([top, others]).toEqual([expect.stringMatching(/^net-dump-\d{8}T\d{6}Z$/), []])
-  const root = join(unpacked, top!)
   const names = filesBelow(root).map(path => relative(root, path))
-  for (const name of ['README.txt', 'manifest.json', 'testnet.yaml', 'record.json', 'status.json', 'nodes.json'])
+  for (const name of ['README.txt', 'testnet.yaml', 'record.json', 'status.json', 'nodes.json'])
     expect(names).toContain(name)
   for (const node of ['miner-0', 'miner-1', 'full-0', 'load-0']) expect(names).toContain(`nodes/${node}/config.json`)
-  for (const node of ['miner-0', 'miner-1', 'load-0']) expect(names).toContain(`nodes/${node}/node.log`)
+  for (const node of ['miner-0', 'miner-1', 'load-0']) expect(names).toContain(`logs/${node}.log`)
   const read = (name: string): string => readFileSync(join(root, name), 'utf8')
   expect(read('nodes/miner-0/metrics.txt')).toContain('trellis_node_head_height')
   expect(read('nodes/miner-0/events.txt')).toMatch(/^event: \w+/m)
   expect(JSON.parse(read('nodes/miner-0/status.json'))).toMatchObject({ name: 'miner-0', testnet: 'net' })
   expect(names).not.toContain('nodes/miner-1/metrics.txt')
   expect(read('README.txt')).toMatch(/nodes\/miner-1: the node's answers: .*ECONNREFUSED/)
-  expect(read('README.txt')).toMatch(/nodes\/miner-1\/node\.log: the last 1048576 of \d+ bytes are kept/)
-  expect(read('nodes/miner-1/node.log').length).toBeLessThanOrEqual(MAX_LOG_BYTES)
   expect(JSON.parse(read('nodes/miner-0/config.json')).keys).toEqual({
     network: '(redacted)',
     validator: '(redacted)',
@@ -151,9 +133,9 @@ test('a dump with half of the nodes and the supervisor dead has the rest, and no
   expect(grep(folder).stdout).toContain('node.log')
   expect(grep(root)).toMatchObject({ status: 1, stdout: '' })
 
-  expect(await cli.run('dump', 'net', '-o', 'out.tar.gz')).toMatchObject({
+  expect(await cli.run('dump', 'net', '-o', 'out')).toMatchObject({
     code: 3,
-    stderr: expect.stringMatching(/out\.tar\.gz already exists; name another file with -o/),
+    stderr: expect.stringMatching(/out already exists; name another folder with -o/),
   })
   expect(await cli.run('dump', 'nett')).toMatchObject({ code: 3, stderr: expect.stringContaining('did you mean net?') })
 })

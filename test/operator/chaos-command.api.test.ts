@@ -319,7 +319,7 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     await cluster.writer.applyStatus(experiments, { metadata, status: { ...status, runs } }, never)
     await first.runner()
     await apply(20, true)
-    expect(await asReader('replay', 'leap-1')).toMatchObject(refusal(/leap-1 has not ended/))
+    expect(await asReader('judge', 'leap-1')).toMatchObject(refusal(/leap-1 has not ended/))
     expect((await first.stored())?.spec).toMatchObject({ abort: false, faults: [{ duration: '10s' }] })
     const record = recordOf('leap-1')
     await end(first, passed, record)
@@ -339,8 +339,6 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     expect(report.stderr).toMatch(/last finished run of leap is leap-1.*report is in leap-1\.html/s)
     expect(cli.read('leap-1.html')).toContain('<!doctype html>')
     expect(runRecordSchema.parse(JSON.parse(cli.read('leap.json')))).toEqual(runRecordSchema.parse(record))
-    const replay = await asReader('replay', 'leap', '--event', 'fault')
-    expect(replay).toMatchObject({ code: 0, stdout: expect.stringMatching(/fault +cut begins/) })
     expect((await asReader('list', 'leap')).stdout).toMatch(
       /^leap-1 .* Passed +3 +6\.7s +█+\n\nheal time in 1 of 1 run: median 6\.7s.*\nleap: no run starts while/m,
     )
@@ -431,11 +429,6 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     })
 
     await first.say(inForce())
-    const { apiVersion, kind, spec } = (await net.stored())!
-    const changed = { apiVersion, kind, metadata: { name: 'net' }, spec: { ...(spec as object), ttl: '9h' } }
-    const plan = await callCommand(cli, 'plan', cli.file('changed.yaml', JSON.stringify(changed)), '-n', namespace)
-    expect(plan.stdout + plan.stderr).toMatch(/experiment first runs on it: changes wait for its end/)
-
     const { stdout } = await inCluster('list')
     const [header, top, ...others] = stdout.trimEnd().split('\n')
     expect(header).toMatch(/^NAME +TESTNET +PHASE +REASON +HEAL +REORG +AGE$/)

@@ -1,6 +1,6 @@
 // The command against a cluster: a real API server with its service proxy, a real operator, simulated kubelets.
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
-import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
+import { type ChildProcess, spawn } from 'node:child_process'
+import { readFileSync, symlinkSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
 import { resource, resources } from '../../operator/runtime/resource.ts'
@@ -154,38 +154,6 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
     expect(await outcome(demo)).toMatchObject({ code: 3, stderr: expect.stringContaining('use `trellis demo`') })
   })
 
-  test('shows planned changes and writes nothing', async () => {
-    const first = await inCluster('plan', small('planned'))
-    expect(first).toMatchObject({ code: 0, stdout: expect.stringMatching(/Testnet\/planned +create/) })
-    expect(first.stdout).toMatch(/StatefulSet\/planned-miners +create/)
-    expect(first.stdout).toContain(`planned-boot-0.planned--nodes.${namespace}.svc`)
-    expect(await stored('planned')).toBeUndefined()
-
-    await inCluster('up', small('planned'))
-    const unchanged = JSON.parse((await inCluster('plan', small('planned'), '-o', 'json')).stdout)
-    expect(unchanged.objects.filter(({ action }: { action: string }) => action !== 'keep')).toEqual([])
-    const before = (await stored('planned'))!
-    const change = await inCluster('plan', small('planned', { miners: 3 }), '-o', 'json')
-    expect(change.stderr).toContain('not in the genesis: miners-2')
-    const { objects } = JSON.parse(change.stdout) as {
-      objects: { kind: string; name: string; action: string; changes: string[] }[]
-    }
-    const of = (name: string) => objects.find(({ kind, name: its }) => `${kind}/${its}` === name)
-    expect(of('Testnet/planned')).toMatchObject({ action: 'change', changes: ['spec.groups[1].count: 2 -> 3'] })
-    expect(of('StatefulSet/planned-miners')?.changes).toContain('spec.replicas: 2 -> 3')
-    expect(of('StatefulSet/planned-boot')).toMatchObject({ action: 'keep' })
-    expect(JSON.stringify(objects)).not.toMatch(/"validator":|"adminToken":"(?!\(hidden\))/)
-    expect((await stored('planned'))?.metadata.generation).toBe(before.metadata.generation)
-
-    const grown = await inCluster('up', small('planned', { miners: 3 }))
-    expect(grown).toMatchObject({
-      code: 0,
-      stderr: expect.stringMatching(/planned changed/),
-      stdout: expect.stringMatching(/\nminers-2 .*ready/),
-    })
-    await inCluster('down', 'planned')
-  })
-
   test('reports what the API server refuses, with the field', async () => {
     await inCluster('up', small('strict'), '--detach')
     expect(await inCluster('up', small('strict', { field: 'seed: other' }))).toMatchObject({
@@ -315,16 +283,13 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
     )
     expect(secrets.length).toBeGreaterThan(4)
     for (const secret of secrets) logs.say('net-miners-0', `it is 0x${secret}, authorization: Bearer ${secret}`)
-    const dump = await cli.run('dump', 'net', '-o', 'net.tar.gz', '-n', namespace)
-    expect(dump).toMatchObject({ code: 0, stdout: expect.stringMatching(/net\.tar\.gz\n$/) })
-    const files = cli.folder
-    mkdirSync(join(files, 'unpacked'))
-    execFileSync('tar', ['-xzf', join(files, 'net.tar.gz'), '-C', join(files, 'unpacked'), '--strip-components=1'])
-    const read = (name: string) => readFileSync(join(files, 'unpacked', name), 'utf8')
+    const dump = await cli.run('dump', 'net', '-o', 'dumped', '-n', namespace)
+    expect(dump).toMatchObject({ code: 0, stdout: expect.stringMatching(/dumped\n$/) })
+    const read = (name: string) => readFileSync(join(cli.folder, 'dumped', name), 'utf8')
     expect(read('testnet.yaml')).toContain('kind: Testnet')
     expect(read('objects/secrets.yaml')).toContain('(redacted)')
     expect(read('objects/statefulsets.yaml')).toContain('name: net-miners')
-    expect(read('nodes/miners-0/node.log')).toContain('it is 0x(redacted), authorization: Bearer (redacted)')
+    expect(read('logs/miners-0.log')).toContain('it is 0x(redacted), authorization: Bearer (redacted)')
     expect(JSON.parse(read('nodes.json'))).toHaveLength(3)
     expect(read('events.yaml')).toContain('regarding:')
     // The pods of this cluster are simulated and do not listen.
@@ -435,7 +400,7 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
     expect(check.stdout).toMatch(
       /✗ may patch, create, delete testnets\.trellis\.dev: you may not .*; .* ask an administrator/,
     )
-    const packed = await inCluster('dump', 'net', '-o', 'viewer.tar.gz', ...as('viewer'))
+    const packed = await inCluster('dump', 'net', '-o', 'viewer-dump', ...as('viewer'))
     expect(packed).toMatchObject({
       code: 0,
       stderr: expect.stringMatching(/missing, such as objects\/secrets/),
@@ -496,7 +461,7 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
       code: 1,
       stdout: expect.stringMatching(/✗ CRD testnets\.trellis\.dev: is not installed; .*trellis install --context tier/),
     })
-    for (const args of [['status'], ['nodes', 'x'], ['up', small('net')], ['plan', small('net')], ['down', 'net']])
+    for (const args of [['status'], ['nodes', 'x'], ['up', small('net')], ['down', 'net']])
       expect(await inCluster(...args)).toMatchObject({
         code: 3,
         stderr: expect.stringMatching(/does not know Testnets.*trellis install --context tier/),

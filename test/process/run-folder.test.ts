@@ -5,7 +5,6 @@ import { gunzipSync } from 'node:zlib'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import type { Comparison, Verdict } from '../../api/verdict.ts'
-import type { RunEntry } from '../../chaos/report/timeline.ts'
 import { controlFile, nodeConfigFile, readJson } from '../../local/state-folder.ts'
 import type { ExperimentRow } from '../../sdk/model/experiment-rows.ts'
 import { callCommand } from '../local/call-command.ts'
@@ -63,8 +62,6 @@ test('an interrupted run leaves the logs of its nodes, without the secrets that 
   expect((await call<Verdict>('judge', name)).reason).toBe(message)
   expect(readdirSync(join(folder!, 'logs'))).toEqual(['node-0.log', 'node-1.log'])
   expect(readFileSync(join(folder!, 'logs/node-0.log'), 'utf8')).toMatch(/^\d{4}-\S+Z client leak( \(redacted\)){6}$/m)
-  const { events } = await call<{ events: RunEntry[] }>('replay', '--event', 'log')
-  expect(events).toContainEqual(expect.objectContaining({ node: 'node-1', text: expect.stringMatching(/^leak/) }))
 
   const log = readFileSync(join(state, 'nodes/node-0/node.log'), 'utf8')
   const printed = /client leak(( \S+){6})/.exec(log)![1]!.trim().split(' ')

@@ -4,8 +4,11 @@ import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { $ } from 'zx'
 import type { Comparison } from '../../api/verdict.ts'
-import type { RunEntry } from '../../chaos/report/timeline.ts'
-import type { RunMoment } from '../../cli/model/run-moment.ts'
+import { historyOf } from '../../chaos/faults/history-of.ts'
+import { logEntriesOf } from '../../chaos/report/log-kinds.ts'
+import { runTimelineOf } from '../../chaos/report/timeline.ts'
+import { readRunFolder } from '../../sdk/run-folder/files.ts'
+import { pastRuns } from '../../sdk/run-folder/store.ts'
 import { until } from '../cluster/until.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 
@@ -127,12 +130,9 @@ test('a simulator that is killed costs only its seed, and the result is inconclu
 
 test('what happened in a run can be looked up, with the log of its nodes', { tags: 'full' }, async () => {
   await cli.run('chaos', 'run', file, '--simulated', '--record', 'run.json', '--logs')
-  const clock = (at: number): string => new Date(at).toISOString().slice(11, 23)
-  const replay = async (...options: string[]) => {
-    const { stdout } = await cli.run('chaos', 'replay', '-o', 'json', ...options)
-    return JSON.parse(stdout) as { events: RunEntry[]; nodes: RunMoment[] }
-  }
-  const { events } = await replay('--event', 'fault')
+  const { record, verdict, logs } = readRunFolder(pastRuns(join(cli.home, '.runs'))[0]!.folder)
+  const timeline = runTimelineOf(historyOf(record!), verdict!, logEntriesOf(logs!))
+  const events = timeline.filter(({ kind }) => kind === 'fault')
   expect(events.map(({ text }) => text.split(':')[0])).toEqual([
     'cut begins at 4 nodes',
     'down begins at 1 node',
@@ -141,24 +141,8 @@ test('what happened in a run can be looked up, with the log of its nodes', { tag
     'still is over',
     'cut is over',
   ])
-  const during = await replay('--from', '1s', '--to', clock(events.at(-1)!.at - 1_000), '--node', 'miner-0', 'miner-3')
-  expect(new Set(during.events.flatMap(({ node }) => node ?? []))).toEqual(new Set(['miner-0', 'miner-3']))
-  // They are on different sides.
-  expect(new Set(during.nodes.map(({ head }) => head)).size).toBe(2)
-  const stepped = await replay('--to', 'fault:4')
-  expect(stepped.events.at(-1)).toEqual(events[3])
-  expect(stepped.nodes).toEqual((await replay('--to', clock(Math.ceil(events[3]!.at)))).nodes)
-  expect(await cli.run('chaos', 'replay', '--to', 'fault:7')).toMatchObject({
-    code: 3,
-    stderr: expect.stringContaining('have 6 events of that kind'),
-  })
-  for (const { sampledAt } of stepped.nodes) expect(sampledAt).toBeLessThanOrEqual(events[3]!.at)
-  for (const options of ['--from 2s --to 1s', '--event log'])
-    expect((await cli.run('chaos', 'replay', 'run.json', ...options.split(' '))).code, options).toBe(3)
-  const logged = await replay('--event', 'log', '--from', '0s')
-  expect(logged.events.filter(({ text }) => text.includes('starting without its chain'))).toMatchObject([
-    { node: 'miner-1' },
-  ])
+  const logged = timeline.filter(({ kind, at }) => kind === 'log' && at >= events[0]!.at)
+  expect(logged.filter(({ text }) => text.includes('starting without its chain'))).toMatchObject([{ node: 'miner-1' }])
 })
 
 test('each combination of a matrix runs with each seed, which varies the targets, and the slowest is named', {

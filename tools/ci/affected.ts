@@ -38,7 +38,7 @@ const setups: readonly (readonly [tests: RegExp, setup: string])[] = [
 const onRequest: readonly (readonly [part: RegExp, words: RegExp])[] = [
   [/^(web\/|cli\/open\/|node\/browsers\/dial)/, /(\[|run\()'open'|--open|servePage/],
   [/^(tui\/|sdk\/watch\/)/, /(\[|run\()'open'|--open|servePage|['` ]watch['`; ]/],
-  [/^sim\//, /--simulated|'replay'|Simulator/],
+  [/^sim\//, /--simulated|Simulator/],
   [
     /^clients\/(sidecar|execution)\//,
     /\b(protocol|execution): [a-z$'"]|chainFieldOf|exampled|examples\/clients|'clients\//,

@@ -8,6 +8,20 @@ test.each<[string, unknown, unknown, string[]]>([
   ['a dead item', ['a', 'b'], ['a', 'c'], ['only the service has "b"', 'only the node has "c"']],
   ['an item that counts twice', ['a', 'a'], 'a', ['the service repeats "a"']],
   ['no item', undefined, ['a', 'b'], ['only the node has "a"', 'only the node has "b"']],
+  [
+    'swapped topics',
+    [{ t: [1, 2] }, 3],
+    [3, { t: [2, 1] }],
+    ['only the service has {"t":[1,2]}', 'only the node has {"t":[2,1]}'],
+  ],
+  [
+    'swapped topics in the only row',
+    { t: [1, 2] },
+    { t: [2, 1] },
+    ['in `t`, the order differs: the service has [1,2], and the node [2,1]'],
+  ],
+  ['one row, which JSONata has taken out of its list', { t: [2, 1] }, [{ t: [2, 1] }], []],
+  ['wrapped rows in another order', { all: [{ a: 1 }, { a: 2 }] }, { all: [{ a: 2 }, { a: 1 }] }, []],
   ['a nested value', { sum: { of: 3 } }, { sum: { of: '3' } }, ['in `sum.of`, the service has 3, and the node "3"']],
 ])('compares answers with %s', (_, service, node, differences) => {
   const comparison = compareAnswers(service, node)

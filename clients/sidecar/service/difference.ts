@@ -1,4 +1,6 @@
-// Compares the answer of a service with that of its node. Neither the order of fields counts, nor that of the items of a list. Pure.
+// Compares the answer of a service with that of its node. The order of fields does not count, nor that of rows, which
+// are the items of an answer that is a list, or the objects in a list that it wraps. The order of other lists does,
+// such as the topics of an event. Pure.
 import { createHash } from 'node:crypto'
 import { MAX_DIFFERENCES, type ServiceReading } from '../../../api/service.ts'
 import { plural } from '../../../foundation/format.ts'
@@ -13,10 +15,17 @@ const isObject = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** Returns JSON that is the same for values that agree. JSONata gives a list of one item as that item, and an empty one as nothing. */
-function canonical(value: unknown): string {
-  if (Array.isArray(value)) return value.length > 1 ? `[${value.map(canonical).sort().join(',')}]` : canonical(value[0])
+function canonical(value: unknown, place: 'answer' | 'field' | 'row' = 'answer'): string {
+  if (Array.isArray(value)) {
+    if (value.length < 2) return canonical(value[0], place === 'row' ? 'row' : 'field')
+    const items = value.map(item => canonical(item, 'row'))
+    const hasRows = place === 'answer' || (place === 'field' && value.every(isObject))
+    return `[${(hasRows ? items.sort() : items).join(',')}]`
+  }
   if (!isObject(value)) return JSON.stringify(value ?? null)
-  const fields = Object.entries(value).map(([name, each]) => [name, canonical(each)] as const)
+  const fields = Object.entries(value).map(
+    ([name, each]) => [name, canonical(each, place === 'row' ? 'row' : 'field')] as const,
+  )
   const texts = fields.flatMap(([name, text]) => (text === 'null' ? [] : `${JSON.stringify(name)}:${text}`))
   return `{${texts.sort().join(',')}}`
 }
@@ -28,7 +37,7 @@ const isEmpty = (value: unknown): boolean =>
     : !value || /^(0|0x0*)$/.test(String(value))
 
 const shown = (text: string): string => truncated(text === 'null' ? 'nothing' : text, MAX_SHOWN_CHARS)
-const itemsOf = (value: unknown): string[] => [value ?? []].flat().map(canonical)
+const itemsOf = (value: unknown): string[] => [value ?? []].flat().map(item => canonical(item, 'row'))
 
 /** Returns the items that the first list has more often than the second, in its order. */
 function surplus(items: readonly string[], others: readonly string[]): string[] {
@@ -39,7 +48,7 @@ function surplus(items: readonly string[], others: readonly string[]): string[] 
 
 /** What only the service has comes first, because its lag cannot explain that. */
 function differences(service: unknown, node: unknown, path: string): string[] {
-  const [own, theirs] = [canonical(service), canonical(node)]
+  const [own, theirs] = [canonical(service, path ? 'field' : 'answer'), canonical(node, path ? 'field' : 'answer')]
   if (own === theirs) return []
   const at = path && `in \`${truncated(path, MAX_PATH_CHARS)}\`, `
   if (Array.isArray(service) || Array.isArray(node)) {
@@ -49,6 +58,8 @@ function differences(service: unknown, node: unknown, path: string): string[] {
       return `${at}${what} ${shown(item)}`
     })
     const missing = surplus(theirItems, ownItems).map(item => `${at}only the node has ${shown(item)}`)
+    if (extra.length + missing.length === 0)
+      return [`${at}the order differs: the service has ${shown(own)}, and the node ${shown(theirs)}`]
     return [...extra.slice(0, MAX_DIFFERENCES - Math.min(missing.length, MAX_DIFFERENCES / 2)), ...missing]
   }
   if (!isObject(service) || !isObject(node))

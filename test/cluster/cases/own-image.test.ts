@@ -97,8 +97,8 @@ test.skipIf(notOurMachines)('scripts run in any image, and a process in an image
   const { stdout: log } = await trellis('logs', 'net', 'miner-0', '--since', '10m')
   expect.soft(log).toContain(`[signer] listening as 1234 ${SECRET.length} strict`)
   expect.soft(log).toContain('[signer] was stopped')
-  await trellis('dump', 'net', '--output', 'dump.tar.gz')
-  const { stdout: dumped } = await run`tar -xzOf dump.tar.gz`
+  await trellis('dump', 'net', '--output', 'dump')
+  const { stdout: dumped } = await run`grep -rh ^ dump`
   expect.soft(dumped).toContain('trellis_node_head_height')
   expect(dumped + JSON.stringify(record)).not.toContain(SECRET)
 })

@@ -1,0 +1,88 @@
+// A dump is the folder of a run without an experiment: the testnet and its logs, and what the driver shows of it now.
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import pLimit from 'p-limit'
+import { stringify } from 'yaml'
+import type { LogLine } from '../../api/log-line.ts'
+import { REDACTED } from '../../foundation/redaction.ts'
+import { secretsIn } from '../../foundation/secret-fields.ts'
+import type { Driver, DumpSource } from '../driver.ts'
+import { runFiles, writeLogs } from '../run-folder/files.ts'
+import { keysOfTestnet, RunSecrets, secretSeedOf } from '../run-folder/secrets.ts'
+
+const MAX_PARALLEL_READS = 16
+const ANSWER_WITHIN_MS = 10_000
+/** The paths on the public port of a node, by the file for their answer. */
+const answers = {
+  'status.json': '/status',
+  'metrics.txt': '/metrics',
+  'peers.json': '/v1/peers',
+  'blocks.json': '/v1/blocks',
+}
+
+/** Fills the folder, and returns one line for each thing that is missing. @throws the system's error, or the signal's reason */
+export async function writeDump(driver: Driver, source: DumpSource, folder: string, signal: AbortSignal) {
+  const { name, testnet } = source
+  const missing: string[] = []
+  const attempt = <T>(what: string, read: () => T | Promise<T>): Promise<T | undefined> =>
+    Promise.try(read).catch((error: Error) => {
+      signal.throwIfAborted()
+      // The message of `fetch` is only "fetch failed".
+      missing.push(`${what}: ${(error instanceof TypeError && error.cause) || error.message}`)
+      return undefined
+    })
+  const limit = pLimit(MAX_PARALLEL_READS)
+  const nodes = await attempt('nodes.json', () => driver.nodes(name))
+  const readers: DumpSource['files'] = {
+    [runFiles.testnet]: () => testnet,
+    'status.json': async () => (await driver.reports(name)).value[0],
+    'nodes.json': () => nodes?.value,
+    ...source.files,
+  }
+  // All are read before any is written, because one file may repeat the secrets of another.
+  const files = await limit.map(Object.entries(readers), async ([path, read]) => ({
+    path,
+    value: await attempt(path, read),
+  }))
+  const keys =
+    testnet && ((await attempt('the keys to redact', () => keysOfTestnet(testnet))) ?? [secretSeedOf(testnet)])
+  const written = secretsIn(files.filter(({ value }) => typeof value === 'object'))
+  const secrets = new RunSecrets(testnet ? { testnet } : {}, [
+    ...(keys ?? []),
+    ...written,
+    ...secretsIn({ env: process.env }),
+  ])
+  const write = (path: string, value: unknown): void => {
+    mkdirSync(dirname(join(folder, path)), { recursive: true })
+    const text = typeof value === 'string' ? secrets.text(value) : encode(path, secrets.documents(value))
+    writeFileSync(join(folder, path), text)
+  }
+  for (const { path, value } of files) if (value) write(path, value)
+
+  const request = { testnet: name, node: undefined, source: 'all', follow: false } as const
+  const batches: (readonly LogLine[])[] = []
+  const notes = await attempt(runFiles.logs, () => driver.logs(request, lines => batches.push(lines), signal))
+  writeLogs(folder, secrets.logs(batches.flat()))
+  await limit.map(nodes?.value ?? [], node =>
+    // A node that does not answer one request gets no other.
+    attempt(`nodes/${node.name}: the node's answers`, async () => {
+      for (const [file, path] of Object.entries(answers)) {
+        const inTime = AbortSignal.any([signal, AbortSignal.timeout(ANSWER_WITHIN_MS)])
+        const { status, text } = await driver.read(node, path, inTime)
+        if (status === 200) write(`nodes/${node.name}/${file}`, text)
+        else missing.push(`nodes/${node.name}: the node's answers: HTTP ${status} for ${path}`)
+      }
+    }),
+  )
+  return [...missing, ...(notes ?? []), ...(nodes?.notes ?? [])].map(line => secrets.text(line))
+}
+
+/** Returns YAML or JSON without the fields that repeat an object. A dump is not run again, so short seeds go too. */
+function encode(path: string, value: unknown): string {
+  const replacer = (field: string, inner: unknown): unknown => {
+    if (field === 'managedFields' || field === 'kubectl.kubernetes.io/last-applied-configuration') return undefined
+    return field === 'seed' ? REDACTED : inner
+  }
+  const json = JSON.stringify(value, replacer, 2)
+  return path.endsWith('.yaml') ? stringify(JSON.parse(json)) : `${json}\n`
+}
