@@ -277,7 +277,7 @@ export const experimentStatusSchema = z
         nextTime: time.optional().describe('The next scheduled time.'),
       })
       .optional()
-      .describe('The runs of a `schedule`, `repeat` or `matrix`.'),
+      .describe('The runs of a `schedule`, `repeat` or `variations`.'),
   })
   .describe('Progress and result of the experiment.')
 export type ExperimentStatus = z.infer<typeof experimentStatusSchema>

@@ -1,4 +1,5 @@
-// What a search may draw of a testnet: `spec.variations` of a Testnet or of a preset (docs/guides/search.md). chaos/explore/variations.ts draws it.
+// `spec.variations`: what differs from run to run. An experiment runs every combination of its values
+// (docs/guides/matrix.md), and a search draws those of a Testnet or a preset at random (docs/guides/search.md).
 import { z } from 'zod'
 import { valueAt } from './explain.ts'
 import { ANY_VALUE } from './protocols.ts'
@@ -10,11 +11,32 @@ export const isBuiltInVariation = (name: string): name is BuiltInVariation =>
   builtInVariations.includes(name as BuiltInVariation)
 
 const MAX_ENTRIES = 32
+export const MAX_COMBINATIONS = 64
+
+/** The fix for the former option `vary` of a search. */
+export const INSTEAD_OF_VARY =
+  'list the values in the spec of the Testnet, for example `variations: { network.stack: [gossipsub, casper] }`'
 
 const named = <Value extends z.ZodType>(value: Value) =>
   z
-    .record(z.string().min(1).max(63), value)
+    .record(z.string().min(1).max(253), value)
     .refine(entries => Object.keys(entries).length <= MAX_ENTRIES, `has more than ${MAX_ENTRIES} entries`)
+
+/** The values of one field. An API server knows no other union than that of integers and strings. */
+const fieldValues = z
+  .array(
+    z.union([z.int(), z.string().min(1).max(128)], {
+      error: 'expected a string or an integer, anything else in quotes',
+    }),
+  )
+  .min(1)
+  .max(MAX_COMBINATIONS)
+export type VariedValue = z.infer<typeof fieldValues>[number]
+
+export const experimentVariationsSchema = named(fieldValues).meta({
+  description: `Lists of values by the path of their field, such as \`faults.far.duration: [10s, 60s]\`. The experiment runs once for each combination, up to ${MAX_COMBINATIONS} in all (docs/guides/matrix.md). A path begins below \`spec\`, and addresses the items of lists by their names. Write booleans and decimals in quotes. The prefix \`testnet.\` addresses the Testnet: each run then gets its own, which needs \`trellis chaos run --on FILE\` on one machine.`,
+  maxProperties: MAX_ENTRIES,
+})
 
 const variation = z.strictObject({
   oneOf: named(z.record(z.string().max(63), z.unknown())).describe(
@@ -38,16 +60,19 @@ const variation = z.strictObject({
     ),
 })
 
-export const variationsSchema = named(z.union([z.boolean(), variation])).meta({
+export const variationsSchema = named(z.union([fieldValues, z.boolean(), variation])).meta({
   description:
-    'Named changes to this testnet that `trellis explore` tries at random; other commands ignore them (docs/guides/search.md). `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. An entry with another name lists its alternatives in `oneOf`. An entry replaces the variation of the same name in the preset, and `false` turns that off. Default: those of the preset.',
+    'Changes to this testnet that `trellis explore` tries at random; other commands ignore them (docs/guides/search.md). A list under the path of a field gives its values, such as `chain.blockInterval: [500ms, 2s]`. `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. An entry with another name lists its alternatives in `oneOf`. An entry replaces the variation of the same name in the preset, and `false` turns that off. Default: those of the preset.',
   [ANY_VALUE]: true,
 })
 
 /** As a file or a preset writes them, without defaults. */
-export type Variations = Readonly<Record<string, boolean | Variation>>
+export type Variations = Readonly<Record<string, boolean | VariedValue[] | Variation>>
 export type Variation = z.input<typeof variation>
 export type Alternative = Variation['oneOf'][string]
+
+export const hasAlternatives = (entry: Variations[string]): entry is Variation =>
+  typeof entry === 'object' && !Array.isArray(entry)
 
 /** With one of these a file runs scripts of its own, which may depend on the nodes and on the preset's command line. */
 const ownCommands = ['command', 'processes', 'setup', 'prepare', 'status', 'watch']

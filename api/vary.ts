@@ -1,12 +1,57 @@
-// Puts the values of a matrix into a document.
+// Puts the values that `spec.variations` lists into a document. All their combinations are its matrix.
 import { formatPath, type Path, type RuleViolation } from './errors.ts'
-import type { Assignment, MatrixValue } from './experiment-matrix.ts'
 import { didYouMean, valueAt } from './explain.ts'
 import { checkPlain, type Kind } from './parse.ts'
 import { fieldsAt, schemaAt } from './schema-walk.ts'
+import type { Variations, VariedValue } from './variations.ts'
 
 /** Names listed in a message at most. */
 const MAX_LISTED = 16
+
+/** One value of one entry. */
+export interface Assignment {
+  readonly field: string
+  readonly value: VariedValue
+  /** Path of the value in its document. */
+  readonly path: Path
+}
+
+/** Returns the values of each varied field. The fields are sorted, because neither Helm nor an API server keeps their order. */
+export const variedFields = (variations: Variations = {}): Assignment[][] =>
+  Object.entries(variations)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .flatMap(([field, values]) =>
+      Array.isArray(values)
+        ? [values.map((value, index) => ({ field, value, path: ['spec', 'variations', field, index] }))]
+        : [],
+    )
+
+export const countCombinations = (variations?: Variations): number =>
+  variedFields(variations).reduce((count, values) => count * values.length, 1)
+
+/** Returns every combination, with one assignment for each field. The values of the last field change fastest. */
+export const combinationsOf = (variations: Variations): Assignment[][] =>
+  variedFields(variations).reduce<Assignment[][]>(
+    (before, values) => before.flatMap(assignments => values.map(value => [...assignments, value])),
+    [[]],
+  )
+
+/** Prefix of fields of the Testnet's spec. */
+export const TESTNET = 'testnet.'
+/** The violation for such a field when all runs share one testnet. */
+export const onlyOwnTestnets = {
+  message: 'is a field of the Testnet, so every run needs its own testnet',
+  fix: 'run it on one machine, with the file of the testnet: `trellis chaos run FILE --on TESTNET.yaml`',
+}
+export const isOfTestnet = ({ field }: Pick<Assignment, 'field'>): boolean => field.startsWith(TESTNET)
+
+/** The values by their fields. */
+export const valuesOf = (assignments: readonly Assignment[]): Record<string, VariedValue> =>
+  Object.fromEntries(assignments.map(({ field, value }) => [field, value]))
+
+/** `faults.far.duration 10s, testnet.network.stack casper` */
+export const assignmentsText = (assignments: readonly Assignment[]): string =>
+  assignments.map(({ field, value }) => `${field} ${value}`).join(', ')
 
 export type Varied<T> = { readonly value: T } | { readonly violations: readonly RuleViolation[] }
 
@@ -36,7 +81,7 @@ export function withValues<Written>(
   for (const { field, value, path } of assignments) {
     const found = locate(kind, document, field.slice(prefix.length))
     if ('at' in found) varied = withValue(varied, found.at, fitting(schemaAt(kind.schema, found.at), value))
-    else violations.push({ ...found, path: [...path.slice(0, -2), 'field'] })
+    else violations.push({ ...found, path: path.slice(0, -1), atKey: true })
   }
   return violations.length > 0 ? { violations } : { value: varied as Written }
 }
@@ -88,7 +133,7 @@ function locate({ schema }: Kind<unknown>, document: unknown, field: string): { 
   const fields = fieldsAt(schema, at)
   if (fields.length === 0 && !isList(at)) return { at }
   return {
-    message: `\`${field}\` holds ${fields.length > 0 ? 'fields' : 'a list'}, and a matrix varies single values`,
+    message: `\`${field}\` holds ${fields.length > 0 ? 'fields' : 'a list'}, and only single values can vary`,
     fix: fields.length > 0 ? `name one of them: ${listed(fields)}` : 'vary another field',
   }
 }
@@ -108,7 +153,7 @@ function nameOf(item: unknown): string | undefined {
 }
 
 /** A matrix holds `true` and `0.5` as text: the value as the schema of its field wants it. */
-function fitting(schema: Kind<unknown>['schema'] | undefined, value: MatrixValue): unknown {
+function fitting(schema: Kind<unknown>['schema'] | undefined, value: VariedValue): unknown {
   if (typeof value !== 'string' || schema?.safeParse(value).success) return value
   const plain = value === 'true' || value === 'false' ? value === 'true' : Number(value)
   return schema?.safeParse(plain).success ? plain : value

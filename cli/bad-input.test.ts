@@ -9,8 +9,7 @@ import { temporaryRoot } from '../test/local/testnet-folder.ts'
 
 const good = testnetYaml('net', { good: 2 })
 const halves = experimentYaml('net', '{ name: cut, duration: 2s, partition: { shape: halves } }')
-const matrix = (field: string, values: string): string =>
-  `${halves}  matrix: [{ field: ${field}, values: ${values} }]\n`
+const matrix = (field: string, values: string): string => `${halves}  variations: { ${field}: ${values} }\n`
 const run = (file: string): string[] => ['chaos', 'run', file]
 
 interface Case {
@@ -49,7 +48,7 @@ const cases: Case[] = [
     name: 'a value of a matrix for the testnet',
     files: { 'a.yaml': good, 'c.yaml': matrix('testnet.groups.good.count', '[2, 0]') },
     args: ['chaos', 'run', 'c.yaml', '--on', 'a.yaml'],
-    says: /c\.yaml:9:\d+: spec\.matrix\[0\]\.values\[1\]: testnet\.groups\.good\.count: 0 is below the minimum, 1/,
+    says: /c\.yaml:9:\d+: spec\.variations\.\S+\[1\]: testnet\.groups\.good\.count: 0 is below the minimum, 1/,
   },
   {
     name: 'a file of a testnet that is not there',

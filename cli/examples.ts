@@ -119,10 +119,6 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
     example('trellis explore examples/quickstart.yaml --simulated --for 2m', 'in virtual time; finds are in found/'),
     example('trellis explore examples/clients/cometbft.yaml --faults kill,partition', 'real clients, for ten minutes'),
     example(
-      'trellis explore examples/quickstart.yaml --simulated --vary network.stack=gossipsub,casper',
-      'with a setting that changes from run to run',
-    ),
-    example(
       'trellis explore examples/quickstart.yaml --context --jobs 8 --for 8h',
       'eight testnets at a time, in a cluster',
     ),

@@ -76,6 +76,7 @@ test.each([
   [['plan', 'net.yaml', '-n', 'lab'], 'kubectl diff'],
   [['dump', '-o', 'net.tar.gz'], 'write `-o FOLDER`'],
   [['chaos', 'explore'], 'Did you mean `trellis explore`?'],
+  [['explore', 'net.yaml', '--vary', 'a=1'], '`variations: { network.stack: [gossipsub, casper] }`'],
   [['stop'], 'Did you mean `trellis down`?'],
   [['chaos', 'lst'], 'Did you mean list?'],
   [['dump', '--outptu', 'x'], 'Did you mean --output?'],

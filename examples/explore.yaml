@@ -1,5 +1,5 @@
 # A small, fast testnet for a search: few nodes make many runs, and most bugs need no more.
-#   trellis explore examples/explore.yaml --simulated --for 2m --vary network.stack=gossipsub,websocket,casper,kademlia
+#   trellis explore examples/explore.yaml --simulated --for 2m
 apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata:
@@ -8,6 +8,8 @@ spec:
   chain:
     blockInterval: 500ms
     finality: { checkpointInterval: 4 }
+  variations:
+    network.stack: [gossipsub, websocket, casper, kademlia]
   groups:
     - { name: boot, role: bootstrap }
     - { name: miner, role: miner, count: 4 }

@@ -8,11 +8,9 @@ metadata:
   name: latency-shares
 spec:
   testnet: quickstart
-  matrix:
-    - field: faults.far.select.percent
-      values: [20%, 34%, 51%, 67%, 100%]
-    - field: faults.far.duration
-      values: [10s, 60s]
+  variations:
+    faults.far.select.percent: [20%, 34%, 51%, 67%, 100%]
+    faults.far.duration: [10s, 60s]
   faults:
     - name: far
       duration: 10s

@@ -1,9 +1,9 @@
 // The testnet of an experiment, and what each of its runs will do to it, computed before the first begins.
 
-import { isOfTestnet } from '../api/experiment-matrix.ts'
 import type { ParsedDocument } from '../api/parse.ts'
 import { builtInLoad, runsClients, type Testnet } from '../api/testnet.ts'
 import { byteCount, milliseconds } from '../api/units.ts'
+import { isOfTestnet } from '../api/vary.ts'
 import { checkAgainst } from '../chaos/experiment/check.ts'
 import { checkShared, type MatrixRun, testnetOfRun, violationsInRuns } from '../chaos/experiment/document.ts'
 import { type ExperimentPlan, planExperiment, type Warning } from '../chaos/experiment/plan.ts'

@@ -24,6 +24,8 @@ export const isProducerInCel = (group: string): string =>
 
 export interface KindRules {
   readonly rules: readonly Rule[]
+  /** The fix for each list that was removed, by its path. An API server would silently drop a field that it does not know. */
+  readonly formerFields?: ReadonlyMap<string, string>
   /**
    * Key fields of list items, none for a list of texts: duplicates are refused, and server-side apply can own single items.
    */

@@ -3,7 +3,7 @@ import type { Path, RuleViolation } from '../errors.ts'
 import { didYouMean } from '../explain.ts'
 import { checkPlain } from '../parse.ts'
 import { type Testnet, testnetSpecSchema } from '../testnet.ts'
-import { builtInVariations, isBuiltInVariation } from '../variations.ts'
+import { builtInVariations, hasAlternatives, isBuiltInVariation } from '../variations.ts'
 
 const alternativeKind = {
   kind: 'an alternative',
@@ -22,7 +22,7 @@ export function checkVariations({ spec: { variations = {} } }: Testnet): RuleVio
         message: `is not one of the built-in variations, ${builtInVariations.join(', ')}`,
         fix: didYouMean(name, builtInVariations) ?? 'write its alternatives in `oneOf`',
       }
-    if (typeof entry === 'boolean') return []
+    if (!hasAlternatives(entry)) return []
     const example = 'for example `oneOf: { small: { client: { args: [--cache=16] } } }`'
     if (Object.keys(entry.oneOf).length === 0) return { path: [...path, 'oneOf'], message: 'is empty', fix: example }
     return Object.entries(entry.oneOf).flatMap(([key, alternative]) => {

@@ -11,11 +11,11 @@ kind: ChaosExperiment
 metadata: { name: sizes }
 spec:
   testnet: quick
-  matrix:
+  variations:
 ${matrix
   .trim()
   .split('\n')
-  .map(line => `    - ${line.trim()}`)
+  .map(line => `    ${line.trim()}`)
   .join('\n')}
   faults:
     - { name: far, duration: 20s, select: { groups: [miner] }, latency: { delay: 500ms } }
@@ -52,7 +52,7 @@ function problemsOf(text: string): string[] {
 
 test('a bound may be a multiple of the figure before the faults', () => {
   const limits = '  limits: [{ figure: transactionsPerBlock, during: faults, atLeast: 0.8x, atMost: 20 }]'
-  const [run] = runsOf(experiment('{ field: limits.transactionsPerBlock.atMost, values: [1.5x] }', limits))
+  const [run] = runsOf(experiment('limits.transactionsPerBlock.atMost: [1.5x]', limits))
   expect(resolveExperiment(run!.experiment).limits).toEqual([
     { figure: 'transactionsPerBlock', during: 'faults', atLeastTimes: 0.8, atMostTimes: 1.5 },
   ])
@@ -64,7 +64,7 @@ test('the bounds of a limit are read in the unit of its figure', () => {
     - { figure: transactionRate, during: far, atLeast: '0.5', atMost: 20 }
     - { figure: longestPause, during: recovery, atMost: 1m }
     - { figure: memory, during: faults, atMost: 1GiB }`
-  expect(resolveExperiment(experiment('{ field: seed, values: [a] }', limits)).limits).toMatchObject([
+  expect(resolveExperiment(experiment('seed: [a]', limits)).limits).toMatchObject([
     { atMost: 1.5 },
     { atLeast: 0.5, atMost: 20 },
     { atMost: 60_000 },
@@ -77,20 +77,20 @@ describe('the runs of a matrix', () => {
     const limits = (name: string) => `  limits:
     - { figure: lag, during: faults, atMost: 1 }
     - { figure: lag, during: recovery, atMost: 1${name} }`
-    const matrix = '{ field: limits.lag.atMost, values: [3] }'
-    const [run] = runsOf(experiment(`${matrix}\n{ field: limits.late.atMost, values: [4] }`, limits(', name: late')))
+    const matrix = 'limits.lag.atMost: [3]'
+    const [run] = runsOf(experiment(`${matrix}\nlimits.late.atMost: [4]`, limits(', name: late')))
     expect(run!.experiment.spec.limits).toMatchObject([{ atMost: 3 }, { atMost: 4 }])
     expect(problemsOf(document(matrix, limits('')))).toEqual([expect.stringContaining('several items named `lag`')])
     expect(problemsOf(document(matrix.replace('3', '3s'), limits(', name: late')))).toEqual([
-      expect.stringContaining('spec.matrix[0].values[0]: limits.lag.atMost: expected a number'),
+      expect.stringContaining('spec.variations.limits.lag.atMost[0]: limits.lag.atMost: expected a number'),
     ])
   })
 
-  test('are all combinations, the last entry changing fastest, each as it would be written by hand', () => {
+  test('are all combinations, the last path changing fastest, each as it would be written by hand', () => {
     const runs = runsOf(
-      experiment(`{ field: faults.far.select.percent, values: [20%, 34%] }
-        { field: faults.gone.kill.wipe, values: ["true", "false"] }
-        { field: heal.lostBlocks, values: [3] }`),
+      experiment(`faults.far.select.percent: [20%, 34%]
+        faults.gone.kill.wipe: ["true", "false"]
+        heal.lostBlocks: [3]`),
     )
     expect(
       runs.map(({ experiment: { metadata, spec } }) => [
@@ -105,25 +105,25 @@ describe('the runs of a matrix', () => {
       ['sizes-3', { groups: ['miner'], percent: '34%' }, true, 3],
       ['sizes-4', { groups: ['miner'], percent: '34%' }, false, 3],
     ])
-    expect(runs.every(({ experiment: { spec } }) => spec.matrix === undefined)).toBe(true)
+    expect(runs.every(({ experiment: { spec } }) => spec.variations === undefined)).toBe(true)
   })
 
   test('select the same nodes, unless the matrix varies the seed', () => {
     const seeds = (...given: Parameters<typeof experiment>): unknown[] =>
       runsOf(experiment(...given)).map(run => run.experiment.spec.seed)
-    expect(seeds('{ field: faults.far.duration, values: [10s, 20s] }')).toEqual(['sizes', 'sizes'])
-    expect(seeds('{ field: faults.far.duration, values: [10s, 20s] }', '  seed: s\n')).toEqual(['s', 's'])
-    expect(seeds('{ field: seed, values: [a, b] }')).toEqual(['a', 'b'])
+    expect(seeds('faults.far.duration: [10s, 20s]')).toEqual(['sizes', 'sizes'])
+    expect(seeds('faults.far.duration: [10s, 20s]', '  seed: s\n')).toEqual(['s', 's'])
+    expect(seeds('seed: [a, b]')).toEqual(['a', 'b'])
   })
 
   test('add fields that the experiment does not have', () => {
-    const [run] = runsOf(experiment('{ field: faults.gone.select.count, values: [2] }'))
+    const [run] = runsOf(experiment('faults.gone.select.count: [2]'))
     expect(run!.experiment.spec.faults[1]!.select).toEqual({ count: 2 })
   })
 
   test('an experiment without a matrix is its own only run', () => {
-    const only = experiment('{ field: seed, values: [a] }')
-    const { matrix: _, ...spec } = only.spec
+    const only = experiment('seed: [a]')
+    const { variations: _, ...spec } = only.spec
     expect(runsOf({ ...only, spec })).toEqual([{ assignments: [], experiment: { ...only, spec } }])
   })
 })
@@ -131,67 +131,62 @@ describe('the runs of a matrix', () => {
 test.each<[string, string, string, string?]>([
   [
     'an impossible value, once for all runs that have it',
-    '{ field: faults.far.select.percent, values: [20%, 120%] }\n{ field: faults.far.duration, values: [10s, 20s] }',
-    '7: spec.matrix[0].values[1]: faults.far.select.percent: "120%" must be at most 100%; write for example `30%`',
+    'faults.far.select.percent: [20%, 120%]\nfaults.far.duration: [10s, 20s]',
+    '7: spec.variations.faults.far.select.percent[1]: faults.far.select.percent: "120%" must be at most 100%; write for example `30%`',
   ],
   [
     'a value that another field does not allow',
-    '{ field: faults.far.duration, values: [10s, 60s] }',
-    '7: spec.matrix[0].values[1]: faults.far.duration: the fault ends 60s after the start, but the run allows 30s; end it within 30s or raise spec.duration',
+    'faults.far.duration: [10s, 60s]',
+    '7: spec.variations.faults.far.duration[1]: faults.far.duration: the fault ends 60s after the start, but the run allows 30s; end it within 30s or raise spec.duration',
     '  duration: 30s\n',
   ],
   [
     'a field that two values together make wrong, with them',
-    '{ field: duration, values: [10s, 30s] }',
+    'duration: [10s, 30s]',
     '9: spec.faults[0].duration: the fault ends 20s after the start, but the run allows 10s (with duration 10s); end it within 10s or raise spec.duration',
   ],
   [
     'what is wrong in every run, without the values',
-    '{ field: heal.samples, values: [2, 3] }',
+    'heal.samples: [2, 3]',
     '9: spec.faults[0].duration: the fault ends 20s after the start, but the run allows 10s; end it within 10s or raise spec.duration',
     '  duration: 10s\n',
   ],
   [
     'an unknown fault',
-    '{ field: faults.fra.duration, values: [10s] }',
-    '7: spec.matrix[0].field: `spec.faults` has no item named `fra`; did you mean `far`?',
+    'faults.fra.duration: [10s]',
+    '7: spec.variations.faults.fra.duration: `spec.faults` has no item named `fra`; did you mean `far`?',
   ],
   [
     'an unknown field',
-    '{ field: faults.far.select.percnt, values: [10%] }',
-    '7: spec.matrix[0].field: `spec.faults[0].select` has no field `percnt`; did you mean `percent`?',
+    'faults.far.select.percnt: [10%]',
+    '7: spec.variations.faults.far.select.percnt: `spec.faults[0].select` has no field `percnt`; did you mean `percent`?',
   ],
   [
     'a field that holds more than a value',
-    '{ field: faults.far.latency, values: [1s] }',
-    '7: spec.matrix[0].field: `faults.far.latency` holds fields, and a matrix varies single values; name one of them: delay, jitter, correlation, reordering',
+    'faults.far.latency: [1s]',
+    '7: spec.variations.faults.far.latency: `faults.far.latency` holds fields, and only single values can vary; name one of them: delay, jitter, correlation, reordering',
   ],
   [
     'a list',
-    '{ field: faults.far.select.groups, values: [miner] }',
-    '7: spec.matrix[0].field: `faults.far.select.groups` holds a list, and a matrix varies single values; vary another field',
+    'faults.far.select.groups: [miner]',
+    '7: spec.variations.faults.far.select.groups: `faults.far.select.groups` holds a list, and only single values can vary; vary another field',
   ],
   [
     'what is of the whole series',
-    '{ field: testnet, values: [quick] }',
-    '7: spec.matrix[0].field: `testnet` cannot vary between runs; vary a field of the faults, of `limits` or of `heal`, or of the Testnet, as `testnet.network.stack`',
-  ],
-  [
-    'a field with two entries',
-    '{ field: seed, values: [a] }\n{ field: seed, values: [b] }',
-    '8: spec.matrix[1].field: `seed` already has an entry; write all its values into that entry',
+    'testnet: [quick]',
+    '7: spec.variations.testnet: `testnet` cannot vary between runs; vary a field of the faults, of `limits` or of `heal`, or of the Testnet, as `testnet.network.stack`',
   ],
   [
     'too many runs',
-    '{ field: heal.samples, values: [2, 3, 4, 5, 6, 7, 8, 9, 10] }\n{ field: steadyState.samples, values: [2, 3, 4, 5, 6, 7, 8, 9] }',
-    '6: spec.matrix: makes 72 runs, more than 64; remove values, or split it into two experiments',
+    'heal.samples: [2, 3, 4, 5, 6, 7, 8, 9, 10]\nsteadyState.samples: [2, 3, 4, 5, 6, 7, 8, 9]',
+    '6: spec.variations: makes 72 runs, more than 64; remove values, or split it into two experiments',
   ],
 ])('a matrix with %s is refused', (_name, matrix, problem, more) => {
   expect(problemsOf(document(matrix, more))).toEqual([problem])
 })
 
 describe('fields of the testnet', () => {
-  const stacks = experiment('{ field: testnet.network.stack, values: [gossipsub, casper] }')
+  const stacks = experiment('testnet.network.stack: [gossipsub, casper]')
 
   test('give each run its own testnet and do not change the experiment', () => {
     const runs = runsOf(stacks)
@@ -206,25 +201,26 @@ describe('fields of the testnet', () => {
 
   test.each([
     [
-      '{ field: testnet.groups.miner.count, values: [3, 0] }',
+      'testnet.groups.miner.count: [3, 0]',
       {
-        path: ['spec', 'matrix', 0, 'values', 1],
+        path: ['spec', 'variations', 'testnet.groups.miner.count', 1],
         message: 'testnet.groups.miner.count: 0 is below the minimum, 1',
         fix: 'write a number of at least 1',
       },
     ],
     [
-      '{ field: testnet.groups.mner.count, values: [3] }',
+      'testnet.groups.mner.count: [3]',
       {
-        path: ['spec', 'matrix', 0, 'field'],
+        path: ['spec', 'variations', 'testnet.groups.mner.count'],
+        atKey: true,
         message: '`spec.groups` has no item named `mner`',
         fix: 'did you mean `miner`?',
       },
     ],
     [
-      '{ field: testnet.network.topology.shape, values: [random] }',
+      'testnet.network.topology.shape: [random]',
       {
-        path: ['spec', 'matrix', 0, 'values', 0],
+        path: ['spec', 'variations', 'testnet.network.topology.shape', 0],
         message: 'spec.network.topology.degree of the testnet: is missing (with testnet.network.topology.shape random)',
         fix: 'add for example `degree: 4`',
       },
@@ -246,7 +242,12 @@ test.each([
   ['  heal: { nodes: [] }', 'during: recovery'],
   ['    - { name: last, kill: {}, during: { lag: { atMost: 1 } } }', 'during: NAME-OF-THE-FAULT'],
 ])('a limit outside `limits` is refused with the entry to write: %s', (line, entry) => {
-  const [problem] = problemsOf(document('{ field: seed, values: [a, b] }', line))
+  const [problem] = problemsOf(document('seed: [a, b]', line))
   expect(problem).toContain('write an entry of `spec.limits`')
   expect(problem).toContain(entry)
 })
+
+test.each([['  matrix: [{ field: seed, values: [a] }]', 'variations: { faults.far.duration: [10s, 60s] }']])(
+  '%s is refused with its new spelling',
+  (line, fix) => expect(problemsOf(document('seed: [a]', line))).toEqual([expect.stringContaining(fix)]),
+)

@@ -2,20 +2,21 @@
 
 import { testnetKind } from '../../api/check/testnet.ts'
 import { formatPath, type RuleViolation } from '../../api/errors.ts'
+import type { Kind } from '../../api/parse.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import { MAX_COMBINATIONS, type Variations } from '../../api/variations.ts'
 import {
   type Assignment,
   assignmentsText,
+  atItsValue,
   combinationsOf,
   countCombinations,
   isOfTestnet,
-  MAX_COMBINATIONS,
-  type Matrix,
   onlyOwnTestnets,
   TESTNET,
-} from '../../api/experiment-matrix.ts'
-import type { Kind } from '../../api/parse.ts'
-import type { Testnet } from '../../api/testnet.ts'
-import { atItsValue, type Varied, vary } from '../../api/vary.ts'
+  type Varied,
+  vary,
+} from '../../api/vary.ts'
 import { typesIn, writtenTraits } from '../faults/table.ts'
 import { figureNames } from '../model/limits.ts'
 import { checkFaults } from './check-faults.ts'
@@ -23,6 +24,7 @@ import { checkLimits } from './check-limits.ts'
 import { checkProbeFields } from './check-probes.ts'
 import { checkSeries } from './check-series.ts'
 import { type ChaosExperiment, experimentSchema, runName } from './schema.ts'
+import { formerFields } from './server-rules.ts'
 
 /** One run of an experiment. */
 export interface MatrixRun {
@@ -113,24 +115,25 @@ const faultHints = new Map([
 
 export const experimentKind: Kind<ChaosExperiment> = {
   ...runKind,
-  hint: ([, section, field, ...below]) => {
+  hint: path => {
+    const [, section, field, ...below] = path
     if (section === 'heal' && field === 'doubleSigning') return 'remove it: double signing fails every run'
     if (section === 'during') return limitHint('figure: finality, during: faults, is: stalls')
     if (section === 'heal' && field === 'maxReorgDepth')
       return limitHint('figure: reorgDepth, during: recovery, atMost: 3')
     if (section === 'heal' && [...figureNames, 'nodes', 'transactions'].includes(String(field)))
       return limitHint('figure: lag, during: recovery, atMost: 3')
-    return section === 'faults' ? faultHints.get(below.join('.')) : undefined
+    return section === 'faults' ? faultHints.get(below.join('.')) : formerFields.get(path.join('.'))
   },
   check: experiment =>
-    experiment.spec.matrix ? checkMatrix(experiment, experiment.spec.matrix) : checkExperiment(experiment),
+    experiment.spec.variations ? checkMatrix(experiment, experiment.spec.variations) : checkExperiment(experiment),
 }
 
 /** The runs of a checked experiment, in order; the experiment itself when it has no matrix. */
 export function runsOf(experiment: ChaosExperiment): MatrixRun[] {
-  const { matrix } = experiment.spec
-  if (!matrix) return [{ assignments: [], experiment }]
-  return combinationsOf(matrix).flatMap((assignments, index) => {
+  const { variations } = experiment.spec
+  if (!variations) return [{ assignments: [], experiment }]
+  return combinationsOf(variations).flatMap((assignments, index) => {
     const run = runWith(experiment, assignments, index + 1)
     return 'value' in run ? [{ assignments, experiment: run.value }] : []
   })
@@ -148,8 +151,8 @@ export const violationsInRuns = (
 
 /** Violations that keep the runs from sharing one testnet. */
 export const checkShared = ({ spec }: ChaosExperiment): RuleViolation[] =>
-  (spec.matrix ?? []).flatMap((entry, index) =>
-    isOfTestnet(entry) ? [{ path: ['spec', 'matrix', index, 'field'], ...onlyOwnTestnets }] : [],
+  Object.keys(spec.variations ?? {}).flatMap(field =>
+    isOfTestnet({ field }) ? [{ path: ['spec', 'variations', field], atKey: true, ...onlyOwnTestnets }] : [],
   )
 
 /** The testnet of a run: the given one with the values that the matrix has for it. */
@@ -161,7 +164,7 @@ export function testnetOfRun(testnet: Testnet, { assignments }: Pick<MatrixRun, 
   if ('value' in varied) return varied
   // A conflict with another field of the testnet is reported at the matrix, because the testnet is in another file.
   const violations = varied.violations.map(violation =>
-    violation.path[1] === 'matrix'
+    violation.path[1] === 'variations'
       ? violation
       : (atItsValue(violation, testnet, its, TESTNET) ?? {
           path: first.path,
@@ -176,7 +179,7 @@ export function testnetOfRun(testnet: Testnet, { assignments }: Pick<MatrixRun, 
 const fixedFields = [
   'testnet',
   'testnetVersion',
-  'matrix',
+  'variations',
   'schedule',
   'suspend',
   'repeat',
@@ -185,33 +188,27 @@ const fixedFields = [
   'whenBusy',
 ]
 
-function checkMatrix(experiment: ChaosExperiment, matrix: Matrix): RuleViolation[] {
+function checkMatrix(experiment: ChaosExperiment, variations: Variations): RuleViolation[] {
   const violations = [...checkSeries(experiment), ...checkLimits(experiment.spec)]
-  const count = countCombinations(matrix)
+  const count = countCombinations(variations)
   if (count > MAX_COMBINATIONS)
     violations.push({
-      path: ['spec', 'matrix'],
+      path: ['spec', 'variations'],
       atKey: true,
       message: `makes ${count} runs, more than ${MAX_COMBINATIONS}`,
       fix: 'remove values, or split it into two experiments',
     })
-  for (const [entry, { field }] of matrix.entries()) {
-    const path = ['spec', 'matrix', entry, 'field']
+  for (const field of Object.keys(variations)) {
+    const path = ['spec', 'variations', field]
     if (fixedFields.includes(field.split('.')[0] ?? '') && !isOfTestnet({ field }))
       violations.push({
         path,
         message: `\`${field}\` cannot vary between runs`,
         fix: 'vary a field of the faults, of `limits` or of `heal`, or of the Testnet, as `testnet.network.stack`',
       })
-    else if (matrix.findIndex(other => other.field === field) < entry)
-      violations.push({
-        path,
-        message: `\`${field}\` already has an entry`,
-        fix: 'write all its values into that entry',
-      })
   }
   if (violations.length > 0) return violations
-  const runs = combinationsOf(matrix).map((assignments, index) => {
+  const runs = combinationsOf(variations).map((assignments, index) => {
     const run = runWith(experiment, assignments, index + 1)
     return { assignments, violations: 'violations' in run ? run.violations : [] }
   })
@@ -223,7 +220,7 @@ function runWith(
   assignments: readonly Assignment[],
   number: number,
 ): Varied<ChaosExperiment> {
-  const { matrix: _matrix, schedule: _schedule, suspend: _suspend, repeat: _repeat, ...own } = spec
+  const { variations: _variations, schedule: _schedule, suspend: _suspend, repeat: _repeat, ...own } = spec
   const document: ChaosExperiment = {
     ...rest,
     metadata: { ...metadata, name: runName(metadata.name, number) },
@@ -255,7 +252,7 @@ function mergeViolations(
       else found.set(key, { violation, assignments, count: 1 })
     }
   return [...found.values()].map(({ violation, assignments, count }) =>
-    count === runs.length || violation.path[1] === 'matrix'
+    count === runs.length || violation.path[1] === 'variations'
       ? violation
       : { ...violation, message: `${violation.message} (with ${assignmentsText(assignments)})` },
   )

@@ -2,6 +2,7 @@
 // the permissions of someone who may run pods (SECURITY.md). The chart's admission policy is generated from these lists, and the
 // generator fails while a field with text is in none of them.
 import { formatPath, type Path } from '../../api/errors.ts'
+import { variedFields } from '../../api/vary.ts'
 import { matchesWildcards } from '../../foundation/wildcard.ts'
 import type { ChaosExperiment } from './schema.ts'
 
@@ -50,22 +51,20 @@ export const harmlessFields = [
   // The name in a proposal of the chain's governance.
   'faults[].upgrade.plan',
   // An entry counts as the field that it varies.
-  'matrix[].field',
-  'matrix[].values',
+  'variations',
 ]
 
-/** Returns the regular expression that matches the field, and those below it, as a matrix names them. */
+/** Returns the regular expression that matches the field, and those below it, as `variations` name them. */
 export const matrixPattern = (field: string): string =>
   `^${field.replaceAll('.', '[.]').replaceAll('[]', '[.][^.]+')}([.]|$)`
 
 /** Returns the places of the privileged fields that the spec has or varies. `images`: patterns of those that everyone may use. */
 export function privilegedPlaces(spec: Partial<ChaosExperiment['spec']>, images: readonly string[]): string[] {
   return [...privilegedFields, ...imageFields].flatMap(field => {
-    const varied = (spec.matrix ?? []).flatMap((entry, index) =>
-      new RegExp(matrixPattern(field)).test(entry.field)
-        ? entry.values.map((value): Found => [['spec', 'matrix', index], value])
-        : [],
-    )
+    const varied = variedFields(spec.variations)
+      .flat()
+      .filter(assignment => new RegExp(matrixPattern(field)).test(assignment.field))
+      .map(({ path, value }): Found => [path.slice(0, -1), value])
     return [...valuesAt(spec, field.split(/\.|(?=\[)/), ['spec']), ...varied]
       .filter(([, value]) => !(imageFields.includes(field) && matchesWildcards(images, String(value))))
       .map(([path]) => formatPath(path))

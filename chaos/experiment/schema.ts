@@ -4,11 +4,11 @@
 import { z } from 'zod'
 import { commandFields, MAX_CHECKS } from '../../api/commands.ts'
 import { criteriaFields } from '../../api/criteria.ts'
-import { matrixSchema } from '../../api/experiment-matrix.ts'
 import { documentHeader } from '../../api/metadata.ts'
 import { MAX_PROBES, probeFields } from '../../api/probes.ts'
 import { MAX_FAULTS } from '../../api/status.ts'
 import { duration, percent } from '../../api/units.ts'
+import { experimentVariationsSchema } from '../../api/variations.ts'
 import { listed } from '../../foundation/listed.ts'
 import { actionFields, faultKinds, lastingKinds, typesIn, writtenTraits } from '../faults/table.ts'
 import { limitListSchema } from '../model/limits.ts'
@@ -322,16 +322,16 @@ export const experimentSpecSchema = z.strictObject({
     .max(MAX_RUNS)
     .optional()
     .describe(
-      'On Kubernetes only: the number of runs, one after the other. A `schedule` ends after this many, and a `matrix` runs each combination this often. Default: one run, or no end with a `schedule`.',
+      'On Kubernetes only: the number of runs, one after the other. A `schedule` ends after this many, and each combination of `variations` runs this often. Default: one run, or no end with a `schedule`.',
     ),
-  matrix: matrixSchema.optional(),
+  variations: experimentVariationsSchema.optional(),
   keep: z
     .int()
     .min(1)
     .max(100)
     .default(10)
     .describe(
-      'On Kubernetes: the number of finished runs of a `schedule`, `repeat` or `matrix` to keep. A matrix keeps at least one run of each combination.',
+      'On Kubernetes: the number of finished runs of a `schedule`, `repeat` or `variations` to keep. At least one run of each combination is kept.',
     ),
   abort: z
     .boolean()
@@ -348,7 +348,7 @@ export const experimentSchema = z
       name
         .max(MAX_EXPERIMENT_NAME)
         .describe(
-          `Name of the experiment: lowercase letters, digits and dashes. With \`schedule\`, \`repeat\` or \`matrix\` it may have only ${MAX_SERIES_NAME} characters.`,
+          `Name of the experiment: lowercase letters, digits and dashes. With \`schedule\`, \`repeat\` or \`variations\` it may have only ${MAX_SERIES_NAME} characters.`,
         ),
     ),
     spec: experimentSpecSchema.describe('The faults, and the conditions for passing.'),
@@ -374,7 +374,7 @@ export const usesEndpoints = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean 
 
 /** True when the experiment only starts other runs. */
 export const isSeries = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>
-  spec.schedule !== undefined || spec.repeat !== undefined || spec.matrix !== undefined
+  spec.schedule !== undefined || spec.repeat !== undefined || spec.variations !== undefined
 
 /** The name of one run of a series, from 1. */
 export const runName = (series: string, number: number): string => `${series}-${number}`

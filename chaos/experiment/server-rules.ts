@@ -5,7 +5,7 @@ import type { z } from 'zod'
 import type { KindRules, Rule } from '../../api/check/rules.ts'
 import { needsImage } from '../../api/commands.ts'
 import { CRON_PATTERN } from '../../api/cron.ts'
-import { onlyOwnTestnets, TESTNET } from '../../api/experiment-matrix.ts'
+import { onlyOwnTestnets, TESTNET } from '../../api/vary.ts'
 import { listed } from '../../foundation/listed.ts'
 import { allFaultTypes, faultKinds, lastingKinds } from '../faults/table.ts'
 import { boundNames, type Figure, figureNames, figures } from '../model/limits.ts'
@@ -134,14 +134,14 @@ const rules: readonly Rule[] = [
   },
   {
     path: '',
-    rule: `!(has(self.spec.schedule) || has(self.spec.repeat) || has(self.spec.matrix)) || size(self.metadata.name) <= ${MAX_SERIES_NAME}`,
-    message: `with schedule, repeat or matrix a name has at most ${MAX_SERIES_NAME} characters, because its runs get longer names`,
+    rule: `!(has(self.spec.schedule) || has(self.spec.repeat) || has(self.spec.variations)) || size(self.metadata.name) <= ${MAX_SERIES_NAME}`,
+    message: `with schedule, repeat or variations a name has at most ${MAX_SERIES_NAME} characters, because its runs get longer names`,
     fieldPath: '.metadata.name',
   },
   {
-    path: 'spec.matrix[].field',
-    rule: `!self.startsWith('${TESTNET}')`,
-    message: `${onlyOwnTestnets.message}: ${onlyOwnTestnets.fix}`,
+    path: 'spec.variations',
+    rule: `self.all(field, !field.startsWith('${TESTNET}'))`,
+    message: `a path with ${TESTNET} ${onlyOwnTestnets.message}: ${onlyOwnTestnets.fix}`,
   },
   {
     path: 'spec',
@@ -151,14 +151,22 @@ const rules: readonly Rule[] = [
   },
 ]
 
+/** The lists that have a new spelling, with the fix for each. */
+export const formerFields: ReadonlyMap<string, string> = new Map([
+  [
+    'spec.matrix',
+    'write `variations` with a list for each field, such as `variations: { faults.far.duration: [10s, 60s] }`',
+  ],
+])
+
 export const experimentRules: KindRules = {
+  formerFields,
   rules: [...rules, ...allFaultTypes.flatMap(({ serverRules }) => serverRules?.rules ?? [])],
   listKeys: {
     'spec.faults': ['name'],
     ...Object.assign({}, ...allFaultTypes.map(({ serverRules }) => serverRules?.listKeys)),
     'spec.heal.checks': ['name'],
     'spec.probes': ['name'],
-    'spec.matrix': ['field'],
     'status.conditions': ['type'],
   },
 }

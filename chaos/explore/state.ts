@@ -1,6 +1,7 @@
 // What a search has done so far. It is plain JSON of a bounded size, from which a later process continues.
-import type { MatrixValue } from '../../api/experiment-matrix.ts'
+
 import type { SearchKind } from '../../api/search.ts'
+import type { VariedValue } from '../../api/variations.ts'
 import type { Result, Verdict } from '../../api/verdict.ts'
 import type { Candidate } from './candidate.ts'
 
@@ -9,7 +10,7 @@ export interface UnconfirmedFailure {
   /** Of its folder. */
   readonly name: string
   readonly candidate: Candidate
-  readonly values: Readonly<Record<string, MatrixValue>>
+  readonly values: Readonly<Record<string, VariedValue>>
   /** The id of the finding that has to fail again. */
   readonly finding: string
   readonly verdict: Verdict

@@ -1,6 +1,5 @@
 // Draws the testnet of a run, as the generator of CometBFT's end-to-end tests does: many bugs need a certain size, load or setting.
 
-import type { MatrixValue } from '../../api/experiment-matrix.ts'
 import { valueAt } from '../../api/explain.ts'
 import { overrideClient } from '../../api/preset.ts'
 import { isOlder } from '../../api/protocols.ts'
@@ -8,7 +7,14 @@ import { isProducer } from '../../api/roles.ts'
 import { builtInSettings } from '../../api/settings.ts'
 import { firstSnapshotHeight } from '../../api/state-sync.ts'
 import { fractionParts, percentage } from '../../api/units.ts'
-import type { Alternative, BuiltInVariation, Variation, Variations } from '../../api/variations.ts'
+import {
+  type Alternative,
+  type BuiltInVariation,
+  hasAlternatives,
+  type Variation,
+  type Variations,
+  type VariedValue,
+} from '../../api/variations.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { WrittenTestnet } from './candidate.ts'
 
@@ -16,7 +22,7 @@ type Spec = WrittenTestnet['spec']
 type Group = Spec['groups'][number]
 
 /** A change of the testnet, and the value by which a report names it. */
-type Change = { readonly value: MatrixValue; readonly spec: Spec } | undefined
+type Change = { readonly value: VariedValue; readonly spec: Spec } | undefined
 
 /** With more, few runs fit on a machine. Seven validators can spare two. */
 const MOST_VALIDATORS = 7
@@ -83,9 +89,9 @@ export function drawTestnet(
   variations: Variations,
   chance: Chance,
   isValid: (testnet: WrittenTestnet) => boolean,
-): { readonly testnet: WrittenTestnet; readonly values: Record<string, MatrixValue> } {
+): { readonly testnet: WrittenTestnet; readonly values: Record<string, VariedValue> } {
   let { spec } = written
-  const values: Record<string, MatrixValue> = {}
+  const values: Record<string, VariedValue> = {}
   const apply = (name: string, share: number, draw: () => Change): void => {
     const change = chance.is(share) ? draw() : undefined
     const changed = change && (values.lateNode ? withJoinAfterSnapshot(change.spec) : change.spec)
@@ -95,7 +101,7 @@ export function drawTestnet(
     apply(name, variations[name] ? shares[name] : 0, () => builtIns[name](spec, chance))
   for (const name of ['size', 'lateNode', 'load'] as const) applyBuiltIn(name)
   for (const [name, variation] of Object.entries(variations))
-    if (typeof variation === 'object')
+    if (hasAlternatives(variation))
       apply(name, percentage(variation.share ?? '50%'), () => drawAlternative(spec, variation, chance))
   // It names single nodes, which a split of their group would renumber.
   applyBuiltIn('weights')

@@ -170,7 +170,7 @@ const limitSchema = z.strictObject({
   is: z.enum(['advances', 'stalls']).optional().describe('What `finality` must do.'),
   name: objectName(63, 'rpc-lag')
     .optional()
-    .describe('The name by which a `matrix` addresses this limit. Default: its figure.'),
+    .describe('The name by which `variations` address this limit. Default: its figure.'),
 })
 export type LimitSpec = z.infer<typeof limitSchema>
 

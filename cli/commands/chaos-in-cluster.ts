@@ -55,7 +55,7 @@ export async function leaveToOperator(
     return result
   }
   const comparison = await compareRuns(cluster, over, judgeRun, progress, force)
-  if (comparison && experiment.spec.matrix) return reportComparison(comparison, options, terminal, setExit)
+  if (comparison && experiment.spec.variations) return reportComparison(comparison, options, terminal, setExit)
   assertBegun(over, progress)
   report({ ...resultInStatus(over), whyNoRecord: 'each run has its own' }, options, terminal, setExit)
 }

@@ -2,8 +2,8 @@
 
 import { availableParallelism } from 'node:os'
 import { basename, resolve } from 'node:path'
-import { valuesOf } from '../../api/experiment-matrix.ts'
 import { seedOf, type Testnet } from '../../api/testnet.ts'
+import { valuesOf } from '../../api/vary.ts'
 import type { ComparedRun, Comparison } from '../../api/verdict.ts'
 import { isSeries } from '../../chaos/experiment/schema.ts'
 import { compare, valuesText } from '../../chaos/report/comparison.ts'
@@ -89,7 +89,7 @@ export async function chaosRun(
   const display = new RunDisplay(progress, terminal, { isSimulated: simulated })
   try {
     const { planned, unfit } = await planAll(driver, sources, on, inFolder && progress, stop)
-    const isCompared = inFolder !== undefined || experiment.spec.matrix !== undefined || options.seeds !== undefined
+    const isCompared = inFolder !== undefined || experiment.spec.variations !== undefined || options.seeds !== undefined
     const requests = requestsOf(planned, options, isCompared, {
       keep: { replace, detach },
       force,
@@ -212,10 +212,10 @@ function checkWorld(options: RunOptions, isInCluster: boolean): void {
 function assertFollowable({ parsed: { value } }: ExperimentFile, { detach, report, record }: RunOptions): void {
   const { name } = value.metadata
   if (!isSeries(value) || detach) return
-  const { schedule, repeat, matrix } = value.spec
+  const { schedule, repeat, variations } = value.spec
   if (schedule && repeat === undefined)
     throw new UsageError(`${name} has a schedule without an end, so there is nothing to wait for`, 'add --detach')
-  if (!matrix && (report !== undefined || record !== undefined))
+  if (!variations && (report !== undefined || record !== undefined))
     throw new UsageError(
       `${name} makes ${repeat} runs, but --report and --record write only one`,
       `leave them out; afterwards \`chaos report ${name}\` compares the runs, and \`chaos report ${name}-1\` shows the first`,
@@ -230,7 +230,7 @@ async function startOf({ on, from, timeLapse, simulated }: RunOptions, isFile: b
   return undefined
 }
 
-/** Makes a request for each combination of the matrix and each seed. */
+/** Makes a request for each combination of the variations and each seed. */
 function requestsOf(
   planned: readonly SourcedRun[],
   { simulated, seed: given, seeds, record }: RunOptions,

@@ -29,8 +29,7 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
     .summary('search for experiments that break a Testnet')
     .description('search for the smallest experiments that break a Testnet')
     .option('--faults <kinds>', `try only these faults, separated by commas: ${searchKinds.join(', ')}`, parseKinds)
-    .option('--vary <field=values>', 'vary a field of the Testnet, such as network.stack=gossipsub,casper', addVaried)
-    .option('--as-written', 'keep the size, the load and the other settings of the Testnet as they are in its file')
+    .option('--as-written', 'vary only the fields whose values the Testnet lists, not its size, load or client')
     .option('--limits <file>', 'apply the limits and checks of this ChaosExperiment to every run')
     .option(
       '--timers <times>',
@@ -134,11 +133,4 @@ function parseKinds(text: string, earlier: readonly SearchKind[] = []): SearchKi
     throw new InvalidArgumentError(nearest ? `Did you mean ${nearest}?` : `Choose among ${searchKinds.join(', ')}.`)
   })
   return [...earlier, ...kinds]
-}
-
-function addVaried(text: string, earlier: SearchSettings['vary']): SearchSettings['vary'] {
-  const [, field, values] = /^([^=]+)=(.+)$/.exec(text) ?? []
-  if (!field || !values)
-    throw new InvalidArgumentError('Expected FIELD=VALUE,VALUE, such as chain.blockInterval=500ms,2s.')
-  return { ...earlier, [field]: values.split(',') }
 }

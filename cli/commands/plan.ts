@@ -2,8 +2,8 @@
 // faults hit, which sides they leave, and what is wrong with it.
 
 import type { Command } from 'commander'
-import { valuesOf } from '../../api/experiment-matrix.ts'
 import type { ParsedDocument } from '../../api/parse.ts'
+import { valuesOf } from '../../api/vary.ts'
 import type { Resource } from '../../chaos/experiment/resources.ts'
 import { readDocuments, readExperiment, readTestnetFile, readTestnetOrName } from '../../sdk/documents.ts'
 import { UsageError } from '../../sdk/errors.ts'
@@ -87,7 +87,7 @@ function experimentPlan(
     testnet: runs[0]?.plan.testnet,
     runs: runs.map(({ assignments, plan }) => ({ values: valuesOf(assignments), plan })),
   }
-  const only = spec.matrix ? undefined : runs[0]?.plan
+  const only = spec.variations ? undefined : runs[0]?.plan
   if (output === 'json' || output === 'yaml') terminal.out(encode(only ?? all, output))
   else if (only) terminal.out(experimentPlanText(only))
   else terminal.out(runsPlanText(metadata.name, runs, { wide: output === 'wide', columns: terminal.columns }))

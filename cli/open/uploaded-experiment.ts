@@ -25,8 +25,8 @@ export async function startUploaded(
     )
   if (hasCommands({ spec }))
     throw new UsageError(`${name} has commands or probes, which the page does not start`, 'use `trellis chaos run`')
-  if (spec.matrix !== undefined)
-    throw new UsageError(`${name} has a \`matrix\`, and the page cannot compare runs`, 'use `trellis chaos run`')
+  if (spec.variations !== undefined)
+    throw new UsageError(`${name} has \`variations\`, and the page cannot compare runs`, 'use `trellis chaos run`')
   const folder = await mkdtemp(join(tmpdir(), 'trellis-page-'))
   try {
     const file = join(folder, 'uploaded.yaml')

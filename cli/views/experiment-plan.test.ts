@@ -25,12 +25,12 @@ kind: ChaosExperiment
 metadata: { name: shares }
 spec:
   testnet: another
-  matrix: [${matrix}]
+  variations: { ${matrix} }
   faults: [{ name: far, duration: 10s, select: { groups: [miner] }, latency: { delay: 500ms } }]
 `) as ParsedDocument<ChaosExperiment>
   return planRuns(document, { testnet: testnet(ttl), world: 'local' }, 0)
 }
-const shares = '{ field: faults.far.select.percent, values: [25%, 100%] }'
+const shares = 'faults.far.select.percent: [25%, 100%]'
 
 test('each run is worked out on the testnet at hand, whichever the experiment names', () => {
   const text = runsPlanText('shares', plan(shares), { wide: false, columns: 80 })
@@ -53,17 +53,17 @@ test('the example of docs/guides/matrix.md has ten runs on the quickstart', () =
 test('runs share a testnet unless it is what varies', () => {
   const testnets = (matrix: string): number => new Set(plan(matrix).map(run => run.testnet)).size
   expect(testnets(shares)).toBe(1)
-  expect(testnets(`${shares}, { field: testnet.groups.miner.count, values: [4, 5] }`)).toBe(4)
+  expect(testnets(`${shares}, testnet.groups.miner.count: [4, 5]`)).toBe(4)
 })
 
 test('a value that does not fit its testnet is refused before the first run', () => {
-  expect(() => plan('{ field: testnet.groups.miner.name, values: [miner, digger] }')).toThrow(
+  expect(() => plan('testnet.groups.miner.name: [miner, digger]')).toThrow(
     'the testnet has no group `miner` (with testnet.groups.miner.name digger)',
   )
 })
 
 test('a warning is said once, with the runs that have it', () => {
-  const runs = plan('{ field: faults.far.duration, values: [10s, 200ms, 300ms, 200ms] }')
+  const runs = plan('faults.far.duration: [10s, 200ms, 300ms, 200ms]')
   expect(runWarnings(runs).map(({ text, runs }) => [text.slice(0, 6), runs])).toEqual([
     ['200 ms', [2, 4]],
     ['300 ms', [3]],
@@ -72,8 +72,8 @@ test('a warning is said once, with the runs that have it', () => {
 
 test('a ttl counts from the start of each testnet, and for all runs that share one', () => {
   const ends = (matrix: string) => runWarnings(plan(matrix, 'ttl: 25s')).filter(({ fatal }) => fatal)
-  expect(ends('{ field: faults.far.duration, values: [10s, 11s, 12s] }').map(({ runs }) => runs)).toEqual([[3]])
-  expect(ends('{ field: testnet.groups.miner.count, values: [4, 5, 6] }')).toEqual([])
+  expect(ends('faults.far.duration: [10s, 11s, 12s]').map(({ runs }) => runs)).toEqual([[3]])
+  expect(ends('testnet.groups.miner.count: [4, 5, 6]')).toEqual([])
 })
 
 function planText(faults: readonly string[], rest = '', ofTestnet = ''): string {

@@ -1,5 +1,5 @@
 // The text of `trellis plan` for an experiment.
-import { valuesOf } from '../../api/experiment-matrix.ts'
+import { valuesOf } from '../../api/vary.ts'
 import type { ExperimentPlan, PlannedFault, PlannedSide, Warning } from '../../chaos/experiment/plan.ts'
 import { shortNames } from '../../chaos/report/comparison.ts'
 import { percentText, plural, span } from '../../foundation/format.ts'

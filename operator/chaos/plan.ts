@@ -57,7 +57,7 @@ export function planChaos(world: ChaosWorld, { runner, limits = usualLimits }: S
     if (forbidden && (isSeries(valid) || !jobOf(valid, world)) && !valid.metadata.deletionTimestamp)
       return decideInvalid(valid, 'CommandsForbidden', forbidden, now)
     if (isSeries(valid)) {
-      const isNew = valid.spec.matrix !== undefined && !valid.status?.runs?.made
+      const isNew = valid.spec.variations !== undefined && !valid.status?.runs?.made
       const never = isNew ? whyNoMatrix(valid, world.storedTestnet) : undefined
       if (never) return decideInvalid(valid, never.reason, never.message, now)
       return decideSeries(valid, seriesByUid.get(uid)?.runs ?? [], world.refusals.get(uid), now)

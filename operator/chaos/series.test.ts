@@ -144,10 +144,10 @@ describe('repeats', () => {
 })
 
 describe('a matrix', () => {
-  const matrix = [
-    { field: 'faults.cut.duration', values: ['10s', '20s'] },
-    { field: 'heal.lostBlocks', values: [3] },
-  ]
+  const variations = {
+    'faults.cut.duration': ['10s', '20s'],
+    'heal.lostBlocks': [3],
+  }
   const all = (lab: Lab, runs: number): void => {
     for (let run = 0; run < runs; run++) {
       lab.settle()
@@ -158,7 +158,7 @@ describe('a matrix', () => {
   const specs = (lab: Lab) => lab.experiments.slice(1).map(({ spec }) => spec as ChaosExperiment['spec'])
 
   test('runs each combination once, and keeps all runs', () => {
-    const lab = new Lab({ matrix, keep: 1 })
+    const lab = new Lab({ variations, keep: 1 })
     all(lab, 2)
     expect(lab.runs).toEqual(['nightly-1', 'nightly-2'])
     expect(lab.seeds).toEqual(['nightly', 'nightly'])
@@ -166,7 +166,7 @@ describe('a matrix', () => {
       { faults: [{ duration: '10s' }], heal: { lostBlocks: 3 } },
       { faults: [{ duration: '20s' }], heal: { lostBlocks: 3 } },
     ])
-    expect(specs(lab).some(spec => 'matrix' in spec)).toBe(false)
+    expect(specs(lab).some(spec => 'variations' in spec)).toBe(false)
     expect(lab.experiments[2]?.metadata.annotations).toEqual({
       'trellis.dev/values': 'faults.cut.duration 20s, heal.lostBlocks 3',
     })
@@ -174,7 +174,7 @@ describe('a matrix', () => {
   })
 
   test('with repeats runs all combinations repeatedly, each time with another seed', () => {
-    const lab = new Lab({ matrix, repeat: 2 })
+    const lab = new Lab({ variations, repeat: 2 })
     all(lab, 4)
     expect(specs(lab).map(({ faults }) => faults[0]?.duration)).toEqual(['10s', '20s', '10s', '20s'])
     expect(lab.seeds).toEqual(['nightly/1', 'nightly/1', 'nightly/2', 'nightly/2'])
@@ -184,18 +184,13 @@ describe('a matrix', () => {
   test.each([
     [
       'does not fit the testnet with one of its values',
-      { field: 'faults.cut.select.count', values: [2, 1] },
+      { 'faults.cut.select.count': [2, 1] },
       'Invalid',
       /needs 2 \(with faults\.cut\.select\.count 1\)/,
     ],
-    [
-      'varies the testnet',
-      { field: 'testnet.network.stack', values: ['casper'] },
-      'Unsupported',
-      /needs its own testnet/,
-    ],
+    ['varies the testnet', { 'testnet.network.stack': ['casper'] }, 'Unsupported', /needs its own testnet/],
   ])('that %s makes no run', (_name, entry, reason, message) => {
-    const lab = new Lab({ matrix: [entry] })
+    const lab = new Lab({ variations: entry })
     lab.settle()
     expect(lab.made).toEqual([])
     expect(lab.series.status).toMatchObject({ phase: 'Inconclusive', reason, message: expect.stringMatching(message) })
@@ -304,7 +299,7 @@ describe('a schedule that is changed', () => {
     ['Suspended', { suspend: true }, { suspend: false }],
     ['Invalid', { schedule: { ...daily.schedule, timeZone: 'Europe/Berlim' } }, daily],
   ])('starts no run while it is %s, and makes up for none afterwards', (reason, stop, resume) => {
-    const lab = new Lab({ ...daily, whenBusy: 'queue', matrix: [{ field: 'heal.lostBlocks', values: [3] }] })
+    const lab = new Lab({ ...daily, whenBusy: 'queue', variations: { 'heal.lostBlocks': [3] } })
     lab.at(30)
     lab.edit(stop)
     expect(lab.experiments.filter(isOver)).toEqual([])

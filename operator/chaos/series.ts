@@ -1,8 +1,8 @@
 // A series (a schedule, repeats or a matrix): creates its runs, counts their results and deletes the oldest. Pure.
 
 import { lastTime, nextTime } from '../../api/cron.ts'
-import { assignmentsText, countCombinations } from '../../api/experiment-matrix.ts'
 import type { ExperimentPhase, ExperimentStatus } from '../../api/status.ts'
+import { assignmentsText, countCombinations } from '../../api/vary.ts'
 import { runsOf } from '../../chaos/experiment/document.ts'
 import { runName, runNumber } from '../../chaos/experiment/schema.ts'
 import { plural } from '../../foundation/format.ts'
@@ -31,7 +31,7 @@ export function decideSeries(
   const quiet = { create: [], remove: [] }
   if (isOver(series) || series.metadata.deletionTimestamp) return { said, ...quiet }
   const { spec } = series
-  const combinations = countCombinations(spec.matrix ?? [])
+  const combinations = countCombinations(spec.variations)
   const keep = Math.max(spec.keep, combinations)
   const newestFirst = [...runs].sort((a, b) => numberOf(series, b) - numberOf(series, a))
   const active = newestFirst.find(run => !isOver(run))

@@ -1,6 +1,6 @@
 // Finds the result of an experiment in a cluster by its name. It needs only what the role `view` allows in the namespace.
 
-import { valuesOf } from '../../api/experiment-matrix.ts'
+import { valuesOf } from '../../api/vary.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { type ComparedRun, type Comparison, worst } from '../../api/verdict.ts'
 import { runsOf } from '../../chaos/experiment/document.ts'

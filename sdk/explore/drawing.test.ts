@@ -177,13 +177,13 @@ test('some faults end just before and after the timers of the client and of the 
 
 test('each run gets one of the listed settings', () => {
   const all = drawn(miners(4), {
-    vary: { 'testnet.network.stack': ['casper', 'websocket'], 'groups.miner.count': ['5', 7] },
+    variations: { 'network.stack': ['casper', 'websocket'], 'groups.miner.count': ['5', 7] },
   })
   const settings = all.map(
     ({ candidate, testnet }) => `${candidate.testnet.spec.network?.stack} ${testnet.nodes.length}`,
   )
   expect(new Set(settings)).toEqual(new Set(['casper 5', 'casper 7', 'websocket 5', 'websocket 7']))
-  expect(all.map(({ values }) => Object.values(values).join(' '))).toEqual(settings)
+  expect(all.map(({ values }) => Object.values(values).reverse().join(' '))).toEqual(settings)
 })
 
 test('a deck has a crash on a slow disk, a return behind a cut, and a quorum that needs a recovered validator', () => {
@@ -204,7 +204,7 @@ test('a deck has a crash on a slow disk, a return behind a cut, and a quorum tha
 
 test.each<[string, Parameters<typeof searchOf>[1], string[]]>([
   ['four of five simulated runs are small', { simulated: true }, ['11 50', '5 2', '5 2', '5 2', '5 2']],
-  ['a varied field is not reduced', { simulated: true, vary: { 'load.rate': [50] } }, ['11 50', '5 50']],
+  ['a varied field is not reduced', { simulated: true, variations: { 'load.rate': [50] } }, ['11 50', '5 50']],
   [
     'limits keep the testnet whole',
     { simulated: true, limits: { limits: [{ figure: 'reorgDepth', during: 'recovery', atMost: 9 }] } },
@@ -243,9 +243,16 @@ test('a kind that the nodes refuse is drawn no more, and is an error if the user
 
 test.each<[Parameters<typeof searchOf>[1], RegExp]>([
   [{ faults: ['twins'] }, /no fault `twins` can be drawn for net: the testnet has no twins/],
-  [{ vary: { 'network.stak': ['casper'] } }, /--vary network.stak casper: `spec.network` has no field `stak`/],
-  [{ vary: { 'network.stack': ['casper', 'pigeons'] } }, /--vary network.stack pigeons: spec.network.stack: /],
-  [{ faults: ['wipe'], vary: { 'groups.miner.count': [1, 2] } }, /no fault `wipe` can be drawn/],
+  [
+    { variations: { 'network.stak': ['casper'] } },
+    /spec.variations.network.stak\[0\]: `spec.network` has no field `stak`/,
+  ],
+  [
+    { variations: { 'network.stack': ['casper', 'pigeons'] } },
+    /spec.variations.network.stack\[1\]: spec.network.stack: /,
+  ],
+  [{ faults: ['wipe'], variations: { 'groups.miner.count': [1, 2] } }, /no fault `wipe` can be drawn/],
+  [{ vary: {} } as object, /vary: .*`variations: \{/],
   [{ for: '10' }, /options: for: /],
 ])('%j is refused', (options, message) => {
   expect(() => searchOf(miners(4), options)).toThrow(message)

@@ -18,6 +18,7 @@ import type { CommonSettings, SearchedTestnet } from './settings.ts'
 
 /** An experiment that need not name its testnet or have faults. */
 const limitsKind: Kind<unknown> = {
+  hint: experimentKind.hint!,
   kind: experimentKind.kind,
   schema: experimentSchema.extend({ spec: experimentSpecSchema.partial({ testnet: true, faults: true }) }),
 }
@@ -43,8 +44,15 @@ export function readLimits(
     ...(spec.expect === 'apart'
       ? [{ path: ['spec', 'expect'], message: 'a search demands that the network heals', fix: 'remove it' }]
       : []),
-    ...(spec.matrix
-      ? [{ path: ['spec', 'matrix'], atKey: true, message: 'does not apply to a search', fix: 'use --vary' }]
+    ...(spec.variations
+      ? [
+          {
+            path: ['spec', 'variations'],
+            atKey: true,
+            message: 'does not apply to a search',
+            fix: 'vary the Testnet in its own `spec.variations`',
+          },
+        ]
       : []),
   ])
   const { steadyState, probes, heal, injector } = (parsed.plain as WrittenExperiment).spec

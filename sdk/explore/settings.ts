@@ -1,7 +1,6 @@
 // The options of `explore` and `shrink`, and their files.
 import { dirname } from 'node:path'
 import { z } from 'zod'
-import { MAX_COMBINATIONS } from '../../api/experiment-matrix.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { duration } from '../../api/units.ts'
 import type { Variations } from '../../api/variations.ts'
@@ -16,7 +15,6 @@ import { assertSimulated } from '../simulated/driver.ts'
 
 const MAX_JOBS = 256
 const MAX_FINDS = 100
-const MAX_VARIED = 16
 
 export const shrinkSettingsSchema = hostSettingsSchema.pick({ cluster: true, from: true }).extend({
   for: duration({ min: '1s', max: '336h' }).optional(),
@@ -29,16 +27,6 @@ export const shrinkSettingsSchema = hostSettingsSchema.pick({ cluster: true, fro
 
 export const exploreSettingsSchema = shrinkSettingsSchema.extend({
   faults: z.array(z.enum(searchKinds)).min(1).optional(),
-  vary: z
-    .record(
-      z.string().max(253),
-      z
-        .array(z.union([z.number(), z.string().min(1).max(128)]))
-        .min(1)
-        .max(MAX_COMBINATIONS),
-    )
-    .refine(fields => Object.keys(fields).length <= MAX_VARIED, `expected at most ${MAX_VARIED} fields`)
-    .optional(),
   asWritten: z.boolean().optional(),
   limits: z.union([z.string(), z.looseObject({})]).optional(),
   timers: z

@@ -72,7 +72,7 @@ test.each([
   ['application', withClient({ files: { 'config/config.toml': { proxy_app: 'kvstore' } } }), {}],
   ['application', withClient(undefined, { application: false }), {}],
   ['size', withClient(undefined, { size: false }), {}],
-  ['size', cometbft(4), { vary: { 'groups.miner.count': [4, 5] } }],
+  ['size', withClient(undefined, { 'groups.miner.count': [4, 5] }), {}],
   ['load', { ...cometbft(4), load: { rate: 1 } }, {}],
 ])('%s is not drawn when the user has chosen it: %j %j', (name, spec, options) => {
   expect(namesIn(drawn(spec, options))).toContain('lateNode')

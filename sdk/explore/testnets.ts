@@ -1,13 +1,18 @@
-// The testnets of a search: the variations of the file and of its preset, `--vary`, and the smaller copy of simulated runs.
+// The testnets of a search: the variations of the file and of its preset, and the smaller copy of simulated runs.
 import { testnetKind } from '../../api/check/testnet.ts'
 import { formatPath } from '../../api/errors.ts'
-import { type Assignment, assignmentsText, type MatrixValue, TESTNET, valuesOf } from '../../api/experiment-matrix.ts'
 import { didYouMean } from '../../api/explain.ts'
 import { checkPlain } from '../../api/parse.ts'
 import { clientNameOf } from '../../api/protocols.ts'
 import { blockKeepers } from '../../api/state-sync.ts'
-import { isBuiltInVariation, type Variations, withPresetVariations } from '../../api/variations.ts'
-import { withValues } from '../../api/vary.ts'
+import {
+  hasAlternatives,
+  isBuiltInVariation,
+  type Variations,
+  type VariedValue,
+  withPresetVariations,
+} from '../../api/variations.ts'
+import { type Assignment, valuesOf, variedFields, withValues } from '../../api/vary.ts'
 import type { WrittenTestnet } from '../../chaos/explore/candidate.ts'
 import { reducedValues } from '../../chaos/explore/reduce.ts'
 import { drawTestnet, withAlternative } from '../../chaos/explore/variations.ts'
@@ -21,29 +26,27 @@ const ATTEMPTS = 30
 
 interface DrawnTestnet {
   readonly variant: WrittenTestnet
-  readonly values: Record<string, MatrixValue>
+  readonly values: Record<string, VariedValue>
   readonly isReduced: boolean
 }
 
 /**
- * Returns a function that draws one value for each field of `--vary`, and then the variations. With `reduce` it makes the testnet
+ * Returns a function that draws one value for each varied field, and then the other variations. With `reduce` it makes the testnet
  * small instead of drawing its size, in the fields that are not varied.
  * @throws UsageError when a field, a value or a variation of the file is not valid
  */
 export function testnetsFor(
   searched: SearchedTestnet,
-  { vary = {}, asWritten, limits, from }: ExploreSettings,
+  { asWritten, limits, from }: ExploreSettings,
 ): (chance: Chance, reduce?: boolean) => DrawnTestnet {
   const { written } = searched
   // A saved chain has its validators, and the user's limits may hold only for the testnet as it is written.
   const variations = asWritten || limits !== undefined || from !== undefined ? {} : variationsOf(searched)
-  const fields = Object.entries(vary).map(([field, values]) =>
-    values.map((value): Assignment => ({ field: field.replace(new RegExp(`^${TESTNET}`), ''), value, path: [] })),
-  )
+  const fields = variedFields(searched.variations)
   const drawAll = (chance: Chance): Assignment[] => fields.map(values => chance.pick(values))
   for (const [index, values] of fields.entries())
     for (const assignment of values)
-      assertSometimesValid(`--vary ${assignmentsText([assignment])}`, (chance, isFirst) =>
+      assertSometimesValid(formatPath(assignment.path), (chance, isFirst) =>
         withValues(testnetKind, written, isFirst ? [assignment] : drawAll(chance).with(index, assignment)),
       )
   const reduction = Object.entries(reducedValues(written))
@@ -87,7 +90,7 @@ function variationsOf({ testnet: { spec }, written, variations: own }: SearchedT
         ) ?? 'remove it',
         'invalid-input',
       )
-    if (!Object.hasOwn(own, name) || typeof entry !== 'object') continue
+    if (!Object.hasOwn(own, name) || !hasAlternatives(entry)) continue
     for (const [key, alternative] of Object.entries(entry.oneOf))
       assertSometimesValid(`${place}.oneOf.${key}`, (chance, isFirst) => {
         const others = drawTestnet(written, isFirst ? {} : { ...variations, [name]: false }, chance, isValid).testnet
@@ -109,5 +112,9 @@ function assertSometimesValid(
   }
   if (!Array(ATTEMPTS).keys().every(violationAt)) return
   const { path, message, fix } = violationAt(0)!
-  throw new UsageError(`${what}: ${path[0] === 'spec' ? `${formatPath(path)}: ` : ''}${message}`, fix, 'invalid-input')
+  throw new UsageError(
+    `${what}: ${path[1] !== 'variations' ? `${formatPath(path)}: ` : ''}${message}`,
+    fix,
+    'invalid-input',
+  )
 }

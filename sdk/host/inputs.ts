@@ -5,6 +5,7 @@ import { formatPath, InputError, type Problem } from '../../api/errors.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { checkPlain, type ParsedDocument } from '../../api/parse.ts'
 import { duration } from '../../api/units.ts'
+import { INSTEAD_OF_VARY } from '../../api/variations.ts'
 import { parseResources, type Resource } from '../../chaos/experiment/resources.ts'
 import { MAX_TIME_LAPSE } from '../../foundation/time-lapse.ts'
 import { type ExperimentFile, readDocuments, readExperimentFile, refuse } from '../documents.ts'
@@ -42,7 +43,10 @@ export function checkLocalSettings({
 
 /** Checks the arguments of a call, because programs in JavaScript have no types. @throws InputError */
 export function checkArguments<T>(call: string, schema: z.ZodType<T>, value: unknown): T {
-  const checked = checkPlain({ kind: call, schema }, value)
+  const checked = checkPlain(
+    { kind: call, schema, hint: ([option]) => (option === 'vary' ? INSTEAD_OF_VARY : undefined) },
+    value,
+  )
   if ('value' in checked) return checked.value
   throw new InputError(
     checked.violations.map(({ path, message, fix }) => ({ file: call, path: formatPath(path), message, fix })),
@@ -83,7 +87,7 @@ export function readSingleRun(input: HostInput, testnet: string): { file: string
   })
   const { file, documents } = readHostInput(typeof input === 'string' ? input : complete(input), 'ChaosExperiment')
   const experiment = readExperimentFile(file, documents)
-  const series = (['matrix', 'repeat', 'schedule'] as const).filter(field => experiment.parsed.value.spec[field])
+  const series = (['variations', 'repeat', 'schedule'] as const).filter(field => experiment.parsed.value.spec[field])
   const fix = 'remove it and write a loop in your test, or use `trellis chaos run`'
   refuse(
     experiment.parsed,

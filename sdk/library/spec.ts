@@ -1469,10 +1469,11 @@ export interface TestnetDocument {
       }
     }
     /**
-     * Named changes to this testnet that `trellis explore` tries at random; other commands ignore them (docs/guides/search.md). `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. An entry with another name lists its alternatives in `oneOf`. An entry replaces the variation of the same name in the preset, and `false` turns that off. Default: those of the preset.
+     * Changes to this testnet that `trellis explore` tries at random; other commands ignore them (docs/guides/search.md). A list under the path of a field gives its values, such as `chain.blockInterval: [500ms, 2s]`. `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. An entry with another name lists its alternatives in `oneOf`. An entry replaces the variation of the same name in the preset, and `false` turns that off. Default: those of the preset.
      */
     variations?: {
       [k: string]:
+        | (number | string)[]
         | boolean
         | {
             /**
@@ -1996,7 +1997,7 @@ export interface ExperimentDocument {
    */
   metadata: {
     /**
-     * Name of the experiment: lowercase letters, digits and dashes. With `schedule`, `repeat` or `matrix` it may have only 44 characters. For example `halves`. At most 50 characters.
+     * Name of the experiment: lowercase letters, digits and dashes. With `schedule`, `repeat` or `variations` it may have only 44 characters. For example `halves`. At most 50 characters.
      */
     name: string
     /**
@@ -2580,7 +2581,7 @@ export interface ExperimentDocument {
        */
       is?: 'advances' | 'stalls'
       /**
-       * The name by which a `matrix` addresses this limit. Default: its figure. A name, such as `rpc-lag`. At most 63 characters.
+       * The name by which `variations` address this limit. Default: its figure. A name, such as `rpc-lag`. At most 63 characters.
        */
       name?: string
     }[]
@@ -2763,30 +2764,21 @@ export interface ExperimentDocument {
      */
     suspend?: boolean
     /**
-     * On Kubernetes only: the number of runs, one after the other. A `schedule` ends after this many, and a `matrix` runs each combination this often. Default: one run, or no end with a `schedule`. From 1 to 1000.
+     * On Kubernetes only: the number of runs, one after the other. A `schedule` ends after this many, and each combination of `variations` runs this often. Default: one run, or no end with a `schedule`. From 1 to 1000.
      */
     repeat?: number
     /**
-     * Runs the experiment once for each combination of these values, up to 64 in all (docs/guides/matrix.md). From 1 to 8 items.
-     *
-     * @minItems 1
-     * @maxItems 8
+     * Lists of values by the path of their field, such as `faults.far.duration: [10s, 60s]`. The experiment runs once for each combination, up to 64 in all (docs/guides/matrix.md). A path begins below `spec`, and addresses the items of lists by their names. Write booleans and decimals in quotes. The prefix `testnet.` addresses the Testnet: each run then gets its own, which needs `trellis chaos run --on FILE` on one machine.
      */
-    matrix?: {
+    variations?: {
       /**
-       * The field to vary, below `spec`; list items are addressed by their name, and limits without one by their figure. The prefix `testnet.` addresses the spec of the Testnet: each run then gets its own testnet, which needs `trellis chaos run --on FILE` on one machine. A path, such as `faults.far.duration` or `testnet.network.stack`. At most 253 characters.
-       */
-      field: string
-      /**
-       * The values that the field takes: strings or integers. Write booleans and decimals in quotes. From 1 to 64 items.
-       *
        * @minItems 1
        * @maxItems 64
        */
-      values: (number | string)[]
-    }[]
+      [k: string]: (number | string)[]
+    }
     /**
-     * On Kubernetes: the number of finished runs of a `schedule`, `repeat` or `matrix` to keep. A matrix keeps at least one run of each combination. Default: `10`. From 1 to 100.
+     * On Kubernetes: the number of finished runs of a `schedule`, `repeat` or `variations` to keep. At least one run of each combination is kept. Default: `10`. From 1 to 100.
      */
     keep?: number
     /**

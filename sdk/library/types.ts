@@ -78,9 +78,7 @@ interface SearchOptions extends AttachOptions, Pick<StartOptions, 'from'> {
 export interface ExploreOptions extends SearchOptions {
   /** The kinds of faults to draw. Default: all that the testnet can have and must survive. */
   readonly faults?: readonly SearchKind[]
-  /** Settings of the testnet to vary, by their paths below `spec`, such as `{ 'network.stack': ['gossipsub', 'casper'] }`. */
-  readonly vary?: Readonly<Record<string, readonly (string | number)[]>>
-  /** Leaves the testnet as it is, apart from `vary`. Otherwise its preset may let the search draw its size, its load and more. */
+  /** Leaves the testnet as it is, apart from the values that it lists. Otherwise its preset may let the search draw its size, its load and more. */
   readonly asWritten?: boolean
   /** Limits and checks for every run, or the file of an experiment that has them. Its faults are not used. */
   readonly limits?: string | URL | Pick<WrittenSpec, 'steadyState' | 'limits' | 'heal' | 'injector'>

@@ -7,7 +7,6 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { $ } from 'zx'
 import { faultsTried, type SearchReport } from '../../api/search.ts'
-import { stacks } from '../../api/stacks.ts'
 import { milliseconds } from '../../api/units.ts'
 import { releaseOf } from '../../clients/families/releases.ts'
 import { buildProgram } from '../../sdk/local/programs.ts'
@@ -32,7 +31,7 @@ const TIMED_BUGS = ['commits-with-half', 'votes-sent-once', 'replays-twice', 'to
 const NEWER_FIELDS = ['prunes', 'keep']
 /** Shrinking drops faults first, so this is enough to show how many are left. */
 const SHRINK_FOR = { simulated: '15s', real: '150s' }
-const ownNode = [example('explore.yaml'), '--simulated', '--vary', `network.stack=${stacks}`]
+const ownNode = [example('explore.yaml'), '--simulated']
 const searchFor = process.env.SEARCH_FOR ?? '10m'
 const oneFind = ['--finds', '1', '--for', searchFor]
 

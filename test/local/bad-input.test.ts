@@ -10,8 +10,7 @@ import { type CommandLine, commandLine, experimentYaml, testnetYaml } from './co
 
 const good = testnetYaml('net', { good: 2 })
 const halves = experimentYaml('net', '{ name: cut, duration: 2s, partition: { shape: halves } }')
-const matrix = (field: string, values: string): string =>
-  `${halves}  matrix: [{ field: ${field}, values: ${values} }]\n`
+const matrix = (field: string, values: string): string => `${halves}  variations: { ${field}: ${values} }\n`
 const run = (file: string): string[] => ['chaos', 'run', file]
 
 interface Case {
@@ -62,7 +61,7 @@ describe('with a running testnet', () => {
       name: 'a matrix that varies a testnet that runs',
       files: { 'c.yaml': matrix('testnet.network.stack', '[casper]') },
       args: [...run('c.yaml'), '--on', 'net'],
-      says: /c\.yaml:9:\d+: spec\.matrix\[0\]\.field: .*every run needs its own testnet; .*--on TESTNET\.yaml/,
+      says: /c\.yaml:9:\d+: spec\.variations\.\S+: .*every run needs its own testnet; .*--on TESTNET\.yaml/,
     },
   ])('$name', async ({ files, args, says }) => {
     for (const [name, text] of Object.entries(files ?? {})) cli.file(name, text)

@@ -250,7 +250,7 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
   })
 
   test('runs a matrix one run at a time and prints one table', async () => {
-    const spec = `matrix: [{ field: faults.cut.duration, values: [10s, 20s] }]
+    const spec = `variations: { faults.cut.duration: [10s, 20s] }
   faults: [{ name: cut, duration: 10s, partition: { shape: halves } }]`
     const run = start('run', fileOf('sizes', spec), '--record', 'sizes.json', '--junit', 'sizes.xml')
     const [first, second] = [handle('sizes-1'), handle('sizes-2')]

@@ -125,8 +125,8 @@ describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('s
     await expect(change('nobody', 'harmless', { spec: withStep })).rejects.toThrow(REFUSED)
     await create('author', 'nightly', { ...withStep, schedule })
     const other = { faults: [{ name: 'deploy', run: { ...command, image: 'mine:1' } }] }
-    const matrix = [{ field: 'faults.deploy.run.image', values: ['mine:1'] }]
-    for (const spec of [other, { ...other, suspend: true }, { matrix }, { schedule: { cron: '* * * * *' } }])
+    const variations = { 'faults.deploy.run.image': ['mine:1'] }
+    for (const spec of [other, { ...other, suspend: true }, { variations }, { schedule: { cron: '* * * * *' } }])
       await expect(change('nobody', 'nightly', { spec })).rejects.toThrow(REFUSED)
     await change('nobody', 'nightly', { spec: { suspend: true } })
     for (const suspend of [false, null])

@@ -150,19 +150,10 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
     ['a schedule without its times', experiment(halves, { schedule: {} }), 'Required value'],
     [
       'a matrix that varies the testnet',
-      experiment(halves, { matrix: [{ field: 'testnet.network.stack', values: ['casper'] }] }),
+      experiment(halves, { variations: { 'testnet.network.stack': ['casper'] } }),
       'every run needs its own testnet',
     ],
-    [
-      'a field with two entries',
-      experiment(halves, {
-        matrix: [
-          { field: 'seed', values: [1] },
-          { field: 'seed', values: ['b'] },
-        ],
-      }),
-      'Duplicate value',
-    ],
+    ['the former matrix', experiment(halves, { matrix: [{ field: 'seed', values: ['a'] }] }), 'write `variations`'],
     ['an unknown way to kill', experiment({ kill: { how: 'machine' } }), 'Unsupported value'],
     [
       'runs whose names would be too long',

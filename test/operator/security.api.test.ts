@@ -73,7 +73,7 @@ const guarded = [...privilegedFields, ...imageFields]
 const written = guarded.filter(field => !field.endsWith('.args'))
 const varying = (field: string, ...values: string[]) => ({
   ...upgrading({}),
-  matrix: [{ field: field.replace('[]', '.it'), values }],
+  variations: { [field.replace('[]', '.it')]: values },
 })
 const schedule = { cron: '0 0 1 1 *' }
 const BY_POLICY = /runs your own program or request/
@@ -237,7 +237,7 @@ const attempts: Readonly<Record<string, () => Promise<boolean>[] | Promise<boole
         tryExperiment(user, { ...examples[field], schedule }),
       ]),
     ),
-  'experiments: do that through a matrix': () =>
+  'experiments: do that through variations': () =>
     guarded.map(field => tryExperiment('experimenter', varying(field, allowedImage, 'other:1'))),
   'experiments: do that by changing or resuming a schedule': async () => {
     await create('experimenter', experiment('harmless', { faults: [cut], schedule }), {})

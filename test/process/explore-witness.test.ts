@@ -17,7 +17,7 @@ const faults = ['partition', 'kill', 'wipe', 'restart', 'pause', 'clock', 'laten
 const spec = { ...miners(4), chain: { blockInterval: '500ms', finality: { checkpointInterval: 4 } } }
 
 function draw(stack: string, number: number) {
-  const { plan } = searchOf(spec, { simulated: true, faults, seed: stack, vary: { 'network.stack': [stack] } })
+  const { plan } = searchOf(spec, { simulated: true, faults, seed: stack, variations: { 'network.stack': [stack] } })
   const { testnet, experiment } = plan.draw(number)!.candidate
   return [experiment, testnet, `${testnet.spec.seed}`] as const
 }

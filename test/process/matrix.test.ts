@@ -23,7 +23,7 @@ metadata: { name: shares }
 spec:
   testnet: another
   steadyState: { samples: 2 }
-  matrix:
+  variations:
 ${matrix}
   faults:
     - { name: far, duration: 2s, select: { groups: [miner] }, latency: { delay: 50ms } }
@@ -41,7 +41,7 @@ beforeAll(() => {
 afterAll(() => cli.remove())
 
 test('an interrupt ends the current run, and each run so far has its row, its record and its test suite', async () => {
-  const file = cli.file('long.yaml', experiment('    - { field: faults.far.duration, values: [1s, 60s, 61s] }'))
+  const file = cli.file('long.yaml', experiment('    faults.far.duration: [1s, 60s, 61s]'))
   const run = cli.start(
     [
       'chaos',

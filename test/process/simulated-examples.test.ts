@@ -19,7 +19,7 @@ const read = (file: string) => parse(readFileSync(file, 'utf8'))
 const testnets = examplesOf('Testnet').map(file => ({ file, testnet: read(file) }))
 const experiments = examplesOf('ChaosExperiment')
   .map(file => ({ file, experiment: read(file) }))
-  .filter(({ experiment }) => !experiment.spec.matrix)
+  .filter(({ experiment }) => !experiment.spec.variations)
 
 /** With the cheapest stack and hardly any load, a run costs a fifth. The full campaign runs the testnet as it is. */
 function testnetOf({ spec }: { spec: { testnet: string } }): object {

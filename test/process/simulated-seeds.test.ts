@@ -151,7 +151,7 @@ test('each combination of a matrix runs with each seed, which varies the targets
   const fault = '{ name: cut, duration: 2s, partition: { shape: random-halves } }'
   const matrix = cli.file(
     'matrix.yaml',
-    `${experimentYaml('small', fault)}  matrix: [{ field: faults.cut.duration, values: [2s, 3s] }]\n`,
+    `${experimentYaml('small', fault)}  variations: { faults.cut.duration: [2s, 3s] }\n`,
   )
   const { stdout, stderr } = await cli.run(
     'chaos',

@@ -33,7 +33,7 @@ export function privilegedFieldsInCel(spec: z.ZodType = experimentSpecSchema): s
     const counts = (value: string) =>
       imageFields.includes(field) ? `!string(${value}).matches(variables.images)` : 'true'
     const written = reaches('variables.spec', field.split(/\.|(?=\[)/), counts)
-    const varied = `variables.matrix.exists(entry, entry.field.matches('${matrixPattern(field)}') && entry.values.exists(value, ${counts('value')}))`
+    const varied = `variables.varied.exists(path, path.matches('${matrixPattern(field)}') && variables.varied[path].exists(value, ${counts('value')}))`
     return `  (${written} ||\n    ${varied}) ? 'spec.${field}' : ''`
   })
   return `// Generated from chaos/experiment/privileges.ts by \`npm run generate\`.\n[\n${entries.join(',\n')}\n].filter(field, field != '')\n`

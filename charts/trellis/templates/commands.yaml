@@ -18,8 +18,8 @@ spec:
   variables:
     - name: spec
       expression: dyn(object.spec)
-    - name: matrix
-      expression: 'has(variables.spec.matrix) ? variables.spec.matrix : dyn([])'
+    - name: varied
+      expression: 'has(variables.spec.variations) ? variables.spec.variations : dyn({})'
     - name: images
       expression: {{ include "trellis.wildcards" .Values.limits.experimentImages | toJson | toJson }}
     - name: privileged

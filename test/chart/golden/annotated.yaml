@@ -923,8 +923,8 @@ spec:
   variables:
     - name: spec
       expression: dyn(object.spec)
-    - name: matrix
-      expression: 'has(variables.spec.matrix) ? variables.spec.matrix : dyn([])'
+    - name: varied
+      expression: 'has(variables.spec.variations) ? variables.spec.variations : dyn({})'
     - name: images
       expression: "\"^()$\""
     - name: privileged
@@ -932,27 +932,27 @@ spec:
         // Generated from chaos/experiment/privileges.ts by `npm run generate`.
         [
           (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.run) && true) ||
-            variables.matrix.exists(entry, entry.field.matches('^faults[.][^.]+[.]run([.]|$)') && entry.values.exists(value, true))) ? 'spec.faults[].run' : '',
+            variables.varied.exists(path, path.matches('^faults[.][^.]+[.]run([.]|$)') && variables.varied[path].exists(value, true))) ? 'spec.faults[].run' : '',
           (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.restart) && has(item.restart.run) && true) ||
-            variables.matrix.exists(entry, entry.field.matches('^faults[.][^.]+[.]restart[.]run([.]|$)') && entry.values.exists(value, true))) ? 'spec.faults[].restart.run' : '',
+            variables.varied.exists(path, path.matches('^faults[.][^.]+[.]restart[.]run([.]|$)') && variables.varied[path].exists(value, true))) ? 'spec.faults[].restart.run' : '',
           (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.restart) && has(item.restart.files) && true) ||
-            variables.matrix.exists(entry, entry.field.matches('^faults[.][^.]+[.]restart[.]files([.]|$)') && entry.values.exists(value, true))) ? 'spec.faults[].restart.files' : '',
+            variables.varied.exists(path, path.matches('^faults[.][^.]+[.]restart[.]files([.]|$)') && variables.varied[path].exists(value, true))) ? 'spec.faults[].restart.files' : '',
           (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.replace) && has(item.replace.command) && true) ||
-            variables.matrix.exists(entry, entry.field.matches('^faults[.][^.]+[.]replace[.]command([.]|$)') && entry.values.exists(value, true))) ? 'spec.faults[].replace.command' : '',
+            variables.varied.exists(path, path.matches('^faults[.][^.]+[.]replace[.]command([.]|$)') && variables.varied[path].exists(value, true))) ? 'spec.faults[].replace.command' : '',
           (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.replace) && has(item.replace.args) && true) ||
-            variables.matrix.exists(entry, entry.field.matches('^faults[.][^.]+[.]replace[.]args([.]|$)') && entry.values.exists(value, true))) ? 'spec.faults[].replace.args' : '',
+            variables.varied.exists(path, path.matches('^faults[.][^.]+[.]replace[.]args([.]|$)') && variables.varied[path].exists(value, true))) ? 'spec.faults[].replace.args' : '',
           (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.upgrade) && has(item.upgrade.command) && true) ||
-            variables.matrix.exists(entry, entry.field.matches('^faults[.][^.]+[.]upgrade[.]command([.]|$)') && entry.values.exists(value, true))) ? 'spec.faults[].upgrade.command' : '',
+            variables.varied.exists(path, path.matches('^faults[.][^.]+[.]upgrade[.]command([.]|$)') && variables.varied[path].exists(value, true))) ? 'spec.faults[].upgrade.command' : '',
           (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.upgrade) && has(item.upgrade.args) && true) ||
-            variables.matrix.exists(entry, entry.field.matches('^faults[.][^.]+[.]upgrade[.]args([.]|$)') && entry.values.exists(value, true))) ? 'spec.faults[].upgrade.args' : '',
+            variables.varied.exists(path, path.matches('^faults[.][^.]+[.]upgrade[.]args([.]|$)') && variables.varied[path].exists(value, true))) ? 'spec.faults[].upgrade.args' : '',
           (has(variables.spec.probes) && variables.spec.probes.exists(item, true) ||
-            variables.matrix.exists(entry, entry.field.matches('^probes[.][^.]+([.]|$)') && entry.values.exists(value, true))) ? 'spec.probes[]' : '',
+            variables.varied.exists(path, path.matches('^probes[.][^.]+([.]|$)') && variables.varied[path].exists(value, true))) ? 'spec.probes[]' : '',
           (has(variables.spec.heal) && has(variables.spec.heal.checks) && variables.spec.heal.checks.exists(item, true) ||
-            variables.matrix.exists(entry, entry.field.matches('^heal[.]checks[.][^.]+([.]|$)') && entry.values.exists(value, true))) ? 'spec.heal.checks[]' : '',
+            variables.varied.exists(path, path.matches('^heal[.]checks[.][^.]+([.]|$)') && variables.varied[path].exists(value, true))) ? 'spec.heal.checks[]' : '',
           (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.replace) && has(item.replace.image) && !string(item.replace.image).matches(variables.images)) ||
-            variables.matrix.exists(entry, entry.field.matches('^faults[.][^.]+[.]replace[.]image([.]|$)') && entry.values.exists(value, !string(value).matches(variables.images)))) ? 'spec.faults[].replace.image' : '',
+            variables.varied.exists(path, path.matches('^faults[.][^.]+[.]replace[.]image([.]|$)') && variables.varied[path].exists(value, !string(value).matches(variables.images)))) ? 'spec.faults[].replace.image' : '',
           (has(variables.spec.faults) && variables.spec.faults.exists(item, has(item.upgrade) && has(item.upgrade.image) && !string(item.upgrade.image).matches(variables.images)) ||
-            variables.matrix.exists(entry, entry.field.matches('^faults[.][^.]+[.]upgrade[.]image([.]|$)') && entry.values.exists(value, !string(value).matches(variables.images)))) ? 'spec.faults[].upgrade.image' : ''
+            variables.varied.exists(path, path.matches('^faults[.][^.]+[.]upgrade[.]image([.]|$)') && variables.varied[path].exists(value, !string(value).matches(variables.images)))) ? 'spec.faults[].upgrade.image' : ''
         ].filter(field, field != '')
     - name: onlyStops
       expression: >-

@@ -20,6 +20,7 @@ const keywords: ReadonlySet<string> = new Set([
   'maximum',
   'minItems',
   'maxItems',
+  'maxProperties',
   'enum',
   'default',
   'required',
@@ -38,7 +39,7 @@ const dropped: ReadonlySet<string> = new Set(['title', 'examples', RANGE, 'anyOf
  * The schema of a kind or of a part of it; `path` is empty at the top. Throws for schemas without a structural form, and for
  * rules with unknown paths.
  */
-export function structural(json: Schema, { rules, listKeys }: KindRules, path = ''): Schema {
+export function structural(json: Schema, { rules, listKeys, formerFields }: KindRules, path = ''): Schema {
   const used = new Set<string>()
   const schema = convert(json, path)
   for (const at of [...rules.map(rule => rule.path), ...Object.keys(listKeys)])
@@ -66,6 +67,10 @@ export function structural(json: Schema, { rules, listKeys }: KindRules, path = 
         ]),
       )
     }
+    for (const [former, fix] of formerFields ?? []) {
+      const name = former.split('.').at(-1)!
+      if (former === `${at}.${name}`) Object.assign(converted.properties as object, { [name]: refusedList(fix) })
+    }
     if (node.items) converted.items = convert(node.items as Schema, `${at}[]`)
     if (converted.additionalProperties)
       converted.additionalProperties = convert(node.additionalProperties as Schema, `${at}{}`)
@@ -84,6 +89,14 @@ export function structural(json: Schema, { rules, listKeys }: KindRules, path = 
     return converted
   }
 }
+
+const refusedList = (fix: string): Schema => ({
+  type: 'array',
+  description: `This field was removed: ${fix}.`,
+  items: { type: 'object', [ANY_VALUE]: true },
+  'x-kubernetes-list-type': 'atomic',
+  'x-kubernetes-validations': [{ rule: 'false', message: `was removed: ${fix}` }],
+})
 
 /** A default with the defaults of its fields: an API server checks the rules of an object against its bare default. */
 function filled(value: unknown, { properties }: Schema): unknown {

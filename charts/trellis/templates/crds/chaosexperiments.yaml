@@ -80,7 +80,7 @@ spec:
                   type: string
                   maxLength: 50
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                  description: "Name of the experiment: lowercase letters, digits and dashes. With `schedule`, `repeat` or `matrix` it may have only 44 characters. For example `halves`. At most 50 characters."
+                  description: "Name of the experiment: lowercase letters, digits and dashes. With `schedule`, `repeat` or `variations` it may have only 44 characters. For example `halves`. At most 50 characters."
             spec:
               type: object
               properties:
@@ -1137,7 +1137,7 @@ spec:
                           - advances
                           - stalls
                       name:
-                        description: "The name by which a `matrix` addresses this limit. Default: its figure. A name, such as `rpc-lag`. At most 63 characters."
+                        description: "The name by which `variations` address this limit. Default: its figure. A name, such as `rpc-lag`. At most 63 characters."
                         type: string
                         minLength: 1
                         maxLength: 63
@@ -1449,47 +1449,31 @@ spec:
                   description: "With a `schedule`: `true` starts no more runs until it is `false` again. A run that has begun goes on, and the times that pass meanwhile are not made up for. Default: `false`."
                   type: boolean
                 repeat:
-                  description: "On Kubernetes only: the number of runs, one after the other. A `schedule` ends after this many, and a `matrix` runs each combination this often. Default: one run, or no end with a `schedule`. From 1 to 1000."
+                  description: "On Kubernetes only: the number of runs, one after the other. A `schedule` ends after this many, and each combination of `variations` runs this often. Default: one run, or no end with a `schedule`. From 1 to 1000."
                   type: integer
                   minimum: 1
                   maximum: 1000
-                matrix:
-                  minItems: 1
-                  maxItems: 8
-                  type: array
-                  items:
-                    type: object
-                    properties:
-                      field:
-                        type: string
-                        maxLength: 253
-                        pattern: ^[A-Za-z0-9-]+(\.[A-Za-z0-9-]+)*$
-                        description: "The field to vary, below `spec`; list items are addressed by their name, and limits without one by their figure. The prefix `testnet.` addresses the spec of the Testnet: each run then gets its own testnet, which needs `trellis chaos run --on FILE` on one machine. A path, such as `faults.far.duration` or `testnet.network.stack`. At most 253 characters."
-                        x-kubernetes-validations:
-                          - rule: "!self.startsWith('testnet.')"
-                            message: "is a field of the Testnet, so every run needs its own testnet: run it on one machine, with the file of the testnet: `trellis chaos run FILE --on TESTNET.yaml`"
-                      values:
-                        minItems: 1
-                        maxItems: 64
-                        type: array
-                        items:
-                          minimum: -9007199254740991
-                          maximum: 9007199254740991
-                          minLength: 1
-                          maxLength: 128
-                          x-kubernetes-int-or-string: true
-                        description: "The values that the field takes: strings or integers. Write booleans and decimals in quotes. From 1 to 64 items."
-                        x-kubernetes-list-type: atomic
-                    required:
-                      - field
-                      - values
-                  description: Runs the experiment once for each combination of these values, up to 64 in all (docs/guides/matrix.md). From 1 to 8 items.
-                  x-kubernetes-list-type: map
-                  x-kubernetes-list-map-keys:
-                    - field
+                variations:
+                  type: object
+                  additionalProperties:
+                    minItems: 1
+                    maxItems: 64
+                    type: array
+                    items:
+                      minimum: -9007199254740991
+                      maximum: 9007199254740991
+                      minLength: 1
+                      maxLength: 128
+                      x-kubernetes-int-or-string: true
+                    x-kubernetes-list-type: atomic
+                  description: "Lists of values by the path of their field, such as `faults.far.duration: [10s, 60s]`. The experiment runs once for each combination, up to 64 in all (docs/guides/matrix.md). A path begins below `spec`, and addresses the items of lists by their names. Write booleans and decimals in quotes. The prefix `testnet.` addresses the Testnet: each run then gets its own, which needs `trellis chaos run --on FILE` on one machine."
+                  maxProperties: 32
+                  x-kubernetes-validations:
+                    - rule: self.all(field, !field.startsWith('testnet.'))
+                      message: "a path with testnet. is a field of the Testnet, so every run needs its own testnet: run it on one machine, with the file of the testnet: `trellis chaos run FILE --on TESTNET.yaml`"
                 keep:
                   default: 10
-                  description: "On Kubernetes: the number of finished runs of a `schedule`, `repeat` or `matrix` to keep. A matrix keeps at least one run of each combination. Default: `10`. From 1 to 100."
+                  description: "On Kubernetes: the number of finished runs of a `schedule`, `repeat` or `variations` to keep. At least one run of each combination is kept. Default: `10`. From 1 to 100."
                   type: integer
                   minimum: 1
                   maximum: 100
@@ -1497,6 +1481,16 @@ spec:
                   default: false
                   description: "On Kubernetes: set it to `true` to lift all faults immediately and end the run. This cannot be undone. Without a `schedule` no other field can change. On one machine use `trellis chaos abort`. Default: `false`."
                   type: boolean
+                matrix:
+                  type: array
+                  description: "This field was removed: write `variations` with a list for each field, such as `variations: { faults.far.duration: [10s, 60s] }`."
+                  items:
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  x-kubernetes-list-type: atomic
+                  x-kubernetes-validations:
+                    - rule: "false"
+                      message: "was removed: write `variations` with a list for each field, such as `variations: { faults.far.duration: [10s, 60s] }`"
               required:
                 - testnet
                 - faults
@@ -1505,7 +1499,7 @@ spec:
                 - rule: "self.faults.all(f, duration(has(f.at) ? f.at : '0s') + duration(has(f.duration) ? f.duration : '0s') <= duration(has(self.duration) ? self.duration : '24h'))"
                   message: "a fault ends after the run: end it earlier or raise spec.duration"
                   fieldPath: .faults
-                - rule: (has(self.schedule) && has(oldSelf.schedule)) || [self.testnet == oldSelf.testnet, has(self.portable) == has(oldSelf.portable) && (!has(self.portable) || self.portable == oldSelf.portable), has(self.testnetVersion) == has(oldSelf.testnetVersion) && (!has(self.testnetVersion) || self.testnetVersion == oldSelf.testnetVersion), has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed), has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || self.duration == oldSelf.duration), self.steadyState == oldSelf.steadyState, self.faults == oldSelf.faults, has(self.limits) == has(oldSelf.limits) && (!has(self.limits) || self.limits == oldSelf.limits), has(self.probes) == has(oldSelf.probes) && (!has(self.probes) || self.probes == oldSelf.probes), self.expect == oldSelf.expect, self.heal == oldSelf.heal, self.injector == oldSelf.injector, self.whenBusy == oldSelf.whenBusy, has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule == oldSelf.schedule), has(self.repeat) == has(oldSelf.repeat) && (!has(self.repeat) || self.repeat == oldSelf.repeat), has(self.matrix) == has(oldSelf.matrix) && (!has(self.matrix) || self.matrix == oldSelf.matrix), self.keep == oldSelf.keep].all(same, same)
+                - rule: (has(self.schedule) && has(oldSelf.schedule)) || [self.testnet == oldSelf.testnet, has(self.portable) == has(oldSelf.portable) && (!has(self.portable) || self.portable == oldSelf.portable), has(self.testnetVersion) == has(oldSelf.testnetVersion) && (!has(self.testnetVersion) || self.testnetVersion == oldSelf.testnetVersion), has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed), has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || self.duration == oldSelf.duration), self.steadyState == oldSelf.steadyState, self.faults == oldSelf.faults, has(self.limits) == has(oldSelf.limits) && (!has(self.limits) || self.limits == oldSelf.limits), has(self.probes) == has(oldSelf.probes) && (!has(self.probes) || self.probes == oldSelf.probes), self.expect == oldSelf.expect, self.heal == oldSelf.heal, self.injector == oldSelf.injector, self.whenBusy == oldSelf.whenBusy, has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule == oldSelf.schedule), has(self.repeat) == has(oldSelf.repeat) && (!has(self.repeat) || self.repeat == oldSelf.repeat), has(self.variations) == has(oldSelf.variations) && (!has(self.variations) || self.variations == oldSelf.variations), self.keep == oldSelf.keep].all(same, same)
                   message: "is immutable except for `abort`: create a new experiment for another run"
                 - rule: "!has(oldSelf.schedule) || self.testnet == oldSelf.testnet"
                   message: "a schedule stays with its testnet: create another schedule under another name"
@@ -1830,7 +1824,7 @@ spec:
                   type: string
                   maxLength: 2048
                 runs:
-                  description: The runs of a `schedule`, `repeat` or `matrix`.
+                  description: The runs of a `schedule`, `repeat` or `variations`.
                   type: object
                   properties:
                     made:
@@ -1914,7 +1908,7 @@ spec:
             - rule: "!has(oldSelf.spec.schedule) || !has(oldSelf.status) || !has(oldSelf.status.endedAt) || self.spec.abort != oldSelf.spec.abort || self.spec == oldSelf.spec"
               message: "this schedule has ended, so a change would have no effect: create another schedule under another name"
               fieldPath: .spec
-            - rule: "!(has(self.spec.schedule) || has(self.spec.repeat) || has(self.spec.matrix)) || size(self.metadata.name) <= 44"
-              message: with schedule, repeat or matrix a name has at most 44 characters, because its runs get longer names
+            - rule: "!(has(self.spec.schedule) || has(self.spec.repeat) || has(self.spec.variations)) || size(self.metadata.name) <= 44"
+              message: with schedule, repeat or variations a name has at most 44 characters, because its runs get longer names
               fieldPath: .metadata.name
 {{- end }}

@@ -2629,7 +2629,7 @@ spec:
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                 variations:
                   type: object
-                  description: "Named changes to this testnet that `trellis explore` tries at random; other commands ignore them (docs/guides/search.md). `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. An entry with another name lists its alternatives in `oneOf`. An entry replaces the variation of the same name in the preset, and `false` turns that off. Default: those of the preset."
+                  description: "Changes to this testnet that `trellis explore` tries at random; other commands ignore them (docs/guides/search.md). A list under the path of a field gives its values, such as `chain.blockInterval: [500ms, 2s]`. `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. An entry with another name lists its alternatives in `oneOf`. An entry replaces the variation of the same name in the preset, and `false` turns that off. Default: those of the preset."
                   x-kubernetes-preserve-unknown-fields: true
                 suspend:
                   default: false
