@@ -2,11 +2,14 @@
 
 import type { SidecarConfig } from '../api/sidecar-config.ts'
 import type { Testnet } from '../api/testnet.ts'
+import { changeAt } from '../chaos/history/interruptions.ts'
 import { rowsNeeded, whyUnsupported } from '../chaos/injector/injector.ts'
+import type { Interruption } from '../chaos/journal/record.ts'
 import type { Experiment } from '../chaos/model/values.ts'
 import { nodeFaultStores } from '../chaos/runner/node-fault-stores.ts'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'
 import type { ChaosTarget } from '../chaos/target/target.ts'
+import { toChainTime } from '../foundation/time-lapse.ts'
 import { canarySource } from '../testnet/canary.ts'
 import { expand } from '../testnet/expand.ts'
 import { testnetFacts } from '../testnet/facts.ts'
@@ -60,8 +63,6 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
     ...(inside && { adminToken: adminTokenOf(folder, name) }),
   }))
   const stopsWithinMs = longestStopMs(expanded)
-  // The given record may be from before a wait for another experiment.
-  const begun = readRecord(folder) ?? record
   // By the list of a fault, which is the same for all its targets.
   const known = new WeakMap<readonly string[], ReturnType<typeof otherArguments>>()
   const argumentsOf = (node: string, args: readonly string[]): readonly string[] | undefined => {
@@ -96,7 +97,7 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
     },
     canaries: canarySource(expanded),
     startsWithinMs: longestStartMs(expanded),
-    changes: async () => restartedSince(begun, readRecord(folder)),
+    interruptions: () => listManualRestarts(readRecord(folder)),
     exits: () =>
       (readRecord(folder)?.nodes ?? []).flatMap(({ name, exits = [] }) => exits.map(exit => ({ node: name, ...exit }))),
     gone: async () =>
@@ -107,13 +108,12 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
 const adminTokenOf = (folder: string, node: string): string =>
   (readJson(nodeConfigFile(folder, node)) as SidecarConfig | undefined)?.adminToken ?? ''
 
-/** Nodes that `trellis restart` restarted. */
-function restartedSince(
-  before: TestnetRecord,
-  now: TestnetRecord | undefined,
-): { node: string; change: 'restarted' }[] {
-  const known = new Map(before.nodes.map(({ name, restartsByHand = 0 }) => [name, restartsByHand]))
-  return (now?.nodes ?? []).flatMap(({ name, restartsByHand = 0 }) =>
-    restartsByHand > (known.get(name) ?? 0) ? [{ node: name, change: 'restarted' }] : [],
+/** Lists what `trellis restart` has done, in the time of the chain. */
+const listManualRestarts = (record: TestnetRecord | undefined): Interruption[] =>
+  (record?.nodes ?? []).flatMap(({ name, manualRestarts = [] }) =>
+    manualRestarts.map(({ from, to, wipe }) => ({
+      ...changeAt(toChainTime(record!.timeLapse, from), name, 'restarted'),
+      to: to && toChainTime(record!.timeLapse, to),
+      data: wipe ? 'lost' : 'kept',
+    })),
   )
-}

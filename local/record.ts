@@ -70,8 +70,11 @@ const node = z.object({
   process: process.nullable(),
   /** Restarts by the supervisor, on request or after a crash. */
   restarts: z.int(),
-  /** The number of restarts by `trellis restart`, which no experiment makes; absent without any. */
-  restartsByHand: z.int().optional(),
+  /** The last restarts by `trellis restart`; absent without any. `to` is null while the node shuts down. */
+  manualRestarts: z
+    .array(z.object({ from: z.number(), to: z.number().nullable(), wipe: z.boolean() }))
+    .max(MAX_RECORDED_EXITS)
+    .optional(),
   /** Why it is unable, waiting or failed. */
   reason: z.string().optional(),
   /** The last ends of its processes; absent without any. */

@@ -152,10 +152,23 @@ export class SupervisedNode {
    */
   async act(action: NodeAction, options: ActionOptions = {}): Promise<ProcessAct> {
     if (this.#record.joins) throw new Error(`${this.#record.name} has not joined yet: it ${this.#record.reason}`)
+    const noteEnd = options.byHand && action === 'restart' ? this.#noteManualRestart(options.wipe) : undefined
     try {
       return (await this.#act(action, options)) ?? { pid: null }
     } catch (error) {
       throw fromSystemError(error, nodeDataFolder(this.#options.folder, this.#record.name))
+    } finally {
+      noteEnd?.()
+    }
+  }
+
+  /** Records a restart before a runner can see its effects. Returns the function that records its end. */
+  #noteManualRestart(wipe = false): () => void {
+    const restart = { from: Date.now(), to: null as number | null, wipe }
+    this.#update({ manualRestarts: [...(this.#record.manualRestarts ?? []), restart].slice(-MAX_RECORDED_EXITS) })
+    return () => {
+      restart.to = Date.now()
+      this.#options.onChange()
     }
   }
 
@@ -163,7 +176,6 @@ export class SupervisedNode {
     const askedBy = byHand ? 'user' : 'experiment'
     const prepare = (): void => {
       if (build) this.#runBuild(build, until)
-      if (byHand) this.#record = { ...this.#record, restartsByHand: (this.#record.restartsByHand ?? 0) + 1 }
     }
     switch (action) {
       case 'kill':

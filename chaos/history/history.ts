@@ -3,7 +3,7 @@
 import { hashKey } from '../../api/hash.ts'
 import { shutdownOf } from '../../api/node-exit.ts'
 import type { NodeEventKind } from '../../api/observation.ts'
-import type { FaultWindow, PhaseName, RunRecord, TestnetChange } from '../journal/record.ts'
+import type { FaultWindow, Interruption, PhaseName, RunRecord } from '../journal/record.ts'
 import { Connectivity, type TimeSpan } from '../model/connectivity.ts'
 import { blocksAbove, chainOf, checkpointBlocks, highestHead, withoutNodes } from '../model/convergence.ts'
 import { actsOnLinks, type CompiledFault, isLasting, staggerOf } from '../model/link-rules.ts'
@@ -13,7 +13,9 @@ import type { ActionValues } from '../model/values.ts'
 import { type BlockHistory, blockHistory, lastChain } from './blocks.ts'
 import { CLOCK_MS, POLL_MS } from './constants.ts'
 import { type Halt, haltsOf } from './halts.ts'
-import { interruptionStops } from './interruptions.ts'
+import { interruptionStops, isObserved, readInterruptions } from './interruptions.ts'
+import type { Launch } from './launches.ts'
+import { findLaunches } from './launches.ts'
 import { type Newcomer, Newcomers } from './newcomers.ts'
 import { type EventOf, highestFinalized, type RunRound, roundsOf } from './rounds.ts'
 import { type ProcessStop, stopsOf } from './stops.ts'
@@ -44,8 +46,10 @@ export interface RunHistory {
   readonly newcomers: ReadonlyMap<string, Newcomer>
   /** The validator sets that nodes reported, by height; empty when the validators are fixed and stayed so. */
   readonly eras: readonly ValidatorEra[]
-  /** Changes of the testnet that neither the experiment nor the testnet's file made. */
-  readonly changes: readonly TestnetChange[]
+  /** What the platform and people did to nodes and services. */
+  readonly interruptions: readonly Interruption[]
+  /** When Trellis was starting clients after faults. */
+  readonly launches: readonly Launch[]
   /** All faults by name, injected or not. */
   readonly compiled: ReadonlyMap<string, CompiledFault>
   /** Faults that were injected at all their targets, and ended or last until the end. */
@@ -102,16 +106,28 @@ export function historyUnder(
   const lastRoundAt = rounds.reduce((latest, { at }) => Math.max(latest, at), began)
   const ended = enteredAt('done') ?? lastRoundAt
   const windows = windowsOf(record, compiled, ended)
-  const faults = faultTime(record, windows, compiled.size === 0 ? enteredAt('inject') : undefined)
+  const injected = faultTime(record, windows, compiled.size === 0 ? enteredAt('inject') : undefined)
   // The baseline ends at the start of the injection phase, because the first targets have a fault before all have it.
-  const injecting = enteredAt('inject') ?? faults?.from ?? Number.POSITIVE_INFINITY
+  const injecting = enteredAt('inject') ?? injected?.from ?? Number.POSITIVE_INFINITY
   // A fault that could not be lifted ends with its lease.
-  const leaseMs = record.windows.some(({ failures }) => failures.length > 0) ? LEASE_MS : 0
+  const leaseEnds = record.windows
+    .filter(({ failures }) => failures.length > 0)
+    .map(({ endedAt }) => Math.min(endedAt ?? Infinity, injected?.to ?? Infinity) + LEASE_MS)
   const byKind = Map.groupBy(record.events, ({ event }) => event.kind)
   const events = <K extends NodeEventKind>(kind: K) =>
     (byKind.get(kind) ?? []) as unknown as { node: string; event: EventOf<K> }[]
   const byFaults = stopsOf(record, compiled, ended)
-  const stops = [...byFaults, ...interruptionStops(record, names)]
+  const interruptions = readInterruptions(record)
+  const observed = interruptions.filter(each => names.includes(each.node) && isObserved(record, each))
+  const stops = [...byFaults, ...interruptionStops(record, observed)]
+  const launches = findLaunches(
+    record,
+    byFaults.filter(({ to }) => to < ended),
+    events('start'),
+  )
+  // A fault is over only when the programs of its targets run again.
+  const launchedAt = launches.flatMap(({ from, to }) => (injected && from <= injected.to && to < Infinity ? to : []))
+  const faults = injected && { ...injected, to: launchedAt.reduce((a, b) => Math.max(a, b), injected.to) }
   const halts = haltsOf(record, [...compiled.values()])
   const stopped = new Set([
     ...neverUpgraded({ halts }),
@@ -134,7 +150,8 @@ export function historyUnder(
     stopped,
     newcomers,
     eras,
-    changes: record.changes.filter(({ node, change }) => change !== 'joined' || !newcomers.has(node)),
+    interruptions,
+    launches,
     compiled,
     windows,
     stops,
@@ -144,7 +161,7 @@ export function historyUnder(
     injecting,
     lastRoundAt,
     ended,
-    deadline: (faults?.to ?? Number.POSITIVE_INFINITY) + record.experiment.heal.withinMs + leaseMs,
+    deadline: Math.max(faults?.to ?? Infinity, ...leaseEnds) + record.experiment.heal.withinMs,
     rounds,
     before: rounds.filter(({ at }) => at >= began && at <= injecting),
     after: faults ? rounds.filter(({ at }) => at >= faults.to).map(round => withoutNodes(stopped, round)) : [],

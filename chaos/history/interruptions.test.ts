@@ -2,9 +2,12 @@ import { expect, test } from 'vitest'
 import { grows, paused, pausing } from '../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,
+  changedAt,
   ends,
   finalizedAt,
+  finding,
   forked,
+  heal,
   historyWith,
   judgeWith,
   lastWindow,
@@ -62,6 +65,64 @@ testResult([
     interrupted('b', 22_000, null, requested),
   ],
 ])
+
+const start = (node: string, launchedAt: number, data: 'none' | 'kept' | 'wiped' = 'kept') =>
+  withEvent(node, { at: launchedAt + 100, kind: 'start', launchedAt, data, heldMs: 0, ranOut: false })
+const refusesToStart = (node: string) => all(silent(30_000, Infinity, [node]), ends([node], 36_000))
+const signsTwice = (node: string) =>
+  all(withEvent('a', { at: 58_000, kind: 'equivocation', producer: node, height: 24 }), run => {
+    for (const each of run.testnet.nodes) each.validator = each.name
+  })
+const losesTransaction = (node: string) =>
+  all(
+    heal({ lostTransactions: 0 }),
+    run => void Object.assign(run.canaries[0]!, { node, fate: 'lost', submittedAt: 15_000 }),
+  )
+const fork = withEvent('c', { at: 50_000, kind: 'finalized', hash: 'other', height: 12 })
+const withoutVolume = (node: string) => interrupted(node, 30_000, 33_000, { data: 'lost' })
+const withVolume = interrupted('b', 30_000, 33_000, { data: 'kept' })
+const loss = `${named} and took its data, which only \`storage\` keeps`
+
+for (const [what, happens] of Object.entries({ refusesToStart, signsTwice }))
+  testResult([
+    [`${what} after the loss of its data`, 'inconclusive', loss, withoutVolume('b'), happens('b')],
+    [`${what} with a volume`, 'failed', /^b /, withVolume, happens('b')],
+    [`${what} with a new volume`, 'inconclusive', loss, withVolume, start('b', 34_000, 'none'), happens('b')],
+    [`${what} beside a node without data`, 'failed', /^c /, withoutVolume('b'), happens('b'), happens('c')],
+  ])
+
+testResult([
+  ['a transaction may go with its pod', 'inconclusive', loss, withoutVolume('b'), losesTransaction('b')],
+  ['that of another node may not', 'failed', 'is lost', withoutVolume('b'), losesTransaction('c')],
+  ['two of four validators without data may fork', 'inconclusive', loss, withoutVolume('b'), withoutVolume('d'), fork],
+  ['an excused crash hides no later one', 'failed', /^b crashed/, evicted, ends(['b'], 53_000), ends(['b'], 58_000)],
+  [
+    'a node owes its blocks after a restart by hand',
+    'failed',
+    /^b came back/,
+    all(changedAt(54_900, 'b', 'restarted'), restarted(['b'], 55_000), forgets),
+  ],
+])
+
+/** The kill of a node ends at 42 s, and it answers again at 47 s, which is later than `heal.within` allows. */
+const slowReturn = all(
+  heal({ withinMs: 3_000 }),
+  start('a', 500),
+  stoppedBy({ kind: 'kill' }, ['a'], 41_000, 1_000),
+  silent(41_000, 47_000, ['a']),
+  restarted(['a'], 42_100),
+)
+testFinding('healed', [
+  ['a client that is slow to start misses the limit', 'promise', 'healed only', slowReturn, start('a', 42_300)],
+  ['one that Trellis starts late does not', 'passed', '', slowReturn, start('a', 45_500)],
+  ['nor does one that it never starts', 'late-machine', 'still starting', slowReturn, silent(41_000, Infinity, ['a'])],
+  ['a start after a crash adds no time', 'promise', 'healed only', slowReturn, ends(['a'], 44_000), start('a', 45_500)],
+])
+
+test('the heal is measured from the start of the last program', () => {
+  const tookMs = (launchedAt: number) => finding('healed', slowReturn, start('a', launchedAt)).figures.tookMs!
+  expect(tookMs(42_300) - tookMs(45_500)).toBe(3_200)
+})
 
 const unreachable: RecordChange = run => {
   const reasons = [{ at: 42_000, reason: 'Unreachable' }]

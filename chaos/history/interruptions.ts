@@ -1,76 +1,104 @@
-// What the platform did to nodes. Like a late machine, it is local doubt: it takes away a pass, and excuses only what it can explain.
+// What Kubernetes or a person did to nodes during a run. verdict/excuses.ts decides which failures that can explain.
 
-import type { Finding } from '../../api/verdict.ts'
+import { shutdownOf } from '../../api/node-exit.ts'
+import { listed } from '../../foundation/listed.ts'
 import type { Interruption, RunRecord } from '../journal/record.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import { NOTICED_WITHIN_MS, POLL_MS } from './constants.ts'
-import { isWithin, partsInside, totalMs } from './spans.ts'
 import { type ProcessStop, startedAgain } from './stops.ts'
 
-/** Returns the interruptions that make a run no valid test. A new process may hide a hang, so even a short one does. */
-export const disturbancesOf = ({ interruptions = [] }: RunRecord): Interruption[] =>
-  interruptions.filter(({ isRequested, to }) => !isRequested || to === null)
+/** Returns the interruptions with the fate of each node's data. A change of the whole testnet interrupts every node. */
+export function readInterruptions(record: RunRecord): Interruption[] {
+  const { name, nodes } = record.testnet
+  return [...(record.interruptions ?? []), ...readFormerChanges(record)].flatMap((each): Interruption[] => {
+    const { node, from, change, takes, data } = each
+    const known = nodes.find(other => other.name === node)
+    if (change === 'joined' && known?.joins) return []
+    if (change && node === name && !known) return nodes.map(other => ({ ...each, node: other.name }))
+    if (takes !== 'pod' || data === 'lost') return [each]
+    // A volume may have been deleted with its pod, and older records do not say whether there was one.
+    const found = findNextStart(record, node, from)?.data
+    return [{ ...each, data: found !== 'none' && (data ?? found) === 'kept' ? 'kept' : 'lost' }]
+  })
+}
 
-/** Returns the interruptions of these nodes as stops, so that every check knows when they were down and what they may have lost. */
-export const interruptionStops = (record: RunRecord, names: readonly string[]): ProcessStop[] =>
-  (record.interruptions ?? [])
-    .filter(({ node }) => names.includes(node))
-    .map(({ node, from, to, takes, isRequested }) => ({
+/** Returns the first start of the node's client since that time. */
+export function findNextStart({ events }: Pick<RunRecord, 'events'>, node: string, since: number) {
+  for (const { node: name, event } of events)
+    if (event.kind === 'start' && name === node && (event.launchedAt ?? event.at) >= since) return event
+  return undefined
+}
+
+/** Returns the interruption for a change. All but a restart last until the end of the run. */
+export function changeAt(from: number, node: string, change: NonNullable<Interruption['change']>): Interruption {
+  const to = change === 'restarted' ? from : null
+  const endsProcess = change !== 'joined' && change !== 'reconfigured'
+  return { node, from, to, change, ...(endsProcess && { takes: 'process' }), reasons: [] }
+}
+
+/** Converts the `changes` of an older record. They are dated at its end, but its exits show when a node restarted. */
+function readFormerChanges(record: RunRecord): Interruption[] {
+  return (record.changes ?? []).flatMap(({ at, node, change }) => {
+    if (change !== 'restarted') return changeAt(at, node, change)
+    const exits = (record.exits ?? []).filter(exit => exit.node === node && exit.askedBy === 'user')
+    const times = exits.length > 0 ? exits.map(exit => shutdownOf(exit, record.timeLapse)) : [{ from: at, to: at }]
+    return times.map(({ from, to }): Interruption => {
+      const start = findNextStart(record, node, from)
+      const isSoon = (startedAt = Infinity): boolean => startedAt < to + NOTICED_WITHIN_MS
+      // The built-in node does not report whether it was wiped.
+      const mayBeWiped = isSoon(start?.at)
+        ? start!.data !== 'kept'
+        : exits.length > 0 || isSoon(startedAgain(record, node, from - 1))
+      return { ...changeAt(from, node, change), to, data: mayBeWiped ? 'lost' : 'kept' }
+    })
+  })
+}
+
+/** Tells whether an interruption makes a run no valid test. A new process may hide a hang, so even a short one does. */
+export const isDisturbance = ({ isRequested, to }: Interruption): boolean => !isRequested || to === null
+
+/** Tells whether an interruption began before the record ended, so that the record can show its effects. */
+export const isObserved = ({ phases }: RunRecord, { from }: Interruption): boolean =>
+  phases.every(({ phase, at }) => phase !== 'done' || from < at)
+
+/** Returns interruptions as stops, so that every check knows when nodes were down and what they may have lost. */
+export const interruptionStops = (record: RunRecord, interruptions: readonly Interruption[]): ProcessStop[] =>
+  interruptions
+    .filter(({ change, takes }) => takes || !change)
+    .map(({ node, from, to, takes, isRequested, data = 'kept' }) => ({
       node,
       from,
       // Kubernetes may report a new container long after its node has started.
       to: Math.min(to ?? Infinity, (takes && startedAgain(record, node, from)) ?? Infinity),
       how: !takes ? 'pause' : isRequested && takes === 'process' ? 'restart' : 'kill',
       pid: null,
-      data: takes === 'pod' ? 'lost' : 'kept',
+      data,
     }))
 
-/** Returns when a process of the node may end because the platform has taken another of its containers. */
-export const takenSpans = (record: RunRecord, node: string): TimeSpan[] =>
-  disturbancesOf(record)
-    .filter(each => each.node === node && each.takes === 'process')
-    .map(({ from, to }) => ({ from: from - POLL_MS, to: to ?? Infinity }))
-
-/**
- * Returns how much of a time the platform took from one node, or without `node` from any, and the first interruption in it. After
- * a disturbance a node has as long to recover as after a fault. A time in which the work `canSpare` the taken nodes does not count.
- */
-export function takenTime(
-  { interruptions = [], experiment }: RunRecord,
-  time: TimeSpan,
-  node?: string,
-  canSpare?: (taken: ReadonlySet<string>) => boolean,
-) {
-  const parts = interruptions.flatMap(by => {
-    const to = (by.to ?? Infinity) + (by.isRequested ? 0 : experiment.heal.withinMs)
-    return node && node !== by.node ? [] : partsInside([{ from: by.from, to }], time).map(part => ({ ...part, by }))
-  })
-  const edges = [...new Set(parts.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)
-  const lost = edges.slice(1).flatMap((to, before) => {
-    const from = edges[before]!
-    const taken = parts.flatMap(part => (isWithin([part], from) ? part.by : []))
-    return taken[0] && !canSpare?.(new Set(taken.map(({ node }) => node))) ? { from, to, by: taken[0] } : []
-  })
-  return lost[0] && { ms: totalMs(lost), by: lost[0].by }
-}
-
-/** Returns a disturbance that can explain a failure: one of its nodes, and not long after its first moment. A proof needs a lost pod. */
-export function mayExplain(
-  record: RunRecord,
-  { at = Infinity, nodes = [], cause }: Pick<Finding, 'at' | 'nodes' | 'cause'>,
-) {
-  return disturbancesOf(record).find(
-    ({ node, from, takes }) =>
-      (nodes.length === 0 || nodes.includes(node)) &&
-      (cause === 'proof' ? takes === 'pod' && from <= at : from <= at + NOTICED_WITHIN_MS),
-  )
-}
+/** Returns when a process may end badly, because it was stopped from outside or has lost another container. */
+export const takenSpans = (interruptions: readonly Interruption[]): TimeSpan[] =>
+  interruptions
+    .filter(each => isDisturbance(each) && each.takes === 'process')
+    .map(({ from, to, change }) => ({ from: change ? from : from - POLL_MS, to: (to ?? Infinity) + 1 }))
 
 export const platformReasonText = ({ reason, message }: Interruption['reasons'][number]): string =>
   message ? `${reason}: ${message}` : reason
 
 /** Returns a text such as `Kubernetes interrupted miner-0 (OOMKilled: a container ended with exit code 137)`. */
-export const interruptionText = ({ node, isRequested, reasons }: Interruption): string =>
-  isRequested
-    ? `Kubernetes was still starting the container of ${node} (${platformReasonText(reasons.at(-1)!)})`
-    : `Kubernetes interrupted ${node} (${platformReasonText(reasons[0]!)})`
+export function interruptionText(interruption: Interruption): string {
+  const { node, isRequested, reasons, change, data } = interruption
+  if (change) return changesText([interruption])
+  const why = reasons.map(platformReasonText).at(isRequested ? -1 : 0) ?? 'no reason is given'
+  if (isRequested) return `Kubernetes was still starting the container of ${node} (${why})`
+  const loss = data === 'lost' ? ' and took its data, which only `storage` keeps' : ''
+  return `Kubernetes interrupted ${node} (${why})${loss}`
+}
+
+/** Returns a text such as `miner-6, miner-7 joined; miner-0 was restarted`. */
+export const changesText = (changes: readonly Interruption[]): string =>
+  [...Map.groupBy(changes, ({ change, data }) => `${change}${data === 'lost' ? ' without data' : ''}`)]
+    .map(([what, own]) => {
+      const nodes = [...new Set(own.map(({ node }) => node))]
+      return `${listed(nodes)} ${what === 'joined' ? '' : nodes.length > 1 ? 'were ' : 'was '}${what}`
+    })
+    .join('; ')

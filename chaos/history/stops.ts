@@ -8,7 +8,7 @@ import { actsOnProcesses, keepsNodesDead, losesData } from '../model/traits.ts'
 /** From the end or the pause of a process until the node may run again. */
 export interface ProcessStop extends TimeSpan {
   readonly node: string
-  /** Absent for an interruption by the platform. */
+  /** Absent for an interruption. */
   readonly fault?: string
   /** After a `restart` the next process may start immediately, so the stop of a fault has no length. */
   readonly how: 'kill' | 'pause' | 'restart'

@@ -101,7 +101,7 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
   }))
   const exits = own(record.exits ?? []).sort((a, b) => a.at - b.at)
   const { allowed = [], crashes = [] } = Object.groupBy(exits.filter(isCrash), ({ at }) =>
-    isWithin([...mayEnd, ...takenSpans(record, name)], at) ? 'allowed' : 'crashes',
+    isWithin([...mayEnd, ...takenSpans(own(history.interruptions))], at) ? 'allowed' : 'crashes',
   )
   const processes = processesOf(answers, stops, allowed, mayEnd)
   // A node gives no answers from the beginning of its shutdown.

@@ -188,32 +188,27 @@ const canarySchema = z.object({
 const phaseNames = ['preflight', 'steady-state', 'inject', 'heal', 'observe', 'done'] as const
 export type PhaseName = (typeof phaseNames)[number]
 
-/** A change of the testnet during the run that the experiment did not make. */
-const changeSchema = z.object({
-  /** When the runner noticed it. */
-  at: millis,
-  /** The testnet's name if all of it changed. */
-  node,
-  change: z.enum(['joined', 'removed', 'restarted', 'suspended', 'reconfigured']),
-})
+const changeSchema = z.enum(['joined', 'removed', 'restarted', 'suspended', 'reconfigured'])
 
 export const MAX_INTERRUPTION_REASONS = 8
 
-/** A time in which the platform, such as Kubernetes, kept a node from running. */
+/** A time in which the platform, such as Kubernetes, kept a node from running, or in which a person changed it. */
 const interruptionSchema = z.object({
+  /** The testnet's name for a change of all of it. */
   node,
   from: millis,
   /** When the node could run again; null when it never could. */
   to: millis.nullable(),
-  /** What the node lost. Without its pod, it may have lost its data too. */
+  /** What a person did; absent for the acts of the platform. */
+  change: changeSchema.optional(),
+  /** What the node lost. */
   takes: z.enum(['process', 'pod']).optional(),
+  /** Its data is lost in a wipe, and with a pod that has no volume. */
+  data: z.enum(['kept', 'lost']).optional(),
   /** The node was to start, and the platform only took this long to provide its container or the addresses of pods. */
   isRequested: z.literal(true).optional(),
   /** What the platform reported, in order. */
-  reasons: z
-    .array(z.object({ at: millis, reason: text, message: message.optional() }))
-    .min(1)
-    .max(MAX_INTERRUPTION_REASONS),
+  reasons: z.array(z.object({ at: millis, reason: text, message: message.optional() })).max(MAX_INTERRUPTION_REASONS),
 })
 
 const oldBlockSchema = z.object({
@@ -286,8 +281,11 @@ const nodeRecordSchema = z.object({
   probes: z.array(probeRunSchema).max(MAX_PROBES).optional(),
   samples: z.array(sampleSchema).max(MAX_SAMPLES),
   events: z.array(z.object({ node, event: eventSchema })).max(MAX_EVENTS),
-  /** Changes of the testnet that the experiment did not make. */
-  changes: z.array(changeSchema).max(MAX_NOTES),
+  /** Only in older records. Changes are now among the `interruptions`. */
+  changes: z
+    .array(z.object({ at: millis, node, change: changeSchema }))
+    .max(MAX_NOTES)
+    .optional(),
   /** All ends of processes, requested or not; absent without any, and where the supervisor reports none. */
   exits: z.array(exitSchema.extend({ node })).max(MAX_NODE_ERRORS).optional(),
   /** Absent without any. It also has those of services. */
@@ -378,7 +376,6 @@ export type FaultWindow = z.infer<typeof windowSchema>
 export type FaultStart = z.infer<typeof startSchema>
 export type OldBlock = z.infer<typeof oldBlockSchema>
 export type Canary = z.infer<typeof canarySchema>
-export type TestnetChange = z.infer<typeof changeSchema>
 export type Interruption = z.infer<typeof interruptionSchema>
 export type RunRecord = z.infer<typeof runRecordSchema>
 export type NodeExit = NonNullable<RunRecord['exits']>[number]

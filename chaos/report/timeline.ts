@@ -7,12 +7,11 @@ import { listed } from '../../foundation/listed.ts'
 import { serviceHistoryOf } from '../faults/history-of.ts'
 import { commandEndText, commandRunOf } from '../history/command-runs.ts'
 import type { RunHistory } from '../history/history.ts'
-import { platformReasonText } from '../history/interruptions.ts'
+import { interruptionText, platformReasonText } from '../history/interruptions.ts'
 import { processEntries } from '../history/process-lines.ts'
 import { sentenceOf } from '../history/wording.ts'
 import type { FaultWindow, Interruption, PhaseName } from '../journal/record.ts'
 import { healSteps } from '../verdict/liveness/heal-steps.ts'
-import { changesText } from '../verdict/liveness/network-state.ts'
 import { eventTexts } from './event-text.ts'
 import { entriesOfNewKinds, type LogEntry } from './log-kinds.ts'
 import type { Severity } from './log-message.ts'
@@ -50,8 +49,7 @@ export function runTimelineOf(history: RunHistory, verdict: Verdict, log: readon
     ...record.phases.map(({ phase, at }) => ({ at, kind: 'phase', text: phases[phase] })),
     ...record.windows.flatMap(window => faultEntries(history, window)),
     ...healEntries(history, verdict),
-    ...record.changes.map(change => ({ at: change.at, kind: 'change', text: changesText([change]) })),
-    ...(record.interruptions ?? []).flatMap(interruptionEntries),
+    ...history.interruptions.flatMap(interruptionEntries),
     ...lifeEntries(history),
     ...(record.services ? lifeEntries(serviceHistoryOf(history)) : []),
     ...statusEntries(history),
@@ -101,7 +99,9 @@ function healEntries(history: RunHistory, verdict: Verdict): RunEntry[] {
   )
 }
 
-function interruptionEntries({ node, from, to, isRequested, reasons }: Interruption): RunEntry[] {
+function interruptionEntries(interruption: Interruption): RunEntry[] {
+  const { node, from, to, isRequested, reasons, change } = interruption
+  if (change) return [{ at: from, kind: 'change', text: interruptionText(interruption) }]
   const entry = (at: number, text: string): RunEntry => ({ at, node, kind: 'kubernetes', text })
   const level = isRequested ? 'info' : 'warn'
   return [

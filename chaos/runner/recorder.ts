@@ -67,7 +67,6 @@ export class Recorder {
       windows: [],
       samples: [],
       events: [],
-      changes: [],
       gaps: [],
       canaries: [],
       history: [],

@@ -50,7 +50,8 @@ export async function healBeforeStage(session: Session, stage: number): Promise<
     if (hasFailed(history, heal ? judgedAfterStage : judgedBeforeHeal)) break
     // No fault may have begun so far.
     if (heal || !history.faults) return (heal?.at ?? 0) <= history.deadline && !signal.aborted
-    if (history.lastRoundAt > history.deadline) break
+    const isLaunching = history.launches.some(({ to }) => to === Infinity)
+    if (history.lastRoundAt > history.deadline + (isLaunching ? session.experiment.heal.withinMs : 0)) break
   }
   return false
 }
@@ -58,12 +59,12 @@ export async function healBeforeStage(session: Session, stage: number): Promise<
 export async function recover(session: Session): Promise<void> {
   const { experiment, testnet, record, sampler, signal, now } = session
   sampler.intervalMs = session.interval(HEAL_SAMPLE_MS)
-  const { faults, deadline } = historyOf(record)
+  const { faults, deadline: firstDeadline } = historyOf(record)
   const staysApart = experiment.expect === 'apart'
   session.enter(
     'heal',
     staysApart ? 'the time in which the sides must stay apart' : 'one head on all nodes',
-    faults && deadline,
+    faults && firstDeadline,
   )
   await session.save()
   await noteDuringFault({ clients: session.fullClients, recorder: session.recorder }, signal)
@@ -72,6 +73,8 @@ export async function recover(session: Session): Promise<void> {
   while (!signal.aborted) {
     sampler.stopped = session.stoppedForGood()
     const history = historyOf(record)
+    // It moves when Trellis needs time to start a client.
+    const { deadline } = history
     const heal = staysApart ? undefined : healOf(history)
     // A script may go on long after its last fault, and the canaries are sent only then.
     const since = Math.max(Math.min(deadline, heal?.last.at ?? deadline), session.enteredAt('heal')!)
@@ -95,6 +98,8 @@ async function readTheEnd(session: Session, isHealed: boolean, latest: number): 
   const { record, now } = session
   const isLate = now() >= latest
   await withinPhase(session, latest, signal => findFates(searchOf(session), signal))
+  // A restart by hand looks like a crash until it is recorded.
+  session.noteExits()
   const open = isLate ? [] : openFindings(historyOf(record))
   if (open.some(id => id !== 'history')) return false
   // A reading takes seconds, in which a network can become unsettled again by chance. So a good one is not repeated.

@@ -152,7 +152,7 @@ async function record(
     // What a check does to the chain is not judged, so the record of the nodes ends here.
     recorder.phase('done')
     await endProbes()
-    await Promise.all([session.pollExits(), session.noteChanges()])
+    await session.pollExits()
     if (isComplete) await runChecks(session)
     session.noteImages()
     if (signal.aborted) recorder.record.aborted = reasonOf(signal.reason)

@@ -31,8 +31,6 @@ import { asChainMs, elapse } from './time.ts'
 const NOTE_MS = 3_000
 /** Least time between two requests for the ends of processes. */
 const EXITS_MS = 1_000
-const CHANGES_TIMEOUT_MS = 5_000
-const MAX_CHANGES = 1_000
 
 export interface SessionOptions {
   readonly experiment: Experiment
@@ -323,15 +321,6 @@ export class Session {
     } catch (error) {
       this.recorder.note(`the ends of processes could not be read: ${reasonOf(error)}`)
     }
-  }
-
-  /** Records changes of the testnet that the experiment did not make. */
-  async noteChanges(): Promise<void> {
-    const { changes } = this.recorder.record
-    const found = await this.target.changes?.(AbortSignal.timeout(CHANGES_TIMEOUT_MS)).catch(() => undefined)
-    for (const { node, change } of found ?? [])
-      if (!changes.some(known => known.node === node && known.change === change) && changes.length < MAX_CHANGES)
-        changes.push({ at: this.now(), node, change })
   }
 
   /** Returns one entry for each fault of the file: of its repetitions the last that has begun, or else the first. */

@@ -18,7 +18,7 @@ import type { FaultStatus } from '../../api/observation.ts'
 import type { ProbeRequest, ProbeTry } from '../../api/probes.ts'
 import type { RanImage } from '../../api/ran-images.ts'
 import type { TimeLapse } from '../../foundation/time-lapse.ts'
-import type { Interruption, NodeExit, TestnetChange } from '../journal/record.ts'
+import type { Interruption, NodeExit } from '../journal/record.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import type { NodeCallOptions, NodeEndpoint } from './node-client.ts'
 
@@ -46,15 +46,13 @@ export interface ChaosTarget {
   readonly stopsWithinMs?: number
   /** Whether the nodes are processes, whose memory, CPU time and disk space can be measured. */
   readonly reportsUsage?: boolean
-  /** Changes of the testnet since the start of the run that the experiment did not make. Absent when it cannot change. */
-  readonly changes?: ((signal: AbortSignal) => Promise<readonly Omit<TestnetChange, 'at'>[]>) | undefined
   /** Lists the latest ends of processes, also those that it has listed before. */
   readonly exits?: (() => readonly NodeExit[]) | undefined
   /** Lists the images that have run so far. Absent where the nodes have none. */
   readonly images?: (() => readonly RanImage[]) | undefined
   /** Fetches the ends of these nodes for `exits`, where each has a supervisor of its own. Never rejects. */
   readonly pollExits?: ((nodes: readonly string[]) => Promise<void>) | undefined
-  /** Lists the times in which the platform has kept nodes from running, also those that an earlier runner saw. */
+  /** Lists what the platform and people have done to nodes, also what it has listed before. */
   readonly interruptions?: (() => readonly Interruption[]) | undefined
   /** Why the testnet no longer exists; undefined while it does. Called when no node answers. */
   readonly gone?: (() => Promise<string | undefined>) | undefined

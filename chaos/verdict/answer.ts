@@ -2,14 +2,20 @@
 
 import type { Doubt, Finding, FindingCause, Ground } from '../../api/verdict.ts'
 import type { RunHistory } from '../history/history.ts'
-import { interruptionText, mayExplain, takenTime } from '../history/interruptions.ts'
 import { lateMs, latenessText } from '../history/lateness.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
+import { type Excuse, excusedTime, findExcuse, othersSuffice, type Premise } from './excuses.ts'
 
 /** What happened. `limit` replaces that of the check, and names the field that changes it. */
 export interface Statement extends Partial<Pick<Finding, 'at' | 'nodes' | 'limit' | 'evidence'>> {
   /** One plain sentence that stands by itself, because it may become the reason of the verdict. */
   readonly text: string
+  /** The time in which the cause of a failure lies. By default that is `at`, or else the whole run. */
+  readonly arose?: TimeSpan
+  /** What a failure takes for granted, where that is not the same for all answers of its check. */
+  readonly premises?: readonly Premise[]
+  /** The nodes that can have caused a failure, if not `nodes`. Empty for any node. */
+  readonly suspects?: readonly string[]
 }
 
 export interface Answer extends Statement {
@@ -19,8 +25,6 @@ export interface Answer extends Statement {
   readonly cause?: FindingCause
   /** A longer observation can change it, so the runner goes on. */
   readonly isOpen: boolean
-  /** The time that it lost to the machine and the platform was already weighed against the miss. */
-  readonly isWeighed?: true
 }
 
 /** Without answers, a check does not apply to the run and gives no finding. */
@@ -66,7 +70,7 @@ export interface Miss extends TimeSpan {
   readonly missedMs: number
   /** The node that owed the work; all nodes when absent. */
   readonly node?: string | undefined
-  /** Whether the work was still owed without these nodes. By default it needs all. */
+  /** Whether the work was still owed without these nodes. By default it needs all, or `node` and a quorum. */
   readonly canSpare?: (nodes: ReadonlySet<string>) => boolean
   readonly isOpen?: boolean
 }
@@ -80,20 +84,32 @@ export function missedLimit(
   const statement = { at: time.from, ...(node && { nodes: [node] }), ...stated(said) }
   const lostMs = lateMs(history, time, node)
   if (lostMs === 0 || lostMs < missedMs) {
-    const taken = takenTime(history.record, time, node, canSpare)
-    return taken && taken.ms + lostMs >= missedMs
-      ? doubts('interrupted', `${statement.text}, but ${interruptionText(taken.by)}`, time.to >= history.lastRoundAt)
-      : { ...fails('promise', statement, isOpen), isWeighed: true }
+    const spares = canSpare ?? (taken => node !== undefined && !taken.has(node) && othersSuffice(history, taken))
+    const excused = excusedTime(history, time, statement.nodes ?? [], spares)
+    return excused && excused.ms + lostMs >= missedMs
+      ? excusedBy(excused.by, statement, time.to >= history.lastRoundAt)
+      : fails('promise', { premises: [], arose: { ...time, to: time.to - missedMs }, ...statement }, isOpen)
   }
   const text = `${statement.text}, but ${latenessText(history, lostMs)}`
   return doubts('late-machine', { ...statement, text }, time.to >= history.lastRoundAt)
 }
 
-/** Turns a failure into a doubt if an interruption by the platform can explain it. `needsDisk`: its proof assumes that nodes keep their disks. */
-export function unlessInterrupted({ record }: RunHistory, answer: Answer, needsDisk = false): Answer {
-  if (answer.holds !== false || answer.isWeighed || (answer.cause === 'proof' && !needsDisk)) return answer
-  const by = mayExplain(record, answer)
-  return by ? doubts('interrupted', { ...answer, text: `${answer.text}, but ${interruptionText(by)}` }) : answer
+export const excusedBy = ({ doubt, text }: Excuse, said: Statement, isOpen = false): Answer =>
+  doubts(doubt, { ...said, text: `${said.text}, but ${text}` }, isOpen)
+
+/** Turns a failure into a doubt if one of its premises did not hold. `ofProofs`: those of the check's proofs. */
+export function unlessExcused(history: RunHistory, answer: Answer, ofProofs: readonly Premise[] = []): Answer {
+  if (answer.holds !== false) return answer
+  const {
+    cause,
+    at,
+    nodes = [],
+    suspects = nodes,
+    premises = cause === 'proof' ? ofProofs : ['calm' as const],
+  } = answer
+  const arose = answer.arose ?? { from: at ?? history.began, to: at ?? history.ended }
+  const [excuse] = premises.flatMap(premise => findExcuse(history, premise, suspects, arose) ?? [])
+  return excuse ? excusedBy(excuse, answer) : answer
 }
 
 interface MissCount extends Pick<Miss, 'from' | 'node'> {

@@ -5,7 +5,7 @@ import type { RunHistory } from '../history/history.ts'
 import { lateMs } from '../history/lateness.ts'
 import { oncePerHistory } from '../history/once.ts'
 import { isWithin, lastIndexUpTo, partsOutside, unionOf } from '../history/spans.ts'
-import { type NodeAnswer, type NodeTimeline, timelinesOf } from '../history/timeline.ts'
+import { type NodeAnswer, timelinesOf } from '../history/timeline.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import { blocksAbove, highestOf, MAX_LAG_BLOCKS, type NodeChain, sameChain } from '../model/convergence.ts'
 import { drops } from '../model/grudge.ts'
@@ -34,7 +34,6 @@ function undisturbed(history: RunHistory, disturbing: (cuts: TimeSpan[]) => Time
   const run = { from: history.injecting, to: history.lastRoundAt }
   const cutOff = cutOffSpans(history, run)
   const touched = Map.groupBy(touches(history), ({ node }) => node)
-  const leadOf = leadFinder(history)
   return new Map(
     [...timelinesOf(history)].map(([name, timeline]) => {
       if (history.stopped.has(name) && timeline.answers.length === 0) return [name, []]
@@ -49,7 +48,7 @@ function undisturbed(history: RunHistory, disturbing: (cuts: TimeSpan[]) => Time
       ]
       const spans = disturbances.map(it => ({
         from: it.from,
-        to: it.isUnproven ? it.to : recoveredAt(history, timeline, it, leadOf),
+        to: it.isUnproven ? it.to : recoveredAt(history, name, it.to),
       }))
       return [name, partsOutside(spans, run)]
     }),
@@ -113,7 +112,7 @@ export function holdsQuorum({ record: { testnet }, nodes }: RunHistory, names: R
 }
 
 /** Returns a function that gives the highest chain among the nodes that a node could hear at its answer. */
-function leadFinder({ rounds, connectivity }: RunHistory): (answer: NodeAnswer) => NodeChain {
+const leadFinder = oncePerHistory(({ rounds, connectivity }): ((answer: NodeAnswer) => NodeChain) => {
   const leads = new Map<number, Map<ReadonlySet<string>, NodeChain>>()
   return ({ round, at, chain }) =>
     leads
@@ -121,25 +120,26 @@ function leadFinder({ rounds, connectivity }: RunHistory): (answer: NodeAnswer) 
       .getOrInsertComputed(connectivity.at(at).heardBy(chain.name), heard =>
         highestOf([chain, ...rounds[round]!.views.filter(({ name }) => heard.has(name))]),
       )
-}
+})
 
-/**
- * A node has recovered when it follows the chain with a new block: its timeouts may have grown under any fault. If other faults go
- * on, it must do so within `heal.within`.
- */
-function recoveredAt(
-  history: RunHistory,
-  { name, answers }: NodeTimeline,
-  { to }: TimeSpan,
-  leadOf: (answer: NodeAnswer) => NodeChain,
-): number {
+/** Returns when the node first followed the chain with a new block after that time; Infinity when it never did. */
+export function followsAgainAt(history: RunHistory, name: string, to: number): number {
+  const [answers, leadOf] = [timelinesOf(history).get(name)?.answers ?? [], leadFinder(history)]
   const later = answers.slice(lastIndexUpTo(answers, ({ at }) => at, to) + 1)
   const oldHeight = later[0] ? leadOf(later[0]).height : -1
   const follows = later.find(answer => {
     const [{ chain }, lead] = [answer, leadOf(answer)]
     return chain.height > oldHeight && blocksAbove(lead, chain.height) <= MAX_LAG_BLOCKS && sameChain(chain, lead)
   })
-  const [followsAt, dueAt] = [follows?.at ?? Infinity, to + history.record.experiment.heal.withinMs]
+  return follows?.at ?? Infinity
+}
+
+/**
+ * A node has recovered when it follows the chain with a new block: its timeouts may have grown under any fault. If other faults go
+ * on, it must do so within `heal.within`.
+ */
+function recoveredAt(history: RunHistory, name: string, to: number): number {
+  const [followsAt, dueAt] = [followsAgainAt(history, name, to), to + history.record.experiment.heal.withinMs]
   if (followsAt <= dueAt || dueAt >= (history.faults?.to ?? 0)) return followsAt
   return Math.min(followsAt, dueAt + lateMs(history, { from: to, to: followsAt }, name))
 }

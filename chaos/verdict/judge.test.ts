@@ -3,6 +3,7 @@ import { type FindingCause, type FindingId, findingIds } from '../../api/verdict
 import {
   aborted,
   all,
+  changedAt,
   counters,
   ends,
   endsAt,
@@ -26,7 +27,7 @@ import { judge, openFindings } from './judge.ts'
 
 const conflict = withEvent('b', { at: 50_000, kind: 'finalized', hash: 'other', height: 12 })
 const crash = ends(['d'], 30_000, 2, 'panic')
-const changed: RecordChange = run => run.changes.push({ at: 55_000, node: 'b', change: 'restarted' })
+const changed = changedAt(55_000, 'b', 'restarted')
 const canary =
   (fields: object): RecordChange =>
   run =>
@@ -90,10 +91,10 @@ test.each<[string, FindingId, FindingCause, ...RecordChange[]]>([
     endsAt(45_000),
   ],
   [
-    'a change that may have deleted a process',
+    'a restart in an older record, which may have been a wipe,',
     'conditions',
     'changed-testnet',
-    changed,
+    run => void Object.assign(run, { changes: [{ at: 55_000, node: 'b', change: 'restarted' }] }),
     restarted(['b'], 55_000),
     finalizedAt(55_000, 57_000, ['b'], 'm12', 12),
   ],

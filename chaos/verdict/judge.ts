@@ -15,11 +15,12 @@ import { processLines } from '../history/process-lines.ts'
 import { clockText, firstLines, sentenceOf, unlike } from '../history/wording.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { servicesOf } from '../model/select.ts'
-import { type Answer, type CheckResult, doubts, unlessInterrupted } from './answer.ts'
+import { type Answer, type CheckResult, doubts, unlessExcused } from './answer.ts'
 import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
 import { checkTransactions } from './durability/transactions.ts'
-import { checkCommands, unlessSpoiled } from './limits/commands.ts'
+import type { Premise } from './excuses.ts'
+import { checkCommands } from './limits/commands.ts'
 import { checkOwnLimits } from './limits/limits.ts'
 import { phasesOf } from './limits/phases.ts'
 import { checkProbes } from './limits/probes.ts'
@@ -68,17 +69,23 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
   effect: { group: 'validity', title: 'The faults took effect', check: checkEffect },
 }
 
-/** Runs a check. One that throws is unknown, and so is a failure that a change of the testnet can explain. */
+/** What the proofs of each check take for granted. Nothing excuses the others. */
+const proofPremises: Readonly<Partial<Record<Finding['id'], readonly Premise[]>>> = {
+  fork: ['chain'],
+  signing: ['disk'],
+  durability: ['start'],
+  history: ['disk'],
+  transactions: ['disk', 'chain'],
+  crash: ['start'],
+  alarms: ['start'],
+  healed: ['disk'],
+}
+
+/** Runs a check. One that throws is unknown, and so is a failure that has an excuse. */
 function resultOf(history: RunHistory, id: Finding['id'], check = checks[id as FindingId].check): CheckResult {
   try {
     const result = check(history)
-    // A pod that was deleted from outside may have taken its process, its data and its keys' state with it.
-    if (id === 'fork' || id === 'state') return result
-    const doubted = (answer: Answer): Answer =>
-      answer.holds === false && history.changes.length > 0
-        ? doubts('changed-testnet', `${answer.text}, but the testnet was changed`)
-        : unlessInterrupted(history, unlessSpoiled(history, answer), id === 'signing')
-    return { ...result, answers: result.answers.map(doubted) }
+    return { ...result, answers: result.answers.map(answer => unlessExcused(history, answer, proofPremises[id])) }
   } catch (error) {
     const text = `the check \`${id}\` threw ${error}; please report that with the record of this run`
     return { answers: [doubts('internal-error', text)] }
@@ -122,7 +129,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
     ...checkServices(history),
     ...[...checkCommands(history), ...checkProbes(history)].map(result => ({
       ...result,
-      answers: result.answers.map(answer => unlessInterrupted(history, answer)),
+      answers: result.answers.map(answer => unlessExcused(history, answer)),
     })),
   ]
   // What still had time when the run ended for another reason has not failed.

@@ -187,7 +187,13 @@ export class Sidecar {
     if (signal.aborted) return
     log.info('client started', launchFields(config))
     const { trusted } = this.#stateSync ?? {}
-    const start = { kind: 'start', ...data, ...maintained, ...(trusted && { trusted }) } as const
+    const start = {
+      kind: 'start',
+      launchedAt: Date.now(),
+      ...data,
+      ...maintained,
+      ...(trusted && { trusted }),
+    } as const
     void hold.then(
       held => signal.aborted || this.#observer.events.emit({ ...start, ...held, ...this.#client.priority }),
     )

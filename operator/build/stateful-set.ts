@@ -35,7 +35,7 @@ const CONFIG_DIR = '/etc/trellis'
 /** A node closes its store within 4 s; the rest allows for a slow disk. A client gets its `stopTimeout` on top. */
 const GRACE_SECONDS = 15
 export const NODE_CONTAINER = 'node'
-const DATA_VOLUME = 'data'
+export const DATA_VOLUME = 'data'
 const ADMIN_VOLUME = 'admin'
 
 type Spec = NonNullable<StatefulSet['spec']>

@@ -14,6 +14,7 @@ import {
   whyUnsupported,
 } from '../../chaos/injector/injector.ts'
 import { reportingLapses } from '../../chaos/injector/lease-history.ts'
+import { MAX_NODE_ERRORS } from '../../chaos/journal/record.ts'
 import { rowId } from '../../chaos/model/link-rules.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { CompactReaders, withCompactRows } from '../../chaos/runner/compact-nodes.ts'
@@ -39,7 +40,7 @@ import { nodeLifecycle } from './node-lifecycle.ts'
 import { inUrl, type PodAddress, type PodAddresses } from './pod-addresses.ts'
 import type { RunInput, Secrets } from './stored.ts'
 import { Supervisors } from './supervisors.ts'
-import { changesSince } from './testnet-changes.ts'
+import { changesSince, followChanges } from './testnet-changes.ts'
 
 /** Address for nodes without a pod: connections are refused at once and reach no other pod. */
 const NOWHERE = '127.0.0.1'
@@ -164,6 +165,8 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     },
   })
   const begun = { names: expanded.nodes.map(({ name }) => name), generation: given.testnetGeneration }
+  const readTestnet = () => api.get(testnets, { namespace, name: facts.name }, signal)
+  const changes = followChanges(async () => changesSince(begun, await readTestnet()), signal)
   const target: ChaosTarget = {
     testnet: facts,
     nodes,
@@ -176,11 +179,9 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     canaries: canarySource(expanded),
     startsWithinMs: longestStartMs(expanded),
     stopsWithinMs: longestStopMs(expanded),
-    changes: async changesSignal =>
-      changesSince(begun, await api.get(testnets, { namespace, name: facts.name }, changesSignal)),
     exits: () => history.exits,
     pollExits: names => supervisors.poll(names),
-    interruptions: () => history.interruptions,
+    interruptions: () => [...history.interruptions, ...changes].slice(0, MAX_NODE_ERRORS),
     images: () => pods.images.all,
     gone: () => whyGone(api, namespace, facts, given.testnetUid, signal),
   }

@@ -157,3 +157,13 @@ test('a runner that takes over finds a pod that was replaced while there was non
   expect(found(1_000)).toMatchObject([{ from: 5_000, to: 8_000, takes: 'pod' }])
   expect(found(9_000)).toEqual([])
 })
+
+test.each([
+  [{ emptyDir: {} }, 'lost'],
+  [{ persistentVolumeClaim: { claimName: 'data-t-m-0' } }, 'kept'],
+])('when a pod with %j goes, its data is %s', (volume, data) => {
+  const [history, first] = [new PodHistory(), pod(running('a'))]
+  history.see('m-0', { ...first, spec: { ...first.spec!, volumes: [{ name: 'data', ...volume }] } }, 0)
+  history.see('m-0', undefined, 1)
+  expect(history.interruptions).toMatchObject([{ takes: 'pod', data }])
+})

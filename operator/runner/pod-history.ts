@@ -12,7 +12,7 @@ import {
 } from '../../chaos/journal/record.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { OWN_IMAGE_ANNOTATION } from '../build/names.ts'
-import { NODE_CONTAINER } from '../build/stateful-set.ts'
+import { DATA_VOLUME, NODE_CONTAINER } from '../build/stateful-set.ts'
 import type { Pod } from '../runtime/resource.ts'
 import {
   type ContainerStatus,
@@ -113,7 +113,8 @@ export class PodHistory {
       this.#pods.delete(node)
       this.#unreachable.delete(node)
       const isExpected = this.#leaving.get(node) === before.metadata.uid
-      if (!isExpected) this.#begin(node, { takes: 'pod' }, whyGone(isSame ? pod! : before, now))
+      const data = before.spec?.volumes?.some(it => it.name === DATA_VOLUME && !it.emptyDir) ? 'kept' : 'lost'
+      if (!isExpected) this.#begin(node, { takes: 'pod', data }, whyGone(isSame ? pod! : before, now))
     }
     if (!pod || isGone(pod)) return
     this.#pods.set(node, pod)
@@ -197,7 +198,7 @@ export class PodHistory {
     this.#begin(node, { takes: 'process' }, reasonAt(at, end.reason ?? 'Unknown', message))
   }
 
-  #begin(node: string, terms: Pick<Interruption, 'takes' | 'isRequested'>, reason: Reason): Interruption {
+  #begin(node: string, terms: Pick<Interruption, 'takes' | 'data' | 'isRequested'>, reason: Reason): Interruption {
     this.#close(node, reason.at)
     this.#endWait(node, reason.at)
     const begun: Interruption = { node, from: reason.at, to: null, ...terms, reasons: [reason] }
@@ -246,7 +247,7 @@ const reasonAt = (at: number, reason: string, message?: string): Reason => ({
   ...(message && { message: truncated(message, MAX_MESSAGE_CHARS) }),
 })
 
-const isWait = ({ reasons }: Interruption): boolean => reasons[0]!.reason === DNS
+const isWait = ({ reasons }: Interruption): boolean => reasons[0]?.reason === DNS
 
 const isGone = (pod: Pod): boolean => isTerminating(pod) || ['Succeeded', 'Failed'].includes(pod.status?.phase ?? '')
 

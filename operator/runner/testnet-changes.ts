@@ -1,8 +1,10 @@
-// Detects changes to the Testnet during an experiment. Pure.
+// Detects changes to the Testnet during an experiment.
 
 import type { TestnetStatus } from '../../api/status.ts'
 import { testnetDocument } from '../../api/testnet.ts'
-import type { TestnetChange } from '../../chaos/journal/record.ts'
+import { changeAt } from '../../chaos/history/interruptions.ts'
+import { type Interruption, MAX_NODE_ERRORS } from '../../chaos/journal/record.ts'
+import { pause } from '../../foundation/pause.ts'
 import { placements } from '../../testnet/expand.ts'
 import { EXPERIMENT_RUNNING } from '../testnet/experiment-hold.ts'
 import { checkStored } from '../testnet/stored-testnet.ts'
@@ -15,7 +17,10 @@ function isUnchanged(generation = 0, { conditions = [] }: TestnetStatus = {}): b
   return (provisioned.observedGeneration ?? 0) < generation || provisioned.reason === EXPERIMENT_RUNNING
 }
 
-type Change = Omit<TestnetChange, 'at'>
+type Change = { readonly node: string; readonly change: NonNullable<Interruption['change']> }
+
+/** A runner has no right to watch Testnets, so it reads its own this often. */
+const READ_EVERY_MS = 2_000
 
 /** `names` and `generation`: its nodes and the generation of its spec when the run began. */
 export function changesSince(
@@ -32,4 +37,21 @@ export function changesSince(
     ...names.filter(name => !now.includes(name)).map(node => ({ node, change: 'removed' as const })),
   ]
   return changes.length > 0 ? changes : [whole]
+}
+
+/** Reads the changes until the signal aborts. Returns their growing list, each dated at the last reading without it. */
+export function followChanges(read: () => Promise<Change[]>, signal: AbortSignal): readonly Interruption[] {
+  const found: Interruption[] = []
+  async function follow(): Promise<void> {
+    for (let since = Date.now(); !signal.aborted; await pause(READ_EVERY_MS, signal)) {
+      const askedAt = Date.now()
+      const changes = await read().catch(() => undefined)
+      for (const { node, change } of changes ?? [])
+        if (found.length < MAX_NODE_ERRORS && !found.some(known => known.node === node && known.change === change))
+          found.push(changeAt(since, node, change))
+      if (changes) since = askedAt
+    }
+  }
+  void follow()
+  return found
 }

@@ -1,6 +1,8 @@
 // Damages the record of a passed run, simulated or real, and returns the results that are then correct.
+
 import type { NodeEvent } from '../../api/observation.ts'
 import type { Result } from '../../api/verdict.ts'
+import { changeAt } from '../../chaos/history/interruptions.ts'
 import type { RecordedEvent, RunRecord, Sample, StatusDigest } from '../../chaos/journal/record.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import { enoughForFinality } from './testnet.ts'
@@ -177,7 +179,7 @@ const damages = {
     return [P, I]
   },
   'was changed': ({ record, healedAt, names }) => {
-    record.changes.push({ at: healedAt - 500, node: [...names][0]!, change: 'reconfigured' })
+    record.interruptions = [changeAt(healedAt - 500, [...names][0]!, 'reconfigured')]
     return [I]
   },
   'had a busy machine': scene => {

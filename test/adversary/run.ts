@@ -77,7 +77,6 @@ export class SimulatedRun implements Simulation {
       windows: [],
       samples: [],
       events: [],
-      changes: [],
       gaps: [],
       history: [],
       usage: [],

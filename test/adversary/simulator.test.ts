@@ -111,7 +111,8 @@ describe('a simulated record looks like a real one', () => {
       fields[sort] ??= new Set()
       for (const key of Object.keys(value)) fields[sort].add(key)
     }
-    add('record', record)
+    // Only older records have `changes`.
+    add('record', { ...record, changes: [] })
     for (const node of record.testnet.nodes) add('node', node)
     for (const window of record.windows) {
       add('window', window)

@@ -1,6 +1,8 @@
 // What can happen to a testnet besides the faults of its experiment: one kind of story for each state that the verdict must
 // distinguish.
+
 import { isFinalByVotes } from '../../api/promises.ts'
+import { changeAt } from '../../chaos/history/interruptions.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import { shuffled } from '../../foundation/random.ts'
 import { simulateCanaries } from './canaries.ts'
@@ -200,7 +202,8 @@ export const stories = {
         const node = bystander(simulation)
         const change = simulation.chance.pick(['joined', 'removed', 'restarted', 'suspended', 'reconfigured'] as const)
         if (change === 'restarted') simulation.processes.replace(node)
-        simulation.record.changes.push({ at: simulation.watcher.now, node: node.name, change })
+        const { record, watcher } = simulation
+        record.interruptions = [...(record.interruptions ?? []), changeAt(watcher.now, node.name, change)]
         simulation.findings.push({ says: 'obstacle', certainty: 'plain', why: 'the testnet was changed' })
       }),
     }),

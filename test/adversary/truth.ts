@@ -33,7 +33,7 @@ export function truthOf(simulation: Simulation): Truth {
     Math.max(0, ...findings.filter(finding => finding.says === says).map(({ certainty }) => ranks[certainty]))
   const why = findings.map(finding => `${finding.why} (${finding.says}, ${finding.certainty})`).join('; ') || 'healthy'
   // A testnet that was changed from outside may have lost processes and data with its pods.
-  const broken = Math.min(rankOf('broken'), record.changes.length > 0 ? ranks.true : ranks.plain)
+  const broken = Math.min(rankOf('broken'), record.interruptions ? ranks.true : ranks.plain)
   const initials = [...allowed[broken]![rankOf('obstacle')]!] as (keyof typeof results)[]
   return { allowed: initials.map(initial => results[initial]), why }
 }

@@ -4,10 +4,11 @@ import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
+import { changeAt } from '../../chaos/history/interruptions.ts'
 import { parseRunRecord, type RunRecord } from '../../chaos/journal/record.ts'
 import { failedFindings, judge } from '../../chaos/verdict/judge.ts'
 import { bugs } from '../mutants/bugs.ts'
-import { withIdleFault, withLateMachine } from '../mutants/edits.ts'
+import { withIdleFault, withLateMachine, withRestartsByHand } from '../mutants/edits.ts'
 import { styles } from '../mutants/planting.ts'
 import { expectOneScreen } from '../support/one-screen.ts'
 
@@ -24,12 +25,15 @@ function expectFailure(record: RunRecord, id: string, how = 'as recorded'): stri
 }
 
 test.each(Object.entries(bugs))(
-  'the planted bug %s fails its run, also with a late machine or a fault without effect',
+  'the planted bug %s fails its run, also with a late machine, a fault without effect or a late restart',
   (name, { caught: [experiment, id] }) => {
     const record = recordOf(`${name}.${experiment}.json.gz`)
     expectFailure(record, id)
     expectFailure(withLateMachine(record), id, 'with a late machine')
     expectFailure(withIdleFault(record), id, 'with a fault without effect')
+    // The form of older records.
+    const changes = [{ node: 'miner-0', change: 'restarted', at: record.phases.at(-1)!.at } as const]
+    expectFailure({ ...record, changes }, id, 'with a restart at the end')
   },
 )
 
@@ -103,3 +107,31 @@ test.each(styles)('the sound chain with %s passes runs that begin before its fir
     expect(verdict.result, `${file}: ${verdict.reason}`).toBe('passed')
   }
 })
+
+test.each(Object.entries(bugs))(
+  'no change hides the planted bug %s unless it can explain it',
+  { tags: 'full' },
+  (name, { caught: [experiment, id] }) => {
+    const record = recordOf(`${name}.${experiment}.json.gz`)
+    const { cause, at, nodes = [] } = judge(record).findings.find(finding => finding.id === id)!
+    const names = record.testnet.nodes.map(node => node.name)
+    const expectDespite = (...change: Parameters<typeof changeAt>) =>
+      expectFailure({ ...record, interruptions: [changeAt(...change)] }, id, change.join(' '))
+    const [beginning, end] = [record.windows[0]!.plannedStart - 1_000, record.phases.at(-1)!.at]
+    for (const change of ['joined', 'removed', 'restarted', 'suspended', 'reconfigured'] as const) {
+      const other = change === 'joined' ? 'miner-9' : names.find(node => !nodes.includes(node))
+      expectDespite(end, nodes[0] ?? record.testnet.name, change)
+      if (cause !== 'proof') continue
+      expectDespite(at! + 2_000, nodes[0] ?? names[0]!, change)
+      if (other) expectDespite(beginning, other, change)
+    }
+  },
+)
+
+test.each(globSync('sound-*.{back-without-data,kill-all,restart-all,rolling-kills}.*', { cwd: folder }))(
+  'the run %s is inconclusive if its restarts and wipes are made by hand',
+  file => {
+    const { cause, reason } = judge(withRestartsByHand(recordOf(file)))
+    expect(cause?.kind, reason).toBe('changed-testnet')
+  },
+)

@@ -1,5 +1,8 @@
 // Changes of a recorded run that add a doubt which has nothing to do with its bug. A run that fails must also fail after them.
-import type { FaultWindow, RunRecord } from '../../chaos/journal/record.ts'
+import { shutdownOf } from '../../api/node-exit.ts'
+import { historyOf } from '../../chaos/faults/history-of.ts'
+import { changeAt } from '../../chaos/history/interruptions.ts'
+import type { FaultWindow, Interruption, RunRecord } from '../../chaos/journal/record.ts'
 
 const LATE_MS = 260
 const IDLE_FAULT_MS = 1_000
@@ -40,4 +43,21 @@ export function withIdleFault(record: RunRecord): RunRecord {
   }
   const faults = [...experiment.faults, fault]
   return { ...record, experiment: { ...experiment, faults }, windows: [...windows, window] }
+}
+
+/** Returns the run as if a person had made the kills and restarts of its faults, which themselves did nothing. */
+export function withRestartsByHand(record: RunRecord): RunRecord {
+  const interruptions = historyOf(record).stops.map(({ node, from, to, data }): Interruption => {
+    const exit = record.exits?.findLast(each => each.node === node && each.at <= from)
+    const since = exit && from - exit.at < IDLE_FAULT_MS ? shutdownOf(exit).from : from
+    return { ...changeAt(since, node, 'restarted'), to, data: data === 'lost' ? 'lost' : 'kept' }
+  })
+  const { experiment, windows } = withIdleFault(record)
+  return {
+    ...record,
+    interruptions,
+    experiment: { ...experiment, faults: experiment.faults.slice(-1) },
+    windows: windows.slice(-1),
+    exits: record.exits?.map(exit => ({ ...exit, askedBy: 'user' })),
+  }
 }

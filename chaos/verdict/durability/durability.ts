@@ -21,7 +21,6 @@ export function checkDurability(history: RunHistory): CheckResult {
   const hasFinal = highestFinalized(rounds) > 0
   /** Returns the height up to which the blocks of a stretch were promised. That promise is about crashes; without one none may be lost. */
   const promisedUpTo = (stretch: LostStretch): number => {
-    if (!hasEndedProcess(history)) return Infinity
     if (survivesCrash === 'nothing') return 0
     if (survivesCrash === 'blocks' && !mayBeUnsynced(history, stretch)) return Infinity
     if (survivesCrash === 'blocks' && !hasFinal) return storedBefore(history)
@@ -29,12 +28,16 @@ export function checkDurability(history: RunHistory): CheckResult {
   }
   const losses = stretches.map(stretch => {
     const { fromHeight, toHeight, heights, at, nodes } = stretch
-    const upTo = promisedUpTo(stretch)
     const text = `every node lost ${plural(heights.length, 'block')}, from height ${fromHeight} to ${toHeight}`
     const evidence = [`they were last seen on ${listed(nodes, 3)} ${moment(history, at)}`]
     const reorg = history.events('reorg').find(({ event }) => event.at > at && event.depth >= heights.length)
     const lostAt = reorg?.event.at ?? history.stops.find(({ from }) => from >= at)?.from ?? at
-    return { text, at: lostAt, evidence, count: heights.filter(height => height <= upTo).length }
+    const upTo = hasEndedProcess(history, (reorg?.event.at ?? Infinity) + POLL_MS) ? promisedUpTo(stretch) : Infinity
+    const count = heights.filter(height => height <= upTo).length
+    // Without a reorg, the blocks were gone once the last of their nodes had stopped.
+    const stops = nodes.flatMap(node => timelineOf(history, node).stops.find(({ from }) => from >= at)?.from ?? [])
+    const arose = { from: at, to: reorg ? lostAt : Math.max(lostAt, ...stops) }
+    return { text, at: lostAt, evidence, count, arose, premises: ['chain'] as const }
   })
   const lostBlocks = losses.reduce((sum, { count }) => sum + count, 0)
   const allowed = record.experiment.heal.lostBlocks

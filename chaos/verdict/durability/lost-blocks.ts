@@ -49,11 +49,14 @@ function abandoned(history: RunHistory): LostStretch[] {
   return heights.length >= DEEP_BLOCKS ? [{ fromHeight, toHeight, heights, at: agreed.at, nodes }] : []
 }
 
-/** Whether any process ended during the run. */
-export const hasEndedProcess = (history: RunHistory): boolean =>
+/** Whether any process ended during the run, before that time. */
+export const hasEndedProcess = (history: RunHistory, before = Infinity): boolean =>
   timelinesOf(history)
     .values()
-    .some(({ processes, stops }) => processes.length > 1 || stops.some(({ how }) => how !== 'pause'))
+    .some(
+      ({ processes: [first, next], stops }) =>
+        (next && first!.answers.at(-1)!.at < before) || stops.some(({ how, from }) => how !== 'pause' && from < before),
+    )
 
 /** Whether a fault may have deleted the node's data after a time: a wipe, damage, or the end of a pod without a volume. */
 export const losesDataAfter = (history: RunHistory, node: string, time: number): boolean =>

@@ -127,7 +127,7 @@ function changeFinder({ finalChain, blocks, events, record }: RunHistory): (read
   }
   return ({ node, at, blocks }) => {
     const [text] = blocks.flatMap((block, index) => changeIn(node, block, blocks[index - 1]) ?? [])
-    return text ? [{ text: `an old block has changed: ${text}`, at, nodes: [node] }] : []
+    return text ? [{ text: `an old block has changed: ${text}`, at, nodes: [node], premises: ['disk', 'chain'] }] : []
   }
 }
 

@@ -9,7 +9,7 @@ import { heightAt } from '../../history/rounds.ts'
 import { wasEndedSince } from '../../history/timeline.ts'
 import { moment } from '../../history/wording.ts'
 import type { Canary } from '../../journal/record.ts'
-import { type Answer, type CheckResult, doubts, fails, missedLimit, passes } from '../answer.ts'
+import { type Answer, type CheckResult, doubts, fails, missedLimit, passes, type Statement } from '../answer.ts'
 
 export function checkTransactions(history: RunHistory): CheckResult {
   const { record, faults } = history
@@ -126,8 +126,16 @@ function judgeLoss(history: RunHistory, canary: Canary, isWithNode: boolean): An
   if (canary.fate === 'missing' && !isWithNode)
     return judgeWait(history, canary, `${name} is in no block${returnedText(canary)}`)
   const isOpen = history.lastRoundAt < Math.max(history.deadline, canary.submittedAt + RESPONDS_WITHIN_MS)
-  return fails('promise', `${name} is lost${returnedText(canary)}`, isOpen)
+  const text = `${name} is lost${returnedText(canary)}`
+  return fails('promise', { text, ...whatCanLose(history, canary) }, isOpen)
 }
+
+/** Returns what can excuse a missing transaction: it may have gone with its node, its only receiver or its block. */
+const whatCanLose = ({ record, lastRoundAt }: RunHistory, { node, submittedAt }: Canary): Omit<Statement, 'text'> => ({
+  arose: { from: submittedAt, to: lastRoundAt },
+  premises: ['calm', 'chain'],
+  suspects: record.testnet.offersTransactionsOnce ? [] : [node],
+})
 
 function judgeWait(history: RunHistory, canary: Canary, text: string): Answer {
   const { record, faults, lastRoundAt: to } = history
@@ -135,7 +143,11 @@ function judgeWait(history: RunHistory, canary: Canary, text: string): Answer {
   const { includedWithinMs } = record.experiment.heal
   // Without a limit it has the longest observation, which counts blocks and not time.
   if (includedWithinMs === undefined)
-    return fails('promise', `${text}, ${span(to - faults!.to)} after the faults`, true)
+    return fails(
+      'promise',
+      { text: `${text}, ${span(to - faults!.to)} after the faults`, ...whatCanLose(history, canary) },
+      true,
+    )
   const from = Math.max(faults!.to, canary.submittedAt)
   const miss = { from, to, missedMs: to - from - includedWithinMs }
   return missedLimit(history, miss, `${text} after ${span(to - from)} (\`heal.includedWithin\`)`)

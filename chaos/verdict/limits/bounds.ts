@@ -102,7 +102,9 @@ function judgeValue(
   // A lower bound may still be reached while the phase goes on.
   const isOpen = isLow && history.lastRoundAt < history.deadline
   if (isHarmDemanded) return missedHarm(history, during === 'recovery' ? [history.faults!] : spans, text, isOpen)
-  if (!kind) return fails('promise', text, isOpen)
+  // Figures such as the peers or the reorgs of a node depend on the others too.
+  const arose = { from: spans[0]!.from, to: spans.at(-1)!.to }
+  if (!kind) return fails('promise', { text, arose, suspects: [] }, isOpen)
   // Only the time that was lost in a pause accounts for it.
   const pauses = (figure === 'longestPause' ? pausesIn(history, spans) : [])
     .filter(({ from, to }) => to - from > atMost)
@@ -112,5 +114,5 @@ function judgeValue(
     kind === 'rate'
       ? phase.ms * (1 - value / atLeast)
       : (value - atMost) * (kind === 'blocks' ? history.record.testnet.blockIntervalMs : 1)
-  return missedLimit(history, { from: spans[0]!.from, to: spans.at(-1)!.to, node, missedMs, isOpen }, text)
+  return missedLimit(history, { ...arose, node, missedMs, isOpen }, text)
 }

@@ -71,22 +71,3 @@ function judgeCheck(record: RunRecord, name: string, run: CommandRun | undefined
   if (exitCode >= CANNOT_TELL) return doubts('failed-command', text)
   return exitCode === 0 ? passes(`it ${commandEndText(run)}`) : fails('promise', text)
 }
-
-/**
- * Turns a failure into a doubt if a command has failed in a stopped node, whose data may then be in any state. What was proven before
- * that restart remains a failure, and so does a probe that had broken by then.
- */
-export function unlessSpoiled({ record, compiled }: RunHistory, answer: Answer, provenAt = provenAtOf(answer)): Answer {
-  if (answer.holds !== false) return answer
-  const run = record.commands?.find(
-    ({ kind, name, exitCode }) =>
-      kind === 'step' &&
-      exitCode !== 0 &&
-      compiled.get(name)?.traits.maintenance &&
-      record.windows.some(({ fault, plannedStart }) => fault === name && plannedStart <= provenAt),
-  )
-  return run ? doubts('failed-command', `${answer.text}, but ${run.name} had failed in ${run.node}`) : answer
-}
-
-/** The time of a broken promise may be the beginning of a long wait. */
-const provenAtOf = ({ cause, at = Infinity }: Answer): number => (cause === 'proof' ? at : Infinity)

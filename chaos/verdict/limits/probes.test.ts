@@ -1,5 +1,11 @@
 import type { ProbeRun, ProbeTry } from '../../../api/probes.ts'
-import { all, lateTimers, type RecordChange, stoppedBy } from '../../../test/fixtures/chaos/record-changes.ts'
+import {
+  all,
+  changedAt,
+  lateTimers,
+  type RecordChange,
+  stoppedBy,
+} from '../../../test/fixtures/chaos/record-changes.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 
 const passesAt = (...times: number[]) => ({ passes: times.map(from => ({ from, to: from + 100 })) })
@@ -18,7 +24,7 @@ const miss = (to: number, exitCode?: number): ProbeTry => ({
 })
 const missed = (...misses: ProbeTry[]) => probe({ misses })
 const busyRunner: RecordChange = run => void Object.assign(run, { contention: [{ at: 29_000, share: 0.8 }] })
-const changed: RecordChange = run => void run.changes.push({ at: 25_000, node: 'a', change: 'restarted' })
+const changed = changedAt(25_000, 'a', 'restarted')
 const failedRollback = all(stoppedBy({ kind: 'restart', maintenance: { timeoutMs: 1 } }, ['b'], 35_000), run => {
   run.commands = [
     { kind: 'step', name: 'fault-1', node: 'b', startedAt: 35_100, endedAt: 35_200, exitCode: 1, output: '' },

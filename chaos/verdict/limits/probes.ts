@@ -12,7 +12,6 @@ import { isMomentary } from '../../model/traits.ts'
 import { writtenName } from '../../model/values.ts'
 import { type Answer, doubts, fails, missedLimit, orPasses } from '../answer.ts'
 import type { NamedResult } from '../judge.ts'
-import { unlessSpoiled } from './commands.ts'
 
 export const checkProbes = (history: RunHistory): NamedResult[] =>
   (history.record.experiment.probes ?? []).map(probe => {
@@ -20,7 +19,7 @@ export const checkProbes = (history: RunHistory): NamedResult[] =>
     const run = history.record.probes?.find(other => other.name === name)
     const misses = (run?.misses ?? []).map(miss => ({
       ...miss,
-      answer: unlessSpoiled(history, judgeMiss(history, probe, run!, miss), miss.to),
+      answer: judgeMiss(history, probe, run!, miss),
     }))
     const problem = run ? run.problem : 'did not run'
     const answers = [
@@ -55,9 +54,8 @@ function judgeMiss(history: RunHistory, { name, request, timeoutMs }: Probe, run
   const inForce = history.windows.filter(window => window.record.plannedStart <= to && from <= window.gone)
   const during = inForce.length > 0 ? `, during ${listed(inForce.map(window => window.record.fault))}` : ''
   const when = history.compiled.size > 0 ? ` ${moment(history, Math.max(to, faults.from))}${during}` : ''
-  const said = { text: `the probe ${name} ${what}${when}`, at: to }
+  const said = { text: `the probe ${name} ${what}${when}`, at: to, arose: { from, to } }
   if (cannotTell) return doubts('failed-command', said)
-  if (history.changes.length > 0) return doubts('changed-testnet', `${said.text}, but the testnet was changed`)
   if (exitCode !== undefined) return fails('promise', said)
   // The record does not show how much longer it needed. It waits for a CPU as the runner does, so losing half of its time explains the miss.
   const share = runnerShare(record, { from, to })

@@ -7,12 +7,15 @@ import { crashesIn, type NodeTimeline, timelinesOf } from '../../history/timelin
 import { moment } from '../../history/wording.ts'
 import type { NodeExit } from '../../journal/record.ts'
 import { type Answer, type CheckResult, fails, missedLimit, orPasses, proofsOf, type Violation } from '../answer.ts'
+import { findExcuse } from '../excuses.ts'
 import { alarmLines } from './alarm-text.ts'
 import { hasEndedWith } from './alarms.ts'
 
 export function checkCrash(history: RunHistory): CheckResult {
   const timelines = [...timelinesOf(history).values()]
-  const first = [...Map.groupBy(crashesIn(history), ({ node }) => node).values()]
+  // A crash that has an excuse must not hide a later one.
+  const hasExcuse = ({ node, at }: NodeExit): boolean => !!findExcuse(history, 'start', [node], { from: at, to: at })
+  const first = [...Map.groupBy(crashesIn(history), exit => `${exit.node} ${hasExcuse(exit)}`).values()]
   const answers = [
     ...first.map(own => crashAnswer(history, own)),
     ...proofsOf(timelines.flatMap(own => unexplainedRestarts(history, own))),

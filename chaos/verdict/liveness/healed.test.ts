@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { keepHead, lateBy, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,
+  changedAt,
   endsAt,
   finding,
   forked,
@@ -137,7 +138,7 @@ const joining =
     for (const { node, event } of [...run.events])
       if (node === 'a' && event.kind === 'block' && event.at >= at)
         run.events.push({ node: 'e', event: { ...event, from: 'id-a' } })
-    run.changes.push({ at: times.done, node: 'e', change: 'joined' })
+    changedAt(times.done, 'e', 'joined')(run)
   }
 
 describe('a node that joins later', () => {
@@ -185,7 +186,7 @@ describe('a node that joins later', () => {
     ],
   ])
   test('is no change of the testnet, unless it is restarted from outside', () => {
-    const restarted: RecordChange = run => run.changes.push({ at: 50_000, node: 'e', change: 'restarted' })
+    const restarted = changedAt(50_000, 'e', 'restarted')
     expect([inTheCut, all(inTheCut, restarted)].map(change => finding('conditions', change).passed)).toEqual([
       true,
       null,

@@ -15,7 +15,17 @@ import { mayAddUp, overruns } from '../../history/spans.ts'
 import { moment, withoutUpgradeText } from '../../history/wording.ts'
 import { highestHead, isOneHead } from '../../model/convergence.ts'
 import { observeMs } from '../../model/run-length.ts'
-import { type Answer, type CheckResult, doubts, missedLimit, passes, proofsOf } from '../answer.ts'
+import {
+  type Answer,
+  type CheckResult,
+  doubts,
+  type Miss,
+  missedLimit,
+  passes,
+  proofsOf,
+  type Statement,
+} from '../answer.ts'
+import { othersSuffice } from '../excuses.ts'
 import { healSteps } from './heal-steps.ts'
 import { haltedHeight, stateOf } from './network-state.ts'
 
@@ -62,7 +72,7 @@ function inTime(history: RunHistory, { first, last, at, splits }: Heal): Answer 
   const apart = after.findLast(round => round.at > deadline && round.at < last.at && !isOneHead(round))
   const state = stateOf(history, apart ?? before)
   const late = `the network healed only ${moment(history, at)}: until then ${state.text}`
-  if (last === first) return missedLimit(history, miss, { ...state, text: late })
+  if (last === first) return missedHeal(history, miss, { ...state, text: late })
   const { from } = overruns(splits, followsWithinMs(record.testnet), 'ms')[0]![0]!
   const relapse = {
     ...state,
@@ -73,7 +83,7 @@ function inTime(history: RunHistory, { first, last, at, splits }: Heal): Answer 
   const isCertain = overruns(splits, followsWithinMs(record.testnet), 'certainMs').some(
     group => group.at(-1)!.to > deadline,
   )
-  if (isCertain || first.at > deadline) return missedLimit(history, miss, relapse)
+  if (isCertain || first.at > deadline) return missedHeal(history, miss, relapse)
   return doubts(
     'late-machine',
     { ...relapse, text: `${relapse.text}, but the machine was late` },
@@ -109,7 +119,20 @@ function notHealed(history: RunHistory, last: RunRound): Answer {
       return doubts('too-short', `all nodes stand at height ${highestHead(last)}`)
   }
   if (last.at <= deadline) return doubts('too-short', said)
-  return missedLimit(history, { from: faults!.to, to: history.lastRoundAt, missedMs: last.at - deadline }, said)
+  return missedHeal(history, { from: faults!.to, to: history.lastRoundAt, missedMs: last.at - deadline }, said)
+}
+
+/** Returns the answer on a late heal. A node that stays away from a working chain cannot blame an interrupted one. */
+function missedHeal(history: RunHistory, miss: Miss, said: Statement & { readonly nodes: readonly string[] }): Answer {
+  const { nodes, expected, record } = history
+  const canSpare = (taken: ReadonlySet<string>): boolean =>
+    // It may first have to give up a request to the interrupted node, and may need a bootstrap node to find the others.
+    miss.missedMs > followsWithinMs(record.testnet) &&
+    nodes.every(({ name, role }) => role !== 'bootstrap' || !taken.has(name)) &&
+    said.nodes.some(node => !taken.has(node)) &&
+    expected.some(node => !taken.has(node) && !said.nodes.includes(node)) &&
+    othersSuffice(history, taken)
+  return missedLimit(history, { ...miss, canSpare }, said)
 }
 
 /** A node that joins later must start when it is due, and must approach the chain until it follows it. */
@@ -142,7 +165,12 @@ function bans(history: RunHistory): Answer[] {
     history.events('peer').flatMap(({ node, event: { at, peer, penalty, reason } }) => {
       const name = history.nodeOf(peer)?.name
       if (penalty !== 'ban' || at < history.began || name === undefined || twinned.has(name)) return []
-      return { at, nodes: [node], text: `${node} banned the honest peer ${name} ${moment(history, at)}: ${reason}` }
+      return {
+        at,
+        nodes: [node],
+        suspects: [name],
+        text: `${node} banned the honest peer ${name} ${moment(history, at)}: ${reason}`,
+      }
     }),
   )
 }

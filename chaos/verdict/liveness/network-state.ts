@@ -11,7 +11,6 @@ import { whySilent } from '../../history/process-lines.ts'
 import { heightAt, problemTexts, type RunRound } from '../../history/rounds.ts'
 import { timelineOf } from '../../history/timeline.ts'
 import { outsiders } from '../../history/wording.ts'
-import type { TestnetChange } from '../../journal/record.ts'
 import {
   chainOf,
   type HeadGroup,
@@ -21,6 +20,7 @@ import {
   type NodeChain,
   nodesBehind,
 } from '../../model/convergence.ts'
+import { isLasting } from '../../model/link-rules.ts'
 
 /** Says which nodes are silent, on another branch or behind. The `troubled` ones are silent, or have lost most of their peers. */
 export function stateOf(history: RunHistory, round: RunRound) {
@@ -63,28 +63,12 @@ export function stateOf(history: RunHistory, round: RunRound) {
 
 /** Returns the height at which a chain with instant finality stood still in the second half of the last fault, if it did. */
 export function haltedHeight({ record, rounds, faults, windows }: RunHistory): number | undefined {
-  const { from, to } = windows.find(({ gone }) => gone === faults!.to) ?? faults!
+  const lastGone = Math.max(...windows.flatMap(({ gone, compiled }) => (isLasting(compiled) ? [] : gone)))
+  const { from, to } = windows.find(({ gone }) => gone === lastGone) ?? faults!
   const since = Math.min((from + to) / 2, to - Math.max(SPELL_MS, MAX_LAG_BLOCKS * record.testnet.blockIntervalMs))
   const height = heightAt(rounds, to)
   return record.testnet.finality === 'instant' && height === heightAt(rounds, since) ? height : undefined
 }
-
-const changeVerbs: Readonly<Record<TestnetChange['change'], string>> = {
-  joined: 'joined',
-  removed: 'was removed',
-  restarted: 'was restarted',
-  suspended: 'was suspended',
-  reconfigured: 'was changed',
-}
-
-/** Returns a text such as `miner-6, miner-7 joined`. */
-export const changesText = (changes: readonly TestnetChange[]): string =>
-  [...Map.groupBy(changes, ({ change }) => change)]
-    .map(([kind, own]) => {
-      const nodes = [...new Set(own.map(({ node }) => node))]
-      return `${listed(nodes)} ${nodes.length > 1 ? changeVerbs[kind].replace('was', 'were') : changeVerbs[kind]}`
-    })
-    .join('; ')
 
 /** Groups nodes by their chain. A node that is far behind on the chain of the others is in their group. */
 function chainGroups(history: RunHistory, { views }: RunRound): HeadGroup[] {

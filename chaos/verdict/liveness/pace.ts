@@ -21,7 +21,8 @@ import type { TimeSpan } from '../../model/connectivity.ts'
 import { highestHead } from '../../model/convergence.ts'
 import { findLimit } from '../../model/limits.ts'
 import { intervalWith, sumOfWeights } from '../../model/quorum.ts'
-import { type Answer, type CheckResult, doubts, fails, passes } from '../answer.ts'
+import { type Answer, type CheckResult, doubts, excusedBy, fails, passes } from '../answer.ts'
+import { excusedTime } from '../excuses.ts'
 import { blockWithinMs } from './halt.ts'
 
 /** The blocks of the healed network in `time`: how many were `made`, and the times between them `before` the faults and `after` them. */
@@ -89,7 +90,11 @@ function judgePace(history: RunHistory, pace: Pace, text: string): Answer {
   const evidence = [`that is no chance (${failed?.name}, p < ${FAILS_BELOW})`]
   // A few blocks in a row may all be slow, as when a proposer still catches up, and their scatter is then too small.
   const isOpen = lastRoundAt < deadline || after.length < SETTLED_BLOCKS
-  if (failed) return fails(failed.ground, { text: slower, at: time.from, evidence }, isOpen)
+  const excused = excusedTime(history, time, [])
+  const left = part - (excused?.ms ?? 0) / Math.max(1, time.to - time.from)
+  if (failed && excused && (left <= 0 || testsOf(history, pace, left, 1).every(({ p }) => p >= FAILS_BELOW)))
+    return excusedBy(excused.by, { text: slower }, true)
+  if (failed) return fails(failed.ground, { text: slower, at: time.from, evidence, premises: [] }, isOpen)
   if (isDoubted(tests) || part * speedUp === 1) return doubts('too-short', `${slower}, which may be chance`)
   const lateness = latenessText(history, lateMs(history, { ...time, from: began }))
   return doubts('late-machine', `${slower}, but ${lateness}`, true)

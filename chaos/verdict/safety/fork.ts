@@ -24,7 +24,7 @@ export interface FinalityReport {
 }
 
 export function checkFork(history: RunHistory): CheckResult {
-  const { record, changes } = history
+  const { record } = history
   const { finality } = record.testnet
   if (finality === 'none') return { answers: [] }
   const reports = finalityReports(history)
@@ -36,8 +36,7 @@ export function checkFork(history: RunHistory): CheckResult {
   const isApart = record.experiment.expect === 'apart'
   const conflicts = conflictsOf(history, reports)
   const setbacks = setbacksOf(history).filter(({ isRestart }) => !isRestart)
-  // After a change from outside, it is not known who could reach whom.
-  const breaches = isVoted && changes.length === 0 ? withoutQuorum(history, reports) : []
+  const breaches = isVoted ? withoutQuorum(history, reports) : []
   const answers = [
     ...proofsOf([...(isApart ? [] : conflicts), ...setbacks.filter(({ isCertain }) => isCertain)]),
     ...proofsOf(breaches),
@@ -111,6 +110,9 @@ function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]):
       ? fixed
       : eras.findLast(({ fromHeight, toHeight }) => fromHeight <= height && height <= toHeight)?.weights
   const known = new Set(names)
+  // A node that a person has added or restarted may run without the faults that were in force.
+  const suspects = history.interruptions.flatMap(({ node, change }) => (change ? node : []))
+  const premises = suspects.length > 0 ? (['calm', 'chain'] as const) : (['chain'] as const)
   const sums = new Map<Weights, Map<ReadonlySet<string>, readonly [reached: number, total: number]>>()
   return reports.flatMap(({ node, at, hash, height }) => {
     // Every node begins with the genesis.
@@ -126,7 +128,9 @@ function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]):
       .getOrInsertComputed(voters, () => [sum(name => voters.has(name) || !known.has(name)), sum(() => true)])
     if (total === 0 || hasQuorum(weight, total, record.testnet)) return []
     const reached = `only ${weight} of ${total} of the weight could reach it`
-    return { at, nodes: [node], text: `${node} finalized height ${height} although ${reached}, ${moment(history, at)}` }
+    const text = `${node} finalized height ${height} although ${reached}, ${moment(history, at)}`
+    const from = Math.min(at, ...windows.flatMap(window => (window.gone < block.madeAt ? [] : window.from)))
+    return { at, nodes: [node], text, suspects, premises, arose: { from, to: at } }
   })
 }
 

@@ -10,7 +10,7 @@ import { whyBehind } from '../../history/services.ts'
 import { moment } from '../../history/wording.ts'
 import type { RecordedReading } from '../../journal/record.ts'
 import type { RunService } from '../../model/testnet-facts.ts'
-import { type Answer, type CheckResult, doubts, missedLimit, passes } from '../answer.ts'
+import { type Answer, type CheckResult, doubts, missedLimit, passes, unlessExcused } from '../answer.ts'
 import { checkAlarms } from '../liveness/alarms.ts'
 import { checkCrash } from '../liveness/crash.ts'
 import { judgeData } from './data.ts'
@@ -22,7 +22,10 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
   const within = span(record.experiment.heal.withinMs)
   const demands = [hasProgress && 'caught up', hasCompare && 'the same data as its node'].filter(Boolean).join(', and ')
   const result = (more: readonly Answer[], remark?: string): CheckResult => ({
-    answers: [...processAnswers(own, name), ...more],
+    answers: [...processAnswers(own, name), ...more]
+      .map(answer => unlessExcused(own, answer, ['start']))
+      // Whatever disturbs a node also disturbs the services that use it.
+      .map(answer => ({ ...answer, premises: ['calm'], suspects: uses })),
     limit: `no crash${demands && `; within ${within} of the last fault ${demands}`}`,
     remarks: remark ? [`the data of ${name} was not checked: ${remark}`] : [],
   })

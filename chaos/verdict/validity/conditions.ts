@@ -8,16 +8,21 @@ import { blockGaps } from '../../history/blocks.ts'
 import { DEEP_BLOCKS, ENDING_MS, LAPSE_SLOWDOWN, POLL_MS } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { disturbancesOf, interruptionText } from '../../history/interruptions.ts'
+import { changesText, interruptionText, isDisturbance } from '../../history/interruptions.ts'
 import { lateMs, lateTimersMs } from '../../history/lateness.ts'
 import { usualRoundMs } from '../../history/rounds.ts'
 import { isWithin } from '../../history/spans.ts'
 import { timelineOf } from '../../history/timeline.ts'
 import { type Answer, type CheckResult, doubts, orPasses } from '../answer.ts'
-import { changesText } from '../liveness/network-state.ts'
 
 export function checkConditions(history: RunHistory): CheckResult {
-  const { record, changes, began, ended, lastRoundAt } = history
+  const { record, interruptions, began, ended, lastRoundAt } = history
+  // Lost data explains the most, so it is named before the other acts of the platform.
+  const {
+    changes = [],
+    lost = [],
+    kept = [],
+  } = Object.groupBy(interruptions.filter(isDisturbance), it => (it.change ? 'changes' : (it.data ?? 'kept')))
   const { aborted, steady, notes, phases, experiment } = record
   const isUnobserved =
     experiment.expect !== 'apart' && healOf(history) && phases.every(({ phase }) => phase !== 'observe')
@@ -27,7 +32,7 @@ export function checkConditions(history: RunHistory): CheckResult {
       !steady &&
       doubts('no-steady-state', `no steady state to start from${notes.length > 0 ? `: ${notes.at(-1)}` : ''}`),
     changes.length > 0 && doubts('changed-testnet', `testnet changed: ${changesText(changes)}`),
-    ...disturbancesOf(record).map(each =>
+    ...[...lost, ...kept].map(each =>
       doubts('interrupted', { text: interruptionText(each), at: each.from, nodes: [each.node] }, false),
     ),
     aborted === null && isUnobserved && doubts('too-short', 'the runner did not observe the healed network'),

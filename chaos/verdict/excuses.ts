@@ -1,0 +1,128 @@
+// Decides which failures are not the client's, because Trellis, Kubernetes or a person may have caused them. Each
+// excuse reaches only some nodes, some time and some kinds of failure (ADR 99).
+
+import { isFinalByVotes } from '../../api/promises.ts'
+import type { Doubt } from '../../api/verdict.ts'
+import { NOTICED_WITHIN_MS, POLL_MS } from '../history/constants.ts'
+import { followsWithinMs } from '../history/heal.ts'
+import type { RunHistory } from '../history/history.ts'
+import { interruptionText, isDisturbance, isObserved } from '../history/interruptions.ts'
+import { oncePerHistory } from '../history/once.ts'
+import { isWithin, partsInside, totalMs } from '../history/spans.ts'
+import { Reachability, type TimeSpan } from '../model/connectivity.ts'
+import { isSafeWith } from '../model/quorum.ts'
+import { followsAgainAt, holdsQuorum } from './health.ts'
+
+/** Something that was done to a node in this time, and that is no fault of the experiment. */
+export interface Excuse extends TimeSpan {
+  readonly node: string
+  /** It only kept the node waiting, disturbed it as a fault does, took its data, or left it in an unknown state. */
+  readonly harm: 'wait' | 'disturbance' | 'lost-data' | 'unknown'
+  /** It may have begun this much earlier than it was noticed. */
+  readonly unnoticedMs?: number
+  readonly doubt: Doubt
+  readonly text: string
+}
+
+/**
+ * What a failure takes for granted, and so what can excuse it:
+ * - `calm`: nothing disturbs its nodes, or any node if it names none;
+ * - `start`: its node starts on its data. That no longer matters once the node follows the chain again;
+ * - `disk`: its node has kept all that it stored, such as what it has signed;
+ * - `chain`: enough validators have kept their data for the chain to keep its blocks.
+ */
+export type Premise = 'calm' | 'start' | 'disk' | 'chain'
+
+const listExcuses = oncePerHistory(({ interruptions, launches, record, compiled }): Excuse[] => [
+  ...interruptions.flatMap((each): Excuse | [] => {
+    if (!isObserved(record, each)) return []
+    const { node, from, to, change, data } = each
+    const harm = change === 'reconfigured' ? 'unknown' : data === 'lost' ? 'lost-data' : 'disturbance'
+    return {
+      ...{ node, from, to: to ?? Infinity },
+      harm: isDisturbance(each) ? harm : 'wait',
+      unnoticedMs: change ? 0 : NOTICED_WITHIN_MS,
+      doubt: change ? 'changed-testnet' : 'interrupted',
+      text: interruptionText(each),
+    }
+  }),
+  ...launches.map((launch): Excuse => {
+    const text = `Trellis was still starting the client of ${launch.node}`
+    return { ...launch, harm: 'wait', doubt: 'late-machine', text }
+  }),
+  // A command that has failed in a stopped node may have left its data in any state.
+  ...(record.commands ?? []).flatMap(({ kind, name, node: failedIn, exitCode }) => {
+    const window = record.windows.find(({ fault }) => fault === name)
+    if (!window || kind !== 'step' || exitCode === 0 || !compiled.get(name)?.traits.maintenance) return []
+    const [from, text] = [window.plannedStart, `${name} had failed in ${failedIn}`]
+    const excuse = { from, to: Infinity, harm: 'unknown', doubt: 'failed-command', text } as const
+    return window.targets.map(node => ({ ...excuse, node }))
+  }),
+])
+
+const mayHaveLostData = ({ harm }: Excuse): boolean => harm === 'lost-data' || harm === 'unknown'
+
+/** Returns until when a node may still be affected. One that has lost its data may never vote again. */
+function affectedUntil(history: RunHistory, excuse: Excuse, hasFullTime: boolean): number {
+  const { node, to, harm } = excuse
+  if (harm !== 'disturbance') return harm === 'wait' ? to : Infinity
+  const { experiment, testnet } = history.record
+  const settledAt = hasFullTime ? Infinity : followsAgainAt(history, node, to) + followsWithinMs(testnet)
+  return Math.min(settledAt, to + experiment.heal.withinMs)
+}
+
+/** Returns what can explain a failure of these nodes, or without any of the whole chain, that arose in this time. */
+export function findExcuse(history: RunHistory, premise: Premise, nodes: readonly string[], time: TimeSpan) {
+  // A node cannot miss its data before it has started again, and the loss is known by then.
+  const mayBeEarlier = premise === 'calm' || premise === 'chain'
+  const earlier = listExcuses(history).filter(
+    ({ harm, from, unnoticedMs = 0 }) => harm !== 'wait' && from <= time.to + (mayBeEarlier ? unnoticedMs : 0),
+  )
+  const own = earlier.filter(({ node }) => nodes.length === 0 || nodes.includes(node))
+  switch (premise) {
+    case 'calm':
+      return own.find(each => time.from <= affectedUntil(history, each, false))
+    case 'start':
+      return own.find(it => mayHaveLostData(it) && time.from <= followsAgainAt(history, it.node, it.to) + POLL_MS)
+    case 'disk':
+      return own.find(mayHaveLostData)
+    case 'chain': {
+      const { testnet } = history.record
+      const lost = earlier.filter(({ harm }) => harm === 'lost-data')
+      // Nodes that the experiment has wiped cannot make up for the loss.
+      const wiped = history.stops.filter(({ data, from }) => data === 'lost' && from <= time.to)
+      if (!isSafeWith(new Set([...lost, ...wiped].map(({ node }) => node)), testnet)) return lost[0]
+      // Where no votes are needed, a node without data may build a chain of its own.
+      return isFinalByVotes(testnet.finality) ? undefined : lost.find(({ node }) => nodes.includes(node))
+    }
+  }
+}
+
+/** Tells whether the other nodes stay connected, and keep the quorum, without the taken ones. */
+export function othersSuffice(history: RunHistory, taken: ReadonlySet<string>): boolean {
+  const sides = new Reachability(history.nodes, [], taken.union(history.stopped)).sides()
+  const takesVotes = history.nodes.some(({ name, weight }) => weight > 0 && taken.has(name))
+  return sides.length === 1 && (!takesVotes || holdsQuorum(history, new Set(sides[0])))
+}
+
+/**
+ * Returns how much of a time is excused, and the first excuse in it. The `blamed` nodes have as long to recover from a
+ * disturbance as from a fault. A time in which the work `canSpare` the affected nodes does not count.
+ */
+export function excusedTime(
+  history: RunHistory,
+  time: TimeSpan,
+  blamed: readonly string[],
+  canSpare?: (taken: ReadonlySet<string>) => boolean,
+) {
+  const parts = listExcuses(history).flatMap(by =>
+    partsInside([{ from: by.from, to: affectedUntil(history, by, blamed.includes(by.node)), by }], time),
+  )
+  const edges = [...new Set(parts.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)
+  const lost = edges.slice(1).flatMap((to, before) => {
+    const from = edges[before]!
+    const taken = parts.flatMap(part => (isWithin([part], from) ? part.by : []))
+    return taken[0] && !canSpare?.(new Set(taken.map(({ node }) => node))) ? { from, to, by: taken[0] } : []
+  })
+  return lost[0] && { ms: totalMs(lost), by: lost[0].by }
+}
