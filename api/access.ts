@@ -1,18 +1,17 @@
 // What an application needs to use a testnet: the URLs of its nodes, and accounts with funds (docs/guides/applications.md).
 
+import type { FamilyAccount } from '../clients/families/specs.ts'
 /** The words that test tools of many chains use. */
 export const DEVELOPER_MNEMONIC = 'test test test test test test test test test test test junk'
 
 /** An account that has funds from the start, and that Trellis itself never spends from. */
-export interface ApplicationAccount {
+export interface ApplicationAccount extends FamilyAccount {
   readonly address: string
   /** The key as the chain's own tools import it: hex, or WIF for Bitcoin. */
   readonly privateKey: string
   /** Where the key derives from a mnemonic: its words, and the path of this key. */
   readonly mnemonic?: string
   readonly hdPath?: string
-  /** On a Cosmos SDK chain with an EVM, where `address` is that of Ethereum: the same account with the chain's prefix. */
-  readonly cosmosAddress?: string
   /** Where a chain has coins instead of balances: the account's coin, as `TXID:INDEX`. */
   readonly outpoint?: string
 }

@@ -1,8 +1,10 @@
 // `exec.api`, and the requests of `exec.submit` and `exec.produce`: how Trellis talks to a client over HTTP (docs/guides/json-apis.md).
-import { z } from 'zod'
 
-/** The APIs for which Trellis has a reader. `beacon` is that of Ethereum's consensus clients. */
-export const standardApis = ['ethereum', 'bitcoin', 'cometbft', 'beacon'] as const
+import { z } from 'zod'
+import { namesIn, standardApiSpecs } from '../clients/families/specs.ts'
+
+/** The APIs for which Trellis has a reader. */
+export const standardApis = namesIn(standardApiSpecs)
 export type StandardApi = (typeof standardApis)[number]
 
 const text = z.string().min(1).max(4_096)

@@ -1,6 +1,8 @@
 // `client.exec`: how a program is started and queried. Without a preset it describes the whole client; with one, each field replaces
 // what the preset would do.
+
 import { z } from 'zod'
+import { describeApi } from '../clients/families/specs.ts'
 import { alarmSettings } from './alarm.ts'
 import { apiSettings, apiSettingsOf, produceRequest, standardApis, submitRequest } from './client-api.ts'
 import { stopSignals } from './node-exit.ts'
@@ -224,4 +226,5 @@ export const hasOwnQuery = (exec: ExecSettings = {}): boolean => Boolean(exec.st
 
 /** Whether the file gives Trellis a way to send transactions. */
 export const sendsTransactions = ({ submit, api }: ExecSettings = {}): boolean =>
-  submit !== undefined || ![undefined, 'beacon'].includes(apiSettingsOf(api).standard)
+  submit !== undefined ||
+  standardApis.some(name => name === apiSettingsOf(api).standard && !describeApi(name).isReadOnly)

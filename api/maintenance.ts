@@ -1,8 +1,8 @@
 // What a `restart` does to a stopped node: it changes files and runs commands (docs/guides/experiments.md).
 import { z } from 'zod'
+import { ANY_VALUE } from '../foundation/any-value.ts'
 import { MAX_OUTPUT_CHARS } from './commands.ts'
 import { clientPath, clientText } from './exec.ts'
-import { ANY_VALUE } from './protocols.ts'
 
 const MAX_FILE_CHARS = 65_536
 /** The placeholders that a sidecar can fill by itself, besides `port.NAME`. */

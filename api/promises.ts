@@ -1,5 +1,7 @@
 // What a chain promises. The judge, the runner and `plan` read this description, never the name of a protocol.
+
 import { z } from 'zod'
+import { namesIn, protocolSpecs, standardApiSpecs } from '../clients/families/specs.ts'
 import type { StandardApi } from './client-api.ts'
 import type { Protocol } from './protocols.ts'
 import { duration } from './units.ts'
@@ -122,26 +124,15 @@ export const promisesSpec = promises
   )
 
 const usual = { emptyBlocks: true, validators: 'fixed', survivesCrash: 'blocks', prunes: false } as const
-const cometbft: ChainPromises = {
-  ...usual,
-  blocks: 'turns',
-  finality: 'instant',
-  validators: 'changing',
-  reportsDoubleSigning: true,
-  // Its specification leaves the protection against replays to the application.
-  repeatsTransactions: true,
-}
-export const promisesOfProtocol: Readonly<Record<Protocol | StandardApi, ChainPromises>> = {
-  trellis: { ...usual, blocks: 'lottery', finality: 'checkpoints', reportsDoubleSigning: true },
-  cometbft,
-  // An application may delete blocks whatever the settings of CometBFT say.
-  cosmos: { ...cometbft, prunes: true },
-  bitcoin: { ...usual, blocks: 'lottery', finality: 'none', offersTransactionsOnce: true },
-  exec: { ...usual, blocks: 'unknown', finality: 'reported', repeatsTransactions: false },
-  ethereum: { ...usual, blocks: 'unknown', finality: 'reported', survivesCrash: 'nothing', blockTimes: 'other' },
-  // The API does not say from which block a client continues after a restart.
-  beacon: { ...usual, blocks: 'duties', finality: 'checkpoints', survivesCrash: 'nothing', prunes: true },
-}
+const declared = {
+  ...standardApiSpecs,
+  ...protocolSpecs,
+  trellis: { promises: { blocks: 'lottery', finality: 'checkpoints', reportsDoubleSigning: true } },
+  exec: { promises: { blocks: 'unknown', finality: 'reported', repeatsTransactions: false } },
+} as const
+export const promisesOfProtocol = Object.fromEntries(
+  namesIn(declared).map((name): [string, ChainPromises] => [name, { ...usual, ...declared[name].promises }]),
+) as Readonly<Record<Protocol | StandardApi, ChainPromises>>
 
 /** Whether votes of the quorum make blocks final, all the time in a healthy network. */
 export const isFinalByVotes = (kind: FinalityKind): boolean => kind === 'checkpoints' || kind === 'instant'

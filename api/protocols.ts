@@ -1,5 +1,15 @@
 // The protocols that a testnet can run, and how a group chooses the program that runs it.
+
 import { z } from 'zod'
+import {
+  clientSpecs,
+  executionSpecs,
+  namesIn,
+  presetFileSpecs,
+  protocolSpecs,
+  releasedPrograms,
+} from '../clients/families/specs.ts'
+import { ANY_VALUE } from '../foundation/any-value.ts'
 import { requestFields } from './client-api.ts'
 import { clientPath, clientText, environment, execSettings } from './exec.ts'
 import { image } from './pod-settings.ts'
@@ -8,69 +18,34 @@ import { image } from './pod-settings.ts'
  * `trellis` is our own chain. The nodes of all others are clients of other projects, each with a sidecar (clients/sidecar/); with
  * `exec` the testnet itself says how they are started and queried.
  */
-export const protocols = ['trellis', 'cometbft', 'cosmos', 'bitcoin', 'exec'] as const
+export const protocols = ['trellis', ...namesIn(protocolSpecs), 'exec'] as const
 export type Protocol = (typeof protocols)[number]
 export type ForeignProtocol = Exclude<Protocol, 'trellis'>
 
 /** Our presets that are files in clients/presets/, like those that anybody can publish. */
-export const presetFiles = ['bitcoind', 'etcd', 'monero'] as const
+export const presetFiles = namesIn(presetFileSpecs)
 export type PresetFile = (typeof presetFiles)[number]
 export const isPresetFile = (name: unknown): name is PresetFile => presetFiles.includes(name as PresetFile)
 
 /** Our presets that are code (ADR 68). */
-export const clientNames = ['cometbft', 'cosmos', 'btcd', 'geth'] as const
+export const clientNames = namesIn(clientSpecs)
 export type ClientName = (typeof clientNames)[number]
 export const presetNames = [...clientNames, ...presetFiles] as const
-/** The programs of which Trellis can build any release. */
-export const releasedPrograms = ['cometbft', 'btcd', 'geth', 'etcd'] as const
 export type ReleasedProgram = (typeof releasedPrograms)[number]
 export const isReleased = (name: unknown): name is ReleasedProgram => releasedPrograms.includes(name as ReleasedProgram)
 /** A version as Go writes it. */
 export const RELEASE_PATTERN = /^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$/
 
-/** A version that is no release, such as a commit, counts as new. */
-export function isOlder(version: unknown, since: string): boolean {
-  const [own, first] = [version, since].map(text => /^v?(\d+(\.\d+)*)(-|$)/.exec(String(text))?.[1])
-  return own !== undefined && own.localeCompare(first!, 'en', { numeric: true }) < 0
-}
-
 /** The clients that execute the blocks of Trellis' own chain: see `chain.execution`. */
-export const executionClients = ['geth'] as const satisfies readonly ClientName[]
-/** The protocol of each client's testnets; `exec` is a program that the testnet describes. */
-export const protocolOfClient = {
-  cometbft: 'cometbft',
-  cosmos: 'cosmos',
-  btcd: 'bitcoin',
-  geth: 'trellis',
-  exec: 'exec',
-} as const satisfies Record<ClientName | 'exec', Protocol>
+export const executionClients = namesIn(executionSpecs)
+/** The protocol and the usual ports of each client. `exec` is a program that the testnet describes. */
+export const knownClients = { ...clientSpecs, exec: { protocol: 'exec', ports: { p2p: 17_450, api: 17_451 } } } as const
 
 export const MAX_FILE_CHARS = 262_144
 
-/** The ports of each client by name, with the numbers at which its users expect them. */
-export const usualPorts = {
-  cometbft: { p2p: 26_656, api: 26_657, metrics: 26_660 },
-  cosmos: {
-    p2p: 26_656,
-    api: 26_657,
-    metrics: 26_660,
-    grpc: 9_090,
-    rest: 1_317,
-    'evm-rpc': 8_545,
-    'evm-websocket': 8_546,
-  },
-  btcd: { p2p: 18_555, api: 18_556 },
-  geth: { p2p: 30_303, api: 8_545, websocket: 8_546, engine: 8_551, metrics: 6_060 },
-  exec: { p2p: 17_450, api: 17_451 },
-} as const satisfies Record<ClientName | 'exec', Readonly<Record<string, number>>>
-
-/** The client of a protocol when a group names none. */
-const defaultClients: Readonly<Record<ForeignProtocol, ClientName | 'exec'>> = {
-  cometbft: 'cometbft',
-  cosmos: 'cosmos',
-  bitcoin: 'btcd',
-  exec: 'exec',
-}
+/** Returns the presets of a protocol that are code, its default first. */
+export const presetsFor = (protocol: Protocol): ClientName[] =>
+  clientNames.filter(name => clientSpecs[name].protocol === protocol)
 
 /** Returns the preset that is code, if the group names one. A valid Testnet names no other, because files are resolved first. */
 export const codePresetOf = (settings: ClientSettings | undefined): ClientName | undefined =>
@@ -84,7 +59,7 @@ export const clientNameOf = (
   }: { readonly protocol?: Protocol | undefined; readonly execution?: ClientName | undefined },
   settings: ClientSettings | undefined,
 ): ClientName | 'exec' | undefined =>
-  protocol === 'trellis' ? execution : (codePresetOf(settings) ?? defaultClients[protocol])
+  protocol === 'trellis' ? execution : (codePresetOf(settings) ?? presetsFor(protocol)[0] ?? 'exec')
 
 const clientSettings = z.strictObject({
   preset: z
@@ -135,9 +110,6 @@ const clientSettings = z.strictObject({
 export type ClientSettings = z.infer<typeof clientSettings>
 /** The settings of a group that names no client. */
 export const presetAlone: ClientSettings = clientSettings.parse({})
-
-/** Copied into the schema for the API server, which knows no unions: it then accepts any value. */
-export const ANY_VALUE = 'x-kubernetes-preserve-unknown-fields'
 
 /** The fields of a request outside `client`, where the API server checks each field. */
 export const checkedRequestFields = {

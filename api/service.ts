@@ -1,10 +1,11 @@
 // `spec.services`: programs that run beside the chain, such as indexers, relayers and load balancers (docs/guides/services.md).
 import { z } from 'zod'
+import { ANY_VALUE } from '../foundation/any-value.ts'
 import { clientPath, clientText, environment, execSettings, shortName } from './exec.ts'
 import { MAX_HASH_CHARS } from './hash.ts'
 import { leadingName } from './metadata.ts'
 import { image, podSettings } from './pod-settings.ts'
-import { ANY_VALUE, checkedRequestFields, MAX_FILE_CHARS } from './protocols.ts'
+import { checkedRequestFields, MAX_FILE_CHARS } from './protocols.ts'
 import { duration } from './units.ts'
 
 export const MAX_SERVICES = 16

@@ -2,8 +2,9 @@
 // clients/sidecar/main.ts.
 
 import { z } from 'zod'
+import { apiSpecs, namesIn } from '../clients/families/specs.ts'
 import { alarmSettings } from './alarm.ts'
-import { apiSettings, produceRequest, standardApis, submitRequest } from './client-api.ts'
+import { apiSettings, produceRequest, submitRequest } from './client-api.ts'
 import { execSettings } from './exec.ts'
 import { logLevels } from './json-log.ts'
 import { genesisSchema, loadSchema, MAX_ROSTER, rosterSchema } from './node-config.ts'
@@ -96,7 +97,7 @@ const clientSchema = z.strictObject({
   /** The same, for each height on its standard input. */
   watch: command.optional(),
   /** The API that it serves. Two presets have a reader of their own. */
-  speaks: apiSettings.extend({ standard: z.enum([...standardApis, 'cosmos', 'btcd']).optional() }).optional(),
+  speaks: apiSettings.extend({ standard: z.enum(namesIn(apiSpecs)).optional() }).optional(),
   /** The accounts of `exec.accounts`, where they pay for transactions. */
   accounts: z.array(z.strictObject({ address: z.string(), privateKey: z.string() })).optional(),
   /** What its chain promises. */

@@ -1,49 +1,32 @@
-// The snapshots that nodes of CometBFT, Cosmos and geth serve when a group has `sync: snapshot`, and the blocks that they keep (docs/how-it-works/built-in-node.md).
+// The snapshots that clients serve when a group has `sync: snapshot`, and the blocks that they keep.
+
+import { describeProtocol, executionSpecs } from '../clients/families/specs.ts'
+import { settingIn } from '../clients/spec/setting-in.ts'
 import type { Protocol } from './protocols.ts'
+import { protocols } from './protocols.ts'
 import { type Testnet, topologyOf } from './testnet.ts'
 
 /** A spec, with or without its defaults. */
 interface SyncSpec {
-  readonly chain?: { readonly protocol?: Protocol | undefined; readonly execution?: string | undefined } | undefined
+  readonly chain?:
+    | { readonly protocol?: Protocol | undefined; readonly execution?: keyof typeof executionSpecs }
+    | undefined
   readonly groups: readonly { readonly sync?: string | undefined; readonly client?: unknown }[]
 }
 
-export const stateSyncProtocols: readonly Protocol[] = ['cometbft', 'cosmos']
-
-/** Blocks between two snapshots. CometBFT's built-in application `e2e` has no setting for it. */
-export const SNAPSHOT_INTERVALS = { cometbft: 100, cosmos: 20 } as const
-
-/** In a snap sync, geth downloads the state so many blocks below its target (eth/downloader, `fsMinFullBlocks`). */
-export const GETH_PIVOT_BLOCKS = 64
-/** At about this height, a block above that distance is final. */
-const GETH_FIRST_SNAPSHOT = 80
+export const stateSyncProtocols: readonly Protocol[] = protocols.filter(name => describeProtocol(name).snapshotInterval)
 
 /** Whether the clients of the testnet are set to take snapshots, because some of them start from one. */
 export const hasStateSync = ({ chain: { protocol = 'trellis' } = {}, groups }: SyncSpec): boolean =>
   stateSyncProtocols.includes(protocol) && groups.some(({ sync }) => sync === 'snapshot')
 
-/** Returns the first word of the value that the `client` of a group gives an option, in an argument, a variable or a file. */
-export const settingIn = (settings: unknown, option: string): string | undefined =>
-  new RegExp(`${option.replaceAll('-', '[_-]')}(?: *=|"[:,]|(?<=--[\\w.-]+) )\\W*(\\w+)`, 'i').exec(
-    JSON.stringify(settings ?? {}),
-  )?.[1]
-
-/** Returns the blocks between the snapshots of a group: 0 if it takes none, and 1 if only its application knows. */
-export function snapshotInterval(protocol: Protocol, settings: unknown): number {
-  if (protocol === 'cosmos') {
-    if (settingIn(settings, 'pruning') === 'everything') return 0
-    return Number(settingIn(settings, 'snapshot-interval') ?? SNAPSHOT_INTERVALS.cosmos)
-  }
-  const application = settingIn(settings, 'proxy-app') ?? 'e2e'
-  if (application.startsWith('e2e')) return SNAPSHOT_INTERVALS.cometbft
-  return /^((persistent_)?kvstore|noop)/.test(application) ? 0 : 1
-}
-
 /** Returns the height of the testnet's first snapshot, which is also the longest wait for the next; undefined if it has none. */
 export function firstSnapshotHeight(spec: SyncSpec): number | undefined {
-  if (spec.chain?.execution && spec.groups.some(({ sync }) => sync === 'snapshot')) return GETH_FIRST_SNAPSHOT
+  if (spec.chain?.execution && spec.groups.some(({ sync }) => sync === 'snapshot'))
+    return executionSpecs[spec.chain.execution].firstSnapshotHeight
   if (!hasStateSync(spec)) return undefined
-  const intervals = spec.groups.map(({ client }) => snapshotInterval(spec.chain!.protocol!, client)).filter(Boolean)
+  const { snapshotInterval } = describeProtocol(spec.chain?.protocol)
+  const intervals = spec.groups.map(({ client }) => snapshotInterval!(client)).filter(Boolean)
   return intervals.length > 0 ? Math.min(...intervals) : undefined
 }
 
@@ -51,7 +34,7 @@ const prunes = (client: unknown): boolean => Number(settingIn(client, 'retain-bl
 
 /** Whether some nodes are configured to delete old blocks. */
 export const prunesBlocks = ({ chain, groups }: SyncSpec): boolean =>
-  chain?.protocol === 'cosmos' && groups.some(({ client }) => prunes(client))
+  Boolean(describeProtocol(chain?.protocol).canPrune) && groups.some(({ client }) => prunes(client))
 
 /**
  * Returns the nodes from which any other can catch up, where some clients prune blocks or start from snapshots; otherwise undefined.

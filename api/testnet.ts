@@ -2,8 +2,8 @@
 // The schema keeps units as text and layers separate; testnet turns a checked document into nodes.
 
 import { z } from 'zod'
+import { familyFields } from '../clients/families/specs.ts'
 import { defencesSchema, MAX_IDENTITIES } from './attack.ts'
-import { cosmosSettings } from './cosmos.ts'
 import { exposeSchema } from './expose.ts'
 import { RATE_MEANING } from './link.ts'
 import { API_VERSION, documentHeader, leadingName, objectName } from './metadata.ts'
@@ -119,7 +119,7 @@ const chain = z.strictObject({
     })
     .prefault({})
     .describe('The first block, and the accounts that it funds.'),
-  cosmos: cosmosSettings.optional(),
+  ...familyFields,
   promises: promisesSpec.optional(),
   maxBlockBytes: bytes({ min: '1KiB', max: '4MiB' })
     .default('1MiB')

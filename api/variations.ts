@@ -1,8 +1,8 @@
 // `spec.variations`: what differs from run to run. An experiment runs every combination of its values
 // (docs/guides/matrix.md), and a search draws those of a Testnet or a preset at random (docs/guides/search.md).
 import { z } from 'zod'
+import { ANY_VALUE } from '../foundation/any-value.ts'
 import { valueAt } from './explain.ts'
-import { ANY_VALUE } from './protocols.ts'
 import { percent } from './units.ts'
 
 export const builtInVariations = ['size', 'weights', 'load', 'lateNode'] as const

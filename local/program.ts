@@ -1,9 +1,11 @@
 // The program of node processes, and of sidecars where the nodes are clients of other projects: the bundle for a bundled
 // command, the source for a command that runs from source. So nodes are always from the same build as the command.
+
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import type { UnsupportedFaults } from '../api/host-faults.ts'
 import type { Testnet } from '../api/testnet.ts'
+import { EXECUTION_SOURCE } from '../clients/families/specs.ts'
 import { type FoundTracer, findNativeTracer, NATIVE_PROBLEM_VARIABLE } from '../foundation/native-program.ts'
 import { packageFolder } from '../foundation/package-folder.ts'
 import { bundleOf, flagsOf, nodeFlags, type ProgramSpec } from '../testnet/program.ts'
@@ -20,7 +22,7 @@ export const sidecarEnvironment: NodeJS.ProcessEnv = { MALLOC_MMAP_THRESHOLD_: '
 const sources = {
   node: 'node/main.ts',
   sidecar: 'clients/sidecar/main.ts',
-  execution: 'clients/ethereum/execution/main.ts',
+  execution: EXECUTION_SOURCE,
 }
 
 /**

@@ -9,6 +9,7 @@ import { milliCores } from '../api/quantity.ts'
 import { isService } from '../api/roles.ts'
 import { type Testnet, testnetSchema } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
+import { findGenesisFile } from '../clients/families/specs.ts'
 import { exclusively, LockBusy } from '../foundation/exclusively.ts'
 import { chainTermsOf } from '../testnet/chain-terms.ts'
 import { expand } from '../testnet/expand.ts'
@@ -141,7 +142,7 @@ function withAddressLock<T>(root: string, choose: () => Promise<T>): Promise<T> 
  */
 function withGenesisHash(testnet: Testnet, file: string, earlier: Testnet | undefined): Testnet {
   const { metadata, spec } = testnet
-  const path = spec.chain.cosmos?.genesisFile
+  const path = findGenesisFile(spec.chain)
   if (path === undefined) return testnet
   let content = earlier?.metadata.annotations?.[GENESIS_FILE_ANNOTATION]
   try {

@@ -6,10 +6,11 @@ import { mergeLayers } from '../api/config-layers.ts'
 import { timeoutsOf } from '../api/exec.ts'
 import { fill, placeholdersIn, setupPlaceholders } from '../api/placeholders.ts'
 import type { ClientConfig, SetupSteps } from '../api/sidecar-config.ts'
+import { describeApi } from '../clients/families/specs.ts'
 import type { ClientNode, Fields, Launch } from '../clients/presets/client.ts'
 import { endpointPorts, portsIn } from '../clients/presets/endpoints.ts'
 import { CHAIN_FILE } from '../clients/presets/exec.ts'
-import { fileText, fileTexts } from '../clients/presets/files.ts'
+import { renderFile, renderFiles } from '../clients/presets/files.ts'
 import { formsOf } from './direct.ts'
 import type { Placeholders } from './placeholders.ts'
 import type { NodeSpec } from './spec.ts'
@@ -63,8 +64,8 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
       return { ...rest, command: absolute(command) }
     }),
     env,
-    files: fileTexts({ ...launch.files, ...(namesChainFile && { [CHAIN_FILE]: parts.chainDocument() }) }, changes),
-    initial: fileTexts(launch.initial),
+    files: renderFiles({ ...launch.files, ...(namesChainFile && { [CHAIN_FILE]: parts.chainDocument() }) }, changes),
+    initial: renderFiles(launch.initial),
     keep: [...(launch.keep ?? []), ...(exec.keep ?? [])],
     prepare: (exec.prepare ?? launch.prepare?.map(args => [program, ...args]) ?? []).map(absolute),
     ...(parts.setupNode !== undefined && {
@@ -81,7 +82,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
     ...(status && { status: absolute(status) }),
     ...(watch && { watch: absolute(watch) }),
     ...(speaks && { speaks }),
-    ...(speaks?.standard === 'ethereum' && exec.accounts && { accounts: exec.accounts }),
+    ...(describeApi(speaks?.standard).paysFromAccounts && exec.accounts && { accounts: exec.accounts }),
     ...(submit && { submit: Array.isArray(submit) ? absolute(submit) : submit }),
     ...(produce && { produce: Array.isArray(produce) ? absolute(produce) : produce }),
     host,
@@ -126,6 +127,6 @@ function stepsOf({ node, place, launch }: PlacedClient, parts: TestnetParts): Se
   return {
     ...(launch.setup && { recipe: recipe(launch.setup) }),
     commands: commands.map(absolute),
-    inputs: Object.fromEntries(named.map(name => [name, fileText('.json', documents[name]!() as Fields)])),
+    inputs: Object.fromEntries(named.map(name => [name, renderFile('.json', documents[name]!() as Fields)])),
   }
 }

@@ -4,14 +4,15 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import type { ConfigLayer } from '../api/config-layers.ts'
-import type { CosmosSettings } from '../api/cosmos.ts'
 import { addressStandIn } from '../api/pod-address.ts'
 import type { ClientSettings } from '../api/protocols.ts'
 import { type ClientConfig, type SidecarConfig, sidecarConfigSchema } from '../api/sidecar-config.ts'
 import { CANARY_ACCOUNTS } from '../api/testnet.ts'
 import { clients } from '../clients/families/presets.ts'
+import { type FamilySettings, pickFamilySettings } from '../clients/families/specs.ts'
+import { withExec } from '../clients/families/with-exec.ts'
 import type { ClientNode } from '../clients/presets/client.ts'
-import { anyProgram, chainDocument, withExec } from '../clients/presets/exec.ts'
+import { anyProgram, chainDocument } from '../clients/presets/exec.ts'
 import { CannotRunError } from '../foundation/cannot-run-error.ts'
 import { clientConfig, type TestnetParts } from './client-config.ts'
 import { udpPortsOf } from './direct.ts'
@@ -21,10 +22,10 @@ import type { NodeSpec } from './spec.ts'
 
 /** Contains no secret. What differs between the nodes of a group does not grow with the testnet. */
 interface LaunchInput
-  extends Pick<ClientNode, 'home' | 'listen' | 'outerHost' | 'peerHost' | 'firstSnapshotHeight' | 'discovery'> {
+  extends FamilySettings,
+    Pick<ClientNode, 'home' | 'listen' | 'outerHost' | 'peerHost' | 'firstSnapshotHeight' | 'discovery'> {
   readonly preset: ClientConfig['name']
   readonly settings: ClientSettings
-  readonly cosmos?: CosmosSettings
   readonly inPod?: ClientConfig['inPod']
   /** The node that runs the testnet's setup. */
   readonly setupNode?: string
@@ -76,7 +77,7 @@ export function withClients<Config extends PlannedClient>(
   const parts = { placeholders, chainDocument: () => (document ??= chainDocument(chain, secp256k1Of)), commandOf }
   return planned.map(({ launch: input, launchSecrets, members: _, client: own, ...config }) => {
     const { name } = config
-    const { preset, settings, cosmos: __, inPod, setupNode, peers: named, relays, ...where } = input
+    const { preset, settings, inPod, setupNode, peers: named, relays, ...where } = input
     const { publicKey, validator } = byName.get(name)!
     const { network: seed, validator: validatorSeed } = keys.get(name)!
     const client = withExec(preset === 'exec' ? anyProgram(settings) : clients[preset], settings.exec)
@@ -141,6 +142,6 @@ function chainOf({ genesis, launch }: PlannedClient, members: readonly ClientMem
     maxBlockBytes: genesis.maxBlockBytes,
     validators: genesis.validators.map(each => ({ ...each, name: byKey.get(each.publicKey) ?? '' })),
     loadKeys: genesis.accounts.slice(0, -CANARY_ACCOUNTS).map(({ address }) => address),
-    cosmos: launch.cosmos,
+    ...pickFamilySettings(launch),
   }
 }

@@ -26,7 +26,9 @@ import {
 import { byteCount } from '../api/units.ts'
 import type { SelectableNode } from '../chaos/model/select.ts'
 import { clients } from '../clients/families/presets.ts'
-import { anyProgram, withExec } from '../clients/presets/exec.ts'
+import { pickFamilySettings } from '../clients/families/specs.ts'
+import { withExec } from '../clients/families/with-exec.ts'
+import { anyProgram } from '../clients/presets/exec.ts'
 import { seededRng } from '../foundation/random.ts'
 import { genesisOf } from './genesis.ts'
 import { derive } from './identity.ts'
@@ -131,7 +133,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     ...(blockIntervalFrom && { blockIntervalFrom }),
     ...(snapshotHeight && { firstSnapshotHeight: snapshotHeight }),
     genesis: given ?? ownGenesis(),
-    ...(spec.chain.cosmos && { cosmos: spec.chain.cosmos }),
+    ...pickFamilySettings(spec.chain),
     ...(spec.network.defences && { defences: spec.network.defences }),
     regions,
     links: linksBetween(regions, spec.network),

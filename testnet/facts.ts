@@ -6,6 +6,7 @@ import { joinTimeOf } from '../api/join-time.ts'
 import { usedNodesOf } from '../api/service.ts'
 import { MAX_LISTED_VALIDATORS, validatorPositions } from '../api/signers.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
+import { describeApi } from '../clients/families/specs.ts'
 import { namedProcesses } from './node-processes.ts'
 import { seedNodesOf } from './seeds.ts'
 import { servicesUsing } from './services.ts'
@@ -14,11 +15,11 @@ import type { ExpandedTestnet, NodeSpec } from './spec.ts'
 /** True for a node without discovery. */
 const isFixed = ({ discovery }: NodeSpec['network']): boolean => !discovery.dht && !discovery.exchange
 
-/** True for another build of CometBFT, which gets `key=value` as transactions whatever application it contains. */
-function getsKeyValues({ client }: NodeSpec): boolean {
+/** True for another build that gets the transactions of its API whatever application it contains. */
+function getsGuessedTransactions({ client }: NodeSpec): boolean {
   const { command, image, exec } = client?.settings ?? {}
   const api = apiSettingsOf(exec?.api).standard ?? client?.client.api
-  return api === 'cometbft' && !exec?.submit && Boolean(command ?? image ?? exec?.command)
+  return Boolean(describeApi(api).guessesTransactions && !exec?.submit && (command ?? image ?? exec?.command))
 }
 
 /**
@@ -63,8 +64,8 @@ export function testnetFacts(
       protocol === 'trellis' ||
       (promises.blocks === 'lottery' &&
         nodes.every(({ weight, client }) => weight === 0 || client?.client.isTriggered)),
-    ...(nodes.some(getsKeyValues) && { guessesTransactions: true }),
-    ...(nodes.every(({ client }) => client?.client.api === 'cosmos') && { takesProposals: true }),
+    ...(nodes.some(getsGuessedTransactions) && { guessesTransactions: true }),
+    ...(nodes.every(({ client }) => describeApi(client?.client.api).takesProposals) && { takesProposals: true }),
     latencyMs: Math.max(0, ...links.map(({ link: { delayMs = 0, jitterMs = 0 } }) => delayMs + jitterMs)),
     ...(attackers.length > 0 && {
       attackers: attackers.map(node => node.name),

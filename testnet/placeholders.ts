@@ -8,9 +8,9 @@ import {
   type nodePlaceholders,
   type PlaceholderValues,
 } from '../api/placeholders.ts'
-import { enodeId, nodeKey } from '../clients/ethereum/preset/ethereum.ts'
 import type { ClientNode } from '../clients/presets/client.ts'
 import { CHAIN_FILE } from '../clients/presets/exec.ts'
+import { enodeId, nodeKey } from '../clients/presets/secp256k1.ts'
 import { peerIdOf } from './identity.ts'
 import type { ClientMember } from './members.ts'
 import type { NodeSpec } from './spec.ts'

@@ -17,6 +17,7 @@ import { usualObserveMs, usualSteadyMs } from '../chaos/model/run-length.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import { plannedConnectivity, plannedSpan } from '../chaos/model/timeline.ts'
 import { type Experiment, type ExperimentFault, writtenName } from '../chaos/model/values.ts'
+import { describeProtocol } from '../clients/families/specs.ts'
 import { expand } from './expand.ts'
 import { testnetFacts } from './facts.ts'
 import type { ExpandedTestnet } from './spec.ts'
@@ -35,11 +36,9 @@ export function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedT
         !spec.groups.some(({ client }) => client?.exec?.command ?? client?.exec?.processes),
       repairs: [],
       signsSafelyAfterWipe: false,
-      // CometBFT's `block_time_tolerance`.
-      boundsClockLag: spec.chain.protocol === 'cometbft' || spec.chain.protocol === 'cosmos',
+      boundsClockLag: describeProtocol(spec.chain.protocol).boundsClockLag,
       keepsAbsentValidators: nodes.every(({ client }) => client?.client.keepsAbsentValidators?.(client.settings)),
-      // Seen with v0.38.26.
-      startsAlone: spec.chain.protocol === 'cometbft',
+      startsAlone: describeProtocol(spec.chain.protocol).startsAlone,
       needsPower: hasStateSync(spec),
       keepers: blockKeepers(spec),
       prunesBlocks: prunesBlocks(spec),

@@ -7,6 +7,7 @@ import { isProducer } from '../api/roles.ts'
 import { protocolOf, type Testnet } from '../api/testnet.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import { clients } from '../clients/families/presets.ts'
+import { describeApi } from '../clients/families/specs.ts'
 
 /** A checkpoint becomes final two epochs after its slot, and stays the newest final one for a third. */
 const FINALITY_EPOCHS = 3
@@ -55,13 +56,13 @@ function asText(value: unknown, path?: string): string {
     .join('\n')
 }
 
-/** Returns what follows from `produce`, and what `api: bitcoin` cannot assume of a client that is not btcd. */
+/** Returns what follows from `produce`, and what a standard API cannot assume of any client. */
 function impliedBy({ api, produce }: ExecSettings = {}): Partial<ChainPromises> {
   const { standard, startingBlocks } = apiSettingsOf(api)
   const isMarked = startingBlocks && /\{mark\}|\$mark\b/.test(JSON.stringify(produce ?? ''))
   return {
     ...(produce && { blocks: 'lottery' }),
-    ...(standard === 'bitcoin' && { survivesCrash: 'nothing', ...(!isMarked && { blockTimes: 'other' }) }),
+    ...describeApi(standard).weakens?.(Boolean(isMarked)),
   }
 }
 

@@ -1,8 +1,10 @@
 // Decides whether a Testnet can continue the data of an earlier one: those that were kept, and those that were saved. Pure.
+
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import { roleWords } from '../api/roles.ts'
 import type { Testnet } from '../api/testnet.ts'
+import { pickFamilySettings } from '../clients/families/specs.ts'
 import { listed } from '../foundation/listed.ts'
 import { expand } from './expand.ts'
 import { clientPorts, sidecarConfigs } from './sidecar-config.ts'
@@ -30,7 +32,7 @@ export function chainDifference(testnet: Testnet, earlier: Testnet): string | un
 /** `fixed` must be equal. `inputs` only explain why `genesis` differs, because not every client has all of them in its genesis. */
 function chainOf(testnet: Testnet): { genesis: string; fixed: ChainParts; inputs: ChainParts } {
   const expanded = expand(testnet)
-  const { genesis, protocol, cosmos, nodes, seed } = expanded
+  const { genesis, protocol, nodes, seed } = expanded
   const { validators, accounts, blockIntervalMs, ...rules } = genesis
   const clients = testnet.spec.groups.flatMap(({ client }) => client ?? [])
   // A Testnet in another folder has other paths to the same scripts.
@@ -52,7 +54,7 @@ function chainOf(testnet: Testnet): { genesis: string; fixed: ChainParts; inputs
       ['the validators', validators],
       ['the funded accounts, which include those of the load', accounts],
       ['the block interval', blockIntervalMs],
-      ['the rules in `spec.chain`', { rules, cosmos }],
+      ['the rules in `spec.chain`', { rules, ...pickFamilySettings(expanded) }],
     ]),
   }
 }

@@ -3,9 +3,10 @@ import { SERVICE_ROLE } from '../api/roles.ts'
 import { type ServiceSettings, usedNodesOf } from '../api/service.ts'
 import type { Settings } from '../api/settings.ts'
 import type { Testnet, TestnetGroup } from '../api/testnet.ts'
+import { withExec } from '../clients/families/with-exec.ts'
 import type { ClientPorts } from '../clients/presets/client.ts'
 import { portsIn, usualEndpoint } from '../clients/presets/endpoints.ts'
-import { anyProgram, withExec } from '../clients/presets/exec.ts'
+import { anyProgram } from '../clients/presets/exec.ts'
 import type { ExpandedTestnet, NodeSpec, ProcessSpec, ServiceSpec } from './spec.ts'
 
 /** A group of nodes, or the group of one service. `role` means nothing for a service. */

@@ -3,6 +3,7 @@
 import { placeholdersIn } from '../api/placeholders.ts'
 import { isNodeName } from '../api/service.ts'
 import { type SidecarConfig, sidecarConfigSchema } from '../api/sidecar-config.ts'
+import { pickFamilySettings } from '../clients/families/specs.ts'
 import type { ClientPorts } from '../clients/presets/client.ts'
 import { apiPassword } from '../clients/presets/endpoints.ts'
 import { setupNodeOf } from './client-config.ts'
@@ -226,7 +227,7 @@ export function plannedSidecars(
         ...(peerHost !== undefined && { peerHost }),
         ...(inPod && { inPod }),
         ...(firstHeight && { firstSnapshotHeight: firstHeight }),
-        ...(expanded.cosmos && { cosmos: expanded.cosmos }),
+        ...pickFamilySettings(expanded),
         ...(setupNode !== undefined && { setupNode }),
         ...(peers ? { peers } : { discovery: { seeds, announce: `${peerHost ?? address!.host}:${address!.port}` } }),
         ...(peers && !address && { relays: peers.map(peer => ports[relayTo(peer)]!) }),

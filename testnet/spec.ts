@@ -1,7 +1,6 @@
 // The expanded form of a Testnet: all properties of its nodes that do not depend on where they run. Plain JSON.
 
 import type { Defences } from '../api/attack.ts'
-import type { CosmosSettings } from '../api/cosmos.ts'
 import type { Link } from '../api/link.ts'
 import type { Genesis, NodeConfig } from '../api/node-config.ts'
 import type { ChainPromises } from '../api/promises.ts'
@@ -11,6 +10,7 @@ import type { ServiceSettings } from '../api/service.ts'
 import type { Settings } from '../api/settings.ts'
 import type { TestnetGroup } from '../api/testnet.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
+import type { FamilySettings } from '../clients/families/specs.ts'
 import type { Client } from '../clients/presets/client.ts'
 import type { StackParameters } from './stack-parameters.ts'
 
@@ -83,7 +83,7 @@ export interface RegionLink {
   readonly link: Link
 }
 
-export interface ExpandedTestnet {
+export interface ExpandedTestnet extends FamilySettings {
   readonly name: string
   readonly seed: string
   readonly protocol: Protocol
@@ -92,7 +92,6 @@ export interface ExpandedTestnet {
   /** Present where clients start from snapshots. */
   readonly firstSnapshotHeight?: number
   readonly genesis: Genesis
-  readonly cosmos?: CosmosSettings
   readonly defences?: Defences
   readonly regions: readonly string[]
   /** The links between regions, without the unrestricted ones. */

@@ -1,4 +1,5 @@
 // Rules of `exec.api`, and of the requests in `exec.submit` and `exec.produce`.
+import { describeApi } from '../../clients/families/specs.ts'
 import { loadJsonata } from '../../foundation/load-jsonata.cjs'
 import {
   type ApiRequest,
@@ -15,14 +16,6 @@ import type { Testnet } from '../testnet.ts'
 import { checkTexts } from './placeholders.ts'
 
 type RequestKind = keyof typeof requestVariables
-
-/** The fields of `api` that each reader takes. */
-const fieldsOfReader: Readonly<Record<NonNullable<ApiSettings['standard']>, readonly string[]>> = {
-  ethereum: ['url', 'headers'],
-  bitcoin: ['url', 'headers', 'startingBlocks'],
-  cometbft: ['url'],
-  beacon: [],
-}
 
 const violation = (path: Path, message: string, fix: string): RuleViolation[] => [{ path, message, fix }]
 
@@ -58,8 +51,9 @@ function checkReader({ standard, ...api }: ApiSettings, { submit, produce }: Exe
     fix: 'remove it',
   })
   if (standard) {
-    const others = Object.keys(api).filter(field => !fieldsOfReader[standard].includes(field))
-    const actions = standard === 'beacon' ? Object.entries({ submit, produce }).filter(([, action]) => action) : []
+    const { fields = [], isReadOnly } = describeApi(standard)
+    const others = Object.keys(api).filter(field => !fields.includes(field))
+    const actions = isReadOnly ? Object.entries({ submit, produce }).filter(([, action]) => action) : []
     return [...others.map(field => ['api', field]), ...actions.map(([field]) => [field])].map(path =>
       refused(path, `with \`api: ${standard}\``),
     )

@@ -1,11 +1,13 @@
 // Rules of `client.exec`, with and without a preset.
 
+import { executionSpecs, releasedPrograms } from '../../clients/families/specs.ts'
+import { isOlder } from '../../foundation/versions.ts'
 import { apiSettingsOf } from '../client-api.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { type ExecSettings, hasOwnQuery, MAIN_PROCESS, parsePort, sendsTransactions } from '../exec.ts'
 import { MAX_CLIENT_PORTS } from '../observation.ts'
 import { listPlaceholders, nodePlaceholders, peerPlaceholders, setupPlaceholders } from '../placeholders.ts'
-import { type ClientSettings, clientNameOf, isOlder, isReleased, releasedPrograms, usualPorts } from '../protocols.ts'
+import { type ClientSettings, clientNameOf, isReleased, knownClients } from '../protocols.ts'
 import type { Testnet } from '../testnet.ts'
 import { checkAlarmSettings } from './alarms.ts'
 import { checkClientApi } from './client-api.ts'
@@ -64,20 +66,13 @@ const checkCommand = ({ exec }: ClientSettings, { chain }: Spec): RuleViolation[
     fix: 'write the program and its arguments',
   })
 
-const OLDEST_GETH = 'v1.17.1'
-
 function checkVersion(client: ClientSettings, { chain }: Spec): RuleViolation[] {
   if (!client.version) return []
   if (client.command) return [refused(['version'], 'command', 'remove one of them')]
   const program = client.exec?.command?.[0] ?? clientNameOf(chain, client)
-  if (chain.execution && isOlder(client.version, OLDEST_GETH))
-    return [
-      {
-        path: ['version'],
-        message: 'this release lacks `testing_buildBlockV1`, with which Trellis builds blocks',
-        fix: `write ${OLDEST_GETH} or later`,
-      },
-    ]
+  const oldest = chain.execution && executionSpecs[chain.execution].oldest
+  if (oldest && isOlder(client.version, oldest.version))
+    return [{ path: ['version'], message: oldest.why, fix: `write ${oldest.version} or later` }]
   return when(!isReleased(program), {
     path: ['version'],
     atKey: true,
@@ -121,7 +116,7 @@ function checkLoad(exec: ExecSettings, role: string, { load, groups }: Spec): Ru
 /** Returns the ports of a group's client by name: those of its preset, and those of the file. */
 function portsOf(client: ClientSettings, spec: Spec): [string, ReturnType<typeof parsePort>][] {
   const name = clientNameOf(spec.chain, client)
-  const ports: NonNullable<ExecSettings['ports']> = { ...(name && usualPorts[name]), ...client.exec?.ports }
+  const ports: NonNullable<ExecSettings['ports']> = { ...(name && knownClients[name].ports), ...client.exec?.ports }
   return Object.entries(ports).map(([name, port]) => [name, parsePort(port)])
 }
 

@@ -1,5 +1,6 @@
 // Rules of testnets whose nodes are clients of other projects: what of a Testnet does not apply to them.
 
+import { describeApi, describeProtocol, familyFields, namesIn, protocolSpecs } from '../../clients/families/specs.ts'
 import { apiSettingsOf } from '../client-api.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { sendsTransactions } from '../exec.ts'
@@ -11,34 +12,23 @@ import {
   clientNames,
   codePresetOf,
   type ForeignProtocol,
-  protocolOfClient,
+  knownClients,
+  presetsFor,
 } from '../protocols.ts'
 import { producerRoles, type Role } from '../roles.ts'
 import { blockIntervalOf, protocolOf, type Testnet } from '../testnet.ts'
-import { fractionParts } from '../units.ts'
+import { byteCount, fractionParts } from '../units.ts'
 import type { Rule } from './rules.ts'
 
-/** A seed is a bootstrap node. */
-const foreignRoles: Readonly<Record<ForeignProtocol, readonly Role[]>> = {
-  cometbft: [...producerRoles, 'full', 'bootstrap', 'load', 'twin'],
-  cosmos: [...producerRoles, 'full', 'bootstrap', 'load', 'twin'],
-  bitcoin: [...producerRoles, 'full', 'load'],
-  exec: [...producerRoles, 'full', 'load', 'twin'],
+function hasRole(protocol: ForeignProtocol, role: Role): boolean {
+  const { hasSeeds, whyNoTwins } = describeProtocol(protocol)
+  return [...producerRoles, 'full', 'load', hasSeeds && 'bootstrap', !whyNoTwins && 'twin'].includes(role)
 }
 const whyNoRole: Readonly<Partial<Record<Role, string>>> = {
   bootstrap: ': its clients start with a list of peers',
   twin: ': miners sign nothing, so a second copy is only one more miner',
 }
 
-/** The shortest time between blocks, and why not less; null where only the client knows. */
-const blockIntervals: Readonly<Record<ForeignProtocol, { readonly leastMs: number; readonly why: string } | null>> = {
-  // Three exchanges of messages for each block, each delayed by up to 100 ms.
-  cometbft: { leastMs: 300, why: 'the votes for a block take' },
-  cosmos: { leastMs: 300, why: 'the votes for a block take' },
-  // Among eleven blocks, headers must have different seconds.
-  bitcoin: { leastMs: 200, why: 'the times in block headers allow' },
-  exec: null,
-}
 /** The finality settings that the schema fills in by default. */
 const usualFinality: Testnet['spec']['chain']['finality'] = { checkpointInterval: 8, quorum: '2/3' }
 
@@ -56,7 +46,7 @@ const ownLayerFields: readonly string[] = ['websocket', 'network']
 
 /** What `spec.chain` says in a testnet of this client. */
 export const chainFieldOf = (client: ClientName | 'exec'): string =>
-  protocolOfClient[client] === 'trellis' ? `execution: ${client}` : `protocol: ${protocolOfClient[client]}`
+  knownClients[client].protocol === 'trellis' ? `execution: ${client}` : `protocol: ${knownClients[client].protocol}`
 
 export function checkProtocol({ spec }: Testnet): RuleViolation[] {
   const protocol = protocolOf(spec)
@@ -77,7 +67,7 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
               path: ['spec', 'groups', index, 'client'],
               atKey: true,
               message: "does not apply to Trellis' own chain",
-              fix: `write \`${chainFieldOf(codePresetOf(client) ?? 'cometbft')}\` in spec.chain, or remove it`,
+              fix: `write \`${chainFieldOf(codePresetOf(client) ?? clientNames[0])}\` in spec.chain, or remove it`,
             },
           ],
     )
@@ -95,10 +85,10 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
   const { blockInterval, finality } = spec.chain
   const hasEpochs =
     spec.chain.promises?.blocks === 'duties' ||
-    spec.groups.some(({ client }) => apiSettingsOf(client?.exec?.api).standard === 'beacon')
-  const shortest = blockIntervals[protocol]
+    spec.groups.some(({ client }) => describeApi(apiSettingsOf(client?.exec?.api).standard).hasEpochs)
+  const shortest = describeProtocol(protocol).blockInterval
   return [
-    ...(shortest === null || blockIntervalOf(spec) >= shortest.leastMs
+    ...(!shortest || blockIntervalOf(spec) >= shortest.leastMs
       ? []
       : [
           {
@@ -125,7 +115,7 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
       const at: Path = ['spec', 'groups', index]
       return [
         ...checkClient(client, [...at, 'client'], protocol),
-        ...(foreignRoles[protocol].includes(role)
+        ...(hasRole(protocol, role)
           ? []
           : [
               {
@@ -139,6 +129,22 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
       ]
     }),
   ]
+}
+
+/** Refuses the settings of another protocol, and a payload that this one cannot carry. */
+export function checkFamilyFields({ spec: { chain, load } }: Testnet): RuleViolation[] {
+  const stray = namesIn(familyFields)
+    .filter(name => chain[name] && name !== chain.protocol)
+    .map(name => ({
+      path: ['spec', 'chain', name],
+      atKey: true,
+      message: 'does not apply to this protocol',
+      fix: `write \`protocol: ${name}\` in spec.chain, or remove it`,
+    }))
+  const { payload } = describeProtocol(chain.protocol)
+  if (!load || !payload || byteCount(load.payload) <= payload.mostBytes) return stray
+  const message = `${load.payload} is longer than ${payload.why}`
+  return [...stray, { path: ['spec', 'load', 'payload'], message, fix: `write at most ${payload.mostBytes}B` }]
 }
 
 function checkQuorum(quorum: string): RuleViolation[] {
@@ -163,7 +169,7 @@ function checkTransactionSource({ chain, groups }: Testnet['spec']): RuleViolati
 }
 
 function checkSeeds({ groups, network }: Testnet['spec'], protocol: ForeignProtocol): RuleViolation[] {
-  const hasSeeds = foreignRoles[protocol].includes('bootstrap') && groups.some(({ role }) => role === 'bootstrap')
+  const hasSeeds = hasRole(protocol, 'bootstrap') && groups.some(({ role }) => role === 'bootstrap')
   if (!hasSeeds || network.topology.shape === 'discovered') return []
   const message = 'does not apply with seeds: the clients choose their peers'
   return [{ path: ['spec', 'network', 'topology'], message, fix: 'remove it, or the group with `role: bootstrap`' }]
@@ -172,7 +178,7 @@ function checkSeeds({ groups, network }: Testnet['spec'], protocol: ForeignProto
 /** A client speaks the protocol of the testnet, and one without a preset is described. */
 function checkClient(client: ClientSettings | undefined, at: Path, protocol: ForeignProtocol): RuleViolation[] {
   const name = codePresetOf(client)
-  const presets = clientNames.filter(name => protocolOfClient[name] === protocol)
+  const presets = presetsFor(protocol)
   if (protocol === 'exec' && !client?.exec)
     return [
       {
@@ -181,11 +187,11 @@ function checkClient(client: ClientSettings | undefined, at: Path, protocol: For
         fix: 'write `client: { exec: { command: [...], status: [...] } }`, or name a protocol in spec.chain',
       },
     ]
-  if (name !== undefined && protocolOfClient[name] !== protocol)
+  if (name !== undefined && knownClients[name].protocol !== protocol)
     return [
       {
         path: at,
-        message: `${name} runs the protocol \`${protocolOfClient[name]}\`, not \`${protocol}\``,
+        message: `${name} runs the protocol \`${knownClients[name].protocol}\`, not \`${protocol}\``,
         fix: presets.length > 0 ? `write \`client: ${presets.join('` or `')}\`` : 'remove `preset`',
       },
     ]
@@ -194,8 +200,7 @@ function checkClient(client: ClientSettings | undefined, at: Path, protocol: For
 
 /** A CEL expression, with the spec as `self`, that is true when the nodes are clients of other projects. */
 export const isForeignInCel = "self.chain.?protocol.orValue('trellis') != 'trellis'"
-/** Whose makers publish an image. */
-const published: readonly ForeignProtocol[] = ['cometbft']
+const published = namesIn(protocolSpecs).filter(name => describeProtocol(name).hasImage)
 
 /** The rules for the API server. On one machine no image is needed. */
 export const protocolRules: readonly Rule[] = [

@@ -1,15 +1,13 @@
 // Rules of groups that start from a snapshot.
+
+import { describeProtocol, executionSpecs } from '../../clients/families/specs.ts'
 import type { RuleViolation } from '../errors.ts'
-import { isOlder } from '../protocols.ts'
-import { firstSnapshotHeight, hasStateSync, settingIn, snapshotInterval, stateSyncProtocols } from '../state-sync.ts'
+import { firstSnapshotHeight, hasStateSync, stateSyncProtocols } from '../state-sync.ts'
 import { protocolOf, runsClients, type Testnet, type TestnetGroup } from '../testnet.ts'
 import type { Rule } from './rules.ts'
 
 const OF_CLIENTS = 'of the clients of other projects, only geth, CometBFT and Cosmos nodes can start from a snapshot'
 const OF_LIGHT_NODES = 'a light node keeps no state, so it cannot start from a snapshot'
-const FIRST_WITH_E2E = 'v0.34.14'
-/** A final block is up to three intervals old, and geth asks for an older state still. Its peers keep 128. */
-const MAX_SNAP_CHECKPOINT_INTERVAL = 16
 
 export function checkSync({ spec }: Testnet): RuleViolation[] {
   if (hasStateSync(spec) || (spec.chain.execution && protocolOf(spec) === 'trellis')) return checkStateSync(spec)
@@ -23,21 +21,15 @@ export function checkSync({ spec }: Testnet): RuleViolation[] {
 
 function checkStateSync(spec: Testnet['spec']): RuleViolation[] {
   const [protocol, first] = [protocolOf(spec), firstSnapshotHeight(spec)]
+  const { execution, finality } = spec.chain
+  const longestInterval = execution ? executionSpecs[execution].maxCheckpointInterval : Infinity
   return spec.groups.flatMap(({ sync, client, joins, role }, index): RuleViolation[] => {
     const path = ['spec', 'groups', index]
-    if (protocol === 'cometbft' && snapshotInterval(protocol, client) === 0) {
-      const message = `its application ${settingIn(client, 'proxy-app')} has no snapshots, which \`sync: snapshot\` needs`
-      return [{ path: [...path, 'client'], message, fix: 'remove `proxy_app`, so that all nodes run the built-in e2e' }]
-    }
-    if (protocol === 'cometbft' && !settingIn(client, 'proxy-app') && isOlder(client?.version, FIRST_WITH_E2E)) {
-      const message = 'has no built-in application with snapshots, which `sync: snapshot` needs'
-      return [
-        { path: [...path, 'client', 'version'], message, fix: `use ${FIRST_WITH_E2E} or later, or remove \`sync\`` },
-      ]
-    }
+    const problem = describeProtocol(protocol).checkSnapshots?.(client)
+    if (problem) return [{ ...problem, path: [...path, ...problem.path] }]
     if (sync !== 'snapshot') return []
-    if (spec.chain.execution && (role !== 'full' || !joins?.height)) {
-      const message = 'geth can start from a snapshot only on a full node that joins at a height'
+    if (execution && (role !== 'full' || !joins?.height)) {
+      const message = `${execution} can start from a snapshot only on a full node that joins at a height`
       return [
         {
           path: [...path, 'sync'],
@@ -46,9 +38,9 @@ function checkStateSync(spec: Testnet['spec']): RuleViolation[] {
         },
       ]
     }
-    if (spec.chain.execution && spec.chain.finality.checkpointInterval > MAX_SNAP_CHECKPOINT_INTERVAL) {
-      const message = 'blocks become final too late for a snap sync of geth'
-      const fix = `set \`chain.finality.checkpointInterval\` to at most ${MAX_SNAP_CHECKPOINT_INTERVAL}, or remove \`sync\``
+    if (finality.checkpointInterval > longestInterval) {
+      const message = `blocks become final too late for a snap sync of ${execution}`
+      const fix = `set \`chain.finality.checkpointInterval\` to at most ${longestInterval}, or remove \`sync\``
       return [{ path: [...path, 'sync'], message, fix }]
     }
     if (first === undefined)

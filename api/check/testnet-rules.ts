@@ -2,11 +2,11 @@
 // overrides, delays between regions without coordinates, duplicate link entries, whether the load's transactions fit into a
 // block, whether the miners that do not join later have the quorum, and static peerings between nodes behind NAT.
 
+import { familyRules } from '../../clients/families/specs.ts'
 import { MAX_GENESIS_ACCOUNTS, MAX_VALIDATORS } from '../genesis-limits.ts'
 import { builtInSettings } from '../settings.ts'
 import { builtInLoad, CANARY_ACCOUNTS, DAG_STACK, linkEntrySchema, MAX_NODES, MAX_STATIC_PEERS } from '../testnet.ts'
 import { attackerRules } from './attackers.ts'
-import { cosmosRules } from './cosmos.ts'
 import { joinRules } from './joins.ts'
 import { lightRules } from './light.ts'
 import { MAX_BOOTSTRAP_NODES } from './network.ts'
@@ -247,7 +247,7 @@ export const testnetRules: KindRules = {
     ...chain,
     ...protocolRules,
     ...serviceRules,
-    ...cosmosRules,
+    ...familyRules,
     ...unchangeableRules,
   ],
   listKeys: {

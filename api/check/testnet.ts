@@ -1,11 +1,11 @@
 // The kind Testnet for the parser: schema, rules between fields, and hints for common mistakes.
 
+import { familyHints } from '../../clients/families/specs.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import type { Kind } from '../parse.ts'
 import { type Testnet, testnetSchema } from '../testnet.ts'
 import { checkAttackers } from './attackers.ts'
 import { checkChain } from './chain.ts'
-import { checkCosmos } from './cosmos.ts'
 import { checkExec } from './exec.ts'
 import { checkExecution } from './execution.ts'
 import { checkGroups } from './groups.ts'
@@ -14,7 +14,7 @@ import { checkLight } from './light.ts'
 import { checkNetwork } from './network.ts'
 import { checkPeers } from './peers.ts'
 import { checkPlatform } from './platform.ts'
-import { checkProtocol } from './protocol.ts'
+import { checkFamilyFields, checkProtocol } from './protocol.ts'
 import { checkReachable } from './reachable.ts'
 import { checkResolved } from './resolved.ts'
 import { checkScripts } from './scripts.ts'
@@ -41,7 +41,7 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkChain(testnet),
     ...checkPeers(testnet),
     ...checkProtocol(testnet),
-    ...checkCosmos(testnet),
+    ...checkFamilyFields(testnet),
     ...checkExec(testnet),
     ...checkExecution(testnet),
     ...checkServiceSettings(testnet),
@@ -62,10 +62,7 @@ const SAME_IN_GROUP = 'it is the same for all nodes of a group: put this node in
 const hints: readonly (readonly [pattern: string, fix: string])[] = [
   ['status', 'a file describes what to run, not its status: remove it'],
   ['spec.observability', NOT_YET],
-  [
-    'spec.chain.protocol=ethereum',
-    "write `execution: geth` instead: Trellis' own chain is the consensus layer of geth",
-  ],
+  ...familyHints,
   ['spec.groups.*.execution', 'every node executes the blocks: write it in `spec.chain`'],
   ['spec.network.websocket', 'the websocket stack has no parameters: write `stack: websocket`'],
   ['spec.defaults.network', 'write network parameters of the whole testnet in `spec.network`'],

@@ -1,4 +1,5 @@
 // Rules of groups of twins (ADR 50). protocol.ts refuses the role where blocks are not signed.
+import { describeProtocol, namesIn, protocolSpecs } from '../../clients/families/specs.ts'
 import type { RuleViolation } from '../errors.ts'
 import { isProducer, isTwin } from '../roles.ts'
 import type { Testnet } from '../testnet.ts'
@@ -48,10 +49,12 @@ export const twinRules: readonly Rule[] = [
     message: 'twinOf must name a group of validators with at least as many nodes',
     fieldPath: '.groups',
   },
-  {
-    path: 'spec',
-    rule: "self.chain.?protocol.orValue('') != 'bitcoin' || self.groups.all(g, g.role != 'twin')",
-    message: 'Bitcoin miners sign nothing, so they have no twins: remove them',
-    fieldPath: '.groups',
-  },
+  ...namesIn(protocolSpecs)
+    .filter(name => describeProtocol(name).whyNoTwins)
+    .map(name => ({
+      path: 'spec',
+      rule: `self.chain.?protocol.orValue('') != '${name}' || self.groups.all(g, g.role != 'twin')`,
+      message: `${describeProtocol(name).whyNoTwins}, so they have no twins: remove them`,
+      fieldPath: '.groups',
+    })),
 ]

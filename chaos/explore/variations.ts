@@ -2,7 +2,6 @@
 
 import { valueAt } from '../../api/explain.ts'
 import { overrideClient } from '../../api/preset.ts'
-import { isOlder } from '../../api/protocols.ts'
 import { isProducer } from '../../api/roles.ts'
 import { builtInSettings } from '../../api/settings.ts'
 import { firstSnapshotHeight } from '../../api/state-sync.ts'
@@ -16,6 +15,7 @@ import {
   type VariedValue,
 } from '../../api/variations.ts'
 import type { Chance } from '../../foundation/chance.ts'
+import { isOlder } from '../../foundation/versions.ts'
 import type { WrittenTestnet } from './candidate.ts'
 
 type Spec = WrittenTestnet['spec']

@@ -19,6 +19,7 @@ import {
 import { names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../test/fixtures/chaos/verdict-tables.ts'
 import { healthOf } from '../verdict/health.ts'
+import { checkEffect } from '../verdict/validity/effect.ts'
 import { deepestReorgs } from './reorgs.ts'
 
 describe('an upgrade that lasts until the end', () => {
@@ -34,10 +35,22 @@ describe('an upgrade that lasts until the end', () => {
     expect(historyWith(upgrade).faults).toEqual({ from: times.injected, to: 42_600 })
   })
   testFinding('limits', [['a reorg between its turns counts', 'promise', '5 blocks', upgrade, reorgsUpTo(2)]])
-  testFinding('effect', [
-    ['it was planned until just before the end', 'passed', '', upgrade, lastWindow({ plannedEnd: times.done - 4_000 })],
-    ['it ran out', 'no-effect', 'ended before the run', upgrade, lastWindow({ plannedEnd: times.done - 4_001 })],
-  ])
+
+  // The supervisor restores a node's own build 4 s after the planned end, in case the runner has died.
+  const restoredAt = (time: number) => lastWindow({ plannedEnd: time - 4_000 })
+  test('took effect if the nodes kept the other build until the run ended', () => {
+    expect(checkEffect(historyWith(upgrade, restoredAt(times.done))).answers).toMatchObject([{ holds: true }])
+  })
+  test('is in doubt if the supervisor restored their own build before that', () => {
+    const { answers } = checkEffect(historyWith(upgrade, restoredAt(times.done - 1)))
+    expect(answers).toContainEqual(
+      expect.objectContaining({
+        holds: null,
+        cause: 'no-effect',
+        text: expect.stringContaining('ended before the run'),
+      }),
+    )
+  })
 })
 
 const asleep = (until: number) =>

@@ -1,15 +1,16 @@
 // trellis fetch CLIENT: builds the program of a client of another project, once for this machine.
+
 import { Argument, type Command, InvalidArgumentError } from 'commander'
 import {
   type ClientName,
   clientNames,
+  isPresetFile,
   isReleased,
   RELEASE_PATTERN,
   type ReleasedProgram,
-  releasedPrograms,
 } from '../../api/protocols.ts'
-import { clients } from '../../clients/families/presets.ts'
-import { releaseOf } from '../../clients/families/releases.ts'
+import { clients, releaseOf } from '../../clients/families/presets.ts'
+import { releasedPrograms } from '../../clients/families/specs.ts'
 import type { GoPreset } from '../../clients/presets/client.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { stderrProgress } from '../progress.ts'
@@ -41,7 +42,8 @@ function versionOf(text: string): string {
 
 function moduleOf(name: Fetched, version: string | undefined): Pick<GoPreset, 'program' | 'module'> {
   if (version && isReleased(name)) return { program: name, module: releaseOf(name, version) }
-  if (name === 'etcd') throw new UsageError('etcd needs a version', 'run `trellis fetch etcd v3.5.21`, for example')
+  if (isPresetFile(name))
+    throw new UsageError(`${name} needs a version`, 'run `trellis fetch etcd v3.5.21`, for example')
   if (!version) return clients[name]
   const why = `${clients[name].program} is part of Trellis and has no other versions`
   throw new UsageError(why, `run \`trellis fetch ${name}\``)

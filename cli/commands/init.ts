@@ -1,9 +1,11 @@
 // trellis init [FOLDER]: writes a testnet and an experiment to start from, and their schemas for editors.
+
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Command, Option } from 'commander'
-import { presetNames } from '../../api/protocols.ts'
+import { isPresetFile, presetNames } from '../../api/protocols.ts'
 import { clients } from '../../clients/families/presets.ts'
+import { presetFileSpecs } from '../../clients/families/specs.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
@@ -77,7 +79,7 @@ function describeNextSteps(folder: string, client: StarterClient, program: strin
       ? `Put your own commands and your chain's promises into ${testnet}; ${example} is a working example. Then run:`
       : isFetched || client === 'trellis'
         ? 'Next, run:'
-        : `With ${client === 'monero' ? 'monerod' : client} in your PATH, run:`
+        : `With ${isPresetFile(client) ? presetFileSpecs[client].program : client} in your PATH, run:`
   return [
     `Wrote ${testnet} and ${experiment}, and their schemas for your editor.`,
     lead,

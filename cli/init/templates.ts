@@ -1,7 +1,9 @@
 // The commented files that `trellis init` writes. Pure.
+
 import { chainFieldOf } from '../../api/check/protocol.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { type ClientName, isPresetFile, type PresetFile } from '../../api/protocols.ts'
+import { clients } from '../../clients/families/presets.ts'
 
 /** `trellis` is our own node. */
 export type StarterClient = 'trellis' | ClientName | PresetFile | 'exec'
@@ -51,10 +53,12 @@ const EXEC_PROMISES = `
     # The share of the validators that finalizes a block. 1/2 means a majority, as in Raft.
     # finality: { quorum: 2/3 }`
 
+const starterFor = (client: StarterClient) => Object.values(clients).find(({ name }) => name === client)?.starter
+
 const presetClient = (client: ClientName | PresetFile): string => `      client:
         preset: ${client}
         # Your own build, which takes the same arguments:
-        # command: ./build/${client === 'cosmos' ? 'mychaind' : client}`
+        # command: ./build/${starterFor(client)?.command ?? client}`
 
 const clientGroups = (
   client: Exclude<StarterClient, 'trellis'>,
@@ -67,7 +71,7 @@ ${client === 'exec' ? EXEC_CLIENT : presetClient(client)}`
 const chainLines = (client: Exclude<StarterClient, PresetFile>): string => `  chain:
     ${client === 'trellis' ? 'protocol: trellis' : chainFieldOf(client)}
     # The mean time between blocks${client === 'exec' ? '. Without it, each run measures it' : ''}.
-    ${client === 'exec' ? '# ' : ''}blockInterval: ${client === 'btcd' ? '2s' : '1s'}${client === 'exec' ? EXEC_PROMISES : ''}`
+    ${client === 'exec' ? '# ' : ''}blockInterval: ${starterFor(client)?.blockInterval ?? '1s'}${client === 'exec' ? EXEC_PROMISES : ''}`
 
 /** Returns the text of the testnet's file. */
 export function renderStarterTestnet(client: StarterClient): string {

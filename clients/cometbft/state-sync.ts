@@ -1,5 +1,6 @@
 // Starts a CometBFT or Cosmos node without data from a snapshot. The sidecar gives it a block to trust, and stands in for the public
 // RPC service that its light client asks (ADR 78).
+
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -8,7 +9,6 @@ import { dirname, join } from 'node:path'
 import { HOST_FOLDER } from '../../api/host-faults.ts'
 import type { BlockRef, ClientStart } from '../../api/observation.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
-import { SNAPSHOT_INTERVALS } from '../../api/state-sync.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { boundedText } from '../../foundation/bounded-text.ts'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
@@ -22,6 +22,7 @@ import { apiTargetOf, exchangeText } from '../observer/json-request.ts'
 import { rpcAnswerSchema } from '../observer/json-rpc.ts'
 import { ClientFolder } from '../sidecar/client-folder.ts'
 import { askCometbft } from './rpc.ts'
+import { E2E_SNAPSHOT_INTERVAL } from './spec.ts'
 
 const CONFIG_FILE = 'config/config.toml'
 /** Exists from an empty start until the first block. No fault touches its folder. */
@@ -98,8 +99,8 @@ export class StateSync {
       trust_hash: head.hash.toUpperCase(),
     }
     const path = join(config.dataDir, CONFIG_FILE)
-    const { filledText } = await import('../presets/files.ts')
-    writeFileSync(path, filledText(readFileSync(path, 'utf8'), 'statesync', fields))
+    const { fillTomlTable } = await import('../presets/files.ts')
+    writeFileSync(path, fillTomlTable(readFileSync(path, 'utf8'), 'statesync', fields))
     log.info('state sync', { from: head.url, ...fields })
   }
 
@@ -133,7 +134,7 @@ export class StateSync {
     const { client, dataDir } = this.#parts.config
     this.#hasApplication ||=
       client.name !== 'cometbft' ||
-      client.stateSync!.firstHeight !== SNAPSHOT_INTERVALS.cometbft ||
+      client.stateSync!.firstHeight !== E2E_SNAPSHOT_INTERVAL ||
       globSync('*/snapshots', { cwd: dataDir }).length > 0
     return !this.#hasApplication
   }

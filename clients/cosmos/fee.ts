@@ -1,6 +1,7 @@
 // The fee of a transfer on a Cosmos SDK chain, from a gas price or from the words with which a node refuses it. Pure.
-import { COIN } from '../../api/cosmos.ts'
+
 import type { Submission } from '../../runtime/http/view.ts'
+import { COIN } from './spec.ts'
 import { type Coin, TRANSFER_GAS_LIMIT } from './transfer.ts'
 
 /** A price that a node names is a base fee, which may rise before the transfer is in a block. Ethereum's wallets also offer twice as much. */

@@ -1,10 +1,11 @@
 // What Trellis knows of a client of another project: its files, its command line and how its chain behaves. Pure; clients/sidecar/
 // runs the client.
+
 import type { ApplicationAccount, ChainParameters, Endpoints } from '../../api/access.ts'
-import type { CosmosSettings } from '../../api/cosmos.ts'
 import type { ChainPromises } from '../../api/promises.ts'
 import type { ClientName, ClientSettings } from '../../api/protocols.ts'
 import type { Variations } from '../../api/variations.ts'
+import type { apiSpecs, FamilySettings } from '../families/specs.ts'
 
 /** A document that becomes a file: JSON, TOML or `name=value` lines (`.conf`), by the end of its name. */
 export type Fields = Readonly<Record<string, unknown>>
@@ -18,7 +19,7 @@ export interface ClientNode<Port extends string = never> {
   readonly home: string
   /** The password of its API, where the client demands one. */
   readonly password: string
-  readonly chain: {
+  readonly chain: FamilySettings & {
     readonly id: string
     /** Milliseconds since the epoch. */
     readonly genesisTime: number
@@ -27,7 +28,6 @@ export interface ClientNode<Port extends string = never> {
     readonly validators: readonly { readonly name: string; readonly publicKey: string; readonly weight: number }[]
     /** The private keys of all accounts that send `spec.load`, which the genesis has to fund. Any curve can use them. */
     readonly loadKeys: readonly string[]
-    readonly cosmos?: CosmosSettings | undefined
   }
   /** Present where some nodes of the testnet start from a snapshot. */
   readonly firstSnapshotHeight?: number
@@ -96,7 +96,7 @@ export interface Launch {
 export interface Client<Port extends string = never> {
   readonly name: ClientName | 'exec'
   /** The reader of its API, unless the file says how it is read. */
-  readonly api?: 'cometbft' | 'cosmos' | 'btcd'
+  readonly api?: keyof typeof apiSpecs
   /** Whether the sidecars of validators ask for each block. Otherwise the client makes them by itself. */
   readonly isTriggered?: true
   /** Whether these settings may run another application than the preset's, with transactions of its own. */
@@ -160,5 +160,7 @@ export interface GoPreset<Port extends string = never> extends Client<Port> {
   /** What a search may draw. No combination may make a sound client fail. */
   readonly variations: Variations
   readonly canary: NonNullable<Client['canary']>
+  /** What `trellis init` writes in place of `1s` and of the preset's name. */
+  readonly starter?: { readonly blockInterval?: string; readonly command?: string }
   readonly module: { readonly path: string; readonly version: string; readonly takes: string }
 }

@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { clientNames } from '../../api/protocols.ts'
 import { cometbft } from '../cometbft/preset/cometbft.ts'
-import { clients } from '../families/presets.ts'
-import { releaseOf } from '../families/releases.ts'
+import { clients, releaseOf } from '../families/presets.ts'
 import type { ClientNode } from './client.ts'
 
 const key = (digit: string) => ({ seed: digit.repeat(64), publicKey: digit.repeat(64) })

@@ -4,7 +4,7 @@ import { mergeLayers } from '../../api/config-layers.ts'
 import type { Fields } from './client.ts'
 
 /** Returns the text of a file: JSON, TOML or `name=value` lines (`.conf`), by the end of its name. */
-export function fileText(path: string, fields: Fields): string {
+export function renderFile(path: string, fields: Fields): string {
   if (path.endsWith('.toml')) return stringify(fields)
   if (!path.endsWith('.conf')) return `${JSON.stringify(fields, null, 2)}\n`
   // A name with several values has a line for each.
@@ -14,30 +14,30 @@ export function fileText(path: string, fields: Fields): string {
 }
 
 /** Returns the text of each file, with what the changes replace or add. */
-export function fileTexts(
+export function renderFiles(
   files: Readonly<Record<string, Fields>>,
   changes: Readonly<Record<string, string | Fields>> = {},
 ): Record<string, string> {
   const textOf = (path: string, change: string | Fields = {}): string =>
-    typeof change === 'string' ? change : fileText(path, mergeLayers(files[path] ?? {}, change))
+    typeof change === 'string' ? change : renderFile(path, mergeLayers(files[path] ?? {}, change))
   return Object.fromEntries(Object.keys({ ...files, ...changes }).map(path => [path, textOf(path, changes[path])]))
 }
 
 /** Returns the text of a file that a program wrote, with these fields changed. @throws the parser's error */
-export function changedText(path: string, text: string, change: Fields): string {
+export function patchFile(path: string, text: string, change: Fields): string {
   // Of the lines with one name, programs take the last or all.
-  if (path.endsWith('.conf')) return `${text}\n${fileText(path, change)}`
+  if (path.endsWith('.conf')) return `${text}\n${renderFile(path, change)}`
   const fields = path.endsWith('.toml') ? parse(text, { integersAsBigInt: true }) : parseKeepingNumbers(text)
   const merged = mergeLayers(fields, change)
   if (path.endsWith('.toml')) return stringify(withBigIntegers(merged, change) as Fields, { numbersAsFloat: true })
-  return fileText(path, merged)
+  return renderFile(path, merged)
 }
 
 /** Returns the text of a TOML file, with those of the fields that one of its tables leaves empty, 0 or false. */
-export function filledText(text: string, table: string, fields: Fields): string {
+export function fillTomlTable(text: string, table: string, fields: Fields): string {
   const written = (parse(text, { integersAsBigInt: true })[table] ?? {}) as Fields
   const open = Object.entries(fields).filter(([name]) => !written[name])
-  return changedText('.toml', text, { [table]: Object.fromEntries(open) })
+  return patchFile('.toml', text, { [table]: Object.fromEntries(open) })
 }
 
 /** TOML tells 1 from 1.0, and programs insist on it. The whole numbers of a change are integers. */

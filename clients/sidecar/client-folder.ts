@@ -87,10 +87,10 @@ export class ClientFolder {
 
   async #changedTexts(changes: FileChanges): Promise<[path: string, text: string][]> {
     if (Object.keys(changes).length === 0) return []
-    const { changedText } = await import('../presets/files.ts')
+    const { patchFile } = await import('../presets/files.ts')
     return Object.entries(changes).map(([path, change]) => {
       try {
-        return [path, typeof change === 'string' ? change : changedText(path, this.#read(path), change)]
+        return [path, typeof change === 'string' ? change : patchFile(path, this.#read(path), change)]
       } catch (error) {
         const reason = this.#has(path) ? (error as Error).message : 'the node has no such file'
         throw new ConfigError(`the fields of ${path} cannot be changed: ${reason}`, { cause: error })
@@ -107,9 +107,9 @@ export class ClientFolder {
     const change = this.#config.client.setup?.changes[path]
     const made = Buffer.from(content, 'base64')
     if (typeof change !== 'object') return this.#write(path, change ?? made, isProgram)
-    const { changedText } = await import('../presets/files.ts')
+    const { patchFile } = await import('../presets/files.ts')
     try {
-      this.#write(path, changedText(path, made.toString('utf8'), change))
+      this.#write(path, patchFile(path, made.toString('utf8'), change))
     } catch (error) {
       const reason = `the setup made ${path}, whose fields cannot be changed: ${(error as Error).message}`
       throw new ConfigError(`client.files: ${reason}; give its whole text`, { cause: error })

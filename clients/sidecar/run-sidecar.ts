@@ -1,7 +1,7 @@
 import { sidecarConfigSchema, sidecarRosterSchema } from '../../api/sidecar-config.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
 import { runProcess } from '../../runtime/run-process.ts'
-import { loadApi } from '../observer/load-api.ts'
+import { loadApi } from '../families/readers.ts'
 import { exitWithClient } from './exit.ts'
 import { withPodAddresses } from './pod-addresses.ts'
 import { Sidecar } from './sidecar.ts'

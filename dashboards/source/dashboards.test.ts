@@ -2,15 +2,18 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { catalogues } from '../../api/metrics/catalogue.ts'
+import { clientMetrics } from '../../clients/families/dashboards.ts'
 import type { MetricDefinition } from '../../foundation/metric-definition.ts'
 import { expressions } from '../../test/fixtures/dashboards/expressions.ts'
 import { panelsOf } from '../../test/fixtures/dashboards/panels.ts'
-import { clientMetrics } from './client-metrics.ts'
 import { dashboardFiles, dashboards } from './dashboards.ts'
 import { faultWindows, renderDashboard } from './render.ts'
+import { scrapeMetrics } from './series.ts'
 
 const catalogue = new Map<string, MetricDefinition>(
-  [...catalogues, { metrics: clientMetrics }].flatMap(({ metrics }) => Object.entries(metrics)),
+  [...catalogues, { metrics: { ...scrapeMetrics, ...clientMetrics } }].flatMap(({ metrics }) =>
+    Object.entries(metrics),
+  ),
 )
 /** Default metrics of prom-client, which are not in the catalogue. */
 const ofProcess = /^(process|nodejs)_/

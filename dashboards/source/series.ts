@@ -6,7 +6,6 @@ import type { OperatorMetrics } from '../../api/metrics/operator.ts'
 import type { RunnerMetrics } from '../../api/metrics/runner.ts'
 import type { TestnetMetrics } from '../../api/metrics/testnet.ts'
 import type { MetricDefinition, MetricDefinitions } from '../../foundation/metric-definition.ts'
-import type { clientMetrics } from './client-metrics.ts'
 
 declare const of: unique symbol
 /** A selector of an instant vector, with the type of its metric. */
@@ -71,7 +70,11 @@ export const nodeProcess = selectors<typeof processMetrics>(ofNode)
 
 /** Metrics that the selected clients of other projects serve themselves. */
 const ofClient = { ...ofNode, component: 'client' }
-export const clientSeries = selectors<typeof clientMetrics & typeof processMetrics>(ofClient)
+export const selectClient = <Metrics extends MetricDefinitions>() => selectors<Metrics>(ofClient)
+export const scrapeMetrics = {
+  up: { type: 'gauge', labels: [], help: '1 while Prometheus can scrape the client' },
+} as const
+export const clientSeries = selectClient<typeof scrapeMetrics & typeof processMetrics>()
 
 /** The selected replicas of the operator, by address. */
 const ofOperator = { instance: '~$operator' }

@@ -1,7 +1,9 @@
 // Decides whether the clients of a testnet connect to each other directly, or through the relays of their sidecars. Pure.
+
 import { apiSettingsOf } from '../../api/client-api.ts'
 import type { RuleViolation } from '../../api/errors.ts'
 import { runsClients } from '../../api/testnet.ts'
+import { describeApi } from '../../clients/families/specs.ts'
 import { keepsApiOnLoopback, whyDirect } from '../../testnet/direct.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import type { ConfigMap } from '../runtime/resource.ts'
@@ -43,7 +45,7 @@ function relayReasonOf({ spec, expanded }: Input): RelayReason | undefined {
     const found = clientOf({ spec }, group)
     if (!found) continue
     const path = ['groups', index, 'client']
-    if (found.client.api === 'btcd' || apiSettingsOf(found.settings.exec?.api).startingBlocks)
+    if (describeApi(found.client.api).seedsChain || apiSettingsOf(found.settings.exec?.api).startingBlocks)
       return {
         path,
         reason: `the peers of group ${group.name} must wait for its starting blocks`,

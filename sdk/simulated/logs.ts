@@ -10,7 +10,7 @@ import { readAt, sizeOf } from '../../local/log-file.ts'
 import { mergeLogs, noticeAt } from '../logs/merge.ts'
 import { SimulationEnded, type Simulator } from './simulator.ts'
 
-/** Of a file with more than twice this, so much of its beginning and of its end is read. */
+/** If the log is too long, Trellis reads only this many bytes from its beginning and this many from its end. */
 const PART_BYTES = 64 * 1024 * 1024
 
 /** Returns the lines of the job's nodes, up to the end of the run or to its crash. */

@@ -42,7 +42,7 @@ test('the chart has the version of the program', () => {
   expect(parse(readText('Chart.yaml'))).toMatchObject({ version, appVersion: version })
 })
 
-test('the testnet of `helm test` is one, of two nodes', () => {
+test('the file that `helm test` applies is a valid Testnet with two nodes', () => {
   const [parsed] = parseResources(readText('files/testnet.yaml'), 'testnet.yaml')
   expect(parsed?.value).toMatchObject({ kind: 'Testnet', spec: { groups: [{ count: 2 }] } })
 })

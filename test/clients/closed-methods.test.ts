@@ -12,7 +12,7 @@ import { $ } from 'zx'
 import { parseDocuments } from '../../api/parse.ts'
 import type { ClientName } from '../../api/protocols.ts'
 import { clients } from '../../clients/families/presets.ts'
-import { fileTexts } from '../../clients/presets/files.ts'
+import { renderFiles } from '../../clients/presets/files.ts'
 import { createMethodFilter } from '../../clients/sidecar/method-filter.ts'
 import { isListening } from '../../clients/sidecar/ports.ts'
 import { goProgram } from '../../foundation/go-tool.ts'
@@ -57,7 +57,7 @@ async function launchOfCode(name: ClientName, home: string) {
   const built = await goProgram(client.program, client.module, console.log)
   const program = 'program' in built ? built.program : client.program
   const [command = [], ...prepare] = [launch.args, ...(launch.prepare ?? [])].map(args => [program, ...args])
-  return { command, prepare, env: {}, files: fileTexts(launch.files), filter: { ...client, tls: launch.tls } }
+  return { command, prepare, env: {}, files: renderFiles(launch.files), filter: { ...client, tls: launch.tls } }
 }
 
 /** Returns the same for the file of bitcoind. */

@@ -1,10 +1,11 @@
 // Generates the JSON Schemas for editors in schemas/, and from them the types of the library's documents.
 import { compile, type JSONSchema } from 'json-schema-to-typescript'
 import type { z } from 'zod'
-import { ANY_VALUE, presetNames } from '../../api/protocols.ts'
+import { presetNames } from '../../api/protocols.ts'
 import { testnetSchema } from '../../api/testnet.ts'
 import { RANGE } from '../../api/units.ts'
 import { experimentSchema } from '../../chaos/experiment/schema.ts'
+import { ANY_VALUE } from '../../foundation/any-value.ts'
 import { type FieldSchema, toDocumentedSchema } from './documented.ts'
 
 const STYLE = { singleQuote: true, semi: false, printWidth: 120 }

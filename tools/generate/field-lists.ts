@@ -1,7 +1,7 @@
 // Writes the fields of a schema as Markdown: lists, with a heading for each larger object, so that a search leads close to a field.
 import { dirname, relative } from 'node:path/posix'
-import { ANY_VALUE } from '../../api/protocols.ts'
 import { RANGE } from '../../api/units.ts'
+import { ANY_VALUE } from '../../foundation/any-value.ts'
 import { asCode, type FieldSchema } from './documented.ts'
 
 /** An object with more fields than this, at any depth, gets a heading of its own. */

@@ -1,7 +1,9 @@
 // btcd (github.com/btcsuite/btcd): full nodes of Bitcoin on a simnet chain. On regtest btcd forgets its chain at every start.
+
 import { MAX_ROSTER } from '../../../api/node-config.ts'
-import { isOlder, usualPorts } from '../../../api/protocols.ts'
+import { isOlder } from '../../../foundation/versions.ts'
 import type { ClientNode, Fields, GoPreset } from '../../presets/client.ts'
+import { btcdPorts } from '../spec.ts'
 import { SIMNET_GENESIS } from './simnet.ts'
 
 const CONFIG = 'btcd.conf'
@@ -45,7 +47,8 @@ export const btcd: GoPreset = {
   isTriggered: true,
   program: 'btcd',
   module: { path: 'github.com/btcsuite/btcd', version: 'v0.26.2', takes: '1 minute' },
-  ports: usualPorts.btcd,
+  ports: btcdPorts,
+  starter: { blockInterval: '2s' },
   endpoints: {
     rpc: 'https://trellis:{password}@{host}:{port.api}',
     websocket: 'wss://trellis:{password}@{host}:{port.api}/ws',
@@ -110,3 +113,10 @@ const config = ({ home, listen: { host, p2p, api }, peers, chain, password, vers
   rpccert: `${home}/${tls.certificate}`,
   rpckey: `${home}/${tls.key}`,
 })
+
+/** What any client gets whose chain begins with Trellis' starting blocks. */
+export const regtestCoins = {
+  canary: btcd.canary,
+  chainId: 'regtest',
+  accounts: async () => (await import('./blocks.ts')).fundedAccounts('regtest'),
+}

@@ -1,11 +1,12 @@
 // CometBFT (github.com/cometbft/cometbft), validators, full nodes and seeds, with its built-in key-value application.
+
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../../api/node-config.ts'
-import { isOlder, usualPorts } from '../../../api/protocols.ts'
-import { SNAPSHOT_INTERVALS } from '../../../api/state-sync.ts'
+import { isOlder } from '../../../foundation/versions.ts'
 import type { ClientNode, Fields, GoPreset, KeyPair } from '../../presets/client.ts'
 import { textCanary } from '../../presets/exec.ts'
+import { cometbftPorts, E2E_SNAPSHOT_INTERVAL } from '../spec.ts'
 
 /** Identities are the first 20 bytes of the hash of a public key. */
 const ID_BYTES = 20
@@ -73,7 +74,7 @@ export const cometbft: GoPreset<'metrics'> = {
   program: 'cometbft',
   module: { path: 'github.com/cometbft/cometbft/cmd/cometbft', version: VERSION, takes: '1 minute' },
   image: `cometbft/cometbft:${VERSION}`,
-  ports: usualPorts.cometbft,
+  ports: cometbftPorts,
   peer: '{id}@{host}:{port}',
   endpoints: {
     rpc: 'http://{host}:{port.api}',
@@ -210,7 +211,7 @@ const genesis = ({ chain, firstSnapshotHeight }: ClientNode) => ({
     },
     validator: { pub_key_types: ['ed25519'] },
     // A state sync compares it with the version of the application.
-    version: { app: firstSnapshotHeight === SNAPSHOT_INTERVALS.cometbft ? '1' : '0' },
+    version: { app: firstSnapshotHeight === E2E_SNAPSHOT_INTERVAL ? '1' : '0' },
     abci: { vote_extensions_enable_height: '0' },
   },
 })
@@ -226,3 +227,13 @@ const validatorKey = (key: KeyPair) => ({
   pub_key: publicKeyOf(key.publicKey),
   priv_key: privateKey(key),
 })
+
+/** CometBFT continues the numbers of Tendermint Core from v0.34.27 on, and left out v0.35 and v0.36. */
+const isTendermint = (version: string): boolean =>
+  isOlder(version, version.startsWith('v0.34.') ? 'v0.34.27' : 'v0.37.0')
+
+/** Returns the Go module that has this release. */
+export const cometbftModule = (version: string): GoPreset['module'] =>
+  isTendermint(version)
+    ? { ...cometbft.module, path: 'github.com/tendermint/tendermint/cmd/tendermint' }
+    : cometbft.module

@@ -1,14 +1,14 @@
 // Any application of the Cosmos SDK: CometBFT's preset, with a genesis that the application makes (clients/cosmos/setup/recipe.ts).
+
 import { sha256 } from '@noble/hashes/sha2.js'
 import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { mergeLayers } from '../../../api/config-layers.ts'
-import type { CosmosSettings } from '../../../api/cosmos.ts'
-import { usualPorts } from '../../../api/protocols.ts'
-import { SNAPSHOT_INTERVALS } from '../../../api/state-sync.ts'
 import type { Variations } from '../../../api/variations.ts'
 import { cometbft } from '../../cometbft/preset/cometbft.ts'
 import type { ClientNode, Fields, GoPreset } from '../../presets/client.ts'
 import { textCanary } from '../../presets/exec.ts'
+import type { CosmosSettings } from '../spec.ts'
+import { cosmosPorts, USUAL_SNAPSHOT_INTERVAL } from '../spec.ts'
 
 type Port = 'metrics' | 'grpc' | 'rest' | 'evm-rpc' | 'evm-websocket'
 
@@ -27,7 +27,7 @@ export const TRANSFERS_PER_REQUEST = 64
 /** Without this file a validator could sign a second block of a height. It is outside `data`, which operators replace as a whole. */
 const LAST_SIGNATURE = 'config/priv_validator_state.json'
 /** A node offers its newest ten. A peer that has chosen one may be cut off for a while before it gets the chunks. */
-const SNAPSHOTS = { 'snapshot-interval': SNAPSHOT_INTERVALS.cosmos, 'snapshot-keep-recent': 10 }
+const SNAPSHOTS = { 'snapshot-interval': USUAL_SNAPSHOT_INTERVAL, 'snapshot-keep-recent': 10 }
 
 const inAppToml = (fields: Fields) => ({ client: { files: { 'config/app.toml': fields } } })
 const EVIDENCE = { evidence: { max_age_num_blocks: '30' } }
@@ -64,7 +64,8 @@ export const cosmos: GoPreset<Port> = {
   program: 'exampled',
   // The version is that of the SDK and the start of the sources' hash, which a test checks.
   module: { path: './examples/cosmos/exampled', version: 'v0.55.0-4a3ec1d7', takes: '5 minutes' },
-  ports: usualPorts.cosmos,
+  ports: cosmosPorts,
+  starter: { command: 'mychaind' },
   endpoints: {
     ...cometbft.endpoints,
     grpc: 'http://{host}:{port.grpc}',

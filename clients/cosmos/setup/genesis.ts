@@ -1,9 +1,9 @@
 // Changes the genesis that the `init` of a Cosmos SDK program wrote. Pure.
 import { z } from 'zod'
 import { type ConfigLayer, mergeLayers } from '../../../api/config-layers.ts'
-import { COIN } from '../../../api/cosmos.ts'
 import { didYouMean, valueAt } from '../../../api/explain.ts'
 import { SetupError } from '../../setup/error.ts'
+import { COIN } from '../spec.ts'
 
 export const CHANGES_FIELD = 'spec.chain.cosmos.genesis'
 /** Enough for the votes of some dozen validators, and for blocks that are several seconds apart. */

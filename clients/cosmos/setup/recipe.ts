@@ -6,9 +6,8 @@ import { basename, join } from 'node:path'
 import pLimit from 'p-limit'
 import { DEVELOPER_MNEMONIC } from '../../../api/access.ts'
 import type { ConfigLayer } from '../../../api/config-layers.ts'
-import { COIN } from '../../../api/cosmos.ts'
 import { CANARY_ACCOUNTS } from '../../../api/testnet.ts'
-import { changedText, parseKeepingNumbers } from '../../presets/files.ts'
+import { parseKeepingNumbers, patchFile } from '../../presets/files.ts'
 import { SetupError } from '../../setup/error.ts'
 import type { Recipe, RecipeParts } from '../../setup/recipe.ts'
 import {
@@ -22,6 +21,7 @@ import {
   userKeys,
 } from '../preset/accounts.ts'
 import type { CosmosSetup } from '../preset/cosmos.ts'
+import { COIN } from '../spec.ts'
 import { EVM_COIN, evmDenomOf, evmSettings, withCoinMetadata } from './evm.ts'
 import { EXPORT_FIELD, EXPORT_FIX, withOwnValidators } from './export.ts'
 import { CHANGES_FIELD, type CosmosGenesis, changedGenesis, gasPriceOf, signerFlags, withAccounts } from './genesis.ts'
@@ -127,8 +127,8 @@ function configureEvm(folder: string): void {
   const [appFile, cometFile] = [join(folder, APP_FILE), join(folder, COMET_FILE)]
   const [appText, cometText] = [readFileSync(appFile, 'utf8'), readFileSync(cometFile, 'utf8')]
   const { app, comet } = evmSettings(appText, cometText)
-  writeFileSync(appFile, changedText(APP_FILE, appText, app))
-  writeFileSync(cometFile, changedText(COMET_FILE, cometText, comet))
+  writeFileSync(appFile, patchFile(APP_FILE, appText, app))
+  writeFileSync(cometFile, patchFile(COMET_FILE, cometText, comet))
 }
 
 /** Returns the genesis that the program writes by default. */

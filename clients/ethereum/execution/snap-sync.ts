@@ -5,13 +5,13 @@ import { dirname, join } from 'node:path'
 import { z } from 'zod'
 import type { ExecutionConfig } from '../../../api/execution-config.ts'
 import { HOST_FOLDER } from '../../../api/host-faults.ts'
-import { GETH_PIVOT_BLOCKS } from '../../../api/state-sync.ts'
 import { pause } from '../../../foundation/pause.ts'
 import { workLimitMs } from '../../../foundation/time-lapse.ts'
 import { steadyNow } from '../../../runtime/clock.ts'
 import type { Log } from '../../../runtime/observe/log.ts'
 import { callRpc } from '../../observer/json-rpc.ts'
 import { type EthereumRpc, ethereumBlock, ZERO_HASH } from '../rpc.ts'
+import { GETH_PIVOT_BLOCKS } from '../spec.ts'
 
 const RETRY_MS = 1_000
 /** Each new target interrupts the download, but peers serve only their last 128 states. */

@@ -1,5 +1,3 @@
-// The chain of execution clients: its genesis, identities, and transactions of the chaos runner. Pure.
-import { secp256k1 } from '@noble/curves/secp256k1.js'
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
 import { addr, Transaction } from 'micro-eth-signer'
@@ -79,12 +77,6 @@ export function ethereumGenesis(chain: ClientNode['chain']) {
 }
 
 export const quantity = (value: number | bigint): string => `0x${value.toString(16)}`
-
-/** The key of a node, which its peers must know: it follows from the public key by which Trellis names the node. */
-export const nodeKey = (publicKey: string): Uint8Array => sha256(utf8ToBytes(`devp2p ${publicKey}`))
-/** 128 hex digits, as in `enode://ID@host:port`. */
-export const enodeId = (publicKey: string): string =>
-  bytesToHex(secp256k1.getPublicKey(nodeKey(publicKey), false).subarray(1))
 
 /** A validator's address: blocks name it as the recipient of their fees. */
 export const feeRecipient = (publicKey: string): string =>

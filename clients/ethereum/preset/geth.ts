@@ -1,18 +1,12 @@
 // geth (github.com/ethereum/go-ethereum): an execution client of Ethereum. It does not choose a chain: a node of Trellis is its
 // consensus layer (clients/execution/).
+
 import { bytesToHex } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../../api/node-config.ts'
-import { usualPorts } from '../../../api/protocols.ts'
 import type { ClientNode, GoPreset } from '../../presets/client.ts'
-import {
-  BLOCK_GAS_LIMIT,
-  CHAIN_ID,
-  canaryText,
-  developerAccounts,
-  enodeId,
-  ethereumGenesis,
-  nodeKey,
-} from './ethereum.ts'
+import { enodeId, nodeKey } from '../../presets/secp256k1.ts'
+import { gethPorts } from '../spec.ts'
+import { BLOCK_GAS_LIMIT, CHAIN_ID, canaryText, developerAccounts, ethereumGenesis } from './ethereum.ts'
 
 /** Blocks that some nodes missed. */
 const CATCH_UP_MS = 30_000
@@ -33,7 +27,7 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
   program: 'geth',
   module: { path: 'github.com/ethereum/go-ethereum/cmd/geth', version: VERSION, takes: '4 minutes' },
   image: `ethereum/client-go:${VERSION}`,
-  ports: usualPorts.geth,
+  ports: gethPorts,
   // The engine port is left out, because its caller chooses the chain.
   endpoints: {
     rpc: 'http://{host}:{port.api}',

@@ -153,7 +153,8 @@ export class ServiceClient {
 /** Returns the client of the chain; undefined for Trellis' own node. */
 async function presetOf({ client, exec }: ServiceConfig['chain']): Promise<Client | undefined> {
   if (!client) return undefined
-  const { anyProgram, withExec } = await import('../../presets/exec.ts')
+  const { anyProgram } = await import('../../presets/exec.ts')
+  const { withExec } = await import('../../families/with-exec.ts')
   return withExec(
     client === 'exec' ? anyProgram({}) : (await import('../../families/presets.ts')).clients[client],
     exec,

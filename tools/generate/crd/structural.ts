@@ -1,7 +1,7 @@
 // Converts zod's JSON Schema to the structural OpenAPI v3 schema that an API server accepts.
 import type { KindRules } from '../../../api/check/rules.ts'
-import { ANY_VALUE } from '../../../api/protocols.ts'
 import { RANGE, type UnitRange } from '../../../api/units.ts'
+import { ANY_VALUE } from '../../../foundation/any-value.ts'
 import { rangeRules, type Validation } from './range-rules.ts'
 
 export interface Schema {

@@ -1,11 +1,14 @@
-// The settings of a Cosmos SDK chain (docs/guides/presets/cosmos.md).
+// What a Testnet can say of a Cosmos SDK chain, and what follows from it (docs/guides/presets/cosmos.md).
+
 import { z } from 'zod'
-import { ANY_VALUE } from './protocols.ts'
+import { ANY_VALUE } from '../../foundation/any-value.ts'
+import { cometbftConsensus, cometbftPorts } from '../cometbft/spec.ts'
+import { settingIn } from '../spec/setting-in.ts'
+import type { ApiSpec, ProtocolSpec, WithPromises } from '../spec/types.ts'
 
 /** An amount and a denomination, as the SDK writes them: `0.025uatom`. */
 export const COIN = /^([0-9]+(?:\.[0-9]+)?)([a-zA-Z][a-zA-Z0-9/:._-]{2,127})$/
-/** The SDK's default of `auth.params.max_memo_characters`. The payload of the load is a memo. */
-export const MAX_MEMO_BYTES = 256
+export const USUAL_SNAPSHOT_INTERVAL = 20
 
 export const cosmosSettings = z
   .strictObject({
@@ -47,3 +50,30 @@ export const cosmosSettings = z
   })
   .describe('Settings of `protocol: cosmos` (docs/guides/presets/cosmos.md).')
 export type CosmosSettings = z.infer<typeof cosmosSettings>
+
+/** The rules for an API server. */
+export const cosmosRules = [
+  {
+    path: 'spec.chain.cosmos',
+    rule: "!has(self.genesisFile) || self.genesisFile.startsWith('/')",
+    message: 'is read in a pod: copy the file into the image, and write its absolute path there',
+    fieldPath: '.genesisFile',
+  },
+]
+
+export const cosmosProtocol = {
+  ...cometbftConsensus,
+  // An application may delete blocks whatever the settings of CometBFT say.
+  promises: { ...cometbftConsensus.promises, prunes: true },
+  // The SDK's default of `auth.params.max_memo_characters`.
+  payload: { mostBytes: 256, why: 'the memo of a transfer can be' },
+  snapshotInterval: client =>
+    settingIn(client, 'pruning') === 'everything'
+      ? 0
+      : Number(settingIn(client, 'snapshot-interval') ?? USUAL_SNAPSHOT_INTERVAL),
+  canPrune: true,
+} as const satisfies WithPromises<ProtocolSpec>
+
+export const cosmosApiSpec: ApiSpec = { takesProposals: true }
+
+export const cosmosPorts = { ...cometbftPorts, grpc: 9_090, rest: 1_317, 'evm-rpc': 8_545, 'evm-websocket': 8_546 }

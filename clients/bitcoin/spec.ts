@@ -1,0 +1,19 @@
+// What a Testnet can say of Bitcoin's clients, and what follows from it.
+
+import type { ApiSpec, ProtocolSpec, WithPromises } from '../spec/types.ts'
+export const bitcoinProtocol = {
+  promises: { blocks: 'lottery', finality: 'none', offersTransactionsOnce: true },
+  whyNoTwins: 'Bitcoin miners sign nothing',
+  // Among eleven blocks, headers must have different seconds.
+  blockInterval: { leastMs: 200, why: 'the times in block headers allow' },
+} as const satisfies WithPromises<ProtocolSpec>
+
+export const bitcoinApiSpec = {
+  promises: bitcoinProtocol.promises,
+  fields: ['url', 'headers', 'startingBlocks'],
+  weakens: isMarked => ({ survivesCrash: 'nothing', ...(!isMarked && { blockTimes: 'other' }) }),
+} as const satisfies WithPromises<ApiSpec>
+
+export const btcdApiSpec: ApiSpec = { seedsChain: true }
+
+export const btcdPorts = { p2p: 18_555, api: 18_556 }

@@ -1,0 +1,57 @@
+// What a Testnet can say of CometBFT, and what follows from it.
+
+import { isOlder } from '../../foundation/versions.ts'
+import { settingIn } from '../spec/setting-in.ts'
+import type { ApiSpec, ProtocolSpec, WithPromises } from '../spec/types.ts'
+/** Blocks between two snapshots of the built-in application `e2e`, which has no setting for it. */
+export const E2E_SNAPSHOT_INTERVAL = 100
+const FIRST_WITH_E2E = 'v0.34.14'
+
+/** What holds whatever the application is. */
+export const cometbftConsensus = {
+  promises: {
+    blocks: 'turns',
+    finality: 'instant',
+    validators: 'changing',
+    reportsDoubleSigning: true,
+    // Its specification leaves the protection against replays to the application.
+    repeatsTransactions: true,
+  },
+  hasSeeds: true,
+  // Three exchanges of messages for each block, each delayed by up to 100 ms.
+  blockInterval: { leastMs: 300, why: 'the votes for a block take' },
+  // By `block_time_tolerance`.
+  boundsClockLag: true,
+} as const satisfies WithPromises<ProtocolSpec>
+
+function snapshotInterval(client: unknown): number {
+  const application = settingIn(client, 'proxy-app') ?? 'e2e'
+  if (application.startsWith('e2e')) return E2E_SNAPSHOT_INTERVAL
+  return /^((persistent_)?kvstore|noop)/.test(application) ? 0 : 1
+}
+
+export const cometbftProtocol = {
+  ...cometbftConsensus,
+  hasImage: true,
+  // Seen with v0.38.26.
+  startsAlone: true,
+  snapshotInterval,
+  checkSnapshots(client) {
+    const application = settingIn(client, 'proxy-app')
+    if (snapshotInterval(client) === 0) {
+      const message = `its application ${application} has no snapshots, which \`sync: snapshot\` needs`
+      return { path: ['client'], message, fix: 'remove `proxy_app`, so that all nodes run the built-in e2e' }
+    }
+    if (application || !isOlder(client?.version, FIRST_WITH_E2E)) return undefined
+    const message = 'has no built-in application with snapshots, which `sync: snapshot` needs'
+    return { path: ['client', 'version'], message, fix: `use ${FIRST_WITH_E2E} or later, or remove \`sync\`` }
+  },
+} as const satisfies WithPromises<ProtocolSpec>
+
+export const cometbftApiSpec = {
+  promises: cometbftConsensus.promises,
+  fields: ['url'],
+  guessesTransactions: true,
+} as const satisfies WithPromises<ApiSpec>
+
+export const cometbftPorts = { p2p: 26_656, api: 26_657, metrics: 26_660 }

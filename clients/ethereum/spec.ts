@@ -1,0 +1,28 @@
+// What a Testnet can say of Ethereum's clients, and what follows from it.
+
+import type { ApiSpec, ExecutionSpec, WithPromises } from '../spec/types.ts'
+/** In a snap sync, geth downloads the state so many blocks below its target (eth/downloader, `fsMinFullBlocks`). */
+export const GETH_PIVOT_BLOCKS = 64
+
+export const gethExecution: ExecutionSpec = {
+  oldest: { version: 'v1.17.1', why: 'this release lacks `testing_buildBlockV1`, with which Trellis builds blocks' },
+  // At about this height, a block above `GETH_PIVOT_BLOCKS` is final.
+  firstSnapshotHeight: 80,
+  // A final block is up to three intervals old, and geth asks for an older state still. Its peers keep 128.
+  maxCheckpointInterval: 16,
+}
+
+export const ethereumApiSpec = {
+  promises: { blocks: 'unknown', finality: 'reported', survivesCrash: 'nothing', blockTimes: 'other' },
+  fields: ['url', 'headers'],
+  paysFromAccounts: true,
+} as const satisfies WithPromises<ApiSpec>
+
+/** The API of consensus clients. It does not say from which block a client continues after a restart. */
+export const beaconApiSpec = {
+  promises: { blocks: 'duties', finality: 'checkpoints', survivesCrash: 'nothing', prunes: true },
+  isReadOnly: true,
+  hasEpochs: true,
+} as const satisfies WithPromises<ApiSpec>
+
+export const gethPorts = { p2p: 30_303, api: 8_545, websocket: 8_546, engine: 8_551, metrics: 6_060 }

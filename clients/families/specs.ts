@@ -1,0 +1,87 @@
+// The families by the names that a Testnet uses. Code outside clients/ asks for their properties, never for a name.
+
+import { bitcoinApiSpec, bitcoinProtocol, btcdApiSpec, btcdPorts } from '../bitcoin/spec.ts'
+import { cometbftApiSpec, cometbftPorts, cometbftProtocol } from '../cometbft/spec.ts'
+import {
+  type CosmosSettings,
+  cosmosApiSpec,
+  cosmosPorts,
+  cosmosProtocol,
+  cosmosRules,
+  cosmosSettings,
+} from '../cosmos/spec.ts'
+import { beaconApiSpec, ethereumApiSpec, gethExecution, gethPorts } from '../ethereum/spec.ts'
+import type { ApiSpec, ProtocolSpec } from '../spec/types.ts'
+/** The values of `chain.protocol` beside `trellis` and `exec`. */
+export const protocolSpecs = { cometbft: cometbftProtocol, cosmos: cosmosProtocol, bitcoin: bitcoinProtocol }
+
+/** The values of `chain.execution`: the clients that execute the blocks of Trellis' own chain. */
+export const executionSpecs = { geth: gethExecution }
+/** The source of the program that runs a node beside such a client. */
+export const EXECUTION_SOURCE = 'clients/ethereum/execution/main.ts'
+
+/** The presets that are code (ADR 68), with the ports that their users expect. A protocol's first is its default. */
+export const clientSpecs = {
+  cometbft: { protocol: 'cometbft', ports: cometbftPorts },
+  cosmos: { protocol: 'cosmos', ports: cosmosPorts },
+  btcd: { protocol: 'bitcoin', ports: btcdPorts },
+  geth: { protocol: 'trellis', ports: gethPorts },
+} as const
+
+/** The presets that are files in clients/presets/, each with its program and where to get that. */
+export const presetFileSpecs = {
+  bitcoind: { program: 'bitcoind', source: 'Bitcoin Core (https://bitcoincore.org/en/download)' },
+  etcd: {
+    program: 'etcd',
+    source: 'the Debian package etcd-server, which works without root too (docs/start/install.md)',
+  },
+  monero: { program: 'monerod', source: 'the Debian package monero' },
+}
+
+/** The programs of which Trellis can build any release. */
+export const releasedPrograms = ['cometbft', 'btcd', 'geth', 'etcd'] as const
+
+/** The values of `api.standard`. */
+export const standardApiSpecs = {
+  ethereum: ethereumApiSpec,
+  bitcoin: bitcoinApiSpec,
+  cometbft: cometbftApiSpec,
+  beacon: beaconApiSpec,
+}
+/** The same with the APIs that only a preset names. */
+export const apiSpecs = { ...standardApiSpecs, cosmos: cosmosApiSpec, btcd: btcdApiSpec }
+
+/** The fields of `spec.chain` that apply only to the protocol of the same name. */
+export const familyFields = { cosmos: cosmosSettings.optional() }
+export type FamilySettings = { readonly cosmos?: CosmosSettings }
+export const familyRules = cosmosRules
+
+/** Returns those of the fields that are set. */
+export const pickFamilySettings = ({ cosmos }: FamilySettings): FamilySettings => ({ ...(cosmos && { cosmos }) })
+
+/** Returns the path of the user's file with which the chain begins, if there is one. */
+export const findGenesisFile = ({ cosmos }: FamilySettings): string | undefined => cosmos?.genesisFile
+
+/** What the accounts for applications have only in some families. */
+export interface FamilyAccount {
+  /** On a Cosmos SDK chain with an EVM, where `address` is that of Ethereum: the same account with the chain's prefix. */
+  readonly cosmosAddress?: string
+}
+
+/** The fixes for values that users expect, in the form of api/check/testnet.ts. */
+export const familyHints = [
+  [
+    'spec.chain.protocol=ethereum',
+    "write `execution: geth` instead: Trellis' own chain is the consensus layer of geth",
+  ],
+] as const
+
+/** Returns the properties of a protocol. `trellis` and `exec` have none. */
+export const describeProtocol = (name = 'trellis'): ProtocolSpec =>
+  (protocolSpecs as Record<string, ProtocolSpec>)[name] ?? {}
+
+/** Returns the properties of an API. One that the file maps itself has no name, and none. */
+export const describeApi = (name: keyof typeof apiSpecs | undefined): ApiSpec => (name ? apiSpecs[name] : {})
+
+/** Returns the names of a table, in its order. */
+export const namesIn = <Name extends string>(table: Record<Name, unknown>) => Object.keys(table) as [Name, ...Name[]]

@@ -1,0 +1,61 @@
+// Applies the `exec` of a file to a client of any family.
+
+import { apiSettingsOf } from '../../api/client-api.ts'
+import { commandIn, type ExecSettings, hasOwnQuery, parsePort, sendsTransactions } from '../../api/exec.ts'
+import { milliseconds } from '../../api/units.ts'
+import { regtestCoins } from '../bitcoin/preset/btcd.ts'
+import type { Client } from '../presets/client.ts'
+import { portsIn, usualEndpoint } from '../presets/endpoints.ts'
+import { textCanary } from '../presets/exec.ts'
+
+/** Returns the client with the program, ports, timers and transactions that the file gives it. */
+export function withExec(base: Client, exec: ExecSettings | undefined): Client {
+  if (!exec) return base
+  const { canary: presetCanary, hasOtherApplication, ...rest } = base
+  const ports = Object.entries(exec.ports ?? {}).map(([name, port]) => ({ name, ...parsePort(port) }))
+  const udp = ports.flatMap(({ name, isUdp }) => (isUdp ? [name] : []))
+  // In a pod the heal begins while a restarted client still shuts down.
+  const startMs = milliseconds(exec.startTimeout ?? '0s') + milliseconds(exec.stopTimeout ?? '0s')
+  const sideCommands = exec.processes?.map(({ command }) => command) ?? []
+  const commands = [
+    ...sideCommands,
+    ...(exec.setup ?? []),
+    ...(exec.prepare ?? []),
+    exec.status,
+    exec.watch,
+    commandIn(exec.submit),
+    commandIn(exec.produce),
+  ]
+  const peerTexts = [exec.peer, exec.member, ...(exec.processes ?? []).map(({ peer }) => peer)].flatMap(
+    text => text ?? [],
+  )
+  const peerPorts = peerTexts.flatMap(portsIn).filter(name => name !== 'p2p')
+  const { accounts, closedMethods, endpoints: given = {} } = exec
+  // Through these the processes of a node control each other, as through an engine port or that of a signer.
+  const inner = exec.processes?.flatMap(({ listens, connects }) => [listens ?? [], connects ?? []].flat()) ?? []
+  const spoken = [...Object.keys(base.ports), ...udp, ...peerPorts, ...inner, ...Object.values(given).flatMap(portsIn)]
+  const further = ports.flatMap(({ name }) => (spoken.includes(name) ? [] : [[name, usualEndpoint(name)] as const]))
+  const usual = Object.entries(base.endpoints).filter(([, url]) => !portsIn(url).some(port => udp.includes(port)))
+  const endpoints = { ...Object.fromEntries([...usual, ...further]), ...given }
+  // The file's own query may not list transactions, and those of the preset would then count as lost.
+  const hasCoins = apiSettingsOf(exec.api).startingBlocks
+  const ownCanary = hasCoins && !exec.submit ? regtestCoins.canary : sendsTransactions(exec) ? textCanary : undefined
+  const canary = ownCanary ?? (hasOwnQuery(exec) ? undefined : presetCanary)
+  return {
+    ...rest,
+    ...(canary && { canary }),
+    ...(hasOtherApplication && !ownCanary && { hasOtherApplication }),
+    ...(exec.setup && { hasSetup: true }),
+    ...(exec.produce && { isTriggered: true }),
+    ...(hasCoins && { chainId: regtestCoins.chainId, accounts: regtestCoins.accounts }),
+    program: exec.command?.[0] ?? base.program,
+    otherPrograms: commands.flatMap(command => command?.[0] ?? []).filter(name => name !== exec.command?.[0]),
+    ports: { ...base.ports, ...Object.fromEntries(ports.map(({ name, number }) => [name, number])) },
+    udp,
+    peerPorts,
+    endpoints: Object.fromEntries(Object.entries(endpoints).filter(([, url]) => url !== '')),
+    ...(closedMethods && { closedMethods }),
+    ...(accounts && { accounts: async () => accounts }),
+    healMs: (cutMs, hasSeeds) => base.healMs(cutMs, hasSeeds) + startMs,
+  }
+}

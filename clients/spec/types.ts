@@ -1,0 +1,66 @@
+// What a family of clients declares in its spec.ts. The schema of a Testnet and its checks are built from that, so these
+// files lie below api/ and import nothing of it (ADR 97).
+
+/** A field that breaks a rule of the family, with its path below the group. */
+interface GroupProblem {
+  readonly path: readonly string[]
+  readonly message: string
+  readonly fix: string
+}
+
+/** A value of `chain.protocol`. An absent property does not apply. */
+export interface ProtocolSpec {
+  /** Whether its clients can find each other through nodes of role `bootstrap`. */
+  readonly hasSeeds?: true
+  /** Why it has no nodes of role `twin`. */
+  readonly whyNoTwins?: string
+  /** Whether its makers publish an image. */
+  readonly hasImage?: true
+  /** The shortest time between blocks. `why` completes "is shorter than". */
+  readonly blockInterval?: { readonly leastMs: number; readonly why: string }
+  /** The longest payload of the load. `why` completes "is longer than". */
+  readonly payload?: { readonly mostBytes: number; readonly why: string }
+  /** Whether it assumes that the clock of every node is at most a minute behind. */
+  readonly boundsClockLag?: true
+  /** Whether a validator that alone has the quorum makes blocks without any peer. */
+  readonly startsAlone?: true
+  /** Returns the blocks between the snapshots of a group: 0 if it takes none, and 1 if only its application knows. */
+  snapshotInterval?(client: unknown): number
+  /** Returns why the `client` of a group cannot run where nodes start from snapshots. */
+  checkSnapshots?(client: { readonly version?: string } | undefined): GroupProblem | undefined
+  /** Whether its clients delete old blocks by the setting `retain-blocks`. */
+  readonly canPrune?: true
+}
+
+/** A value of `chain.execution`. */
+export interface ExecutionSpec {
+  /** The oldest release that works, and what is wrong with older ones. */
+  readonly oldest: { readonly version: string; readonly why: string }
+  /** The lowest height at which a node can start from a snapshot. */
+  readonly firstSnapshotHeight: number
+  /** The longest checkpoint interval with which it can. */
+  readonly maxCheckpointInterval: number
+}
+
+/** An API for which Trellis has a reader. An absent property does not apply. */
+export interface ApiSpec {
+  /** The fields of `exec.api` that its reader takes. */
+  readonly fields?: readonly string[]
+  /** Whether it takes neither transactions nor requests for blocks. */
+  readonly isReadOnly?: true
+  /** Whether `finality.checkpointInterval` is the length of its epochs. */
+  readonly hasEpochs?: true
+  /** Whether `exec.accounts` pay for Trellis' transactions. */
+  readonly paysFromAccounts?: true
+  /** Whether another build may accept Trellis' transactions although its application has no use for them. */
+  readonly guessesTransactions?: true
+  /** Whether its reader can propose an upgrade, and vote on it. */
+  readonly takesProposals?: true
+  /** Whether its reader always gives a node its starting blocks. */
+  readonly seedsChain?: true
+  /** Returns what Trellis cannot assume of any client with this API. `isMarked`: its blocks name their producer. */
+  weakens?(isMarked: boolean): { readonly survivesCrash?: 'nothing'; readonly blockTimes?: 'other' }
+}
+
+/** A declaration with the promises that differ from the usual ones. api/promises.ts checks their type. */
+export type WithPromises<Spec> = Spec & { readonly promises: object }

@@ -1,0 +1,8 @@
+import { lines, type PanelSource, type PanelUnit } from './panel.ts'
+import { sum } from './series.ts'
+
+/** Returns a function that makes a graph with a line for each node. */
+export const byNode =
+  (shows: PanelSource['shows']) =>
+  (title: string, description: string, unit: PanelUnit, expression: string): PanelSource =>
+    lines({ title, description, unit, shows, of: { '{{node}}': sum('node', expression) } })
