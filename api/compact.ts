@@ -1,10 +1,9 @@
 // The compact forms of a node's answers and of link rows, with which one runner can follow a thousand nodes (ADR 88). Each says
 // exactly what the plain form says. With the header, a node answers:
 //
-//   GET /status       packed (foundation/packed-text.ts). The header has the digest of the last status that the client has, and
-//                     the answer ends with AGAINST_KNOWN if it is packed against that. A long list of `validators.members` or
-//                     `consensus.missing` is replaced by its digest, and GET /v1/lists/DIGEST returns it.
-//   GET /v1/events    as packed lines.
+//   GET /status       packed (foundation/packed-text.ts). A long list of `validators.members` or `consensus.missing` is
+//                     replaced by its digest, and GET /v1/lists/DIGEST returns it.
+//   GET /v1/events    as packed lines, whose statuses name their lists in the same way.
 //   /v1/faults        without the counters of links that had no traffic.
 //
 // PUT /v1/faults/:id also takes a `PackedRow`, and POST /v1/faults/:id/lease gives a row in force another end.
@@ -12,7 +11,6 @@ import { z } from 'zod'
 import type { LinkClass } from './link.ts'
 
 export const COMPACT_HEADER = 'trellis-compact'
-export const AGAINST_KNOWN = '.'
 /** A list with up to so many items is sent as it is. */
 export const MAX_SHORT_LIST = 16
 

@@ -12,7 +12,7 @@ import {
   type PeerStatus,
 } from './observation.ts'
 
-const MAX_RECENT = 1_024
+export const MAX_STATUS_BLOCKS = 1_024
 /** Topics of a mesh that are kept. */
 const MAX_TOPICS = 16
 const MAX_PARAMETERS = 16
@@ -40,7 +40,7 @@ export const consensusRoundSchema = z.object({
 export const timestampCountsSchema = z.object({ skewed: count, unskewed: count, patched: z.boolean().optional() })
 export const usageSchema = z.object({ memoryBytes: count, cpuMs: count, waitMs: count.optional(), diskBytes: count })
 
-const nodeStatusSchema = z.object({
+export const nodeStatusSchema = z.object({
   name: text,
   testnet: text,
   role: text,
@@ -56,7 +56,7 @@ const nodeStatusSchema = z.object({
   head: z.object({ ...ref.shape, timestamp: z.number(), producer: text, work: text.default('0') }),
   justified: ref,
   finalized: ref,
-  recent: z.array(ref).max(MAX_RECENT),
+  recent: z.array(ref).max(MAX_STATUS_BLOCKS),
   sync: z.object({ state: z.enum(['idle', 'syncing']), target: count }),
   peers: z.object({ inbound: count, outbound: count }).optional(),
   mesh: z.record(text, count).transform(mesh => Object.fromEntries(Object.entries(mesh).slice(0, MAX_TOPICS))),
@@ -82,14 +82,11 @@ const nodeStatusSchema = z.object({
 })
 
 /** The body of GET /status. @throws Error that says in a few words what is wrong with it */
-export function readNodeStatus(body: string): NodeStatus {
-  const value = tryParseJson(body)
-  if (value === undefined) throw new Error('its status is not JSON')
-  return checkedNodeStatus(value)
-}
+export const readNodeStatus = (body: string): NodeStatus => checkedNodeStatus(tryParseJson(body))
 
 /** The same for a body that is parsed already. */
 export function checkedNodeStatus(value: unknown): NodeStatus {
+  if (value === undefined) throw new Error('its status is not JSON')
   const { data, error } = nodeStatusSchema.safeParse(value)
   if (data) return data
   const { path, message } = error.issues[0]!

@@ -1,5 +1,7 @@
 // HTTP requests with limits on time and size. With node:http, because `fetch` takes several times the CPU time, and memory too.
-import { Agent, type IncomingHttpHeaders, type RequestOptions, request } from 'node:http'
+
+import { Agent, type IncomingHttpHeaders, type IncomingMessage, type RequestOptions, request } from 'node:http'
+import type { Duplex, Readable } from 'node:stream'
 import { urlToHttpOptions } from 'node:url'
 
 /** An idle connection is closed well before a server of ours would close it, which could cross a request. */
@@ -11,8 +13,11 @@ export interface BoundedRequest extends Pick<RequestOptions, 'method' | 'headers
   readonly withinMs: number
   readonly maxBytes: number
   readonly signal?: AbortSignal | undefined
-  /** Takes the text of an answer with the status 200 as it arrives. `silenceMs` then replaces the other limits. */
-  readonly stream?: { readonly silenceMs: number; onOpen(): void; onText(text: string): void }
+  /**
+   * Takes the text of an answer with the status 200 or 101 as it arrives. `silenceMs` then replaces the other limits.
+   * After 101, `onOpen` gets the connection.
+   */
+  readonly stream?: { readonly silenceMs: number; onOpen(upgraded?: Duplex): void; onText(text: string): void }
 }
 
 export interface TextAnswer {
@@ -33,39 +38,33 @@ export function requestText(
     signal?.throwIfAborted()
     const place = typeof target === 'string' ? urlToHttpOptions(new URL(target)) : target
     const sent = request({ ...place, agent: keptAlive, ...options })
-    // A timer instead of AbortSignal.timeout, because thousands of dependent signals are slow to garbage-collect.
-    let timer: NodeJS.Timeout | undefined
-    let expiry: NodeJS.Immediate | undefined
-    const wait = (ms: number): void => {
-      clearTimeout(timer)
-      clearImmediate(expiry)
-      timer = setTimeout(() => {
-        // An answer that arrived while this process was busy is read first.
-        expiry = setImmediate(() => fail(timeoutError(ms)))
-      }, ms)
-    }
+    let connection: Pick<Duplex, 'destroyed'> & { destroy(): void } = sent
     const settle = (): void => {
-      clearTimeout(timer)
-      clearImmediate(expiry)
+      cancelDeadline()
       signal?.removeEventListener('abort', onAbort)
     }
     const fail = (error: unknown): void => {
       settle()
       reject(error)
-      sent.destroy()
+      connection.destroy()
     }
     const onAbort = (): void => fail(signal?.reason)
     signal?.addEventListener('abort', onAbort)
-    wait(withinMs)
-    sent.on('error', fail).on('response', answer => {
+    let cancelDeadline = startDeadline(withinMs, fail)
+    const read = (answer: IncomingMessage, upgraded?: Duplex): void => {
+      const source: Readable = upgraded ?? answer
       const chunks: Buffer[] = []
       let bytes = 0
-      if (stream && answer.statusCode === 200) {
-        wait(stream.silenceMs)
-        stream.onOpen()
-        answer.setEncoding('utf8').on('data', (text: string) => {
-          if (sent.destroyed) return
-          wait(stream.silenceMs)
+      if (stream && (upgraded || answer.statusCode === 200)) {
+        const onAlive = (): void => {
+          cancelDeadline()
+          cancelDeadline = startDeadline(stream.silenceMs, fail)
+        }
+        onAlive()
+        stream.onOpen(upgraded)
+        source.setEncoding('utf8').on('data', (text: string) => {
+          if (connection.destroyed) return
+          onAlive()
           try {
             stream.onText(text)
           } catch (error) {
@@ -73,19 +72,43 @@ export function requestText(
           }
         })
       } else
-        answer.on('data', (chunk: Buffer) => {
+        source.on('data', (chunk: Buffer) => {
           bytes += chunk.length
           if (bytes > maxBytes) fail(new Error(`its answer is longer than ${maxBytes} bytes`))
           else chunks.push(chunk)
         })
-      answer.on('error', fail).on('end', () => {
+      source.on('error', fail).on(upgraded ? 'close' : 'end', () => {
         settle()
         resolve({ status: answer.statusCode!, headers: answer.headers, text: Buffer.concat(chunks).toString() })
       })
-    })
+    }
+    sent.on('error', fail).on('response', read)
+    if (stream)
+      sent.on('upgrade', (answer, socket, head) => {
+        connection = socket
+        socket.unshift(head)
+        read(answer, socket)
+      })
     sent.end(body)
   })
 }
 
-export const timeoutError = (withinMs: number): Error =>
+/**
+ * Calls `onLate` with a `TimeoutError` after this time, and returns the function that cancels that. It is a timer
+ * instead of AbortSignal.timeout, because thousands of dependent signals are slow to garbage-collect.
+ */
+export function startDeadline(withinMs: number, onLate: (error: Error) => void): () => void {
+  const late = (): void => onLate(timeoutError(withinMs))
+  let expiry: NodeJS.Immediate | undefined
+  const timer = setTimeout(() => {
+    // An answer that arrived while this process was busy is read first.
+    expiry = setImmediate(late)
+  }, withinMs)
+  return () => {
+    clearTimeout(timer)
+    clearImmediate(expiry)
+  }
+}
+
+const timeoutError = (withinMs: number): Error =>
   Object.assign(new Error(`no answer within ${withinMs / 1_000} s`), { name: 'TimeoutError' })

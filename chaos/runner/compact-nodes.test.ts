@@ -1,7 +1,7 @@
 // The compact forms against the real servers of a node: each must say what the plain form says.
 import { hash } from 'node:crypto'
 import { Registry } from 'prom-client'
-import { afterEach, expect, test } from 'vitest'
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import type { LinkRow } from '../../api/link.ts'
 import type { NodeEvent, NodeStatus } from '../../api/observation.ts'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
@@ -69,8 +69,15 @@ test('reads the same status in few bytes, and a long list from one node only', a
   }
   expect(await a.bytesOf(() => reads(a))).toBeGreaterThan(15_000)
   expect(await b.bytesOf(() => reads(b))).toBeLessThan(2_000)
+  const stop = new AbortController()
+  onTestFinished(() => stop.abort())
+  const onEvent = vi.fn()
+  b.events.emit({ kind: 'timeout', reason: '' })
+  void b.client.follow({ signal: stop.signal, history: true, onEvent })
+  await expect.poll(() => onEvent).toHaveBeenCalled()
+  await reads(b)
   b.state.status = { ...b.state.status, now: 7, lagMs: 3 }
-  expect(await b.bytesOf(() => reads(b))).toBeLessThan(500)
+  expect(await b.bytesOf(() => reads(b))).toBeLessThan(100)
   b.state.status = {
     ...statusNow(),
     consensus: { height: 5, round: 1, missing: peers.slice(1).map(({ name }) => name) },
@@ -83,8 +90,9 @@ test('reads a node that knows only the plain status', async () => {
   const status = statusNow()
   const server = await listen((_, response) => response.end(JSON.stringify(status)), { host: '127.0.0.1', port: 0 })
   servers.push(server)
-  const { readStatus } = new CompactReaders().forNode(() => `http://127.0.0.1:${server.port}`)
-  expect(await readStatus!(options)).toEqual(status)
+  const statusUrl = `http://127.0.0.1:${server.port}`
+  const client = new NodeClient({ name: 'v-0', statusUrl, adminUrl: '', ...new CompactReaders().forNode(() => statusUrl) })
+  expect(await client.status(options)).toEqual(status)
 })
 
 test('collects the same events from a packed stream', async () => {

@@ -1,20 +1,12 @@
 // The runner's side of api/compact.ts, for nodes that it reaches over a real network. A node that does not know a compact form
 // answers in the plain one, or refuses and then gets the plain one.
 
-import {
-  AGAINST_KNOWN,
-  COMPACT_HEADER,
-  isWorthPacking,
-  type PackedRow,
-  peerIdsText,
-  withoutPeerIds,
-} from '../../api/compact.ts'
+import { COMPACT_HEADER, isWorthPacking, type PackedRow, peerIdsText, withoutPeerIds } from '../../api/compact.ts'
 import type { LinkClass, LinkRow } from '../../api/link.ts'
 import type { NodeStatus } from '../../api/observation.ts'
-import { checkedNodeStatus, consensusRoundSchema, readNodeStatus, validatorSetSchema } from '../../api/read-node.ts'
+import { checkedNodeStatus, consensusRoundSchema, validatorSetSchema } from '../../api/read-node.ts'
 import { dropOldest, RecentMap } from '../../foundation/bounded-map.ts'
 import { requestText } from '../../foundation/http-request.ts'
-import { tryParseJson } from '../../foundation/json.ts'
 import { isPacked, packText, streamUnpacker, textDigest, unpackText } from '../../foundation/packed-text.ts'
 import {
   CALL_TIMEOUT_MS,
@@ -30,22 +22,20 @@ const MAX_KEPT_LISTS = 256
 const MAX_KEPT_HASHES = 16_384
 /** A status waits this share of its time limit for a list that another node is sending, and then requests it from its own node. */
 const SHARED_WAIT = 1 / 4
-/** The header's value when no status is known. */
-const NOTHING = '-'
 
 const listSchemas = { members: validatorSetSchema.shape.members, missing: consensusRoundSchema.shape.missing.unwrap() }
 type ListName = keyof typeof listSchemas
 /** An answer of a node that is still to be checked. */
 type Unchecked = { validators?: { members?: unknown }; consensus?: { missing?: unknown } } | undefined
 
-const requestWith =
-  (known: string): NonNullable<NodeEndpoint['request']> =>
-  (url, { headers, stream, ...options }) =>
-    requestText(url, {
-      ...options,
-      headers: { ...headers, [COMPACT_HEADER]: known },
-      ...(stream && { stream: { ...stream, onText: streamUnpacker(stream.onText, options.maxBytes) } }),
-    })
+const requestCompact: NodeEndpoint['request'] = async (url, { headers, stream, ...options }) => {
+  const { status, text } = await requestText(url, {
+    ...options,
+    headers: { ...headers, [COMPACT_HEADER]: '1' },
+    ...(stream && { stream: { ...stream, onText: streamUnpacker(stream.onText, options.maxBytes) } }),
+  })
+  return { status, text: isPacked(text) ? unpackText(text, MAX_STATUS_BYTES) : text }
+}
 
 /** Reads the nodes of one testnet. Their statuses share equal lists and hashes, so that these are in memory once. */
 export class CompactReaders {
@@ -54,28 +44,20 @@ export class CompactReaders {
   readonly #hashes = new Map<string, string>()
 
   /** Returns the fields that make the endpoint of one node compact. */
-  forNode(statusUrl: () => string): Pick<NodeEndpoint, 'request' | 'readStatus'> {
-    let last = ''
+  forNode(statusUrl: () => string): Pick<NodeEndpoint, 'request' | 'checkStatus'> {
     return {
-      request: requestWith(NOTHING),
-      readStatus: async options => {
-        const [base, known] = [statusUrl(), last]
-        const request = requestWith(known === '' ? NOTHING : textDigest(known))
-        const body = await callNode({ base, request, method: 'GET', path: '/status' }, options)
-        if (!isPacked(body)) return readNodeStatus(body)
-        last = body.endsWith(AGAINST_KNOWN)
-          ? unpackText(body.slice(0, -AGAINST_KNOWN.length), MAX_STATUS_BYTES, known)
-          : unpackText(body, MAX_STATUS_BYTES)
-        return await this.#completed(tryParseJson(last) as Unchecked, base, options)
-      },
+      request: requestCompact,
+      checkStatus: (value, options) => this.#completed(value as Unchecked, statusUrl(), options),
     }
   }
 
   async #completed(value: Unchecked, base: string, options: NodeCallOptions): Promise<NodeStatus> {
     const [members, missing] = [value?.validators?.members, value?.consensus?.missing]
-    if (typeof members === 'string') value!.validators!.members = []
-    if (typeof missing === 'string') value!.consensus!.missing = []
-    const status = checkedNodeStatus(value)
+    const status = checkedNodeStatus({
+      ...value,
+      ...(typeof members === 'string' && { validators: { ...value?.validators, members: [] } }),
+      ...(typeof missing === 'string' && { consensus: { ...value?.consensus, missing: [] } }),
+    })
     const recent = status.recent.map(({ hash, height }) => ({ hash: this.#hashes.getOrInsert(hash, hash), height }))
     dropOldest(this.#hashes, MAX_KEPT_HASHES)
     const answeredAt = performance.now()

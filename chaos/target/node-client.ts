@@ -19,12 +19,13 @@ import {
 } from '../../api/host-faults.ts'
 import type { LinkRow } from '../../api/link.ts'
 import { type MaintenanceOrder, type MaintenanceReport, maintenanceReportSchema } from '../../api/maintenance.ts'
-import type { FaultStatus, NodeStatus, NodeUsage } from '../../api/observation.ts'
-import { faultStatusSchema, readNodeStatus, usageSchema } from '../../api/read-node.ts'
+import type { FaultStatus, NodeStatus, NodeUsage, PeerStatus } from '../../api/observation.ts'
+import { checkedNodeStatus, faultStatusSchema, readPeers, usageSchema } from '../../api/read-node.ts'
 import { readingSchema, type ServiceReading } from '../../api/service.ts'
 import { type BoundedRequest, requestText, type TextAnswer } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import type { OldBlock } from '../journal/record.ts'
+import { NodeStream, type NodeStreamOptions } from './node-stream.ts'
 
 export interface NodeEndpoint {
   readonly name: string
@@ -35,8 +36,8 @@ export interface NodeEndpoint {
   readonly adminToken?: string | undefined
   /** Takes the place of `requestText` for a node that is not on a real network. */
   readonly request?: ((url: string, options: BoundedRequest) => Promise<Omit<TextAnswer, 'headers'>>) | undefined
-  /** Takes the place of a plain GET /status. */
-  readonly readStatus?: ((options: NodeCallOptions) => Promise<NodeStatus>) | undefined
+  /** Takes the place of `checkedNodeStatus`, where `request` asks for the compact form. */
+  readonly checkStatus?: ((value: unknown, options: NodeCallOptions) => Promise<NodeStatus>) | undefined
 }
 
 const MAX_ANSWER_BYTES = 16 * 1_024 * 1_024
@@ -87,6 +88,8 @@ export type TransactionState = z.infer<typeof transactionSchema>
 /** Methods reject with NodeRefused when the node answers with an error, and with a network error when it does not answer in time. */
 export class NodeClient {
   readonly endpoint: NodeEndpoint
+  #stream: NodeStream | undefined
+
   constructor(endpoint: NodeEndpoint) {
     this.endpoint = endpoint
   }
@@ -95,8 +98,18 @@ export class NodeClient {
     return this.endpoint.name
   }
 
+  /** Follows the node's events, and resolves once the signal aborts. Meanwhile `status` uses the same connection. */
+  follow(options: NodeStreamOptions): Promise<void> {
+    this.#stream = new NodeStream(this.endpoint, options)
+    return this.#stream.ended
+  }
+
+  /** Returns a status that the node has made during this call. */
   async status(options: NodeCallOptions): Promise<NodeStatus> {
-    return (await this.endpoint.readStatus?.(options)) ?? readNodeStatus(await this.#public('GET', '/status', options))
+    const reply = await this.#stream?.status(options.timeoutMs ?? CALL_TIMEOUT_MS, options.signal)
+    if (reply && 'message' in reply) throw new NodeRefused(reply.status, reply.message)
+    const value = reply?.value ?? tryParseJson(await this.#public('GET', '/status', options))
+    return await (this.endpoint.checkStatus ?? checkedNodeStatus)(value, options)
   }
 
   /** Rows in force. */
@@ -277,6 +290,14 @@ export async function callNode(
   const refusal = tryParseJson(text) as { error?: { message?: string } } | undefined
   throw new NodeRefused(status, refusal?.error?.message ?? `${method} ${path} answered ${status}`)
 }
+
+/** Reads a path of a node's public port for a screen. A thousand peers take a quarter of the size limit. */
+export const readForDisplay = (base: string, path: string, signal: AbortSignal): Promise<string> =>
+  callNode({ base, method: 'GET', path, maxBytes: 1_024 * 1_024 }, { signal, timeoutMs: 2_000 })
+
+/** @throws Error that says what the node did instead of answering */
+export const fetchPeers = async (base: string, signal: AbortSignal): Promise<PeerStatus[]> =>
+  readPeers(await readForDisplay(base, '/v1/peers', signal))
 
 /** The JSON of the answer; undefined when the node answers 404. */
 async function unlessMissing<T>(schema: z.ZodType<T>, answer: Promise<string>): Promise<T | undefined> {

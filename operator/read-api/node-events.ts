@@ -1,15 +1,14 @@
 // Follows the events of nodes while there are listeners, with one stream for each node however many listen.
 
 import type { NodeEvent } from '../../api/observation.ts'
-import { exponentialDelayMs } from '../../foundation/backoff.ts'
-import { pause } from '../../foundation/pause.ts'
-import { followEvents } from './node-http.ts'
+import { NodeStream } from '../../chaos/target/node-stream.ts'
 import { ReadError } from './read-error.ts'
 import type { ReadSource, TestnetName } from './source.ts'
 
 /** Nodes followed at the same time, for all listeners together. */
 const MAX_FOLLOWED_NODES = 512
-const backoff = { baseMs: 500, maxMs: 10_000 }
+/** A mesh event of a node with all the peers it may have takes a quarter of it. */
+const MAX_EVENT_CHARS = 64 * 1024
 
 type Listener = (node: string, event: NodeEvent) => void
 
@@ -32,10 +31,8 @@ export class NodeEvents {
     const added = keys.filter(({ key }) => !this.#followed.has(key)).length
     if (this.#followed.size + added > MAX_FOLLOWED_NODES)
       throw new ReadError(503, `the events of ${this.#followed.size} nodes are being followed`, 'ask for fewer nodes')
-    for (const { node, key } of keys) {
-      const followed = this.#followed.get(key) ?? this.#follow(of, node, key)
-      followed.listeners.add(listener)
-    }
+    for (const { node, key } of keys)
+      this.#followed.getOrInsertComputed(key, () => this.#follow(of, node)).listeners.add(listener)
     return () => {
       for (const { key } of keys) {
         const followed = this.#followed.get(key)
@@ -48,24 +45,17 @@ export class NodeEvents {
     }
   }
 
-  #follow(of: TestnetName, node: string, key: string): Subscription {
-    const followed: Subscription = { listeners: new Set(), stop: new AbortController() }
-    this.#followed.set(key, followed)
-    void this.#run(of, node, followed)
-    return followed
-  }
-
-  async #run(of: TestnetName, node: string, { listeners, stop }: Subscription): Promise<void> {
-    let failures = 0
-    while (!stop.signal.aborted) {
-      // Looked up for each attempt, because a replaced pod has another address.
-      const url = this.#source.nodes(of)?.find(({ name }) => name === node)?.url
-      if (url)
-        await followEvents(url, stop.signal, event => {
-          failures = 0
-          for (const listener of listeners) listener(node, event)
-        })
-      await pause(exponentialDelayMs(backoff, ++failures), stop.signal)
+  #follow(of: TestnetName, node: string): Subscription {
+    const [listeners, stop, source] = [new Set<Listener>(), new AbortController(), this.#source]
+    const endpoint = {
+      get statusUrl() {
+        return source.nodes(of)?.find(({ name }) => name === node)?.url ?? ''
+      },
     }
+    const onEvent = (event: NodeEvent): void => {
+      for (const listener of listeners) listener(node, event)
+    }
+    new NodeStream(endpoint, { signal: stop.signal, onEvent, maxMessageChars: MAX_EVENT_CHARS })
+    return { listeners, stop }
   }
 }

@@ -237,15 +237,15 @@ describe('peers of a node', () => {
   })
 
   test.each<[string, RequestListener, RegExp]>([
-    ['is broken', (_request, response) => response.writeHead(500).end('no'), /it answered 500/],
+    ['is broken', (_request, response) => response.writeHead(500).end('no'), /answered 500/],
     ['says something else', (_request, response) => response.end('{"peers":[{"id":1}]}'), /not a list of peers/],
     ['says no JSON', (_request, response) => response.end('<html>'), /JSON/],
     [
       'sends readers elsewhere',
       (_request, response) => response.writeHead(302, { Location: 'http://127.0.0.1:1/' }).end(),
-      /redirect/,
+      /answered 302/,
     ],
-    ['never ends', (_request, response) => void response.write('{"peers":['), /timeout/],
+    ['never ends', (_request, response) => void response.write('{"peers":['), /no answer within 2 s/],
     [
       'goes on and on',
       (_request, response) => {

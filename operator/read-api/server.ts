@@ -6,7 +6,7 @@ import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { MAX_READERS, READER_HEARTBEAT_MS, stream } from './event-stream.ts'
 import { LiveViews } from './live-views.ts'
 import { NodeEvents } from './node-events.ts'
-import { fetchPeers } from './node-http.ts'
+import { fetchPeers } from '../../chaos/target/node-client.ts'
 import { ReadError, readErrorHandler, readOnly, unknownReadRoute } from './read-error.ts'
 import type { ReadSource, TestnetName } from './source.ts'
 
@@ -125,9 +125,7 @@ async function peersOf({ name, url, state, reason }: NodeView, signal: AbortSign
   try {
     return await fetchPeers(url, signal)
   } catch (error) {
-    const { message, cause } = error as Error
-    const why = cause instanceof Error ? cause.message : message
-    throw new ReadError(502, `${name} at ${url} does not list its peers: ${why}`, 'see its log')
+    throw new ReadError(502, `${name} at ${url} does not list its peers: ${(error as Error).message}`, 'see its log')
   }
 }
 

@@ -1,42 +1,30 @@
 // The node's side of api/compact.ts.
+
 import type { Request } from 'express'
-import {
-  AGAINST_KNOWN,
-  COMPACT_HEADER,
-  MAX_SHORT_LIST,
-  namedClassesSchema,
-  packedRowSchema,
-  peerIdsText,
-} from '../../api/compact.ts'
+import { COMPACT_HEADER, MAX_SHORT_LIST, namedClassesSchema, packedRowSchema, peerIdsText } from '../../api/compact.ts'
 import type { FaultStatus, NodeStatus } from '../../api/observation.ts'
+import type { StreamedStatus } from '../../api/status-change.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
-import { packText, textDigest, unpackText } from '../../foundation/packed-text.ts'
+import { textDigest, unpackText } from '../../foundation/packed-text.ts'
 import { HttpError } from './errors.ts'
 
-/** A runner needs the last one, and two runners overlap during a takeover. */
-const MAX_KEPT_STATUSES = 4
 const MAX_KEPT_LISTS = 8
 
-/** Returns the value of the header; undefined when the client wants the plain form. */
-export const compactHeaderOf = (request: Request): string | undefined => request.get(COMPACT_HEADER)
+export const wantsCompact = (request: Request): boolean => request.get(COMPACT_HEADER) !== undefined
 
 export class CompactStatus {
-  /** These two hold texts by their digests. */
-  readonly #sent = new RecentMap<string, string>(MAX_KEPT_STATUSES)
+  /** Holds texts by their digests. */
   readonly #lists = new RecentMap<string, string>(MAX_KEPT_LISTS)
   readonly #written = new WeakMap<object, { readonly digest: string; readonly text: string }>()
 
-  /** Returns the body for a client that has the status with this digest. */
-  answer(status: NodeStatus, knownDigest: string): string {
+  /** Returns the status with digests in the place of long lists. */
+  shorten(status: NodeStatus): StreamedStatus {
     const { validators, consensus } = status
-    const text = JSON.stringify({
+    return {
       ...status,
       ...(validators && { validators: { ...validators, members: this.#named(validators.members) } }),
       ...(consensus?.missing && { consensus: { ...consensus, missing: this.#named(consensus.missing) } }),
-    })
-    const known = this.#sent.get(knownDigest)
-    this.#sent.set(textDigest(text), text)
-    return known === undefined ? packText(text) : packText(text, known) + AGAINST_KNOWN
+    }
   }
 
   /** Returns the JSON of a list that a recent status has named. */
@@ -57,7 +45,7 @@ export class CompactStatus {
 
 /** Returns the counters as the request wants them. */
 export const countersFor = (request: Request, status: FaultStatus): FaultStatus =>
-  compactHeaderOf(request) === undefined
+  !wantsCompact(request)
     ? status
     : { ...status, links: status.links.filter(link => link.heldBytes + link.delayedBytes + link.leakedBytes > 0) }
 

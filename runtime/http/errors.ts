@@ -76,8 +76,8 @@ export function errorHandler(onDefect: (error: unknown, path: string) => void): 
   }
 }
 
-/** Errors of express and its body parsers carry a status and a type. */
-function asHttpError(error: unknown): HttpError {
+/** Returns the error as a client gets it. Those of express and its body parsers carry a status and a type. */
+export function asHttpError(error: unknown): HttpError {
   if (error instanceof HttpError) return error
   if (error instanceof Error && 'status' in error) {
     const type = 'type' in error ? String(error.type) : ''

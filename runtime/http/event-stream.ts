@@ -1,12 +1,17 @@
 // GET /v1/events: the node's events as server-sent events. The ring of recent events is the buffer of all clients: a
 // client has a position in it and is closed when the ring overtakes it, so a slow client costs a number and a socket buffer.
+
+import type { Writable } from 'node:stream'
 import type { Request, RequestHandler, Response } from 'express'
 import type { NodeEventKind } from '../../api/observation.ts'
+import { type StreamedStatus, statusEncoder, WATCH_PROTOCOL } from '../../api/status-change.ts'
+import type { ListenOptions } from '../../foundation/http-listener.ts'
 import { streamPacker } from '../../foundation/packed-text.ts'
 import type { Events } from '../observe/events.ts'
-import { compactHeaderOf } from './compact.ts'
-import { HttpError } from './errors.ts'
+import { wantsCompact } from './compact.ts'
+import { asHttpError, HttpError } from './errors.ts'
 import { onlyQuery, textQuery } from './input.ts'
+import { isUpgraded } from './upgrade.ts'
 
 const MAX_EVENT_CLIENTS = 64
 /** Comments keep proxies from closing an idle connection, and show the client that the node is alive. */
@@ -45,13 +50,22 @@ export interface EventStreamOptions {
   readonly onClients?: (count: number) => void
 }
 
+/** Where an upgraded stream gets its statuses (api/status-change.ts). */
+export interface StatusSource {
+  /** Holds a status back until it calls `send`, because a paused node must not answer. */
+  readonly whenRunning?: (send: () => void) => unknown
+  readonly status: (request: Request) => StreamedStatus
+  readonly onDefect: (error: unknown, path: string) => void
+}
+
 /**
  * The handler. Query: `kinds` (comma-separated) and `after` (an event id, like the Last-Event-ID header; 0 is all that
  * is kept). Without an id the stream begins with the next event. Events that are no longer kept are announced by
  * an event `gap` with their number. If the query names `alarm`, the standing events of its kinds come first, without an id.
  */
-export function eventStream(options: EventStreamOptions): RequestHandler {
+export function eventStream(options: EventStreamOptions, source: StatusSource): RequestHandler {
   const { events, startedAt, maxClients = MAX_EVENT_CLIENTS, heartbeatMs = HEARTBEAT_MS } = options
+  const { whenRunning = send => send() } = source
   let clients = 0
   const count = (change: number): void => {
     clients += change
@@ -64,13 +78,9 @@ export function eventStream(options: EventStreamOptions): RequestHandler {
     const from = startOf(request, startedAt, events.last)
     if (clients >= maxClients) throw new HttpError('busy', `${maxClients} event streams are open; no more are served`)
     count(1)
-    const pack = compactHeaderOf(request) === undefined ? undefined : streamPacker()
-    const write = (text: string): void => void response.write(pack ? pack(text) : text)
-    response.writeHead(200, {
-      'content-type': pack ? 'text/plain' : 'text/event-stream',
-      'cache-control': 'no-store',
-      'x-accel-buffering': 'no',
-    })
+    const pack = wantsCompact(request) ? streamPacker() : undefined
+    const out = openStream(request, response)
+    const write = (text: string): void => void out.write(pack ? pack(text) : text)
     write(': events\n\n')
     for (const event of kinds?.has('alarm') ? events.standing() : [])
       if (kinds?.has(event.kind)) write(frame(event.kind, undefined, event))
@@ -80,23 +90,32 @@ export function eventStream(options: EventStreamOptions): RequestHandler {
       write(frame('gap', `${startedAt}-${events.oldest - 1}`, { kind: 'gap', missed: events.oldest - next }))
       next = events.oldest
     }
+    const nextStatus = statusFrames(request, source)
+    let isStatusDue = false
     const pump = (): void => {
-      if (next < events.oldest) {
-        response.destroy()
-        return
+      if (next < events.oldest) return void out.destroy()
+      if (isStatusDue && !out.writableNeedDrain) {
+        isStatusDue = false
+        write(nextStatus())
       }
-      while (next <= events.last && !response.writableNeedDrain && !response.destroyed) {
+      while (next <= events.last && !out.writableNeedDrain && !out.destroyed) {
         const numbered = events.at(next++)
         if (!numbered || (kinds && !kinds.has(numbered.event.kind))) continue
         write(frame(numbered.event.kind, `${startedAt}-${numbered.number}`, numbered.event))
       }
     }
+    const sendStatus = (): void => {
+      isStatusDue = true
+      pump()
+    }
     const heartbeat = setInterval(() => {
-      if (!response.writableNeedDrain) write(': alive\n\n')
+      if (!out.writableNeedDrain) write(': alive\n\n')
     }, heartbeatMs)
     const unsubscribe = events.subscribe(pump)
-    response.on('drain', pump)
-    onEnd(response, () => {
+    if (isUpgraded(request)) request.socket.on('data', () => whenRunning(sendStatus))
+    // A write to a socket that the client has closed is an error; 'close' follows.
+    out.on('drain', pump).on('error', () => {})
+    out.once('close', () => {
       clearInterval(heartbeat)
       unsubscribe()
       count(-1)
@@ -105,10 +124,28 @@ export function eventStream(options: EventStreamOptions): RequestHandler {
   }
 }
 
-function onEnd(response: Response, end: () => void): void {
-  // A write to a socket the client has closed is an error of the response; 'close' follows.
-  response.on('error', () => {})
-  response.once('close', end)
+/** Writes the head of the answer, and returns where the events go. */
+function openStream(request: Request, response: Response): Writable {
+  if (isUpgraded(request)) {
+    response.writeHead(101, { connection: 'upgrade', upgrade: WATCH_PROTOCOL }).flushHeaders()
+    return request.socket
+  }
+  const type = wantsCompact(request) ? 'text/plain' : 'text/event-stream'
+  return response.writeHead(200, { 'content-type': type, 'cache-control': 'no-store', 'x-accel-buffering': 'no' })
+}
+
+/** Returns a function that makes the next status frame of one stream. */
+function statusFrames(request: Request, source: StatusSource): () => string {
+  const encode = statusEncoder()
+  return () => {
+    try {
+      return frame('status', undefined, encode(source.status(request)))
+    } catch (error) {
+      const { code, status, message } = asHttpError(error)
+      if (code === 'internal') source.onDefect(error, '/status')
+      return frame('refusal', undefined, { status, message })
+    }
+  }
 }
 
 function frame(name: string, id: string | undefined, data: unknown): string {

@@ -4,11 +4,14 @@ import express, { type Express, type Request, type RequestHandler } from 'expres
 import type { Registry } from 'prom-client'
 import { MAX_HASH_CHARS } from '../../api/hash.ts'
 import type { NodeUsage } from '../../api/observation.ts'
+import { WATCH_PROTOCOL } from '../../api/status-change.ts'
 import { type ListenOptions, listen, type RunningServer } from '../../foundation/http-listener.ts'
-import { CompactStatus, compactHeaderOf } from './compact.ts'
+import { packText } from '../../foundation/packed-text.ts'
+import { CompactStatus, wantsCompact } from './compact.ts'
 import { errorHandler, HttpError, onlyMethods, unknownRoute } from './errors.ts'
 import { type EventStreamOptions, eventStream } from './event-stream.ts'
 import { hashOrHeight, hexParameter, integerQuery, onlyQuery, parameter } from './input.ts'
+import { routeUpgrades } from './upgrade.ts'
 import type { NodeReader } from './view.ts'
 
 /** Blocks of one answer. */
@@ -33,10 +36,11 @@ export interface PublicOptions extends Pick<ListenOptions, 'signal' | 'whenRunni
 
 /** Starts listening. @throws the system's error for the address, such as EADDRINUSE */
 export async function startPublicServer(options: PublicOptions): Promise<RunningServer> {
-  return await listen(publicApp(options), options)
+  return routeUpgrades(await listen(publicApp(options), options), WATCH_PROTOCOL, options.signal)
 }
 
-function publicApp({ view, sync, usage, metrics, events, onDefect }: PublicOptions): Express {
+function publicApp(options: PublicOptions): Express {
+  const { view, sync, usage, metrics, events, onDefect } = options
   const app = express()
   app.disable('x-powered-by')
   app.disable('etag')
@@ -61,11 +65,10 @@ function publicApp({ view, sync, usage, metrics, events, onDefect }: PublicOptio
     response.status(ready ? 200 : 503).json({ ready, ...(reason && { reason }), ...(waitsFor && { waitsFor }) })
   })
   const compact = new CompactStatus()
+  const status = (request: Request) => (wantsCompact(request) ? compact.shorten(view.status()) : view.status())
   get('/status', (request, response) => {
-    const known = compactHeaderOf(request)
-    if (known === undefined) return void response.json(view.status())
-    response.sendDate = false
-    response.end(compact.answer(view.status(), known))
+    if (wantsCompact(request)) response.end(packText(JSON.stringify(status(request))))
+    else response.json(status(request))
   })
   get('/v1/lists/:digest', (request, response) => {
     response.type('json').send(found(compact.list(parameter(request, 'digest')), 'no recent status names this list'))
@@ -76,7 +79,7 @@ function publicApp({ view, sync, usage, metrics, events, onDefect }: PublicOptio
     response.send(text)
   })
 
-  get('/v1/events', eventStream(events))
+  get('/v1/events', eventStream(events, { ...options, status }))
   getJson('/v1/peers', () => ({ peers: view.peers() }))
   getJson('/v1/usage', async () => found(await usage?.(), 'usage is measured only for a running process, on Linux'))
   getJson('/v1/equivocations', async () => ({ equivocations: await view.equivocations() }))

@@ -3,7 +3,7 @@ import { experiments, type StoredExperiment, testnetOf } from '../../operator/ch
 import { testnets } from '../../operator/testnet/stored-testnet.ts'
 import { clusterReport } from '../model/cluster-report.ts'
 import { clusterRow, inOrder } from '../model/experiment-rows.ts'
-import { type Feed, type OnFeed, repeat } from '../watch/feed.ts'
+import { createFeed, type Feed, type FeedSource, type OnFeed, repeat } from '../watch/feed.ts'
 import type { Focus } from '../watch/picture.ts'
 import { testnetNameOf } from '../watch/state.ts'
 import type { Cluster } from './connect.ts'
@@ -16,14 +16,12 @@ import { WatchedObjects } from './watched-objects.ts'
 /** Shortest and longest time between two pictures. They are sent even without a change, because faults count down. */
 const MIN_EMIT_MS = 250
 const EMIT_MS = 1_000
-const PEERS_MS = 1_000
 const LOG_MS = 3_000
-const LOG_LINES = 400
 
 interface Session {
   readonly key: string
   readonly testnet: ClusterTestnet
-  readonly ended: AbortController
+  readonly blockCount: () => number
 }
 
 export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: OnFeed): Feed {
@@ -32,9 +30,8 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
     if (!closed.signal.aborted) emitAll(event)
   }
   const operator = new ReadApiClient(cluster, env)
-  let focus: Focus = { testnet: undefined, node: undefined, blocks: 0 }
+  const { namespace } = cluster
   let session: Session | undefined
-  let detail = new AbortController()
   let timer: NodeJS.Timeout | undefined
   const change = (): void => {
     timer ??= setTimeout(turn, MIN_EMIT_MS)
@@ -59,8 +56,8 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
   }
 
   /** `reason`: why the API server does not answer. */
-  function emitSession({ key, testnet }: Session, reason: string | undefined, at: number): void {
-    const name = { namespace: cluster.namespace, name: testnetNameOf(key) }
+  function emitSession({ key, testnet, blockCount }: Session, reason: string | undefined, at: number): void {
+    const name = { namespace, name: testnetNameOf(key) }
     const object = stored.get(name)
     const isGone = stored.known && reason === undefined && object === undefined
     const lost = isGone ? `there is no testnet ${name.name} ${cluster.place}` : testnet.lost
@@ -71,44 +68,34 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
       return
     }
     emit({ kind: 'testnet', picture })
-    const blocks = focus.blocks > 0 ? testnet.blocks(picture.report.finalized) : []
+    const blocks = blockCount() > 0 ? testnet.blocks(picture.report.finalized) : []
     if (blocks.length > 0) emit({ kind: 'blocks', at, testnet: key, blocks })
   }
 
+  const source: FeedSource = {
+    follow: ({ testnet: key, blocks: blockCount, ...scope }) => {
+      const options = { ...scope, cluster, operator, namespace, onChange: change }
+      session = key ? { key, blockCount, testnet: new ClusterTestnet({ ...options, name: testnetNameOf(key) }) } : undefined
+    },
+    peers: (key, node, signal) =>
+      operator.peers({ namespace, name: testnetNameOf(key) }, node, signal).catch(error => {
+        throw new Error(`the operator ${error.message}`)
+      }),
+    log: async (key, node, lines, signal) =>
+      await tailPod(cluster, await chooseClusterTestnet(cluster, testnetNameOf(key), signal), node, lines, signal),
+    logEveryMs: LOG_MS,
+  }
+  const feed = createFeed(source, emit)
   const ticks = setInterval(change, EMIT_MS)
   return {
     setFocus: next => {
-      focus = next
-      if (next.testnet !== session?.key) {
-        session?.ended.abort()
-        session = undefined
-        if (next.testnet !== undefined) {
-          const ended = new AbortController()
-          const signal = AbortSignal.any([closed.signal, ended.signal])
-          const { namespace } = cluster
-          const name = testnetNameOf(next.testnet)
-          const testnet = new ClusterTestnet({ cluster, operator, namespace, name, signal, emit, onChange: change })
-          session = { key: next.testnet, testnet, ended }
-        }
-      }
-      detail.abort()
-      detail = new AbortController()
-      if (next.testnet !== undefined && next.node !== undefined)
-        followNode(
-          cluster,
-          operator,
-          testnetNameOf(next.testnet),
-          next.node,
-          emit,
-          AbortSignal.any([closed.signal, detail.signal]),
-        )
+      feed.setFocus(next)
       change()
     },
     close: () => {
       clearInterval(ticks)
       clearTimeout(timer)
-      session?.ended.abort()
-      detail.abort()
+      feed.close()
       closed.abort()
     },
   }
@@ -118,33 +105,4 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
 function ofTestnet(all: readonly StoredExperiment[], testnet: string): StoredExperiment[] {
   const own = new Map(all.filter(each => testnetOf(each) === testnet).map(each => [each.metadata.name, each]))
   return inOrder([...own.values()].map(each => clusterRow(each, Date.now()))).flatMap(({ name }) => own.get(name) ?? [])
-}
-
-/** Reads a node's peers from the operator and its log from its pod. */
-function followNode(
-  cluster: Cluster,
-  operator: ReadApiClient,
-  testnet: string,
-  node: string,
-  emit: OnFeed,
-  signal: AbortSignal,
-): void {
-  let log: readonly string[] = []
-  const readLog = async (): Promise<void> => {
-    log = await tailPod(cluster, await chooseClusterTestnet(cluster, testnet, signal), node, LOG_LINES, signal)
-  }
-  const readPeers = async (): Promise<void> => {
-    const detail = { at: Date.now(), node, log }
-    try {
-      const peers = await operator.peers({ namespace: cluster.namespace, name: testnet }, node, signal)
-      if (!signal.aborted) emit({ kind: 'detail', detail: { ...detail, peers, peersError: '' } })
-    } catch (error) {
-      const peersError = `the operator ${(error as Error).message}`
-      if (!signal.aborted) emit({ kind: 'detail', detail: { ...detail, peers: [], peersError } })
-    }
-  }
-  void repeat(LOG_MS, signal, readLog, error => {
-    log = [`no log: ${error.message}`]
-  })
-  void repeat(PEERS_MS, signal, readPeers)
 }

@@ -11,7 +11,7 @@ import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import { clusterReport } from '../model/cluster-report.ts'
 import { type NodeRow, podRows } from '../model/node-rows.ts'
 import { ChainFollower } from '../watch/chain-progress.ts'
-import type { OnFeed } from '../watch/feed.ts'
+import { MAX_FOLLOWED, type OnFeed } from '../watch/feed.ts'
 import { fewest, type TestnetPicture, type WatchedBlock, type WatchedNode } from '../watch/picture.ts'
 import type { Cluster } from './connect.ts'
 import { HeardBlocks } from './heard-blocks.ts'
@@ -20,8 +20,6 @@ import { OperatorSilent, type ReadApiClient } from './read-api.ts'
 import { frameOf, nothingStreamed, type StreamedTestnet, withFrame } from './streamed-testnet.ts'
 import { clusterExperiment } from './watched-experiment.ts'
 
-/** Nodes whose events one stream may carry; the operator refuses more. */
-const MAX_FOLLOWED = 64
 const backoff = { baseMs: 500, maxMs: 5_000 }
 
 export interface ClusterTestnetOptions {

@@ -1,4 +1,7 @@
 // Feeds the dashboard from this machine: the records of supervisors, and the status of nodes.
+import { fetchPeers } from '../../chaos/target/node-client.ts'
+import { NodeStream } from '../../chaos/target/node-stream.ts'
+import { type NodeEvent } from '../../api/observation.ts'
 import { statSync } from 'node:fs'
 import { joinsText } from '../../api/join-time.ts'
 import type { Testnet } from '../../api/testnet.ts'
@@ -14,7 +17,7 @@ import { nodeRows } from '../model/node-rows.ts'
 import { summarize, type TestnetReport } from '../model/testnet-summary.ts'
 import { ChainFollower } from '../watch/chain-progress.ts'
 import { watchFaults } from '../watch/fault-changes.ts'
-import { type Feed, type OnFeed, repeat } from '../watch/feed.ts'
+import { createFeed, type Feed, type FeedScope, type FeedSource, MAX_FOLLOWED, type OnFeed, repeat } from '../watch/feed.ts'
 import { peersOf, watchedBlocks } from '../watch/node-reads.ts'
 import { type Focus, fewest, type TestnetPicture, type WatchedNode } from '../watch/picture.ts'
 import { observeNodes } from './node-status.ts'
@@ -22,46 +25,32 @@ import { localExperiments } from './watched-experiments.ts'
 
 const ROUND_MS = 500
 const LIST_MS = 2_000
-const DETAIL_MS = 1_000
-const LOG_LINES = 400
-/** Nodes whose events are followed, with one stream each. */
-const MAX_FOLLOWED = 64
-const RETRY_MS = 1_000
+const LOG_MS = 1_000
+
+const urlOf = ({ address }: NodeRecord): string => `http://${address.host}:${address.http}`
 
 export function localFeed(root: string, emit: OnFeed): Feed {
-  let ended = new AbortController()
-  let detailEnded = new AbortController()
   let watched: WatchedTestnet | undefined
-  let focus: Focus | undefined
-  return {
-    setFocus: next => {
-      // The history of a testnet is kept while any of its views is open.
-      if (focus === undefined || next.testnet !== focus.testnet) {
-        ended.abort()
-        ended = new AbortController()
-        watched = next.testnet === undefined ? undefined : new WatchedTestnet(root, next.testnet)
-        follow(root, watched, () => focus?.blocks ?? 0, emit, ended.signal)
-      }
-      focus = next
-      detailEnded.abort()
-      detailEnded = new AbortController()
-      if (watched && next.node !== undefined) followNode(watched, next.node, emit, detailEnded.signal)
+  const source: FeedSource = {
+    follow: scope => {
+      watched = scope.testnet === undefined ? undefined : new WatchedTestnet(root, scope.testnet)
+      follow(root, watched, scope)
     },
-    close: () => {
-      ended.abort()
-      detailEnded.abort()
+    peers: async (_testnet, name, signal) => {
+      const node = watched?.running().record.nodes.find(each => each.name === name)
+      if (!node) throw new Error(`there is no node ${name}`)
+      return await fetchPeers(urlOf(node), signal).catch(error => {
+        throw new Error(`its peers are unknown: ${error.message}`)
+      })
     },
+    log: async (testnet, node, lines) => tailLog(nodeLogFile(testnetFolder(root, testnet), node), lines),
+    logEveryMs: LOG_MS,
   }
+  return createFeed(source, emit)
 }
 
-function follow(
-  root: string,
-  testnet: WatchedTestnet | undefined,
-  blockCount: () => number,
-  emitAll: OnFeed,
-  signal: AbortSignal,
-): void {
-  const emit = until(signal, emitAll)
+function follow(root: string, testnet: WatchedTestnet | undefined, scope: FeedScope): void {
+  const { emit, signal } = scope
   const lost = (error: Error): void => emit({ kind: 'lost', at: Date.now(), reason: error.message })
   if (testnet === undefined) {
     void repeat(LIST_MS, signal, () => list(root, emit), lost)
@@ -70,7 +59,7 @@ function follow(
   void repeat(
     ROUND_MS,
     signal,
-    () => round(testnet, blockCount, emit, signal),
+    () => round(testnet, scope),
     error => {
       testnet.picture = undefined
       // It may come back with another genesis.
@@ -85,18 +74,6 @@ function follow(
   })
   void repeat(4 * LIST_MS, signal, () => list(root, emit, testnet))
 }
-
-function followNode(testnet: WatchedTestnet, node: string, emitAll: OnFeed, signal: AbortSignal): void {
-  const emit = until(signal, emitAll)
-  void repeat(DETAIL_MS, signal, () => detail(testnet, node, emit, signal))
-}
-
-/** Drops events of a round that was still running when the view changed. */
-const until =
-  (signal: AbortSignal, emit: OnFeed): OnFeed =>
-  event => {
-    if (!signal.aborted) emit(event)
-  }
 
 /** `watched`: its nodes are already being asked. */
 async function list(root: string, emit: OnFeed, watched?: WatchedTestnet): Promise<void> {
@@ -160,12 +137,7 @@ class WatchedTestnet {
 }
 const STANDING_ROUNDS = 4
 
-async function round(
-  watched: WatchedTestnet,
-  blockCount: () => number,
-  emit: OnFeed,
-  signal: AbortSignal,
-): Promise<void> {
+async function round(watched: WatchedTestnet, { blocks: blockCount, emit, signal }: FeedScope): Promise<void> {
   const { testnet, record } = watched.running()
   const now = await observeNodes(record)
   const wasSilent = watched.silent
@@ -188,8 +160,8 @@ async function round(
   followNodes(watched, record, emit, signal)
   const count = blockCount()
   const heads = report.heads.flatMap(({ hash, members }) => {
-    const address = record.nodes.find(({ name }) => name === members[0])?.address
-    return address ? [{ hash, address }] : []
+    const node = record.nodes.find(({ name }) => name === members[0])
+    return node ? [{ hash, url: urlOf(node) }] : []
   })
   const wanted = JSON.stringify([count, heads, report.finalized])
   if (count === 0 || wanted === watched.blocksRead) return
@@ -215,24 +187,10 @@ function watchedNodes(records: readonly NodeRecord[], { nodes }: Observation): W
 
 /** Follows the events of new nodes. */
 function followNodes(watched: WatchedTestnet, record: TestnetRecord, emit: OnFeed, signal: AbortSignal): void {
-  for (const { name, address } of record.nodes.slice(0, MAX_FOLLOWED)) {
-    if (watched.followed.has(name)) continue
-    watched.followed.add(name)
-    void (async () => {
-      while (!signal.aborted) {
-        const onEvent = (event: Parameters<Parameters<typeof followEvents>[2]>[0]): void =>
-          emit({ kind: 'node-event', testnet: watched.name, node: name, event })
-        await followEvents(`http://${address.host}:${address.http}`, signal, onEvent)
-        await pause(RETRY_MS, signal)
-      }
-    })()
+  for (const node of record.nodes.slice(0, MAX_FOLLOWED)) {
+    if (watched.followed.has(node.name)) continue
+    watched.followed.add(node.name)
+    const onEvent = (event: NodeEvent) => emit({ kind: 'node-event', testnet: watched.name, node: node.name, event })
+    new NodeStream({ statusUrl: urlOf(node) }, { signal, onEvent })
   }
-}
-
-async function detail(watched: WatchedTestnet, node: string, emit: OnFeed, signal: AbortSignal): Promise<void> {
-  const { record } = watched.running()
-  const address = record.nodes.find(({ name }) => name === node)?.address
-  const log = tailLog(nodeLogFile(watched.folder, node), LOG_LINES)
-  const answer = address ? await peersOf(address, signal) : { peers: [], error: `there is no node ${node}` }
-  emit({ kind: 'detail', detail: { at: Date.now(), node, peers: answer.peers, peersError: answer.error, log } })
 }

@@ -1,11 +1,12 @@
 // The testnets of this machine, for the dashboard and the page.
 
+import { requestText } from '../../foundation/http-request.ts'
 import { browserTransports } from '../../api/browser-transports.ts'
 import { type NodeConfig, nodeConfigSchema } from '../../api/node-config.ts'
 import { boundedText } from '../../foundation/bounded-text.ts'
 import { nodeConfigFile, readJson } from '../../local/state-folder.ts'
 import { chooseTestnet, listTestnets } from '../../local/testnets.ts'
-import { fetchPeers } from '../../operator/read-api/node-http.ts'
+import { callNode, fetchPeers } from '../../chaos/target/node-client.ts'
 import type { BrowserAccess, LiveDriver } from '../driver.ts'
 import { readRunFolder } from '../run-folder/files.ts'
 import { pastRuns, rootOfRunFolders } from '../run-folder/store.ts'
@@ -15,8 +16,8 @@ import { abortHere } from './abort.ts'
 import { localFeed } from './feed.ts'
 import { localTestnetUnderTest } from './run.ts'
 
-/** Twice the largest block in hex. */
-const MAX_RESPONSE_BYTES = 16 * 1024 * 1024
+/** The size is twice that of the largest block in hex. */
+const readLimits = { withinMs: 15_000, maxBytes: 16 * 1024 * 1024 }
 
 export function localLiveDriver(root: string, env: NodeJS.ProcessEnv): LiveDriver {
   return {
@@ -32,8 +33,8 @@ export function localLiveDriver(root: string, env: NodeJS.ProcessEnv): LiveDrive
     feed: emit => localFeed(root, emit),
     peers: (_testnet, { url }, signal) => fetchPeers(url, signal),
     read: async ({ url }, path, signal) => {
-      const response = await fetch(`${url}${path}`, { signal, redirect: 'error' })
-      return { status: response.status, text: await boundedText(response, MAX_RESPONSE_BYTES) }
+      const { status, text } = await requestText(url + path, { signal, ...readLimits })
+      return { status, text }
     },
     genesis: async testnet => firstConfig(root, testnet)?.genesis,
     finishedRun: async (testnet, experiment) => {
@@ -67,11 +68,8 @@ function browserAccess(root: string): BrowserAccess {
     listen: async (testnet, node, transport, signal) => {
       const address = nodesOf(testnet).find(({ name }) => name === node)?.address
       if (!address) throw new Error(`there is no node ${node}`)
-      const url = `http://${address.host}:${address.admin}/v1/browser-listeners/${transport}`
-      const response = await fetch(url, { method: 'PUT', signal, redirect: 'error' })
-      const answer = JSON.parse(await boundedText(response, MAX_RESPONSE_BYTES))
-      if (!response.ok) throw new Error(answer.error.message)
-      return answer.address
+      const [base, path] = [`http://${address.host}:${address.admin}`, `/v1/browser-listeners/${transport}`]
+      return JSON.parse(await callNode({ base, method: 'PUT', path }, { signal, timeoutMs: readLimits.withinMs })).address
     },
   }
 }

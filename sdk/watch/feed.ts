@@ -1,7 +1,13 @@
 // The source of the dashboard's data: this machine or a cluster. A feed retries by itself and never throws; it reports errors
 // as `lost` events.
+import { type PeerStatus } from '../../api/observation.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { FeedEvent, Focus } from './picture.ts'
+
+const PEERS_MS = 1_000
+const LOG_LINES = 400
+/** The most nodes whose events are followed. The operator refuses more. */
+export const MAX_FOLLOWED = 64
 
 export interface Feed {
   /** Sets what the next events are about; the first one follows at once. */
@@ -10,6 +16,68 @@ export interface Feed {
 }
 
 export type OnFeed = (event: FeedEvent) => void
+
+/** The time in which one testnet has the focus. Its history is kept while any of its views is open. */
+export interface FeedScope {
+  /** Undefined for the list of all testnets. */
+  readonly testnet: string | undefined
+  readonly signal: AbortSignal
+  /** Drops events once the signal has aborted. */
+  readonly emit: OnFeed
+  /** Returns how many blocks the present view shows. */
+  readonly blocks: () => number
+}
+
+/** What differs between this machine and a cluster. */
+export interface FeedSource {
+  /** Emits the events of a scope until it ends. */
+  follow(scope: FeedScope): void
+  /** Rejects with a sentence that is shown in the place of the peers. */
+  peers(testnet: string, node: string, signal: AbortSignal): Promise<readonly PeerStatus[]>
+  log(testnet: string, node: string, lines: number, signal: AbortSignal): Promise<readonly string[]>
+  readonly logEveryMs: number
+}
+
+/** Returns a feed that follows the testnet and the node that have the focus. */
+export function createFeed(source: FeedSource, emit: OnFeed): Feed {
+  let [ofTestnet, ofNode] = [new AbortController(), new AbortController()]
+  let focus: Focus | undefined
+  const scopeUntil = ({ signal }: AbortController): FeedScope => ({
+    testnet: focus?.testnet,
+    signal,
+    emit: event => void (signal.aborted || emit(event)),
+    blocks: () => focus?.blocks ?? 0,
+  })
+  return {
+    setFocus: next => {
+      const isOther = focus === undefined || next.testnet !== focus.testnet
+      focus = next
+      if (isOther) {
+        ofTestnet.abort()
+        ofTestnet = new AbortController()
+        source.follow(scopeUntil(ofTestnet))
+      }
+      ofNode.abort()
+      ofNode = new AbortController()
+      followDetail(source, next.node, scopeUntil(ofNode))
+    },
+    close: () => {
+      ofTestnet.abort()
+      ofNode.abort()
+    },
+  }
+}
+
+function followDetail(source: FeedSource, node: string | undefined, { testnet, signal, emit }: FeedScope): void {
+  if (testnet === undefined || node === undefined) return
+  let log: readonly string[] = []
+  void repeat(source.logEveryMs, signal, async () => {
+    log = await source.log(testnet, node, LOG_LINES, signal).catch(error => [`no log: ${error.message}`])
+  })
+  const show = (peers: readonly PeerStatus[], peersError = ''): void =>
+    emit({ kind: 'detail', detail: { at: Date.now(), node, peers, peersError, log } })
+  void repeat(PEERS_MS, signal, () => source.peers(testnet, node, signal).then(show, error => show([], error.message)))
+}
 
 /** Calls `round` until the signal, at most once per `everyMs`, and never twice at a time. */
 export async function repeat(

@@ -2,7 +2,7 @@
 import { createServer, type RequestListener } from 'node:http'
 import { Duplex } from 'node:stream'
 import type { ListenOptions, RunningServer } from '../../foundation/http-listener.ts'
-import { type BoundedRequest, requestText, type TextAnswer, timeoutError } from '../../foundation/http-request.ts'
+import { type BoundedRequest, requestText, type TextAnswer } from '../../foundation/http-request.ts'
 import { connectSocket, openPort, type SimulatedSocket } from '../sockets.ts'
 
 export async function listen(handler: RequestListener, { host = '', port }: ListenOptions): Promise<RunningServer> {
@@ -75,37 +75,11 @@ type Answer = Omit<TextAnswer, 'headers'>
 export async function simulatedRequest(target: string, options: BoundedRequest): Promise<Answer> {
   const url = new URL(target)
   options.signal?.throwIfAborted()
-  if (url.pathname === '/status') return await requestStatus(url, options)
   const near = new SocketStream(connectSocket(url.hostname, Number(url.port)))
   return await requestText(target, {
     ...options,
-    headers: { ...options.headers, connection: 'close' },
+    headers: { connection: 'close', ...options.headers },
     agent: undefined,
     createConnection: () => near as never,
-  })
-}
-
-/** Where a node sends its status on every connection (public-server.ts). No other port is negative. */
-export const statusPortOf = (httpPort: number): number => -httpPort
-
-function requestStatus({ hostname, port }: URL, { signal, withinMs }: BoundedRequest): Promise<Answer> {
-  const { promise, resolve, reject } = Promise.withResolvers<Answer>()
-  const socket = connectSocket(hostname, statusPortOf(Number(port)))
-  const body: Uint8Array[] = []
-  const fail = (error: unknown): void => {
-    socket.close('reset')
-    reject(error)
-  }
-  const onAbort = (): void => fail(signal?.reason)
-  const timer = setTimeout(() => fail(timeoutError(withinMs)), withinMs)
-  socket.onSegment = segment => {
-    if (segment.kind === 'data') body.push(segment.bytes)
-    else if (segment.kind === 'closed') resolve({ status: 200, text: Buffer.concat(body).toString() })
-    else reject(new Error('the connection was reset'))
-  }
-  signal?.addEventListener('abort', onAbort)
-  return promise.finally(() => {
-    clearTimeout(timer)
-    signal?.removeEventListener('abort', onAbort)
   })
 }

@@ -1,0 +1,93 @@
+// A status on the stream must say what GET /status would say at that moment, and be silent when that would be.
+import type { IncomingMessage } from 'node:http'
+import { Registry } from 'prom-client'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { requestText } from '../../foundation/http-request.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
+import { startPublicServer } from '../../runtime/http/public.ts'
+import type { NodeReader } from '../../runtime/http/view.ts'
+import { Events } from '../../runtime/observe/events.ts'
+import { SimulatedChain } from '../../test/support/simulated-chain.ts'
+import { NodeClient } from './node-client.ts'
+
+const options = { signal: new AbortController().signal }
+const usual = new SimulatedChain(1).status('v-0', 'net', {})
+
+async function startNode(startedAt = 1) {
+  const [events, status] = [new Events(), vi.fn(() => ({ ...usual, startedAt }))]
+  const server = await startPublicServer({
+    host: '127.0.0.1',
+    port: 0,
+    onDefect: error => expect.fail(String(error)),
+    view: { status } as unknown as NodeReader,
+    metrics: { registry: new Registry(), scrape: async () => '' },
+    events: { events, startedAt },
+  })
+  onTestFinished(server.close)
+  events.emit({ kind: 'timeout', reason: '' })
+  const requests: IncomingMessage[] = []
+  server.listening.on('request', request => requests.push(request))
+  return { server, status, requests, url: `http://127.0.0.1:${server.port}` }
+}
+
+async function follow(statusUrl: string) {
+  const [endpoint, stop] = [{ name: 'v-0', statusUrl, adminUrl: '' }, new AbortController()]
+  const [client, onEvent, onGap] = [new NodeClient(endpoint), vi.fn(), vi.fn()]
+  onTestFinished(() => stop.abort())
+  void client.follow({ signal: stop.signal, history: true, onEvent, onGap })
+  await expect.poll(() => onEvent).toHaveBeenCalledOnce()
+  return { endpoint, client, onEvent, onGap }
+}
+
+test('statuses and refusals need no further request, and are checked', async () => {
+  const { url, status, requests } = await startNode()
+  const { client } = await follow(url)
+  expect(await client.status(options)).toEqual(status())
+  status.mockThrowOnce(new HttpError('busy', 'no answer yet'))
+  await expect(client.status(options)).rejects.toMatchObject({ name: 'NodeRefused', status: 503, message: 'no answer yet' })
+  status.mockReturnValueOnce({ ...usual, pid: -1 })
+  await expect(client.status(options)).rejects.toThrow('its status is invalid: pid')
+  expect(await client.status(options)).toEqual(status())
+  expect(requests).toHaveLength(1)
+})
+
+test('an overdue status is never taken for a later one, and its connection does not keep the node silent', async () => {
+  const { url, status, requests } = await startNode()
+  const { client } = await follow(url)
+  const { socket } = requests[0]!
+  socket.cork()
+  await expect(client.status({ ...options, timeoutMs: 50 })).rejects.toMatchObject({ name: 'TimeoutError' })
+  status.mockReturnValue({ ...usual, now: 7 })
+  expect(await client.status(options)).toMatchObject({ now: 7 })
+  socket.uncork()
+  for (let count = 0; count < 3; count++) expect(await client.status(options)).toEqual(status())
+  expect(requests.length).toBeLessThan(5)
+})
+
+test('a node at a new address answers immediately, and its restart is a gap', async () => {
+  const [before, after] = [await startNode(1), await startNode(2)]
+  const { endpoint, client, onEvent, onGap } = await follow(before.url)
+  endpoint.statusUrl = after.url
+  expect(await client.status(options)).toMatchObject({ startedAt: 2 })
+  await before.server.close()
+  await expect.poll(() => onEvent, { timeout: 10_000 }).toHaveBeenCalledTimes(2)
+  expect(onGap).toHaveBeenCalledOnce()
+  await after.server.close()
+  await expect(client.status(options)).rejects.toThrow()
+})
+
+test('a node that ignores the upgrade, as older images do, still gives events and statuses', async () => {
+  const { url, status, server, requests } = await startNode()
+  Object.assign(server.listening, { shouldUpgradeCallback: () => false })
+  const { client } = await follow(url)
+  expect(await client.status(options)).toEqual(status())
+  expect(requests.at(-1)?.url).toBe('/status')
+})
+
+test.each([
+  ['h2c', '/status', 200],
+  ['trellis-watch', '/v1/events?kinds=none', 400],
+])('an upgrade to %s on %s gets the usual answer', async (upgrade, path, status) => {
+  const request = { headers: { connection: 'upgrade', upgrade }, withinMs: 5_000, maxBytes: 65_536 }
+  expect(await requestText((await startNode()).url + path, request)).toMatchObject({ status })
+})

@@ -1,0 +1,37 @@
+// Lets the routes of a server take over a connection, as the stream of a node does (api/status-change.ts).
+import { type IncomingMessage, ServerResponse } from 'node:http'
+import type { Socket } from 'node:net'
+import type { RunningServer } from '../../foundation/http-listener.ts'
+
+/** Passes the requests for this protocol to the server's usual handler. Others that offer an upgrade stay with HTTP. */
+export function routeUpgrades(server: RunningServer, protocol: string, signal?: AbortSignal): RunningServer {
+  const { listening } = server
+  // Node no longer closes a connection once it is upgraded.
+  const sockets = new Set<Socket>()
+  const destroyAll = (): void => {
+    for (const socket of sockets) socket.destroy()
+  }
+  signal?.addEventListener('abort', destroyAll, { once: true })
+  Object.assign(listening, { shouldUpgradeCallback: ({ headers }: IncomingMessage) => headers.upgrade === protocol })
+  listening.on('upgrade', (request: IncomingMessage) => {
+    const { socket } = request
+    sockets.add(socket.once('close', () => sockets.delete(socket)))
+    for (const event of ['error', 'end', 'timeout']) socket.on(event, () => socket.destroy())
+    const response = new ServerResponse(request)
+    response.shouldKeepAlive = false
+    try {
+      response.once('finish', () => socket.end()).assignSocket(socket)
+    } catch {
+      // The client did not wait for the answer to its previous request.
+      return void socket.destroy()
+    }
+    listening.emit('request', request, response)
+  })
+  const close = (): Promise<void> => {
+    destroyAll()
+    return server.close()
+  }
+  return { ...server, close }
+}
+
+export const isUpgraded = (request: IncomingMessage): boolean => 'upgrade' in request && request.upgrade === true
