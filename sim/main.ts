@@ -1,14 +1,21 @@
-// Runs experiments on testnets in virtual time, one for each message of its parent (sdk/simulated/simulator.ts). tools/build.mjs
-// puts the modules of stubs/ in the place of others. A defect of a node ends the process with code 1 and the reason on standard error.
+// Runs experiments on testnets in virtual time, one for each call of its parent (sdk/simulated/simulator.ts).
+// tools/build.mjs puts the modules of stubs/ in the place of others. A defect of a node ends the process with code 1
+// and the reason on standard error.
 import './globals.ts'
 // The runner checks thousands of statuses. Only schemas that are made after this import are compiled.
 import 'zod/compile'
-import { on } from 'node:events'
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'
 import { onOtherClock, type RunProgress } from '../chaos/runner/progress.ts'
-import { OWN_FAILURE_CODE, type SimulationJob, type SimulatorMessage } from '../chaos/runner/simulation-job.ts'
+import {
+  OWN_FAILURE_CODE,
+  type SimulationJob,
+  type SimulationListener,
+  type SimulatorCalls,
+} from '../chaos/runner/simulation-job.ts'
+import { ipcChannel } from '../foundation/rpc/channels.ts'
+import { connectRpc } from '../foundation/rpc/connection.ts'
 import { Log } from '../runtime/observe/log.ts'
 import { setSeed } from './chance.ts'
 import { play, resetClock, runnerProcess, schedule, virtualNow } from './clock.ts'
@@ -29,14 +36,16 @@ const realMs = (): number => Number(process.hrtime.bigint() / 1_000_000n)
 /** The last lines of the nodes, for a run that fails. */
 const logged: string[] = []
 
-/** It fails only when the parent has exited, which ends this process. */
-const answer = (message: SimulatorMessage): void => void process.send!(message, () => {})
+const parent = connectRpc<SimulationListener>(ipcChannel(process), { simulate } satisfies SimulatorCalls)
 
 let toldAt = 0
 function tell(progress: RunProgress): void {
   if (realMs() - toldAt < TELL_EVERY_MS) return
   toldAt = realMs()
-  answer({ kind: 'progress', progress: onOtherClock(progress, time => time - Date.now()) })
+  parent.notify(
+    'alive',
+    onOtherClock(progress, time => time - Date.now()),
+  )
 }
 
 const alive = { virtualMs: 0, realMs: 0 }
@@ -47,7 +56,7 @@ function showLife(): void {
   alive.virtualMs = virtualMs
   if (realMs() - alive.realMs < ALIVE_EVERY_MS) return
   alive.realMs = realMs()
-  answer({ kind: 'alive' })
+  parent.notify('alive')
 }
 
 function createWorld({ testnet, seed, logFile }: SimulationJob): World {
@@ -75,26 +84,32 @@ function prepare(job: SimulationJob): World {
   return world
 }
 
-async function simulate(job: SimulationJob): Promise<void> {
+async function simulate(job: SimulationJob): Promise<string> {
+  const result = await playJob(job).catch(fail)
+  if (result instanceof PreflightFailed) throw result
+  return result
+}
+
+async function playJob(job: SimulationJob): Promise<string | PreflightFailed> {
   const world = prepare(job)
-  let result: SimulatorMessage | undefined
+  let result: string | PreflightFailed | undefined
   if (job.logFile !== undefined) writeFileSync(job.logFile, '')
   schedule(runnerProcess, 0, async () => {
     try {
-      result = { kind: 'record', json: JSON.stringify(await runInWorld(world, job, tell)) }
+      result = JSON.stringify(await runInWorld(world, job, tell))
     } catch (error) {
       if (!(error instanceof PreflightFailed)) fail(error, error instanceof NodeNotReady ? 1 : OWN_FAILURE_CODE)
-      result = { kind: 'refused', problems: error.problems }
+      result = error
     }
   })
-  answer({ kind: 'alive' })
+  parent.notify('alive')
   await play(() => {
     showLife()
     return result !== undefined
   })
   // Node would write it at the exit, but the parent kills this process.
   flushCompileCache()
-  answer(result!)
+  return result!
 }
 
 function fail(error: unknown, code = 1): never {
@@ -106,4 +121,3 @@ process.on('uncaughtException', error => fail(error))
 process.on('unhandledRejection', error => fail(error))
 process.on('disconnect', () => process.exit(0))
 guardAgainstRealWorld(error => fail(error, OWN_FAILURE_CODE))
-for await (const [job] of on(process, 'message')) await simulate(job)

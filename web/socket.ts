@@ -1,13 +1,13 @@
 // The connection to the command that serves the page (cli/open/session.ts).
 
-import { PendingCalls } from '../foundation/pending-calls.ts'
-import type { PageAnswers, PageGreeting, PageMessage, PageRequest } from '../sdk/watch/page-messages.ts'
+import { connectRpc } from '../foundation/rpc/connection.ts'
+import { webSocketChannel } from '../foundation/rpc/web-channels.ts'
+import type { CommandCalls, PageGreeting, PageListener } from '../sdk/watch/page-messages.ts'
 import type { FeedEvent } from '../sdk/watch/picture.ts'
 
 const CLOSED = 'the connection to `trellis open` has ended; reload the page, or run the command again'
 
-/** Rejects with the reason. */
-export type AskCommand = <Request extends PageRequest>(request: Request) => Promise<PageAnswers[Request['kind']]>
+export type AskCommand = CommandCalls['ask']
 
 export interface PageSocket {
   readonly greeting: PageGreeting
@@ -20,32 +20,18 @@ export interface PageSocket {
 export function openSocket(token: string): Promise<PageSocket> {
   return new Promise((resolve, reject) => {
     const socket = new WebSocket(`ws://${location.host}/`, token)
-    const calls = new PendingCalls<unknown>()
     let onEvent: ((event: FeedEvent) => void) | undefined
     const listen: PageSocket['listen'] = listener => {
       onEvent = listener
     }
-    const ask = async (request: PageRequest): Promise<unknown> => {
-      if (socket.readyState !== WebSocket.OPEN) throw new Error(CLOSED)
-      return await calls.add(id => socket.send(JSON.stringify({ id, request })))
+    const page: PageListener = {
+      greet: greeting => resolve({ greeting, ask: call.ask as AskCommand, listen }),
+      show: event => onEvent?.(event),
     }
-    socket.onmessage = ({ data }) => {
-      const message = JSON.parse(data) as PageMessage
-      switch (message.kind) {
-        case 'greeting':
-          return resolve({ greeting: message.greeting, ask: ask as AskCommand, listen })
-        case 'event':
-          return onEvent?.(message.event)
-        case 'answer':
-          return calls.take(message.id)?.resolve(message.value)
-        case 'failure':
-          return calls.take(message.id)?.reject(new Error(message.reason))
-      }
-    }
-    socket.onclose = () => {
-      reject(new Error(CLOSED))
-      calls.rejectAll(new Error(CLOSED))
-      onEvent?.({ kind: 'lost', at: Date.now(), reason: CLOSED })
-    }
+    const { call, closed } = connectRpc<CommandCalls>(webSocketChannel(socket, new Error(CLOSED)), page)
+    void closed.then(error => {
+      reject(error)
+      onEvent?.({ kind: 'lost', at: Date.now(), reason: error.message })
+    })
   })
 }

@@ -91,7 +91,12 @@ test('reads a node that knows only the plain status', async () => {
   const server = await listen((_, response) => response.end(JSON.stringify(status)), { host: '127.0.0.1', port: 0 })
   servers.push(server)
   const statusUrl = `http://127.0.0.1:${server.port}`
-  const client = new NodeClient({ name: 'v-0', statusUrl, adminUrl: '', ...new CompactReaders().forNode(() => statusUrl) })
+  const client = new NodeClient({
+    name: 'v-0',
+    statusUrl,
+    adminUrl: '',
+    ...new CompactReaders().forNode(() => statusUrl),
+  })
   expect(await client.status(options)).toEqual(status)
 })
 

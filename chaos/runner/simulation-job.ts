@@ -4,7 +4,6 @@ import type { Testnet } from '../../api/testnet.ts'
 import type { ChaosExperiment } from '../experiment/schema.ts'
 import type { RunProgress } from './progress.ts'
 
-/** A message to the simulator's process. */
 export interface SimulationJob {
   readonly testnet: Testnet
   /** A single run, without a matrix. */
@@ -15,14 +14,16 @@ export interface SimulationJob {
   readonly logFile?: string | undefined
 }
 
-/** What the simulator answers to a job: signs of life and its progress, and then the record or a refusal. */
-export type SimulatorMessage =
-  /** The job has begun, or virtual time has moved on. */
-  | { readonly kind: 'alive' }
-  /** Its times count from now. */
-  | { readonly kind: 'progress'; readonly progress: RunProgress }
-  | { readonly kind: 'record'; readonly json: string }
-  | { readonly kind: 'refused'; readonly problems: readonly string[] }
+export interface SimulatorCalls {
+  /** Returns the record as JSON. @throws PreflightFailed */
+  simulate(job: SimulationJob): Promise<string>
+}
+
+/** The simulator only notifies, because the id of a call would use up random numbers of the run. */
+export interface SimulationListener {
+  /** Says that the job has begun, or that virtual time has moved on. The times of `progress` count from now. */
+  alive(progress?: RunProgress): void
+}
 
 /** The simulator's exit code when the runner or the log file has failed, which says nothing about the nodes. */
 export const OWN_FAILURE_CODE = 70

@@ -44,7 +44,11 @@ test('statuses and refusals need no further request, and are checked', async () 
   const { client } = await follow(url)
   expect(await client.status(options)).toEqual(status())
   status.mockThrowOnce(new HttpError('busy', 'no answer yet'))
-  await expect(client.status(options)).rejects.toMatchObject({ name: 'NodeRefused', status: 503, message: 'no answer yet' })
+  await expect(client.status(options)).rejects.toMatchObject({
+    name: 'NodeRefused',
+    status: 503,
+    message: 'no answer yet',
+  })
   status.mockReturnValueOnce({ ...usual, pid: -1 })
   await expect(client.status(options)).rejects.toThrow('its status is invalid: pid')
   expect(await client.status(options)).toEqual(status())

@@ -1,7 +1,10 @@
 // One WebSocket of the page: answers its requests, and forwards the events of a feed once it asks for them.
+
 import type { WebSocket } from 'ws'
 import { z } from 'zod'
 import { InputError } from '../../api/errors.ts'
+import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
+import { webSocketChannel } from '../../foundation/rpc/web-channels.ts'
 import { plain } from '../../foundation/theme.ts'
 import type { Driver, ExperimentControl } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
@@ -9,7 +12,7 @@ import type { NodeRow } from '../../sdk/model/node-rows.ts'
 import type { Feed } from '../../sdk/watch/feed.ts'
 import {
   type PageAnswers,
-  type PageMessage,
+  type PageListener,
   type PageRequest,
   pageRequestSchema,
 } from '../../sdk/watch/page-messages.ts'
@@ -23,8 +26,6 @@ const MAX_REQUESTS = 64
 const READ_TIMEOUT_MS = 15_000
 /** Unsent bytes above which events are dropped; the next picture is complete. */
 const SLOW_BYTES = 2 * 1024 * 1024
-/** Unsent bytes above which the connection is closed. */
-const STALLED_BYTES = 64 * 1024 * 1024
 
 export interface ServedTestnet {
   readonly place: Driver
@@ -33,42 +34,31 @@ export interface ServedTestnet {
   readonly transport: PageTransport
 }
 
-const envelope = z.object({ id: z.int(), request: z.unknown() })
-
 export class PageSession {
   readonly #socket: WebSocket
+  readonly #page: RpcConnection<PageListener>
   readonly #served: ServedTestnet
   readonly #closed = new AbortController()
   #feed: Feed | undefined
   /** The nodes of the latest picture. The page names nodes, never addresses. */
   #nodes: readonly NodeRow[] = []
-  #requests = 0
 
   /** `reports`: as in the greeting. */
   constructor(socket: WebSocket, served: ServedTestnet, reports: string) {
     this.#socket = socket
     this.#served = served
-    socket.on('message', data => this.#receive(String(data)).catch(() => socket.terminate()))
+    const ask = (request: unknown) =>
+      Promise.try(() => this.#answer(pageRequestSchema.parse(request))).catch(error => {
+        throw new Error(reasonOf(error))
+      })
+    this.#page = connectRpc(webSocketChannel(socket), { ask }, { maxCalls: MAX_REQUESTS })
     socket.on('error', () => socket.terminate())
     socket.on('close', () => {
       this.#closed.abort()
       this.#feed?.close()
     })
     const { transport, place, testnet, readonly } = served
-    this.#send({ kind: 'greeting', greeting: { transport, place: place.place, testnet, readonly, reports } })
-  }
-
-  /** Rejects when the text is not a numbered request. */
-  async #receive(text: string): Promise<void> {
-    const { id, request } = envelope.parse(JSON.parse(text))
-    try {
-      if (++this.#requests > MAX_REQUESTS) throw new Error(`${MAX_REQUESTS} requests are in progress`)
-      this.#send({ kind: 'answer', id, value: await this.#answer(pageRequestSchema.parse(request)) })
-    } catch (error) {
-      this.#send({ kind: 'failure', id, reason: reasonOf(error as Error) })
-    } finally {
-      this.#requests--
-    }
+    this.#page.notify('greet', { transport, place: place.place, testnet, readonly, reports })
   }
 
   async #answer(request: PageRequest): Promise<PageAnswers[keyof PageAnswers]> {
@@ -123,12 +113,7 @@ export class PageSession {
     if (event.kind === 'testnets' || this.#socket.bufferedAmount > SLOW_BYTES) return
     const shown =
       event.kind === 'detail' ? { ...event, detail: { ...event.detail, log: event.detail.log.map(readable) } } : event
-    this.#send({ kind: 'event', event: shown })
-  }
-
-  #send(message: PageMessage): void {
-    if (this.#socket.bufferedAmount > STALLED_BYTES) this.#socket.terminate()
-    else this.#socket.send(JSON.stringify(message))
+    this.#page.notify('show', shown)
   }
 }
 

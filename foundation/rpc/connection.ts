@@ -13,7 +13,7 @@ export interface RpcMessage {
   readonly unset?: number[]
 }
 
-/** Carries messages in order. channels.ts has one for each transport. */
+/** Carries messages in order. The other files of this folder have one for each transport. */
 export interface RpcChannel {
   /** Throws if this message cannot be sent. A broken channel reports that to `onClose` instead. */
   send(message: RpcMessage): void

@@ -1,16 +1,19 @@
 // The network process of a testnet, which the supervisor starts in new namespaces and in the testnet's folder. It builds the
 // network, forwards the ports of the nodes and applies link rows. When it ends, the kernel kills all nodes.
+
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, writeFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { endText } from '../../foundation/process-end.ts'
+import { ipcChannel } from '../../foundation/rpc/channels.ts'
+import { connectRpc } from '../../foundation/rpc/connection.ts'
 import { timeLapseEnvironment } from '../../foundation/time-lapse.ts'
 import { runIp } from '../../runtime/network/kernel.ts'
 import { forward } from './forward.ts'
 import type { Links } from './links.ts'
 import { fasterTcpScript, gatewayCommands, HUB_NAMESPACE, hubCommands, namespaceOf, nodeCommands } from './plan.ts'
-import type { NetworkAnswer, NetworkCalls, NetworkRequest } from './protocol.ts'
+import type { NetworkCalls } from './protocol.ts'
 
 const run = promisify(execFile)
 let testnet: Parameters<NetworkCalls['build']>[0]
@@ -72,11 +75,4 @@ const calls: NetworkCalls = {
   end: async request => (await links()).end(request),
 }
 
-process.on('disconnect', () => process.exit())
-process.on('message', ({ id, call, request }: NetworkRequest, socket) => {
-  const answer = (rest: Omit<NetworkAnswer, 'id'>): void => void process.send?.({ id, ...rest })
-  calls[call](request as never, socket).then(
-    result => answer({ result }),
-    (error: Error) => answer({ error: error.message }),
-  )
-})
+void connectRpc(ipcChannel(process), calls).closed.then(() => process.exit())

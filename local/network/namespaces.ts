@@ -1,12 +1,14 @@
 // The supervisor's end of a testnet's network: starts the network process in new namespaces, and puts nodes into them.
+
 import { type ChildProcess, type SendHandle, spawn } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { NODE_PID_VARIABLE } from '../../api/sidecar-config.ts'
-import { PendingCalls } from '../../foundation/pending-calls.ts'
 import { processTree } from '../../foundation/process-usage.ts'
+import { ipcChannel } from '../../foundation/rpc/channels.ts'
+import { connectRpc, type RemoteCalls } from '../../foundation/rpc/connection.ts'
 import { toolPath } from '../../runtime/network/kernel.ts'
 import { nodeEnvironment } from '../../testnet/program.ts'
 import { LocalError } from '../errors.ts'
@@ -14,7 +16,7 @@ import { networkProgram, sharedSidecars, sidecarEnvironment } from '../program.t
 import type { NodeRecord, TestnetRecord } from '../record.ts'
 import { trueLink } from '../time-lapse.ts'
 import { gateRules, namespaceOf, SIDECARS_SOCKET, sharedHostOf } from './plan.ts'
-import type { NetworkAnswer, NetworkCalls } from './protocol.ts'
+import type { NetworkCalls } from './protocol.ts'
 import { asUser, inNewNamespaces, needsUserNamespace, OPT_OUT, withParent } from './support.ts'
 
 /** The kernel ends a PID namespace only when all its processes were reaped, which the init of a container may never do. */
@@ -37,7 +39,7 @@ exit $code`
 
 export class Namespaces {
   readonly #child: ChildProcess
-  readonly #calls = new PendingCalls<NetworkAnswer>()
+  readonly #calls: RemoteCalls<NetworkCalls>
   #sharesSidecars = false
   /** Resolves with the reason when the network process has ended, and all nodes with it. */
   readonly ended: Promise<string>
@@ -53,12 +55,12 @@ export class Namespaces {
       said = String(chunk).trim().slice(0, MAX_SAID_CHARS)
       warn(said)
     })
-    child.on('message', (answer: NetworkAnswer) => this.#calls.take(answer.id)?.resolve(answer))
     this.ended = new Promise(resolve => {
       child.on('error', error => child.pid === undefined && resolve(error.message))
       child.once('exit', (code, signal) => resolve(signal ? `ended by ${signal}` : said || `exit code ${code}`))
     })
-    void this.ended.then(reason => this.#calls.rejectAll(new Error(reason)))
+    const lost = this.ended.then(reason => new Error(reason))
+    this.#calls = connectRpc<NetworkCalls>(ipcChannel(child, lost)).call
   }
 
   /** Builds the network, and forwards each port of each node from its address on this machine. Throws LocalError. */
@@ -101,15 +103,7 @@ export class Namespaces {
 
   /** @throws Error with the reason that the network process gives */
   async call(call: keyof NetworkCalls, request: unknown, socket?: SendHandle): Promise<unknown> {
-    const { result, error } = await this.#calls.add(id =>
-      this.#child.send({ id, call, request }, socket, async failed => {
-        if (!failed) return
-        const reason = await this.ended
-        this.#calls.take(id)?.reject(new Error(reason))
-      }),
-    )
-    if (error !== undefined) throw new Error(error)
-    return result
+    return await this.#calls[call](request as never, socket)
   }
 
   /** Whether the kernel has begun to kill all that runs in the namespaces. `ended` resolves only after the last node has ended. */

@@ -35,14 +35,3 @@ export interface NetworkCalls extends LinkCalls {
   /** Forwards what arrives at the socket that comes with the request. */
   forward(request: { readonly host: string; readonly port: number }, socket: unknown): Promise<void>
 }
-
-export interface NetworkRequest {
-  readonly id: number
-  readonly call: keyof NetworkCalls
-  readonly request: unknown
-}
-export interface NetworkAnswer {
-  readonly id: number
-  readonly result?: unknown
-  readonly error?: string
-}

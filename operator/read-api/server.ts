@@ -2,11 +2,11 @@
 // the API server's service proxy, which checks their rights. Paths are relative, because the proxy adds a prefix.
 import express, { type Express, type Request } from 'express'
 import type { NodeView } from '../../api/read-api.ts'
+import { fetchPeers } from '../../chaos/target/node-client.ts'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { MAX_READERS, READER_HEARTBEAT_MS, stream } from './event-stream.ts'
 import { LiveViews } from './live-views.ts'
 import { NodeEvents } from './node-events.ts'
-import { fetchPeers } from '../../chaos/target/node-client.ts'
 import { ReadError, readErrorHandler, readOnly, unknownReadRoute } from './read-error.ts'
 import type { ReadSource, TestnetName } from './source.ts'
 

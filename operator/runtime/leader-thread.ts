@@ -1,8 +1,11 @@
 // A `Leader` in a thread of its own, with connections of its own. A plan keeps the main thread busy for a time that grows with the
 // testnet, and the lease must not wait for that.
+
 import { once } from 'node:events'
 import { extname, join } from 'node:path'
 import { Worker } from 'node:worker_threads'
+import { threadChannel } from '../../foundation/rpc/channels.ts'
+import { connectRpc } from '../../foundation/rpc/connection.ts'
 import { NotLeaderError } from './api-error.ts'
 import type { LeaderNote, LeaderOptions, Leadership } from './leader.ts'
 
@@ -17,6 +20,10 @@ export interface LeaseWorkerInput {
   readonly writesUntil: BigInt64Array
   /** The worker counts up, and the main thread resets it. */
   readonly missedBeats: Int32Array
+}
+
+export interface LeaseListener {
+  note(note: LeaderNote): void
 }
 
 /** It has the credentials of the process. */
@@ -56,18 +63,21 @@ export class LeaderThread implements Leadership {
     const workerData: LeaseWorkerInput = { options, writesUntil: this.#writesUntil, missedBeats }
     const worker = new Worker(join(import.meta.dirname, `lease-worker${extname(import.meta.filename)}`), { workerData })
     const heartbeat = setInterval(() => Atomics.store(missedBeats, 0, 0), HEARTBEAT_MS)
-    const ended = new Promise(resolve => worker.once('exit', resolve)).then(() => {
+    const served: LeaseListener = {
+      note: note => {
+        onNote?.(note)
+        if (note.kind === 'leading') this.#elected.resolve()
+        else if (note.kind === 'lapsed') this.#endWrites('the lease was not renewed in time')
+        else if (note.kind === 'lost') this.#endTerm('another process may lead now')
+      },
+    }
+    const { notify, closed } = connectRpc<{ release(): void }>(threadChannel(worker), served)
+    const ended = closed.then(() => {
       clearInterval(heartbeat)
       this.#endTerm('another process may lead now')
     })
-    worker.on('message', (note: LeaderNote) => {
-      onNote?.(note)
-      if (note.kind === 'leading') this.#elected.resolve()
-      else if (note.kind === 'lapsed') this.#endWrites('the lease was not renewed in time')
-      else if (note.kind === 'lost') this.#endTerm('another process may lead now')
-    })
     this.#stop = async () => {
-      worker.postMessage('release')
+      notify('release')
       await ended
     }
     const until = AbortSignal.any([signal, this.term])

@@ -3,8 +3,7 @@ import { experiments, type StoredExperiment, testnetOf } from '../../operator/ch
 import { testnets } from '../../operator/testnet/stored-testnet.ts'
 import { clusterReport } from '../model/cluster-report.ts'
 import { clusterRow, inOrder } from '../model/experiment-rows.ts'
-import { createFeed, type Feed, type FeedSource, type OnFeed, repeat } from '../watch/feed.ts'
-import type { Focus } from '../watch/picture.ts'
+import { createFeed, type Feed, type FeedSource, type OnFeed } from '../watch/feed.ts'
 import { testnetNameOf } from '../watch/state.ts'
 import type { Cluster } from './connect.ts'
 import { tailPod } from './pod-logs.ts'
@@ -75,7 +74,9 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
   const source: FeedSource = {
     follow: ({ testnet: key, blocks: blockCount, ...scope }) => {
       const options = { ...scope, cluster, operator, namespace, onChange: change }
-      session = key ? { key, blockCount, testnet: new ClusterTestnet({ ...options, name: testnetNameOf(key) }) } : undefined
+      session = key
+        ? { key, blockCount, testnet: new ClusterTestnet({ ...options, name: testnetNameOf(key) }) }
+        : undefined
     },
     peers: (key, node, signal) =>
       operator.peers({ namespace, name: testnetNameOf(key) }, node, signal).catch(error => {

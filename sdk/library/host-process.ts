@@ -1,22 +1,24 @@
 // The process that does the library's work, on the Node that Trellis needs (ADR 37). It stops its testnet when this process
 // ends, however it does. The code in this folder must run on Node 20.
+
 import { type ChildProcess, fork } from 'node:child_process'
 import type { Socket } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import { findRuntime } from '../../foundation/node-runtime.ts'
-import { PendingCalls } from '../../foundation/pending-calls.ts'
+import { ipcChannel } from '../../foundation/rpc/channels.ts'
+import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import { TrellisError } from './error.ts'
-import type { HostAnswer, HostCalls, HostRequest } from './protocol.ts'
+import type { HostCalls, HostRpc } from './protocol.ts'
 
 /** The end of what a host that crashed has printed. */
 const MAX_STDERR_CHARS = 4_096
 
 export class HostProcess {
   readonly #child: ChildProcess
-  readonly #pending = new PendingCalls<HostAnswer>()
+  readonly #rpc: RpcConnection<HostRpc>
+  #lastId = 0
+  #pending = 0
   #stderr = ''
-  /** Why no further call is possible. */
-  #ended: TrellisError | undefined
   #closing: Promise<void> | undefined
 
   constructor() {
@@ -36,9 +38,11 @@ export class HostProcess {
       this.#stderr = (this.#stderr + text).slice(-MAX_STDERR_CHARS)
     })
     stderr.unref()
-    this.#child.on('message', (answer: HostAnswer) => this.#pending.take(answer.id)?.resolve(answer))
-    this.#child.on('error', error => this.#end(`cannot run: ${error.message}`))
-    this.#child.on('exit', (code, signal) => this.#end(`ended with ${signal ?? `exit code ${code}`}`))
+    const ended = new Promise<Error>(resolve => {
+      this.#child.on('error', error => resolve(this.#endError(`cannot run: ${error.message}`)))
+      this.#child.on('exit', (code, signal) => resolve(this.#endError(`ended with ${signal ?? `exit code ${code}`}`)))
+    })
+    this.#rpc = connectRpc(ipcChannel(this.#child, ended), {}, { errors: { TrellisError } })
   }
 
   /** Sends a call and returns its result. An aborted one rejects only after the host has undone it. */
@@ -48,46 +52,35 @@ export class HostProcess {
     signal?: AbortSignal,
   ): Promise<ReturnType<HostCalls[Method]>> {
     signal?.throwIfAborted()
-    if (this.#ended) throw this.#ended
-    let abort = (): void => {}
-    const answer = await this.#pending
-      .add(id => {
-        abort = () => this.#send({ id, method: 'abort' })
-        signal?.addEventListener('abort', abort)
-        this.#keepAlive()
-        this.#send({ id, method, request })
-      })
-      .finally(() => {
-        signal?.removeEventListener('abort', abort)
-        this.#keepAlive()
-        signal?.throwIfAborted()
-      })
-    if ('error' in answer) throw new TrellisError(answer.error.code, answer.error.message)
-    return answer.value as ReturnType<HostCalls[Method]>
+    if (this.#closing) throw new TrellisError('interrupted', 'the testnet was stopped; start another')
+    const id = ++this.#lastId
+    const abort = (): void => this.#rpc.notify('abort', id)
+    signal?.addEventListener('abort', abort)
+    this.#countPending(1)
+    try {
+      return (await this.#rpc.call.perform(id, method, request)) as ReturnType<HostCalls[Method]>
+    } finally {
+      signal?.removeEventListener('abort', abort)
+      this.#countPending(-1)
+      signal?.throwIfAborted()
+    }
   }
 
   /** Ends the host, after it has stopped its testnet. */
   close(): Promise<void> {
     this.#closing ??= this.call('stop', null).finally(() => this.#child.connected && this.#child.disconnect())
-    this.#ended ??= new TrellisError('interrupted', 'the testnet was stopped; start another')
     return this.#closing
   }
 
-  #send(request: HostRequest): void {
-    // It fails only when the host has ended, which `#end` reports.
-    this.#child.send(request, () => {})
-  }
-
   /** An idle host does not keep this process from ending. */
-  #keepAlive(): void {
-    for (const handle of [this.#child, this.#child.channel]) handle?.[this.#pending.size > 0 ? 'ref' : 'unref']()
+  #countPending(change: number): void {
+    this.#pending += change
+    for (const handle of [this.#child, this.#child.channel]) handle?.[this.#pending > 0 ? 'ref' : 'unref']()
   }
 
-  #end(how: string): void {
+  #endError(how: string): TrellisError {
     const message = `the process of Trellis ${how}; \`trellis status\` shows whether its testnet still runs`
-    const error = new TrellisError('internal', `${message}\n${this.#stderr}`.trim())
-    this.#ended ??= error
-    this.#pending.rejectAll(error)
+    return new TrellisError('internal', `${message}\n${this.#stderr}`.trim())
   }
 }
 

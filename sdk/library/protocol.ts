@@ -1,10 +1,9 @@
-// The calls of the library to its host process (sdk/host), and the JSON messages that carry them.
+// The calls of the library to its host process (sdk/host).
 
 import type { LogLine } from '../../api/log-line.ts'
 import type { SearchReport } from '../../api/search.ts'
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
-import type { ErrorCode } from './error.ts'
 import type {
   ExploreOptions,
   Goal,
@@ -76,10 +75,8 @@ export interface HostCalls {
   stop(request: null): void
 }
 
-export type HostRequest =
-  | { readonly id: number; readonly method: keyof HostCalls; readonly request: unknown }
-  | { readonly id: number; readonly method: 'abort' }
-
-export type HostAnswer =
-  | { readonly id: number; readonly value: unknown }
-  | { readonly id: number; readonly error: { readonly code: ErrorCode; readonly message: string } }
+/** What the host serves. `abort` takes the number that the caller gave to its call. */
+export interface HostRpc {
+  perform(id: number, method: keyof HostCalls, request: unknown): unknown
+  abort(id: number): void
+}

@@ -1,25 +1,32 @@
 // Feeds the dashboard from this machine: the records of supervisors, and the status of nodes.
-import { fetchPeers } from '../../chaos/target/node-client.ts'
-import { NodeStream } from '../../chaos/target/node-stream.ts'
-import { type NodeEvent } from '../../api/observation.ts'
+
 import { statSync } from 'node:fs'
 import { joinsText } from '../../api/join-time.ts'
+import type { NodeEvent } from '../../api/observation.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { BranchNames } from '../../chaos/model/branches.ts'
-import { pause } from '../../foundation/pause.ts'
+import { fetchPeers } from '../../chaos/target/node-client.ts'
+import { NodeStream } from '../../chaos/target/node-stream.ts'
 import { tailLog } from '../../local/log-file.ts'
 import { type NodeRecord, pendingJoins, type TestnetRecord } from '../../local/record.ts'
 import { nodeLogFile, recordFile, testnetFolder } from '../../local/state-folder.ts'
 import { findTestnet, type LocalTestnet, listTestnets } from '../../local/testnets.ts'
-import { followEvents } from '../../operator/read-api/node-http.ts'
 import { localConditions, type Observation } from '../../testnet/convergence.ts'
 import { nodeRows } from '../model/node-rows.ts'
 import { summarize, type TestnetReport } from '../model/testnet-summary.ts'
 import { ChainFollower } from '../watch/chain-progress.ts'
 import { watchFaults } from '../watch/fault-changes.ts'
-import { createFeed, type Feed, type FeedScope, type FeedSource, MAX_FOLLOWED, type OnFeed, repeat } from '../watch/feed.ts'
-import { peersOf, watchedBlocks } from '../watch/node-reads.ts'
-import { type Focus, fewest, type TestnetPicture, type WatchedNode } from '../watch/picture.ts'
+import {
+  createFeed,
+  type Feed,
+  type FeedScope,
+  type FeedSource,
+  MAX_FOLLOWED,
+  type OnFeed,
+  repeat,
+} from '../watch/feed.ts'
+import { watchedBlocks } from '../watch/node-reads.ts'
+import { fewest, type TestnetPicture, type WatchedNode } from '../watch/picture.ts'
 import { observeNodes } from './node-status.ts'
 import { localExperiments } from './watched-experiments.ts'
 

@@ -1,12 +1,11 @@
 // The testnets of this machine, for the dashboard and the page.
 
-import { requestText } from '../../foundation/http-request.ts'
 import { browserTransports } from '../../api/browser-transports.ts'
 import { type NodeConfig, nodeConfigSchema } from '../../api/node-config.ts'
-import { boundedText } from '../../foundation/bounded-text.ts'
+import { callNode, fetchPeers } from '../../chaos/target/node-client.ts'
+import { requestText } from '../../foundation/http-request.ts'
 import { nodeConfigFile, readJson } from '../../local/state-folder.ts'
 import { chooseTestnet, listTestnets } from '../../local/testnets.ts'
-import { callNode, fetchPeers } from '../../chaos/target/node-client.ts'
 import type { BrowserAccess, LiveDriver } from '../driver.ts'
 import { readRunFolder } from '../run-folder/files.ts'
 import { pastRuns, rootOfRunFolders } from '../run-folder/store.ts'
@@ -69,7 +68,8 @@ function browserAccess(root: string): BrowserAccess {
       const address = nodesOf(testnet).find(({ name }) => name === node)?.address
       if (!address) throw new Error(`there is no node ${node}`)
       const [base, path] = [`http://${address.host}:${address.admin}`, `/v1/browser-listeners/${transport}`]
-      return JSON.parse(await callNode({ base, method: 'PUT', path }, { signal, timeoutMs: readLimits.withinMs })).address
+      return JSON.parse(await callNode({ base, method: 'PUT', path }, { signal, timeoutMs: readLimits.withinMs }))
+        .address
     },
   }
 }

@@ -1,13 +1,21 @@
 // Runs simulations in a process of its own, because they replace Node's clock.
 
 import { type ChildProcess, fork, spawn } from 'node:child_process'
-import { on } from 'node:events'
+import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseRunRecord, type RunRecord } from '../../chaos/journal/record.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { onOtherClock, type RunProgress } from '../../chaos/runner/progress.ts'
-import { OWN_FAILURE_CODE, type SimulationJob, type SimulatorMessage } from '../../chaos/runner/simulation-job.ts'
+import {
+  OWN_FAILURE_CODE,
+  type SimulationJob,
+  type SimulationListener,
+  type SimulatorCalls,
+} from '../../chaos/runner/simulation-job.ts'
+import { ipcChannel } from '../../foundation/rpc/channels.ts'
+import { ConnectionLost, connectRpc, type RemoteCalls } from '../../foundation/rpc/connection.ts'
+import { unlessAborted } from '../../foundation/unless-aborted.ts'
 import { placements } from '../../testnet/expand.ts'
 import { UsageError } from '../errors.ts'
 
@@ -60,6 +68,8 @@ export function simulatorScript(here = import.meta.dirname): string {
 export class Simulator {
   readonly #script: string
   #child: ChildProcess | undefined
+  #calls!: RemoteCalls<SimulatorCalls>
+  #onAlive: SimulationListener['alive'] = () => {}
   #runs = 0
   #said = ''
 
@@ -68,7 +78,7 @@ export class Simulator {
     this.#script = script
   }
 
-  /** @throws PreflightFailed when the run cannot begin, AbortError when the signal aborts, SimulationEnded */
+  /** @throws PreflightFailed when the run cannot begin, the signal's reason, SimulationEnded */
   async run(
     job: SimulationJob,
     signal?: AbortSignal,
@@ -83,20 +93,17 @@ export class Simulator {
     let ticks = 0
     const watchdog = setInterval(() => ++ticks >= limit && hung.abort(), 1_000)
     let hasBegun = false
+    this.#onAlive = progress => {
+      ticks = 0
+      hasBegun = true
+      if (progress) onProgress?.(onOtherClock(progress, ms => Date.now() + ms))
+    }
     try {
-      // It fails only when the process has ended, which is reported below.
-      child.send(job, () => {})
-      const options = { signal: AbortSignal.any([hung.signal, ...(signal ? [signal] : [])]), close: ['close'] }
-      for await (const [message] of on(child, 'message', options) as AsyncIterable<[SimulatorMessage]>) {
-        ticks = 0
-        hasBegun = true
-        if (message.kind === 'record') return parseRunRecord(message.json)
-        if (message.kind === 'refused') throw new PreflightFailed(message.problems)
-        if (message.kind === 'progress') onProgress?.(onOtherClock(message.progress, ms => Date.now() + ms))
-      }
-      throw this.#whyEnded(child, hasBegun)
+      const until = AbortSignal.any([hung.signal, ...(signal ? [signal] : [])])
+      return parseRunRecord(await unlessAborted(this.#calls.simulate(job), until))
     } catch (error) {
       this.stop()
+      if (error instanceof ConnectionLost) throw this.#whyEnded(child, hasBegun)
       if (!hung.signal.aborted) throw error
       throw new SimulationEnded(hasBegun ? HUNG : 'the simulator did not start', hasBegun)
     } finally {
@@ -132,6 +139,13 @@ export class Simulator {
     child.stderr!.setEncoding('utf8').on('data', text => {
       this.#said = (this.#said + text).slice(-MAX_SAID_CHARS)
     })
+    // After 'close', all that it has printed is known.
+    const ended = once(child, 'close').then(
+      () => new ConnectionLost(),
+      error => error,
+    )
+    const listener: SimulationListener = { alive: progress => this.#child === child && this.#onAlive(progress) }
+    this.#calls = connectRpc<SimulatorCalls>(ipcChannel(child, ended), listener, { errors: { PreflightFailed } }).call
     killWithThisProcess(child)
     this.#child = child
     this.#runs = 0

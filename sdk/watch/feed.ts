@@ -1,6 +1,6 @@
 // The source of the dashboard's data: this machine or a cluster. A feed retries by itself and never throws; it reports errors
 // as `lost` events.
-import { type PeerStatus } from '../../api/observation.ts'
+import type { PeerStatus } from '../../api/observation.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { FeedEvent, Focus } from './picture.ts'
 

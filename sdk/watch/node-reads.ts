@@ -1,9 +1,7 @@
 // Reads the latest blocks of nodes, which only some views need.
-import { readForDisplay } from '../../chaos/target/node-client.ts'
+
 import { z } from 'zod'
-import type { PeerStatus } from '../../api/observation.ts'
-import type { NodeAddress } from '../../local/record.ts'
-import { fetchPeers, NODE_DEADLINE_MS } from '../../operator/read-api/node-http.ts'
+import { readForDisplay } from '../../chaos/target/node-client.ts'
 import { MAX_WATCHED_BLOCKS, type WatchedBlock } from './picture.ts'
 
 /** Chains that are read. */

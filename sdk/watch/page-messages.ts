@@ -1,4 +1,4 @@
-// The JSON messages on the WebSocket between the page and the command. The page imports only the types.
+// The calls on the WebSocket between the page and the command. The page imports only the types.
 import { z } from 'zod'
 import type { Genesis } from '../../api/node-config.ts'
 import { MAX_INPUT_CHARS } from '../../api/parse.ts'
@@ -54,8 +54,12 @@ export interface PageGreeting {
   readonly reports: string
 }
 
-export type PageMessage =
-  | { readonly kind: 'greeting'; readonly greeting: PageGreeting }
-  | { readonly kind: 'event'; readonly event: FeedEvent }
-  | { readonly kind: 'answer'; readonly id: number; readonly value: PageAnswers[keyof PageAnswers] }
-  | { readonly kind: 'failure'; readonly id: number; readonly reason: string }
+/** What the command serves. `ask` rejects with a sentence for the user. */
+export interface CommandCalls {
+  ask<Request extends PageRequest>(request: Request): Promise<PageAnswers[Request['kind']]>
+}
+
+export interface PageListener {
+  greet(greeting: PageGreeting): void
+  show(event: FeedEvent): void
+}

@@ -1,33 +1,35 @@
 // Asks the server of `trellis open` as its page does, without a browser.
-import { on, once } from 'node:events'
+
 import { WebSocket } from 'ws'
-import type { PageMessage, PageRequest } from '../../sdk/watch/page-messages.ts'
+import { connectRpc } from '../../foundation/rpc/connection.ts'
+import { webSocketChannel } from '../../foundation/rpc/web-channels.ts'
+import type { CommandCalls, PageGreeting, PageListener, PageRequest } from '../../sdk/watch/page-messages.ts'
+
+function connectAsPage(address: URL) {
+  const [greeted, pictured] = [Promise.withResolvers<PageGreeting>(), Promise.withResolvers<void>()]
+  const page: PageListener = { greet: greeted.resolve, show: ({ kind }) => kind === 'testnet' && pictured.resolve() }
+  const socket = new WebSocket(address.origin, address.hash.slice(1), { origin: address.origin })
+  const rpc = connectRpc<CommandCalls>(webSocketChannel(socket), page)
+  socket.on('error', rpc.close)
+  const unlessClosed = <T>(wait: Promise<T>) => Promise.race([wait, rpc.closed.then(error => Promise.reject(error))])
+  return { ...rpc, greeting: () => unlessClosed(greeted.promise), picture: () => unlessClosed(pictured.promise) }
+}
 
 /** Returns the address of an experiment's report, as the page links to it. `address` has the token. */
 export async function reportAddress(address: URL, experiment: string): Promise<URL> {
-  const socket = new WebSocket(address.origin, address.hash.slice(1), { origin: address.origin })
-  const [data] = await once(socket, 'message').finally(() => socket.close())
-  const { greeting } = JSON.parse(String(data)) as Extract<PageMessage, { kind: 'greeting' }>
-  return new URL(greeting.reports + experiment, address)
+  const { greeting, close } = connectAsPage(address)
+  return new URL((await greeting().finally(close)).reports + experiment, address)
 }
 
 /** Sends the request after the first picture. `address` has the token. Rejects with the server's reason. */
 export async function askPageServer(address: URL, request: PageRequest): Promise<unknown> {
-  const socket = new WebSocket(address.origin, address.hash.slice(1), { origin: address.origin })
-  let isSent = false
+  const { greeting, picture, call, close } = connectAsPage(address)
   try {
-    for await (const [data] of on(socket, 'message', { close: ['close'] })) {
-      const message = JSON.parse(String(data)) as PageMessage
-      if (message.kind === 'greeting') socket.send(JSON.stringify({ id: 1, request: { kind: 'setFocus' } }))
-      if (message.kind === 'event' && message.event.kind === 'testnet' && !isSent) {
-        isSent = true
-        socket.send(JSON.stringify({ id: 2, request }))
-      }
-      if (message.kind === 'failure') throw new Error(message.reason)
-      if (message.kind === 'answer' && message.id === 2) return message.value
-    }
-    throw new Error('the server closed the connection')
+    await greeting()
+    await call.ask({ kind: 'setFocus' })
+    await picture()
+    return await call.ask(request)
   } finally {
-    socket.close()
+    close()
   }
 }

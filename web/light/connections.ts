@@ -30,7 +30,7 @@ export class NodeConnections {
     if (this.#isStopped) return connection.close()
     this.#open.set(node, connection)
     void connection.closed.then(async () => {
-      if (this.#open.get(node) === connection) await worker.disconnected(node)
+      if (this.#open.get(node) === connection) await worker.disconnected(node).catch(() => {})
     })
   }
 

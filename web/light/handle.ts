@@ -1,5 +1,6 @@
 // The page's end of the worker that runs the light node.
-import { expose } from 'comlink'
+import { ConnectionLost, connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
+import { webWorkerChannel } from '../../foundation/rpc/web-channels.ts'
 import type { LookupItem } from '../model/lookup.ts'
 import type { PageSocket } from '../socket.ts'
 import { NodeConnections } from './connections.ts'
@@ -7,36 +8,34 @@ import type { LightState, PageEnd, ShownTestnet, WorkerEnd } from './messages.ts
 
 export class LightHandle {
   shown: ShownTestnet = { nodes: [], blocks: [] }
-  readonly #worker = new Worker('/light.js', { type: 'module' })
-  readonly #stopped = Promise.withResolvers<undefined>()
   readonly #connections: NodeConnections
   readonly #onState: (state: LightState) => void
-  #node: WorkerEnd | undefined
+  readonly #node: RpcConnection<WorkerEnd>
 
   constructor(socket: PageSocket, onState: (state: LightState) => void) {
     this.#onState = onState
     this.#connections = new NodeConnections(socket)
-    this.#worker.onerror = ({ message }) => this.stop(message ?? 'its program could not be loaded')
+    const worker = new Worker('/light.js', { type: 'module' })
+    worker.onerror = ({ message }) => this.stop(message ?? 'its program could not be loaded')
     const page: PageEnd = {
       genesis: () => socket.ask({ kind: 'genesis' }),
       isRelayed: async () => socket.greeting.transport === 'relay',
       shown: async () => this.shown,
-      started: node => {
-        this.#node = node
-      },
       report: status => onState({ kind: 'running', status }),
       failed: reason => this.stop(reason),
       declined: () => this.#end({ kind: 'absent' }),
-      connect: (node, chain) => this.#connections.connect(node, chain, this.#node!),
+      connect: (node, chain) => this.#connections.connect(node, chain, this.#node.call),
       request: (...request) => this.#connections.request(...request),
       disconnect: node => this.#connections.disconnect(node),
     }
-    expose(page, this.#worker)
+    this.#node = connectRpc(webWorkerChannel(worker), page)
   }
 
   /** Undefined without a proof, as when the light node does not run. */
   prove(query: string | number): Promise<LookupItem | undefined> {
-    return Promise.race([this.#stopped.promise, this.#node?.prove(query)])
+    return this.#node.call
+      .prove(query)
+      .catch(error => (error instanceof ConnectionLost ? undefined : Promise.reject(error)))
   }
 
   stop(reason: string): void {
@@ -44,9 +43,8 @@ export class LightHandle {
   }
 
   #end(state: LightState): void {
-    this.#worker.terminate()
+    this.#node.close()
     this.#connections.stop()
-    this.#stopped.resolve(undefined)
     this.#onState(state)
   }
 }

@@ -38,7 +38,7 @@ export type LightState =
 
 export type FollowedChain = Omit<ConnectionEnd, 'onRequest'>
 
-/** A failure is a value, because an error loses its code between threads. */
+/** All frames of an answer, or why there is none. */
 export type WholeAnswer = { readonly frames: readonly Uint8Array[] } | Pick<RequestFailed, 'code' | 'message'>
 
 /** What the worker calls. */
@@ -46,7 +46,6 @@ export interface PageEnd {
   genesis(): Promise<Genesis | null>
   isRelayed(): Promise<boolean>
   shown(): Promise<ShownTestnet>
-  started(node: WorkerEnd): void
   report(status: LightStatus): void
   failed(reason: string): void
   /** The chain is of a kind that the light node cannot follow. */

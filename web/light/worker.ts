@@ -1,20 +1,27 @@
 // Runs the light node beside the page, so that a long sync does not stop the picture.
-import { type Endpoint, proxy, wrap } from 'comlink'
+import { connectRpc } from '../../foundation/rpc/connection.ts'
+import { webWorkerChannel } from '../../foundation/rpc/web-channels.ts'
 import { BrowserNode } from './browser-node.ts'
-import type { PageEnd } from './messages.ts'
+import type { PageEnd, WorkerEnd } from './messages.ts'
 
 const ROUND_MS = 500
 
-const page: PageEnd = wrap<PageEnd>(self as Endpoint)
+let node: BrowserNode | undefined
+const served: WorkerEnd = {
+  prove: async query => await node?.prove(query),
+  // These two are about connections that the node has asked for.
+  answerStatus: (peer, bytes) => node!.answerStatus(peer, bytes),
+  disconnected: peer => node!.disconnected(peer),
+}
+const page: PageEnd = connectRpc<PageEnd>(webWorkerChannel(self), served).call
 const fail = (error: unknown): void => page.failed((error as Error).message)
 
 async function run(): Promise<void> {
   const genesis = await page.genesis()
   // The chains of other projects have no such genesis. In a DAG, nodes do not serve the headers of merged blocks.
   if (!genesis || genesis.consensus === 'dag') return page.declined()
-  const node = await BrowserNode.open(genesis, page, fail)
+  node = await BrowserNode.open(genesis, page, fail)
   const isRelayed = await page.isRelayed()
-  page.started(proxy(node))
   for (;;) {
     const { nodes, blocks } = await page.shown()
     await node.follow(nodes)
