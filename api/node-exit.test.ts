@@ -6,7 +6,6 @@ const line = (level: string, msg: string, fields = {}): string =>
 const halted = { at: 7, code: 0, reason: 'ended with exit code 0: halting' }
 
 test.each([
-  ['the client of a sidecar', 1, null, ['halting', line('error', 'client ended', { exits: [halted] })], halted],
   [
     'a defect of a node, without its stack',
     1,
@@ -39,11 +38,12 @@ test.each<[EndRequest['sent'], number | string, boolean, string]>([
   expect(isCrash(exit!)).toBe(crashes)
 })
 
-test("the ends of a client's processes keep their distance on the supervisor's clock, and a process that Trellis ended says so", () => {
-  const exits = [halted, { ...halted, at: 507, process: 'signer', askedBy: 'trellis' }]
-  const lines = [line('info', 'client stopped', { exits })]
-  expect(readExits({ at: 9_000, code: 0, signal: null }, lines, { askedBy: 'user', at: 0 })).toMatchObject([
-    { at: 8_500, askedBy: 'user' },
-    { at: 9_000, askedBy: 'trellis', process: 'signer' },
+test("the ends of a client's processes take the place of the node's, and a process that Trellis ended says so", () => {
+  const exits = [halted, { ...halted, at: 507, process: 'signer', askedBy: 'trellis' as const }]
+  expect(
+    readExits({ at: 9_000, code: 0, signal: null, client: { exits } }, [], { askedBy: 'user', at: 0 }),
+  ).toMatchObject([
+    { at: 7, askedBy: 'user' },
+    { at: 507, askedBy: 'trellis', process: 'signer' },
   ])
 })

@@ -94,27 +94,31 @@ export interface EndRequest extends Pick<ProcessExit, 'at' | 'sent'> {
   readonly askedBy: NonNullable<ProcessExit['askedBy']>
 }
 
-/** The field `exits` of the log line with which a sidecar ends (clients/sidecar/exit.ts). */
-const clientExitsSchema = z.array(exitSchema).min(1)
+/** How the processes of a client ended. `error` says why, unless they were asked to. */
+export const clientReportSchema = z.object({ error: z.string().optional(), exits: z.array(exitSchema) })
+export type ClientReport = z.infer<typeof clientReportSchema>
 
-/** Explains the end of a node from the last lines of its log. For a sidecar it returns how each process of the client ended. */
+/** The reason of a crash is searched in this many last lines of the log. */
+export const LAST_WORDS_LINES = 50
+
+/** Returns the line in the log of a node that has ended. */
+export const exitLine = (node: string, { reason }: ProcessExit, askedBy?: EndRequest['askedBy']): string =>
+  `${node} ${reason}${askedBy ? ` (the ${askedBy} had asked for its end)` : ''}`
+
+/** Returns the ends of a client's processes if they are known, and otherwise explains that of the node from its log. */
 export function readExits(
-  end: Pick<SeenEnd, 'at' | 'code' | 'signal'>,
+  { client, ...end }: Pick<SeenEnd, 'at' | 'code' | 'signal'> & { readonly client?: ClientReport | undefined },
   lines: readonly string[],
   request?: EndRequest,
+  timeLapse = 1,
 ): ProcessExit[] {
-  const logged = lines.flatMap(line => readJsonLogLine(line) ?? [])
   const asked = request && { askedBy: request.askedBy }
-  const ofClient = clientExitsSchema.safeParse(logged.findLast(({ fields }) => fields.exits)?.fields.exits).data
-  if (ofClient) {
-    // The sidecar may have another clock.
-    const latest = Math.max(...ofClient.map(({ at }) => at))
-    return ofClient.map(exit => ({ ...asked, ...exit, at: Math.max(0, end.at - (latest - exit.at)) }))
-  }
+  if (client?.exits.length) return client.exits.map(exit => ({ ...asked, ...exit }))
+  const logged = lines.flatMap(line => readJsonLogLine(line) ?? [])
   const output = lines.join('\n')
   const isExplained = logged.some(({ level }) => level === 'error') || readJsonLogLine(lines.at(-1) ?? '') !== undefined
   // A process that was killed had no time to say why, and its last error is about something else.
   const words = end.signal ? '' : isExplained ? lastWords(lines)!.split('\n')[0]! : output
-  const signalled = request && { sent: request.sent, tookMs: Math.max(0, end.at - request.at) }
+  const signalled = request && { sent: request.sent, tookMs: Math.round(Math.max(0, end.at - request.at) / timeLapse) }
   return [{ ...asked, ...describeExit({ ...end, ...signalled, output, words }) }]
 }

@@ -1,11 +1,11 @@
 // An HTTP server that listens on one address, with a bound on every time, size and count.
 import { createServer, type RequestListener, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { workLimitMs } from './time-lapse.ts'
 
 /** A request's head must have arrived by then, and its body by the second. */
-const HEADERS_TIMEOUT_MS = workLimitMs(5_000)
-const REQUEST_TIMEOUT_MS = workLimitMs(10_000)
+const HEADERS_TIMEOUT_MS = 5_000
+const REQUEST_TIMEOUT_MS = 10_000
+export const MAX_CONNECTIONS = 512
 
 export interface ListenOptions {
   /** All addresses of the machine when absent. */
@@ -22,8 +22,6 @@ export interface ListenOptions {
   readonly maxHeaderBytes?: number
   /** Closes the server and its connections. */
   readonly signal?: AbortSignal
-  /** Holds back each request until it calls `handle`. Returns the function that withdraws it. */
-  readonly whenRunning?: (handle: () => void) => () => void
 }
 
 export interface RunningServer {
@@ -41,11 +39,10 @@ export async function listen(
   {
     host,
     port,
-    maxConnections = 512,
+    maxConnections = MAX_CONNECTIONS,
     idleTimeoutMs = 30_000,
     maxHeaderBytes = 8 * 1_024,
     signal,
-    whenRunning,
   }: ListenOptions,
 ): Promise<RunningServer> {
   signal?.throwIfAborted()
@@ -56,19 +53,10 @@ export async function listen(
       connectionsCheckingInterval: 1_000,
       maxHeaderSize: maxHeaderBytes,
     },
-    whenRunning
-      ? (request, response) =>
-          response.once(
-            'close',
-            whenRunning(() => handler(request, response)),
-          )
-      : handler,
+    handler,
   )
   server.maxConnections = maxConnections
-  server.timeout = workLimitMs(idleTimeoutMs)
-  // A client in true time uses a connection for as long as the server announces.
-  server.keepAliveTimeoutBuffer =
-    workLimitMs(server.keepAliveTimeout + server.keepAliveTimeoutBuffer) - server.keepAliveTimeout
+  server.timeout = idleTimeoutMs
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   server.once('error', reject)
   server.listen({ port, host, signal }, resolve)

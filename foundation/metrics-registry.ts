@@ -23,6 +23,8 @@ export interface MetricsRegistry<M extends MetricDefinitions> {
   onScrape(set: () => void | Promise<void>): void
   /** Raises a counter to a total that is counted elsewhere; a lower total is ignored. */
   raise<N extends CounterOf<M>>(name: N, labels: Record<LabelOf<M, N>, string>, total: number): void
+  /** Notes that the totals of `raise` begin at 0 again. The counters keep their values. */
+  forgetTotals(): void
   /** The text for GET /metrics. Concurrent calls share one result. */
   scrape(): Promise<string>
   /** Removes all metrics. */
@@ -75,6 +77,7 @@ export function registerMetrics<M extends MetricDefinitions>(
       const counter = metrics.get(name) as Counter
       counter.inc(labels, total - before)
     },
+    forgetTotals: () => totals.clear(),
     scrape: () => {
       running ??= scrape().finally(() => {
         running = undefined

@@ -1,32 +1,40 @@
 // The client of a supervisor's control endpoint (control.ts).
 
+import { connect } from 'node:net'
 import { z } from 'zod'
 import { USUAL_STOP_TIMEOUT_MS } from '../api/exec.ts'
 import type { ProcessAct } from '../chaos/target/target.ts'
-import { requestText } from '../foundation/http-request.ts'
-import { tryParseJson } from '../foundation/json.ts'
+import { socketChannel } from '../foundation/rpc/channels.ts'
+import { ConnectionLost, connectRpc, type RemoteCalls } from '../foundation/rpc/connection.ts'
+import type { ActionOptions, NodeAction } from '../runtime/supervisor/supervised-process.ts'
 import { LocalError } from './errors.ts'
 import type { LinkCalls } from './network/protocol.ts'
 import { readRecord, stopGraceMs, type TestnetRecord } from './record.ts'
 import { controlFile, readJson } from './state-folder.ts'
-import type { ActionOptions, NodeAction } from './supervised-node.ts'
 
 const REQUEST_TIMEOUT_MS = 15_000
 /** As for the file of the record. */
-const MAX_ANSWER_BYTES = 64 * 1_024 * 1_024
-const control = z.object({ url: z.url(), token: z.string() })
+export const MAX_MESSAGE_CHARS = 64 * 1_024 * 1_024
+const control = z.object({ port: z.int(), token: z.string() })
+
+export interface ControlCalls {
+  record(): TestnetRecord
+  stop(): void
+  act(node: string, action: NodeAction, options: ActionOptions): Promise<ProcessAct>
+  links(call: keyof LinkCalls, request: unknown): Promise<unknown>
+}
 
 /**
  * Resolves when the supervisor has begun to stop; the data stays. Throws LocalError `supervisor-gone` when it does not
  * answer.
  */
 export async function askStop(folder: string): Promise<void> {
-  await ask(folder, 'POST', '/stop')
+  await ask(folder, calls => calls.stop())
 }
 
 /** The supervisor's present record; the file may be slightly older. Throws LocalError `supervisor-gone`. */
 export async function askRecord(folder: string): Promise<TestnetRecord> {
-  return (await ask(folder, 'GET', '/status')) as TestnetRecord
+  return await ask(folder, calls => calls.record())
 }
 
 /**
@@ -37,22 +45,11 @@ export async function controlNode(
   folder: string,
   node: string,
   action: NodeAction,
-  { until, build, loss, wipe = false, byHand = false }: ActionOptions = {},
+  options: ActionOptions = {},
 ): Promise<ProcessAct> {
-  const query = new URLSearchParams({
-    ...(until !== undefined && { until: String(Math.ceil(until)) }),
-    ...(wipe && { wipe: 'true' }),
-    ...(byHand && { byHand: 'true' }),
-  })
   const shutsDown = ['halt', 'restart', 'restore'].includes(action)
   const stopMs = shutsDown ? Math.max(USUAL_STOP_TIMEOUT_MS, stopGraceMs(readRecord(folder)?.nodes)) : 0
-  return (await ask(
-    folder,
-    'POST',
-    `/nodes/${encodeURIComponent(node)}/${action}?${query}`,
-    build ?? loss,
-    stopMs,
-  )) as ProcessAct
+  return await ask(folder, calls => calls.act(node, action, options), stopMs)
 }
 
 /** Passes a call to the network process of the testnet. Throws LocalError, `refused` when that could not do it. */
@@ -61,27 +58,24 @@ export async function askNetwork<Call extends keyof LinkCalls>(
   call: Call,
   request: Parameters<LinkCalls[Call]>[0],
 ): Promise<Awaited<ReturnType<LinkCalls[Call]>>> {
-  const answer = await ask(folder, 'POST', `/links/${call}`, request)
-  return (answer as { result: Awaited<ReturnType<LinkCalls[Call]>> }).result
+  return (await ask(folder, calls => calls.links(call, request))) as Awaited<ReturnType<LinkCalls[Call]>>
 }
 
 /** `workMs`: how long the supervisor may wait for a node before it answers. */
-async function ask(folder: string, method: string, path: string, content?: object, workMs = 0): Promise<unknown> {
+async function ask<T>(folder: string, use: (calls: RemoteCalls<ControlCalls>) => Promise<T>, workMs = 0): Promise<T> {
   const parsed = control.safeParse(readJson(controlFile(folder)))
   if (!parsed.success) throw gone(folder, 'it has no control endpoint')
-  const answer = await requestText(parsed.data.url + path, {
-    method,
-    headers: { authorization: `Bearer ${parsed.data.token}` },
-    body: content && JSON.stringify(content),
-    withinMs: REQUEST_TIMEOUT_MS + workMs,
-    maxBytes: MAX_ANSWER_BYTES,
-  }).catch((error: Error) => {
-    throw gone(folder, `${error.message} (${method} ${path})`)
-  })
-  const body = (tryParseJson(answer.text) ?? {}) as { error?: string; fix?: string }
-  if (answer.status < 300) return body
-  const { error = `the supervisor answered ${answer.status}`, fix = 'see `trellis logs supervisor`' } = body
-  throw new LocalError('refused', error, fix)
+  const socket = connect({ host: '127.0.0.1', port: parsed.data.port, noDelay: true })
+  socket.write(parsed.data.token)
+  const timeoutMs = REQUEST_TIMEOUT_MS + workMs
+  try {
+    return await use(connectRpc<ControlCalls>(socketChannel(socket, MAX_MESSAGE_CHARS), {}, { timeoutMs }).call)
+  } catch (error) {
+    const { message, fix = 'see `trellis logs supervisor`' } = error as LocalError
+    throw error instanceof ConnectionLost ? gone(folder, message) : new LocalError('refused', message, fix)
+  } finally {
+    socket.destroy()
+  }
 }
 
 const gone = (folder: string, detail: string): LocalError =>

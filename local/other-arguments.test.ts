@@ -15,7 +15,7 @@ spec:
   groups: [{ name: a, role: miner, client: ${client} }]`
   const testnet = parseDocuments(text, 't.yaml', [testnetKind])[0]!.value
   const address = { host: '127.0.0.9', p2p: 1, http: 2, admin: 3, client: clientPorts(expand(testnet))('a-0') }
-  const record = { testnet, nodes: [{ name: 'a-0', address }] } as TestnetRecord
+  const record = { testnet, file: '/project/t.yaml', nodes: [{ name: 'a-0', address }] } as TestnetRecord
   return otherArguments('/t', record, args).get('a-0')!
 }
 
@@ -36,4 +36,9 @@ test('with exec they follow the words of its command, and placeholders are fille
     'a-0',
     '--at=127.0.0.9',
   ])
+})
+
+test('the paths of the command stay relative to the file of the testnet', () => {
+  const client = "{ exec: { command: ['{node}', ./chain.mjs, '../{name}.toml'], status: [status] } }"
+  expect(argumentsWith('protocol: exec', client, ['--new'])).toEqual(['/project/chain.mjs', '/a-0.toml', '--new'])
 })

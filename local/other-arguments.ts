@@ -5,6 +5,7 @@ import { expand } from '../testnet/expand.ts'
 import { processConfigs } from '../testnet/process-configs.ts'
 import { placesOf } from './places.ts'
 import type { TestnetRecord } from './record.ts'
+import { absoluteWord } from './relative-words.ts'
 
 /** Returns all arguments of each client by node, with those of its preset and with placeholders filled in. */
 export function otherArguments(
@@ -20,7 +21,7 @@ export function otherArguments(
   const services = testnet.spec.services?.map(each => ({ ...each, command: [each.command[0]!, ...args] }))
   const configs = processConfigs(expand({ ...testnet, spec: { ...testnet.spec, groups, services } }), {
     ...placesOf(folder, record),
-    commandOf: (_, command) => [...command],
+    commandOf: (_, command) => command.map(word => absoluteWord(word, record.file)),
   })
   return new Map(configs.flatMap(config => ('client' in config ? [[config.name, config.client.command.slice(1)]] : [])))
 }

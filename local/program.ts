@@ -2,15 +2,18 @@
 // command, the source for a command that runs from source. So nodes are always from the same build as the command.
 
 import { existsSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
 import { basename, join, resolve } from 'node:path'
 import type { UnsupportedFaults } from '../api/host-faults.ts'
+import { isService } from '../api/roles.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { EXECUTION_SOURCE } from '../clients/families/specs.ts'
-import { type FoundTracer, findNativeTracer, NATIVE_PROBLEM_VARIABLE } from '../foundation/native-program.ts'
+import { type FoundTracer, findNativeTracer } from '../foundation/native-program.ts'
 import { packageFolder } from '../foundation/package-folder.ts'
+import { niceValue } from '../runtime/supervisor/priority.ts'
 import { bundleOf, flagsOf, nodeFlags, type ProgramSpec } from '../testnet/program.ts'
 import { LocalError } from './errors.ts'
-import type { TestnetRecord } from './record.ts'
+import { hasNamespaces, type NodeRecord, type TestnetRecord } from './record.ts'
 
 /** The network process is idle unless its delay line has work. */
 const networkFlags: readonly string[] = ['--min-semi-space-size=1', '--max-semi-space-size=4']
@@ -51,25 +54,13 @@ export function unsupportedHere(runsClients: boolean): UnsupportedFaults {
   return { disk: problem, powerLoss: problem, ...(runsClients && { clock: problem }) }
 }
 
-/** Puts the native tracer before the command of a node. Where there is none, the node gets the reason instead. */
-export function withTracer(
-  command: readonly string[],
-  runsClient: boolean,
-): { command: readonly string[]; env?: NodeJS.ProcessEnv } {
-  const tracer = nativeTracer()
-  if ('problem' in tracer) return { command, env: { [NATIVE_PROBLEM_VARIABLE]: tracer.problem } }
-  return { command: [tracer.program, runsClient ? 'above' : 'beside', ...command] }
-}
+/** Tells whether the process of the sidecars runs this node. An execution client belongs to a built-in node instead. */
+export const hasSidecar = ({ testnet }: TestnetRecord, node: NodeRecord): boolean =>
+  node.address.client !== undefined && (isService(node) || bundleOf((testnet as Testnet).spec) === 'sidecar')
 
-/**
- * Returns the command of one process for all sidecars of a testnet with namespaces. Undefined when each node needs its own: without
- * the tracer, and for execution clients, whose sidecars are nodes of ours.
- */
-export function sharedSidecars({ testnet, program, timeLapse }: TestnetRecord, socket: string): string[] | undefined {
-  const tracer = nativeTracer()
-  if ('problem' in tracer || bundleOf((testnet as Testnet).spec) !== 'sidecar') return undefined
-  return [...(timeLapse ? [tracer.program, 'above'] : []), ...program, '--shared', socket]
-}
+/** Returns the nice value of the nodes' processes. */
+export const niceOf = (record: TestnetRecord): number =>
+  hasNamespaces(record) ? niceValue(record.nodes.length, availableParallelism()) : 0
 
 /** Program and arguments of the network process of a testnet with namespaces. */
 export const networkProgram = (): string[] => [

@@ -6,7 +6,6 @@
 //   <root>/<testnet>/run-times          when each experiment began and ended, one a line
 //   <root>/<testnet>/prometheus-targets.json  addresses of its metrics, for Prometheus (targets-file.ts)
 //   <root>/<testnet>/supervisor.log     output of the supervisor
-//   <root>/<testnet>/sidecars.sock    with namespaces, where the nodes reach the process of their sidecars
 //   <root>/<testnet>/unused             exists until a node is ready for the first time
 //   <root>/<testnet>/nodes/<node>/      config.json, data/, node.log; with namespaces agent.json and netns (network/)
 //   <root>/.runs/<run>/                 what a run has left, which outlives its testnet (sdk/run-folder/)

@@ -1,6 +1,4 @@
-// The lifecycle of a supervisor: starts the nodes, serves the control endpoint, runs until it is stopped, and ends the
-// nodes. Their data is kept, except at the end of a ttl and when the owner of a temporary testnet is gone.
-import type { RunningServer } from '../foundation/http-listener.ts'
+import type { Server } from 'node:net'
 import { alarmAt } from '../runtime/supervisor/alarm.ts'
 import { upAdvice } from './advice.ts'
 import { serveControl } from './control.ts'
@@ -10,6 +8,7 @@ import { awaitJoins } from './joining.ts'
 import type { LocalMetrics } from './metrics.ts'
 import { Namespaces } from './network/namespaces.ts'
 import { hasNamespaces, readRecord, type TestnetRecord } from './record.ts'
+import { Sidecars } from './sidecars.ts'
 import { discardUnused, testnetFolder } from './state-folder.ts'
 import { leaveStopped } from './stop-testnet.ts'
 import { Supervisor } from './supervisor.ts'
@@ -46,15 +45,17 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   if (record === undefined)
     throw new LocalError('not-found', `there is no testnet ${name} to run`, 'start it with `trellis up FILE`')
   const network = hasNamespaces(record) ? new Namespaces(folder, warn) : undefined
+  const sidecars = new Sidecars(folder, network)
   const supervisor = new Supervisor({
     folder,
     record,
     network,
+    sidecars,
     warn,
     ...(options.onChange && { onChange: options.onChange }),
   })
   const requested = new AbortController()
-  let control: RunningServer | undefined
+  let control: Server | undefined
   let metrics: LocalMetrics | undefined
   options.force?.addEventListener('abort', () => void supervisor.stop(true))
   const timeUp = new AbortController()
@@ -66,10 +67,19 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   let isUnproven = record.restored !== undefined
   try {
     await network?.build(record)
-    void network?.ended.then(why => lost.abort(networkLost(record, why)))
+    void network?.ended.then(why => lost.abort(processLost(record, `the network process of ${name} is gone (${why})`)))
+    await sidecars.start(record)
+    void sidecars.ended.then(
+      how => network?.isEnding || lost.abort(processLost(record, `the process of the sidecars ${how}`)),
+    )
     ended.throwIfAborted()
     supervisor.start()
-    control = await serveControl(folder, supervisor, () => requested.abort(), network)
+    control = await serveControl(folder, {
+      record: () => supervisor.record,
+      stop: () => requested.abort(),
+      act: (node, action, terms) => supervisor.act(node, action, terms),
+      links: (call, request) => network!.call(call, request),
+    })
     const { serveMetrics } = await import('./metrics.ts')
     metrics = await serveMetrics(folder, supervisor)
     // The addresses do not change while a supervisor runs.
@@ -90,6 +100,7 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   await supervisor.stop(isInVain || options.force?.aborted)
   control?.close()
   await metrics?.close()
+  await sidecars.stop()
   await network?.stop()
   const by = requested.signal.aborted ? 'request' : timeUp.signal.aborted && !stop.aborted ? 'ttl' : 'signal'
   if ((by === 'ttl' && failure === undefined) || (isUnproven && by !== 'request') || isInVain || options.isUnwanted?.())
@@ -99,9 +110,5 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   return by
 }
 
-const networkLost = (record: TestnetRecord, why: string): LocalError =>
-  new LocalError(
-    'no-network',
-    `the network process of ${record.name} is gone (${why}), and all nodes with it`,
-    upAdvice(record),
-  )
+const processLost = (record: TestnetRecord, what: string): LocalError =>
+  new LocalError('no-network', `${what}, and all nodes with it`, upAdvice(record))

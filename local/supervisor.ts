@@ -1,16 +1,18 @@
 // Supervises all node processes of a testnet and writes its record. Requests of other processes arrive through control.ts.
 
-import { availableParallelism } from 'node:os'
 import { followsChain } from '../api/roles.ts'
 import type { ProcessAct } from '../chaos/target/target.ts'
+import type { ActionOptions, NodeAction } from '../runtime/supervisor/supervised-process.ts'
 import { LocalError } from './errors.ts'
 import type { Namespaces } from './network/namespaces.ts'
-import { niceValue } from './priority.ts'
+import { childHandle } from './node-handle.ts'
 import { identityOf } from './process-identity.ts'
+import { hasSidecar } from './program.ts'
 import { cannotRun, type TestnetRecord, writeRecord } from './record.ts'
+import type { Sidecars } from './sidecars.ts'
 import { cannotRunError, notReadyError } from './start-failure.ts'
 import { keepFromNowOn } from './state-folder.ts'
-import { type ActionOptions, type NodeAction, SupervisedNode } from './supervised-node.ts'
+import { SupervisedNode } from './supervised-node.ts'
 
 /** Least time between two writes of the record. */
 const WRITE_INTERVAL_MS = 100
@@ -23,6 +25,7 @@ export interface SupervisorOptions {
   readonly folder: string
   readonly record: TestnetRecord
   readonly network?: Namespaces | undefined
+  readonly sidecars: Sidecars
   /** Called after every change of a node. */
   readonly onChange?: (record: TestnetRecord) => void
   /** Called for problems that stop nothing, for example when the record cannot be written. */
@@ -50,12 +53,11 @@ export class Supervisor {
         record.name,
         new SupervisedNode({
           folder: options.folder,
-          program: record.program ?? options.record.program,
           record,
-          network: options.network,
-          timeLapse: options.record.timeLapse,
-          nice: options.network ? niceValue(options.record.nodes.length, availableParallelism()) : 0,
-          isStarting: () => this.#base.phase === 'starting',
+          connect: reports =>
+            hasSidecar(options.record, record)
+              ? options.sidecars.handle(record, reports)
+              : childHandle(record, reports, { ...options, isStarting: () => this.#base.phase === 'starting' }),
           onChange: () => this.#changed(),
         }),
       ]),
@@ -105,6 +107,7 @@ export class Supervisor {
       await this.#nextChange(Math.min(1_000, deadline - Date.now()), signal)
     }
     this.#base = { ...this.#base, phase: 'running' }
+    this.#options.sidecars.markReady()
     this.#changed()
     // The next command may read the record as soon as `trellis up --detach` has returned.
     this.#write()

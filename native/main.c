@@ -6,6 +6,9 @@
 //
 // The program finds a socket at the descriptor in TRELLIS_NATIVE_FD. It sends lines "VERB ARGUMENTS", and gets a line for each: "ok", or
 // the reason why not.
+//
+// `trellis-native parent` has no program at first. It gets those lines at descriptor 4, and starts the programs of
+// a client as its supervisor requests them (programs.c).
 #include "native.h"
 #include <poll.h>
 #include <stdarg.h>
@@ -31,7 +34,7 @@ pid_t node;
 bool is_node_target;
 char data_folder[PATH_MAX], own_folder[PATH_MAX];
 struct counters *counters;
-static bool is_above;
+static bool is_above, is_parent;
 
 double now_ms(void) {
   struct timespec now;
@@ -88,6 +91,7 @@ static _Noreturn void end_as(int status) {
 
 void on_ended(pid_t pid, int status) {
   if (is_above && pid == node) end_as(status);
+  programs_on_ended(pid, status);
 }
 
 /** "open IS_NODE_TARGET FOLDER" is the first request. The folder is the tracer's own. */
@@ -114,7 +118,11 @@ static const char *check_request(const char *arguments) {
   read_text(text, sizeof text, "/proc/sys/kernel/osrelease");
   if (sscanf(text, "%d.%d", &major, &minor) == 2 && major * 1000 + minor < 5003) return "this fault needs Linux 5.3 or newer";
   // The kernel opens the memory of a process only for one that may trace it.
-  int memory = open(problem("/proc/%d/mem", node), O_RDONLY);
+  pid_t probe = is_parent ? fork() : node;
+  if (probe == 0) _exit(pause());
+  if (probe < 0) return problem("fork: %s", strerror(errno));
+  int memory = open(problem("/proc/%d/mem", probe), O_RDONLY);
+  if (is_parent && kill(probe, SIGKILL) == 0) waitpid(probe, NULL, 0);
   if (memory < 0) return "this fault needs ptrace, which the kernel forbids; set kernel.yama.ptrace_scope to 1";
   close(memory);
   if (ptrace(PTRACE_CONT, getpid(), 0, 0) < 0 && errno != ESRCH) return "this fault needs ptrace; allow it in the seccomp profile";
@@ -174,32 +182,56 @@ static bool read_requests(int channel) {
 }
 
 static _Noreturn void serve(int channel, const sigset_t *blocked) {
-  struct pollfd watched[] = {{signalfd(-1, blocked, 0), POLLIN, 0}, {channel, POLLIN, 0}};
+  struct pollfd watched[] = {{signalfd(-1, blocked, 0), POLLIN, 0}, {channel, POLLIN, 0},
+                             {is_parent ? PROGRAMS_CHANNEL : -1, POLLIN, 0}};
   if (watched[0].fd < 0) fail("signalfd");
   for (;;) {
-    if (poll(watched, 2, step_all()) < 0) continue;
+    if (poll(watched, 3, step_all()) < 0) continue;
+    // No program outlives its supervisor.
+    if (watched[2].revents && !programs_take_request()) kill(0, SIGKILL);
     if (watched[1].revents && !read_requests(channel)) {
       close(channel);
       watched[1].fd = -1;
     }
     struct signalfd_siginfo received;
-    if (!watched[0].revents || read(watched[0].fd, &received, sizeof received) <= 0 || !is_above) continue;
+    if (!watched[0].revents || read(watched[0].fd, &received, sizeof received) <= 0) continue;
     // A pause sends SIGCONT to the tracer alone.
     int number = received.ssi_signo;
-    if (number != SIGCHLD && number != SIGPIPE && number != SIGCONT) kill(node, number);
+    if (number == SIGCHLD || number == SIGPIPE || number == SIGCONT) continue;
+    if (is_above) kill(node, number);
+    programs_signal(number);
   }
 }
 
+static void begin(pid_t process, bool has_lapse) {
+  // By this name a pause knows the process that it must not stop (foundation/freeze.ts).
+  prctl(PR_SET_NAME, "trellis-tracer");
+  node = process;
+  const char *reason = has_lapse ? clock_attach(FOR_LAPSE) : NULL;
+  if (!reason) return;
+  fprintf(stderr, "trellis-native: no time lapse: %s\n", reason);
+  _exit(EXIT_UNUSABLE);
+}
+
+static _Noreturn void serve_supervisor(const sigset_t *blocked) {
+  // It kills its process group at the end, so it must have its own.
+  if (getpgrp() != getpid() && setpgid(0, 0) < 0) fail("setpgid");
+  prctl(PR_SET_CHILD_SUBREAPER, 1);
+  begin(getpid(), lapse_configure());
+  serve(PROGRAMS_CHANNEL + 1, blocked);
+}
+
 int main(int count, char **words) {
-  if (count > 2 && strcmp(words[1], "launcher") == 0) launcher(words[2]);
+  is_parent = count == 2 && strcmp(words[1], "parent") == 0;
   is_above = count > 2 && strcmp(words[1], "above") == 0;
-  if (!is_above && (count <= 2 || strcmp(words[1], "beside") != 0)) {
-    fputs("usage: trellis-native above|beside PROGRAM [ARGUMENT...]\n", stderr);
+  if (!is_parent && !is_above && (count <= 2 || strcmp(words[1], "beside") != 0)) {
+    fputs("usage: trellis-native above|beside PROGRAM [ARGUMENT...] | parent\n", stderr);
     return EXIT_UNUSABLE;
   }
   sigset_t all, before;
   sigfillset(&all);
   sigprocmask(SIG_BLOCK, &all, &before);
+  if (is_parent) serve_supervisor(&all);
   int ends[2];
   if (socketpair(AF_UNIX, SOCK_STREAM, 0, ends) < 0) fail("socketpair");
   // Orphans of a client stay descendants of the tracer.
@@ -228,13 +260,7 @@ int main(int count, char **words) {
   close(ends[1]);
   // Nodes are found by their arguments, and the tracer is none.
   for (int index = 1; index < count; index++) memset(words[index], 0, strlen(words[index]));
-  // By this name a pause knows the process that it must not stop (foundation/freeze.ts).
-  prctl(PR_SET_NAME, "trellis-tracer");
-  node = is_above ? child : parent;
-  const char *reason = has_lapse ? clock_attach(FOR_LAPSE) : NULL;
-  if (reason || (has_lapse && write(ends[0], "", 1) != 1)) {
-    fprintf(stderr, "trellis-native: no time lapse: %s\n", reason ? reason : strerror(errno));
-    return EXIT_UNUSABLE;
-  }
+  begin(is_above ? child : parent, has_lapse);
+  if (has_lapse && write(ends[0], "", 1) != 1) fail("no time lapse");
   serve(ends[0], &all);
 }

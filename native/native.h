@@ -35,9 +35,9 @@ enum { IO_URING_SETUP = 425, IO_URING_ENTER = 426, CLOSE_RANGE = 436, OPENAT2 = 
 
 // main.c
 
-/** The process of Trellis that sends the requests: a node or a sidecar. */
+/** The process of the node. With `parent` there is none, and this is the tracer itself. */
 extern pid_t node;
-/** False for a sidecar, which is no part of the machine that faults act on. */
+/** False when faults act only on the descendants of that process. */
 extern bool is_node_target;
 /** The node's data folder, and the tracer's own folder in it. Both have no symbolic links and end with a slash. */
 extern char data_folder[PATH_MAX], own_folder[PATH_MAX];
@@ -58,10 +58,15 @@ _Noreturn void fail(const char *what);
 /** Called with the wait status of each process that has ended. */
 void on_ended(pid_t pid, int status);
 
-// launcher.c
+// programs.c
 
-/** Serves the sidecar that listens at this Unix socket. */
-_Noreturn void launcher(const char *path);
+/** The descriptor of the socket on which the supervisor requests programs. */
+#define PROGRAMS_CHANNEL 3
+/** Reads one request, and ignores it if it is malformed. Returns false when the supervisor is gone. */
+bool programs_take_request(void);
+void programs_on_ended(pid_t pid, int status);
+/** Sends the signal to each program. */
+void programs_signal(int number);
 
 // clock.c
 
@@ -93,8 +98,8 @@ enum trace_user { FOR_CLOCK = 1, FOR_DISK = 2, FOR_UNSYNCED = 4, FOR_LAPSE = 8, 
 
 /** What a process is to the faults of the disk. They act on all but the first two. */
 enum role {
-  /** A sidecar, or its child that has not called exec yet. It never has the filter of filter.c. */
-  SIDECAR,
+  /** It only starts programs, or has not called exec yet. It never has the filter of filter.c. */
+  STARTER,
   /** It has TRELLIS_NATIVE_EXEMPT in its environment, but has inherited a filter and so needs the tracer. */
   EXEMPT,
   /** The tracer has not tried yet to give it the filter. */
@@ -164,6 +169,8 @@ bool is_exempt(pid_t process);
 void each_process(void (*visit)(pid_t process));
 /** Attaches or detaches as needed. Returns NULL, or the reason why it cannot attach. */
 const char *trace_for(enum trace_user user, bool is_needed);
+/** Traces a new child of the tracer if that is attached. Returns false and sets errno when it cannot. */
+bool trace_child(pid_t child);
 /** Stops all tracees; they continue when the tracer returns to its loop. False when one does not stop within two seconds. */
 bool trace_stop_all(void);
 /** Takes the events of tracees and children, and continues those that are due. Returns when the next is due, or INFINITY. */

@@ -71,8 +71,8 @@ static void add_children(pid_t thread, pid_t process) {
 void each_process(void (*visit)(pid_t process)) {
   tracer = getpid();
   processes[0] = node;
-  process_count = 1;
-  // The orphans of clients.
+  process_count = node != tracer;
+  // The programs that the tracer has started, and their orphans.
   add_children(tracer, tracer);
   for (int index = 0; index < process_count; index++) {
     visit(processes[index]);
@@ -103,7 +103,7 @@ static enum role role_after(enum role role) { return role == FILTERED || role ==
 /** `parent`: the process that has just started this one, or 0. */
 static struct tracee new_tracee(pid_t thread, pid_t process, pid_t parent) {
   struct tracee tracee = {.thread = thread, .process = process, .call = -1};
-  tracee.role = process == node && !is_node_target ? SIDECAR : NEW_TARGET;
+  tracee.role = process == node && !is_node_target ? STARTER : NEW_TARGET;
   for (const struct tracee *other = tracees; other < tracees + tracee_count; other++) {
     if (other->process == parent) tracee.role = is_target(other) ? role_after(other->role) : other->role;
     if (other->process != process) continue;
@@ -134,6 +134,13 @@ static void seize(pid_t thread, pid_t process) {
   if (!error || (pid_t)status_field(thread, "\nTracerPid:", 10) == getpid()) add(thread, process, 0);
   else if (status_field(thread, "\nTgid:", 10) != 0)
     attach_problem = problem("process %d cannot be traced (%s); end any debugger, and allow ptrace", process, strerror(error));
+}
+
+bool trace_child(pid_t child) {
+  if (!users) return true;
+  if (ptrace(PTRACE_SEIZE, child, 0, OPTIONS) < 0) return false;
+  add(child, child, 0)->role = STARTER;
+  return true;
 }
 
 static void seize_all(pid_t process) { each_thread(process, seize); }
@@ -201,9 +208,9 @@ static void on_call(struct tracee *tracee) {
 static void on_exec(struct tracee *tracee) {
   pid_t process = tracee->process;
   enum role role = tracee->role;
-  bool is_spared = is_exempt(process), may_have_filter = users & FOR_LAPSE || (users & FOR_FILTER && role != SIDECAR);
+  bool is_spared = is_exempt(process), may_have_filter = users & FOR_LAPSE || (users & FOR_FILTER && role != STARTER);
   if (is_spared) role = EXEMPT;
-  else if (role != SIDECAR || process != node) role = role_after(role);
+  else if (role != STARTER || process != node) role = role_after(role);
   unsigned long former = process;
   ptrace(PTRACE_GETEVENTMSG, process, 0, &former);
   *tracee = (struct tracee){.thread = process, .process = process, .role = role, .is_stopped = true, .call = -1};

@@ -9,17 +9,13 @@ restartWithTracer('beside')
 adaptHeapToWorkload()
 const { nodeConfigSchema, rosterSchema } = await import('../api/node-config.ts')
 const { Node } = await import('./node.ts')
-const { thisProcess } = await import('../runtime/node-process.ts')
 const { runProcess } = await import('../runtime/run-process.ts')
 
-runProcess(
-  {
-    schema: nodeConfigSchema,
-    roster: rosterSchema,
-    create: async (config, log) =>
-      config.role === 'attacker'
-        ? new (await import('./attacker/attacker.ts')).Attacker(config, log)
-        : new Node(config, log),
-  },
-  thisProcess,
-)
+runProcess({
+  schema: nodeConfigSchema,
+  roster: rosterSchema,
+  create: async (config, log) =>
+    config.role === 'attacker'
+      ? new (await import('./attacker/attacker.ts')).Attacker(config, log)
+      : new Node(config, log),
+})

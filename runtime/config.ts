@@ -1,5 +1,6 @@
 // Reads the configuration of a node process: one file, or several layers. Later layers override earlier ones.
 import { readFile } from 'node:fs/promises'
+import { parseArgs } from 'node:util'
 import type { z } from 'zod'
 import { type ConfigLayer, mergeLayers } from '../api/config-layers.ts'
 import { CannotRunError } from '../foundation/cannot-run-error.ts'
@@ -84,4 +85,28 @@ function sourceOf(path: readonly PropertyKey[], layers: readonly ConfigFile[]): 
     return true
   })
   return found?.file ?? `not set in ${layers.map(({ file }) => file).join(', ')}`
+}
+
+/** Reads and checks a configuration. `complete` expands one that has the field `members`. @throws ConfigError */
+export async function readConfig<T>(
+  files: readonly string[],
+  schema: z.ZodType<T>,
+  complete?: (merged: ConfigLayer) => Promise<ConfigLayer>,
+): Promise<T> {
+  const layers = await readLayers(files)
+  const merged = mergeLayers(...layers.map(({ layer }) => layer))
+  const derived = complete && 'members' in merged && { file: files.join(', '), layer: await complete(merged) }
+  return parseLayers(schema, derived ? [derived] : layers)
+}
+
+/** Returns the files that the arguments of a process name. @throws ConfigError */
+export function configFiles(args: readonly string[]): string[] {
+  const usage = 'usage: node main.ts --config FILE [--config FILE ...]'
+  try {
+    const { values } = parseArgs({ args: [...args], options: { config: { type: 'string', multiple: true } } })
+    if (values.config !== undefined) return values.config
+  } catch (error) {
+    throw new ConfigError(`${(error as Error).message}; ${usage}`, { cause: error })
+  }
+  throw new ConfigError(usage)
 }

@@ -4,6 +4,7 @@ import { stat } from 'node:fs/promises'
 import type { z } from 'zod'
 import type { Roster } from '../api/node-config.ts'
 import { parseLayers, readLayers } from './config.ts'
+import type { Log } from './observe/log.ts'
 
 /** A cluster takes a minute to bring a changed file to its pods anyway. */
 const POLL_EVERY_MS = 10_000
@@ -16,8 +17,8 @@ export interface RosterWatchOptions<R extends Roster> {
   /** As it was when the node started. */
   readonly current: Roster
   readonly onChange: (roster: R) => void
-  /** Called once for files that cannot be read or used; the last roster stays in force. */
-  readonly onProblem: (error: unknown) => void
+  /** Gets one warning for files that cannot be read or used; the last roster stays in force. */
+  readonly log: Log
 }
 
 export class RosterWatch<R extends Roster> {
@@ -43,7 +44,7 @@ export class RosterWatch<R extends Roster> {
   }
 
   async #poll(): Promise<void> {
-    const { files, schema, onChange, onProblem } = this.#options
+    const { files, schema, onChange, log } = this.#options
     try {
       const signature = (await Promise.all(files.map(signatureOf))).join('\n')
       if (signature === this.#seen) return
@@ -54,7 +55,7 @@ export class RosterWatch<R extends Roster> {
       this.#current = text
       onChange(roster)
     } catch (error) {
-      onProblem(error)
+      log.warn('the changed roster cannot be read', { error: (error as Error).message })
     }
   }
 }

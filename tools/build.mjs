@@ -137,15 +137,7 @@ await bundle({
     'node-webrtc': '@libp2p/webrtc',
     ...entryPointsOf('lease-worker'),
     ...entryPointsOf('keeper'),
-    ...entryPointsOf(
-      'pod-supervisor',
-      'throttle-child',
-      'signature-worker',
-      'execution',
-      'operator',
-      'runner',
-      'agent',
-    ),
+    ...entryPointsOf('pod-main', 'throttle-child', 'signature-worker', 'execution', 'operator', 'runner', 'agent'),
     ...entryPointsOf('results'),
   },
 })

@@ -2,15 +2,15 @@
 export const bundleSources = {
   node: [
     'node/main.ts',
-    'runtime/supervisor/pod-supervisor.ts',
+    'runtime/supervisor/pod-main.ts',
     'runtime/host/throttle-child.ts',
     'node/validation/signature-worker.ts',
   ],
-  'pod-supervisor': ['runtime/supervisor/pod-supervisor.ts'],
+  'pod-main': ['runtime/supervisor/pod-main.ts'],
   'throttle-child': ['runtime/host/throttle-child.ts'],
   'signature-worker': ['node/validation/signature-worker.ts'],
   execution: ['clients/ethereum/execution/main.ts'],
-  keeper: ['clients/sidecar/containers/keeper.ts'],
+  keeper: ['runtime/supervisor/containers/keeper.ts'],
   sidecar: ['clients/sidecar/main.ts'],
   network: ['local/network/main.ts'],
   operator: ['operator/main.ts', 'operator/runtime/lease-worker.ts'],

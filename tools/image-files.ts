@@ -124,7 +124,7 @@ const filesOfSimulator = loadedFiles()
 for (const name of NATIVE_PACKAGES) require(name)
 const runtimeLibraries = runtime(join(target, 'runtime'))
 
-const nodePrograms = ['node', 'sidecar', 'execution', 'pod-supervisor', 'throttle-child', 'keeper', 'signature-worker']
+const nodePrograms = ['node', 'sidecar', 'execution', 'pod-main', 'throttle-child', 'keeper', 'signature-worker']
 bundle(nodePrograms, join(target, 'node'))
 nativePackages(join(target, 'node'))
 // tools/images.ts puts it there if it can be compiled.

@@ -26,7 +26,7 @@ export const imageNames = ['node', 'operator', 'agent'] as const
 export type ImageName = (typeof imageNames)[number]
 /** Bundles in each image (tools/image-files.ts). */
 const programs: Readonly<Record<ImageName, readonly string[]>> = {
-  node: ['node', 'sidecar', 'execution', 'pod-supervisor', 'throttle-child', 'keeper', 'signature-worker'],
+  node: ['node', 'sidecar', 'execution', 'pod-main', 'throttle-child', 'keeper', 'signature-worker'],
   operator: ['operator', 'lease-worker', 'runner', 'results', 'trellis-search', 'trellis-host', 'trellis', 'sim'],
   agent: ['agent'],
 }

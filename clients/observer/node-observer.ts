@@ -41,18 +41,18 @@ export class NodeObserver {
   readonly reporter: Observer
   /** The node's status, blocks and peers, and `submit`. */
   readonly view: ClientView
-  readonly #parts: NodeObserverParts
+  #parts: NodeObserverParts
   readonly #stopped = new AbortController()
   #current: Reading | undefined
   #sendsLoad = false
 
   constructor(parts: NodeObserverParts) {
     this.#parts = parts
-    const { config, log, process } = parts
+    const { config, log } = parts
     this.metrics =
       parts.metrics ?? createSharedMetrics({ testnet: config.testnet, node: config.name, group: config.group })
     this.reporter = new Observer({ log, metrics: this.metrics, now: Date.now })
-    this.view = new ClientView({ config, process, reading: () => this.#reading, nameOf: peer => this.#nameOf(peer) })
+    this.view = new ClientView({ config, reading: () => this.#reading, nameOf: peer => this.#nameOf(peer) })
     this.metrics.onScrape(() => this.#measure())
   }
 
@@ -89,21 +89,23 @@ export class NodeObserver {
 
   /**
    * Forgets what the client has said, because it has ended and may come back with any chain. The node is silent until
-   * the next `start`. The view, the events, the metrics and the load go on.
+   * the next `start`. The view, the events, the metrics and the load go on. `parts` are those of that start.
    */
-  reset(): void {
+  reset(parts = this.#parts): void {
     if (this.#stopped.signal.aborted) return
-    this.#endReading()
+    this.endReading()
+    this.#parts = parts
     this.#current = undefined
   }
 
   stop(): void {
     this.#stopped.abort()
-    this.#endReading()
+    this.endReading()
     this.metrics.stop()
   }
 
-  #endReading(): void {
+  /** Stops asking the client, which is about to end. */
+  endReading(): void {
     this.#reading.ended.abort()
     this.watch.stop()
   }
@@ -132,7 +134,15 @@ export class NodeObserver {
       nameOf: peer => this.#nameOf(peer),
     })
     const problem = new ClientProblem(api, watch, production)
-    return { api, watch, problem, production, startedAt: Date.now(), ended: new AbortController() }
+    return {
+      api,
+      watch,
+      problem,
+      production,
+      process: this.#parts.process,
+      startedAt: Date.now(),
+      ended: new AbortController(),
+    }
   }
 
   #startLoad(): void {

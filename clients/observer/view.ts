@@ -11,6 +11,7 @@ import { servedBlocks } from './served-blocks.ts'
 
 /** What is read from a client between its start and its end. */
 export interface ClientReading {
+  readonly process: ObservedProcess | undefined
   readonly api: ChainApi
   readonly watch: ClientWatch
   readonly problem: ClientProblem
@@ -20,7 +21,6 @@ export interface ClientReading {
 interface ClientViewParts {
   readonly config: ObservedNode
   readonly reading: () => ClientReading
-  readonly process: ObservedProcess | undefined
   readonly nameOf: (peerId: string) => string
 }
 

@@ -1,5 +1,4 @@
 // Runs the setup of a testnet in a temporary folder.
-import { spawn } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { USUAL_COMMAND_TIMEOUT_MS } from '../../api/exec.ts'
@@ -7,6 +6,7 @@ import { fill } from '../../api/placeholders.ts'
 import type { ClientConfig, SetupSteps } from '../../api/sidecar-config.ts'
 import { endText } from '../../foundation/process-end.ts'
 import { type CommandChild, RunningCommand } from '../../foundation/running-command.ts'
+import { thisProcess } from '../../runtime/node-process.ts'
 import { recipes } from '../families/recipes.ts'
 import { pack, type SetupArchive } from './archive.ts'
 import { SetupError } from './error.ts'
@@ -53,15 +53,13 @@ async function runStep(
   stdin: string | undefined,
   cwd: string,
   withinMs: number,
-  { env, signal, spawn: spawnInPod }: SetupOptions,
+  { env, signal, spawn = thisProcess.spawn }: SetupOptions,
 ): ReturnType<RecipeParts['run']> {
   const line = [basename(program), ...args].join(' ')
   const name = `the setup command \`${line.length > MAX_SHOWN_CHARS ? `${line.slice(0, MAX_SHOWN_CHARS)}...` : line}\``
   signal?.throwIfAborted()
   // In a process group of its own, so that what it starts ends with it.
-  const child: CommandChild =
-    spawnInPod?.([program, ...args], { cwd, env, hasInput: true, detached: true }) ??
-    spawn(program, args, { cwd, env: { ...process.env, ...env }, detached: true })
+  const child: CommandChild = spawn([program, ...args], { cwd, env, hasInput: true, detached: true })
   const command = new RunningCommand(child, { leadsGroup: true, maxChars: MAX_CHARS })
   child.once('exit', () => command.kill())
   child.stdin!.end(stdin)

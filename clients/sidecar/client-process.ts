@@ -11,12 +11,12 @@ import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
 import type { NewEvent } from '../../runtime/observe/events.ts'
+import { ProcessFaults } from '../../runtime/supervisor/process-faults.ts'
+import { RunningProgram } from '../../runtime/supervisor/running-program.ts'
 import type { Alarms } from './alarms/alarms.ts'
 import { clientEnvironment } from './client-environment.ts'
 import { ClientFolder } from './client-folder.ts'
 import { isListening, whyPortIsTaken } from './ports.ts'
-import { ProcessFaults } from './process-faults.ts'
-import { RunningProgram } from './running-program.ts'
 
 const CONNECT_EVERY_MS = 100
 
@@ -79,6 +79,7 @@ export class ClientProcess {
       state: () => (this.#stopping ? 'over' : this.#isUp ? 'up' : 'changing'),
       running: name => (this.#isUp ? this.#find(name) : undefined),
       launch: name => this.#launch(name, this.#ending.signal),
+      untilRunning: parts.node.untilRunning,
       stopTimeoutMs,
       emit,
     })
@@ -221,9 +222,10 @@ export class ClientProcess {
   /** Starts a program. `ended` resolves with undefined when the sidecar has ended all processes. */
   #spawn({ name, command, env }: Program, signal: AbortSignal) {
     const { config, node, alarms, onPrograms, isStarting } = this.#parts
-    const watch = this.#isPreparing ? undefined : alarms?.watch(name, node.remote?.signal)
+    const watch = this.#isPreparing ? undefined : alarms?.watch(name, node.gone)
     const child = node.spawn(command, {
       process: name,
+      isClient: !this.#isPreparing,
       cwd: config.dataDir,
       env: { ...clientEnvironment(config.dataDir, config.client), ...env, ...watch?.env },
     })
@@ -266,7 +268,7 @@ export class ClientProcess {
     const { config, node } = this.#parts
     const deadline = Date.now() + workLimitMs(config.client.stopTimeoutMs)
     const exits: ProcessExit[] = []
-    for (const program of this.#children.reverse()) exits.push(await program.stop(deadline, node.remote?.signal))
+    for (const program of this.#children.reverse()) exits.push(await program.stop(deadline, node.gone))
     // How a command of `prepare` takes an interruption says nothing about the client.
     return this.#isPreparing ? [] : exits
   }

@@ -20,7 +20,7 @@ export function installBundle(folder: string, files: readonly string[]): void {
     if (isLoader(library)) symlinkSync(`lib/${basename(library)}`, loader)
   }
   copyFileSync(process.execPath, join(folder, 'node'))
-  for (const file of [...files, 'pod-supervisor.js', 'throttle-child.js', 'keeper.js'])
+  for (const file of [...files, 'pod-main.js', 'throttle-child.js', 'keeper.js'])
     cpSync(join(import.meta.dirname, file), join(folder, file), { recursive: true })
   const tracer = join(import.meta.dirname, NATIVE_PROGRAM)
   if (existsSync(tracer)) copyFileSync(tracer, join(folder, NATIVE_PROGRAM))

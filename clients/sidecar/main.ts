@@ -1,18 +1,25 @@
-// A sidecar process: `node main.ts --config FILE...`. Its client runs in the same process group.
-// Exit codes: those of a node, and 3 when the client cannot be started, 1 when it ended.
-// With `--shared SOCKET` it runs the sidecars of all nodes that connect there (shared/README.md).
-import { restartWithTracer } from '../../runtime/host/native.ts'
-import { becomeSupervisor } from '../../runtime/supervisor/become-supervisor.ts'
-import { podProcess } from './containers/spawn.ts'
+// The process that supervises and observes clients. `main.ts --config FILE...` is the first process of a client's pod.
+// With `--shared` it serves all clients of a testnet on one machine (shared.ts).
+import { configFiles } from '../../runtime/config.ts'
+import { podTracer } from '../../runtime/supervisor/containers/spawn.ts'
+import { daemonMark } from '../../runtime/supervisor/daemons.ts'
+import { supervisePod } from '../../runtime/supervisor/pod-supervisor.ts'
 import { installSidecar } from './install.ts'
-import { runSidecar } from './run-sidecar.ts'
+import { serveTestnet } from './shared.ts'
+import { containDefects, SupervisedClient } from './supervised-client.ts'
 
 const [first, path] = process.argv.slice(2)
+containDefects()
 if (first === '--install' && path !== undefined) installSidecar(path)
-else if (first === '--shared' && path !== undefined)
-  void import('./shared/serve.ts').then(({ serveLaunchers }) => serveLaunchers(path, runSidecar))
-else {
-  becomeSupervisor()
-  restartWithTracer('above')
-  runSidecar(podProcess)
-}
+else if (first === '--shared') serveTestnet()
+else
+  void supervisePod(
+    dataDir =>
+      new SupervisedClient({
+        files: configFiles(process.argv.slice(2)),
+        tracer: podTracer(),
+        env: daemonMark(dataDir),
+        write: output => void process.stdout.write(output),
+        sharesProcess: false,
+      }),
+  )

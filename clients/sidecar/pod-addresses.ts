@@ -48,6 +48,7 @@ export async function withPodAddresses<Config extends PodConfig>(
   config: Config,
   log: Pick<Log, 'info'>,
   { lookUp, own, peersWithinMs } = ofPod,
+  signal?: AbortSignal,
 ): Promise<Config> {
   const { name, client, nodes } = config
   if (!client.inPod) return config
@@ -61,6 +62,7 @@ export async function withPodAddresses<Config extends PodConfig>(
   /** Looks up the nodes until all are known, or until `isEnough` is true of the missing ones. */
   const find = async (wanted: readonly string[], isEnough: (missing: string[]) => boolean): Promise<void> => {
     for (let missing = [...wanted], round = 0; missing.length > 0; round++) {
+      signal?.throwIfAborted()
       if (round === 1) {
         log.info('waiting for the addresses of pods', { nodes: missing })
         awaited = listed(missing, 3)

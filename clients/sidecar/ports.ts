@@ -34,7 +34,7 @@ export async function isListening(host: string, port: number): Promise<boolean> 
 
 async function isTaken(node: NodeProcess, host: string, port: number, isUdp: boolean): Promise<boolean> {
   // From outside of the node's namespace, the port cannot be tried.
-  if (node.remote)
+  if (node.procFolder !== '/proc/self')
     return readSockets(node, isUdp ? 'udp' : 'tcp').some(
       ({ localPort, state }) => localPort === port && (isUdp || state === 'listening'),
     )

@@ -8,11 +8,11 @@ import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { pause } from '../../foundation/pause.ts'
 import { ConfigError } from '../../runtime/config.ts'
 import type { Log } from '../../runtime/observe/log.ts'
+import { podProcess } from '../../runtime/supervisor/containers/spawn.ts'
 import { ARCHIVE_FILE, readSetupArchive, writeSetupArchive } from '../setup/archive.ts'
 import { SetupError } from '../setup/error.ts'
 import { runSetup } from '../setup/run.ts'
 import { compressSetup, decompressSetup, MAX_STORED_SETUP_CHARS, SETUP_ROUTE, storedSetup } from '../setup/stored.ts'
-import { podProcess } from './containers/spawn.ts'
 
 const LOOK_EVERY_MS = 100
 

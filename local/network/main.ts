@@ -1,14 +1,11 @@
 // The network process of a testnet, which the supervisor starts in new namespaces and in the testnet's folder. It builds the
 // network, forwards the ports of the nodes and applies link rows. When it ends, the kernel kills all nodes.
 
-import { execFile, spawn } from 'node:child_process'
-import { once } from 'node:events'
+import { execFile } from 'node:child_process'
 import { existsSync, writeFileSync } from 'node:fs'
 import { promisify } from 'node:util'
-import { endText } from '../../foundation/process-end.ts'
 import { ipcChannel } from '../../foundation/rpc/channels.ts'
 import { connectRpc } from '../../foundation/rpc/connection.ts'
-import { timeLapseEnvironment } from '../../foundation/time-lapse.ts'
 import { runIp } from '../../runtime/network/kernel.ts'
 import { forward } from './forward.ts'
 import type { Links } from './links.ts'
@@ -40,23 +37,10 @@ function separateSocketTables(): void {
   }
 }
 
-/** Resolves when the shared process of the sidecars listens. The testnet ends with it, because no node could be observed. */
-async function startSidecars([program = '', ...args]: readonly string[]): Promise<void> {
-  const env = { ...process.env, ...timeLapseEnvironment(testnet.timeLapse) }
-  // Linux shares CPU time between sessions, and the delay line must not wait for the sidecars.
-  const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'pipe', 'inherit'] })
-  child.once('exit', (code, signal) => {
-    console.error(`the process of the sidecars ${endText(code, signal, '')}`)
-    process.exit(1)
-  })
-  await once(child.stdout, 'data')
-}
-
 const calls: NetworkCalls = {
   async build(request) {
     testnet = request
     const names = testnet.nodes.map(({ name }) => name)
-    const sidecars = testnet.sidecars && startSidecars(testnet.sidecars)
     separateSocketTables()
     await Promise.all([HUB_NAMESPACE, ...names.map(namespaceOf)].map(createNamespace))
     await runIp(undefined, gatewayCommands(names))
@@ -67,7 +51,6 @@ const calls: NetworkCalls = {
     const script = testnet.timeLapse && fasterTcpScript(testnet.timeLapse.factor)
     if (script) await Promise.all(names.map(name => run('nsenter', [`--net=${namespaceOf(name)}`, 'sh', '-c', script])))
     if (testnet.regionLinks) await links()
-    await sidecars
   },
   forward: async (to, socket) => forward(socket, to),
   begin: async request => (await links()).begin(request),

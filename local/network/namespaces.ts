@@ -1,10 +1,11 @@
 // The supervisor's end of a testnet's network: starts the network process in new namespaces, and puts nodes into them.
 
 import { type ChildProcess, type SendHandle, spawn } from 'node:child_process'
-import { createSocket } from 'node:dgram'
+import { createSocket, type Socket as UdpSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
-import { createServer } from 'node:net'
+import { createServer, type Server } from 'node:net'
+import { join } from 'node:path'
 import { NODE_PID_VARIABLE } from '../../api/sidecar-config.ts'
 import { processTree } from '../../foundation/process-usage.ts'
 import { ipcChannel } from '../../foundation/rpc/channels.ts'
@@ -12,10 +13,10 @@ import { connectRpc, type RemoteCalls } from '../../foundation/rpc/connection.ts
 import { toolPath } from '../../runtime/network/kernel.ts'
 import { nodeEnvironment } from '../../testnet/program.ts'
 import { LocalError } from '../errors.ts'
-import { networkProgram, sharedSidecars, sidecarEnvironment } from '../program.ts'
+import { hasSidecar, networkProgram, sidecarEnvironment } from '../program.ts'
 import type { NodeRecord, TestnetRecord } from '../record.ts'
 import { trueLink } from '../time-lapse.ts'
-import { gateRules, namespaceOf, SIDECARS_SOCKET, sharedHostOf } from './plan.ts'
+import { gateRules, namespaceOf, sharedHostOf } from './plan.ts'
 import type { NetworkCalls } from './protocol.ts'
 import { asUser, inNewNamespaces, needsUserNamespace, OPT_OUT, withParent } from './support.ts'
 
@@ -27,20 +28,36 @@ const MAX_SAID_CHARS = 500
 const INIT = '"$@"; exit'
 
 /**
- * Stands for a node outside of the PID namespace, which only its children enter: it passes on SIGTERM, and ends as the node ends.
- * nsenter's own way to do that stays stopped after a pause. Arguments: folder, PATH of the tools, rules of the gate, command.
+ * Stands for a process outside of the PID namespace, which only its children enter: it passes on SIGTERM, and ends as that ends.
+ * nsenter's own way to do that stays stopped after a pause. Arguments: folder, command.
  */
-const NODE_PARENT = `cd "$1" && PATH=$2 nft "$3" || exit; shift 3
+const STAND_IN = `cd "$1" || exit; shift
 trap 'kill $!; wait $!; exit' TERM
 ${NODE_PID_VARIABLE}=$$ "$@" &
 wait $! 2>/dev/null; code=$?
 [ $code -le 128 ] || { trap - TERM; kill -$((code - 128)) $$; }
 exit $code`
 
+/** Arguments: PATH of the tools, rules of the gate, command. */
+const CLOSE_GATE = 'PATH=$1 nft "$2" && shift 2 && exec "$@"'
+const closeGate = (p2p: number): string[] => ['sh', '-c', CLOSE_GATE, 'trellis-gate', toolPath(), gateRules(p2p)]
+
+const listening = (host: string, port: number): Server => createServer(early => early.destroy()).listen(port, host)
+
+/** Passes a socket to another process once it listens, and closes it here. */
+async function pass<T extends Server | UdpSocket>(socket: T, send: (socket: T) => Promise<unknown>): Promise<void> {
+  try {
+    await once(socket, 'listening')
+    await send(socket)
+  } finally {
+    socket.close()
+  }
+}
+
 export class Namespaces {
   readonly #child: ChildProcess
   readonly #calls: RemoteCalls<NetworkCalls>
-  #sharesSidecars = false
+  readonly #folder: string
   /** Resolves with the reason when the network process has ended, and all nodes with it. */
   readonly ended: Promise<string>
 
@@ -50,6 +67,7 @@ export class Namespaces {
     // In a new session, so that Ctrl-C reaches only the supervisor.
     const child = spawn(program, args, { cwd: folder, env, detached: true, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] })
     this.#child = child
+    this.#folder = folder
     let said = ''
     child.stderr!.on('data', (chunk: Buffer) => {
       said = String(chunk).trim().slice(0, MAX_SAID_CHARS)
@@ -66,12 +84,10 @@ export class Namespaces {
   /** Builds the network, and forwards each port of each node from its address on this machine. Throws LocalError. */
   async build(record: TestnetRecord): Promise<void> {
     const { name, nodes, regionLinks: written, timeLapse } = record
-    const sidecars = sharedSidecars(record, SIDECARS_SOCKET)
-    this.#sharesSidecars = sidecars !== undefined
     const regionLinks = written?.map(each => ({ ...each, link: trueLink(each.link, timeLapse?.factor ?? 1) }))
     try {
-      await this.call('build', { nodes, regionLinks, timeLapse, sidecars })
-      await Promise.all(nodes.map(node => this.#forwardPorts(node)))
+      await this.call('build', { nodes, regionLinks, timeLapse })
+      await Promise.all(nodes.map(node => this.#forwardPorts(node, hasSidecar(record, node))))
     } catch (error) {
       const { message, code } = error as NodeJS.ErrnoException
       const fix =
@@ -82,23 +98,20 @@ export class Namespaces {
     }
   }
 
-  async #forwardPorts({ address: { host, client = {}, ...own }, inside }: NodeRecord): Promise<void> {
-    const sharedPorts = this.#sharesSidecars ? [own.http, own.admin] : []
-    const pass = async (socket: SendHandle & { close(): unknown }, port: number): Promise<void> => {
-      try {
-        await once(socket as NodeJS.EventEmitter, 'listening')
-        await this.call(
-          'forward',
-          { host: sharedPorts.includes(port) ? sharedHostOf(inside!.host) : inside!.host, port },
-          socket,
-        )
-      } finally {
-        socket.close()
-      }
-    }
-    const tcp = new Set([...Object.values(own), ...Object.values(client)].flatMap(port => port ?? []))
-    for (const port of tcp) await pass(createServer(early => early.destroy()).listen(port, host), port)
-    for (const port of inside!.udpPorts) await pass(createSocket('udp4').bind(port, host), port)
+  async #forwardPorts(
+    { address: { host, client = {}, http, admin, ...own }, inside }: NodeRecord,
+    hasSidecar: boolean,
+  ) {
+    const forward = (port: number) => (socket: SendHandle) => this.call('forward', { host: inside!.host, port }, socket)
+    const tcp = [...Object.values(own), ...Object.values(client), ...(hasSidecar ? [] : [http, admin])]
+    for (const port of new Set(tcp.flatMap(port => port ?? []))) await pass(listening(host, port), forward(port))
+    for (const port of inside!.udpPorts) await pass(createSocket('udp4').bind(port, host), forward(port))
+  }
+
+  /** Opens the two ports of a sidecar on this machine, and passes them on, so that no request needs forwarding. */
+  async passOwnPorts({ address }: NodeRecord, take: (port: 'http' | 'admin', server: Server) => Promise<void>) {
+    for (const port of ['http', 'admin'] as const)
+      await pass(listening(address.host, address[port]), server => take(port, server))
   }
 
   /** @throws Error with the reason that the network process gives */
@@ -113,22 +126,32 @@ export class Namespaces {
     return existsSync('/proc/thread-self/children') && !existsSync(`/proc/${init}/exe`)
   }
 
-  /** Returns the arguments with which the tracer stands in for the node's sidecar; undefined where the node runs its own. */
-  launcher({ inside }: NodeRecord): string[] | undefined {
-    // From the node's folder, because the path of a socket must be short.
-    return this.#sharesSidecars ? ['launcher', `../../${SIDECARS_SOCKET}`, sharedHostOf(inside!.host)] : undefined
+  /** Returns the command that runs the words after it as this built-in node, in the folder `cwd`. */
+  enter({ name, address }: NodeRecord, cwd: string): string[] {
+    return [...this.#enter(`cwd/${namespaceOf(name)}`, cwd), ...closeGate(address.p2p), ...asUser()]
   }
 
-  /** Returns the command that runs `command` as this node, in the folder `cwd`. */
-  enter({ name, address }: NodeRecord, cwd: string, command: readonly string[]): string[] {
+  /** Returns the command that runs the words after it beside the network process. */
+  enterGateway(): string[] {
+    return this.#enter('ns/net', this.#folder)
+  }
+
+  /** Returns how a process beside the network process starts the programs of a client, and where it serves its ports. */
+  placeOfClient({ name, address, inside }: NodeRecord) {
+    const nsenter = ['nsenter', `--net=${join(this.#folder, namespaceOf(name))}`]
+    const host = sharedHostOf(inside!.host)
+    return { host, enter: [...nsenter, ...asUser()], enterFirst: [...nsenter, ...closeGate(address.p2p), ...asUser()] }
+  }
+
+  #enter(net: string, cwd: string): string[] {
     const holder = `/proc/${this.#child.pid}`
+    const user = needsUserNamespace() ? [`--user=${holder}/ns/user`, '--preserve-credentials'] : []
     return [
-      ...['nsenter', '--no-fork', `--pid=${holder}/ns/pid_for_children`, `--mount=${holder}/ns/mnt`],
-      `--net=${holder}/cwd/${namespaceOf(name)}`,
-      ...(needsUserNamespace() ? [`--user=${holder}/ns/user`, '--preserve-credentials'] : []),
-      ...[...withParent, 'sh', '-c', NODE_PARENT, 'trellis-node', cwd, toolPath(), gateRules(address.p2p)],
-      ...asUser(),
-      ...command,
+      'nsenter',
+      `--pid=${holder}/ns/pid_for_children`,
+      `--mount=${holder}/ns/mnt`,
+      `--net=${holder}/${net}`,
+      ...[...user, '--no-fork', ...withParent, 'sh', '-c', STAND_IN, 'trellis-stand-in', cwd],
     ]
   }
 

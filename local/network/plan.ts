@@ -4,8 +4,6 @@
 export const hostAt = (index: number): string => `10.99.0.${index + 1}`
 /** The network process, from which forwarded connections come. */
 const GATEWAY = '10.99.0.254'
-/** Where the shared process of the sidecars listens for the launchers of the nodes. */
-export const SIDECARS_SOCKET = 'sidecars.sock'
 /** Returns the address at which the shared process serves the ports of the node with this host. It is in the gateway's namespace. */
 export const sharedHostOf = (host: string): string => host.replace(/^10\./, '127.')
 /** The two ends of the tunnel between the hub and the delay line. */

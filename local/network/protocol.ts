@@ -23,15 +23,9 @@ export interface LinkCalls {
     readonly liftedAt?: number | undefined
   }): Promise<FaultStatus>
 }
-export const linkCalls = ['begin', 'put', 'end'] as const satisfies readonly (keyof LinkCalls)[]
 
 export interface NetworkCalls extends LinkCalls {
-  /** `sidecars`: the command of their shared process, where they have one. */
-  build(
-    request: Pick<TestnetRecord, 'nodes' | 'regionLinks' | 'timeLapse'> & {
-      readonly sidecars?: readonly string[] | undefined
-    },
-  ): Promise<void>
+  build(request: Pick<TestnetRecord, 'nodes' | 'regionLinks' | 'timeLapse'>): Promise<void>
   /** Forwards what arrives at the socket that comes with the request. */
   forward(request: { readonly host: string; readonly port: number }, socket: unknown): Promise<void>
 }

@@ -1,7 +1,7 @@
 // What happens to the pods of a testnet during a run: the ends of processes, and the times in which Kubernetes keeps a node from
 // running. Pure: pods and times are arguments.
 import { readJsonLogLine } from '../../api/json-log.ts'
-import { type ProcessExit, readExits } from '../../api/node-exit.ts'
+import { clientReportSchema, type ProcessExit, readExits } from '../../api/node-exit.ts'
 import { processContainer } from '../../api/pod-layout.ts'
 import { type AddressWait, MAX_POD_EXITS, SUPERVISOR_STOPPING } from '../../api/pod-supervisor.ts'
 import {
@@ -186,8 +186,14 @@ export class PodHistory {
     }
     // The program of an image without a supervisor has ended, or a supervisor has given its node up.
     this.#close(node, now)
-    const isReported = last?.fields.exits !== undefined && this.exitsOf(node).length > 0
-    if (!isReported) this.addExits(node, readExits({ at: now, code: end.exitCode, signal: null }, lines))
+    const client = clientReportSchema.safeParse(last?.fields).data
+    if (client && this.exitsOf(node).length > 0) return
+    const exits = readExits({ at: now, code: end.exitCode, signal: null, client }, lines)
+    // The pod has another clock.
+    this.addExits(
+      node,
+      exits.map(exit => ({ ...exit, at: now })),
+    )
   }
 
   /** `stoppedAt`: when its supervisor got SIGTERM. */

@@ -25,18 +25,23 @@ export const groupLeader = Number(take('TRELLIS_NATIVE_ABOVE') ?? process.pid)
 /** Variables for the environment of a child process that faults must not act on. */
 export const exemptFromFaults = { TRELLIS_NATIVE_EXEMPT: '1' }
 
-/** In an image the tracer lies beside the bundles. Starts this program again with it, and then does not return. */
-export function restartWithTracer(place: 'above' | 'beside'): void {
+/** The command of the tracer, or why there is none. */
+export type TracerCommand = { readonly command: readonly string[] } | { readonly problem: string }
+
+/** Returns the tracer of an image, which lies beside the bundles. */
+export function imageTracer(): TracerCommand {
   const program = join(import.meta.dirname, NATIVE_PROGRAM)
-  if (descriptor !== undefined || !existsSync(program)) return
   // In the image of a client, it needs the same loader and C library as Node.js.
-  const tracer = [...ownNode().slice(0, -1), program]
-  if (whyNoTracer(tracer) !== undefined) return
-  process.execve!(
-    tracer[0]!,
-    [...tracer, place, ...ownNode(), ...process.execArgv, ...process.argv.slice(1)],
-    process.env,
-  )
+  const command = [...ownNode().slice(0, -1), program]
+  return existsSync(program) && whyNoTracer(command) === undefined ? { command } : { problem: missing }
+}
+
+/** Starts this program again with the tracer of its image, if it needs one and has one. It then does not return. */
+export function restartWithTracer(place: 'above' | 'beside'): void {
+  const tracer = descriptor === undefined && imageTracer()
+  if (!tracer || 'problem' in tracer) return
+  const words = [...tracer.command, place, ...ownNode(), ...process.execArgv, ...process.argv.slice(1)]
+  process.execve!(words[0]!, words, process.env)
 }
 
 const ENDED = 'the tracer for this fault has ended; restart the node'
@@ -75,6 +80,7 @@ export class NativeTracer {
   readonly #isNodeTarget: boolean
   readonly #ask: AskTracer
   #isOpen = false
+  #problem: Promise<string | undefined> | undefined
 
   /** `isNodeTarget`: faults act on this process too, and not only on those that it starts. */
   constructor(dataDir: string, isNodeTarget: boolean, ask = askOwnTracer) {
@@ -85,7 +91,8 @@ export class NativeTracer {
 
   /** Resolves with the reason and the fix if this process has no tracer, or the kernel does not let the tracer trace. */
   problem(): Promise<string | undefined> {
-    return this.#ask('check')
+    this.#problem ??= this.#ask('check')
+    return this.#problem
   }
 
   /** Resolves with what a process has done that a time lapse cannot make faster, if any has. */

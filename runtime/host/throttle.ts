@@ -98,7 +98,7 @@ export class Throttle {
       running.waiting.shift()?.resolve()
     })
     const fail = (how: string): void => {
-      if (this.#running !== running || this.#node.remote?.signal.aborted) return
+      if (this.#running !== running || this.#node.gone?.aborted) return
       this.#running = undefined
       for (const pid of processTree(this.#order.programs)) sendSignal(pid, 'SIGCONT')
       const error = new Error(`the process that limits the CPU time ${how}`)

@@ -9,7 +9,7 @@ import type { LinkRow } from '../../api/link.ts'
 import { linkRowSchema } from '../../api/node-config.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { CannotRunError } from '../../foundation/cannot-run-error.ts'
-import { type ListenOptions, listen, type RunningServer } from '../../foundation/http-listener.ts'
+import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { MAX_ROWS, RowRefused } from '../links/table.ts'
 import { authorizer } from './authorization.ts'
 import { countersFor, unpackedRow } from './compact.ts'
@@ -22,11 +22,11 @@ const MAX_ROW_BODY_BYTES = 8 * 1024 * 1024
 
 const MAX_FAULT_BODY_BYTES = 4 * 1024
 
-export interface AdminOptions extends Pick<ListenOptions, 'signal' | 'whenRunning'> {
+export interface AdminOptions {
   readonly host: string
   readonly port: number
   /** When present, every request must carry it, also on loopback. */
-  readonly token?: string
+  readonly token?: string | undefined
   readonly control: NodeControl
   /** Further routes, behind the same authorization. */
   readonly routes?: Router | undefined
@@ -35,12 +35,17 @@ export interface AdminOptions extends Pick<ListenOptions, 'signal' | 'whenRunnin
 
 /** Starts listening. @throws CannotRunError for a host off loopback without a token; else the system's error */
 export async function startAdminServer(options: AdminOptions): Promise<RunningServer> {
-  if (options.token === undefined && !isLoopbackAddress(options.host)) {
+  requireToken(options.host, options.token)
+  return await listen(adminApp(options), options)
+}
+
+/** Refuses an administration port that everybody could use. @throws CannotRunError */
+export function requireToken(host: string, token: string | undefined): void {
+  if (token === undefined && !isLoopbackAddress(host)) {
     throw new CannotRunError(
-      `listen.host: the administration port would be open on ${options.host} to everybody; set adminToken or listen on 127.0.0.1`,
+      `listen.host: the administration port would be open on ${host} to everybody; set adminToken or listen on 127.0.0.1`,
     )
   }
-  return await listen(adminApp(options), options)
 }
 
 const loopback = new BlockList()
@@ -53,7 +58,7 @@ export function isLoopbackAddress(host: string): boolean {
   return version !== 0 && loopback.check(host, version === 6 ? 'ipv6' : 'ipv4')
 }
 
-function adminApp({ token, control, routes, onDefect }: AdminOptions): Express {
+export function adminApp({ token, control, routes, onDefect }: Omit<AdminOptions, 'host' | 'port'>): Express {
   const app = express()
   app.disable('x-powered-by')
   app.disable('etag')

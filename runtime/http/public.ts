@@ -5,12 +5,13 @@ import type { Registry } from 'prom-client'
 import { MAX_HASH_CHARS } from '../../api/hash.ts'
 import type { NodeUsage } from '../../api/observation.ts'
 import { WATCH_PROTOCOL } from '../../api/status-change.ts'
-import { type ListenOptions, listen, type RunningServer } from '../../foundation/http-listener.ts'
+import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { packText } from '../../foundation/packed-text.ts'
 import { CompactStatus, wantsCompact } from './compact.ts'
 import { errorHandler, HttpError, onlyMethods, unknownRoute } from './errors.ts'
-import { type EventStreamOptions, eventStream } from './event-stream.ts'
+import { type EventStreamOptions, eventStream, type StatusSource } from './event-stream.ts'
 import { hashOrHeight, hexParameter, integerQuery, onlyQuery, parameter } from './input.ts'
+import { readinessIn } from './readiness.ts'
 import { routeUpgrades } from './upgrade.ts'
 import type { NodeReader } from './view.ts'
 
@@ -20,7 +21,7 @@ const DEFAULT_BLOCKS = 20
 /** One transaction as bytes, with room for any the chain may allow; as JSON in hex it takes twice that and a frame. */
 export const MAX_TRANSACTION_BODY_BYTES = 128 * 1024
 
-export interface PublicOptions extends Pick<ListenOptions, 'signal' | 'whenRunning'> {
+export interface PublicOptions extends Pick<StatusSource, 'whenRunning'> {
   readonly host: string
   readonly port: number
   readonly view: NodeReader
@@ -36,10 +37,10 @@ export interface PublicOptions extends Pick<ListenOptions, 'signal' | 'whenRunni
 
 /** Starts listening. @throws the system's error for the address, such as EADDRINUSE */
 export async function startPublicServer(options: PublicOptions): Promise<RunningServer> {
-  return routeUpgrades(await listen(publicApp(options), options), WATCH_PROTOCOL, options.signal)
+  return routeUpgrades(await listen(publicApp(options), options), WATCH_PROTOCOL)
 }
 
-function publicApp(options: PublicOptions): Express {
+export function publicApp(options: Omit<PublicOptions, 'host' | 'port'>): Express {
   const { view, sync, usage, metrics, events, onDefect } = options
   const app = express()
   app.disable('x-powered-by')
@@ -59,10 +60,8 @@ function publicApp(options: PublicOptions): Express {
     response.status(reason === undefined ? 200 : 503).json({ ok: reason === undefined, ...(reason && { reason }) })
   })
   get('/readyz', (_request, response) => {
-    const reason = view.storeFailure() ?? view.problem?.()
-    const ready = reason === undefined && view.ready()
-    const waitsFor = ready || reason ? undefined : view.waitsFor?.()
-    response.status(ready ? 200 : 503).json({ ready, ...(reason && { reason }), ...(waitsFor && { waitsFor }) })
+    const { state, ...why } = readinessIn(view)
+    response.status(state === 'ready' ? 200 : 503).json({ ready: state === 'ready', ...why })
   })
   const compact = new CompactStatus()
   const status = (request: Request) => (wantsCompact(request) ? compact.shorten(view.status()) : view.status())

@@ -4,14 +4,10 @@ import type { Socket } from 'node:net'
 import type { RunningServer } from '../../foundation/http-listener.ts'
 
 /** Passes the requests for this protocol to the server's usual handler. Others that offer an upgrade stay with HTTP. */
-export function routeUpgrades(server: RunningServer, protocol: string, signal?: AbortSignal): RunningServer {
+export function routeUpgrades(server: RunningServer, protocol: string): RunningServer {
   const { listening } = server
   // Node no longer closes a connection once it is upgraded.
   const sockets = new Set<Socket>()
-  const destroyAll = (): void => {
-    for (const socket of sockets) socket.destroy()
-  }
-  signal?.addEventListener('abort', destroyAll, { once: true })
   Object.assign(listening, { shouldUpgradeCallback: ({ headers }: IncomingMessage) => headers.upgrade === protocol })
   listening.on('upgrade', (request: IncomingMessage) => {
     const { socket } = request
@@ -28,7 +24,7 @@ export function routeUpgrades(server: RunningServer, protocol: string, signal?: 
     listening.emit('request', request, response)
   })
   const close = (): Promise<void> => {
-    destroyAll()
+    for (const socket of sockets) socket.destroy()
     return server.close()
   }
   return { ...server, close }

@@ -38,6 +38,11 @@ export class Events {
     return Math.max(1, this.#last - this.#max + 1)
   }
 
+  /** Forgets all events, and counts from 1 again. No stream may be open. */
+  restart(): void {
+    this.#last = this.#ring.length = 0
+  }
+
   emit(event: NewEvent): void {
     const numbered = { number: ++this.#last, event: { at: this.#now(), ...event } as NodeEvent }
     this.#ring[(numbered.number - 1) % this.#max] = numbered

@@ -5,15 +5,12 @@ import { lateness } from '../../api/observation.ts'
 export class Lateness {
   #ticks: readonly { readonly at: number; readonly lateMs: number }[] = []
   readonly #now: () => number
-  readonly #whenRunning: (handle: () => void) => unknown
-  /** Undefined once it has stopped. */
   #timer: NodeJS.Timeout | undefined
   #due = 0
 
-  /** `now` runs forward, in milliseconds. Where the node is another process, `whenRunning` waits until that has had CPU time too. */
-  constructor(now: () => number, whenRunning: (handle: () => void) => unknown = handle => handle()) {
+  /** `now` runs forward, in milliseconds. */
+  constructor(now: () => number) {
     this.#now = now
-    this.#whenRunning = whenRunning
     this.#wait()
   }
 
@@ -24,12 +21,11 @@ export class Lateness {
 
   stop(): void {
     clearTimeout(this.#timer)
-    this.#timer = undefined
   }
 
   #wait(): void {
     this.#due = this.#now() + lateness.tickMs
-    this.#timer = setTimeout(() => this.#whenRunning(() => this.#tick()), lateness.tickMs).unref()
+    this.#timer = setTimeout(() => this.#tick(), lateness.tickMs).unref()
   }
 
   #recentTicks() {
@@ -40,6 +36,6 @@ export class Lateness {
   #tick(): void {
     const at = this.#now()
     this.#ticks = [...this.#recentTicks(), { at, lateMs: at - this.#due }]
-    if (this.#timer) this.#wait()
+    this.#wait()
   }
 }

@@ -40,7 +40,14 @@ export function createMetrics(
 /** The same for a node whose code shares a process with others. Of the metrics of a process it has only the time of its start. */
 export function createSharedMetrics(labels: Readonly<Record<string, string>>): Metrics {
   const metrics = registerMetrics(nodeMetrics, { labels })
-  const help = 'Unix time at which the node started.'
-  new Gauge({ name: 'process_start_time_seconds', help, registers: [metrics.registry] }).setToCurrentTime()
+  markStart(metrics)
   return metrics
+}
+
+/** Notes that the node has started now, in a process that may be older. */
+export function markStart({ registry, forgetTotals }: Metrics): void {
+  const name = 'process_start_time_seconds'
+  registry.removeSingleMetric(name)
+  new Gauge({ name, help: 'Unix time at which the node started.', registers: [registry] }).setToCurrentTime()
+  forgetTotals()
 }

@@ -46,6 +46,12 @@ export class Observer {
     return this.#reorgs
   }
 
+  /** Counts events and reorgs anew for another start of a client, so that readers see the gap before it. */
+  restart(): void {
+    this.events.restart()
+    this.#reorgs = { count: 0, deepest: 0 }
+  }
+
   block(
     record: ProducedBlock & { readonly parent: string; readonly timestamp: number } & ValidatorReports,
     transactions: number,

@@ -19,7 +19,7 @@ const FLAGS = ['--max-semi-space-size=1', '--no-opt', '--no-maglev', '--no-spark
 /** Replaces this process by a supervisor that starts the same program again, if the variable is set. It then does not return. */
 export function becomeSupervisor(): void {
   if (process.env[SUPERVISOR_VARIABLE] === undefined) return
-  const script = join(import.meta.dirname, `pod-supervisor${extname(import.meta.filename)}`)
+  const script = join(import.meta.dirname, `pod-main${extname(import.meta.filename)}`)
   const node = ownNode()
   process.execve!(node[0], [...node, ...FLAGS, script, ...process.execArgv, ...process.argv.slice(1)], process.env)
 }

@@ -5,9 +5,9 @@ import { dirname, join } from 'node:path'
 import { z } from 'zod'
 import { HOST_FOLDER } from '../../api/host-faults.ts'
 import { asWritten } from '../../api/log-line.ts'
+import { clientReportSchema, LAST_WORDS_LINES } from '../../api/node-exit.ts'
 import { type AddressWait, addressWaitSchema } from '../../api/pod-supervisor.ts'
 import { Log } from '../observe/log.ts'
-import { LAST_WORDS_LINES } from './supervised-process.ts'
 
 /** A kubelet copies up to 4,096 bytes of this file into the status of the pod. */
 const TERMINATION_LOG = '/dev/termination-log'
@@ -40,6 +40,9 @@ export const killFile = (dataDir: string) => valueFile(dataDir, 'killed-until', 
 
 /** Tells the supervisor that its node waits for DNS, because the node serves no requests before it has started. */
 export const addressWaitFile = (dataDir: string) => valueFile<AddressWait>(dataDir, 'address-wait', addressWaitSchema)
+
+/** Tells the supervisor of a built-in node how its execution client has ended, also on one machine. */
+export const clientReportFile = (dataDir: string) => valueFile(dataDir, 'client-report', clientReportSchema)
 
 function valueFile<T>(dataDir: string, name: string, schema: z.ZodType<T>) {
   const path = join(dataDir, HOST_FOLDER, name)

@@ -9,7 +9,7 @@ import { TWIN_NOTE } from '../../api/roles.ts'
 import { listen } from '../../foundation/http-listener.ts'
 import { authorizer } from '../http/authorization.ts'
 import { HttpError } from '../http/errors.ts'
-import type { NodeProcess } from '../node-process.ts'
+import type { Log } from '../observe/log.ts'
 import { answerError, termsOf } from './requests.ts'
 
 /** A dormant twin does what it should, so no probe and no scrape may fail. */
@@ -17,11 +17,11 @@ const HEALTHY_PATHS = ['/healthz', '/readyz', '/metrics']
 
 const dormant = (): HttpError => new HttpError('busy', `this twin ${TWIN_NOTE}`)
 
-/** Resolves with the time until which the node may run, once its ports are free. @throws the system's error for a port */
-export async function stayDormant(
-  { listen: { host, http, admin }, adminToken }: Pick<NodeConfig, 'listen' | 'adminToken'>,
-  remote?: NodeProcess['remote'],
-): Promise<number> {
+export type PortHandlers = Readonly<Record<'http' | 'admin', RequestListener>>
+
+/** Returns the handlers of a dormant twin. `woken` resolves with the time until which the node may run. */
+export function dormantTwin({ adminToken }: Pick<NodeConfig, 'adminToken'>, log?: Log) {
+  log?.info('dormant until a fault starts this twin')
   const woken = Promise.withResolvers<number>()
   const authorize = authorizer(adminToken)
   const onAdmin: RequestListener = async (request, response) => {
@@ -29,6 +29,7 @@ export async function stayDormant(
       authorize(request)
       if (request.method !== 'PUT' || request.url !== '/v1/twin') throw dormant()
       const { until } = await termsOf(request)
+      log?.info('starting as a twin', { until: new Date(until).toISOString() })
       response.writeHead(204, { connection: 'close' }).end(() => woken.resolve(until))
     } catch (error) {
       answerError(response, error)
@@ -38,11 +39,18 @@ export async function stayDormant(
     HEALTHY_PATHS.includes(url)
       ? response.writeHead(200, { 'content-type': 'text/plain' }).end()
       : answerError(response, dormant())
+  return { handlers: { http: onPublic, admin: onAdmin }, woken: woken.promise }
+}
+
+/** Serves the ports of a dormant twin, and resolves like `woken` once they are free. @throws the system's error */
+export async function stayDormant(config: Pick<NodeConfig, 'listen' | 'adminToken'>, log?: Log): Promise<number> {
+  const { handlers, woken } = dormantTwin(config, log)
+  const { host, http, admin } = config.listen
   const servers = [
-    await listen(onAdmin, { host, port: admin, ...remote }),
-    await listen(onPublic, { host, port: http, ...remote }),
+    await listen(handlers.admin, { host, port: admin }),
+    await listen(handlers.http, { host, port: http }),
   ]
-  const until = await woken.promise
+  const until = await woken
   await Promise.all(servers.map(server => server.close()))
   return until
 }

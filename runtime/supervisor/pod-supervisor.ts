@@ -1,7 +1,3 @@
-// The first process of a node's container: `node pod-supervisor.ts [NODE_FLAGS] SCRIPT --config FILE...` (become-supervisor.ts). It runs
-// the node, so that neither a fault nor a crash ends the container, and serves the requests of api/pod-supervisor.ts.
-// Exit codes: 0 after SIGTERM, 1 when the node has failed for good, 3 when the supervisor cannot run, 137 after a kill for memory.
-import { spawn } from 'node:child_process'
 import type { IncomingMessage } from 'node:http'
 import { z } from 'zod'
 import { fileLossSchema } from '../../api/host-faults.ts'
@@ -14,17 +10,16 @@ import {
   type SupervisorReport,
 } from '../../api/pod-supervisor.ts'
 import { listen } from '../../foundation/http-listener.ts'
-import { ownNode } from '../../foundation/own-node.ts'
-import { parseLayers, readLayers } from '../config.ts'
+import { readConfig } from '../config.ts'
 import { authorizer } from '../http/authorization.ts'
 import { HttpError } from '../http/errors.ts'
 import { Log } from '../observe/log.ts'
 import { SUPERVISOR_VARIABLE, type SupervisorTerms } from './become-supervisor.ts'
-import { addressWaitFile, killFile, oomKills, passOutputOn, terminationLog } from './container.ts'
-import { daemonMark, killDaemons } from './daemons.ts'
+import { addressWaitFile, killFile, oomKills, terminationLog } from './container.ts'
+import { killDaemons } from './daemons.ts'
 import { answerError, termsOf } from './requests.ts'
 import { EXIT_UNUSABLE } from './restart-policy.ts'
-import { SupervisedProcess, type SupervisorAct } from './supervised-process.ts'
+import { type ProcessSite, SupervisedProcess, type SupervisorAct } from './supervised-process.ts'
 
 /**
  * A node that has failed for good ends its container, so that Kubernetes reports it and tries again. That waits until a runner can
@@ -41,18 +36,23 @@ const settingsSchema = z.object({
 })
 
 const startedAt = Date.now()
-const command = process.argv.slice(2)
-const { [SUPERVISOR_VARIABLE]: terms = '', ...environment } = process.env
-const { port, stopTimeoutMs }: SupervisorTerms = JSON.parse(terms)
 const rootLog = new Log({ write: line => void process.stdout.write(line) })
 
-async function supervise({ name, dataDir, adminToken, listen: { host } }: z.infer<typeof settingsSchema>) {
+type PodNode = (dataDir: string) => Pick<ProcessSite, 'begin' | 'lastLines'>
+
+async function supervise(
+  { name, dataDir, adminToken, listen: { host } }: z.infer<typeof settingsSchema>,
+  create: PodNode,
+) {
+  const { port, stopTimeoutMs }: SupervisorTerms = JSON.parse(process.env[SUPERVISOR_VARIABLE] ?? '')
+  // Otherwise a built-in node would become a supervisor too.
+  delete process.env[SUPERVISOR_VARIABLE]
+  const { begin, lastLines } = create(dataDir)
   const log = rootLog.child({ node: name })
   const killed = killFile(dataDir)
   const waited = addressWaitFile(dataDir)
   waited.remove()
   let exits: ProcessExit[] = []
-  let lastLines = (): string[] => []
   let oomKillsBefore = 0
   let failure: { readonly at: number; readonly reason: string | undefined } | undefined
   let requestedAt = 0
@@ -60,14 +60,10 @@ async function supervise({ name, dataDir, adminToken, listen: { host } }: z.infe
   const node = new SupervisedProcess({
     dataDir,
     stopTimeoutMs,
-    spawn: () => {
+    begin: build => {
       killed.remove()
       oomKillsBefore = oomKills()
-      const [program, ...args] = [...ownNode(), ...command]
-      const env = { ...environment, ...daemonMark(dataDir) }
-      const child = spawn(program!, args, { env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
-      lastLines = passOutputOn(child)
-      return child
+      return begin(build)
     },
     cleanUp: () => {
       // With cgroup v2 the kernel ends the whole container. Only then does Kubernetes report OOMKilled.
@@ -76,8 +72,8 @@ async function supervise({ name, dataDir, adminToken, listen: { host } }: z.infe
       const wait = waited.read()
       if (wait?.to === null) waited.write({ ...wait, to: Date.now() })
     },
-    lastLines: () => lastLines(),
-    onState: (state, reason) => {
+    lastLines,
+    onStatus: ({ state, reason }) => {
       failure = state === 'failed' ? { at: Date.now(), reason } : undefined
       if (failure) log.error('the node has failed', { error: reason })
     },
@@ -87,21 +83,14 @@ async function supervise({ name, dataDir, adminToken, listen: { host } }: z.infe
     },
   })
 
-  const askedBy = 'experiment'
-  const actions: Readonly<Record<LifecycleAction, (request: IncomingMessage) => Promise<SupervisorAct | undefined>>> = {
-    kill: async request => {
-      const { until, wipe, loss } = await termsOf(request)
-      const parsed = fileLossSchema.optional().safeParse(loss)
-      if (!parsed.success) throw new HttpError('bad-request', 'loss: expected a power loss or damage', 'loss')
-      const acted = await node.kill({ askedBy, until, wipe, loss: parsed.data })
-      killed.write(until)
-      return acted
-    },
-    halt: async request => await node.halt({ askedBy, until: (await termsOf(request)).until }),
-    revive: async () => void node.revive(),
-    pause: async request => await node.pause((await termsOf(request)).until),
-    resume: async () => void node.resume(),
-    restart: () => node.restart({ askedBy }),
+  async function act(action: LifecycleAction, request: IncomingMessage): Promise<SupervisorAct> {
+    if (!['kill', 'halt', 'pause'].includes(action)) return await node.act(action)
+    const { until, wipe, loss } = await termsOf(request)
+    const parsed = fileLossSchema.optional().safeParse(loss)
+    if (!parsed.success) throw new HttpError('bad-request', 'loss: expected a power loss or damage', 'loss')
+    const acted = await node.act(action, { until, wipe, loss: parsed.data })
+    if (action === 'kill') killed.write(until)
+    return acted
   }
 
   const authorize = authorizer(adminToken)
@@ -111,10 +100,10 @@ async function supervise({ name, dataDir, adminToken, listen: { host } }: z.infe
     authorize(request)
     requestedAt = Date.now()
     const action = lifecycleActions.find(each => pathname === `/v1/lifecycle/${each}`)
-    if (request.method === 'POST' && action) return (await actions[action](request)) ?? { pid: null }
+    if (request.method === 'POST' && action) return await act(action, request)
     if (request.method !== 'GET' || pathname !== '/v1/lifecycle') throw new HttpError('not-found', 'no such route')
     const since = Number(searchParams.get('since'))
-    const [{ state, pid }, addressWait] = [node, waited.read()]
+    const [{ state, pid }, addressWait] = [node.status, waited.read()]
     return { startedAt, state, pid, exits: exits.filter(({ at }) => at > since), addressWait }
   }
 
@@ -141,14 +130,17 @@ async function supervise({ name, dataDir, adminToken, listen: { host } }: z.infe
   }, FAILED_MS.checkedEvery)
 
   const until = killed.read() ?? 0
-  if (until > Date.now()) await node.kill({ askedBy, until })
+  if (until > Date.now()) await node.act('kill', { until })
   else node.start()
 }
 
-try {
-  const files = command.filter((_, index) => command[index - 1] === '--config')
-  await supervise(parseLayers(settingsSchema, await readLayers(files)))
-} catch (error) {
-  rootLog.error('cannot run', { error: (error as Error).message })
-  process.exit(EXIT_UNUSABLE)
+/** Supervises the node whose configuration the arguments of this process name, until the container ends. */
+export async function supervisePod(create: PodNode): Promise<void> {
+  try {
+    const files = process.argv.filter((_, index) => process.argv[index - 1] === '--config')
+    await supervise(await readConfig(files, settingsSchema), create)
+  } catch (error) {
+    rootLog.error('cannot run', { error: (error as Error).message })
+    process.exit(EXIT_UNUSABLE)
+  }
 }

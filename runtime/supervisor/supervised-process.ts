@@ -1,39 +1,48 @@
-// The process of one node under its supervisor, which kills, pauses and restarts it on request, and starts it again after a crash.
-// The supervisor of a testnet on one machine and that of a pod both use this, so a node has the same life in both.
-import type { ChildProcess } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { USUAL_STOP_TIMEOUT_MS } from '../../api/exec.ts'
 import type { FileLoss, LostData } from '../../api/host-faults.ts'
 import { lastWords } from '../../api/json-log.ts'
 import { type EndRequest, type ProcessExit, readExits } from '../../api/node-exit.ts'
+import { memoryBytes } from '../../api/quantity.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
-import { freeze, thaw } from '../../foundation/freeze.ts'
-import { sendSignal, sendToGroup } from '../../foundation/signals.ts'
+import { ownTimeLapse, toTrueTime, workLimitMs } from '../../foundation/time-lapse.ts'
 import { applyFileLoss } from '../host/lose-data.ts'
 import { forgetUnsynced } from '../host/shadows.ts'
 import { alarmAt } from './alarm.ts'
+import type { OtherBuild } from './command-line.ts'
+import { limitedMemoryBytes } from './memory.ts'
+import type { LifeEnd, NodeLife } from './node-life.ts'
 import { CRASH_WINDOW_MS, decideRestart, EXIT_UNUSABLE, STOP_GRACE_MS } from './restart-policy.ts'
 
-/** Last lines of the log in which the reason of a crash is searched. */
-export const LAST_WORDS_LINES = 50
 const MAX_REASON_CHARS = 300
 
 /** waiting: between a crash and its restart. killed: ended on request and left down. failed: not restarted any more. */
-export type SupervisedState = 'stopped' | 'running' | 'waiting' | 'paused' | 'killed' | 'failed'
+type SupervisedState = 'stopped' | 'running' | 'waiting' | 'paused' | 'killed' | 'failed'
+
+export interface ProcessStatus {
+  readonly state: SupervisedState
+  /** Why it is waiting or has failed. */
+  readonly reason?: string | undefined
+  readonly pid: number | null
+  /** The starts after the first one, on request or after a crash. */
+  readonly restarts: number
+  /** Whether it has crashed since it was last started on request. */
+  readonly hasCrashed: boolean
+}
 
 /** What differs between one machine and a pod. */
 export interface ProcessSite {
   readonly dataDir: string
   /** The time that the node's client may take to shut down; 0 without a client. */
   readonly stopTimeoutMs: number
-  /** Starts the process as the leader of a new session. @throws Error with the reason */
-  spawn(): ChildProcess
+  /** Starts the node, in its own build or in this one. @throws Error with the reason */
+  begin(build: OtherBuild | undefined): NodeLife
   /** Ends what the process has left outside of its group. */
   cleanUp(): void
   /** Returns the last lines that the latest process wrote. */
   lastLines(): readonly string[]
-  onState(state: SupervisedState, reason?: string): void
+  onStatus(status: ProcessStatus): void
   onExits(exits: readonly ProcessExit[], at: number, askedBy?: EndRequest['askedBy']): void
   /** Whether somebody still waits for the testnet to be ready. */
   isStarting?(): boolean
@@ -43,16 +52,24 @@ export interface ProcessSite {
   wakeAt?(pid: number, until: number): () => void
 }
 
-export interface EndOptions {
-  readonly askedBy: EndRequest['askedBy']
-  /** The node starts without its chain afterwards (api/wipe.ts). */
-  readonly wipe?: boolean | undefined
-}
+/**
+ * kill: SIGKILL; the node stays down until `revive`. restart: clean end, then
+ * start. restore: the same for a node that runs another build, which then runs its own. pause, resume: SIGSTOP, SIGCONT.
+ * halt: a kill with a clean end.
+ */
+export type NodeAction = 'kill' | 'halt' | 'revive' | 'restart' | 'restore' | 'pause' | 'resume'
 
-interface DownOptions extends EndOptions {
-  /** When the node starts again, milliseconds since the epoch; without it, only on request. */
+export interface ActionOptions {
+  /** When a kill, a pause or another build ends by itself, milliseconds since the epoch; without it, it ends only on request. */
   readonly until?: number | undefined
+  /** The build that runs after a restart. */
+  readonly build?: OtherBuild | undefined
+  /** After a kill or a restart, the node starts without its chain (api/wipe.ts). */
+  readonly wipe?: boolean | undefined
+  /** What a kill does to the node's files. */
   readonly loss?: FileLoss | undefined
+  /** True when a person wants the action, and no experiment. */
+  readonly byHand?: boolean | undefined
 }
 
 /** `pid`: the process that was ended or stopped; null when there was none. */
@@ -62,16 +79,18 @@ export interface SupervisorAct {
   readonly runningThreads?: number | undefined
 }
 
-interface ProcessEnd extends Pick<ProcessExit, 'at' | 'code'> {
-  readonly signal: string | null
-  /** Why it could not be started. */
-  readonly failure?: string
-}
-
 export class SupervisedProcess {
   readonly #site: ProcessSite
   #state: SupervisedState = 'stopped'
-  #child: ChildProcess | undefined
+  #reason: string | undefined
+  /** It stays until its output is complete. */
+  #life: NodeLife | undefined
+  /** The same life, until it ends. */
+  #running: NodeLife | undefined
+  /** The build that runs instead of the node's own until it is restored, and the one that has become its own. */
+  #otherBuild: OtherBuild | undefined
+  #keptBuild: OtherBuild | undefined
+  #cancelRestore = (): void => {}
   #exited: Promise<void> = Promise.resolve()
   #restartTimer: NodeJS.Timeout | undefined
   /** Cancel what ends a kill or a pause. */
@@ -91,38 +110,28 @@ export class SupervisedProcess {
     this.#site = site
   }
 
-  get state(): SupervisedState {
-    return this.#state
+  get status(): ProcessStatus {
+    const hasCrashed = this.#crashes.length > 0
+    return { state: this.#state, reason: this.#reason, pid: this.pid, restarts: this.#restarts, hasCrashed }
   }
 
   /** Null while no process runs. */
   get pid(): number | null {
-    const child = this.#child
-    return child?.pid !== undefined && child.exitCode === null && child.signalCode === null ? child.pid : null
-  }
-
-  /** The starts after the first one, on request or after a crash. */
-  get restarts(): number {
-    return this.#restarts
-  }
-
-  /** Whether it has crashed since it was last started on request. */
-  get hasCrashed(): boolean {
-    return this.#crashes.length > 0
+    return this.#running?.pid ?? null
   }
 
   /** Starts the process unless it is running. Never throws: an error is the reason of the state `failed`. */
   start(): void {
     this.#isWanted = true
     clearTimeout(this.#restartTimer)
-    if (this.#child !== undefined) return
+    if (this.#life !== undefined) return
     this.#killedFor = undefined
     try {
       mkdirSync(this.#site.dataDir, { recursive: true, mode: 0o700 })
       // Another build may not know of them.
       forgetUnsynced(this.#site.dataDir)
-      this.#child = this.#site.spawn()
-      this.#exited = this.#watch(this.#child)
+      this.#life = this.#running = this.#site.begin(this.#otherBuild ?? this.#keptBuild)
+      this.#exited = this.#watch(this.#life)
       if (this.pid !== null) this.#set('running')
     } catch (error) {
       this.#set('failed', (error as Error).message)
@@ -132,38 +141,50 @@ export class SupervisedProcess {
   /** Ends the process for good: by SIGTERM, and after its grace period (or immediately with `force`) by SIGKILL. */
   async stop(force = false): Promise<void> {
     this.#isOver = true
+    this.#cancelRestore()
     this.#release()
     await this.#end('user', force ? 0 : STOP_GRACE_MS + this.#site.stopTimeoutMs)
     if (this.#state !== 'failed') this.#set('stopped')
   }
 
-  /** Sends SIGKILL, and keeps the node down. For a node that is down, it only changes the end. @throws the system's error for a file */
-  kill(options: DownOptions): Promise<SupervisorAct> {
-    return this.#keepDown(0, options)
+  /**
+   * Resolves when the action is done, without waiting until the node is ready. Killing a killed node or pausing a paused
+   * one only changes the end. @throws the system's error for a file
+   */
+  async act(action: NodeAction, options: ActionOptions = {}): Promise<SupervisorAct> {
+    if (action === 'kill') return await this.#keepDown(0, options)
+    if (action === 'halt') return await this.#keepDown(this.#graceMs, options)
+    if (action === 'restart') return await this.#restart(options)
+    if (action === 'restore') return await this.#restore()
+    if (action === 'pause') return await this.#pause(options.until)
+    if (action === 'revive') this.#revive()
+    else this.#resume()
+    return { pid: null }
   }
 
-  /** Does the same as `kill` with a clean end. */
-  halt(options: DownOptions): Promise<SupervisorAct> {
-    return this.#keepDown(this.#graceMs, options)
-  }
-
-  /** Kills the process like a crash with this reason, which continues a sentence that begins with the node. */
-  killFor(reason: string): void {
-    if (this.#sendKill()) this.#killedFor = reason
+  /** Kills the node like a crash if it has more memory than this quantity. */
+  async limitMemory(limit: string): Promise<void> {
+    const life = this.#running
+    let bytes = 0
+    for (const pid of life?.roots ?? []) bytes += await limitedMemoryBytes(pid)
+    if (bytes <= memoryBytes(limit) || this.#running !== life) return
+    const used = `${Math.ceil(bytes / 2 ** 20)}Mi`
+    this.#killedFor = `was killed with ${used} of memory, above its \`resources.limits.memory\` of ${limit}`
+    life?.kill()
   }
 
   /** Starts a node that is down, and does nothing to another. */
-  revive(): void {
+  #revive(): void {
     // Earlier crashes may be due to the fault that has just ended.
     this.#crashes = []
-    if (['killed', 'waiting', 'failed'].includes(this.#state)) this.startAgain()
+    if (['killed', 'waiting', 'failed'].includes(this.#state)) this.#startAgain()
   }
 
   /** Starts the process on request, whatever keeps it down. @throws the system's error when the wipe cannot be requested */
-  startAgain(wipe = false): void {
+  #startAgain(wipe = false): void {
     if (this.#isOver) return
     this.#release()
-    if (this.#child === undefined) this.#restarts++
+    if (this.#life === undefined) this.#restarts++
     this.#crashes = []
     try {
       if (wipe) this.#wipe()
@@ -172,30 +193,45 @@ export class SupervisedProcess {
     }
   }
 
-  /** Shuts the process down, paused or not, and starts another. `between` is called when the first has ended. */
-  async restart({ askedBy, wipe }: EndOptions, between?: () => void): Promise<SupervisorAct> {
+  /** Shuts the node down, paused or not, and starts it again. */
+  async #restart({ byHand, wipe, build, until }: ActionOptions): Promise<SupervisorAct> {
     const { pid } = this
     this.#release()
-    await this.#end(askedBy, this.#graceMs)
-    if (!this.#isOver) between?.()
-    this.startAgain(wipe)
+    await this.#end(byHand ? 'user' : 'experiment', this.#graceMs)
+    if (build && !this.#isOver) this.#setBuild(build, until)
+    this.#startAgain(wipe)
     return { pid }
   }
 
-  /** Stops all threads of the node. For a node that is paused, it only changes the end. */
-  async pause(until: number | undefined): Promise<SupervisorAct> {
-    const [child, pid] = [this.#child, this.#state === 'paused' ? null : this.pid]
-    if (pid !== null) this.#set('paused')
-    if (this.#state === 'paused') this.#undoAt(until, () => this.resume())
-    if (pid === null) return { pid }
-    const isPaused = (): boolean => this.#child === child && this.#state === 'paused' && this.#isWanted
-    return { pid, runningThreads: (await freeze(pid, isPaused)) || undefined }
+  async #restore(): Promise<SupervisorAct> {
+    const hasOther = this.#otherBuild !== undefined
+    this.#setBuild(undefined)
+    return hasOther && this.#state !== 'killed' ? await this.#restart({}) : { pid: null }
   }
 
-  resume(): void {
+  /** Makes the next start run this build, or the node's own. */
+  #setBuild(build: OtherBuild | undefined, until?: number): void {
+    this.#cancelRestore()
+    const whole = build && { ...this.#keptBuild, ...build }
+    if (build?.keep) this.#keptBuild = whole
+    this.#otherBuild = build?.keep ? undefined : whole
+    if (this.#otherBuild && until !== undefined) this.#cancelRestore = alarmAt(until, () => void this.#restore())
+  }
+
+  /** Stops all threads of the node. For a node that is paused, it only changes the end. */
+  async #pause(until: number | undefined): Promise<SupervisorAct> {
+    const [life, pid] = [this.#life, this.#state === 'paused' ? null : this.pid]
+    if (pid !== null) this.#set('paused')
+    if (this.#state === 'paused') this.#undoAt(until, () => this.#resume())
+    if (pid === null) return { pid }
+    const isPaused = (): boolean => this.#running === life && this.#state === 'paused' && this.#isWanted
+    return { pid, runningThreads: (await life!.pause(isPaused)) || undefined }
+  }
+
+  #resume(): void {
     if (this.#state !== 'paused') return
     this.#callOff()
-    this.#thaw()
+    this.#running?.resume()
     this.#set('running')
   }
 
@@ -204,12 +240,12 @@ export class SupervisedProcess {
     return Math.max(USUAL_STOP_TIMEOUT_MS, STOP_GRACE_MS + this.#site.stopTimeoutMs)
   }
 
-  async #keepDown(graceMs: number, { askedBy, until, wipe, loss }: DownOptions): Promise<SupervisorAct> {
+  async #keepDown(graceMs: number, { byHand, until, wipe, loss }: ActionOptions): Promise<SupervisorAct> {
     const { pid } = this
     this.#release()
-    await this.#end(askedBy, graceMs)
+    await this.#end(byHand ? 'user' : 'experiment', graceMs)
     this.#set('killed')
-    if (!this.#isOver) this.#undoAt(until, () => this.revive())
+    if (!this.#isOver) this.#undoAt(until, () => this.#revive())
     if (wipe) this.#wipe()
     return { pid, ...(loss && { lost: applyFileLoss(this.#site.dataDir, loss, Date.now()) }) }
   }
@@ -238,92 +274,75 @@ export class SupervisedProcess {
     this.#callOff()
   }
 
-  #thaw(): void {
-    if (this.pid !== null) thaw(this.pid)
-  }
-
-  #sendKill(): boolean {
-    return this.pid !== null && sendToGroup(this.pid, 'SIGKILL')
-  }
-
   /** Sends SIGTERM, and SIGKILL after the grace period. Without one it only kills. */
   async #end(askedBy: EndRequest['askedBy'], graceMs: number): Promise<void> {
-    const child = this.#child
-    if (child === undefined) return
+    if (this.#life === undefined) return
     const note = (signal: 'SIGTERM' | 'SIGKILL'): void => {
       const { sent = [], ...first }: EndRequest = this.#request ?? { askedBy, at: Date.now() }
       this.#request = { ...first, sent: sent.includes('SIGKILL') ? sent : [...new Set([...sent, signal])] }
     }
     const kill = (): void => {
       note('SIGKILL')
-      this.#sendKill()
+      this.#running?.kill()
     }
     if (graceMs === 0) {
       kill()
     } else {
       note('SIGTERM')
-      child.kill('SIGTERM')
+      this.#running?.terminate()
       // A paused process handles the signal only after it was resumed.
-      this.#thaw()
+      this.#running?.resume()
     }
-    const timer = setTimeout(kill, graceMs)
+    const timer = setTimeout(kill, workLimitMs(graceMs))
     await this.#exited
     clearTimeout(timer)
   }
 
   /** Resolves when the process has ended and its output is complete. */
-  #watch(child: ChildProcess): Promise<void> {
-    const { promise, resolve } = Promise.withResolvers<void>()
-    const ended = (end: ProcessEnd): (() => void) => {
-      // A request that comes while the last output is read has not ended the process.
-      const [request, hasCrashed] = [this.#request, this.#isWanted && !this.#site.isEnding?.()]
-      // A client must not outlive its sidecar.
-      if (child.pid !== undefined) sendSignal(-child.pid, 'SIGKILL')
-      this.#site.cleanUp()
-      return () => {
-        this.#child = this.#request = undefined
-        if (hasCrashed || request) this.#report(end, request, hasCrashed)
-        resolve()
-      }
-    }
-    child.once('error', ({ message }) => {
-      if (child.pid === undefined) ended({ at: Date.now(), code: null, signal: null, failure: message })()
-    })
-    child.once('exit', (code, signal) => child.once('close', ended({ at: Date.now(), code, signal })))
-    return promise
+  async #watch(life: NodeLife): Promise<void> {
+    const end = await life.ended
+    this.#running = undefined
+    // A request that comes while the last output is read has not ended the process.
+    const [request, hasCrashed] = [this.#request, this.#isWanted && !this.#site.isEnding?.()]
+    this.#site.cleanUp()
+    await life.closed
+    this.#life = this.#request = undefined
+    if (hasCrashed || request) this.#report(end, request, hasCrashed)
   }
 
-  #report({ failure, ...end }: ProcessEnd, request: EndRequest | undefined, hasCrashed: boolean): void {
+  #report({ failure, ...end }: LifeEnd, request: EndRequest | undefined, hasCrashed: boolean): void {
     const { at, code, signal } = end
     const lines = this.#site.lastLines()
     const known = failure ? `cannot be started: ${failure}` : this.#killedFor
-    const exits = known ? [{ at, code: null, reason: known }] : readExits(end, lines, request)
+    const exits = known ? [{ at, code: null, reason: known }] : readExits(end, lines, request, ownTimeLapse?.factor)
     this.#site.onExits(exits, at, request?.askedBy)
     if (!hasCrashed || !this.#isWanted) return
     const words = signal === null ? lastWords(lines)?.slice(0, MAX_REASON_CHARS) : undefined
-    // The exit code of a sidecar says nothing about its client.
-    const ofClient = /^client ended: (.*)/s.exec(words ?? '')?.[1]
+    const ofClient = end.client?.error?.slice(0, MAX_REASON_CHARS)
     const own = signal ? `ended by ${signal}` : `exit code ${code}${words ? `: ${words}` : ''}`
     const how = failure ?? this.#killedFor ?? ofClient ?? own
+    // A time lapse makes no start faster, so the rule counts in true time.
+    const now = toTrueTime(ownTimeLapse, at)
     const decision =
       failure === undefined
-        ? decideRestart(this.#crashes, at, code, Math.random, this.#site.isStarting?.())
+        ? decideRestart(this.#crashes, now, code, Math.random, this.#site.isStarting?.())
         : ({ kind: 'give-up', reason: 'could not be started' } as const)
-    this.#crashes = [...this.#crashes.filter(earlier => at - earlier < CRASH_WINDOW_MS), at]
+    this.#crashes = [...this.#crashes.filter(earlier => now - earlier < CRASH_WINDOW_MS), now]
     if (decision.kind === 'give-up') {
-      const isExplained = code === EXIT_UNUSABLE && words
-      this.#set('failed', isExplained ? words.replace(/^cannot run: /, '') : `${decision.reason} (${how})`)
+      const explained = ofClient ?? words?.replace(/^cannot run: /, '')
+      this.#set('failed', (code === EXIT_UNUSABLE && explained) || `${decision.reason} (${how})`)
       return
     }
     this.#set('waiting', how)
     this.#restartTimer = setTimeout(() => {
       this.#restarts++
       this.start()
-    }, decision.delayMs)
+    }, workLimitMs(decision.delayMs))
   }
 
   #set(state: SupervisedState, reason?: string): void {
     this.#state = state
-    this.#site.onState(state, reason)
+    this.#reason = reason
+    this.#site.onStatus(this.status)
   }
 }

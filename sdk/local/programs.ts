@@ -17,6 +17,7 @@ import type { GoModule } from '../../foundation/go-tool.ts'
 import { withNode } from '../../foundation/node-command.ts'
 import { nodeProgram } from '../../local/program.ts'
 import type { ProvisionOptions } from '../../local/provision.ts'
+import { absoluteWord, isRelativeWord } from '../../local/relative-words.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import { UsageError } from '../errors.ts'
 import { findInPath, isExecutable } from '../shell-line.ts'
@@ -108,12 +109,6 @@ function checkArguments(args: readonly string[], spec: Testnet['spec'], fault: s
     )
 }
 
-/** Whether a word of a command is a path relative to its file: it begins with `./` or `../`. */
-export const isRelativeWord = (word: string): boolean => /^\.\.?\//.test(word)
-
-const absoluteWord = (word: string, file: string): string =>
-  isRelativeWord(word) ? resolve(dirname(file), word) : word
-
 /** Returns the path of a program, which is built unless this machine has it. @throws UsageError */
 export async function buildProgram(name: string, module: GoModule, log: (line: string) => void): Promise<string> {
   const { goProgram } = await import('../../foundation/go-tool.ts')
@@ -172,6 +167,8 @@ export const programsOf = (
           `${place}: ${script} does not exist`,
           `correct the path, which is relative to ${basename(file)}`,
         )
+      // A script gets its interpreter when it starts, so that another build can take its place.
+      if (path && words.length > args.length) return [path, ...args.map(word => absoluteWord(word, file))]
       const version = program === client?.client.program ? client.settings.version : undefined
       const release = version && builtProgram(program, version)
       return [release || find(program, place), ...words.map(word => absoluteWord(word, file))]

@@ -1,7 +1,7 @@
 // Paths in a testnet or an experiment are relative to its file, so they change when it is written to another folder.
 import { isAbsolute, resolve } from 'node:path'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
-import { isRelativeWord } from '../local/programs.ts'
+import { isRelativeWord } from '../../local/relative-words.ts'
 
 /** The folders of the user's files. */
 export interface Origins {

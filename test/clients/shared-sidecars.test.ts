@@ -8,9 +8,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { crashesOf } from '../../api/node-exit.ts'
 import { readNodeStatus } from '../../api/read-node.ts'
+import { threadStates } from '../../foundation/freeze.ts'
 import { findNativeTracer } from '../../foundation/native-program.ts'
 import { processTree } from '../../foundation/process-usage.ts'
-import { controlNode } from '../../local/control-client.ts'
+import { askRecord, controlNode } from '../../local/control-client.ts'
 import { type NodeRecord, readRecord, type TestnetRecord } from '../../local/record.ts'
 import { repositoryRoot } from '../../tools/ci/test-files.ts'
 import { commandLine } from '../local/command-line.ts'
@@ -74,12 +75,12 @@ describe.skipIf(!canRun)('three nodes of an ordinary user', () => {
     await isReady(0)
   })
 
-  test('a node that gets no CPU time reports late timers, although its sidecar is on time', async () => {
-    const [launcher] = below(node(2).process!.pid, /^\S+ launcher /)
-    process.kill(launcher!, 'SIGSTOP')
+  test('a node reports late timers when its observer got no CPU time', async () => {
+    const [shared] = sidecarsOf(record())
+    process.kill(shared!, 'SIGSTOP')
     await delay(2_500)
-    process.kill(launcher!, 'SIGCONT')
-    expect((await statusOf(node(2))).lagMs).toBeGreaterThan(1_900)
+    process.kill(shared!, 'SIGCONT')
+    await expect.poll(async () => (await statusOf(node(2))).lagMs, soon).toBeGreaterThan(1_900)
   })
 
   test('a killed node does not answer, and twenty kills leave no descriptor behind', async () => {
@@ -148,11 +149,35 @@ describe.skipIf(!canRun)('a new testnet for each test', () => {
     }
   })
 
-  test('without the tracer each node has a sidecar process', async () => {
-    const cli = commandLine({ TRELLIS_NATIVE_PROGRAM: 'no-such-program' })
+  const noTracer = { TRELLIS_NATIVE_PROGRAM: 'no-such-program' }
+  test.each([
+    ['in namespaces without the tracer', noTracer, true],
+    ['with relays', {}, false],
+    ['with relays and without the tracer', noTracer, false],
+  ])('%s, a client is paused and killed, and its sidecar lives on', async (_, env, hasKernel) => {
+    const cli = commandLine(env)
     try {
-      await cli.up(testnetOf(`{ exec: { command: [sleep, '600'], ${silent} } }`, 2))
-      expect(sidecarsOf(readRecord(join(cli.home, 'net'))!)).toHaveLength(2)
+      const yaml = testnetOf(`{ exec: { command: [sleep, '600'], ${silent} } }`, 2)
+      await cli.up(hasKernel ? yaml : yaml.replace(/chaos: .*/, 'chaos: { kernel: false }'))
+      const folder = join(cli.home, 'net')
+      const record = await askRecord(folder)
+      const [node, sidecars] = [record.nodes[0]!, sidecarsOf(record)]
+      expect([node.inside !== undefined, sidecars.length]).toEqual([hasKernel, 1])
+      const { pid, startedAt } = await statusOf(node)
+      expect(pid).toBe(node.process!.pid)
+      const clientStates = () =>
+        below(sidecars[0]!, /^\S*sleep 600/)
+          .flatMap(threadStates)
+          .sort()
+      expect(await controlNode(folder, 'a-0', 'pause')).toEqual({ pid })
+      expect(clientStates()).toEqual(['S', 'T'])
+      expect(await controlNode(folder, 'a-0', 'kill')).toEqual({ pid })
+      expect(clientStates()).toEqual(['S'])
+      await expect(statusOf(node)).rejects.toThrow('fetch failed')
+      await controlNode(folder, 'a-0', 'revive')
+      await expect.poll(async () => (await statusOf(node)).startedAt, soon).toBeGreaterThan(startedAt)
+      expect((await statusOf(node)).pid).not.toBe(pid)
+      expect(sidecarsOf(record)).toEqual(sidecars)
     } finally {
       await cli.remove()
     }

@@ -1,12 +1,12 @@
 // The supervisor with real processes: the stub node of test/fixtures.
 // @module-tag full
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { afterEach, expect, test } from 'vitest'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { askStop, controlNode } from '../../local/control-client.ts'
 import { isAlive } from '../../local/process-identity.ts'
 import { type NodeRecord, readRecord, type TestnetRecord } from '../../local/record.ts'
-import { nodeLogFile, testnetFolder } from '../../local/state-folder.ts'
+import { controlFile, nodeLogFile, testnetFolder } from '../../local/state-folder.ts'
 import { liveNodes } from '../../local/stop-testnet.ts'
 import { supervise } from '../../local/supervise.ts'
 import { findTestnet } from '../../local/testnets.ts'
@@ -211,9 +211,10 @@ test('control: kills and pauses last until their end, and a node to wipe is mark
 test('control: refuses a wrong token; stop keeps data and nothing else', async () => {
   const it = await run(['good-0'])
   await eventually(it.ready, it.last)
-  const { url } = JSON.parse(readFileSync(`${it.folder}/control.json`, 'utf8')) as { url: string }
-  const answer = await fetch(`${url}/stop`, { method: 'POST', headers: { authorization: 'Bearer nonsense' } })
-  expect(answer.status).toBe(401)
+  const written = readFileSync(controlFile(it.folder), 'utf8')
+  writeFileSync(controlFile(it.folder), JSON.stringify({ ...JSON.parse(written), token: '0'.repeat(64) }))
+  await expect(askStop(it.folder)).rejects.toThrow('does not answer')
+  writeFileSync(controlFile(it.folder), written)
   expect(it.node('good-0')?.state).toBe('ready')
 
   await askStop(it.folder)

@@ -11,7 +11,6 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import type { HostCounters } from '../../api/host-faults.ts'
 import { freeze, thaw } from '../../foundation/freeze.ts'
 import { findNativeTracer } from '../../foundation/native-program.ts'
-import { sendSignal } from '../../foundation/signals.ts'
 import { timeLapseEnvironment } from '../../foundation/time-lapse.ts'
 import { applyFileLoss } from '../../runtime/host/lose-data.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
@@ -40,16 +39,22 @@ const names = Object.keys(leases) as Name[]
 async function startNode(folder = mkdtempSync(join(root, 'data-')), env: NodeJS.ProcessEnv = {}) {
   const reportFile = `${folder}.report`
   writeFileSync(reportFile, Buffer.alloc(48))
-  const sidecar = [process.execPath, join(fixtures, 'host-sidecar.ts'), folder, program, reportFile]
-  const child = spawn('program' in tracer ? tracer.program : '', ['above', ...sidecar], {
+  const sidecar = [
+    join(fixtures, 'host-sidecar.ts'),
+    'program' in tracer ? tracer.program : '',
+    folder,
+    program,
+    reportFile,
+  ]
+  const child = spawn(process.execPath, sidecar, {
     detached: true,
     env: { ...process.env, ...env },
     stdio: ['pipe', 'pipe', 'inherit'],
   })
-  const [pid, ended] = [child.pid!, once(child, 'exit')]
+  const ended = once(child, 'exit')
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
   const answer = async () => JSON.parse((await lines.next()).value!)
-  const client: number = await answer()
+  const pid: number = await answer()
   const ask = (order: unknown): Promise<HostCounters> => {
     child.stdin.write(`${JSON.stringify(order)}\n`)
     return answer()
@@ -64,9 +69,7 @@ async function startNode(folder = mkdtempSync(join(root, 'data-')), env: NodeJS.
   }
   const end = async (signal: 'SIGKILL' | 'SIGTERM') => {
     if (child.exitCode !== null || child.signalCode !== null) return
-    if (signal === 'SIGKILL') for (const each of [-pid, client]) sendSignal(each, signal)
-    else sendSignal(pid, signal)
-    thaw(pid)
+    child.kill(signal === 'SIGKILL' ? 'SIGINT' : signal)
     await ended
   }
   return {

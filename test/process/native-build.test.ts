@@ -3,14 +3,14 @@ import { execFile, spawn } from 'node:child_process'
 import { hash } from 'node:crypto'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
-import { createInterface } from 'node:readline'
+import type { Duplex } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { promisify } from 'node:util'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { timeLapseEnvironment } from '../../foundation/time-lapse.ts'
 import built from '../../native/linux-x64/build.json' with { type: 'json' }
+import { TracerPrograms } from '../../runtime/supervisor/tracer-programs.ts'
 import { compileTracer, describeToolchain } from '../../tools/native-compiler.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import { sanitizedTracer } from '../support/sanitized-tracer.ts'
@@ -23,32 +23,6 @@ function temporaryFile(name: string): string {
   const { root, remove } = temporaryRoot()
   onTestFinished(remove)
   return join(root, name)
-}
-
-/** Starts a launcher, and returns the sidecar's end of its control connection. */
-async function startLauncher() {
-  const path = temporaryFile('socket')
-  const server = createServer().listen(path)
-  const connections: Socket[] = []
-  server.on('connection', socket => connections.push(socket.on('error', () => {})))
-  const child = spawn(program, ['above', program, 'launcher', path], { stdio: ['ignore', 'ignore', 'pipe'] })
-  const errors = text(child.stderr)
-  onTestFinished(() => {
-    child.kill('SIGKILL')
-    for (const socket of connections) socket.destroy()
-    server.close()
-  })
-  const [control] = (await once(server, 'connection')) as [Socket]
-  const HEADER_BYTES = 12
-  await once(control, 'readable')
-  control.read(HEADER_BYTES)
-  const lines = createInterface(control)[Symbol.asyncIterator]()
-  const send = (words: string): void => {
-    const request = Buffer.from(`\0\0\0\0${words}`)
-    request.writeUInt32LE(request.length - 4)
-    control.write(request)
-  }
-  return { send, nextLine: async () => (await lines.next()).value, errors, ended: once(child, 'exit') }
 }
 
 describe.skipIf('problem' in tracer)('the native tracer', () => {
@@ -69,23 +43,24 @@ describe.skipIf('problem' in tracer)('the native tracer', () => {
     expect(after - before).toBeGreaterThanOrEqual(40)
   })
 
-  test('starts a program for its sidecar, and ignores malformed requests', async () => {
-    const { send, nextLine, errors, ended } = await startLauncher()
-    const request = (...words: (string | number)[]): string => `${words.join('\0')}\0`
-    const malformed = [
-      '',
-      'ping\0x',
-      request('ping'),
-      request('kill', 1),
-      request('start', 1, 0, ''),
-      request('start', 1, 0, '', 1, 'A=1'),
-      request('start', 1, 0, '', -1, 'true'),
-    ]
-    for (const words of malformed) send(words)
-    send(request('start', 2, 0, '', 1, 'CODE=7', 'sh', '-c', 'exit $CODE'))
-    expect(await nextLine()).toMatch(/^started 2 \d+$/)
-    expect(await nextLine()).toMatch(new RegExp(`^ended \\d+ ${7 << 8}$`))
-    send(request('exit', 5))
-    expect([await errors, (await ended)[0]]).toEqual(['', 5])
+  test('starts a program for its supervisor, ignores malformed requests, and ends with its supervisor', async () => {
+    const parent = spawn(program, ['parent'], { stdio: Array(5).fill('pipe') })
+    onTestFinished(() => void parent.kill('SIGKILL'))
+    const [channel, errors] = [parent.stdio[3] as Duplex, text(parent.stderr!)]
+    for (const words of ['', '1\0x', '1\0', '1|0||', '1|0||1|A=1|', '1|0||-1|true|']) {
+      const request = Buffer.from(`||||${words}`.replaceAll('|', '\0'))
+      request.writeUInt32LE(request.length - 4)
+      channel.write(request)
+    }
+    const programs = new TracerPrograms(channel, async () => {})
+    const options = { cwd: '/', env: { PATH: process.env.PATH, CODE: '7' }, hasInput: true }
+    const child = programs.spawn(['sh', '-c', 'cat > /dev/stdout; pwd; ls /proc/$$/fd; exit $CODE'], options)
+    child.stdin!.end('input\n')
+    expect(await Promise.all([text(child.stdout), once(child, 'exit')])).toEqual(['input\n/\n0\n1\n2\n', [7, null]])
+    await expect(once(programs.spawn(['no-such-program'], options), 'exit')).rejects.toThrow('ENOENT')
+    const sleeper = programs.spawn(['sleep', '600'], options)
+    await once(sleeper, 'spawn')
+    channel.destroy()
+    expect([await text(sleeper.stdout), await errors]).toEqual(['', ''])
   })
 })

@@ -10,14 +10,14 @@ import { Node } from '../../../node/node.ts'
 import { processHost } from '../../../runtime/host/process-host.ts'
 import type { NodeReader } from '../../../runtime/http/view.ts'
 import type { Log } from '../../../runtime/observe/log.ts'
+import { clientReportFile } from '../../../runtime/supervisor/container.ts'
+import { podProcess } from '../../../runtime/supervisor/containers/spawn.ts'
 import { askDateHeader } from '../../observer/json-request.ts'
 import { Alarms } from '../../sidecar/alarms/alarms.ts'
 import { ClientClock } from '../../sidecar/client-clock.ts'
 import { type ClientEnd, ClientProcess, launchFields } from '../../sidecar/client-process.ts'
 import type { ClientConnections } from '../../sidecar/connections.ts'
-import { podProcess } from '../../sidecar/containers/spawn.ts'
 import { DirectConnections } from '../../sidecar/direct.ts'
-import { logShutdown } from '../../sidecar/exit.ts'
 import { maintain } from '../../sidecar/maintenance.ts'
 import { maintenanceRoutes } from '../../sidecar/maintenance-routes.ts'
 import { holdPeers } from '../../sidecar/peer-hold.ts'
@@ -204,7 +204,7 @@ export class ExecutionNode {
     this.#snapSync?.stop()
     await this.#node.stop()
     this.#stopped.abort()
-    logShutdown(await this.#client.stop(), this.#parts.log)
+    clientReportFile(this.#parts.config.dataDir).write({ exits: await this.#client.stop() })
   }
 
   /** Node and client each remove the request from their own folder when they have deleted their chain. */

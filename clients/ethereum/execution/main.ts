@@ -1,14 +1,14 @@
 // The process of a node with an execution client: `node main.ts --config FILE...`. The client runs in the same process group.
-// Exit codes: those of a sidecar.
+// Exit codes: those of a node, and 3 when the client cannot be started, 1 when it has ended.
 
 import { executionConfigSchema } from '../../../api/execution-config.ts'
 import { sidecarRosterSchema } from '../../../api/sidecar-config.ts'
 import { adaptHeapToWorkload } from '../../../node/heap-policy.ts'
 import { restartWithTracer } from '../../../runtime/host/native.ts'
-import { thisProcess } from '../../../runtime/node-process.ts'
 import { runProcess } from '../../../runtime/run-process.ts'
 import { becomeSupervisor } from '../../../runtime/supervisor/become-supervisor.ts'
-import { exitWithClient } from '../../sidecar/exit.ts'
+import { clientReportFile } from '../../../runtime/supervisor/container.ts'
+import { reportEnd } from '../../sidecar/exit.ts'
 import { withPodAddresses } from '../../sidecar/pod-addresses.ts'
 import { ExecutionNode } from './execution-node.ts'
 import { installNode } from './install.ts'
@@ -19,18 +19,19 @@ else {
   becomeSupervisor()
   restartWithTracer('above')
   adaptHeapToWorkload()
-  runProcess(
-    {
-      schema: executionConfigSchema,
-      complete: async merged => (await import('../../../testnet/client-launch.ts')).launchedLayer(merged),
-      roster: sidecarRosterSchema,
-      create: async (config, log) =>
-        new ExecutionNode({
-          config: await withPodAddresses(config, log),
-          log,
-          onEnd: end => exitWithClient(process, config, end, log),
-        }),
-    },
-    thisProcess,
-  )
+  runProcess({
+    schema: executionConfigSchema,
+    complete: async merged => (await import('../../../testnet/client-launch.ts')).launchedLayer(merged),
+    roster: sidecarRosterSchema,
+    create: async (config, log) =>
+      new ExecutionNode({
+        config: await withPodAddresses(config, log),
+        log,
+        onEnd: end => {
+          const [code, report] = reportEnd(config, end, log)
+          clientReportFile(config.dataDir).write(report)
+          return process.exit(code)
+        },
+      }),
+  })
 }

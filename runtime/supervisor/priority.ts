@@ -1,7 +1,7 @@
 // Lowers the priority of the nodes of a large testnet in namespaces. One process observes them all and one injects all their faults, and on a saturated
 // machine each would otherwise get the CPU time of a single node.
 import { writeFileSync } from 'node:fs'
-import { pause } from '../foundation/pause.ts'
+import { pause } from '../../foundation/pause.ts'
 
 /** A smaller testnet keeps the usual priority. */
 const NODES_PER_CORE = 4
@@ -19,10 +19,6 @@ export function niceValue(nodes: number, cores: number): number {
   const crowding = Math.max(1, nodes / (NODES_PER_CORE * cores))
   return Math.min(MAX_NICE, Math.round(Math.log(crowding ** 2) / Math.log(STEP)))
 }
-
-/** Returns the command that runs `command` with this nice value, as the same process. */
-export const withNice = (nice: number, command: readonly string[]): readonly string[] =>
-  nice > 0 ? ['nice', '-n', `${nice}`, ...command] : command
 
 /**
  * Gives the nice value to the session of a process too, because Linux may share CPU time between sessions first. Resolves when that is

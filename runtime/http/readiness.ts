@@ -1,7 +1,8 @@
 // Reads /readyz of a node process.
 
-import { requestText } from '../foundation/http-request.ts'
-import { tryParseJson } from '../foundation/json.ts'
+import { requestText } from '../../foundation/http-request.ts'
+import { tryParseJson } from '../../foundation/json.ts'
+import type { NodeReader } from './view.ts'
 
 const limits = { withinMs: 1_000, maxBytes: 1_048_576 }
 const MAX_REASON_CHARS = 512
@@ -33,4 +34,13 @@ export async function readinessOf(host: string, port: number): Promise<Readiness
   } catch {
     return undefined
   }
+}
+
+/** Returns the readiness of a node of this process. */
+export function readinessIn(view: NodeReader): Readiness {
+  const reason = view.storeFailure() ?? view.problem?.()
+  if (reason !== undefined) return { state: 'unable', reason: reason.slice(0, MAX_REASON_CHARS) }
+  if (view.ready()) return { state: 'ready' }
+  const waitsFor = view.waitsFor?.()?.slice(0, MAX_REASON_CHARS)
+  return { state: 'starting', ...(waitsFor && { waitsFor }) }
 }

@@ -2,7 +2,7 @@
 import { logStamp, MAX_LOG_LINE_CHARS, printable, withCutNote } from '../../api/log-line.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 
-/** An unfinished line is logged after this time, because a kill of the node may end its sidecar too. The rest follows as another line. */
+/** An unfinished line is logged after this time, because its end may never come. The rest follows as another line. */
 const UNFINISHED_MS = workLimitMs(250)
 
 export interface OutputParts {

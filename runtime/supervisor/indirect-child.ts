@@ -1,37 +1,33 @@
-// A program that a launcher starts, with the events of a ChildProcess.
+// A program that a tracer or a keeper starts for us, with the events of a ChildProcess.
 import { EventEmitter } from 'node:events'
 import type { Socket } from 'node:net'
 import { constants } from 'node:os'
 import { PassThrough, pipeline } from 'node:stream'
 import { getSystemErrorName } from 'node:util'
-import type { NodeChild } from '../../../runtime/node-process.ts'
+import type { NodeChild } from '../node-process.ts'
 
 /** Returns the usual name of a signal. */
-export const signalName = (number: number): NodeJS.Signals =>
+const signalName = (number: number): NodeJS.Signals =>
   (Object.entries(constants.signals).find(([, each]) => each === number)?.[0] ?? `SIG${number}`) as NodeJS.Signals
 
-/** The codes of errors with which a stream ends early. */
-const CLOSED = /^(EPIPE|ECONNRESET|ECANCELED|ERR_STREAM_\w+)$/
-
-interface RemoteChildParts {
+interface IndirectChildParts {
   readonly program: string
   readonly hasInput: boolean
-  readonly sendSignal: (pid: number, signal: number) => void
-  readonly onDefect: (error: Error) => void
+  readonly sendSignal: (pid: number, signal: NodeJS.Signals) => void
 }
 
-export class RemoteChild extends EventEmitter implements NodeChild {
+export class IndirectChild extends EventEmitter implements NodeChild {
   pid: number | undefined
   exitCode: number | null = null
   signalCode: NodeJS.Signals | null = null
   readonly stdin: PassThrough | null
   readonly stdout = new PassThrough()
   readonly stderr = new PassThrough()
-  readonly #parts: RemoteChildParts
+  readonly #parts: IndirectChildParts
   /** Events left before `close`: its end, and the end of each output. */
   #awaited = 3
 
-  constructor(parts: RemoteChildParts) {
+  constructor(parts: IndirectChildParts) {
     super()
     this.#parts = parts
     this.stdin = parts.hasInput ? new PassThrough() : null
@@ -41,17 +37,13 @@ export class RemoteChild extends EventEmitter implements NodeChild {
   /** Takes the connection for one of its three descriptors. */
   attach(descriptor: number, socket: Socket): void {
     const stream = [this.stdin!, this.stdout, this.stderr][descriptor]!
-    pipeline(descriptor === 0 ? [stream, socket] : [socket, stream], error => {
-      socket.destroy()
-      // What a reader of the output throws arrives here too.
-      if (error && !CLOSED.test(error.code ?? '')) this.#parts.onDefect(error)
-    })
+    pipeline(descriptor === 0 ? [stream, socket] : [socket, stream], () => socket.destroy())
   }
 
   kill(signal: NodeJS.Signals | number = 'SIGTERM'): boolean {
     if (this.#hasEnded) return false
     if (this.pid === undefined) this.once('spawn', () => this.kill(signal))
-    else this.#parts.sendSignal(this.pid, typeof signal === 'number' ? signal : constants.signals[signal])
+    else this.#parts.sendSignal(this.pid, typeof signal === 'number' ? signalName(signal) : signal)
     return true
   }
 
@@ -60,12 +52,20 @@ export class RemoteChild extends EventEmitter implements NodeChild {
     this.emit('spawn')
   }
 
+  /** Reports an error once the caller has added its listeners. */
+  refuse(errno: number): this {
+    process.nextTick(() => this.failed(errno))
+    return this
+  }
+
   failed(errno: number, message?: string): void {
+    if (this.#hasEnded) return
+    this.pid = undefined
     const code = getSystemErrorName(-errno)
     this.exitCode = -errno
     this.emit('error', Object.assign(new Error(message ?? `spawn ${this.#parts.program} ${code}`), { code }))
     this.#settle()
-    this.closeStreams()
+    for (const stream of [this.stdin, this.stdout, this.stderr]) stream?.destroy()
   }
 
   /** `status`: as wait(2) gives it. */
@@ -75,12 +75,9 @@ export class RemoteChild extends EventEmitter implements NodeChild {
     if (signal === 0) this.exitCode = status >> 8
     else this.signalCode = signalName(signal)
     this.stdin?.destroy()
+    if (this.pid === undefined) for (const output of [this.stdout, this.stderr]) output.end()
     this.emit('exit', this.exitCode, this.signalCode)
     this.#settle()
-  }
-
-  closeStreams(): void {
-    for (const stream of [this.stdin, this.stdout, this.stderr]) stream?.destroy()
   }
 
   get #hasEnded(): boolean {

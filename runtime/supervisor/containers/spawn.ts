@@ -1,24 +1,17 @@
 // Starts the programs of a node in a pod: with the paths of their scripts, and in the container of their image (ADR 86). keeper.ts is the
 // other end there.
 import { once } from 'node:events'
-import { existsSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { constants } from 'node:os'
-import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import {
-  keeperSocket,
-  LAYOUT_VARIABLE,
-  type PodLayout,
-  processContainer,
-  SCRIPTS_FOLDER,
-} from '../../../api/pod-layout.ts'
-import { isPathWord } from '../../../api/scripts.ts'
+import { keeperSocket, LAYOUT_VARIABLE, type PodLayout, processContainer } from '../../../api/pod-layout.ts'
 import { adopt } from '../../../foundation/adopted.ts'
 import { pause } from '../../../foundation/pause.ts'
-import { type ChildOptions, type NodeChild, type NodeProcess, thisProcess } from '../../../runtime/node-process.ts'
-import { ownDaemonMark } from '../../../runtime/supervisor/daemons.ts'
-import { RemoteChild } from '../shared/child.ts'
+import { imageTracer, type TracerCommand } from '../../host/native.ts'
+import { type ChildOptions, type NodeChild, type NodeProcess, thisProcess } from '../../node-process.ts'
+import { withScriptPaths } from '../command-line.ts'
+import { ownDaemonMark } from '../daemons.ts'
+import { IndirectChild } from '../indirect-child.ts'
 import type { FromKeeper, ToKeeper } from './protocol.ts'
 
 /** After its end, Kubernetes waits up to five minutes before it starts a container again. */
@@ -47,11 +40,10 @@ function spawnInContainer(name: string, words: readonly string[], { env, ...opti
   const container = processContainer(name)
   let socket: Socket | undefined
   const send = (message: ToKeeper): void => void socket?.write(`${JSON.stringify(message)}\n`)
-  const child = new RemoteChild({
+  const child = new IndirectChild({
     program: words[0] ?? '',
     hasInput: options.hasInput ?? false,
     sendSignal: (_, signal) => send({ signal }),
-    onDefect: () => {},
   })
   const unwanted = new AbortController()
   const kill = child.kill.bind(child)
@@ -108,18 +100,11 @@ function spawnInContainer(name: string, words: readonly string[], { env, ...opti
   return child
 }
 
-/** Returns the command with the absolute paths of its scripts. Other relative paths stay, and so lead into the node's folder. */
-const withScriptPaths = (command: readonly string[], home: string): string[] =>
-  command.map((word, index) => {
-    const path = join(home, word)
-    return isPathWord(word, index) && `${path}/`.startsWith(`${SCRIPTS_FOLDER}/`) && existsSync(path) ? path : word
-  })
-
 /** Returns this process as a node whose programs are where the layout says. */
 export const nodeWithLayout = ({ scripts, containers = [] }: PodLayout): NodeProcess => ({
   ...thisProcess,
   spawn: (command, options) => {
-    const words = scripts === undefined ? command : withScriptPaths(command, scripts)
+    const words = withScriptPaths(command, scripts)
     const container = containers.find(({ process, program }) =>
       options.process === undefined ? program === command[0] : process === options.process,
     )
@@ -129,5 +114,9 @@ export const nodeWithLayout = ({ scripts, containers = [] }: PodLayout): NodePro
   ...(containers.length > 0 && { askTracer: async () => NO_TRACER }),
 })
 
+export const podLayout: PodLayout = JSON.parse(process.env[LAYOUT_VARIABLE] ?? '{}')
+
 /** Outside of a pod, this is the same as `thisProcess`. */
-export const podProcess = nodeWithLayout(JSON.parse(process.env[LAYOUT_VARIABLE] ?? '{}'))
+export const podProcess = nodeWithLayout(podLayout)
+
+export const podTracer = (): TracerCommand => (podLayout.containers?.length ? { problem: NO_TRACER } : imageTracer())

@@ -1,12 +1,12 @@
-// The sidecar of one node: runs its client, watches or carries its connections, and serves the ports of a node for it, so that
-// everything that reads or breaks nodes works with other clients too.
-
+// One start of a client: its processes, connections and faults, and what the node's ports serve until it ends.
 import { type HostFault, mayProduce } from '../../api/host-faults.ts'
+import type { ProcessExit } from '../../api/node-exit.ts'
 import type { SidecarConfig, SidecarRoster } from '../../api/sidecar-config.ts'
-import type { RunningServer } from '../../foundation/http-listener.ts'
 import { steadyNow } from '../../runtime/clock.ts'
 import { HostLeases } from '../../runtime/host/leases.ts'
 import { processHost } from '../../runtime/host/process-host.ts'
+import { adminApp } from '../../runtime/http/admin.ts'
+import { publicApp } from '../../runtime/http/public.ts'
 import type { NodeControl } from '../../runtime/http/view.ts'
 import { LinkRows } from '../../runtime/links/link-rows.ts'
 import { standingLinks } from '../../runtime/links/standing.ts'
@@ -14,19 +14,19 @@ import type { NodeProcess } from '../../runtime/node-process.ts'
 import { Lateness } from '../../runtime/observe/lateness.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import { measureLinks } from '../../runtime/observe/measure-links.ts'
-import { createMetrics, createSharedMetrics } from '../../runtime/observe/metrics.ts'
 import { createUsageMeter } from '../../runtime/observe/usage.ts'
+import type { PortHandlers } from '../../runtime/supervisor/dormant.ts'
 import { StateSync } from '../cometbft/state-sync.ts'
 import type { ChainApiFactory } from '../families/readers.ts'
-import { NodeObserver } from '../observer/node-observer.ts'
+import type { NodeObserver, NodeObserverParts } from '../observer/node-observer.ts'
 import type { ObservedProcess } from '../observer/observed-node.ts'
 import { Alarms } from './alarms/alarms.ts'
 import { ClientClock } from './client-clock.ts'
 import { ClientProcess, type ClientProcessParts, launchFields } from './client-process.ts'
 import type { ClientConnections } from './connections.ts'
 import { DirectConnections } from './direct.ts'
-import { logShutdown } from './exit.ts'
 import { maintain } from './maintenance.ts'
+import { maintenanceRoutes } from './maintenance-routes.ts'
 import { holdPeers } from './peer-hold.ts'
 import { PodConnections } from './pod-connections.ts'
 import { EndpointPorts, listenersOf } from './ports.ts'
@@ -34,23 +34,21 @@ import { ClientRelays } from './relays.ts'
 import type { ServiceClient } from './service/service.ts'
 import { explainSilence } from './silence.ts'
 
-/** A sidecar mostly sleeps, and each wake-up costs processor time. */
-const LAG_RESOLUTION_MS = 500
-
-export interface SidecarParts extends Pick<ClientProcessParts, 'onEnd'> {
+interface ClientLifeParts extends Pick<ClientProcessParts, 'onEnd'> {
   readonly node: NodeProcess
   readonly config: SidecarConfig
   readonly log: Log
   readonly createApi: ChainApiFactory
+  /** Points the observer of the node at this start, and returns it. */
+  readonly observe: (parts: NodeObserverParts) => NodeObserver
   /** Present when the client is a service. */
   readonly service?: ServiceClient | undefined
 }
 
-export class Sidecar {
-  readonly #parts: SidecarParts
-  readonly #lateness: Lateness
+export class ClientLife {
+  readonly #parts: ClientLifeParts
+  readonly #lateness = new Lateness(steadyNow)
   readonly #clock: ClientClock
-  readonly #metrics
   readonly #observer: NodeObserver
   readonly #links: LinkRows
   readonly #hostFaults: HostLeases
@@ -59,24 +57,19 @@ export class Sidecar {
   readonly #connections: ClientConnections
   readonly #ports: EndpointPorts
   readonly #stopped = new AbortController()
-  readonly #servers: RunningServer[] = []
+  #exits: Promise<ProcessExit[]> | undefined
   #nodes: SidecarConfig['nodes']
 
-  constructor(parts: SidecarParts) {
+  constructor(parts: ClientLifeParts) {
     this.#parts = parts
     const { node, config, log } = parts
-    const { remote } = node
-    this.#lateness = new Lateness(steadyNow, remote?.whenRunning)
-    const { listen, announce = listen.host, nodes, testnet, name, group } = config
+    const { listen, announce = listen.host, nodes } = config
     this.#nodes = nodes
-    const labels = { testnet, node: name, group }
-    this.#metrics = remote ? createSharedMetrics(labels) : createMetrics(labels, LAG_RESOLUTION_MS)
     let faults: readonly HostFault[] = []
-    this.#observer = new NodeObserver({
+    this.#observer = parts.observe({
       node,
       config,
       log,
-      metrics: this.#metrics,
       createApi: apiParts => {
         const api = parts.createApi(apiParts)
         return this.#stateSync?.watching(api) ?? api
@@ -148,23 +141,21 @@ export class Sidecar {
         ? new DirectConnections(config, node)
         : (parts.service?.createRelays(this.#links) ?? this.#createRelays())
     this.#ports = new EndpointPorts(config, () => this.#observer.watch.parameters)
-    this.#metrics.onScrape(() => measureLinks(this.#metrics, this.#links))
   }
 
-  /** @throws the system's error for a port */
-  async start(): Promise<void> {
+  /** Takes over faults, opens the connections, and returns the handlers. @throws the system's error for a port */
+  async open(): Promise<PortHandlers> {
     await this.#hostFaults.start()
     await this.#connections.start()
-    // The client first: it spends most of its start waiting, and the servers are loaded meanwhile.
-    await Promise.all([this.#startClient(), this.#serve()])
+    return await this.#createHandlers()
   }
 
-  async #startClient(): Promise<void> {
+  async startClient(): Promise<void> {
     const { config, log } = this.#parts
     if (config.client.setup) await (await import('./setup-exchange.ts')).obtainSetup(config, log, this.#stopped.signal)
     const { signal } = this.#stopped
     await this.#parts.service?.awaitNodes(this.#connections, signal)
-    const { remote } = this.#parts.node
+    if (signal.aborted) return
     // Before the hold, whose time the commands must not use up.
     const maintained = await maintain(config, this.#client)
     const { data } = this.#client
@@ -179,7 +170,7 @@ export class Sidecar {
         isSettingUp: () => seeds && hasAnswered(),
         startTimeoutMs: config.client.startTimeoutMs,
         askClient: () => hasAnswered() || this.#observer.watch.pollNow(),
-        untilRunning: remote && (() => new Promise(resolve => remote.whenRunning(resolve))),
+        untilRunning: this.#parts.node.untilRunning,
       },
       signal,
     )
@@ -214,20 +205,27 @@ export class Sidecar {
     this.#parts.log.info('roster changed', { nodes: roster.nodes.length, links: roster.links.length })
   }
 
-  get stopTimeoutMs(): number {
-    return this.#parts.config.client.stopTimeoutMs
+  /** Updates the metrics of the links. */
+  measure(): void {
+    measureLinks(this.#observer.metrics, this.#links)
   }
 
-  async stop(): Promise<void> {
+  /** Shuts the client down, unless it was killed, and returns how its processes ended. */
+  stopClient(): Promise<ProcessExit[]> {
+    if (this.#exits) return this.#exits
     this.#stopped.abort()
-    this.#observer.stop()
-    logShutdown(await this.#client.stop(), this.#parts.log)
-    await this.#connections.stop()
-    await Promise.all(this.#servers.map(server => server.close()))
-    this.#links.stop()
+    this.#observer.endReading()
+    this.#exits = this.#client.stop()
+    return this.#exits
+  }
+
+  /** Closes what `open` has opened. */
+  async close(): Promise<void> {
     this.#hostFaults.stop()
     this.#clock.setOffset(undefined)
     this.#lateness.stop()
+    await this.#connections.stop()
+    this.#links.stop()
   }
 
   #processStatus(): ReturnType<ObservedProcess['status']> {
@@ -254,36 +252,31 @@ export class Sidecar {
     })
   }
 
-  async #serve(): Promise<void> {
-    const { startAdminServer } = await import('../../runtime/http/admin.ts')
-    const { startPublicServer } = await import('../../runtime/http/public.ts')
+  async #createHandlers(): Promise<PortHandlers> {
     const { node, config, log } = this.#parts
-    const { host, http, admin } = config.listen
     const onDefect = (error: unknown, path: string): void => log.error('http', { path, error: String(error) })
-    const { adminToken: token } = config
-    const access = { host, port: admin, ...node.remote, ...(token !== undefined && { token }) }
-    const routes = (await import('./maintenance-routes.ts')).maintenanceRoutes(config)
+    const routes = maintenanceRoutes(config)
     if (config.client.setup) routes.use((await import('./setup-exchange.ts')).setupRoutes(config.dataDir))
     if (this.#parts.service) routes.use(this.#parts.service.routes())
     if (this.#observer.api.governance)
       routes.use((await import('./governance.ts')).governanceRoutes(this.#observer.api.governance))
-    this.#servers.push(await startAdminServer({ ...access, control: this.#control(), routes, onDefect }))
-    const { view } = this.#observer
-    const onClients = (count: number): void => this.#metrics.get('trellis_node_event_clients').set(count)
+    const { view, metrics } = this.#observer
+    const onClients = (count: number): void => metrics.get('trellis_node_event_clients').set(count)
     const events = { events: this.#observer.events, startedAt: this.#observer.startedAt, onClients }
     const usage = createUsageMeter(() => this.#client.pids, config.dataDir)
-    this.#servers.push(
-      await startPublicServer({
-        host,
-        port: http,
-        ...node.remote,
-        view,
-        usage,
-        metrics: this.#metrics,
-        events,
-        onDefect,
-      }),
-    )
+    // One status answers all requests of a stream that came during a pause.
+    const held = new Set<() => void>()
+    const whenRunning = async (send: () => void): Promise<void> => {
+      if (held.has(send)) return
+      held.add(send)
+      await node.untilRunning?.()
+      held.delete(send)
+      if (!node.gone?.aborted) send()
+    }
+    return {
+      admin: adminApp({ token: config.adminToken, control: this.#control(), routes, onDefect }),
+      http: publicApp({ view, usage, metrics, events, whenRunning, onDefect }),
+    }
   }
 
   #control(): NodeControl {

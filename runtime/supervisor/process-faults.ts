@@ -3,7 +3,7 @@ import type { HostFault, ProcessFault } from '../../api/host-faults.ts'
 import type { ProcessExit } from '../../api/node-exit.ts'
 import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
-import type { NewEvent } from '../../runtime/observe/events.ts'
+import type { NewEvent } from '../observe/events.ts'
 import type { RunningProgram } from './running-program.ts'
 
 /** A process may take so long after the end of a fault to give up. */
@@ -20,6 +20,8 @@ export interface FaultyClient {
   running(name: string): RunningProgram | undefined
   /** Resolves when the process runs and listens, or cannot. */
   launch(name: string): Promise<unknown>
+  /** Resolves once the whole node is not paused. */
+  readonly untilRunning: (() => Promise<void>) | undefined
   readonly stopTimeoutMs: number
   readonly emit: (event: NewEvent) => void
 }
@@ -73,6 +75,7 @@ export class ProcessFaults {
   #reconcileSoon(): void {
     this.#changing = this.#changing.then(async () => {
       while (this.#client.state() === 'changing') await pause(POLL_MS)
+      await this.#client.untilRunning?.()
       for (const name of this.#client.names) await this.#disturb(name)
       for (const name of this.#client.names) await this.#restore(name)
     })

@@ -7,8 +7,7 @@ import { pause } from '../../foundation/pause.ts'
 import { isProcessRunning, processTree } from '../../foundation/process-usage.ts'
 import { sendSignal } from '../../foundation/signals.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
-import type { NodeChild } from '../../runtime/node-process.ts'
-import type { ProcessWatch } from './alarms/alarms.ts'
+import type { NodeChild } from '../node-process.ts'
 import { OutputLines, type OutputParts } from './output-lines.ts'
 
 /** The end of the client's output that is kept to say why it ended: enough for a panic with its stack. */
@@ -41,7 +40,7 @@ export class RunningProgram {
   /** `stream` returns the reader of the lines of one output. */
   constructor(
     child: NodeChild,
-    output: Omit<OutputParts, 'onLine'> & Pick<ProcessWatch, 'stream'>,
+    output: Omit<OutputParts, 'onLine'> & { stream(): OutputParts['onLine'] },
     shutdown: Shutdown,
   ) {
     this.#child = child

@@ -1,11 +1,11 @@
 // The lines of JSON between a sidecar and the keeper in the container of a process. Each connection is for one program, which ends
 // when the connection does. Bytes are in base64, and `null` is the end of their stream.
-import type { ChildOptions } from '../../../runtime/node-process.ts'
+import type { ChildOptions } from '../../node-process.ts'
 
 export type ToKeeper =
   /** A variable with `null` is removed from the keeper's own environment. */
   | ({ readonly command: readonly string[]; readonly env: Record<string, string | null> } & Omit<ChildOptions, 'env'>)
-  | { readonly signal: number }
+  | { readonly signal: NodeJS.Signals }
   | { readonly input: string | null }
 
 export type FromKeeper =

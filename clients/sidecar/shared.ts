@@ -1,0 +1,132 @@
+// The process that supervises and observes all clients of a testnet on one machine. local/sidecars.ts starts and calls
+// it. It runs in the testnet's namespaces and in its time lapse, but the times and pids in its calls are the machine's.
+import { fstatSync, openSync, readFileSync, writeSync } from 'node:fs'
+import type { Server } from 'node:net'
+import { logStamp, printable } from '../../api/log-line.ts'
+import { exitLine, type ProcessExit } from '../../api/node-exit.ts'
+import { MAX_CONNECTIONS } from '../../foundation/http-listener.ts'
+import { followTimeLapse } from '../../foundation/lapse-clocks.ts'
+import { ipcChannel } from '../../foundation/rpc/channels.ts'
+import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
+import { ownTimeLapse, toChainTime, toTrueTime } from '../../foundation/time-lapse.ts'
+import { daemonMark, killDaemons } from '../../runtime/supervisor/daemons.ts'
+import type { PortHandlers } from '../../runtime/supervisor/dormant.ts'
+import {
+  type ActionOptions,
+  type NodeAction,
+  type ProcessStatus,
+  SupervisedProcess,
+} from '../../runtime/supervisor/supervised-process.ts'
+import { SupervisedClient, type SupervisedClientParts } from './supervised-client.ts'
+
+/** In namespaces, this process inherits the machine's /proc as the descriptor after its channel. */
+const OUTER_PROC = '/proc/self/fd/4'
+
+export interface SharedNode extends Omit<SupervisedClientParts, 'write' | 'env' | 'outerPid' | 'sharesProcess'> {
+  readonly name: string
+  readonly folder: string
+  readonly dataDir: string
+  readonly logFile: string
+  readonly stopTimeoutMs: number
+}
+
+/** What this process reports. `logStart` is the size of the node's log at its last start. */
+export interface SharedReports {
+  status(node: string, status: ProcessStatus, logStart: number): void
+  exits(node: string, exits: readonly ProcessExit[]): void
+}
+
+export type SharedCalls = ReturnType<typeof serveTestnet>
+
+/** Serves the parent process, and ends all clients when that is gone. */
+export function serveTestnet() {
+  if (ownTimeLapse) followTimeLapse(ownTimeLapse)
+  const nodes = new Map<string, ReturnType<typeof superviseNode>>()
+  const supervised = (name: string): SupervisedProcess => nodes.get(name)!.supervised
+  let isStarting = true
+  const calls = {
+    add: (node: SharedNode): void =>
+      void nodes.set(
+        node.name,
+        superviseNode(node, parent, () => isStarting),
+      ),
+    /** Serves a port of the node also on a socket from outside of the namespaces. */
+    accept(name: string, port: keyof PortHandlers, outer: Server): void {
+      const { servers } = nodes.get(name)!.client
+      outer.on('connection', socket => servers[port]?.emit('connection', socket.setNoDelay()) ?? socket.destroy())
+      outer.maxConnections = MAX_CONNECTIONS
+    },
+    /** Notes that nobody waits for the testnet to be ready any more. */
+    markReady(): void {
+      isStarting = false
+    },
+    start: (name: string) => supervised(name).start(),
+    stop: (name: string, force: boolean) => supervised(name).stop(force),
+    act: (name: string, action: NodeAction, { until, ...options }: ActionOptions) =>
+      supervised(name).act(action, { ...options, until: until && toChainTime(ownTimeLapse, until) }),
+    limitMemory: (name: string, limit: string) => supervised(name).limitMemory(limit),
+    readiness: (name: string) => nodes.get(name)!.readiness(),
+  }
+  const parent: RpcConnection<SharedReports> = connectRpc(ipcChannel(process), calls)
+  void parent.closed.then(async () => {
+    await Promise.all(nodes.keys().map(name => supervised(name).stop()))
+    process.exit()
+  })
+  return calls
+}
+
+function superviseNode(node: SharedNode, parent: RpcConnection<SharedReports>, isStarting: () => boolean) {
+  const { name, folder } = node
+  const log = openSync(node.logFile, 'a', 0o600)
+  const write = (output: string | Buffer): void => {
+    try {
+      writeSync(log, Buffer.from(output))
+    } catch {
+      // The disk is full, and the log is the only place to say so.
+    }
+  }
+  const place = { write, env: daemonMark(folder), outerPid: node.enter && outerPid }
+  const client = new SupervisedClient({ ...node, ...place, sharesProcess: true })
+  let logStart = 0
+  let reportedPid: number | null = null
+  const onStatus = (status: ProcessStatus): void => {
+    reportedPid = status.pid
+    // Others may send signals to the pid of a node, so it must not be ours.
+    parent.notify('status', name, { ...status, pid: status.pid === process.pid ? null : status.pid }, logStart)
+  }
+  const supervised = new SupervisedProcess({
+    ...node,
+    begin: build => {
+      logStart = fstatSync(log).size
+      return client.begin(build)
+    },
+    lastLines: client.lastLines,
+    cleanUp: () => killDaemons(folder),
+    isStarting,
+    onStatus,
+    onExits: (exits, at, askedBy) => {
+      write(`${logStamp(at, 'trellis')}${printable(exitLine(name, exits[0]!, askedBy))}\n`)
+      parent.notify(
+        'exits',
+        name,
+        exits.map(exit => ({ ...exit, at: toTrueTime(ownTimeLapse, exit.at) })),
+      )
+    },
+  })
+  const readiness = () => {
+    // Without a tracer, the node gets its pid only when the client runs.
+    if (reportedPid === process.pid && supervised.pid !== reportedPid) onStatus(supervised.status)
+    return client.readiness
+  }
+  return { client, supervised, readiness }
+}
+
+/** Returns the machine's number for a child. Both lists have the same order; some kernels have neither. */
+function outerPid(pid: number): number | undefined {
+  const childrenIn = (proc: string) => readFileSync(`${proc}/thread-self/children`, 'utf8').split(' ').map(Number)
+  try {
+    return childrenIn(OUTER_PROC)[childrenIn('/proc').indexOf(pid)]
+  } catch {
+    return undefined
+  }
+}

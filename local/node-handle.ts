@@ -1,0 +1,103 @@
+// How the supervisor of a testnet reaches a node. A built-in node is its child; sidecars.ts has the handle of a client.
+import { spawn } from 'node:child_process'
+import { closeSync, fstatSync, openSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { exitLine, LAST_WORDS_LINES, type ProcessExit } from '../api/node-exit.ts'
+import type { SidecarConfig } from '../api/sidecar-config.ts'
+import { NATIVE_PROBLEM_VARIABLE } from '../foundation/native-program.ts'
+import { type Readiness, readinessOf } from '../runtime/http/readiness.ts'
+import { commandLine, type OtherBuild, withOtherBuild } from '../runtime/supervisor/command-line.ts'
+import { daemonMark, killDaemons } from '../runtime/supervisor/daemons.ts'
+import { childLife, type NodeLife } from '../runtime/supervisor/node-life.ts'
+import { niceSession } from '../runtime/supervisor/priority.ts'
+import { type ProcessStatus, SupervisedProcess } from '../runtime/supervisor/supervised-process.ts'
+import { nodeEnvironment } from '../testnet/program.ts'
+import { fromSystemError } from './errors.ts'
+import { appendToLog, boundLog, tailLog } from './log-file.ts'
+import type { Namespaces } from './network/namespaces.ts'
+import { nativeTracer, niceOf, sidecarEnvironment } from './program.ts'
+import type { NodeRecord, TestnetRecord } from './record.ts'
+import { nodeConfigFile, nodeDataFolder, nodeFolder, nodeLogFile } from './state-folder.ts'
+import { wakeAt } from './wake.ts'
+
+export interface NodeHandle extends Pick<SupervisedProcess, 'start' | 'act' | 'limitMemory'> {
+  stop(force: boolean): Promise<void>
+  /** Resolves with undefined when the node does not answer. */
+  readiness(): Promise<Readiness | undefined>
+}
+
+export interface NodeReports {
+  /** `logStart` is the size of the log at the node's last start. */
+  status(status: ProcessStatus, logStart: number): void
+  exits(exits: readonly ProcessExit[]): void
+}
+
+interface ChildSite {
+  readonly folder: string
+  readonly record: TestnetRecord
+  readonly network?: Namespaces | undefined
+  readonly isStarting: () => boolean
+}
+
+/** Returns the handle of a node that runs as a child of this process. */
+export function childHandle(node: NodeRecord, reports: NodeReports, site: ChildSite): NodeHandle {
+  const { folder, record, network, isStarting } = site
+  const { name, address, stopTimeoutMs = 0, program: own = record.program } = node
+  const [cwd, dataDir, log] = [nodeFolder(folder, name), nodeDataFolder(folder, name), nodeLogFile(folder, name)]
+  let logStart = 0
+
+  function begin(build: OtherBuild | undefined): NodeLife {
+    const [tracer, nice] = [nativeTracer(), niceOf(record)]
+    let fd: number | undefined
+    try {
+      boundLog(log)
+      fd = openSync(log, 'a', 0o600)
+      logStart = fstatSync(fd).size
+      const [program = '', ...args] = commandLine(nodeCommand(own, nodeConfigFile(folder, name), build), {
+        nice,
+        enter: network?.enter(node, cwd),
+        tracer: 'program' in tracer ? [tracer.program, address.client ? 'above' : 'beside'] : undefined,
+      })
+      const env = {
+        ...nodeEnvironment(process.env),
+        ...('problem' in tracer && { [NATIVE_PROBLEM_VARIABLE]: tracer.problem }),
+        ...(address.client && { ...sidecarEnvironment, ...daemonMark(cwd) }),
+      }
+      // In a new session, so that Ctrl-C reaches only the supervisor, which then ends the nodes in order.
+      const child = spawn(program, args, { cwd, env, detached: true, stdio: ['ignore', fd, fd] })
+      if (child.pid) void niceSession(child.pid, nice, () => child.exitCode === null && child.signalCode === null)
+      return childLife(child, dataDir)
+    } catch (error) {
+      throw fromSystemError(error, log)
+    } finally {
+      if (fd !== undefined) closeSync(fd)
+    }
+  }
+
+  const supervised = new SupervisedProcess({
+    dataDir,
+    stopTimeoutMs,
+    begin,
+    cleanUp: () => address.client && killDaemons(cwd),
+    lastLines: () => tailLog(log, LAST_WORDS_LINES, logStart),
+    onStatus: status => reports.status(status, logStart),
+    onExits: (exits, at, askedBy) => {
+      reports.exits(exits)
+      appendToLog(log, at, exitLine(name, exits[0]!, askedBy))
+    },
+    isStarting,
+    isEnding: () => network?.isEnding === true,
+    // In namespaces the node ends with its supervisor.
+    ...(!network && { wakeAt }),
+  })
+  return Object.assign(supervised, { readiness: () => readinessOf(address.host, address.http) })
+}
+
+/** Returns the command of a node. With an execution client, another build is that of the client, in a second file. */
+function nodeCommand(own: readonly string[], config: string, build: OtherBuild | undefined): string[] {
+  const { client }: Partial<SidecarConfig> = build ? JSON.parse(readFileSync(config, 'utf8')) : {}
+  if (!client) return [...own.slice(0, -1), build?.command ?? own.at(-1)!, '--config', config]
+  const change = join(dirname(config), 'other-build.json')
+  writeFileSync(change, JSON.stringify({ client: { command: withOtherBuild(client.command, build) } }), { mode: 0o600 })
+  return [...own, '--config', config, '--config', change]
+}

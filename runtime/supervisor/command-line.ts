@@ -1,0 +1,42 @@
+// Builds the command lines with which a supervisor starts the programs of a node.
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { SCRIPTS_FOLDER } from '../../api/pod-layout.ts'
+import { isPathWord } from '../../api/scripts.ts'
+
+/** Another build of a node, for `replace` and `upgrade`. What is absent stays as it is. */
+export interface OtherBuild {
+  readonly command?: string | undefined
+  /** All arguments of the client. */
+  readonly args?: readonly string[] | undefined
+  /** It becomes the node's own build, until the testnet is stopped. */
+  readonly keep?: boolean | undefined
+}
+
+/** Where the programs of a node run. */
+export interface Placement {
+  /** A command that runs the words after it in the node's namespaces. */
+  readonly enter?: readonly string[] | undefined
+  readonly nice?: number | undefined
+  /** The tracer with its mode. */
+  readonly tracer?: readonly string[] | undefined
+}
+
+/** Returns the command that runs `command` at this place, as the same process. */
+export function commandLine(command: readonly string[], { enter = [], nice = 0, tracer = [] }: Placement): string[] {
+  return [...(nice > 0 ? ['nice', '-n', `${nice}`] : []), ...enter, ...tracer, ...command]
+}
+
+/** Returns the command of a client in another build. */
+export function withOtherBuild([program = '', ...args]: readonly string[], build: OtherBuild = {}): string[] {
+  return [build.command ?? program, ...(build.args ?? args)]
+}
+
+/** Returns the command with the absolute paths of a pod's scripts. Other relative paths lead into the node's folder. */
+export function withScriptPaths(command: readonly string[], scripts: string | undefined): readonly string[] {
+  if (scripts === undefined) return command
+  return command.map((word, index) => {
+    const path = join(scripts, word)
+    return isPathWord(word, index) && `${path}/`.startsWith(`${SCRIPTS_FOLDER}/`) && existsSync(path) ? path : word
+  })
+}

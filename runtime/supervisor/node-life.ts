@@ -1,0 +1,56 @@
+// One life of a node, from a start to its end, as its supervisor sees it.
+import type { ChildProcess } from 'node:child_process'
+import type { ClientReport } from '../../api/node-exit.ts'
+import { freeze, thaw } from '../../foundation/freeze.ts'
+import { sendSignal, sendToGroup } from '../../foundation/signals.ts'
+import { clientReportFile } from './container.ts'
+
+export interface LifeEnd {
+  readonly at: number
+  readonly code: number | null
+  readonly signal: string | null
+  /** Why it could not be started. */
+  readonly failure?: string
+  readonly client?: ClientReport | undefined
+}
+
+export interface NodeLife {
+  /** The process that stands for the node; null when none could be started. */
+  readonly pid: number | null
+  /** The processes from which all others of the node descend. */
+  readonly roots: readonly number[]
+  readonly ended: Promise<LifeEnd>
+  /** Resolves after `ended`, when the output is complete. */
+  readonly closed: Promise<unknown>
+  /** Begins a shutdown. */
+  terminate(): void
+  kill(): void
+  /** Stops all threads, and resolves with the number of those that run on. */
+  pause(isWanted: () => boolean): Promise<number>
+  resume(): void
+}
+
+/** Returns the life of a node that is a program of ours. Its process must lead a new session. */
+export function childLife(child: ChildProcess, dataDir: string): NodeLife {
+  const { pid = null } = child
+  const reported = clientReportFile(dataDir)
+  reported.remove()
+  const ended = new Promise<LifeEnd>(resolve => {
+    child.on('error', ({ message }) => pid ?? resolve({ at: Date.now(), code: null, signal: null, failure: message }))
+    child.once('exit', (code, signal) => {
+      // An execution client must not outlive its node.
+      sendSignal(-pid!, 'SIGKILL')
+      resolve({ at: Date.now(), code, signal, client: reported.read() })
+    })
+  })
+  return {
+    pid,
+    roots: pid === null ? [] : [pid],
+    ended,
+    closed: pid === null ? ended : new Promise(resolve => child.once('close', resolve)),
+    terminate: () => child.kill('SIGTERM'),
+    kill: () => sendToGroup(pid!, 'SIGKILL'),
+    pause: isWanted => freeze(pid!, isWanted),
+    resume: () => thaw(pid!),
+  }
+}

@@ -1,0 +1,20 @@
+// The first process of the container of a built-in node: `node pod-main.ts [NODE_FLAGS] SCRIPT --config FILE...`.
+import { spawn } from 'node:child_process'
+import { ownNode } from '../../foundation/own-node.ts'
+import { passOutputOn } from './container.ts'
+import { daemonMark } from './daemons.ts'
+import { childLife } from './node-life.ts'
+import { supervisePod } from './pod-supervisor.ts'
+
+const [program = '', ...args] = [...ownNode(), ...process.argv.slice(2)]
+let lastLines = (): string[] => []
+
+await supervisePod(dataDir => ({
+  begin: () => {
+    const env = { ...process.env, ...daemonMark(dataDir) }
+    const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
+    lastLines = passOutputOn(child)
+    return childLife(child, dataDir)
+  },
+  lastLines: () => lastLines(),
+}))

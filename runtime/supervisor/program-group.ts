@@ -1,0 +1,193 @@
+// All programs of one life of a client: its processes, and the commands that prepare and query it. They are paused and
+// killed together. Where the machine has the native tracer, they are its children; otherwise they are ours.
+import { type ChildProcess, spawn } from 'node:child_process'
+import { constants } from 'node:os'
+import type { Duplex } from 'node:stream'
+import { freeze, thaw } from '../../foundation/freeze.ts'
+import { withNode } from '../../foundation/node-command.ts'
+import { pause } from '../../foundation/pause.ts'
+import { isProcessRunning, processTree } from '../../foundation/process-usage.ts'
+import { sendToGroup } from '../../foundation/signals.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
+import { type AskTracer, type TracerCommand, tracerAt } from '../host/native.ts'
+import type { ChildOptions, NodeChild, NodeProcess } from '../node-process.ts'
+import { commandLine, type Placement, withScriptPaths } from './command-line.ts'
+import { podLayout, podProcess } from './containers/spawn.ts'
+import { IndirectChild } from './indirect-child.ts'
+import type { LifeEnd, NodeLife } from './node-life.ts'
+import { niceSession } from './priority.ts'
+import { TracerPrograms } from './tracer-programs.ts'
+
+/** A process that has escaped may keep the output of a killed one open, so it is read only for this long. */
+const DRAIN_MS = workLimitMs(1_000)
+/** A killed process first completes a call that waits for the disk. */
+const GONE_WITHIN_MS = workLimitMs(3_000)
+const GONE_POLL_MS = workLimitMs(5)
+
+export interface GroupPlace extends Pick<Placement, 'enter' | 'nice'> {
+  /** Takes the place of `enter` for the first process, and also prepares the namespaces for a start. */
+  readonly enterFirst?: readonly string[] | undefined
+  readonly tracer: TracerCommand
+  /** Variables for every program. */
+  readonly env: NodeJS.ProcessEnv
+  /** Writes to the node's log. */
+  readonly write: NodeProcess['write']
+  /** Returns the pid of a child outside of our PID namespace. */
+  readonly outerPid?: ((pid: number) => number | undefined) | undefined
+}
+
+export class ProgramGroup implements NodeLife, NodeProcess {
+  readonly #ended = Promise.withResolvers<LifeEnd>()
+  readonly #gone = new AbortController()
+  readonly ended = this.#ended.promise
+  readonly gone = this.#gone.signal
+  readonly closed = this.ended.then(() => this.#drain())
+  readonly askTracer: AskTracer
+  readonly writeOutput: NodeProcess['writeOutput']
+  /** Resolves when the namespaces are prepared, or the life has ended. */
+  readonly opened: Promise<unknown>
+  /** The owner replaces this once it has something to shut down. */
+  terminate = (): void => this.exit(0)
+  readonly #place: GroupPlace
+  readonly #leader: ChildProcess | undefined
+  readonly #traced: TracerPrograms | undefined
+  /** The programs whose output is still open. */
+  readonly #children = new Set<NodeChild>()
+  #pid: number | undefined
+  #killed: readonly number[] = []
+  #resumed: PromiseWithResolvers<void> | undefined
+  #onExit = (): void => {}
+
+  constructor(place: GroupPlace) {
+    this.#place = place
+    this.writeOutput = place.write
+    const { tracer, enter } = place
+    // Without a tracer, an idle process shows the sockets of the namespace.
+    const command = 'command' in tracer ? [...tracer.command, 'parent'] : enter && ['sh', '-c', 'exec cat <&4 >&4']
+    const leader = command && this.#lead(command)
+    const ask = leader && tracerAt(leader.stdio[4] as Duplex)
+    this.#leader = leader
+    this.askTracer = 'problem' in tracer ? async () => tracer.problem : ask!
+    if ('command' in tracer) this.#traced = new TracerPrograms(leader!.stdio[3] as Duplex, this.untilRunning)
+    // Either answers a line once it runs.
+    this.opened = Promise.race([ask?.(''), this.ended])
+  }
+
+  /** The first process. A group without a leader has none before its client runs, and then this process stands in. */
+  get pid(): number {
+    return this.#pid ?? process.pid
+  }
+
+  get procFolder(): string {
+    return `/proc/${this.#place.enter ? this.#leader!.pid : 'self'}`
+  }
+
+  get roots(): number[] {
+    return (this.#traced ? [this.#leader] : [...this.#children]).flatMap(child => child?.pid ?? [])
+  }
+
+  get isPaused(): boolean {
+    return this.#resumed !== undefined
+  }
+
+  readonly untilRunning = async (): Promise<void> => {
+    while (this.#resumed) await this.#resumed.promise
+  }
+
+  readonly write = (output: string | Buffer): void => {
+    if (!this.gone.aborted) this.#place.write(output)
+  }
+
+  spawn(command: readonly string[], options: ChildOptions): NodeChild {
+    if (this.gone.aborted)
+      return new IndirectChild({ program: command[0]!, hasInput: true, sendSignal() {} }).refuse(constants.errno.ESRCH)
+    const { enter, nice = 0 } = this.#place
+    const changes = { ...this.#place.env, ...options.env }
+    const env = { ...process.env, ...changes }
+    const words = withNode(withScriptPaths(command, podLayout.scripts), env)
+    if (this.#traced) return this.#track(this.#traced.spawn(words, { ...options, env }))
+    // The container of a process may have another Node.js than ours.
+    const line = enter ? commandLine(words, { enter, nice }) : command
+    const child = podProcess.spawn(line, { ...options, env: changes, detached: true })
+    child.once('spawn', () => {
+      if (this.isPaused) sendToGroup(child.pid!, 'SIGSTOP')
+      if (!options.isClient) return
+      if (!this.#leader) this.#pid ??= child.pid
+      void niceSession(child.pid!, nice, () => this.#children.has(child))
+    })
+    return this.#track(child)
+  }
+
+  async pause(isWanted: () => boolean): Promise<number> {
+    this.#resumed ??= Promise.withResolvers()
+    const running = await Promise.all(this.roots.map(pid => freeze(pid, isWanted)))
+    return running.reduce((sum, count) => sum + count, 0)
+  }
+
+  resume(): void {
+    if (!this.gone.aborted) for (const pid of this.roots) thaw(pid)
+    this.#resumed?.resolve()
+    this.#resumed = undefined
+  }
+
+  kill(): void {
+    this.#end({ code: null, signal: 'SIGKILL' })
+  }
+
+  onExit(listener: () => void): void {
+    this.#onExit = listener
+  }
+
+  /** Ends this life with one of the exit codes of a node, and kills what still runs. */
+  exit(code: number, client?: LifeEnd['client']): void {
+    if (!this.gone.aborted) this.#onExit()
+    this.#end({ code, signal: null, client })
+  }
+
+  #lead(command: readonly string[]): ChildProcess {
+    const { enterFirst: enter, nice = 0, env, write, outerPid = pid => pid } = this.#place
+    const [program = '', ...args] = commandLine(command, { enter, nice })
+    const leader = spawn(program, args, {
+      env: { ...process.env, ...env },
+      detached: true,
+      stdio: ['ignore', 'ignore', 'pipe', 'pipe', 'pipe'],
+    })
+    leader.on('error', ({ message }) => this.#end({ code: null, signal: null, failure: message }))
+    leader.once('exit', (code, signal) => this.#end({ code, signal }))
+    leader.stderr!.on('data', write)
+    if (leader.pid === undefined) return leader
+    this.#pid = outerPid(leader.pid)
+    void niceSession(leader.pid, nice, () => !this.gone.aborted)
+    this.#track(leader as NodeChild)
+    return leader
+  }
+
+  #track(child: NodeChild): NodeChild {
+    this.#children.add(child)
+    return child.once('close', () => this.#children.delete(child))
+  }
+
+  #end(end: Omit<LifeEnd, 'at'>): void {
+    if (this.gone.aborted) return
+    this.#killed = processTree(this.roots)
+    for (const pid of this.#killed) sendToGroup(pid, 'SIGKILL')
+    this.#ended.resolve({ at: Date.now(), ...end })
+    this.#gone.abort()
+    this.#traced?.close()
+    // One that waits for its container has no pid yet.
+    for (const child of this.#children) if (child instanceof IndirectChild) child.kill('SIGKILL')
+    this.resume()
+  }
+
+  /** Waits until no process can change a file any more, and their last words are in the log. */
+  async #drain(): Promise<void> {
+    const from = performance.now()
+    const isWithin = (ms: number): boolean => performance.now() - from < ms
+    do await pause(GONE_POLL_MS)
+    while (
+      (this.#children.size > 0 && isWithin(DRAIN_MS)) ||
+      (this.#killed.some(isProcessRunning) && isWithin(GONE_WITHIN_MS))
+    )
+    for (const { stdout, stderr } of this.#children) for (const stream of [stdout, stderr]) stream?.destroy()
+  }
+}

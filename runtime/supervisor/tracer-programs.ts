@@ -1,0 +1,78 @@
+// Starts programs as children of a node's tracer. native/README.md describes the messages.
+import { constants as files, openSync } from 'node:fs'
+import { Socket } from 'node:net'
+import { constants } from 'node:os'
+import { createInterface } from 'node:readline'
+import type { Duplex } from 'node:stream'
+import { sendSignal } from '../../foundation/signals.ts'
+import type { ChildOptions } from '../node-process.ts'
+import { IndirectChild } from './indirect-child.ts'
+
+/** This must equal MAX_REQUEST in native/programs.c. */
+const MAX_REQUEST_BYTES = 2 << 20
+
+export class TracerPrograms {
+  readonly #channel: Duplex
+  readonly #untilRunning: () => Promise<void>
+  /** The programs that have not ended, by id. */
+  readonly #children = new Map<number, IndirectChild>()
+  #lastId = 0
+
+  /** A program runs its first instruction only after `untilRunning` has resolved. */
+  constructor(channel: Duplex, untilRunning: () => Promise<void>) {
+    this.#channel = channel
+    this.#untilRunning = untilRunning
+    createInterface(channel.on('error', () => {}))
+      .on('error', () => {})
+      .on('line', line => this.#take(line))
+  }
+
+  /** Starts a program. `env` is its whole environment. */
+  spawn(command: readonly string[], { cwd = '', env, hasInput = false }: ChildOptions): IndirectChild {
+    const id = ++this.#lastId
+    const child = new IndirectChild({ program: command[0] ?? '', hasInput, sendSignal })
+    const variables = Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`))
+    const words = [id, Number(hasInput), cwd, variables.length, ...variables, ...command].map(String)
+    const request = Buffer.from(`\0\0\0\0${words.join('\0')}\0`)
+    request.writeUInt32LE(request.length - 4)
+    if (words.some(word => word.includes('\0'))) return child.refuse(constants.errno.EINVAL)
+    if (request.length > MAX_REQUEST_BYTES) return child.refuse(constants.errno.E2BIG)
+    this.#children.set(id, child)
+    this.#channel.write(request)
+    return child
+  }
+
+  /** Reports all programs as killed, which a tracer that was killed with them cannot do. */
+  close(): void {
+    this.#channel.destroy()
+    for (const id of this.#children.keys()) this.#take(`ended ${id} ${constants.signals.SIGKILL}`)
+  }
+
+  #take(line: string): void {
+    const [verb, ...numbers] = line.split(' ')
+    const [id = 0, value = 0] = numbers.map(Number)
+    const child = this.#children.get(id)
+    if (!child) return
+    if (verb !== 'started') this.#children.delete(id)
+    if (verb === 'started') this.#connect(child, value)
+    else if (verb === 'failed') child.failed(value)
+    else child.ended(value)
+  }
+
+  /** Opens the other ends of the child's pipes, and lets it become its program. */
+  #connect(child: IndirectChild, pid: number): void {
+    try {
+      for (const descriptor of child.stdin ? [0, 1, 2] : [1, 2]) {
+        const writable = descriptor === 0
+        const fd = openSync(`/proc/${pid}/fd/${descriptor}`, writable ? files.O_WRONLY : files.O_RDONLY)
+        child.attach(descriptor, new Socket({ fd, writable, readable: !writable }))
+      }
+    } catch (error) {
+      const { errno = 0, message } = error as NodeJS.ErrnoException
+      sendSignal(pid, 'SIGKILL')
+      return void child.failed(-errno, message)
+    }
+    child.started(pid)
+    void this.#untilRunning().then(() => child.kill('SIGUSR1'))
+  }
+}
