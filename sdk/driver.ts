@@ -10,6 +10,7 @@ import type { TestnetStatus } from '../api/status.ts'
 import type { Testnet } from '../api/testnet.ts'
 import type { Verdict } from '../api/verdict.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
+import type { JournalSink } from '../chaos/journal/entries.ts'
 import type { RunRecord } from '../chaos/journal/record.ts'
 import type { RunProgress } from '../chaos/runner/progress.ts'
 import type { ProvisionOptions } from '../local/provision.ts'
@@ -166,6 +167,8 @@ export interface RunRequest extends Pick<PlannedRun, 'testnet' | 'experiment'> {
   readonly endsBy?: number | undefined
   /** Whether the folder gets the logs even if the run passes. */
   readonly keepsLogs?: boolean | undefined
+  /** Begins the journal in the run's folder. `run` provides it, for a driver whose runner is in this process. */
+  readonly openJournal?: (origin: RunOrigin) => JournalSink
   /** Where a copy of the record is stored. */
   readonly recordFile?: string | undefined
   /** In the simulator all random choices follow from it. It is that of the testnet by default. */
@@ -183,6 +186,8 @@ export type Recording = (
   | { readonly record: RunRecord; readonly reported?: Verdict | undefined }
   | { readonly record?: undefined; readonly reported: Verdict }
 ) & {
+  /** The journal of a runner in another process. It has no secrets. */
+  readonly journal?: string | undefined
   /** How long a run without a record took. */
   readonly seconds?: number
   readonly whyNoRecord?: string | undefined
@@ -198,6 +203,8 @@ export type Recording = (
   /** Frees the testnet for the next run. The verdict is undefined when the judge threw. */
   close?(verdict: Verdict | undefined): void | Promise<void>
 }
+
+export type RunOrigin = Pick<Recording, 'secrets' | 'testnetFolder'>
 
 interface FinishedRun {
   readonly record: RunRecord

@@ -2,18 +2,19 @@
 
 import { readFileSync } from 'node:fs'
 import { join, parse } from 'node:path'
+import { isJournal, parseJournal } from '../chaos/journal/lines.ts'
 import { parseRunRecord, type RunRecord } from '../chaos/journal/record.ts'
 import { UsageError } from './errors.ts'
 
 /** Returns the recorded run in a file. @throws UsageError */
 export const readRun = (file: string): RunRecord => parseRun(readOutput(file), file)
 
-/** Parses a recorded run. `source` is for messages only. @throws UsageError */
+/** Parses a journal or an exported record. `source` is for messages only. @throws UsageError */
 export function parseRun(text: string, source: string): RunRecord {
   try {
-    return parseRunRecord(text)
+    return isJournal(text) ? parseJournal(text) : parseRunRecord(text)
   } catch (error) {
-    const fix = 'name a file that `trellis chaos run --record` wrote'
+    const fix = 'name the journal of a run, or a file that `trellis chaos run --record` wrote'
     throw new UsageError(`${source}: ${(error as Error).message}`, fix, 'invalid-input')
   }
 }

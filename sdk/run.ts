@@ -1,4 +1,4 @@
-// One run of an experiment, in any world: the driver records it, the record is stored in the run's folder, and only then it is judged.
+// One run of an experiment, in any world: the driver records it, its journal goes into the run's folder, and only then it is judged.
 
 import { writeFileSync } from 'node:fs'
 import type { LogLine } from '../api/log-line.ts'
@@ -6,8 +6,9 @@ import { type Verdict, worst } from '../api/verdict.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import type { RunRecord } from '../chaos/journal/record.ts'
 import { runJson } from '../chaos/report/json.ts'
+import { PreflightFailed } from '../chaos/runner/preflight.ts'
 import { judge } from '../chaos/verdict/judge.ts'
-import type { Recording, RunDriver, RunRequest, StepListener } from './driver.ts'
+import type { Recording, RunDriver, RunOrigin, RunRequest, StepListener } from './driver.ts'
 import { UsageError } from './errors.ts'
 import { secondsOf } from './recorded-run.ts'
 import { EvidenceKeeper, type KeptEvidence } from './run-folder/keeper.ts'
@@ -35,10 +36,15 @@ export async function run(
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<EndedRun> {
-  const recording = await driver.record(request, progress, signal)
+  const keeper = new EvidenceKeeper(driver.runsFolder, request, progress)
+  const openJournal = (origin: RunOrigin) => keeper.openJournal(origin)
+  const recording = await driver.record({ ...request, openJournal }, progress, signal).catch(error => {
+    if (error instanceof PreflightFailed) keeper.discard()
+    throw error
+  })
   let result: EndedRun | undefined
   try {
-    result = await concludeRun(driver.runsFolder, request, recording, progress)
+    result = await concludeRun(driver.runsFolder, request, recording, progress, keeper)
     return result
   } finally {
     await recording.close?.(result?.verdict)
@@ -51,8 +57,9 @@ export async function concludeRun(
   request: RunRequest,
   recording: Recording,
   progress: StepListener,
+  keeper = new EvidenceKeeper(root, request, progress),
 ): Promise<EndedRun> {
-  const keeper = new EvidenceKeeper(root, request, recording, progress)
+  keeper.take(recording)
   if (!request.needsFolder) keeper.begin()
   if (keeper.record && request.recordFile) storeRecord(keeper.record, request.recordFile, progress)
   let judged: RunResult
@@ -65,11 +72,12 @@ export async function concludeRun(
     const { folder } = await keeper.keep(
       verdictWithoutRecord(request.experiment, { result: 'inconclusive', reason, ...(fidelity && { fidelity }) }),
     )
-    throw new UsageError(
+    const failure = new UsageError(
       `${request.experiment.metadata.name} could not be judged, and its record ${folder ? `is in ${folder}` : 'could not be stored'}`,
       `this is a bug in trellis, please report it:\n${(error as Error).stack ?? error}`,
       'internal',
     )
+    throw Object.assign(failure, { cause: error })
   }
   return {
     ...judged,

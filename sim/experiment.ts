@@ -1,8 +1,10 @@
 // What the runner's host does: it starts the nodes, and runs the experiment with the world as its target.
+
 import { createHash } from 'node:crypto'
 import { hasCome, type JoinTime } from '../api/join-time.ts'
 import { seedOf } from '../api/testnet.ts'
-import type { RunRecord } from '../chaos/journal/record.ts'
+import type { JournalSink } from '../chaos/journal/entries.ts'
+import { journalInto } from '../chaos/journal/lines.ts'
 import type { Experiment } from '../chaos/model/values.ts'
 import { nodeFaultStores } from '../chaos/runner/node-fault-stores.ts'
 import type { RunProgress } from '../chaos/runner/progress.ts'
@@ -29,12 +31,12 @@ export class NodeNotReady extends Error {
   override readonly name = 'NodeNotReady'
 }
 
-/** @throws PreflightFailed when the experiment cannot begin, NodeNotReady */
+/** Returns the journal of the run. @throws PreflightFailed when the experiment cannot begin, NodeNotReady */
 export async function runInWorld(
   world: World,
   job: SimulationJob,
   onProgress: (progress: RunProgress) => void,
-): Promise<RunRecord> {
+): Promise<string> {
   const target = targetOf(world)
   const start = (name: string): void => void world.command(name, { kind: 'start' })
   const later = new Map(target.testnet.nodes.flatMap(({ name, joins }) => (joins ? [[name, joins] as const] : [])))
@@ -42,13 +44,19 @@ export async function runInWorld(
   for (const { name } of first) start(name)
   await Promise.all(first.map(ready))
   void join(later, first, start)
-  const record = await recordExperiment({ target, experiment: seededExperiment(job), onProgress })
+  const lines: string[] = []
+  const { append } = journalInto(line => lines.push(line))
+  // The hash of the run comes before its end.
+  const journal: JournalSink = { append: entry => (entry.kind === 'end' ? entry : append(entry)) }
+  await recordExperiment({ target, journal, experiment: seededExperiment(job), onProgress })
   const checksums = await Promise.all(target.nodes.map(({ name }) => world.command(name, { kind: 'checksum' })))
   const hash = createHash('sha256')
-    .update(JSON.stringify([record, checksums]))
+    .update(lines.join('') + JSON.stringify(checksums))
     .digest('hex')
     .slice(0, HASH_DIGITS)
-  return { ...record, injector: 'simulated', simulation: { seed: job.seed, hash } }
+  append({ kind: 'facts', facts: { injector: 'simulated', simulation: { seed: job.seed, hash } } })
+  append({ kind: 'end' })
+  return lines.join('')
 }
 
 /** Another seed than the testnet's own also changes which nodes the faults choose. */

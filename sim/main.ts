@@ -96,7 +96,7 @@ async function playJob(job: SimulationJob): Promise<string | PreflightFailed> {
   if (job.logFile !== undefined) writeFileSync(job.logFile, '')
   schedule(runnerProcess, 0, async () => {
     try {
-      result = JSON.stringify(await runInWorld(world, job, tell))
+      result = await runInWorld(world, job, tell)
     } catch (error) {
       if (!(error instanceof PreflightFailed)) fail(error, error instanceof NodeNotReady ? 1 : OWN_FAILURE_CODE)
       result = error

@@ -14,6 +14,8 @@ export interface TrialRun {
   readonly tookMs: number
   /** Absent when the run did not begin, was lost, or a node ended the simulation. */
   readonly record?: RunRecord
+  /** The text of its journal, if it has failed. */
+  readonly journal?: string | undefined
   /** Returns the lines of all nodes of a run that failed. A simulation runs again for them. Never rejects. */
   readonly readLogs?: () => Promise<readonly LogLine[]>
 }

@@ -1,5 +1,6 @@
 // What the module of a fault gives the runner to inject and lift it, and what it gets for that.
 
+import type { FaultEvidence } from '../journal/entries.ts'
 import type { FaultWindow } from '../journal/record.ts'
 import type { Processes } from '../runner/processes.ts'
 import type { ChaosTarget, ProcessAct } from '../target/target.ts'
@@ -27,14 +28,14 @@ export interface FaultActuator {
   readonly leaseMs?: number
   /** The true time until the first renewal. It doubles with each one, up to the usual interval. */
   readonly firstRenewalMs?: number
-  /** Takes over a fault that an earlier runner injected and did not lift. */
-  readonly adopt?: (node: string, until: number) => void
 }
 
 export interface ActuatorContext {
   readonly target: ChaosTarget
   readonly processes: Processes
-  readonly window: FaultWindow
+  /** The evidence so far. Only `report` changes it. */
+  readonly window: Readonly<FaultWindow>
+  readonly report: (evidence: FaultEvidence) => void
   /** Id of the fault's rows, or of what its nodes hold. */
   readonly id: string
   readonly now: () => number

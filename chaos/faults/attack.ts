@@ -123,7 +123,7 @@ export const attackFault: FaultType<typeof schema, AttackAction> = {
       'write `select: { roles: [validator], count: 1 }`',
     ],
   ],
-  act: ({ fault, targets }, { session, target, id, window, hold, leased }) => {
+  act: ({ fault, targets }, { session, target, id, report: addEvidence, hold, leased }) => {
     const { strategy, tactic, requestsPerSecond } = fault.action
     return hold(
       leased<AttackOrder, never>({
@@ -133,8 +133,7 @@ export const attackFault: FaultType<typeof schema, AttackAction> = {
           put: (node, order, options) => session.clientOf(node).putAttack(order, options),
           end: async (node, _, options) => {
             const report = await session.clientOf(node).deleteAttack(id, options)
-            if (report)
-              window.attacks = [...(window.attacks ?? []).filter(other => other.node !== node), { node, ...report }]
+            if (report) addEvidence({ attacks: [{ node, ...report }] })
             return undefined
           },
         },

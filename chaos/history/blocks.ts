@@ -44,40 +44,79 @@ type Sighting = NodeChain & { readonly seenAt: number }
 
 const receivedAt = ({ event }: BlockReport): number => event.receivedAt ?? event.at
 
-export function blockHistory(
-  reports: readonly BlockReport[],
-  rounds: readonly RunRound[],
-  nodes: ReadonlyMap<string, RunNode>,
-): BlockHistory {
-  const parents = new Map(reports.map(({ event }) => [event.hash, event.parent]))
-  const heights = new Map(reports.map(({ event }) => [event.hash, event.height]))
-  const views = rounds.flatMap(round => round.views)
-  const listings = new Map<string, Sighting>()
-  // Most rounds show the same chain as the one before, as the same list.
-  for (const [view] of Map.groupBy(views, ({ recent }) => recent).values())
-    for (const [depth, hash] of view!.recent.entries()) {
-      const [height, parent] = [heightAtDepth(view!, depth), view!.recent[depth + 1]]
-      // An earlier list has shown the rest of this one.
-      if (listings.has(hash) && heights.get(hash) === height && listings.has(view!.recent.at(-1)!)) break
-      heights.set(hash, Math.max(height, heights.get(hash) ?? 0))
+/** Collects the blocks as reports and rounds come. It derives the facts of a block again only when these can change them. */
+export class BlockLog {
+  readonly history = {
+    known: new Map<string, BlockFacts>(),
+    parents: new Map<string, string>(),
+    heights: new Map<string, number>(),
+  }
+  /** The names of the nodes, by all that an event may give as the producer. */
+  readonly #makers: ReadonlyMap<string, string>
+  readonly #reports = new Map<string, BlockReport[]>()
+  /** What the chains of the samples say about a block. `first` is the one that listed it first. */
+  readonly #listings = new Map<string, { readonly first: Sighting; height: number; parent?: string | undefined }>()
+  readonly #views = new Map<string, Sighting[]>()
+  /** The highest head of the first answers. */
+  #oldHeight: number | undefined
+
+  constructor(nodes: readonly RunNode[]) {
+    const by = (field: 'name' | 'peerId' | 'validator') =>
+      nodes.flatMap(node => (node[field] ? [[node[field], node.name] as const] : []))
+    this.#makers = new Map([...by('name'), ...by('peerId'), ...by('validator')])
+  }
+
+  add(reports: readonly BlockReport[], rounds: readonly RunRound[]): void {
+    const { known, parents, heights } = this.history
+    const changed = new Set(reports.map(({ event }) => event.hash))
+    for (const report of reports) this.#reports.getOrInsert(report.event.hash, []).push(report)
+    let earliest = Number.POSITIVE_INFINITY
+    for (const round of rounds)
+      for (const view of round.views) {
+        this.#oldHeight ??= highestHead(round)
+        const own = this.#views.getOrInsert(view.name, [])
+        // Most rounds show the same chain as the one before, as the same list.
+        if (own.at(-1)?.recent !== view.recent) for (const hash of this.#list(view)) changed.add(hash)
+        // The age of an answer may date it before the previous one, and a search by time needs them in order.
+        own.splice(own.findLastIndex(({ seenAt }) => seenAt <= view.seenAt) + 1, 0, view)
+        earliest = Math.min(earliest, view.seenAt)
+      }
+    for (const { hash, seenAt } of known.values()) if (seenAt >= earliest) changed.add(hash)
+    for (const hash of changed) {
+      const [all, listing] = [this.#reports.get(hash), this.#listings.get(hash)]
+      const reported = all?.at(-1)?.event
+      const parent = listing?.parent ?? reported?.parent
       if (parent !== undefined) parents.set(hash, parent)
-      listings.getOrInsert(hash, view!)
+      heights.set(hash, Math.max(listing?.height ?? 0, reported?.height ?? 0))
+      if (all) known.set(hash, this.#derive(hash, all, listing?.first))
     }
-  const viewsOf = Map.groupBy(views, ({ name }) => name)
-  const oldHeight = highestHead(rounds.find(round => round.views.length > 0))
-  const makers = new Map([...nodes.values()].flatMap(({ name, validator }) => (validator ? [[validator, name]] : [])))
-  const known = new Map<string, BlockFacts>()
-  for (const [hash, all] of Map.groupBy(reports, ({ event }) => event.hash)) {
+  }
+
+  /** Notes the blocks of a chain, and yields their hashes. */
+  *#list(view: Sighting): Generator<string> {
+    for (const [depth, hash] of view.recent.entries()) {
+      const height = heightAtDepth(view, depth)
+      // An earlier list has shown the rest of this one.
+      if (this.#listings.get(hash)?.height === height && this.#listings.has(view.recent.at(-1)!)) return
+      const listing = this.#listings.getOrInsert(hash, { first: view, height })
+      listing.height = Math.max(height, listing.height)
+      listing.parent = view.recent[depth + 1] ?? listing.parent
+      yield hash
+    }
+  }
+
+  #derive(hash: string, all: readonly BlockReport[], listing: Sighting | undefined): BlockFacts {
     const own = all.find(({ event }) => event.from === 'self')
     const first = own ?? all.reduce((a, b) => (receivedAt(b) < receivedAt(a) ? b : a))
     const { parent, height, delayMs } = first.event
     const producer = all.find(({ event }) => event.producer)?.event.producer ?? ''
-    const maker = own?.node ?? makers.get(producer) ?? nodes.get(producer)?.name
-    const listing = listings.get(hash)
+    const maker = own?.node ?? this.#makers.get(producer)
     const isListedFirst = !own && listing !== undefined && listing.seenAt < receivedAt(first)
     const [witness, seenAt] = isListedFirst ? [listing.name, listing.seenAt] : [first.node, receivedAt(first)]
     const lackedAt = (node: string): number =>
-      height <= oldHeight ? Number.NEGATIVE_INFINITY : lastSeenBelow(viewsOf.get(node) ?? [], height, seenAt)
+      height <= (this.#oldHeight ?? 0)
+        ? Number.NEGATIVE_INFINITY
+        : lastSeenBelow(this.#views.get(node) ?? [], height, seenAt)
     const notBefore = own ? seenAt : Math.min(lackedAt(witness), lackedAt(maker ?? witness))
     const stampedAt = receivedAt(first) - delayMs
     const latestFirst = all.toSorted((a, b) => receivedAt(b) - receivedAt(a))
@@ -85,9 +124,8 @@ export function blockHistory(
     const transactions = Math.max(...all.map(({ event }) => event.transactions ?? 0))
     const madeAt = Math.min(seenAt, Math.max(notBefore, stampedAt))
     const times = { notBefore, seenAt, stampedAt, madeAt }
-    known.set(hash, { hash, parent, height, transactions, maker, isSigned: !!(maker || producer), ...times, arrivals })
+    return { hash, parent, height, transactions, maker, isSigned: !!(maker || producer), ...times, arrivals }
   }
-  return { known, parents, heights }
 }
 
 /** Returns the last time before `until` at which a node's head was below a height. */

@@ -10,16 +10,17 @@ import { actsOnLinks, type CompiledFault, isLasting, staggerOf } from '../model/
 import { LEASE_MS } from '../model/run-length.ts'
 import type { RunNode, TestnetFacts } from '../model/testnet-facts.ts'
 import type { ActionValues } from '../model/values.ts'
-import { type BlockHistory, blockHistory, lastChain } from './blocks.ts'
+import { type BlockHistory, lastChain } from './blocks.ts'
 import { CLOCK_MS, POLL_MS } from './constants.ts'
 import { type Halt, haltsOf } from './halts.ts'
 import { interruptionStops, isObserved, readInterruptions } from './interruptions.ts'
 import type { Launch } from './launches.ts'
 import { findLaunches } from './launches.ts'
-import { type Newcomer, Newcomers } from './newcomers.ts'
-import { type EventOf, highestFinalized, type RunRound, roundsOf } from './rounds.ts'
+import type { Newcomer } from './newcomers.ts'
+import { Observations } from './observations.ts'
+import { type EventOf, highestFinalized, type RunRound } from './rounds.ts'
 import { type ProcessStop, stopsOf } from './stops.ts'
-import { type ValidatorEra, validatorEras } from './validator-sets.ts'
+import type { ValidatorEra } from './validator-sets.ts'
 
 export interface Window<Action = ActionValues> {
   readonly compiled: CompiledFault<Action>
@@ -89,22 +90,22 @@ export function historyUnder(
   all: readonly CompiledFault[],
   recorded: RunRecord,
   side?: ReadonlySet<string>,
+  known?: Observations,
 ): RunHistory {
   const samples = side ? recorded.samples.filter(({ node }) => side.has(node)) : recorded.samples
   const record = withDistinctCanaries({ ...recorded, samples })
-  const eras = validatorEras(record)
+  const observations = known ?? new Observations(record.testnet, record)
+  const { rounds, newcomers: joining, blocks, eras } = observations.readAll()
   const weights = eras.at(-1)?.weights
   const nodes = record.testnet.nodes.map(node => (weights ? { ...node, weight: weights.get(node.name) ?? 0 } : node))
   const names = nodes.map(({ name }) => name)
   const byPeer = new Map(nodes.flatMap(node => [[node.name, node] as const, [node.peerId, node] as const]))
   const compiled = new Map(all.map(fault => [fault.fault.name, fault]))
-  const joining = new Newcomers(nodes)
-  const rounds = roundsOf(record, names).map(round => joining.next(round))
-  const newcomers = joining.byName
+  const newcomers = new Map(joining.byName)
   const enteredAt = (name: PhaseName): number | undefined => record.phases.find(({ phase }) => phase === name)?.at
   const began = enteredAt('steady-state') ?? rounds[0]?.at ?? 0
   const lastRoundAt = rounds.reduce((latest, { at }) => Math.max(latest, at), began)
-  const ended = enteredAt('done') ?? lastRoundAt
+  const ended = enteredAt('done') ?? record.cutOffAt ?? lastRoundAt
   const windows = windowsOf(record, compiled, ended)
   const injected = faultTime(record, windows, compiled.size === 0 ? enteredAt('inject') : undefined)
   // The baseline ends at the start of the injection phase, because the first targets have a fault before all have it.
@@ -113,9 +114,7 @@ export function historyUnder(
   const leaseEnds = record.windows
     .filter(({ failures }) => failures.length > 0)
     .map(({ endedAt }) => Math.min(endedAt ?? Infinity, injected?.to ?? Infinity) + LEASE_MS)
-  const byKind = Map.groupBy(record.events, ({ event }) => event.kind)
-  const events = <K extends NodeEventKind>(kind: K) =>
-    (byKind.get(kind) ?? []) as unknown as { node: string; event: EventOf<K> }[]
+  const { events } = observations
   const byFaults = stopsOf(record, compiled, ended)
   const interruptions = readInterruptions(record)
   const observed = interruptions.filter(each => names.includes(each.node) && isObserved(record, each))
@@ -134,7 +133,6 @@ export function historyUnder(
     ...byFaults.flatMap(({ node, how, to }) => (how !== 'restart' && to >= ended ? node : [])),
     ...names.filter(name => side?.has(name) === false),
   ])
-  const blocks = blockHistory(events('block'), rounds, byPeer)
   const finalChain = lastChain(blocks, rounds)
   const counted = chainOf(
     '',
@@ -198,13 +196,22 @@ export function connectivityUnder(
   return new Connectivity(nodes, links, [...outages, ...beforeJoining(nodes, newcomers)])
 }
 
+/** Whether the journal stops while the fault was being injected, held or lifted. It may then have been in force until the end. */
+export const isCutOff = (record: RunRecord, { injectedAt, endedAt }: FaultWindow, fault: CompiledFault): boolean =>
+  isCutOffInFaults(record) && (isLasting(fault) ? injectedAt : endedAt) === null
+
+export const isCutOffInFaults = ({ cutOffAt, phases }: RunRecord): boolean =>
+  cutOffAt !== undefined && phases.at(-1)?.phase === 'inject'
+
 function windowsOf(record: RunRecord, compiled: RunHistory['compiled'], ended: number): Window[] {
   return record.windows.flatMap((window): Window[] => {
     const fault = compiled.get(window.fault)
-    if (!fault || window.injectedAt === null) return []
-    if (!isLasting(fault) && (window.liftedAt === null || window.endedAt === null)) return []
+    if (!fault) return []
+    const isWhole =
+      window.injectedAt !== null && (isLasting(fault) || (window.liftedAt !== null && window.endedAt !== null))
+    if (!isWhole && !isCutOff(record, window, fault)) return []
     const turns = staggerOf(fault) > 0 || fault.fault.when?.halt ? (window.hits ?? []).map(({ at }) => at) : []
-    const from = Math.min(window.injectedAt, ...turns)
+    const from = Math.min(window.injectedAt ?? window.plannedStart, ...turns)
     return [{ compiled: fault, record: window, from, to: window.liftedAt ?? ended, gone: window.endedAt ?? ended }]
   })
 }
@@ -214,6 +221,8 @@ function faultTime(record: RunRecord, windows: readonly Window[], withoutFaultsA
   if (windows.length === 0) return withoutFaultsAt === undefined ? null : { from: withoutFaultsAt, to: withoutFaultsAt }
   const healingAt = record.phases.find(({ phase }) => phase === 'heal')?.at ?? Number.POSITIVE_INFINITY
   const ends = record.windows.map(recorded => {
+    // More faults may have been due, so no heal was owed yet.
+    if (isCutOffInFaults(record)) return record.cutOffAt!
     const window = windows.find(({ record }) => record === recorded)
     if (!window) return Math.min(recorded.plannedEnd, healingAt)
     return isLasting(window.compiled) ? recorded.injectedAt! : window.gone

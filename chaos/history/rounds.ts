@@ -3,8 +3,9 @@
 import type { NodeEvent, NodeEventKind } from '../../api/observation.ts'
 import { listed } from '../../foundation/listed.ts'
 import { median } from '../../foundation/statistics.ts'
-import type { RunRecord, StatusDigest } from '../journal/record.ts'
+import type { RunRecord, Sample, StatusDigest } from '../journal/record.ts'
 import { highestHead, type NodeChain, type SampleRound } from '../model/convergence.ts'
+import { Newcomers } from './newcomers.ts'
 
 export type EventOf<K extends NodeEventKind> = Extract<NodeEvent, { kind: K }>
 
@@ -14,29 +15,44 @@ export interface RunRound extends SampleRound {
   readonly answeredAt: ReadonlyMap<string, number>
 }
 
-/** Returns the rounds in order. Each chain has the blocks of the last sample that listed them. */
-export function roundsOf({ samples, testnet }: RunRecord, names: readonly string[]): RunRound[] {
-  const { blockIntervalMs } = testnet
-  const lists = new Map<string, Pick<NodeChain, 'recent' | 'heights'>>()
-  const byRound = [...Map.groupBy(samples, ({ round }) => round)].sort(([a], [b]) => a - b)
-  return byRound.map(([round, own]) => {
+/** Groups samples into rounds as they come. Each chain has the blocks of the last sample that listed them. */
+export class RoundLog {
+  /** A node that joins later is left out until it has caught up for the first time. */
+  readonly rounds: RunRound[] = []
+  readonly newcomers: Newcomers
+  readonly #testnet: RunRecord['testnet']
+  readonly #lists = new Map<string, Pick<NodeChain, 'recent' | 'heights'>>()
+
+  constructor(testnet: RunRecord['testnet']) {
+    this.#testnet = testnet
+    this.newcomers = new Newcomers(testnet.nodes)
+  }
+
+  /** Adds the samples of whole rounds. */
+  add(samples: readonly Sample[]): void {
+    const byRound = [...Map.groupBy(samples, ({ round }) => round)].sort(([a], [b]) => a - b)
+    for (const [round, own] of byRound) this.rounds.push(this.newcomers.next(this.#build(round, own)))
+  }
+
+  #build(round: number, own: readonly Sample[]): RunRound {
+    const { blockIntervalMs, nodes } = this.#testnet
     const [digests, answeredAt] = [new Map<string, StatusDigest>(), new Map<string, number>()]
     const views = own.flatMap(({ node, at, status }) => {
       if (!status) return []
       // The sample that listed the blocks of this head may be missing.
-      const listed = lists.get(node)
+      const listed = this.#lists.get(node)
       const { recent = [status.head.hash], heights } =
         !status.recent && listed?.recent[0] === status.head.hash ? listed : status
       const view = { name: node, height: status.head.height, recent, heights, seenAt: at }
-      lists.set(node, view)
+      this.#lists.set(node, view)
       digests.set(node, status)
       answeredAt.set(node, at)
       return view
     })
     // A node without a sample in a round counts as silent.
-    const silent = names.filter(name => !digests.has(name))
+    const silent = nodes.flatMap(({ name }) => (digests.has(name) ? [] : name))
     return { round, at: Math.max(...own.map(({ at }) => at)), views, silent, digests, answeredAt, blockIntervalMs }
-  })
+  }
 }
 
 /** Returns the height of the highest head at a time. */

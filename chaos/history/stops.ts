@@ -33,8 +33,10 @@ export function stopsOf(record: RunRecord, compiled: ReadonlyMap<string, Compile
       if (traits.process === 'pause') return [{ ...stop, how: 'pause', to }]
       if (keepsNodesDead(traits))
         return [{ ...stop, how: 'kill', to: Math.min(to, startedAgain(record, node, at) ?? to) }]
-      // At the end of the fault, the node's own build starts again.
-      const back = traits.process === 'replace' && until !== null ? [{ ...stop, pid: null, from: until }] : []
+      // At the end of the fault, the node's own build starts again. A journal may stop before that is confirmed.
+      const dueAt = window.liftedAt ?? at + (of.fault.durationMs ?? Infinity)
+      const backAt = until ?? (ended === record.cutOffAt && dueAt <= ended ? dueAt : null)
+      const back = traits.process === 'replace' && backAt !== null ? [{ ...stop, pid: null, from: backAt }] : []
       return [stop, ...back].map(each => ({ ...each, how: 'restart', to: each.from }))
     })
   })

@@ -1,6 +1,6 @@
 // The validators of a chain over the run, as its nodes reported them.
 
-import type { RunRecord } from '../journal/record.ts'
+import type { RunRecord, Sample } from '../journal/record.ts'
 
 /** Weights by the name of the node; a validator that is no node of the testnet has its key as its name. */
 export type Weights = ReadonlyMap<string, number>
@@ -14,30 +14,40 @@ export interface ValidatorEra {
   readonly weights: Weights
 }
 
-/** Returns the sets that nodes reported, by height; one if all are equal. Empty when the chain promises fixed validators, and no report contradicts that. */
-export function validatorEras({ testnet, samples }: RunRecord): ValidatorEra[] {
-  const names = new Map(testnet.nodes.map(({ name, validator }) => [validator, name]))
-  const [eras, current] = [new Map<string, ValidatorEra>(), new Map<string, ValidatorEra>()]
-  // The nodes of a large testnet share their lists, so each list is read once.
-  const known = new Map<unknown, Weights>()
-  const [numbers, texts] = [new Map<Weights, number>(), new Map<string, number>()]
-  const numberOf = (weights: Weights): number =>
-    numbers.getOrInsertComputed(weights, () => texts.getOrInsert(`${[...weights].sort()}`, texts.size))
-  for (const { node, at, status } of samples) {
+/** Collects the sets that nodes report, as their samples come. */
+export class EraLog {
+  readonly #isFixed: boolean
+  readonly #names: ReadonlyMap<string | undefined, string>
+  readonly #eras = new Map<string, ValidatorEra>()
+  readonly #current = new Map<string, ValidatorEra>()
+  /** The nodes of a large testnet share their lists, so each list is read once. Equal sets get one number. */
+  readonly #sets = new Map<unknown, { readonly weights: Weights; readonly number: number }>()
+  readonly #numbers = new Map<string, number>()
+
+  constructor({ nodes, validators }: RunRecord['testnet']) {
+    this.#isFixed = validators === 'fixed'
+    this.#names = new Map(nodes.map(({ name, validator }) => [validator, name]))
+  }
+
+  add({ node, at, status }: Sample): void {
     if (status?.validators) {
       const { fromHeight, members } = status.validators
-      const weights = known.getOrInsertComputed(
-        members,
-        () => new Map(members.map(({ key, weight }) => [names.get(key) ?? key, weight])),
-      )
-      const id = `${fromHeight} ${numberOf(weights)}`
-      current.set(node, eras.getOrInsert(id, { fromHeight, toHeight: fromHeight, at, weights }))
+      const { weights, number } = this.#sets.getOrInsertComputed(members, () => {
+        const weights = new Map(members.map(({ key, weight }) => [this.#names.get(key) ?? key, weight]))
+        return { weights, number: this.#numbers.getOrInsert(`${[...weights].sort()}`, this.#numbers.size) }
+      })
+      const first = { fromHeight, toHeight: fromHeight, at, weights }
+      this.#current.set(node, this.#eras.getOrInsert(`${fromHeight} ${number}`, first))
     }
-    const era = current.get(node)
+    const era = this.#current.get(node)
     if (era && status) era.toHeight = Math.max(era.toHeight, status.head.height)
   }
-  const all = [...eras.values()].sort((a, b) => a.fromHeight - b.fromHeight)
-  if (new Set(all.map(({ weights }) => numberOf(weights))).size > 1) return all
-  const toHeight = Math.max(...all.map(era => era.toHeight))
-  return testnet.validators === 'fixed' || !all[0] ? [] : [{ ...all[0], toHeight }]
+
+  /** Returns the sets by height; one if all are equal, and none if the chain also promises that. */
+  list(): ValidatorEra[] {
+    const all = [...this.#eras.values()].map(era => ({ ...era })).sort((a, b) => a.fromHeight - b.fromHeight)
+    if (this.#numbers.size > 1) return all
+    const toHeight = Math.max(...all.map(era => era.toHeight))
+    return this.#isFixed || !all[0] ? [] : [{ ...all[0], toHeight }]
+  }
 }

@@ -1,4 +1,4 @@
-// The record of a run: one JSON file with everything that the verdict needs, so that a run can be judged again later.
+// The record of a run: everything that the verdict needs. It is the fold of the run's journal (fold.ts).
 
 import { z } from 'zod'
 import { attackReportSchema } from '../../api/attack.ts'
@@ -44,7 +44,7 @@ export const MAX_READINGS = 400
 /** The most counters of one fault. A node that keeps restarting has many. */
 export const MAX_HOST_COUNTERS = 2_000
 const MAX_NOTES = 2_000
-const MAX_LINKS = 20_000
+export const MAX_LINKS = 20_000
 /** Length of NodeStatus.recent. */
 export const MAX_RECENT = 64
 
@@ -270,6 +270,8 @@ const nodeRecordSchema = z.object({
   steady: z.boolean(),
   /** Why the run ended early. */
   aborted: message.nullable(),
+  /** Where the journal stops, if it has no end. Faults, commands and probes may then be unfinished. */
+  cutOffAt: millis.optional(),
   windows: z.array(windowSchema).max(MAX_RUN_FAULTS),
   starts: z.array(startSchema).max(MAX_RUN_FAULTS).optional(),
   /** The user's steps and checks that have begun. */
@@ -387,7 +389,7 @@ const largeRecordSchema = () =>
     .extend({ shared: sharedSamplesSchema(runRecordSchema.shape.samples, digestSchema.shape.recent.unwrap()) })
     .transform(({ shared, ...rest }): RunRecord => ({ ...rest, samples: shared }))
 
-/** The record in the text of a run file. Throws Error with the first problems and their paths. */
+/** Parses a record as one JSON document, as `--record` exports it. Throws Error with the first problems and their paths. */
 export function parseRunRecord(json: string): RunRecord {
   if (json.length > MAX_RUN_BYTES)
     throw new Error(`the run file has ${json.length} characters, more than ${MAX_RUN_BYTES}`)

@@ -95,7 +95,7 @@ export const writtenName = ({ name, repetition }: ExperimentFault): string => re
 /** False for the second and later repetitions. The others correspond to `spec.faults`, in its order. */
 export const isFirst = ({ repetition }: ExperimentFault): boolean => (repetition?.number ?? 1) === 1
 
-/** The most faults of a run, with their repetitions. Each has a window in the record and in the resume state. */
+/** The most faults of a run, with their repetitions. Each has a window in the record. */
 export const MAX_RUN_FAULTS = 256
 
 export const picks = ['event-node', 'next-proposer', 'most-weight'] as const

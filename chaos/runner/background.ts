@@ -19,7 +19,7 @@ const FED_NODES = 8
 export async function sampleUsage(
   session: Session,
   signal: AbortSignal,
-  { clients, record }: Pick<Session, 'clients' | 'record'> = session,
+  { clients, recorder }: Pick<Session, 'clients' | 'recorder'> = session,
 ): Promise<void> {
   const { now } = session
   if (!session.target.reportsUsage) return
@@ -28,19 +28,17 @@ export async function sampleUsage(
   const pending = new Map<string, Promise<void>>()
   const sample = async (client: NodeClient): Promise<void> => {
     const usage = await client.usage({ signal, timeoutMs: USAGE_TIMEOUT_MS }).catch(() => undefined)
-    if (usage && record.usage.length < MAX_USAGE_SAMPLES) record.usage.push({ at: now(), node: client.name, ...usage })
+    if (usage) recorder.usage({ at: now(), node: client.name, ...usage })
     pending.delete(client.name)
   }
-  const contention: NonNullable<typeof record.contention> = []
-  record.contention = contention
   let before = readOwnSchedule()
   while (!signal.aborted) {
     for (const client of clients.values()) if (!pending.has(client.name)) pending.set(client.name, sample(client))
     await pause(everyMs, signal)
     const own = readOwnSchedule()
     const [ranNs, waitedNs] = [own.ranNs - before.ranNs, own.waitedNs - before.waitedNs]
-    if (waitedNs > 0 && contention.length < MAX_USAGE_SAMPLES)
-      contention.push({ at: now(), share: Number((waitedNs / (ranNs + waitedNs)).toFixed(2)) })
+    if (waitedNs > 0 && recorder === session.recorder && (recorder.record.contention?.length ?? 0) < MAX_USAGE_SAMPLES)
+      recorder.append({ kind: 'contention', at: now(), share: Number((waitedNs / (ranNs + waitedNs)).toFixed(2)) })
     before = own
   }
   await Promise.all(pending.values())

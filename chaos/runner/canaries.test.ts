@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
+import { recorderWithCanaries } from '../../test/support/canary-recorder.ts'
 import type { Canary } from '../journal/record.ts'
 import { type NodeClient, NodeRefused } from '../target/node-client.ts'
 import { findFates } from './canaries.ts'
-import type { Recorder } from './recorder.ts'
 
 /** A node without blocks that answers the question for a transaction with this HTTP status. */
 const nodeWith = (status: number) =>
@@ -17,12 +17,11 @@ test.each<[string, number[], Partial<Canary>]>([
   ['no node has ever read a transaction', [501, 501], { fate: 'unknown', doubt: 'why' }],
   ['one has, and cannot read its pool', [501, 503], { fate: 'missing' }],
 ])('the fate of a canary in no block when %s', async (_, statuses, expected) => {
-  const canary = { id: 'aa', blocks: [] as Canary['blocks'] } as Canary
   const clients = new Map(statuses.map((status, index) => [`n-${index}`, nodeWith(status)]))
-  const recorder = { record: { canaries: [canary] } } as Recorder
+  const recorder = recorderWithCanaries('aa')
   const round = { views: [{ name: 'n-0', height: 0, recent: [], seenAt: 0 }] }
   await findFates({ clients, recorder, fromHeight: 1, round, seen: new Map() }, new AbortController().signal)
-  expect(canary).toMatchObject(expected)
+  expect(recorder.record.canaries[0]).toMatchObject(expected)
 })
 
 test('a block that was seen with only other transactions is not read again, nor are empty ones, but one that only seemed empty is', async () => {
@@ -41,11 +40,10 @@ test('a block that was seen with only other transactions is not read again, nor 
   const clients = new Map([
     ['n-0', { status: async () => ({ head: chain[4] }), block, blocks } as unknown as NodeClient],
   ])
-  const canaries = ['aa', 'cc'].map(id => ({ id, blocks: [] as Canary['blocks'] }) as Canary)
   const seen = new Map(chain.map(each => [each.hash, each.height === 1 ? { ...each, transactions: [] } : each]))
   const round = { views: [{ name: 'n-0', height: 5, recent: [], seenAt: 0 }] }
-  const recorder = { record: { canaries } } as Recorder
+  const recorder = recorderWithCanaries('aa', 'cc')
   await findFates({ clients, recorder, fromHeight: 1, round, seen }, new AbortController().signal)
   expect({ asked, lists }).toEqual({ asked: [5, 1], lists: [[1, 3]] })
-  expect(canaries.map(({ fate }) => fate)).toEqual(['included', 'included'])
+  expect(recorder.record.canaries.map(({ fate }) => fate)).toEqual(['included', 'included'])
 })

@@ -52,7 +52,7 @@ export interface CanaryPlan {
 }
 
 /**
- * Sends the remaining canaries of a fault, spread over its time, to the sides in turn. Resolves early when the signal aborts. None is
+ * Sends the canaries of a fault, spread over its time, to the sides in turn. Resolves early when the signal aborts. None is
  * sent twice: a node that gave no answer may have taken it, and a second copy would compete for the same funds.
  */
 export async function sendCanaries(
@@ -62,10 +62,8 @@ export async function sendCanaries(
 ): Promise<void> {
   const count = Math.min(source.addresses.length, CANARIES_IN_FAULTS)
   const [begin, end] = [Math.ceil((count * position) / faults), Math.ceil((count * (position + 1)) / faults)]
-  const sent = new Set(recorder.record.canaries.map(canary => canary.index))
   const over = lifted ? AbortSignal.any([signal, lifted]) : signal
   for (let index = begin; index < Math.min(end, count); index++) {
-    if (sent.has(index)) continue
     const due = span.from + ((index - begin + 0.5) / (end - begin)) * (span.to - span.from)
     await elapse(due - now(), over)
     if (over.aborted) return
@@ -153,7 +151,8 @@ export async function noteDuringFault(
         .get(canary.node)
         ?.transaction(canary.id, { signal })
         .catch(() => undefined)
-      if (found && found.state !== 'failed') canary.duringFault = found.state === 'included' ? 'included' : 'pool'
+      if (found && found.state !== 'failed')
+        recorder.canary({ ...canary, duringFault: found.state === 'included' ? 'included' : 'pool' })
     }),
   )
 }
@@ -178,12 +177,18 @@ export async function findFates(search: CanarySearch, signal: AbortSignal): Prom
       // An earlier reading reached further down.
       if (!chain.isWhole && canary.blocks.some(({ height }) => height < Math.min(...chain.hashes.keys()))) return
       const blocks = chain.found.get(hashKey(canary.id!))?.slice(0, 16) ?? []
-      if (blocks.length > 0) return Object.assign(canary, { fate: blocks.length > 1 ? 'doubled' : 'included', blocks })
+      if (blocks.length > 0)
+        return search.recorder.canary({ ...canary, fate: blocks.length > 1 ? 'doubled' : 'included', blocks })
       const found = await fateInPools(canary.id!, chain.hashes, nodes, signal)
-      if (found.fate !== 'lost' && found.fate !== 'missing') return Object.assign(canary, { blocks }, found)
+      if (found.fate !== 'lost' && found.fate !== 'missing')
+        return search.recorder.canary({ ...canary, blocks, ...found })
       const isUsed = await isNonceUsed(canary, nodes, signal)
       const isAbsent = canary.account ? isUsed === false : chain.isWhole
-      return Object.assign(canary, { blocks, fate: isUsed ? 'included' : isAbsent ? found.fate : 'unknown' })
+      return search.recorder.canary({
+        ...canary,
+        blocks,
+        fate: isUsed ? 'included' : isAbsent ? found.fate : 'unknown',
+      })
     }),
   )
 }

@@ -1,4 +1,4 @@
-// Runs the user's steps and checks. Each runs at most once: the record names it, and is stored, before it starts.
+// Runs the user's steps and checks.
 
 import { stripVTControlCharacters } from 'node:util'
 import { type CommandRun, MAX_OUTPUT_CHARS, type UserCommand } from '../../api/commands.ts'
@@ -7,30 +7,31 @@ import { span } from '../../foundation/format.ts'
 import { Redactor } from '../../foundation/redaction.ts'
 import { commandsOf } from '../experiment/resolve.ts'
 import { traitsOf } from '../faults/table.ts'
-import { commandRunOf, failedStep } from '../history/command-runs.ts'
+import { failedStep } from '../history/command-runs.ts'
 import type { FaultWindow } from '../journal/record.ts'
 import type { Experiment } from '../model/values.ts'
 import type { CommandEnd, Commands } from '../target/target.ts'
 import { reasonOf } from './reason.ts'
 import type { Session } from './session.ts'
 
-/** The limit for the output of all commands of a run together, because a resume state must fit into a ConfigMap. */
+/** The limit for the output of all commands of a run together, because every report quotes it. */
 const MAX_RUN_OUTPUT_CHARS = 128 * 1_024
 const MAX_PROBLEM_CHARS = 1_000
 
 /** Runs the step and fills in its window. Never rejects. */
 export async function runStep(session: Session, command: UserCommand, window: FaultWindow): Promise<void> {
   const { fault: name } = window
+  const { recorder } = session
   // A step holds nothing at its nodes.
-  window.hits = []
+  recorder.evidence(name, { hits: [] })
   const run = await runOnce(session, 'step', name, command, window.targets, at => {
-    window.injectedAt = at
+    recorder.evidence(name, { injectedAt: at })
     session.setFault(name, { state: 'active', until: at + command.timeoutMs })
   })
-  window.targets = [run.node]
-  if (window.injectedAt !== null) window.liftedAt = window.endedAt = window.plannedEnd = run.endedAt!
+  const endedAt = run.endedAt!
+  const times = window.injectedAt !== null && { liftedAt: endedAt, endedAt, plannedEnd: endedAt }
+  recorder.evidence(name, { targets: [run.node], ...times })
   session.setFault(name, { state: run.exitCode === 0 ? 'over' : 'failed', until: null })
-  await session.save()
 }
 
 /** Runs the checks one after the other. After a failed step they would look for what never happened. */
@@ -42,7 +43,6 @@ export async function runChecks(session: Session): Promise<void> {
     if (signal.aborted) return
     session.waitUntil(now() + check.timeoutMs, `the check ${check.name}`)
     await runOnce(session, 'check', check.name, check, nodes)
-    await session.save()
   }
 }
 
@@ -54,27 +54,24 @@ async function runOnce(
   candidates: readonly string[],
   onStart?: (at: number) => void,
 ): Promise<CommandRun> {
-  const { record, signal, now } = session
+  const { recorder, signal, now } = session
   const commands = session.target.commands!
   const id = `${kind}-${name}`
-  const known = commandRunOf(record, kind, name)
-  if (known) {
-    if (known.endedAt !== null) return known
-    await commands.abandon?.(id).catch(() => {})
-    const problem = 'was cut off when its runner was replaced, and a command never runs twice'
-    return Object.assign(known, { endedAt: now(), problem })
-  }
   const node = chooseNode(session, candidates)
-  const run: CommandRun = { kind, name, node: node ?? candidates[0]!, startedAt: null, endedAt: null, output: '' }
-  record.commands = [...(record.commands ?? []), run]
-  await session.save()
+  let run: CommandRun = { kind, name, node: node ?? candidates[0]!, startedAt: null, endedAt: null, output: '' }
+  const update = (news: Partial<CommandRun>): CommandRun => {
+    run = { ...run, ...news }
+    recorder.append({ kind: 'command', command: run })
+    return run
+  }
+  update({})
 
   const timeUp = new AbortController()
   let timer: NodeJS.Timeout | undefined
   const started = (): void => {
-    run.startedAt = now()
+    update({ startedAt: now() })
     timer = setTimeout(() => timeUp.abort(), command.timeoutMs)
-    onStart?.(run.startedAt)
+    onStart?.(run.startedAt!)
   }
   let end: CommandEnd
   try {
@@ -85,13 +82,13 @@ async function runOnce(
     end = { output: '', problem: `${run.startedAt === null ? 'could not be started' : 'was lost'}: ${reasonOf(error)}` }
   }
   clearTimeout(timer)
-  run.endedAt = now()
-  run.output = recordedText(commands, end.output, outputRoom(session.experiment))
-  if (end.exitCode !== undefined) return Object.assign(run, { exitCode: end.exitCode })
+  const ended = { endedAt: now(), output: recordedText(commands, end.output, outputRoom(session.experiment)) }
+  if (end.exitCode !== undefined) return update({ ...ended, exitCode: end.exitCode })
   const stopped = timeUp.signal.aborted
     ? `was killed after its timeout of ${span(command.timeoutMs)}${commands.timeoutHint ? ` (${commands.timeoutHint})` : ''}`
     : 'was killed, because the run was aborted'
-  return Object.assign(run, {
+  return update({
+    ...ended,
     problem: recordedText(commands, end.problem ?? stopped, Infinity).slice(0, MAX_PROBLEM_CHARS),
   })
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { compile } from '../faults/compile.ts'
 import type { FaultAction } from '../faults/table.ts'
+import { addEvidence } from '../journal/fold.ts'
 import type { FaultWindow } from '../journal/record.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import type { ChaosTarget } from '../target/target.ts'
@@ -39,13 +40,14 @@ async function runOnB(
     isDown: () => false,
     isAwaited: () => false,
     isGone: () => false,
-    save: async () => {},
+    report: evidence => addEvidence(window, evidence),
+    flush: async () => {},
     onLasting: () => {},
     onState: () => {},
     onRenewal: () => {},
     ...more,
   }
-  await runFault(compiled, window, context as FaultContext, new AbortController().signal)
+  await runFault(compiled, context as FaultContext, new AbortController().signal)
   return window
 }
 

@@ -1,11 +1,9 @@
-// One fault from its start to its end: injected, renewed, lifted. Its window in the record is all its state, so another runner
-// can continue from the window alone.
+// One fault from its start to its end: injected, renewed, lifted.
 // No fault is left behind: rows and faults of machines expire with their leases, and the fault is always lifted before the promise resolves.
 
 import type { ActuatorContext, FaultActuator } from '../faults/actuator.ts'
 import type { HoldOptions } from '../faults/fault-type.ts'
 import { faultTypeOf } from '../faults/table.ts'
-import type { FaultWindow } from '../journal/record.ts'
 import { type CompiledFault, isLasting, staggerOf } from '../model/link-rules.ts'
 import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../model/run-length.ts'
 import { runStep } from './commands.ts'
@@ -25,8 +23,8 @@ export interface FaultContext extends ActuatorContext {
   readonly session: Session
   /** LEASE_MS and RENEW_MS when absent. */
   readonly lease?: LeaseTiming
-  /** Resolves when the window is stored outside this process. */
-  readonly save: () => Promise<void>
+  /** Resolves when the evidence is stored outside this process. */
+  readonly flush: () => Promise<void>
   /** Called with a function that injects the fault again into a node that lost it, and with null when the fault ends. */
   readonly onRenewal: (renew: ((node: string) => Promise<void>) | null) => void
   /** Called with the function that ends a fault that lasts until the end of the run. */
@@ -34,42 +32,33 @@ export interface FaultContext extends ActuatorContext {
   readonly onState: (state: 'injecting' | 'active' | 'lifting' | 'over' | 'failed', until: number | null) => void
 }
 
-/** Runs the fault and fills in its window, continuing from the state in the window. Lifts at once when the signal aborts. Never rejects. */
-export const runFault = (
-  compiled: CompiledFault,
-  window: FaultWindow,
-  context: FaultContext,
-  signal: AbortSignal,
-): Promise<void> =>
+/** Runs the fault and reports its evidence. Lifts at once when the signal aborts. Never rejects. */
+export const runFault = (compiled: CompiledFault, context: FaultContext, signal: AbortSignal): Promise<void> =>
   faultTypeOf(compiled.fault.action).act(compiled, {
     ...context,
     signal,
-    hold: (actuator, options) => hold(actuator, compiled, window, context, { signal, ...options }),
+    hold: (actuator, options) => hold(actuator, compiled, context, { signal, ...options }),
     leased: terms => leasedActuator(terms, context),
-    step: command => runStep(context.session, command, window),
+    step: command => runStep(context.session, command, context.window),
     maintaining: maintenance => maintenanceActuator(maintenance, context, context.session),
   })
 
 async function hold(
   act: FaultActuator,
   compiled: CompiledFault,
-  window: FaultWindow,
   context: FaultContext,
   { signal, around = work => work() }: HoldOptions & { readonly signal: AbortSignal },
 ): Promise<void> {
-  if (window.endedAt !== null) return context.onState(window.failures.length > 0 ? 'failed' : 'over', null)
+  const { window, report, now } = context
   const durationMs = compiled.fault.durationMs ?? window.plannedEnd - window.plannedStart
-  for (const { node, at, until } of window.hits ?? [])
-    if (until === null) act.adopt?.(node, at + durationMs + asChainMs(ALLOWANCE_MS))
   const stagger = staggerOf(compiled)
   const { lease = { lastsMs: asChainMs(act.leaseMs ?? LEASE_MS), renewMs: asChainMs(RENEW_MS) } } = context
   context.onState('injecting', null)
-  if (isLasting(compiled)) return await untilTheEnd(act, durationMs, stagger, window, context, signal)
-  if (stagger > 0) await oneAfterTheOther(act, durationMs, stagger, window, context, signal)
-  else await around(() => allAtOnce(act, durationMs, window, { ...context, lease }, signal))
-  if (window.injectedAt !== null) window.endedAt = context.now()
+  if (isLasting(compiled)) return await untilTheEnd(act, durationMs, stagger, context, signal)
+  if (stagger > 0) await oneAfterTheOther(act, durationMs, stagger, context, signal)
+  else await around(() => allAtOnce(act, durationMs, { ...context, lease }, signal))
+  if (window.injectedAt !== null) report({ endedAt: now() })
   context.onState(window.failures.length > 0 ? 'failed' : 'over', null)
-  await context.save()
 }
 
 /** Injects the fault without lifting it: the record ends while it is in force. A signal that aborts skips the targets that are left. */
@@ -77,71 +66,55 @@ async function untilTheEnd(
   act: FaultActuator,
   durationMs: number,
   staggerMs: number,
-  window: FaultWindow,
   context: FaultContext,
   signal: AbortSignal,
 ): Promise<void> {
-  const { now, save, onLasting, onState } = context
+  const { window, report, now, onLasting, onState } = context
   onLasting(async () => {
     await Promise.allSettled(act.targets.map(node => act.lift(node)))
   })
   const until = now() + durationMs + asChainMs(ALLOWANCE_MS)
-  if (window.injectedAt === null && act.whyNotDue) {
-    const injected = await Promise.all(act.targets.map(node => injectWhenDue(act, node, until, window, context)))
-    if (injected.every(Boolean)) window.injectedAt = now()
-    await save()
-  } else if (window.injectedAt === null) {
+  if (act.whyNotDue) {
+    const injected = await Promise.all(act.targets.map(node => injectWhenDue(act, node, until, context)))
+    if (injected.every(Boolean)) report({ injectedAt: now() })
+  } else {
     const turns = staggerMs > 0 ? act.targets.map(node => [node]) : [act.targets]
-    const firstTurn = firstTurnAt(window, staggerMs, now())
+    const firstTurn = Math.max(window.plannedStart, now())
     let done = 0
     for (const nodes of turns) {
       if (done > 0) await elapse(firstTurn + done * staggerMs - now(), signal)
-      if ((done > 0 && signal.aborted) || !(await inject(act, nodes, until, window, context))) break
+      if ((done > 0 && signal.aborted) || !(await inject(act, nodes, until, context))) break
       done++
     }
-    if (done === turns.length) window.injectedAt = now()
-    await save()
+    if (done === turns.length) report({ injectedAt: now() })
   }
   onState(window.failures.length > 0 ? 'failed' : 'active', null)
 }
 
-async function injectWhenDue(
-  act: FaultActuator,
-  node: string,
-  until: number,
-  window: FaultWindow,
-  context: FaultContext,
-): Promise<boolean> {
-  if (window.hits?.some(hit => hit.node === node)) return true
+async function injectWhenDue(act: FaultActuator, node: string, until: number, context: FaultContext): Promise<boolean> {
   const message = await act.whyNotDue?.(node)
-  if (message !== undefined) window.failures.push({ node, message })
-  return message === undefined && (await inject(act, [node], until, window, context))
+  if (message !== undefined) context.report({ failures: [{ node, message }] })
+  return message === undefined && (await inject(act, [node], until, context))
 }
 
 async function allAtOnce(
   act: FaultActuator,
   durationMs: number,
-  window: FaultWindow,
   context: FaultContext & { readonly lease: LeaseTiming },
   signal: AbortSignal,
 ): Promise<void> {
-  const { now, lease } = context
+  const { window, report, now, lease } = context
   const lapse = (end: number): number =>
     Math.min(act.renew ? now() + lease.lastsMs : Number.POSITIVE_INFINITY, end + asChainMs(ALLOWANCE_MS))
   const renewAll = (): void => {
     for (const node of act.targets) void act.renew?.(node, lapse(window.plannedEnd))
   }
-  const renewed = window.injectedAt !== null
-  if (renewed) await Promise.all(act.targets.map(node => act.renew?.(node, lapse(window.plannedEnd))))
-  else await inject(act, act.targets, lapse(now() + durationMs), window, context)
-  if (!renewed && window.failures.length === 0) {
-    window.injectedAt = now()
-    // The duration of a fault starts once all targets have it.
-    window.plannedEnd = window.injectedAt + durationMs
-    if (act.endsWithLease) renewAll()
-    await context.save()
-  }
+  await inject(act, act.targets, lapse(now() + durationMs), context)
   if (window.failures.length === 0) {
+    const injectedAt = now()
+    // The duration of a fault starts once all targets have it.
+    report({ injectedAt, plannedEnd: injectedAt + durationMs })
+    if (act.endsWithLease) renewAll()
     context.onState('active', window.plannedEnd)
     context.onRenewal(async node => {
       if (act.targets.includes(node)) await act.renew?.(node, lapse(window.plannedEnd))
@@ -155,10 +128,10 @@ async function allAtOnce(
       renewAll()
     }
     context.onRenewal(null)
-    window.liftedAt = now()
+    report({ liftedAt: now() })
   }
   context.onState('lifting', null)
-  await lift(act, act.targets, window, now)
+  await lift(act, act.targets, context)
 }
 
 /** Each target has the fault for the whole duration, from its own turn on. After a failure no further target is injected. */
@@ -166,85 +139,70 @@ async function oneAfterTheOther(
   act: FaultActuator,
   durationMs: number,
   staggerMs: number,
-  window: FaultWindow,
   context: FaultContext,
   signal: AbortSignal,
 ): Promise<void> {
-  const { now } = context
+  const { window, report, now } = context
   const over = new AbortController()
   const either = AbortSignal.any([signal, over.signal])
-  const firstTurn = firstTurnAt(window, staggerMs, now())
+  const firstTurn = Math.max(window.plannedStart, now())
   const end = firstTurn + (act.targets.length - 1) * staggerMs + durationMs
   await Promise.all(
     act.targets.map(async (node, turn) => {
-      const known = window.hits?.find(hit => hit.node === node)
-      if (known && known.until !== null) return
-      if (!known) {
-        await elapse(firstTurn + turn * staggerMs - now(), either)
-        if (either.aborted) return
-        if (!(await inject(act, [node], now() + durationMs + asChainMs(ALLOWANCE_MS), window, context)))
-          return over.abort()
-        window.injectedAt ??= now()
-        context.onState('active', end)
-      }
+      await elapse(firstTurn + turn * staggerMs - now(), either)
+      if (either.aborted) return
+      if (!(await inject(act, [node], now() + durationMs + asChainMs(ALLOWANCE_MS), context))) return over.abort()
+      if (window.injectedAt === null) report({ injectedAt: now() })
+      context.onState('active', end)
       await elapse((window.hits?.find(hit => hit.node === node)?.at ?? now()) + durationMs - now(), either)
-      await lift(act, [node], window, now)
-      await context.save()
+      await lift(act, [node], context)
     }),
   )
-  if (window.injectedAt !== null) window.liftedAt = now()
+  if (window.injectedAt !== null) report({ liftedAt: now() })
 }
 
-/** The time from which the turns of a staggered fault count. After a slow takeover it moves, so that overdue turns stay apart. */
-const firstTurnAt = ({ plannedStart, hits = [] }: FaultWindow, staggerMs: number, now: number): number =>
-  Math.max(plannedStart, now - hits.length * staggerMs)
-
-/** True when all nodes have the fault. Faults without leases are not repeated on nodes that an earlier runner hit. */
+/** Returns whether all nodes have the fault. A hit is recorded before it is made, so no journal has its effect without its cause. */
 async function inject(
   act: FaultActuator,
   nodes: readonly string[],
   until: number,
-  window: FaultWindow,
-  { now, save }: FaultContext,
+  { report, now, flush }: FaultContext,
 ): Promise<boolean> {
-  const isHit = (node: string): boolean => window.hits?.some(hit => hit.node === node) === true
-  const due = act.renew ? nodes : nodes.filter(node => !isHit(node))
   if (!act.renew) {
-    window.hits ??= []
-    for (const node of due) window.hits.push({ node, at: now(), until: null })
-    await save()
+    report({ hits: nodes.map(node => ({ node, at: now(), until: null })) })
+    await flush()
   }
-  const outcomes = await Promise.allSettled(
-    due.map(async node => {
+  const injected = nodes.map(async node => {
+    try {
       const acted = await act.inject(node, until)
-      const hit = window.hits?.find(other => other.node === node)
-      if (!hit || !acted) return
+      if (act.renew || !acted) return true
       const { at = now(), pid, lost, runningThreads } = acted
-      Object.assign(hit, { at, pid }, lost && { lost }, runningThreads ? { runningThreads } : {})
-    }),
-  )
-  const failures = outcomes.flatMap((outcome, index) =>
-    outcome.status === 'rejected' ? [{ node: due[index]!, message: reasonOf(outcome.reason) }] : [],
-  )
-  window.failures.push(...failures)
-  return failures.length === 0
+      report({
+        hits: [{ node, at, until: null, pid, ...(lost && { lost }), ...(runningThreads && { runningThreads }) }],
+      })
+      return true
+    } catch (error) {
+      report({ failures: [{ node, message: reasonOf(error) }] })
+      return false
+    }
+  })
+  return (await Promise.all(injected)).every(Boolean)
 }
 
 async function lift(
   act: FaultActuator,
   nodes: readonly string[],
-  window: FaultWindow,
-  now: () => number,
+  { window, report, now }: FaultContext,
 ): Promise<void> {
-  const lifted = await Promise.allSettled(
+  await Promise.all(
     nodes.map(async node => {
-      await act.lift(node)
-      const hit = window.hits?.find(other => other.node === node)
-      if (hit) hit.until = now()
+      try {
+        await act.lift(node)
+        const hit = window.hits?.find(other => other.node === node)
+        if (hit) report({ hits: [{ ...hit, until: now() }] })
+      } catch (error) {
+        report({ failures: [{ node, message: `could not be lifted: ${reasonOf(error)}` }] })
+      }
     }),
   )
-  for (const [index, outcome] of lifted.entries()) {
-    if (outcome.status === 'rejected')
-      window.failures.push({ node: nodes[index]!, message: `could not be lifted: ${reasonOf(outcome.reason)}` })
-  }
 }

@@ -37,7 +37,7 @@ export async function readHistoryBefore(session: Session, signal: AbortSignal): 
   // A young chain has few blocks, and no fork replaces final ones.
   const tipBlocks = session.testnet.finality === 'instant' ? 1 : TIP_BLOCKS
   const [reading] = await readCommonChain(session, targetsFirst(session).slice(0, 1), signal, tipBlocks)
-  if (reading) session.record.historyBefore = reading
+  if (reading) session.recorder.set({ historyBefore: reading })
 }
 
 /** Records what the nodes serve now. A reading is work for a client, so after errors only the nodes that had one are read again. */
@@ -49,7 +49,7 @@ export async function readHistory(session: Session, signal: AbortSignal): Promis
   const kept = bad.length > 0 ? good : []
   const clients = targetsFirst(session).filter(({ name }) => kept.every(({ node }) => node !== name))
   const readings = await readCommonChain(session, clients.slice(0, MAX_HISTORY_NODES - kept.length), signal)
-  record.history = [...kept, ...countRefusals(readings, bad)]
+  session.recorder.set({ history: [...kept, ...countRefusals(readings, bad)] })
 }
 
 /** Adds to each refused reading the refusals of its node's reading before. */

@@ -9,7 +9,7 @@ import { stagesOf } from '../model/stages.ts'
 import { plannedConnectivity } from '../model/timeline.ts'
 import { type CanaryPlan, sendCanaries } from './canaries.ts'
 import { type FaultContext, runFault } from './fault.ts'
-import { healBeforeStage } from './recovery.ts'
+import { abortForJudge, healBeforeStage } from './recovery.ts'
 import type { Session } from './session.ts'
 import { waitForStart } from './start.ts'
 import { asChainMs } from './time.ts'
@@ -22,32 +22,21 @@ const ENDING_BLOCKS = 12
 const ENDING_MS = 30_000
 
 /**
- * Resolves when every fault is over and lifted, early when the signal aborts, a stage has failed, or the next would not end by `endsBy`. Continues from the state in the
- * record.
+ * Resolves when every fault is over and lifted, early when the signal aborts, a stage has failed, or the next would not end by `endsBy`.
  */
 export async function injectFaults(session: Session, endsBy = Number.POSITIVE_INFINITY): Promise<void> {
   const { compiled } = session
   const stages = stagesOf(compiled)
-  const firstStart = startOfSchedule(session, stages[0] ?? [], session.enteredAt('inject'))
+  const firstStart = session.now()
   const isTimed = compiled.every(({ fault }) => !fault.when && !fault.stage && fault.select.pick !== 'next-proposer')
-  await whileInjecting(
-    session,
-    'the end of the last fault',
-    isTimed ? firstStart + endOf(compiled) : null,
-    async () => {
-      for (const [index, faults] of stages.entries()) {
-        // An earlier runner may have begun the stage.
-        const hasBegun = stages.slice(index).some(later => later.some(each => windowOf(session, each)))
-        if (index > 0 && !endsInTime(session, faults, endsBy)) return
-        if (index > 0 && !hasBegun && !(await healBeforeStage(session, faults[0]!.fault.stage!.number))) return
-        await injectStage(
-          session,
-          faults,
-          index > 0 ? startOfSchedule(session, faults, startOfStage(session, faults)) : firstStart,
-        )
-      }
-    },
-  )
+  session.enter('inject', 'the end of the last fault', isTimed ? firstStart + endOf(compiled) : null)
+  await injectStage(session, stages[0] ?? [], firstStart)
+  for (const faults of stages.slice(1)) {
+    const { number, atMs } = faults[0]!.fault.stage!
+    if (!endsInTime(session, faults, endsBy)) return
+    if (!(await healBeforeStage(session, number).catch(error => abortForJudge(session, error)))) return
+    await injectStage(session, faults, session.now() - atMs)
+  }
 }
 
 /** Whether the run would be over at this true time, if the stage began now and were its last. */
@@ -66,39 +55,6 @@ async function injectStage(session: Session, faults: readonly CompiledFault[], s
   await Promise.all(faults.map(run))
 }
 
-/** Enters the injection phase and runs `work` in it. */
-export async function whileInjecting(
-  session: Session,
-  awaited: string,
-  until: number | null,
-  work: () => Promise<unknown>,
-): Promise<void> {
-  session.enter('inject', awaited, until)
-  await session.save()
-  await work()
-}
-
-/** Returns the time from which `atMs` counts in a later stage, so that it begins now, or goes on as an earlier runner began it. */
-function startOfStage(session: Session, faults: readonly CompiledFault[]): number {
-  const begun = faults.find(each => !each.fault.when && !each.fault.select.pick && windowOf(session, each))
-  return begun
-    ? windowOf(session, begun)!.plannedStart - begun.fault.atMs
-    : session.now() - faults[0]!.fault.stage!.atMs
-}
-
-/** The time from which `atMs` counts. After a slow takeover it moves, so that overdue faults and turns keep their distances. */
-function startOfSchedule(session: Session, faults: readonly CompiledFault[], planned: number | undefined): number {
-  const now = session.now()
-  const due = faults.flatMap(compiled => {
-    const { fault, targets } = compiled
-    const window = windowOf(session, compiled)
-    const turns = window?.hits?.length ?? 0
-    const isPending = !window || (staggerOf(compiled) > 0 && window.endedAt === null && turns < targets.length)
-    return isPending && !fault.when ? [fault.atMs + turns * staggerOf(compiled)] : []
-  })
-  return Math.max(planned ?? now, now - Math.min(...due))
-}
-
 const windowOf = ({ record }: Session, { fault }: CompiledFault): FaultWindow | undefined =>
   record.windows.find(window => window.fault === fault.name)
 
@@ -111,28 +67,24 @@ export async function injectFault(
 ): Promise<void> {
   const { experiment, recorder, now, signal, target, processes } = session
   const { name, atMs, when, select } = planned.fault
-  const known = windowOf(session, planned)
-  // A fault that an earlier runner began must be lifted, also after an abort.
-  if (!known && !(await waitForStart(session, planned, startedAt))) return
+  if (!(await waitForStart(session, planned, startedAt))) return
   const compiled = session.compiled.find(({ fault }) => fault.name === name)!
   const { targets, sides } = session.fault(name)
   const plannedStart = when || select.pick ? now() : startedAt + atMs
-  const window: FaultWindow =
-    known ??
-    recorder.window({
-      fault: name,
-      plannedStart,
-      plannedEnd: isLasting(compiled)
-        ? startedAt + runLength(experiment, session.compiled, session.testnet).restMs
-        : plannedStart + lengthOf(compiled),
-      injectedAt: null,
-      liftedAt: null,
-      endedAt: null,
-      targets: [...targets],
-      sides: sides.map(side => [...side]),
-      failures: [],
-      counters: [],
-    })
+  const window = recorder.window({
+    fault: name,
+    plannedStart,
+    plannedEnd: isLasting(compiled)
+      ? startedAt + runLength(experiment, session.compiled, session.testnet).restMs
+      : plannedStart + lengthOf(compiled),
+    injectedAt: null,
+    liftedAt: null,
+    endedAt: null,
+    targets: [...targets],
+    sides: sides.map(side => [...side]),
+    failures: [],
+    counters: [],
+  })
   let sending: Promise<void> | undefined
   const context: FaultContext = {
     session,
@@ -145,7 +97,8 @@ export async function injectFault(
     isDown: node => session.isDown(node),
     isAwaited: node => recorder.newcomers.isAwaited(node),
     isGone: () => session.gone,
-    save: () => session.save(),
+    report: evidence => recorder.evidence(name, evidence),
+    flush: () => session.flush(),
     onRenewal: renew => {
       if (renew) session.renewals.set(name, renew)
       else session.renewals.delete(name)
@@ -156,7 +109,7 @@ export async function injectFault(
     },
     onLasting: end => session.lasting.push(end),
   }
-  await runFault(compiled, window, context, lifted ? AbortSignal.any([signal, lifted]) : signal)
+  await runFault(compiled, context, lifted ? AbortSignal.any([signal, lifted]) : signal)
   await sending
 }
 

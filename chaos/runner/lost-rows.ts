@@ -2,11 +2,12 @@
 // A cut is in the rows of both ends, so it stays closed as long as nodes on its two sides do not start at the same time.
 
 import { pause } from '../../foundation/pause.ts'
-import { addCounters } from '../faults/families/links.ts'
+import { linkEvidence } from '../faults/families/links.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { type CompiledFault, linkUnder, rowId } from '../model/link-rules.ts'
 import type { NodeClient } from '../target/node-client.ts'
 import type { ChaosTarget, Lifecycle } from '../target/target.ts'
+import type { Recorder } from './recorder.ts'
 
 /** The longest that a node waits for others. It is below ALLOWANCE_MS, after which the supervisor starts a killed node by itself. */
 const ROWS_WITHIN_MS = 3_000
@@ -21,6 +22,7 @@ interface LiveRun {
   readonly processClients: ReadonlyMap<string, NodeClient>
   readonly compiled: readonly CompiledFault[]
   readonly record: Pick<RunRecord, 'windows'>
+  readonly recorder: Pick<Recorder, 'evidence'>
   /** By fault, while it is in force. */
   readonly renewals: ReadonlyMap<string, unknown>
 }
@@ -44,7 +46,7 @@ export function withLostRowsCovered(lifecycle: Lifecycle, session: LiveRun): Lif
     const client = session.processClients.get(node)
     for (const window of session.record.windows.filter(({ fault }) => session.renewals.has(fault))) {
       const status = await client?.row(idOf(window.fault), { signal }).catch(() => undefined)
-      if (status) addCounters(window, node, status)
+      if (status) session.recorder.evidence(window.fault, linkEvidence(node, status))
     }
   }
 

@@ -23,7 +23,7 @@ export function maintenanceActuator(
   const always = { signal: new AbortController().signal }
   const startsWithinMs = asChainMs((target.stopsWithinMs ?? 0) + COMMAND_START_MS)
   const known = (): CommandRun | undefined => commandRunOf(record, 'step', window.fault)
-  const restarted = new Set(window.hits?.flatMap(({ node, pid }) => (pid === null ? [] : node)))
+  const restarted = new Set<string>()
 
   async function awaitReport(
     node: string,
@@ -58,8 +58,7 @@ export function maintenanceActuator(
         const run: CommandRun = { kind: 'step', name: window.fault, node, ...report, output: text }
         // The record has one run for all targets: the first that failed, or else the last.
         const before = known()
-        if (!before || before.exitCode === 0)
-          record.commands = [...(record.commands ?? []).filter(other => other !== before), run]
+        if (!before || before.exitCode === 0) session.recorder.append({ kind: 'command', command: run })
       }
       await orders.end(node, id, always).catch(() => {})
     },

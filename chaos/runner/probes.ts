@@ -9,30 +9,24 @@ import { reasonOf } from './reason.ts'
 import type { Session } from './session.ts'
 import { elapse } from './time.ts'
 
-/** The output of a try that does not break its probe is cut shorter, because a resume state must fit into a ConfigMap. */
+/** The output of a try that does not break its probe is cut shorter, because a probe may have many. */
 const MAX_MISS_CHARS = 1_000
 /** A try that has just begun before a fault says little about it, so the next one is kept too. */
 const KEPT_PASSES = 2
 
 /** Resolves when each probe has had its first try. The function in the result ends them, after the tries that have begun. */
 export async function startProbes(session: Session): Promise<() => Promise<void>> {
-  const { experiment, record, now } = session
+  const { experiment, recorder, now } = session
   const { probes = [] } = experiment
   if (probes.length === 0) return async () => {}
-  if (record.probes) {
-    for (const run of record.probes) run.problem ??= 'was cut off when its runner was replaced'
-    return async () => {}
-  }
-  const runs = probes.map(({ name }): ProbeRun => ({ name, tries: 0, slowestMs: 0, passes: [], misses: [] }))
-  record.probes = runs
-  await session.save()
+  for (const { name } of probes) recorder.append({ kind: 'probe', probe: { name } })
   const longestMs = COMMAND_START_MS + Math.max(...probes.map(({ timeoutMs }) => timeoutMs))
   session.waitUntil(now() + longestMs, 'the first try of each probe')
   const ending = new AbortController()
   const firsts = probes.map(() => Promise.withResolvers<void>())
   const running = probes.map((probe, index) => {
     const { resolve } = firsts[index]!
-    return runProbe(session, probe, runs[index]!, ending.signal, resolve).finally(resolve)
+    return runProbe(session, probe, ending.signal, resolve).finally(resolve)
   })
   await Promise.all(firsts.map(({ promise }) => promise))
   return async () => {
@@ -41,8 +35,8 @@ export async function startProbes(session: Session): Promise<() => Promise<void>
   }
 }
 
-/** Fills in the run. It stops at the first try if that does not succeed, and at any that breaks the probe. Never rejects. */
-async function runProbe(session: Session, probe: Probe, run: ProbeRun, ending: AbortSignal, onTry: () => void) {
+/** Records the tries of a probe. It stops at the first try if that does not succeed, and at any that breaks the probe. Never rejects. */
+async function runProbe(session: Session, probe: Probe, ending: AbortSignal, onTry: () => void) {
   const { record, signal, testnet } = session
   const commands = session.target.commands!
   const { name, command, image, timeoutMs, everyMs } = probe
@@ -56,31 +50,33 @@ async function runProbe(session: Session, probe: Probe, run: ProbeRun, ending: A
   const request = { id: `probe-${name}`, node, everyMs, ending, signal }
   const tries =
     (command && commands.repeat?.({ command, image, timeoutMs }, request)) ?? tryHere(session, probe, request)
+  const run: Readonly<ProbeRun> = record.probes!.find(each => each.name === name)!
+  const report = (news: Partial<ProbeRun>): void => session.recorder.append({ kind: 'probe', probe: { ...news, name } })
   let [edges, kept] = [0, 0]
   try {
     for await (const { from, to, exitCode, problem, output } of tries) {
       if (signal.aborted) break
-      run.tries++
+      const counted = { tries: run.tries + 1 }
       onTry()
       if (exitCode === 0) {
         // A pod reports its tries late, so those from before a fault may arrive after its start.
         const moments = record.windows.flatMap(({ injectedAt, liftedAt }) => [injectedAt, liftedAt])
         const seen = moments.filter(at => at && at <= to).length
         if (seen !== edges) [edges, kept] = [seen, 0]
-        if (kept++ < KEPT_PASSES && run.passes.length < MAX_PROBE_PASSES) run.passes.push({ from, to })
-        run.slowestMs = Math.max(run.slowestMs, to - from)
+        const isKept = kept++ < KEPT_PASSES && run.passes.length < MAX_PROBE_PASSES
+        report({ ...counted, slowestMs: Math.max(run.slowestMs, to - from), ...(isKept && { passes: [{ from, to }] }) })
         continue
       }
-      const isLast = run.tries === 1 || (exitCode ?? CANNOT_TELL) < CANNOT_TELL
-      if (!isLast && run.misses.length >= MAX_PROBE_MISSES) continue
+      const isLast = run.tries === 0 || (exitCode ?? CANNOT_TELL) < CANNOT_TELL
       const text = recordedText(commands, output, isLast ? MAX_OUTPUT_CHARS : MAX_MISS_CHARS)
-      run.misses.push({ from, to, ...(exitCode && { exitCode }), ...(problem && { problem }), output: text })
-      if (isLast) return await session.save()
+      const miss = { from, to, ...(exitCode && { exitCode }), ...(problem && { problem }), output: text }
+      report({ ...counted, ...((isLast || run.misses.length < MAX_PROBE_MISSES) && { misses: [miss] }) })
+      if (isLast) return
     }
-    if (signal.aborted) run.problem = 'was stopped, because the run was aborted'
+    if (signal.aborted) report({ problem: 'was stopped, because the run was aborted' })
   } catch (error) {
     const what = run.tries === 0 ? 'could not be started' : 'was lost'
-    run.problem = recordedText(commands, `${what}: ${reasonOf(error)}`, MAX_MISS_CHARS)
+    report({ problem: recordedText(commands, `${what}: ${reasonOf(error)}`, MAX_MISS_CHARS) })
   }
 }
 

@@ -65,15 +65,6 @@ test('with overlapping faults, a node is down during any kill and otherwise paus
   )
 })
 
-test('lifts the faults of an earlier runner', async () => {
-  const model = new Model()
-  await model.kill('n', { until: 5 })
-  const processes = new Processes(model, () => 0)
-  processes.adopt('n', 'kill', 5)
-  await processes.revive('n', 5)
-  expect([model.state, model.starts]).toEqual(['up', 1])
-})
-
 test('acts on a node one action at a time, and continues after a failure', async () => {
   const model = new Model()
   model.state = 'down'

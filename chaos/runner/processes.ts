@@ -25,12 +25,6 @@ export class Processes {
     this.#lifecycle = lifecycle
   }
 
-  /** Takes over a kill or a pause of an earlier runner, so that it can be lifted. */
-  adopt(node: string, kind: 'kill' | 'pause', until: number): void {
-    const { kills, pauses } = this.#of(node)
-    ;(kind === 'kill' ? kills : pauses).push(until)
-  }
-
   kill(node: string, until: number, options: Pick<KillOptions, 'how' | 'loss'> = {}): Promise<ProcessAct> {
     const end = this.#delayed(until)
     return this.#next(node, async (lifecycle, { kills }) => {

@@ -1,12 +1,11 @@
 import { expect, test } from 'vitest'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
-import { Recorder } from './recorder.ts'
-import { resumeStateOf } from './resume-state.ts'
+import { type Recorder, startRecording } from './recorder.ts'
 
 const facts = healthyRun()
 const recorder = (): Recorder => {
   const { experiment, testnet, injector, canaryAccounts } = facts
-  return new Recorder({ experiment, testnet, injector, canaryAccounts }, () => 1)
+  return startRecording({ experiment, testnet, injector, canaryAccounts }, () => 1)
 }
 const exit = (node: string, at: number) => ({ node, at, code: 1, reason: 'ended with exit code 1' })
 
@@ -39,17 +38,11 @@ test('keeps the first ends and the last errors of a node that fails again and ag
   ])
 })
 
-test('a runner that takes over knows the ends that the one before it recorded', () => {
-  const first = recorder()
-  first.exit(exit('a', 5))
-  expect(new Recorder(facts, () => 1, resumeStateOf(first.record)).record.exits).toEqual([exit('a', 5)])
-})
-
-test('ends that went as requested leave room for a crash, also for a runner that takes over', () => {
+test('ends that went as requested leave room for a crash', () => {
   const own = recorder()
   for (let at = 0; at < 5_000; at++) own.exit({ ...exit('a', at), askedBy: 'experiment', sent: ['SIGKILL'] })
   own.exit(exit('a', 5_000))
-  expect(resumeStateOf(own.record).exits).toContainEqual(exit('a', 5_000))
+  expect(own.record.exits).toContainEqual(exit('a', 5_000))
 })
 
 test('an end that a sidecar reports is among the others, unless it is from before the run', () => {

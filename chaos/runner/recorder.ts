@@ -1,20 +1,26 @@
-// Collects the record of a run, within the record's bounds.
+// Decides which entries a run's journal gets, within the record's bounds. The runner's record is the fold of those entries.
 
 import { isDeepStrictEqual } from 'node:util'
 import { type Alarm, alarmSchema, assertionSchema, MAX_ASSERTIONS, placeOfAlarm } from '../../api/alarm.ts'
 import { exitSchema, isCrash } from '../../api/node-exit.ts'
 import type { NodeEvent, NodeStatus } from '../../api/observation.ts'
 import { truncated } from '../../foundation/truncated.ts'
-import { Newcomers } from '../history/newcomers.ts'
+import type { Newcomers } from '../history/newcomers.ts'
+import { Observations } from '../history/observations.ts'
 import type { RunRound } from '../history/rounds.ts'
+import { withServicesAsNodes } from '../history/services.ts'
+import type { EntryOf, FaultEvidence, JournalEntry, JournalSink, StartEvidence } from '../journal/entries.ts'
+import { RecordFold } from '../journal/fold.ts'
 import {
   type Canary,
   digestSchema,
   type FaultStart,
   type FaultWindow,
+  type Interruption,
   MAX_EVENTS,
   MAX_NODE_ERRORS,
   MAX_RECENT,
+  MAX_USAGE_SAMPLES,
   type NodeExit,
   type PhaseName,
   type RecordedEvent,
@@ -22,9 +28,9 @@ import {
   type RunRecord,
   type StatusDigest,
 } from '../journal/record.ts'
+import { SamplePacker } from '../journal/sample-packer.ts'
 import { chainInStatus } from '../model/convergence.ts'
 import { MAX_SAMPLES } from '../model/run-length.ts'
-import type { ResumeState } from './resume-state.ts'
 
 const MAX_NOTES = 1_000
 /** A node that fails again and again must leave room for the others. */
@@ -35,78 +41,148 @@ const MAX_ERROR_CHARS = 400
 /** Other events leave so much of the record free. */
 const ROOM_FOR_ALARMS = 1_000
 
-type Growing<T> = { -readonly [K in keyof T]: T[K] extends readonly (infer E)[] ? E[] : T[K] }
+type FirstFacts = Pick<RunRecord, 'experiment' | 'testnet' | 'injector' | 'timeLapse' | 'canaryAccounts'>
+type ObservationEntry = EntryOf<'round' | 'event' | 'gap' | 'exit' | 'status-error' | 'usage'>
+
+/** What the recorders of the nodes and of the services share. */
+interface OpenJournal {
+  readonly record: RunRecord
+  readonly packer: SamplePacker
+  readonly append: (entry: JournalEntry) => void
+}
+
+/** Begins a journal, and returns the recorder of the nodes. */
+export function startRecording(facts: FirstFacts, now: () => number, sink?: JournalSink): Recorder {
+  const nothingObserved = () => ({ samples: [], events: [], gaps: [], usage: [] })
+  const hasServices = withServicesAsNodes(facts.testnet).nodes.length > 0
+  const record: RunRecord = {
+    version: RUN_VERSION,
+    ...facts,
+    ...nothingObserved(),
+    phases: [],
+    steady: false,
+    aborted: null,
+    windows: [],
+    canaries: [],
+    history: [],
+    notes: [],
+    ...(hasServices && { services: { ...nothingObserved(), readings: [] } }),
+  }
+  const store = (entry: JournalEntry): JournalEntry => sink?.append(entry) ?? entry
+  const fold = new RecordFold(store({ kind: 'run', record }))
+  const append = (entry: JournalEntry): void => {
+    // A request that nothing waits for may be answered after the end.
+    if (!fold.isEnded) fold.apply(store(entry))
+  }
+  return new Recorder({ record: fold.record, append, packer: new SamplePacker(append) }, now)
+}
 
 export class Recorder {
-  readonly record: Growing<RunRecord>
-  readonly newcomers: Newcomers
+  /** Only entries may change it, at any depth. */
+  readonly record: Readonly<RunRecord>
+  readonly append: (entry: JournalEntry) => void
   /** They get each new event, also one for which the record has no room. */
   readonly listeners = new Set<(event: RecordedEvent) => void>()
+  /** Called before an entry that shows the end of a process. What explains it must come first, because a journal can stop anywhere. */
+  beforeProcessEnd = (): void => {}
   readonly #previous = new Map<string, StatusDigest>()
   readonly #statusErrors = new Map<string, string | undefined>()
-  /** The entries of the record's alarms, by node and name. */
-  readonly #alarms = new Map<string, { node: string; event: Alarm }[]>()
+  /** The alarms as they were sent, with their positions among the events, by node and name. */
+  readonly #alarms = new Map<string, { position: number; event: Alarm }[]>()
   /** Whether each assertion has been reached. */
   readonly #assertions = new Map<string, boolean>()
   readonly #now: () => number
+  readonly #journal: OpenJournal
+  /** The part of the record into which this recorder observes. */
+  readonly #observed: RunRecord | NonNullable<RunRecord['services']>
+  /** Rounds state the block interval, so they are read again once that has been measured. */
+  readonly #observations = new WeakMap<RunRecord['testnet'], Observations>()
+  #interruptions: readonly Interruption[] = []
 
-  /** `resumeState`: the state of an earlier runner from which the record continues. */
-  constructor(
-    facts: Pick<RunRecord, 'experiment' | 'testnet' | 'injector' | 'timeLapse' | 'canaryAccounts'>,
-    now: () => number,
-    resumeState?: ResumeState,
-  ) {
+  constructor(journal: OpenJournal, now: () => number, services?: RunRecord['services']) {
+    this.record = journal.record
+    this.append = journal.append
+    this.#journal = journal
+    this.#observed = services ?? journal.record
     this.#now = now
-    this.newcomers = new Newcomers(facts.testnet.nodes)
-    this.record = {
-      version: RUN_VERSION,
-      ...facts,
-      phases: [],
-      steady: false,
-      aborted: null,
-      windows: [],
-      samples: [],
-      events: [],
-      gaps: [],
-      canaries: [],
-      history: [],
-      usage: [],
-      notes: [],
-    }
-    if (resumeState) {
-      const { baseline, during, interval, serviceExits: _, ...taken } = structuredClone(resumeState)
-      Object.assign(this.record, taken, {
-        samples: [...baseline, ...during],
-        testnet: { ...facts.testnet, ...interval },
-      })
-      this.note('another runner continued from here: most samples between the steady state and this point are missing')
-    }
+  }
+
+  /** Returns a recorder that observes the services, into the same journal. */
+  forServices(): Recorder {
+    return new Recorder(this.#journal, this.#now, this.record.services)
+  }
+
+  get observations(): Observations {
+    return this.#observations.getOrInsertComputed(
+      this.record.testnet,
+      testnet =>
+        new Observations(this.#observed === this.record ? testnet : withServicesAsNodes(testnet), this.#observed),
+    )
+  }
+
+  get newcomers(): Newcomers {
+    return this.observations.readRounds().newcomers
+  }
+
+  /** Whether the record has no room for another round of the nodes. */
+  get isFull(): boolean {
+    return this.record.samples.length + this.record.testnet.nodes.length > MAX_SAMPLES
+  }
+
+  /** Replaces these fields of the record, unless they are unchanged. */
+  set(facts: EntryOf<'facts'>['facts']): void {
+    const fields = Object.keys(facts) as (keyof typeof facts)[]
+    if (fields.some(field => !isDeepStrictEqual(facts[field], this.record[field])))
+      this.append({ kind: 'facts', facts })
   }
 
   phase(phase: PhaseName): void {
-    this.record.phases.push({ phase, at: this.#now() })
+    this.append({ kind: 'phase', phase, at: this.#now() })
   }
 
   note(text: string): void {
-    if (this.record.notes.length < MAX_NOTES) this.record.notes.push(text)
+    if (this.record.notes.length < MAX_NOTES) this.append({ kind: 'note', text })
   }
 
-  window(window: FaultWindow): FaultWindow {
-    this.record.windows.push(window)
-    return window
+  /** Records that a fault begins. Returns its window, which shows all later evidence too. */
+  window(window: FaultWindow): Readonly<FaultWindow> {
+    this.append({ kind: 'window', window })
+    return this.record.windows.at(-1)!
   }
 
-  /** Returns the entry for the start of this fault, a new one at the first call. */
-  start(fault: string): FaultStart {
-    const known = this.record.starts?.find(start => start.fault === fault)
-    const start = known ?? { fault }
-    if (!known) this.record.starts = [...(this.record.starts ?? []), start]
-    return start
+  evidence(fault: string, evidence: FaultEvidence): void {
+    this.append({ kind: 'evidence', fault, evidence })
   }
 
-  canary(canary: Canary): Canary {
-    this.record.canaries.push(canary)
-    return canary
+  /** Records what is new about the start of a fault. Returns that start, which shows later news too. */
+  start(fault: string, start?: StartEvidence): Readonly<FaultStart> {
+    const find = () => this.record.starts?.find(known => known.fault === fault)
+    if (start || !find()) this.append({ kind: 'start', fault, start: start ?? {} })
+    return find()!
+  }
+
+  /** Records a new canary, or what has changed about one. */
+  canary(canary: Canary): void {
+    if (!this.record.canaries.some(known => isDeepStrictEqual(known, canary))) this.append({ kind: 'canary', canary })
+  }
+
+  /** Takes all interruptions so far, and records what has changed. */
+  interruptions(all: readonly Interruption[]): void {
+    const known = this.#interruptions
+    if (isDeepStrictEqual(all, known)) return
+    this.#interruptions = structuredClone(all)
+    for (const [position, interruption] of this.#interruptions.entries())
+      if (!isDeepStrictEqual(interruption, known[position]))
+        this.append({ kind: 'interruption', position, interruption })
+    if (all.length < known.length) this.append({ kind: 'interruptions-end', position: all.length })
+  }
+
+  usage(usage: RunRecord['usage'][number]): void {
+    if (this.#observed.usage.length < MAX_USAGE_SAMPLES) this.#observe({ kind: 'usage', usage })
+  }
+
+  #observe(entry: ObservationEntry): void {
+    this.append(this.#observed === this.record ? entry : { ...entry, ofService: true })
   }
 
   event(node: string, event: NodeEvent): void {
@@ -116,6 +192,7 @@ export class Recorder {
       // What a silent node answers is recorded already, and explains more.
       if (event.kind === 'timeout' && this.#statusErrors.get(node) === undefined)
         this.#addStatusError(node, event.at, event.reason)
+      if (exit) this.beforeProcessEnd()
       if (exit) this.exit({ node, ...exit })
       return
     }
@@ -126,7 +203,7 @@ export class Recorder {
       return
     }
     if (event.kind === 'assertion' && !this.#isNewAssertion(event)) return
-    if (this.record.events.length < MAX_EVENTS - ROOM_FOR_ALARMS) this.record.events.push({ node, event })
+    if (this.#observed.events.length < MAX_EVENTS - ROOM_FOR_ALARMS) this.#observe({ kind: 'event', node, event })
     else this.gap(node, event.at, event.at)
     for (const listener of this.listeners) listener({ node, event })
   }
@@ -142,11 +219,12 @@ export class Recorder {
     if (place === undefined) return
     const known = entries[place]
     if (known) {
-      if (known.event.at !== event.at || known.event.lines.length < event.lines.length) known.event = event
-    } else if (this.record.events.length < MAX_EVENTS) {
-      const entry = { node, event }
-      this.#alarms.set(key, [...entries, entry])
-      this.record.events.push(entry)
+      if (known.event.at === event.at && known.event.lines.length >= event.lines.length) return
+      known.event = event
+      this.#observe({ kind: 'event', node, event, replaces: known.position })
+    } else if (this.#observed.events.length < MAX_EVENTS) {
+      this.#alarms.set(key, [...entries, { position: this.#observed.events.length, event }])
+      this.#observe({ kind: 'event', node, event })
     }
   }
 
@@ -163,20 +241,23 @@ export class Recorder {
   /** Records a time in which events may be missing; adjacent ones of a node are merged. Ignored for nodes that have not joined. */
   gap(node: string, from: number, to: number): void {
     if (this.newcomers.isAwaited(node)) return
-    const last = this.record.gaps.findLast(gap => gap.node === node)
-    if (last && from <= last.to + 1_000) last.to = Math.max(last.to, to)
-    else if (this.record.gaps.length < MAX_NOTES) this.record.gaps.push({ node, from: Math.min(from, to), to })
+    const { gaps } = this.#observed
+    const replaces = gaps.findLastIndex(gap => gap.node === node)
+    const last = gaps[replaces]
+    if (last && from <= last.to + 1_000) {
+      if (to > last.to) this.#observe({ kind: 'gap', gap: { ...last, to }, replaces })
+    } else if (gaps.length < MAX_NOTES) this.#observe({ kind: 'gap', gap: { node, from: Math.min(from, to), to } })
   }
 
   /** Records an end once. The first crashes of a node are kept, because they name the cause. */
   exit(exit: NodeExit): void {
-    const all = this.record.exits ?? []
+    const all = this.#observed.exits ?? []
     const own = all.filter(({ node }) => node === exit.node)
     if (own.some(({ at, process }) => at === exit.at && process === exit.process)) return
     const hasRoom = isCrash(exit)
       ? all.length < MAX_NODE_ERRORS && own.filter(isCrash).length < MAX_ERRORS_OF_NODE
       : all.length < MAX_ORDERLY_EXITS
-    if (hasRoom) this.record.exits = [...all, exit]
+    if (hasRoom) this.#observe({ kind: 'exit', exit })
   }
 
   /** Records what a node answered instead of its status, if that is new; undefined when it gave a status. Keeps the last ones. */
@@ -187,36 +268,30 @@ export class Recorder {
   }
 
   #addStatusError(node: string, at: number, error: string): void {
-    const all = this.record.statusErrors ?? []
-    const dropped = all.filter(other => other.node === node).at(-MAX_ERRORS_OF_NODE)
-    const entry = { node, at, message: truncated(error, MAX_ERROR_CHARS) }
-    this.record.statusErrors = [...all.filter(other => other !== dropped), entry].slice(-MAX_NODE_ERRORS)
+    const all = this.#observed.statusErrors ?? []
+    const dropped = all.filter(other => other.node === node).at(-MAX_ERRORS_OF_NODE) ?? all.at(-MAX_NODE_ERRORS)
+    this.#observe({
+      kind: 'status-error',
+      error: { node, at, message: truncated(error, MAX_ERROR_CHARS) },
+      ...(dropped && { drops: all.indexOf(dropped) }),
+    })
   }
 
-  /** Records one round of answers and returns it in the form that the verdict uses. */
+  /** Records one round of answers if there is room, and returns the last round of the history. */
   round(
     round: number,
     answers: readonly { readonly node: string; readonly at: number; readonly status: NodeStatus | null }[],
   ): RunRound {
-    const digests = new Map<string, StatusDigest>()
-    const answeredAt = new Map<string, number>()
-    const views: RunRound['views'][number][] = []
-    const silent: string[] = []
-    for (const { node, at, status } of answers) {
-      const digest = status ? digestOf(status) : null
-      if (!digest) silent.push(node)
-      else {
-        digests.set(node, digest)
-        answeredAt.set(node, at)
-        const { head, recent = [], heights } = digest
-        views.push({ name: node, height: head.height, recent, ...(heights && { heights }), seenAt: at })
-      }
-      if (this.record.samples.length < MAX_SAMPLES)
-        this.record.samples.push({ round, at, node, status: digest ? this.#withoutKnown(node, digest) : null })
+    if (answers.some(({ node, status }) => status && status.startedAt !== this.#previous.get(node)?.startedAt))
+      this.beforeProcessEnd()
+    if (this.#observed.samples.length + answers.length <= MAX_SAMPLES) {
+      const samples = answers.map(({ node, at, status }) => {
+        const digest = status && digestOf(status)
+        return this.#journal.packer.pack({ at, node, status: digest && this.#withoutKnown(node, digest) })
+      })
+      this.#observe({ kind: 'round', round, samples })
     }
-    const at = Math.max(...answers.map(answer => answer.at))
-    const { blockIntervalMs } = this.record.testnet
-    return this.newcomers.next({ round, at, views, silent, digests, answeredAt, blockIntervalMs })
+    return this.observations.readRounds().rounds.at(-1)!
   }
 
   /** Omits the large fields while they are unchanged: they would be most of the record. */

@@ -1,7 +1,6 @@
 // The phases after the faults: observes the network until the judge has the evidence that it needs.
 
 import type { Finding, FindingId } from '../../api/verdict.ts'
-import { historyOf } from '../faults/history-of.ts'
 import { followsWithinMs, healOf } from '../history/heal.ts'
 import { firstStable, type SampleRound } from '../model/convergence.ts'
 import { observeMs, settleMs } from '../model/run-length.ts'
@@ -32,20 +31,30 @@ const judgedAfterStage: readonly FindingId[] = [
 /** Between two stages the judge looks when the nodes have one head, and otherwise this often, because a long record takes time. */
 const UNHEALED_LOOK_MS = 5_000
 
+/** Ends the run in order when the judge has thrown, so that its faults are lifted and its journal gets an end. */
+export function abortForJudge(session: Session, error: unknown): false {
+  session.abort(`judging the run so far threw ${error}; please report that with the journal of this run`)
+  return false
+}
+
 /** Waits for the heal after the stages so far. Returns whether the next one may begin: it came in time, and nothing has failed. */
 export async function healBeforeStage(session: Session, stage: number): Promise<boolean> {
-  const { record, sampler, signal, now } = session
+  const { sampler, signal, now } = session
   const since = now()
+  const earlier = sampler.rounds.length
   const isStable = (rounds: readonly SampleRound[]) =>
     firstStable(rounds, session.experiment.heal.samples, followsWithinMs(session.testnet))
-  // An earlier runner may have given up.
-  while (!signal.aborted && session.enteredAt('heal') === undefined) {
+  while (!signal.aborted) {
     const lookAt = now() + UNHEALED_LOOK_MS
     await elapse(sampler.intervalMs, signal)
-    const together = sampler.until(rounds => isStable(rounds.filter(({ at }) => at > since)), lookAt, signal)
+    const together = sampler.until(
+      rounds => isStable(rounds.slice(earlier).filter(({ at }) => at > since)),
+      lookAt,
+      signal,
+    )
     await session.showWait(`the heal, to begin stage ${stage}`, since + session.experiment.heal.withinMs, together)
     session.noteExits()
-    const history = historyOf(record)
+    const history = session.history()
     const heal = healOf(history)
     if (hasFailed(history, heal ? judgedAfterStage : judgedBeforeHeal)) break
     // No fault may have begun so far.
@@ -57,22 +66,21 @@ export async function healBeforeStage(session: Session, stage: number): Promise<
 }
 
 export async function recover(session: Session): Promise<void> {
-  const { experiment, testnet, record, sampler, signal, now } = session
+  const { experiment, testnet, sampler, signal, now } = session
   sampler.intervalMs = session.interval(HEAL_SAMPLE_MS)
-  const { faults, deadline: firstDeadline } = historyOf(record)
+  const { faults, deadline: firstDeadline } = session.history()
   const staysApart = experiment.expect === 'apart'
   session.enter(
     'heal',
     staysApart ? 'the time in which the sides must stay apart' : 'one head on all nodes',
     faults && firstDeadline,
   )
-  await session.save()
   await noteDuringFault({ clients: session.fullClients, recorder: session.recorder }, signal)
   if (!faults) return
   const lookMs = ROUNDS_PER_LOOK * sampler.intervalMs
   while (!signal.aborted) {
     sampler.stopped = session.stoppedForGood()
-    const history = historyOf(record)
+    const history = session.history()
     // It moves when Trellis needs time to start a client.
     const { deadline } = history
     const heal = staysApart ? undefined : healOf(history)
@@ -100,12 +108,12 @@ async function readTheEnd(session: Session, isHealed: boolean, latest: number): 
   await withinPhase(session, latest, signal => findFates(searchOf(session), signal))
   // A restart by hand looks like a crash until it is recorded.
   session.noteExits()
-  const open = isLate ? [] : openFindings(historyOf(record))
+  const open = isLate ? [] : openFindings(session.history())
   if (open.some(id => id !== 'history')) return false
   // A reading takes seconds, in which a network can become unsettled again by chance. So a good one is not repeated.
   if (!isHealed || (record.history.length > 0 && open.length === 0 && !isLate)) return true
   await withinPhase(session, latest, signal => readHistory(session, signal))
-  return isLate || openFindings(historyOf(record)).length === 0
+  return isLate || openFindings(session.history()).length === 0
 }
 
 function searchOf(session: Session): CanarySearch {

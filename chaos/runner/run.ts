@@ -1,8 +1,8 @@
-// Runs an experiment: preflight, steady state, faults, heal. All I/O of the run is in this folder; the caller stores the
-// record and then judges it. When a runner dies, another one continues from its last resume state: faults end as planned, no process
-// is killed twice, and faults whose lease expired are injected again.
+// Runs an experiment: preflight, steady state, faults, heal. All I/O of the run is in this folder. The caller stores the
+// entries of the journal as they come, and judges the record.
 
 import { toChainTime } from '../../foundation/time-lapse.ts'
+import type { JournalSink } from '../journal/entries.ts'
 import type { RunRecord } from '../journal/record.ts'
 import type { Experiment } from '../model/values.ts'
 import type { ChaosTarget } from '../target/target.ts'
@@ -14,8 +14,7 @@ import { PreflightFailed, preflight, prepareCommands, whyNotFollowing } from './
 import { startProbes } from './probes.ts'
 import type { RunProgress } from './progress.ts'
 import { reasonOf } from './reason.ts'
-import { recover } from './recovery.ts'
-import type { ResumeState } from './resume-state.ts'
+import { abortForJudge, recover } from './recovery.ts'
 import { injectScript, type ScriptSource } from './script.ts'
 import { Session } from './session.ts'
 import { reachSteadyState } from './steady-state.ts'
@@ -38,12 +37,8 @@ export interface ExperimentOptions {
   readonly endsBy?: number | undefined
   /** Called on every round and change; must not throw. */
   readonly onProgress?: ((progress: RunProgress) => void) | undefined
-  /** The last resume state of a runner that died: the run continues from it. */
-  readonly resumeState?: ResumeState | undefined
-  /** Called with every state that another runner must know; the run waits until it resolves. A failure aborts the run. */
-  readonly onResumeState?: ((resumeState: ResumeState) => Promise<void>) | undefined
-  /** Called every few seconds during faults, so that another runner has recent samples of them; must not throw. */
-  readonly onNote?: ((resumeState: ResumeState) => void) | undefined
+  /** Receives every entry before it changes the record. */
+  readonly journal?: JournalSink | undefined
   /** Milliseconds since the epoch. */
   readonly now?: () => number
 }
@@ -53,7 +48,7 @@ export const recordExperiment = (options: ExperimentOptions): Promise<RunRecord>
   withFactor(options.target.timeLapse?.factor, () => runPhases(options))
 
 async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
-  const { experiment, target, script, resumeState, onResumeState } = options
+  const { experiment, target, script, journal } = options
   const { now = () => toChainTime(target.timeLapse, Date.now()) } = options
   if (experiment.injector !== 'auto' && experiment.injector !== target.fidelity)
     throw new PreflightFailed([
@@ -64,64 +59,47 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
   const session = new Session({
     experiment,
     target,
-    resumeState,
+    journal,
+    abort,
     now,
     signal: options.signal ? AbortSignal.any([options.signal, ended.signal]) : ended.signal,
     onProgress: options.onProgress ?? (() => {}),
-    note: options.onNote,
-    save:
-      onResumeState &&
-      (async state => {
-        try {
-          await onResumeState(state)
-        } catch (error) {
-          abort(`the state of the run could not be stored: ${reasonOf(error)}`)
-        }
-      }),
   })
   session.enter('preflight', 'every node to answer', null)
-  if (!resumeState) {
-    await preflight(session)
-    await prepareCommands(session, script !== undefined)
-  }
+  await preflight(session)
+  await prepareCommands(session, script !== undefined)
   let endProbes = async (): Promise<void> => {}
   await record(
     session,
     async () => {
-      const { record } = session
       const syncs = new SyncWatch(session)
       try {
         const watched = syncs.start()
-        record.steady ||= (await reachSteadyState(session)) && (await session.services.untilCaughtUp())
+        const steady = (await reachSteadyState(session)) && (await session.services.untilCaughtUp())
+        session.recorder.set({ steady })
+        await session.flush()
         const unfit = target.timeLapse && (await whyNotFollowing(session))
         if (unfit) throw new PreflightFailed([unfit])
-        if (!record.steady || (session.signal.aborted && record.windows.length === 0)) return
+        if (!steady || session.signal.aborted) return
         await watched
         endProbes = await startProbes(session)
-        await (script ? injectScript(session, script, syncs, abort) : injectFaults(session, options.endsBy))
+        await (script ? injectScript(session, script, syncs) : injectFaults(session, options.endsBy))
       } finally {
         syncs.end()
       }
-      if (!session.signal.aborted) await recover(session)
+      if (!session.signal.aborted) await recover(session).catch(error => abortForJudge(session, error))
     },
-    { vanished: abort, endProbes: () => endProbes() },
+    () => endProbes(),
   )
   // Another build, or code that only a fault has reached, may not follow either.
-  if (target.timeLapse) session.recorder.record.aborted ??= (await whyNotFollowing(session)) ?? null
+  const aborted = target.timeLapse && (await whyNotFollowing(session))
+  if (aborted) session.recorder.set({ aborted })
+  session.recorder.append({ kind: 'end' })
   return session.record
 }
 
-interface RecordHooks {
-  readonly vanished: (reason: string) => void
-  readonly endProbes: () => Promise<void>
-}
-
 /** Samples every node and follows its events while `work` runs. */
-async function record(
-  session: Session,
-  work: () => Promise<void>,
-  { vanished, endProbes }: RecordHooks,
-): Promise<void> {
+async function record(session: Session, work: () => Promise<void>, endProbes: () => Promise<void>): Promise<void> {
   const { recorder, sampler, clients, signal, testnet, now } = session
   const collecting = new AbortController()
   const history = testnet.nodes.length <= MAX_NODES_WITH_HISTORY
@@ -136,7 +114,8 @@ async function record(
   sampler.start(round => {
     session.sampled(round)
     silentRounds = round.views.length === 0 ? silentRounds + 1 : 0
-    if (silentRounds > 0 && silentRounds % SILENT_ROUNDS === 0) void askIfGone(session, vanished)
+    if (silentRounds > 0 && silentRounds % SILENT_ROUNDS === 0) void askIfGone(session)
+    if (recorder.isFull) session.abort('the record has no room for more samples')
   })
   let isComplete = false
   try {
@@ -155,15 +134,15 @@ async function record(
     await session.pollExits()
     if (isComplete) await runChecks(session)
     session.noteImages()
-    if (signal.aborted) recorder.record.aborted = reasonOf(signal.reason)
+    if (signal.aborted) recorder.set({ aborted: reasonOf(signal.reason) })
     session.enter('done', '', null)
     await Promise.all(session.lasting.map(end => end()))
   }
 }
 
-async function askIfGone(session: Session, vanished: (reason: string) => void): Promise<void> {
+async function askIfGone(session: Session): Promise<void> {
   const reason = await session.target.gone?.().catch(() => undefined)
   if (reason === undefined) return
   session.gone = true
-  vanished(reason)
+  session.abort(reason)
 }

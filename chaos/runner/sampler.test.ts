@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { pause } from '../../foundation/pause.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import type { NodeClient } from '../target/node-client.ts'
-import { Recorder } from './recorder.ts'
+import { startRecording } from './recorder.ts'
 import { Sampler } from './sampler.ts'
 
 test('polls many nodes in batches, and a node that does not answer keeps no batch from its turn', async () => {
@@ -18,7 +18,7 @@ test('polls many nodes in batches, and a node that does not answer keeps no batc
       throw new Error('no answer')
     },
   })) as unknown as NodeClient[]
-  const sampler = new Sampler(clients, new Recorder(healthyRun(), Date.now), { intervalMs: 60_000, now: Date.now })
+  const sampler = new Sampler(clients, startRecording(healthyRun(), Date.now), { intervalMs: 60_000, now: Date.now })
   const { silent } = await new Promise<Sampler['rounds'][number]>(resolve => sampler.start(resolve))
   await sampler.stop()
   expect(silent).toEqual(clients.map(({ name }) => name))

@@ -26,21 +26,18 @@ export class Sampler {
   readonly #recorder: Recorder
   readonly #stop = new AbortController()
   readonly #now: () => number
-  readonly #firstRound: number
   #waiting: (() => void)[] = []
   #done: Promise<void> | undefined
 
   constructor(
     clients: readonly NodeClient[],
     recorder: Recorder,
-    options: { readonly intervalMs: number; readonly now: () => number; readonly firstRound?: number },
+    options: { readonly intervalMs: number; readonly now: () => number },
   ) {
     this.#clients = clients
     this.#recorder = recorder
     this.intervalMs = options.intervalMs
     this.#now = options.now
-    // Round 0 is that of a resume state.
-    this.#firstRound = options.firstRound ?? 1
   }
 
   /** In a time lapse an answer takes much of the chain's time, so a busy node would look silent. */
@@ -93,7 +90,7 @@ export class Sampler {
       }
       const answers = (await Promise.all(batches)).flat()
       if (signal.aborted) return
-      const round = this.#recorder.round(this.#firstRound + this.rounds.length, answers)
+      const round = this.#recorder.round(1 + this.rounds.length, answers)
       this.rounds.push(round)
       onRound(round)
       this.#wake()

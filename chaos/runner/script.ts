@@ -9,7 +9,7 @@ import { commandEndText, commandRunOf } from '../history/command-runs.ts'
 import { type Limit, resolveLimit } from '../model/limits.ts'
 import { endOf, staggerOf } from '../model/link-rules.ts'
 import type { Experiment } from '../model/values.ts'
-import { injectFault, whileInjecting } from './injection.ts'
+import { injectFault } from './injection.ts'
 import { faultProblems, machineProblems } from './preflight.ts'
 import type { Session } from './session.ts'
 import type { SyncWatch } from './sync-watch.ts'
@@ -37,19 +37,14 @@ interface Step {
 
 /**
  * Resolves when the script is complete and all its faults are over. The planned faults of the experiment only set the time limit.
- * Calls `abort` when that passes, or when a fault cannot be injected or lifted.
+ * Aborts the run when that passes, or when a fault cannot be injected or lifted.
  */
-export async function injectScript(
-  session: Session,
-  script: ScriptSource,
-  syncs: SyncWatch,
-  abort: (reason: string) => void,
-): Promise<void> {
-  const { now, signal } = session
-  const startedAt = session.enteredAt('inject') ?? now()
+export async function injectScript(session: Session, script: ScriptSource, syncs: SyncWatch): Promise<void> {
+  const { recorder, now, signal, abort } = session
+  const startedAt = now()
   const limitMs = endOf(session.compiled)
   // It follows from the plan, which the record is about to lose.
-  session.recorder.record.sampleMs = session.sampler.intervalMs
+  recorder.set({ sampleMs: session.sampler.intervalMs })
   const steps = new Map<string, Step>()
   const running: Promise<void>[] = []
   let limits: Limit[] | undefined
@@ -62,8 +57,7 @@ export async function injectScript(
     const { name } = written
     const forbidden = script.whyForbidden?.(written)
     if (forbidden !== undefined) return abort(forbidden)
-    // A runner that takes over finds the windows of the one before it.
-    const atMs = (windowOf(name)?.plannedStart ?? now()) - startedAt
+    const atMs = now() - startedAt
     let spec = { ...written, at: asDuration(atMs), duration: written.duration ?? asDuration(limitMs) }
     const step: Step = { spec, lift: new AbortController(), isOver: false }
     steps.set(name, step)
@@ -71,7 +65,7 @@ export async function injectScript(
     const own = [compiledOf(name)]
     const [problem] = [...faultProblems(session.target, own), ...(await machineProblems(session, own))]
     if (problem !== undefined) return abort(problem)
-    if ((await syncs.prepare(compiledOf(name))) && !windowOf(name)) {
+    if (await syncs.prepare(compiledOf(name))) {
       step.spec = spec = { ...spec, at: asDuration(now() - startedAt) }
       revise()
     }
@@ -84,30 +78,29 @@ export async function injectScript(
     const [failure] = window?.failures ?? []
     if (failure) abort(`fault ${name} failed at ${failure.node}: ${failure.message}`)
     if (window?.injectedAt && window.liftedAt && window.liftedAt <= window.plannedEnd && !staggerOf(compiledOf(name))) {
-      window.plannedEnd = window.liftedAt
+      recorder.evidence(name, { plannedEnd: window.liftedAt })
       step.spec = { ...spec, duration: asDuration(Math.max(MIN_DURATION_MS, window.liftedAt - window.injectedAt)) }
       revise()
     }
     step.isOver = true
   }
 
-  await whileInjecting(session, 'the end of the script', startedAt + limitMs, async () => {
-    while (!signal.aborted) {
-      const { faults, lifted, isComplete, limits: written } = await script.read(signal)
-      limits = written?.map(resolveLimit)
-      for (const fault of faults) {
-        if (!steps.has(fault.name)) running.push(play(fault))
-        // The targets of a staggered fault have their own times.
-        const isDue = lifted.includes(fault.name) || (isComplete && durationOf(fault) === undefined)
-        if (isDue && !staggerOf(compiledOf(fault.name))) steps.get(fault.name)!.lift.abort()
-      }
-      if (isComplete && steps.values().every(({ isOver }) => isOver)) break
-      if (!isComplete && now() >= startedAt + limitMs)
-        abort(`the script did not end within ${span(limitMs)}; raise its \`within\``)
-      await pause(script.everyMs, signal)
+  session.enter('inject', 'the end of the script', startedAt + limitMs)
+  while (!signal.aborted) {
+    const { faults, lifted, isComplete, limits: written } = await script.read(signal)
+    limits = written?.map(resolveLimit)
+    for (const fault of faults) {
+      if (!steps.has(fault.name)) running.push(play(fault))
+      // The targets of a staggered fault have their own times.
+      const isDue = lifted.includes(fault.name) || (isComplete && durationOf(fault) === undefined)
+      if (isDue && !staggerOf(compiledOf(fault.name))) steps.get(fault.name)!.lift.abort()
     }
-    await Promise.all(running)
-  })
+    if (isComplete && steps.values().every(({ isOver }) => isOver)) break
+    if (!isComplete && now() >= startedAt + limitMs)
+      abort(`the script did not end within ${span(limitMs)}; raise its \`within\``)
+    await pause(script.everyMs, signal)
+  }
+  await Promise.all(running)
 }
 
 /** Returns a time as a file states it. */

@@ -2,7 +2,7 @@
 // progress and data are read only before and after the faults, because those requests would count as traffic of their links.
 
 import { truncated } from '../../foundation/truncated.ts'
-import { whyBehind, withServicesAsNodes } from '../history/services.ts'
+import { whyBehind } from '../history/services.ts'
 import { MAX_READINGS, type NodeExit, type RecordedReading } from '../journal/record.ts'
 import { SAMPLE_MS, settleMs } from '../model/run-length.ts'
 import { servicesOf } from '../model/select.ts'
@@ -11,7 +11,7 @@ import type { NodeClient } from '../target/node-client.ts'
 import { sampleUsage } from './background.ts'
 import { collectEvents } from './event-collector.ts'
 import { reasonOf } from './reason.ts'
-import { Recorder } from './recorder.ts'
+import type { Recorder } from './recorder.ts'
 import { Sampler } from './sampler.ts'
 import type { Session } from './session.ts'
 import { elapse } from './time.ts'
@@ -26,35 +26,23 @@ export class ServiceWatch {
   readonly #clients: ReadonlyMap<string, NodeClient>
   readonly #services: readonly RunService[]
   readonly #recorder: Recorder
-  readonly #readings: RecordedReading[] = []
   readonly #stopped = new AbortController()
 
-  /** `exits`: those that an earlier runner has seen. */
-  constructor(session: Session, clients: ReadonlyMap<string, NodeClient>, exits: readonly NodeExit[] = []) {
-    const { experiment, testnet, injector, phases, windows } = session.record
+  constructor(session: Session, clients: ReadonlyMap<string, NodeClient>) {
     this.#session = session
     this.#clients = clients
-    this.#services = servicesOf(testnet.nodes)
-    this.#recorder = new Recorder(
-      { experiment, testnet: withServicesAsNodes(testnet), injector, canaryAccounts: 0 },
-      session.now,
-    )
-    // Both follow the same phases and faults.
-    Object.assign(this.#recorder.record, { phases, windows })
-    this.noteExits(exits)
+    this.#services = servicesOf(session.testnet.nodes)
+    this.#recorder = session.recorder.forServices()
+    this.#recorder.beforeProcessEnd = () => session.noteExits()
   }
 
   get isEmpty(): boolean {
     return this.#services.length === 0
   }
 
-  /** Records the ends of services among these, and brings their part of the record up to date. */
+  /** Records the ends of services among these. */
   noteExits(all: readonly NodeExit[]): void {
-    if (this.isEmpty) return
     for (const exit of all) if (this.#clients.has(exit.node)) this.#recorder.exit(exit)
-    const { samples, events, exits, statusErrors, gaps, usage } = this.#recorder.record
-    const part = { samples, events, gaps, usage, readings: this.#readings }
-    this.#session.recorder.record.services = { ...part, ...(exits && { exits }), ...(statusErrors && { statusErrors }) }
   }
 
   /** Resolves when the signal has aborted. */
@@ -68,15 +56,13 @@ export class ServiceWatch {
       session.sampled(round)
       // A service that waits for its nodes has no status yet, and must have its rows before it starts.
       for (const name of round.silent) for (const renew of session.renewals.values()) void renew(name)
-      this.noteExits([])
     })
     await Promise.all([
       ...clients.map(client => collectEvents(client, this.#recorder, { signal, history: true, now })),
-      sampleUsage(session, signal, { clients: this.#clients, record: this.#recorder.record }),
+      sampleUsage(session, signal, { clients: this.#clients, recorder: this.#recorder }),
       ...this.#services.map(service => this.#readAfterFaults(service)),
     ])
     await sampler.stop()
-    this.noteExits([])
   }
 
   /** Ends the readings, so that the record ends with the one that the judge has seen. */
@@ -97,7 +83,7 @@ export class ServiceWatch {
         const reading = await this.#read(service, signal)
         const why = service.hasProgress ? whyBehind(reading, goal) : undefined
         if (why && now() < deadline && !signal.aborted) continue
-        this.#readings.push(reading)
+        this.#recorder.append({ kind: 'reading', reading })
         if (why) session.recorder.note(`the service ${service.name} ${why}`)
         return !why
       }
@@ -114,7 +100,7 @@ export class ServiceWatch {
       await elapse(Math.max(READ_EVERY_MS, longestMs / MAX_READINGS), signal)
       if (session.enteredAt('heal') === undefined || session.stoppedForGood().has(service.name)) continue
       const reading = await this.#read(service, signal)
-      if (!signal.aborted) this.#readings.push(reading)
+      if (!signal.aborted) this.#recorder.append({ kind: 'reading', reading })
       count++
     }
   }

@@ -2,9 +2,11 @@
 
 import { mergeRanImages } from '../../api/ran-images.ts'
 import { compile } from '../faults/compile.ts'
+import { historyOf } from '../faults/history-of.ts'
 import { type Halt, haltsOf } from '../history/halts.ts'
-import { neverUpgraded } from '../history/history.ts'
+import { neverUpgraded, type RunHistory } from '../history/history.ts'
 import type { RunRound } from '../history/rounds.ts'
+import type { JournalSink } from '../journal/entries.ts'
 import type { PhaseName, RunRecord } from '../journal/record.ts'
 import { BranchNames } from '../model/branches.ts'
 import { Reachability } from '../model/connectivity.ts'
@@ -20,15 +22,12 @@ import { withLostRowsCovered } from './lost-rows.ts'
 import { Processes } from './processes.ts'
 import type { FaultProgress, RunProgress } from './progress.ts'
 import { reasonOf } from './reason.ts'
-import { Recorder } from './recorder.ts'
-import { type ResumeState, resumeStateOf } from './resume-state.ts'
+import { type Recorder, startRecording } from './recorder.ts'
 import { Sampler } from './sampler.ts'
 import { SeenBlocks } from './seen-blocks.ts'
 import { ServiceWatch } from './service-watch.ts'
 import { asChainMs, elapse } from './time.ts'
 
-/** Interval of `onNote` during faults. */
-const NOTE_MS = 3_000
 /** Least time between two requests for the ends of processes. */
 const EXITS_MS = 1_000
 
@@ -37,12 +36,8 @@ export interface SessionOptions {
   readonly target: ChaosTarget
   readonly signal: AbortSignal
   readonly onProgress: (progress: RunProgress) => void
-  /** The last resume state of a runner that died. */
-  readonly resumeState: ResumeState | undefined
-  /** Resolves when the resume state is stored outside this process. A failure ends the run. */
-  readonly save: ((resumeState: ResumeState) => Promise<void>) | undefined
-  /** Stores a resume state without waiting for it. */
-  readonly note: ((resumeState: ResumeState) => void) | undefined
+  readonly journal: JournalSink | undefined
+  readonly abort: (reason: string) => void
   readonly now: () => number
 }
 
@@ -55,6 +50,8 @@ export class Session {
   testnet: TestnetFacts
   readonly signal: AbortSignal
   readonly now: () => number
+  /** Lifts all faults and ends the run. */
+  readonly abort: (reason: string) => void
   /** These two let the modules of faults count in the time of the chain. */
   readonly elapse = elapse
   readonly asChainMs = asChainMs
@@ -78,9 +75,7 @@ export class Session {
   readonly #waits = new Set<Pick<RunProgress, 'message' | 'until'>>()
   readonly #onProgress: (progress: RunProgress) => void
   readonly #names = new BranchNames()
-  readonly #save: SessionOptions['save']
-  readonly #note: SessionOptions['note']
-  #notedAt: number
+  readonly #journal: JournalSink | undefined
   #exitsAt = 0
   readonly #starts = new Map<string, number>()
   #silent: ReadonlySet<string> = new Set()
@@ -90,7 +85,7 @@ export class Session {
   #message = ''
   #until: number | null = null
 
-  constructor({ experiment, target, signal, onProgress, resumeState, save, note, now }: SessionOptions) {
+  constructor({ experiment, target, signal, onProgress, journal, abort, now }: SessionOptions) {
     const { testnet } = target
     this.experiment = experiment
     this.target = target
@@ -98,9 +93,8 @@ export class Session {
     this.signal = signal
     this.now = now
     this.#onProgress = onProgress
-    this.#save = save
-    this.#note = note
-    this.#notedAt = now()
+    this.#journal = journal
+    this.abort = abort
     const endpoints = new Map(target.nodes.map(node => [node.name, node]))
     const clientsOf = (some: readonly { readonly name: string }[]): Map<string, NodeClient> =>
       new Map(some.flatMap(({ name }) => (endpoints.has(name) ? [[name, new NodeClient(endpoints.get(name)!)]] : [])))
@@ -114,32 +108,29 @@ export class Session {
     )
     const canaryAccounts = target.canaries?.addresses.length ?? 0
     const lapse = target.timeLapse && { timeLapse: target.timeLapse.factor }
-    this.recorder = new Recorder(
-      { experiment, testnet, injector: fidelity, ...lapse, canaryAccounts },
-      now,
-      resumeState,
-    )
-    this.testnet = this.recorder.record.testnet
+    this.recorder = startRecording({ experiment, testnet, injector: fidelity, ...lapse, canaryAccounts }, now, journal)
+    this.recorder.beforeProcessEnd = () => this.noteExits()
     this.revise(experiment)
     this.sampler = new Sampler([...this.clients.values()], this.recorder, {
       intervalMs: this.interval(SAMPLE_MS),
       now,
-      firstRound: 1 + Math.max(0, ...(resumeState?.during ?? []).map(({ round }) => round)),
     })
-    this.services = new ServiceWatch(this, ofServices, resumeState?.serviceExits)
+    this.services = new ServiceWatch(this, ofServices)
   }
 
   /** Replaces the experiment, also in the record. Faults that have begun keep their targets, which follow from seed and name. */
   revise(experiment: Experiment): void {
     const heal = { ...experiment.heal, withinMs: healLimitMs(experiment, this.testnet) }
-    this.experiment = this.recorder.record.experiment = { ...experiment, heal }
+    this.experiment = { ...experiment, heal }
+    this.recorder.set({ experiment: this.experiment })
     this.compiled = compile(experiment, this.testnet.nodes, this.record.starts)
     for (const compiled of this.compiled) if (!this.#faults.has(compiled.fault.name)) this.#show(compiled)
   }
 
   /** Sets the block interval that was measured, also in the record. */
   setMeasuredInterval(blockIntervalMs: number, blockIntervalError: number): void {
-    this.testnet = this.recorder.record.testnet = { ...this.testnet, blockIntervalMs, blockIntervalError }
+    this.testnet = { ...this.testnet, blockIntervalMs, blockIntervalError }
+    this.recorder.set({ testnet: this.testnet })
     this.revise(this.experiment)
     this.sampler.intervalMs = this.interval(SAMPLE_MS)
   }
@@ -167,7 +158,12 @@ export class Session {
     })
   }
 
-  get record(): RunRecord {
+  /** Extends the history by what was recorded since the last call, and returns it. */
+  history(): RunHistory {
+    return historyOf(this.record, undefined, this.recorder.observations)
+  }
+
+  get record(): Readonly<RunRecord> {
     return this.recorder.record
   }
 
@@ -211,8 +207,9 @@ export class Session {
     return await wait.finally(() => this.#waits.delete(entry))
   }
 
-  async save(): Promise<void> {
-    await this.#save?.(resumeStateOf(this.record))
+  /** Waits until the journal would outlive this process, before an action that no lease ends. */
+  async flush(): Promise<void> {
+    await this.#journal?.flush?.()
   }
 
   fault(name: string): FaultProgress {
@@ -286,16 +283,12 @@ export class Session {
     this.#silent = new Set([...this.#silent.difference(digests), ...silent])
     this.halts = haltsOf(this.record, this.compiled)
     this.report()
-    const lasting = this.record.windows.some(({ injectedAt, liftedAt }) => injectedAt !== null && liftedAt === null)
-    if (!lasting || this.now() - this.#notedAt < NOTE_MS) return
-    this.#notedAt = this.now()
-    this.#note?.(resumeStateOf(this.record))
   }
 
-  /** Records the images that have run, beside those that an earlier runner has seen. */
+  /** Records the images that have run. */
   noteImages(): void {
-    const images = mergeRanImages([...(this.record.images ?? []), ...(this.target.images?.() ?? [])])
-    if (images.length > 0) this.recorder.record.images = images
+    const images = mergeRanImages(this.target.images?.() ?? [])
+    if (images.length > 0) this.recorder.set({ images })
   }
 
   /** Records the ends that are known, and then those that these nodes report. Never rejects. */
@@ -314,7 +307,7 @@ export class Session {
     try {
       const until = this.enteredAt('done') ?? Infinity
       const interruptions = this.target.interruptions?.().filter(it => (it.to ?? Infinity) >= since && it.from <= until)
-      if (interruptions?.length) this.recorder.record.interruptions = structuredClone(interruptions)
+      if (interruptions) this.recorder.interruptions(interruptions)
       const exits = (this.target.exits?.() ?? []).filter(({ at }) => at >= since && at <= until)
       for (const exit of exits) if (this.clients.has(exit.node)) this.recorder.exit(exit)
       this.services.noteExits(exits)

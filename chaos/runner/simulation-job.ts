@@ -15,7 +15,7 @@ export interface SimulationJob {
 }
 
 export interface SimulatorCalls {
-  /** Returns the record as JSON. @throws PreflightFailed */
+  /** Returns the journal. @throws PreflightFailed */
   simulate(job: SimulationJob): Promise<string>
 }
 

@@ -1,5 +1,4 @@
-// The start of a fault: waits for its time or its trigger, and picks its targets. What it has seen goes into `record.starts`, so that
-// another runner neither waits again nor picks other nodes.
+// The start of a fault: waits for its time or its trigger, and picks its targets. What it has seen goes into `record.starts`.
 
 import { span } from '../../foundation/format.ts'
 import { faultTypeOf } from '../faults/table.ts'
@@ -9,13 +8,13 @@ import type { FaultStart, RecordedEvent } from '../journal/record.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { longestWaitMs, usualWaitMs } from '../model/run-length.ts'
 import { heaviestNodes, matchingNodes } from '../model/select.ts'
-import { actsOnProcesses, isMomentary } from '../model/traits.ts'
+import { isMomentary } from '../model/traits.ts'
 import { eventTypes, isSynced, watchedNodes, watchedText } from '../model/triggers.ts'
 import type { ExperimentFault, Trigger } from '../model/values.ts'
 import type { Session } from './session.ts'
 import { elapse } from './time.ts'
 
-/** An event that recurs is skipped at this age: it is from the time before a takeover, or its node was paused. */
+/** An event that recurs is skipped at this age: its node was paused, or its stream was broken. */
 const STALE_MS = 2_000
 /** Clients that named no next proposer in so many blocks never will. */
 const SILENT_BLOCKS = 3
@@ -37,11 +36,10 @@ export async function waitForStart(session: Session, compiled: CompiledFault, st
   const start = session.recorder.start(fault.name)
   const giveUp = (reason: string): false => {
     if (signal.aborted) return false
-    start.failure = reason
+    session.recorder.start(fault.name, { failure: reason })
     session.recorder.note(`${fault.name} did not begin: ${reason}`)
     return false
   }
-  if (start.failure !== undefined) return false
   if (when) {
     const before = record.windows.find(window => window.fault === when.after?.fault)
     const step = when.after && commandRunOf(record, 'step', when.after.fault)
@@ -50,32 +48,27 @@ export async function waitForStart(session: Session, compiled: CompiledFault, st
     const isPermanent = session.compiled.some(each => each.fault.name === before?.fault && each.traits.ends === 'never')
     const overAt = isPermanent ? before?.injectedAt : before?.liftedAt
     if (when.after && !overAt) return false
-    if (!start.cause) {
-      // From the start of the lifting, because the first nodes are back before the last.
-      const since = before
-        ? Math.max(overAt!, before.plannedStart + (when.after?.periodMs ?? 0))
-        : fault.stage
-          ? startedAt + fault.stage.atMs
-          : session.enteredAt('inject')!
-      await elapse(since - now(), signal)
-      const cause = await waitForCause(session, compiled, when, since)
-      if (typeof cause === 'string') return giveUp(cause)
-      start.cause = cause
-      if (when.delayMs > 0) await session.save()
-    }
-    await elapse(start.cause.at + when.delayMs - now(), signal)
+    // From the start of the lifting, because the first nodes are back before the last.
+    const since = before
+      ? Math.max(overAt!, before.plannedStart + (when.after?.periodMs ?? 0))
+      : fault.stage
+        ? startedAt + fault.stage.atMs
+        : session.enteredAt('inject')!
+    await elapse(since - now(), signal)
+    const cause = await waitForCause(session, compiled, when, since)
+    if (typeof cause === 'string') return giveUp(cause)
+    session.recorder.start(fault.name, { cause })
+    await elapse(cause.at + when.delayMs - now(), signal)
   }
-  if (select.pick && !start.picked && !signal.aborted) {
+  if (select.pick && !signal.aborted) {
     const picked = await pickTargets(session, fault, start.cause)
     if (typeof picked === 'string') return giveUp(picked)
-    start.picked = picked
+    session.recorder.start(fault.name, { picked })
     session.retarget(fault.name)
   }
   const aimed = session.compiled.find(each => each.fault.name === fault.name)!
   const failure = signal.aborted ? undefined : await faultTypeOf(fault.action).trigger?.wait(aimed, session)
   if (failure !== undefined) return giveUp(failure)
-  // Faults on processes store the state themselves before they act.
-  if (!actsOnProcesses(compiled.traits)) await session.save()
   return !signal.aborted
 }
 

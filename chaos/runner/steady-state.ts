@@ -4,7 +4,6 @@ import { hasSlots } from '../../api/promises.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { median } from '../../foundation/statistics.ts'
-import { historyOf } from '../faults/history-of.ts'
 import {
   contradictionOf,
   isFarFrom,
@@ -45,7 +44,7 @@ const COMPARING_SHARE = 0.8
 export async function reachSteadyState(session: Session): Promise<boolean> {
   const { experiment, now } = session
   const { withinMs, samples, finalizing } = experiment.steadyState
-  const begun = session.enteredAt('steady-state') ?? now()
+  const begun = now()
   session.enter('steady-state', `one growing${finalizing ? ', finalizing' : ''} chain on all nodes`, begun + withinMs)
   const isPaceKnown = await settleInterval(session, begun)
   if (!isPaceKnown) return false
@@ -109,9 +108,10 @@ async function settleInterval(session: Session, begun: number): Promise<boolean>
 }
 
 /** Returns the length of a slot by the times of the blocks, because empty slots are counted with it; undefined without slots. */
-function slotMsOf({ testnet, record }: Session, measured: MeasuredInterval): number | undefined {
+function slotMsOf(session: Session, measured: MeasuredInterval): number | undefined {
+  const { testnet } = session
   if (!hasSlots(testnet) || testnet.blockTimes === 'other') return undefined
-  const { known } = historyOf(record).blocks
+  const { known } = session.history().blocks
   const gaps = [...known.values()].flatMap(({ parent, stampedAt }) =>
     known.has(parent) ? stampedAt - known.get(parent)!.stampedAt : [],
   )

@@ -142,7 +142,7 @@ export interface Commands {
   whyNoStep?(targets: readonly string[]): string | undefined
   /** What may explain that a command reaches its timeout here. */
   readonly timeoutHint?: string
-  /** Called before the first fault, and not by a runner that takes over. Rejects when one of the commands cannot run. */
+  /** Called before the first fault. Rejects when one of the commands cannot run. */
   prepare(commands: readonly UserCommand[], signal: AbortSignal): Promise<void>
   /** Resolves when the command has ended. Rejects with the reason when it cannot be started. */
   run(command: UserCommand, request: CommandRequest): Promise<CommandEnd>
@@ -150,8 +150,6 @@ export interface Commands {
   repeat?(command: UserCommand, request: RepeatRequest): AsyncIterable<ProbeTry>
   /** Returns a function that sends the request of a probe once. @throws when the node has no such endpoint */
   sender(request: ProbeRequest, node: string): (timeoutMs: number) => Promise<CommandEnd>
-  /** Ends a command that an earlier runner started. */
-  abandon?(id: string): Promise<void>
 }
 
 export interface CommandRequest {

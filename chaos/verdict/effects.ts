@@ -4,6 +4,7 @@ import type { FaultEffect } from '../faults/effect.ts'
 import { serviceHistoryOf } from '../faults/history-of.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import type { RunHistory, Window } from '../history/history.ts'
+import { isCutOff } from '../history/history.ts'
 import { oncePerHistory } from '../history/once.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import { stopsNodes } from '../model/traits.ts'
@@ -13,6 +14,9 @@ export type WindowEffect = FaultEffect & { readonly window: Window }
 
 export const effectsOf = oncePerHistory((history): readonly WindowEffect[] =>
   history.windows.map((window, index) => {
+    // The counters of a fault are collected at its end.
+    if (isCutOff(history.record, window.record, window.compiled))
+      return { window, holds: null, text: 'the journal ends before the fault does', lines: [], figures: {} }
     const own = window.compiled.isOnServices ? serviceHistoryOf(history) : history
     return { window, ...faultTypeOf(window.compiled.fault.action).effect(own, own.windows[index]!) }
   }),

@@ -7,13 +7,13 @@ import type { StepListener } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { readRun } from '../../sdk/recorded-run.ts'
 import { type RunEvidence, readRunFolder } from '../../sdk/run-folder/files.ts'
-import { pastRuns, rootOfRunFolders } from '../../sdk/run-folder/store.ts'
+import { isRunOf, pastRuns, rootOfRunFolders } from '../../sdk/run-folder/store.ts'
 import type { Terminal } from '../terminal.ts'
 import { clusterOf, namesCluster, type PlaceOptions } from './place.ts'
 
 /** The text for the help of those commands. */
 export const RUN_ARGUMENT =
-  'RUN is the folder of a run, its name in `chaos list`, or a file that `chaos run --record` wrote. The name of an experiment, or in a cluster of a schedule, means its last run. Without RUN it is the last run on this machine.'
+  'RUN is the folder of a run, its name in `chaos list`, its journal, or a file that `chaos run --record` wrote. The name of an experiment, or in a cluster of a schedule, means its last run. Without RUN it is the last run on this machine.'
 
 /** A run of this machine. It has a record, a verdict or both; a file has only the record. */
 export type StoredRunEvidence = Partial<RunEvidence> & { readonly folder?: string }
@@ -33,7 +33,7 @@ export function findRun(
   const named = past.find(({ name }) => name === run)
   if (named) return inFolder(named.folder, terminal)
   if (isInCluster && run !== undefined) return run
-  const last = past.find(({ verdict }) => verdict && (run === undefined || verdict.experiment === run))
+  const last = past.find(each => run === undefined || isRunOf(run, each))
   if (last) return inFolder(last.folder, terminal)
   if (found?.isDirectory()) return inFolder(resolve(run!), terminal)
   throw new UsageError(
@@ -58,7 +58,7 @@ function inFolder(folder: string, terminal: Terminal): StoredRunEvidence {
   const evidence = readRunFolder(folder)
   if (evidence.record || evidence.verdict) return { ...evidence, folder }
   throw new UsageError(
-    `${folder} is not the folder of a run: it has neither run.json nor verdict.json`,
+    `${folder} is not the folder of a run: it has neither journal.jsonl nor verdict.json`,
     `\`${terminal.program} chaos list\` shows the runs`,
     'not-found',
   )

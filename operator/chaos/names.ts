@@ -22,8 +22,8 @@ export const COMMAND_APP = 'trellis-command'
 export const runnerObject = (experiment: string): string => `${experiment}--runner`
 /** Name of the RoleBinding that lets the runner start steps and checks, and of their NetworkPolicy. */
 export const commandsObject = (experiment: string): string => `${experiment}--commands`
-/** Name of the ConfigMap with the resume state for the runner's successor. */
-export const resumeStateObject = (experiment: string): string => `${experiment}--resume`
+/** Name of the ConfigMap with the journal of a run that goes on. */
+export const journalObject = (experiment: string): string => `${experiment}--journal`
 
 /** The testnet's label is left out, because its services and policies select by that. */
 export const runnerLabels = (experiment: string): Record<string, string> => ({

@@ -199,7 +199,7 @@ function decideRunning(
       requeueAfterMs: REQUEUE_MS,
     }
   }
-  // The Job was deleted. Once it is gone, another one is created if there is time, and resumes from the resume state.
+  // The Job was deleted. Once it is gone, another one is created if there is time, and judges the journal.
   if (job.metadata.deletionTimestamp) return { ...nothing(said), requeueAfterMs: REQUEUE_MS }
   const end = endOfJob(job)
   if (end) {
@@ -213,7 +213,7 @@ function decideRunning(
         : inconclusive('RunnerSilent', `the runner ended without a verdict${last}`),
     )
   }
-  // Until a runner has reported there are no faults to renew. It may be unable to start, which only its Job's retries find out.
+  // Until a runner has reported there are no faults to lift. It may be unable to start, which only its Job's retries find out.
   if (said.phase !== 'Pending' && now < endsBy && diedAtWork(job, world.pods, now)) {
     const words = whyEnded(job, world.pods)
     const note = `its runner died and is replaced immediately${words === undefined ? '' : `; its last log line: ${words}`}`

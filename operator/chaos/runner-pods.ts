@@ -25,7 +25,7 @@ export function whyEnded(job: Job, pods: readonly Pod[]): string | undefined {
 export const PROMPTLY_AFTER_MS = 10_000
 
 /**
- * True when a working runner has died or is being deleted. It must be replaced at once, because leases expire during the
+ * True when a working runner has died or is being deleted. It must be replaced at once, so that its faults do not last for the
  * ten seconds of a Job's back-off. Only true for the first death in each Job, so that a runner that always dies is not
  * replaced forever.
  */

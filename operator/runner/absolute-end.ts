@@ -1,4 +1,4 @@
-// Limits all faults to the absolute end of the run. Without this a runner that took over late would still give the
+// Limits all faults to the absolute end of the run. Without this a runner that started late would still give the
 // remaining faults their full time.
 import type { FaultStore, Lifecycle } from '../../chaos/target/target.ts'
 

@@ -1,14 +1,13 @@
 // Decides which runner may act. Two may live at the same time: a replaced one may not know it yet, for example because its
-// machine cannot reach the API server. The resume state's ConfigMap names the runner that holds it, and a later runner takes
-// it over. Every write has the version that was read last, so a replaced runner fails to save a resume state. It learns from
-// that that it was replaced, and does nothing that needs a resume state first.
+// machine cannot reach the API server. The journal's ConfigMap names the runner that holds it, and a later runner takes it over. Every
+// write has the version that was read last, so a replaced runner fails to store its journal, and then ends.
 
 import type { Api } from '../runtime/api.ts'
 import { ifFound, isConflict } from '../runtime/api-error.ts'
 import { type ConfigMap, type ObjectName, resources } from '../runtime/resource.ts'
 import type { Intent, Writer } from '../runtime/writer.ts'
 
-/** Annotation with the name of the runner that holds the resume state. */
+/** Annotation with the name of the runner that holds the run. */
 const HOLDER_ANNOTATION = 'trellis.dev/held-by'
 /** Attempts after conflicts with other writers. */
 const MAX_TRIES = 8
@@ -31,7 +30,7 @@ export interface ClaimOptions {
   readonly object: Intent<ConfigMap>
 }
 
-export class ResumeStateClaim {
+export class RunClaim {
   readonly #options: ClaimOptions
   #data: ConfigMap['binaryData']
   #version: string | undefined
@@ -40,7 +39,7 @@ export class ResumeStateClaim {
     this.#options = options
   }
 
-  /** Takes the resume state over and resolves with its data. @throws ApiError, ConnectionError */
+  /** Takes the run over and resolves with the stored data. @throws ApiError, ConnectionError */
   async take(signal: AbortSignal): Promise<ConfigMap['binaryData']> {
     for (let tries = 1; ; tries++) {
       this.#remember(await this.#read(signal))
@@ -62,13 +61,13 @@ export class ResumeStateClaim {
       } catch (error) {
         if (!isConflict(error) || tries === MAX_TRIES) throw error
         // This runner still holds it: another program changed a label, or the answer to an earlier write was lost.
-        this.#version = await this.check(signal)
+        this.#version = await this.#check(signal)
       }
     }
   }
 
   /** The stored version; undefined when the ConfigMap was deleted. @throws SupersededError, ApiError, ConnectionError */
-  async check(signal: AbortSignal): Promise<string | undefined> {
+  async #check(signal: AbortSignal): Promise<string | undefined> {
     const found = await this.#read(signal)
     const holder = found?.metadata.annotations?.[HOLDER_ANNOTATION]
     if (found && holder !== this.#options.holder) throw new SupersededError(`${holder} has taken over the run`)
@@ -93,11 +92,11 @@ export class ResumeStateClaim {
   }
 
   #remember(map: ConfigMap | undefined): void {
-    this.#data = map && this.#isOurs(map) ? map.binaryData : undefined
+    this.#data = map && dataOwnedBy(this.#options.owner, map)
     this.#version = map?.metadata.resourceVersion
   }
-
-  #isOurs({ metadata }: ConfigMap): boolean {
-    return metadata.ownerReferences?.some(({ uid }) => uid === this.#options.owner) === true
-  }
 }
+
+/** Returns the data of a ConfigMap, unless it is left of another experiment with the same name. */
+export const dataOwnedBy = (owner: string | undefined, { metadata, binaryData }: ConfigMap): ConfigMap['binaryData'] =>
+  metadata.ownerReferences?.some(({ uid }) => uid === owner) ? binaryData : undefined

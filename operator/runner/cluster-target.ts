@@ -58,10 +58,7 @@ export interface ClusterTargetOptions {
   readonly pods: PodAddresses
   /** The port of the net agent on every machine; undefined in a cluster without agents. */
   readonly agentPort?: number | undefined
-  /**
-   * The injector of the previous runner of this run, which must be used again: otherwise rows of both kinds would be in
-   * force.
-   */
+  /** The injector of a lost runner, whose rows are to be ended. */
   readonly before?: InjectorChoice['fidelity'] | undefined
   /** Ends the background work. */
   readonly signal: AbortSignal

@@ -4,6 +4,7 @@ import { MAX_CONDITION_MESSAGE_CHARS } from '../../api/conditions.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
+import type { JournalSink } from '../../chaos/journal/entries.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import type { StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { RunnerStatus } from './outcome.ts'
@@ -11,9 +12,6 @@ import type { RunnerStatus } from './outcome.ts'
 export interface RunToKeep {
   readonly testnet: Testnet
   readonly experiment: ChaosExperiment
-  readonly record: RunRecord
-  /** Undefined when the judge threw. */
-  readonly verdict: Verdict | undefined
   /** The tokens that must stay out of the folder. */
   readonly secrets: readonly string[]
 }
@@ -25,12 +23,27 @@ export interface EvidenceReceipt {
   readonly problems: readonly string[]
 }
 
-/** Keeps what a run has left, and never throws. `over` has the final status. Without `run` it keeps only that status. */
-export type KeepEvidence = (
-  over: StoredExperiment,
-  run: RunToKeep | undefined,
-  signal: AbortSignal,
-) => Promise<EvidenceReceipt>
+export interface JobEvidence {
+  /** Begins the evidence of a run. */
+  open(run: RunToKeep): OpenRun
+  /** Sends the final status in `over` to the store of results, with the folder of the run if there is one. Never rejects. */
+  store(over: StoredExperiment, signal: AbortSignal): Promise<EvidenceReceipt>
+}
+
+export interface OpenRun {
+  /** Begins the journal. `copy` receives each of its lines too. */
+  openJournal(copy: (line: string) => void): JournalSink
+  /** Judges the run and completes its folder. Rejects when the judge throws. */
+  conclude(end: RecordedEnd, over: StoredExperiment, signal: AbortSignal): Promise<Verdict>
+}
+
+export interface RecordedEnd {
+  readonly record: RunRecord
+  /** The journal of an earlier runner. */
+  readonly journal?: string
+  /** Whether to leave no folder. */
+  readonly isVerdictOnly?: boolean
+}
 
 /** Adds the receipt to a final status. Phase and reason stay as they are. */
 export function statusWithReceipt(status: RunnerStatus, { record, problems }: EvidenceReceipt): RunnerStatus {

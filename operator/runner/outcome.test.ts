@@ -3,7 +3,7 @@ import { experimentStatusSchema } from '../../api/status.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { reorgsUpTo } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
-import { statusAfter, statusOnceJudged, statusRefused, statusWhile } from './outcome.ts'
+import { statusAfter, statusRefused, statusWhile } from './outcome.ts'
 
 type Record = ReturnType<typeof healthyRun>
 const ended = { at: 60_000, aborted: false, testnetGone: false, notes: [] }
@@ -21,12 +21,6 @@ interface OutcomeCase {
 }
 
 describe('the end of a run', () => {
-  test('that cannot be judged says so', () => {
-    const { status } = statusOnceJudged({ ...healthyRun(), windows: null } as unknown as Record, ended)
-    expect(experimentStatusSchema.safeParse(status).error).toBeUndefined()
-    expect(status).toMatchObject({ phase: 'Inconclusive', reason: 'JudgeFailed' })
-  })
-
   test('that passed has its figures', () => {
     const status = outcomeOf(() => {})
     expect(experimentStatusSchema.safeParse(status).error).toBeUndefined()

@@ -11,7 +11,6 @@ import { figureOf } from '../../chaos/report/outcome.ts'
 import { statusLines } from '../../chaos/report/status-lines.ts'
 import type { RunProgress } from '../../chaos/runner/progress.ts'
 import { experimentPhaseOf } from '../../chaos/runner/run-phase.ts'
-import { judge } from '../../chaos/verdict/judge.ts'
 import { secondsText } from '../../foundation/format.ts'
 
 /** The runner's fields of the status (api/status.ts). */
@@ -66,20 +65,6 @@ export function statusWhile(
         recovered: state === 'over' ? all : 0,
       }
     }),
-  }
-}
-
-/** Judges a record, and returns the final status. There is no verdict if the judge throws. */
-export function statusOnceJudged(
-  record: RunRecord,
-  ended: Parameters<typeof statusAfter>[1],
-): { readonly status: RunnerStatus; readonly verdict?: Verdict } {
-  try {
-    const verdict = judge(record)
-    return { status: statusAfter({ record, verdict }, ended), verdict }
-  } catch (error) {
-    const message = `judging the record failed, which is a bug in trellis: ${error}`
-    return { status: statusRefused('JudgeFailed', message, ended.at) }
   }
 }
 

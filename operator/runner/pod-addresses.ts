@@ -9,7 +9,7 @@ import type { Api } from '../runtime/api.ts'
 import { Informer } from '../runtime/informer.ts'
 import { type Event, keyOf, type Pod, resources } from '../runtime/resource.ts'
 import { isTerminating } from '../testnet/pods.ts'
-import { type EarlierHistory, PodHistory } from './pod-history.ts'
+import { PodHistory } from './pod-history.ts'
 import { PodImages } from './pod-images.ts'
 
 export interface PodAddress {
@@ -27,25 +27,15 @@ export interface PodAddress {
 export class PodAddresses {
   /** Fed by the same watch. */
   readonly images = new PodImages()
-  readonly history: PodHistory
+  readonly history = new PodHistory()
   readonly #events: Informer<Event>
-  readonly #catchUp: () => void
   readonly #informer: Informer<Pod>
   readonly #names: ReadonlyMap<string, string>
   readonly #keys: ReadonlyMap<string, string>
   readonly #listeners = new Set<(node: string) => void>()
 
-  constructor(
-    api: Api,
-    namespace: string,
-    testnet: Pick<ExpandedTestnet, 'name' | 'nodes' | 'services'>,
-    earlier?: EarlierHistory,
-  ) {
+  constructor(api: Api, namespace: string, testnet: Pick<ExpandedTestnet, 'name' | 'nodes' | 'services'>) {
     const [name, nodes] = [testnet.name, processesIn(testnet)]
-    this.history = new PodHistory(earlier?.interruptions)
-    this.#catchUp = () => {
-      for (const node of nodes) if (earlier && !node.joins) this.history.catchUp(node.name, earlier.since, Date.now())
-    }
     this.#events = new Informer<Event>(api, resources.events, {
       selection: { namespace, fieldSelector: 'reason=Killing' },
       onChange: ({ kind, object: { regarding, note = '' } }) => {
@@ -78,7 +68,6 @@ export class PodAddresses {
     void this.#informer.run(signal)
     void this.#events.run(signal)
     await unlessAborted(this.#informer.synced, signal)
-    this.#catchUp()
   }
 
   /** Undefined while the node has no pod with an address. */

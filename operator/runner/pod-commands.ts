@@ -14,6 +14,7 @@ import { chainAccess, commandSecrets } from '../../testnet/endpoints.ts'
 import { placements } from '../../testnet/expand.ts'
 import { MAX_LISTED_NODES, urlsAt } from '../build/expose.ts'
 import { nodeHost } from '../build/names.ts'
+import { commandLabels } from '../chaos/names.ts'
 import type { Api } from '../runtime/api.ts'
 import { isConflict } from '../runtime/api-error.ts'
 import { collectionPath, type ObjectName, objectPath, type Pod, resources } from '../runtime/resource.ts'
@@ -26,6 +27,8 @@ const POLL_MS = 500
 const PROBE_POLL_MS = 1_000
 const REQUEST_WITHIN_MS = 15_000
 const LOG_LINES = 200
+/** More than the commands that a run can have at a time. */
+const MAX_LEFT_PODS = 500
 
 export interface PodCommandsOptions {
   readonly api: Api
@@ -41,6 +44,20 @@ export interface PodCommandsOptions {
   readonly endsBy: number
   /** Ends all requests, also those that clean up after an abort. */
   readonly signal: AbortSignal
+}
+
+/** Deletes the pods of all commands of an experiment, which a lost runner may have left. */
+export async function deleteCommandPods(
+  api: Api,
+  writer: Writer,
+  { namespace, name }: ObjectName,
+  signal: AbortSignal,
+) {
+  const labelSelector = Object.entries(commandLabels(name))
+    .map(pair => pair.join('='))
+    .join()
+  const { items } = await api.page(resources.pods, { namespace, labelSelector }, MAX_LEFT_PODS, undefined, signal)
+  for (const { metadata } of items) await writer.delete(resources.pods, metadata, {}, signal)
 }
 
 export async function podCommands(options: PodCommandsOptions): Promise<Commands> {
@@ -167,7 +184,6 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
       const endpoints = spec && urlsAt(host, testnet, { spec }, apiPassword(seedOf(testnet)))
       return requestSender(request, probedUrl(request, node, endpoints))
     },
-    abandon,
   }
   return commands
 }

@@ -143,21 +143,6 @@ test.each<[string, Step[], string[]]>([
   ],
 ])('records %s', (_, steps, expected) => expect(after(steps)).toEqual(expected))
 
-test('a runner that takes over finds a pod that was replaced while there was none', () => {
-  const replaced = pod(
-    { containerID: 'b', state: { running: { startedAt: time(8) } } },
-    { metadata: { creationTimestamp: time(5) } },
-  )
-  const found = (since: number) => {
-    const history = new PodHistory()
-    history.see('m-0', replaced, 20_000)
-    history.catchUp('m-0', since, 20_000)
-    return history.interruptions
-  }
-  expect(found(1_000)).toMatchObject([{ from: 5_000, to: 8_000, takes: 'pod' }])
-  expect(found(9_000)).toEqual([])
-})
-
 test.each([
   [{ emptyDir: {} }, 'lost'],
   [{ persistentVolumeClaim: { claimName: 'data-t-m-0' } }, 'kept'],

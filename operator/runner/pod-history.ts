@@ -14,14 +14,7 @@ import { truncated } from '../../foundation/truncated.ts'
 import { OWN_IMAGE_ANNOTATION } from '../build/names.ts'
 import { DATA_VOLUME, NODE_CONTAINER } from '../build/stateful-set.ts'
 import type { Pod } from '../runtime/resource.ts'
-import {
-  type ContainerStatus,
-  conditionOf,
-  containersOf,
-  isTerminating,
-  madeAt,
-  nodeContainer,
-} from '../testnet/pods.ts'
+import { type ContainerStatus, conditionOf, containersOf, isTerminating, nodeContainer } from '../testnet/pods.ts'
 
 /** The exit code of a container that SIGKILL has ended. No supervisor sends that to itself. */
 const KILLED = 137
@@ -35,16 +28,9 @@ const DNS = 'DNS'
 type Reason = Interruption['reasons'][number]
 type ContainerEnd = ReturnType<typeof endsIn>[number]
 
-/** What an earlier runner of the run has seen. */
-export interface EarlierHistory {
-  /** When the run began. */
-  readonly since: number
-  readonly interruptions: readonly Interruption[]
-}
-
 export class PodHistory {
   readonly #exits = new Map<string, readonly NodeExit[]>()
-  readonly #interruptions: Interruption[]
+  readonly #interruptions: Interruption[] = []
   readonly #open = new Map<string, Interruption>()
   /** By node, its last wait for DNS. It has a container then, so this is not among the open interruptions. */
   readonly #waits = new Map<string, Interruption>()
@@ -54,13 +40,6 @@ export class PodHistory {
   readonly #unreachable = new Set<string>()
   /** By node, the last event about the end of a container. */
   readonly #explanations = new Map<string, Reason>()
-
-  constructor(known: readonly Interruption[] = []) {
-    this.#interruptions = structuredClone([...known])
-    for (const each of this.#interruptions)
-      if (isWait(each)) this.#waits.set(each.node, each)
-      else if (each.to === null) this.#open.set(each.node, each)
-  }
 
   get exits(): NodeExit[] {
     return [...this.#exits.values()].flat()
@@ -125,21 +104,6 @@ export class PodHistory {
     // The first start of a node that joins later interrupts nothing.
     else if (isNew && (endsOf(pod).length > 0 || nodeContainer(pod)?.state?.running)) this.#begin(node, {}, wait)
     this.#settle(node, now)
-  }
-
-  /** Looks for a new pod or container that no runner has seen coming, because there was none at the time. */
-  catchUp(node: string, since: number, now: number): void {
-    const pod = this.#pods.get(node)
-    const startedAt = Date.parse((pod && nodeContainer(pod)?.state?.running?.startedAt) ?? '') || now
-    const { to = 0 } = this.lastOf(node) ?? {}
-    if (to === null || startedAt <= Math.max(since, to)) return
-    const isNewPod = !pod || madeAt(pod) > Math.max(since, to)
-    const [end] = pod ? endsOf(pod) : []
-    const from = Math.min(now, isNewPod ? (pod ? madeAt(pod) : now) : Date.parse(end?.finishedAt ?? '') || startedAt)
-    const isRequested = !isNewPod && pod.metadata.annotations?.[OWN_IMAGE_ANNOTATION] !== undefined
-    const reason = reasonAt(from, isNewPod ? 'Deleted' : (end?.reason ?? 'Unknown'), 'while the run had no runner')
-    this.#begin(node, { takes: isNewPod ? 'pod' : 'process', ...(isRequested && { isRequested }) }, reason)
-    this.#settle(node, Math.max(from, startedAt))
   }
 
   /** Takes the result of a request to the supervisor in this pod, which was sent at `at`. No fault keeps a supervisor from answering. */

@@ -1,32 +1,34 @@
-// One run in a cluster, from reading the stored experiment to writing its final status.
+// One run in a cluster, from reading the stored experiment to writing its final status. If an earlier runner has begun the run,
+// this one only lifts what that has left, and judges its journal.
 
 import { endPhases } from '../../api/status.ts'
 import { commandsOf } from '../../chaos/experiment/resolve.ts'
+import { parseJournal } from '../../chaos/journal/lines.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import { rowId } from '../../chaos/model/link-rules.ts'
 import { writtenName } from '../../chaos/model/values.ts'
+import { liftLeftovers } from '../../chaos/runner/leftovers.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { recordExperiment } from '../../chaos/runner/run.ts'
 import { withAnyCut } from '../../chaos/runner/script.ts'
+import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import { checkStoredExperiment, documentOf, experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
-import { ApiError, isNotFound } from '../runtime/api-error.ts'
+import { isNotFound } from '../runtime/api-error.ts'
 import type { ObjectName } from '../runtime/resource.ts'
 import { Writer } from '../runtime/writer.ts'
-import { SupersededError } from './claim.ts'
-import { reasonToLeave } from './claim-watch.ts'
 import { clusterTarget, whyNoInjector } from './cluster-target.ts'
-import { type KeepEvidence, type RunToKeep, statusWithReceipt } from './evidence.ts'
-import { lapses } from './lapses.ts'
+import { type JobEvidence, type OpenRun, type RecordedEnd, statusWithReceipt } from './evidence.ts'
+import { HELD_MS, JournalStorage } from './journal-storage.ts'
 import type { RunnerMeters } from './metrics.ts'
-import { type RunnerStatus, statusOnceJudged, statusRefused, statusWhile } from './outcome.ts'
-import { mayPass, persistently } from './persistently.ts'
+import { type RunnerStatus, statusAfter, statusRefused, statusWhile } from './outcome.ts'
+import { persistently } from './persistently.ts'
 import { PodAddresses } from './pod-addresses.ts'
-import { podCommands } from './pod-commands.ts'
-import { RunStorage } from './run-storage.ts'
+import { deleteCommandPods, podCommands } from './pod-commands.ts'
 import { StatusWriter } from './status-writer.ts'
-import { InvalidInputError, readRunInput, readSecrets } from './stored.ts'
+import { InvalidInputError, type RunInput, readRunInput, readSecrets, type Secrets } from './stored.ts'
 import { storedScript } from './stored-script.ts'
 
 /** Field manager of the fields that runners apply. */
@@ -34,10 +36,9 @@ export const RUNNER_FIELD_MANAGER = 'trellis-runner'
 const READ_WITHIN_MS = 30_000
 /** Limits the request whether the run was aborted or deleted, which delays the end of the faults. */
 const ASK_WITHIN_MS = 2_000
-/** Interval of that request while a terminating runner waits for its successor. */
-const STILL_WANTED_MS = 1_000
 /** The time for keeping the evidence. A runner that has to end has less, and the status must be written before the run's deadline. */
-const KEEP_WITHIN_MS = { usual: 180_000, ending: 15_000 }
+const KEEP_WITHIN_MS = { usual: 300_000, ending: 15_000 }
+const LIFT_WITHIN_MS = 30_000
 
 export interface StoredRunOptions {
   readonly api: Api
@@ -55,18 +56,14 @@ export interface StoredRunOptions {
   readonly images?: readonly string[] | undefined
   readonly log: Log
   readonly meters: RunnerMeters
-  /** Absent when there is no store of results. */
-  readonly keep?: KeepEvidence | undefined
-  /**
-   * Aborted when this process has to end. The run then ends too if it was aborted or deleted; otherwise another runner
-   * continues it.
-   */
+  readonly evidence: JobEvidence
+  /** Aborted when this process has to end. It then lifts its faults and judges the run so far. */
   readonly stop: AbortSignal
 }
 
 /**
- * This process has to end, but not the run: its machine is being drained, another runner has replaced it, or it cannot
- * reach the API server. It must end at once without lifting its faults: its successor renews them, or their leases expire.
+ * This process has to end immediately and leave the run to its successor: it is evicted before the first fault, another runner has
+ * replaced it, or it cannot store its journal.
  */
 export class HandOverError extends Error {
   override readonly name = 'HandOverError'
@@ -97,31 +94,27 @@ export async function runStored(options: StoredRunOptions): Promise<void> {
       },
     )
     const ending = new AbortController()
-    const leaving = new AbortController()
     const handedOver = Promise.withResolvers<never>()
     const abandon = (reason: string): void => handedOver.reject(new HandOverError(reason))
     // Avoids an unhandled rejection when nothing awaits it.
     handedOver.promise.catch(() => {})
+    const state: RunState = { hasBegun: false, isAborted: false, testnetGone: false, notes: [] }
     const onStop = async (): Promise<void> => {
-      while (!signal.aborted) {
-        const wanted = await isWanted(api, stored, signal)
-        // When the answer is unknown: a run that was known to be wanted continues, any other ends and lifts its faults.
-        if (wanted === false || (wanted === undefined && !leaving.signal.aborted))
-          return ending.abort(options.stop.reason)
-        leaving.abort()
-        await pause(STILL_WANTED_MS, signal)
-      }
+      state.isAborted = (await isWanted(api, stored, signal)) === false
+      if (state.isAborted) ending.abort(options.stop.reason)
+      else if (state.hasBegun) ending.abort(new Error("the runner's pod was evicted or deleted"))
+      else abandon('it was stopped before the first fault, so another runner begins the run again')
     }
     if (options.stop.aborted) void onStop()
     else options.stop.addEventListener('abort', () => void onStop(), { once: true })
-    const storage = new RunStorage(api, writer, stored, options.holder)
-    const parts = { status, storage, writer, signal, abandon, leaving: leaving.signal }
-    const run = runToItsEnd({ ...options, stop: ending.signal }, parts).then(end =>
-      keepEvidence(stored, end, options, parts),
-    )
-    const last = await Promise.race([run, handedOver.promise])
-    log.info('the run is over', { phase: last.phase, reason: last.reason, message: last.message })
-    await Promise.race([status.end(last), handedOver.promise])
+    const storage = new JournalStorage(api, writer, stored, options.holder)
+    const orLeave = (storing: Promise<void>): Promise<void> =>
+      storing.catch(error => {
+        abandon(`the journal could not be stored: ${(error as Error).message}`)
+        return new Promise<never>(() => {})
+      })
+    const parts = { ...options, stop: ending.signal, status, storage, writer, signal, state, orLeave }
+    await Promise.race([runToItsEnd(stored, parts), handedOver.promise])
   } catch (error) {
     // The experiment was deleted during the run.
     if (!isNotFound(error)) throw error
@@ -143,163 +136,187 @@ async function isWanted(api: Api, { metadata }: StoredExperiment, signal: AbortS
   }
 }
 
-interface RunParts {
+interface RunState {
+  /** Whether the wait for a steady state is over. From then on the run is not begun again. */
+  hasBegun: boolean
+  /** Whether the experiment was aborted or deleted. */
+  isAborted: boolean
+  testnetGone: boolean
+  /** They are added to the final message. */
+  readonly notes: string[]
+}
+
+interface RunParts extends StoredRunOptions {
   readonly status: StatusWriter
-  readonly storage: RunStorage
+  readonly storage: JournalStorage
   readonly writer: Writer
   readonly signal: AbortSignal
-  /** Ends this runner without writing a status. */
-  readonly abandon: (reason: string) => void
-  /** Aborted when this runner is to be replaced. */
-  readonly leaving: AbortSignal
+  readonly state: RunState
+  /** Waits for a write of the journal. If that fails, this runner does nothing more, because another one may have the run. */
+  readonly orLeave: (storing: Promise<void>) => Promise<void>
 }
 
-interface RunEnd {
-  readonly status: RunnerStatus
-  /** Absent when this runner has recorded nothing. */
-  readonly run?: RunToKeep
+class UnsupportedError extends Error {
+  override readonly name = 'UnsupportedError'
 }
 
-async function runToItsEnd(
-  { api, name, holder, secretFolder, agentPort, images = [], log, stop, meters }: StoredRunOptions,
-  { status, storage, writer, signal, abandon, leaving }: RunParts,
-): Promise<RunEnd> {
+async function runToItsEnd(stored: StoredExperiment, parts: RunParts): Promise<void> {
+  const { api, name, secretFolder, evidence, storage, status, log, stop, signal, orLeave } = parts
   // For the time before any fault is in force.
   const early = AbortSignal.any([signal, stop])
-  const refused = (reason: string, error: Error) => ({ status: statusRefused(reason, error.message, Date.now()) })
+  let last: RunnerStatus
   try {
     const given = await persistently(READ_WITHIN_MS, early, () => readRunInput(api, name, early))
-    const { expanded, experiment, stored, endsBy } = given
-    const resumeState = await persistently(READ_WITHIN_MS, early, () => storage.takeOver(early))
-    void reasonToLeave(storage, leaving, signal).then(abandon)
-    if (storage.earlierOutcome) return { status: storage.earlierOutcome }
-    if (!resumeState && Date.now() >= endsBy)
-      throw new InvalidInputError(`the run did not begin before its deadline, ${stored.status?.plan?.endsBy}`)
-    const script = storedScript(api, given, images)
-    const since = resumeState?.phases.find(({ phase }) => phase === 'steady-state')?.at
-    const earlier = since === undefined ? undefined : { since, interruptions: resumeState?.interruptions ?? [] }
-    const pods = new PodAddresses(api, name.namespace ?? '', expanded, earlier)
-    await pods.start(signal)
     const secrets = await readSecrets(secretFolder)
-    const { target, choice } = await clusterTarget({
-      api,
-      namespace: name.namespace ?? '',
-      given: script ? { ...given, experiment: withAnyCut(experiment) } : given,
-      secrets,
-      pods,
-      agentPort,
-      signal,
-      stop,
-      before: resumeState && stored.status?.fidelity,
-    })
-    const unsupported = whyNoInjector(given, choice)
-    if (unsupported !== undefined) return { status: statusRefused('Unsupported', unsupported, Date.now()) }
-    const windows = resumeState?.windows ?? []
-    const lapsed = await lapses(target, experiment.name, windows, signal, Date.now())
-    // Without net agents the nodes are expected to inject the faults, and `fidelity` says so.
-    const reasons = agentPort !== undefined && given.testnet.spec.chaos?.kernel !== false ? choice.reasons : []
-    const notes = [
-      ...(reasons.length > 0 ? [`faults are not injected by the kernel: ${reasons.join('; ')}`] : []),
-      ...lapsed,
-    ]
-    log.info('running', { fidelity: choice.fidelity, notes, takenOver: resumeState !== undefined })
-    const kinds = new Map(experiment.faults.map(fault => [writtenName(fault), fault.action.kind]))
-    const held = new Map(experiment.faults.map(fault => [rowId(experiment.name, fault.name), writtenName(fault)]))
-    meters.testnet = expanded.name
-    let startedAt = resumeState?.phases.find(({ phase }) => phase === 'inject')?.at
-    let testnetGone = false
-    const commands =
-      commandsOf(experiment).length === 0 && !experiment.probes
-        ? undefined
-        : await podCommands({
-            api,
-            writer,
-            testnet: given.testnet,
-            runner: { namespace: name.namespace, name: holder },
-            prefix: `${name.name}--${stored.metadata.uid?.slice(0, 8)}`,
-            onPod: (id, pod) => pods.images.note(id, pod),
-            endsBy,
-            signal,
-          })
-    const record = await recordExperiment({
-      experiment,
-      script,
-      target: {
-        ...target,
-        commands,
-        links: meters.metered(target.links, held),
-        machines: meters.metered(target.machines, held),
-        gone: async () => {
-          const reason = await target.gone?.()
-          testnetGone ||= reason !== undefined
-          return reason
-        },
-      },
-      resumeState,
-      signal: stop,
-      onResumeState: async state => {
-        try {
-          await storage.saveResumeState(state, signal)
-        } catch (error) {
-          // The token of a pod ends when the pod is deleted by force, while its process may still run.
-          const isDeleted = error instanceof ApiError && error.status === 401
-          if (!(error instanceof SupersededError) && !mayPass(error) && !isDeleted) throw error
-          // A successor may already renew the faults, so they must not be lifted.
-          abandon(`the resume state could not be stored: ${(error as Error).message}`)
-          await new Promise<never>(() => {})
-        }
-      },
-      onNote: state => storage.noteResumeState(state, signal),
-      onProgress: progress => {
-        if (progress.phase === 'inject') startedAt ??= Date.now()
-        const update = statusWhile(progress, choice.fidelity, startedAt)
-        meters.show(progress.faults, update.faults, kinds)
-        status.say(update)
-      },
-    })
-    const judged = statusOnceJudged(record, { at: Date.now(), aborted: stop.aborted, testnetGone, notes })
-    const document = documentOf(checkStoredExperiment(stored).valid!)
-    const run = {
-      testnet: given.testnet,
-      experiment: { ...document, spec: { ...document.spec, seed: experiment.seed } },
-      record,
-      verdict: judged.verdict,
-      secrets: [secrets.adminToken],
-    }
-    return { status: judged.status, run }
+    const { journal, successors, isOver } = await persistently(READ_WITHIN_MS, early, () => storage.takeOver(early))
+    if (isOver) return log.info('the experiment is already over')
+    void orLeave(storage.keepFlushing(signal))
+    const document = documentOf(checkStoredExperiment(given.stored).valid!)
+    const experiment = { ...document, spec: { ...document.spec, seed: given.experiment.seed } }
+    const run = evidence.open({ testnet: given.testnet, experiment, secrets: [secrets.adminToken] })
+    const earlier = journal === '' ? undefined : parseJournal(journal)
+    if (earlier && (earlier.steady || earlier.cutOffAt === undefined)) {
+      await Promise.all([cleanUp(earlier, given, secrets, parts), pause(HELD_MS, signal)])
+      // The runners before this one may have run out of memory over the report.
+      last = await conclude(stored, run, { record: earlier, journal, isVerdictOnly: successors > 2 }, parts)
+    } else last = await conclude(stored, run, { record: await recordRun(run, given, secrets, parts) }, parts)
   } catch (error) {
-    if (stop.aborted && error === stop.reason) {
-      const message = 'aborted before this runner injected any fault'
-      return { status: { ...statusRefused('Aborted', message, Date.now()), phase: 'Aborted' } }
+    last = statusOfRefusal(error, stop)
+    await evidence.store(
+      { ...stored, status: last },
+      AbortSignal.any([signal, AbortSignal.timeout(KEEP_WITHIN_MS.ending)]),
+    )
+  }
+  log.info('the run is over', { phase: last.phase, reason: last.reason, message: last.message })
+  await orLeave(storage.flush(signal))
+  await status.end(last)
+  if (last.record !== undefined)
+    await storage.clear(signal).catch(error => log.warn('the journal stays in ConfigMaps', { error: String(error) }))
+}
+
+/** Returns the status of a run that could not begin. @throws the error if it has another meaning */
+function statusOfRefusal(error: unknown, stop: AbortSignal): RunnerStatus {
+  if (stop.aborted && error === stop.reason)
+    return {
+      ...statusRefused('Aborted', 'aborted before this runner injected any fault', Date.now()),
+      phase: 'Aborted',
     }
-    if (error instanceof PreflightFailed) return refused('PreflightFailed', error)
-    if (error instanceof InvalidInputError) return refused('Unusable', error)
-    throw error
+  if (error instanceof PreflightFailed) return statusRefused('PreflightFailed', error.message, Date.now())
+  if (error instanceof InvalidInputError) return statusRefused('Unusable', error.message, Date.now())
+  if (error instanceof UnsupportedError) return statusRefused('Unsupported', error.message, Date.now())
+  throw error
+}
+
+async function openTarget(given: RunInput, secrets: Secrets, parts: RunParts, before?: 'kernel' | 'userspace') {
+  const { api, agentPort, signal, stop } = parts
+  const { namespace = '' } = parts.name
+  const pods = new PodAddresses(api, namespace, given.expanded)
+  await pods.start(signal)
+  return { pods, ...(await clusterTarget({ api, namespace, given, secrets, pods, agentPort, signal, stop, before })) }
+}
+
+/** Ends the faults and the commands of a lost runner. A failure becomes a note, because all of them also end by themselves. */
+async function cleanUp(record: RunRecord, given: RunInput, secrets: Secrets, parts: RunParts): Promise<void> {
+  if (record.cutOffAt === undefined) return
+  const { api, writer, name, state, log, signal } = parts
+  log.info('cleaning up after a lost runner')
+  const stop = AbortSignal.timeout(LIFT_WITHIN_MS)
+  try {
+    await deleteCommandPods(api, writer, name, signal)
+    const { experiment, injector } = record
+    const before = injector === 'kernel' ? injector : 'userspace'
+    const { target } = await openTarget({ ...given, experiment }, secrets, { ...parts, stop }, before)
+    const stuck = await liftLeftovers(record, target, stop)
+    if (stuck.length > 0) state.notes.push(`the faults of ${listed(stuck)} could not be lifted, and end as planned`)
+  } catch (error) {
+    state.notes.push(`the faults could not be lifted, and end as planned: ${(error as Error).message}`)
   }
 }
 
-/** Stores the evidence, and returns the final status. That comes last, because a tool may delete the experiment when it sees it. */
-async function keepEvidence(
+/** Runs the experiment. Resolves when its whole journal is stored. */
+async function recordRun(run: OpenRun, given: RunInput, secrets: Secrets, parts: RunParts): Promise<RunRecord> {
+  const { api, writer, name, holder, agentPort, images = [], log, meters, status, storage, state, stop, signal } = parts
+  const { expanded, experiment, stored, endsBy } = given
+  if (Date.now() >= endsBy)
+    throw new InvalidInputError(`the run did not begin before its deadline, ${stored.status?.plan?.endsBy}`)
+  const script = storedScript(api, given, images)
+  const planned = script ? { ...given, experiment: withAnyCut(experiment) } : given
+  const { pods, target, choice } = await openTarget(planned, secrets, parts)
+  const unsupported = whyNoInjector(given, choice)
+  if (unsupported !== undefined) throw new UnsupportedError(unsupported)
+  // Without net agents the nodes are expected to inject the faults, and `fidelity` says so.
+  const reasons = agentPort !== undefined && given.testnet.spec.chaos?.kernel !== false ? choice.reasons : []
+  if (reasons.length > 0) state.notes.push(`faults are not injected by the kernel: ${reasons.join('; ')}`)
+  log.info('running', { fidelity: choice.fidelity, notes: state.notes })
+  const kinds = new Map(experiment.faults.map(fault => [writtenName(fault), fault.action.kind]))
+  const held = new Map(experiment.faults.map(fault => [rowId(experiment.name, fault.name), writtenName(fault)]))
+  meters.testnet = expanded.name
+  let startedAt: number | undefined
+  const flush = (): Promise<void> => {
+    state.hasBegun = true
+    return parts.orLeave(storage.flush(signal))
+  }
+  const commands =
+    commandsOf(experiment).length === 0 && !experiment.probes
+      ? undefined
+      : await podCommands({
+          api,
+          writer,
+          testnet: given.testnet,
+          runner: { namespace: name.namespace, name: holder },
+          prefix: `${name.name}--${stored.metadata.uid?.slice(0, 8)}`,
+          onPod: (id, pod) => pods.images.note(id, pod),
+          endsBy,
+          signal,
+        })
+  const record = await recordExperiment({
+    experiment,
+    script,
+    target: {
+      ...target,
+      commands,
+      links: meters.metered(target.links, held),
+      machines: meters.metered(target.machines, held),
+      gone: async () => {
+        const reason = await target.gone?.()
+        state.testnetGone ||= reason !== undefined
+        return reason
+      },
+    },
+    signal: stop,
+    journal: { ...run.openJournal(storage.begin()), flush },
+    onProgress: progress => {
+      if (progress.phase === 'inject') startedAt ??= Date.now()
+      const update = statusWhile(progress, choice.fidelity, startedAt)
+      meters.show(progress.faults, update.faults, kinds)
+      if (storage.isHeld) status.say(update)
+    },
+  })
+  await flush()
+  return record
+}
+
+/** Judges the run and stores its evidence. Returns the final status, which comes last, because a tool may then delete the experiment. */
+async function conclude(
   stored: StoredExperiment,
-  { status, run }: RunEnd,
-  { keep, log, stop }: StoredRunOptions,
-  { storage, signal }: RunParts,
+  run: OpenRun,
+  end: RecordedEnd,
+  { evidence, state, log, stop, signal }: RunParts,
 ): Promise<RunnerStatus> {
-  if (!keep) return run ? statusWithReceipt(status, { problems: ['there is no store of results'] }) : status
-  // If this process dies over the evidence, its successor still reports the verdict.
-  if (run)
-    await storage.saveOutcome(status, signal).catch(error => {
-      if (error instanceof SupersededError) throw new HandOverError(error.message)
-      log.warn('the outcome could not be saved for a successor', { error: String(error) })
-    })
   const leftMs = Date.parse(stored.status?.plan?.endsBy ?? '') - Date.now() - KEEP_WITHIN_MS.ending
   const late = new AbortController()
   const limitTo = (ms: number): void => void setTimeout(() => late.abort(), ms).unref()
   limitTo(stop.aborted ? KEEP_WITHIN_MS.ending : Math.min(KEEP_WITHIN_MS.usual, Math.max(leftMs || 0, ASK_WITHIN_MS)))
   stop.addEventListener('abort', () => limitTo(KEEP_WITHIN_MS.ending), { once: true })
-  const receipt = await keep({ ...stored, status }, run, AbortSignal.any([signal, late.signal]))
-  if (!run && !storage.earlierOutcome) return status
-  const problems = [...(run ? [] : ['the runner ended while it was storing the evidence']), ...receipt.problems]
-  if (problems.length > 0) log.warn('the evidence is incomplete, or will not last', { problems })
-  return statusWithReceipt(status, { ...receipt, problems })
+  const inTime = AbortSignal.any([signal, late.signal])
+  const at = Date.now()
+  const status = await run.conclude(end, stored, inTime).then(
+    verdict => statusAfter({ record: end.record, verdict }, { ...state, at, aborted: state.isAborted }),
+    error =>
+      statusRefused('JudgeFailed', `judging the record failed, which is a bug in trellis: ${error.cause ?? error}`, at),
+  )
+  log.info('storing the evidence', { phase: status.phase, message: status.message })
+  const receipt = await evidence.store({ ...stored, status }, inTime)
+  if (receipt.problems.length > 0) log.warn('the evidence is incomplete, or will not last', { ...receipt })
+  return statusWithReceipt(status, receipt)
 }

@@ -1,19 +1,23 @@
 // The runs that the store of results keeps: their folders, and their experiments once those are deleted.
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
+
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { LogLine } from '../../api/log-line.ts'
+import { parseJournal } from '../../chaos/journal/lines.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { SERIES_LABEL, VALUES_ANNOTATION } from '../../operator/chaos/names.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { type KeptResult, STORE_RESTART_MS } from '../../operator/results/protocol.ts'
-import { readRunFolder, runFiles } from '../run-folder/files.ts'
+import { readStoredJournal } from '../../operator/runner/journal-storage.ts'
+import { readRunFolder, recordFiles, runFiles } from '../run-folder/files.ts'
 import { pruneRunFolders } from '../run-folder/store.ts'
 import type { Cluster } from './connect.ts'
 import { ResultReader } from './result-reader.ts'
 
 export interface FetchedRun {
   readonly record: RunRecord
+  readonly journal?: string | undefined
   readonly logs: readonly LogLine[]
   readonly folder?: string
 }
@@ -24,22 +28,25 @@ export interface FetchedRun {
  */
 export async function fetchRecord(
   cluster: Cluster,
-  { status }: StoredExperiment,
+  over: StoredExperiment,
   signal: AbortSignal,
   runsFolder?: string,
 ): Promise<FetchedRun | { readonly none: string }> {
-  if (status?.record === undefined) return { none: status?.evidence ?? 'the runner stored none' }
+  const { status } = over
+  if (status?.record === undefined)
+    return (await fromConfigMaps(cluster, over, signal)) ?? { none: status?.evidence ?? 'the runner stored none' }
   let draft: string | undefined
   try {
     const reader = new ResultReader(cluster, STORE_RESTART_MS)
     const kept = await reader.find(status.record, signal)
     if (runsFolder) mkdirSync(runsFolder, { recursive: true, mode: 0o700 })
     draft = mkdtempSync(join(runsFolder ?? tmpdir(), '.trellis-fetch-'))
-    const wanted = kept.parts.filter(part => runsFolder || part === runFiles.record || part === runFiles.logs)
+    const wanted = kept.parts.filter(part => runsFolder || recordFiles.includes(part) || part === runFiles.logs)
     await reader.download({ ...kept, parts: wanted }, draft, signal)
     const { record, logs = [] } = readRunFolder(draft)
-    if (!record) return { none: `${kept.id} has no ${runFiles.record}` }
-    if (!runsFolder) return { record, logs }
+    if (!record) return { none: `${kept.id} has no ${runFiles.journal}` }
+    const journal = join(draft, runFiles.journal)
+    if (!runsFolder) return { record, logs, journal: existsSync(journal) ? readFileSync(journal, 'utf8') : undefined }
     const folder = join(runsFolder, kept.id)
     if (!existsSync(folder)) renameSync(draft, folder)
     pruneRunFolders(runsFolder, folder, Date.now())
@@ -49,6 +56,25 @@ export async function fetchRecord(
     return { none: (error as Error).message }
   } finally {
     if (draft) rmSync(draft, { recursive: true, force: true })
+  }
+}
+
+/** Returns the journal that has not reached the store, which lasts as long as its experiment. It comes without logs. */
+async function fromConfigMaps(
+  cluster: Cluster,
+  over: StoredExperiment,
+  signal: AbortSignal,
+): Promise<FetchedRun | undefined> {
+  try {
+    const journal = await readStoredJournal(cluster.api, over, signal)
+    const record = parseJournal(journal)
+    // The run was refused, or its runner has judged more than was copied.
+    const isPartial = over.status?.verdict ? over.status.phase === 'Passed' : record.windows.length === 0
+    if (record.cutOffAt !== undefined && isPartial) return undefined
+    return { record, journal, logs: [] }
+  } catch {
+    signal.throwIfAborted()
+    return undefined
   }
 }
 
@@ -65,7 +91,7 @@ export function experimentOfResult({ id, summary, parts }: KeptResult, namespace
       ...(values && { annotations: { [VALUES_ANNOTATION]: values } }),
     },
     spec: { testnet },
-    status: { ...status, ...(parts.includes(runFiles.record) && { record: id }) },
+    status: { ...status, ...(parts.some(part => recordFiles.includes(part)) && { record: id }) },
   }
 }
 

@@ -109,16 +109,25 @@ export async function readRecording(
   signal: AbortSignal,
 ): Promise<Recording> {
   const found = await fetchRecord(cluster, over, signal)
-  if ('record' in found) return withStatus(found, over, progress)
+  if ('record' in found) {
+    const recording = withStatus(found, over, progress)
+    return over.status?.record ? recording : { ...recording, logs: () => podLogsOfRun(cluster, over, found.record) }
+  }
   const { verdict, seconds } = resultInStatus(over)
   return { reported: verdict, seconds, whyNoRecord: found.none, logs: () => podLogsOfRun(cluster, over) }
 }
 
-function withStatus({ record, logs, folder }: FetchedRun, over: StoredExperiment, progress: StepListener) {
+function withStatus({ record, journal, logs, folder }: FetchedRun, over: StoredExperiment, progress: StepListener) {
   if (over.status?.evidence) progress.line(over.status.evidence)
   // An aborted run cannot pass, but it may have failed: conflicting finality always counts.
   const isAborted = over.status?.phase === 'Aborted' && record.aborted !== null
-  return { record, folder, reported: isAborted ? undefined : resultInStatus(over).verdict, logs: async () => logs }
+  return {
+    record,
+    journal,
+    folder,
+    reported: isAborted ? undefined : resultInStatus(over).verdict,
+    logs: async () => logs,
+  }
 }
 
 export function resultInStatus(over: StoredExperiment): RunResult {

@@ -103,7 +103,7 @@ export async function podLogsOfRun(
   const earlier = (await listExperiments(cluster, cluster.namespace, signal).catch(() => []))
     .filter(other => testnetOf(other) === testnet.metadata.name)
     .map(({ status }) => [status?.startedAt, status?.endedAt].map(time => Date.parse(time ?? '')))
-    .filter(([, to]) => to! <= Date.parse(over.status?.startedAt ?? '') && to! < endAt)
+    .filter(([, to]) => to! <= (Date.parse(over.status?.startedAt ?? '') || startAt) && to! < endAt)
   const logs = await pLimit(MAX_AT_ONCE).map(pods, async ({ node, pod }) => {
     // One log that is too long or too slow must not cost the others.
     const { stamped, problem } = await fetchBoth(cluster, pod, limit, signal).catch(

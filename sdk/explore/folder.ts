@@ -122,7 +122,7 @@ export class SearchFolder {
       ? safe
       : withPaths(safe, this.#origins, path => relative(here, path).replace(/^(?!\.\.\/)/, './'))
     for (const file of Object.values(runFiles)) this.#remove(join(name, file))
-    writeRecording(here, documents, run.record)
+    writeRecording(here, documents, run)
     writeEvidence(here, run)
     this.#withoutLogs.set(name, run)
     // A smaller form may have taken its place meanwhile, or it may have turned out to be an earlier find.

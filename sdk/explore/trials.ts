@@ -39,8 +39,13 @@ export function simulatedTrials(): Trials {
     async run({ candidate, documents }, signal) {
       try {
         const request = { ...documents, needsFolder: () => false }
-        const { record, verdict, readLogs } = await run(driver, request, { update: () => {}, line: () => {} }, signal)
-        return { candidate, verdict, ...(record && { record }), readLogs }
+        const { record, journal, verdict, readLogs } = await run(
+          driver,
+          request,
+          { update: () => {}, line: () => {} },
+          signal,
+        )
+        return { candidate, verdict, journal, ...(record && { record }), readLogs }
       } catch (error) {
         signal.throwIfAborted()
         return lostRun(candidate, error as Error, 'simulated')
@@ -76,8 +81,8 @@ export function realTrials({ cluster, from, job }: CommonSettings, origins: Orig
           : { testnet, options: { from, timeLapse } }
         await host.call('start', request, signal)
         hasStarted = true
-        const { record, verdict, logs } = await host.call('trial', { experiment, endsBy }, signal)
-        return { candidate, verdict, ...(record && { record }), readLogs: async () => logs }
+        const { record, journal, verdict, logs } = await host.call('trial', { experiment, endsBy }, signal)
+        return { candidate, verdict, journal, ...(record && { record }), readLogs: async () => logs }
       } catch (error) {
         signal.throwIfAborted()
         if (!(error instanceof TrellisError)) throw error

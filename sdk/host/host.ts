@@ -140,8 +140,8 @@ export class LibraryHost implements Handlers {
     signal: AbortSignal,
   ): Promise<ReturnType<HostCalls['trial']>> {
     const request = { ...readSingleRun(input, this.#writtenName), needsFolder: () => false, endsBy }
-    const { record, verdict, readLogs } = await this.#run(request, signal)
-    return { record, verdict, logs: verdict.result === 'failed' ? await readLogs() : [] }
+    const { record, journal, verdict, readLogs } = await this.#run(request, signal)
+    return { record, journal, verdict, logs: verdict.result === 'failed' ? await readLogs() : [] }
   }
 
   async inject({ script, settings, fault }: Request<'inject'>, signal: AbortSignal) {

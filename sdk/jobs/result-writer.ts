@@ -48,6 +48,10 @@ export class ResultWriter {
     this.#place = place
   }
 
+  hasStored(part: string): boolean {
+    return this.#stored.has(part)
+  }
+
   async facts(signal: AbortSignal): Promise<StoreFacts> {
     return storeFactsSchema.parse(await this.#send('GET', '/v1/store', signal, jsonOf))
   }

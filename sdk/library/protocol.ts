@@ -51,7 +51,7 @@ export interface HostCalls {
   trial(request: {
     experiment: HostInput
     endsBy: number | undefined
-  }): Pick<JudgedRun, 'record' | 'verdict'> & { logs: readonly LogLine[] }
+  }): Pick<JudgedRun, 'record' | 'verdict'> & { logs: readonly LogLine[]; journal: string | undefined }
   inject(request: {
     script: number
     settings: ScriptSettings

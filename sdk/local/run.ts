@@ -107,7 +107,7 @@ function tokensOf(folder: string, { nodes }: TestnetRecord): string[] {
 /** Runs the experiment on the testnet, which stays claimed until the recording is closed. @throws PreflightFailed, UsageError */
 export async function recordHere(
   root: string,
-  { testnet, experiment, script, endsBy, onProgress }: RunRequest,
+  { testnet, experiment, script, endsBy, onProgress, openJournal }: RunRequest,
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<Recording> {
@@ -122,7 +122,6 @@ export async function recordHere(
     signal.throwIfAborted()
     // It may have changed while the run waited for its turn.
     const { folder, record } = requireRunning(root, name)
-    // Now, because the testnet may be taken down during the run.
     const secrets = [...tokensOf(folder, record), ...secretsIn({ env: process.env })]
     const resolve = (faults: FaultSpec[]) =>
       experimentOn({ ...experiment, spec: { ...experiment.spec, faults } }, record.testnet as Testnet)
@@ -141,6 +140,7 @@ export async function recordHere(
       target: { ...target, commands: localCommands(record, process.env) },
       experiment: values,
       script: source,
+      journal: openJournal?.({ secrets, testnetFolder: dirname(record.file) }),
       endsBy,
       signal,
       onProgress: inChainTime => {
@@ -154,8 +154,6 @@ export async function recordHere(
     return {
       record: recorded,
       logs: logsOfRun(folder, record, recorded),
-      secrets,
-      testnetFolder: dirname(record.file),
       close,
     }
   } catch (error) {

@@ -17,6 +17,8 @@ import { readRun } from '../recorded-run.ts'
 export const runFiles = {
   testnet: 'testnet.yaml',
   experiment: 'experiment.yaml',
+  journal: 'journal.jsonl',
+  /** A run of an earlier version has this in place of a journal. */
   record: 'run.json',
   logs: 'logs',
   report: 'report.html',
@@ -24,21 +26,27 @@ export const runFiles = {
   verdict: 'verdict.json',
 } as const
 
+/** The files from which a record can be read. */
+export const recordFiles: readonly string[] = [runFiles.journal, runFiles.record]
+
 /** What a run has shown. */
 export interface RunEvidence {
   readonly verdict: Verdict
   /** Absent when the run was lost, or a node ended the simulation. */
   readonly record?: RunRecord | undefined
+  /** The text of its journal, where that has yet to be put into a folder. */
+  readonly journal?: string | undefined
   /** The lines of all nodes. A run that has passed has them only on request. */
   readonly logs?: readonly LogLine[] | undefined
 }
 
-/** Writes the files that were run and the record, which are known before the judge begins. @throws the system's error */
-export function writeRecording(folder: string, documents: Candidate, record: RunRecord | undefined): void {
+/** Writes the files that were run and the journal, which are known before the judge begins. @throws the system's error */
+export function writeRecording(folder: string, documents: Candidate, { record, journal }: Partial<RunEvidence>): void {
   mkdirSync(folder, { recursive: true })
   writeFileSync(join(folder, runFiles.experiment), yamlOf(documents.experiment))
   writeFileSync(join(folder, runFiles.testnet), yamlOf(documents.testnet))
-  if (record) writeFileSync(join(folder, runFiles.record), runJson(record))
+  if (journal) writeFileSync(join(folder, runFiles.journal), journal)
+  else if (record) writeFileSync(join(folder, runFiles.record), runJson(record))
 }
 
 /** Writes the logs, the report and the verdict. A folder is complete when it has verdict.json. @throws the system's error */
@@ -90,10 +98,10 @@ export function readRunLogs(folder: string): LogLine[] {
 
 /** Returns what the folder has. @throws UsageError when its record is damaged */
 export function readRunFolder(folder: string): Partial<RunEvidence> {
-  const [record, verdict] = [join(folder, runFiles.record), readRunVerdict(folder)]
+  const [record, verdict] = [recordFiles.map(file => join(folder, file)).find(existsSync), readRunVerdict(folder)]
   return {
     ...(verdict && { verdict }),
-    record: existsSync(record) ? readRun(record) : undefined,
+    record: record ? readRun(record) : undefined,
     logs: readRunLogs(folder),
   }
 }

@@ -1,12 +1,16 @@
 // Keeps the evidence of one run: it removes the secrets, collects the logs, and fills the run's folder.
 
+import { appendFileSync, closeSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
 import type { LogLine } from '../../api/log-line.ts'
 import { seedOf } from '../../api/testnet.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
+import type { JournalEntry, JournalSink } from '../../chaos/journal/entries.ts'
+import { journalInto } from '../../chaos/journal/lines.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
-import type { Recording, RunRequest, StepListener } from '../driver.ts'
-import { type RunEvidence, writeEvidence, writeRecording } from './files.ts'
+import type { Recording, RunOrigin, RunRequest, StepListener } from '../driver.ts'
+import { type RunEvidence, runFiles, writeEvidence, writeRecording } from './files.ts'
 import { withPaths } from './paths.ts'
 import { keysOfTestnet, RunSecrets } from './secrets.ts'
 import { createRunFolder, pruneRunFolders } from './store.ts'
@@ -19,41 +23,99 @@ export interface KeptEvidence extends RunEvidence {
 /** No method throws, because a full disk or a log that cannot be read must not cost the verdict. */
 export class EvidenceKeeper {
   /** The record without secrets. */
-  readonly record: RunRecord | undefined
+  record: RunRecord | undefined
   readonly #root: string
   readonly #request: RunRequest
-  readonly #recording: Recording
   readonly #progress: StepListener
   /** Undefined for a simulation, which has neither tokens nor commands, and whose keys open nothing. */
-  readonly #secrets: RunSecrets | undefined
+  #secrets: RunSecrets | undefined
+  #recording: Partial<Recording> = {}
+  /** Whether the journal was written into the folder as the run went. */
+  #isLive = false
+  #journalFile: number | undefined
+  /** Whether the folder is to stay. */
+  #isBegun = false
   #folder: string | undefined
   #logs: Promise<readonly LogLine[]> | undefined
 
-  constructor(root: string, request: RunRequest, recording: Recording, progress: StepListener) {
+  constructor(root: string, request: RunRequest, progress: StepListener) {
     this.#root = root
     this.#request = request
-    this.#recording = recording
     this.#progress = progress
-    const { record, reported, secrets = [] } = recording
-    if ((record?.injector ?? reported?.fidelity) !== 'simulated')
-      this.#secrets = new RunSecrets(documentsOf(request), [...secrets, ...keysOfTestnet(request.testnet)])
-    this.record = record && (this.#secrets?.recorded(record) ?? record)
   }
 
-  /** Creates the folder with the files that were run and the record, unless it exists. Returns its path. */
-  begin(): string | undefined {
-    if (this.#folder) return this.#folder
+  get folder(): string | undefined {
+    return this.#folder
+  }
+
+  /** Creates the folder, and returns its journal. Each entry is written immediately, so it outlives this process. */
+  openJournal(origin: RunOrigin, copy?: (line: string) => void): JournalSink {
+    this.#recording = origin
+    this.#isLive = true
+    const secrets = this.#learnSecrets()
+    this.#writeRecording()
+    this.#attempt('the journal cannot be written', () => {
+      if (this.#folder) this.#journalFile = openSync(join(this.#folder, runFiles.journal), 'ax')
+    })
+    const write = (line: string): void => {
+      copy?.(line)
+      const file = this.#journalFile
+      // With a line after a torn one, the journal could not be read.
+      if (file !== undefined && !this.#attempt('the journal stops here', () => appendFileSync(file, line)))
+        this.#closeJournal()
+    }
+    return journalInto(write, entry => withoutSecrets(entry, secrets))
+  }
+
+  /** Takes what the run has left. */
+  take(recording: Recording): void {
+    const { record, reported } = recording
+    this.#closeJournal()
+    this.#recording = { ...this.#recording, ...recording }
+    const mayHaveSecrets = !this.#isLive && (record?.injector ?? reported?.fidelity) !== 'simulated'
+    const secrets = mayHaveSecrets ? this.#learnSecrets() : undefined
+    this.record = record && (secrets?.recorded(record) ?? record)
+  }
+
+  /** Makes sure that the run has a folder with the files that were run and its journal. */
+  begin(): void {
+    if (!this.#isBegun) this.#writeRecording()
+    this.#isBegun = true
+  }
+
+  /** Deletes the folder of a run that did not begin, or that needs none. */
+  discard(): void {
+    const folder = this.#folder
+    this.#closeJournal()
+    this.#folder = undefined
+    if (folder) this.#attempt(`${folder} cannot be deleted`, () => rmSync(folder, { recursive: true, force: true }))
+  }
+
+  #closeJournal(): void {
+    const file = this.#journalFile
+    this.#journalFile = undefined
+    if (file !== undefined) this.#attempt('the journal may be incomplete', () => closeSync(file))
+  }
+
+  #learnSecrets(): RunSecrets {
+    const { secrets = [] } = this.#recording
+    this.#secrets = new RunSecrets(documentsOf(this.#request), [...secrets, ...keysOfTestnet(this.#request.testnet)])
+    return this.#secrets
+  }
+
+  /** A second call writes the files again, because the faults of a script are known only at its end. */
+  #writeRecording(): void {
     this.#attempt('the folder of the run cannot be written', () => {
       const { experiment, repeatedBy } = this.#request
-      const { record, testnetFolder } = this.#recording
+      const { record, journal, testnetFolder } = this.#recording
       const documents = documentsOf(this.#request, record && repeatedBy?.(record))
       const safe = (this.#secrets ?? new RunSecrets(documents)).documents(documents)
-      const folder = createRunFolder(this.#root, experiment.metadata.name, Date.now())
+      const recorded = this.#isLive && this.#folder ? {} : { record: this.record, journal }
+      const folder = this.#folder ?? createRunFolder(this.#root, experiment.metadata.name, Date.now())
       const origins = testnetFolder && { testnet: testnetFolder, experiment: process.cwd() }
       this.#folder = folder
-      writeRecording(folder, origins ? withPaths(safe, origins, path => path) : safe, this.record)
+      writeRecording(folder, origins ? withPaths(safe, origins, path => path) : safe, recorded)
     })
-    return this.#folder
   }
 
   /** Completes the folder, if the run has or needs one. A second call replaces the verdict. */
@@ -62,7 +124,12 @@ export class EvidenceKeeper {
     const verdict = this.#secrets?.recorded(judged) ?? judged
     const { needsFolder, keepsLogs } = this.#request
     if (needsFolder?.(verdict)) this.begin()
-    if (needsFolder && !this.#folder) return { record, verdict }
+    if (!this.#isBegun) {
+      // A search keeps the journals of its finds itself.
+      const journal = verdict.result === 'failed' ? this.#readJournal() : undefined
+      this.discard()
+      return { record, verdict, journal }
+    }
     const logs = verdict.result !== 'passed' || keepsLogs ? await this.logs() : undefined
     const folder = this.#folder
     if (!folder) return { record, verdict, logs }
@@ -77,6 +144,14 @@ export class EvidenceKeeper {
     return this.#logs
   }
 
+  #readJournal(): string | undefined {
+    let { journal } = this.#recording
+    this.#attempt('the journal cannot be read', () => {
+      if (this.#folder) journal = readFileSync(join(this.#folder, runFiles.journal), 'utf8')
+    })
+    return journal
+  }
+
   async #readLogs(): Promise<readonly LogLine[]> {
     try {
       const lines = (await this.#recording.logs?.()) ?? []
@@ -87,15 +162,22 @@ export class EvidenceKeeper {
     }
   }
 
-  #attempt(what: string, write: () => void): void {
+  #attempt(what: string, write: () => void): boolean {
     try {
       write()
+      return true
     } catch (error) {
       const { message, syscall } = error as NodeJS.ErrnoException
       const fix = syscall ? '; set TRELLIS_RUNS to a folder that can be written' : ''
       this.#progress.line(`${what}: ${message}${fix}`)
+      return false
     }
   }
+}
+
+function withoutSecrets(entry: JournalEntry, secrets: RunSecrets): JournalEntry {
+  if (entry.kind === 'run') return { ...entry, record: secrets.recorded(entry.record) }
+  return entry.kind === 'facts' ? { ...entry, facts: secrets.recorded(entry.facts) } : secrets.recorded(entry)
 }
 
 /** Returns the files that repeat a run. The seed of a simulation goes into them, as sim/experiment.ts applies it. */

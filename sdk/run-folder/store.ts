@@ -8,17 +8,17 @@ import { readRunVerdict, runFiles } from './files.ts'
 
 /** Each result has its own count, so that neither passes nor interrupted runs push out a failure. */
 const KEPT = { ofEachResult: 50, bytes: 1024 ** 3 }
-/** A folder without a verdict is being written for at most this long. After that, its process was killed. */
+/** A folder without a verdict is being written for at most this long after its last entry. After that, its process was killed. */
 const WRITING_MS = 3_600_000
 /** When the folders are too large, they are deleted in this order. */
 const LEAST_WANTED_FIRST = ['passed', 'inconclusive', 'failed'] as const
-/** The end of the run in UTC, and its experiment: `20260131-120041-halves`. */
+/** When the folder was created, in UTC, and its experiment: `20260131-120041-halves`. */
 const RUN_NAME = /^(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)-[a-z0-9-]+$/
 
 export interface PastRun {
   readonly name: string
   readonly folder: string
-  /** Milliseconds since the epoch, to the second. */
+  /** The time of the last entry of its journal, in milliseconds since the epoch. */
   readonly endedAt: number
   /** Undefined while the folder is being written, and when its process was killed meanwhile. */
   readonly verdict: Verdict | undefined
@@ -53,10 +53,16 @@ export function pastRuns(root: string): PastRun[] {
     .map(name => ({
       name,
       folder: join(root, name),
-      endedAt: Date.parse(name.replace(RUN_NAME, '$1-$2-$3T$4:$5:$6Z')),
+      endedAt:
+        statSync(join(root, name, runFiles.journal), { throwIfNoEntry: false })?.mtimeMs ??
+        Date.parse(name.replace(RUN_NAME, '$1-$2-$3T$4:$5:$6Z')),
       verdict: readRunVerdict(join(root, name)),
     }))
 }
+
+/** Whether the run is of this experiment. Without a verdict, only the name of its folder says so. */
+export const isRunOf = (experiment: string, { name, verdict }: PastRun): boolean =>
+  (verdict?.experiment ?? name.replace(/^\d+-\d+-/, '')) === experiment
 
 /** Deletes the oldest folders beyond the bound, but never `own` or one that is being written. Other processes may do the same. */
 export function pruneRunFolders(root: string, own: string, now: number, kept = KEPT): void {

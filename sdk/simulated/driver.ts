@@ -1,8 +1,10 @@
 // Testnets in virtual time. Each run starts its testnet anew, so the same seed gives the same run.
+
 import type { ParsedDocument } from '../../api/parse.ts'
 import { protocolOf, seedOf, type Testnet } from '../../api/testnet.ts'
 import { checkForMachine, checkWithoutKernel } from '../../chaos/experiment/check.ts'
 import { type ChaosExperiment, hasCommands } from '../../chaos/experiment/schema.ts'
+import { parseJournal } from '../../chaos/journal/lines.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { assertNoNamespace, refuse } from '../documents.ts'
@@ -40,8 +42,9 @@ export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
     record: async ({ testnet, experiment, seed = seedOf(testnet), onProgress }, _progress, signal) => {
       const job = { testnet, experiment, seed }
       try {
-        const record = await withSimulator(simulator => simulator.run(job, signal, onProgress))
-        return { record, logs: () => withSimulator(simulator => simulateLogs(simulator, job, record)) }
+        const journal = await withSimulator(simulator => simulator.run(job, signal, onProgress))
+        const record = parseJournal(journal)
+        return { record, journal, logs: () => withSimulator(simulator => simulateLogs(simulator, job, record)) }
       } catch (error) {
         signal.throwIfAborted()
         if (error instanceof PreflightFailed)

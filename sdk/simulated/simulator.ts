@@ -4,7 +4,6 @@ import { type ChildProcess, fork, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { parseRunRecord, type RunRecord } from '../../chaos/journal/record.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { onOtherClock, type RunProgress } from '../../chaos/runner/progress.ts'
 import {
@@ -78,12 +77,8 @@ export class Simulator {
     this.#script = script
   }
 
-  /** @throws PreflightFailed when the run cannot begin, the signal's reason, SimulationEnded */
-  async run(
-    job: SimulationJob,
-    signal?: AbortSignal,
-    onProgress?: (progress: RunProgress) => void,
-  ): Promise<RunRecord> {
+  /** Returns the journal. @throws PreflightFailed when the run cannot begin, the signal's reason, SimulationEnded */
+  async run(job: SimulationJob, signal?: AbortSignal, onProgress?: (progress: RunProgress) => void): Promise<string> {
     if (this.#runs >= MAX_RUNS || !this.#child?.connected) this.stop()
     const child = this.#child ?? this.#start(job)
     this.#runs++
@@ -100,7 +95,7 @@ export class Simulator {
     }
     try {
       const until = AbortSignal.any([hung.signal, ...(signal ? [signal] : [])])
-      return parseRunRecord(await unlessAborted(this.#calls.simulate(job), until))
+      return await unlessAborted(this.#calls.simulate(job), until)
     } catch (error) {
       this.stop()
       if (error instanceof ConnectionLost) throw this.#whyEnded(child, hasBegun)

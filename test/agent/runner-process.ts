@@ -7,6 +7,7 @@ import { promisesOfProtocol } from '../../api/promises.ts'
 import { compile } from '../../chaos/faults/compile.ts'
 import { AgentClient } from '../../chaos/injector/agent-client.ts'
 import { agentLinks } from '../../chaos/injector/agent-links.ts'
+import { addEvidence } from '../../chaos/journal/fold.ts'
 import type { FaultWindow } from '../../chaos/journal/record.ts'
 import { lengthOf } from '../../chaos/model/link-rules.ts'
 import type { ExperimentFault } from '../../chaos/model/values.ts'
@@ -62,7 +63,6 @@ export async function runFaultOf({
   const links = hasAgents ? overAgents(nodes, { run, id, notAfter }) : overNodes(nodes)
   await runFault(
     compiled!,
-    window,
     {
       target: {
         testnet: {
@@ -91,7 +91,8 @@ export async function runFaultOf({
       isDown: () => false,
       onLasting: () => {},
       isGone: () => false,
-      save: async () => {},
+      report: evidence => addEvidence(window, evidence),
+      flush: async () => {},
       onRenewal: () => {},
       onState: state => console.log(state),
     },

@@ -1,5 +1,5 @@
 // The whole story through the command: a testnet comes up, is cut in two and loses a miner, heals, and is judged.
-import { existsSync } from 'node:fs'
+import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { Verdict } from '../../api/verdict.ts'
@@ -45,6 +45,15 @@ test('a testnet is started, broken, judged and removed', async () => {
   expect(verdict.targets.map(({ fault }) => fault).sort()).toEqual(['cut', 'down'])
   const again = await cli.run('chaos', 'judge', 'run.json', '-o', 'json')
   expect(again).toEqual({ code: 0, stdout: run.stdout, stderr: '' })
+
+  // A runner that is killed during the cut leaves the last run.
+  const killed = cli.start(['chaos', 'run', file])
+  const journals = () => globSync(join(cli.home, '.runs/*/journal.jsonl')).map(path => readFileSync(path, 'utf8'))
+  await expect.poll(() => journals().filter(text => text.includes('"hits"')).length, { timeout: 60_000 }).toBe(2)
+  killed.child.kill('SIGKILL')
+  await killed.ended
+  const cut = await cli.run('chaos', 'judge')
+  expect(cut).toMatchObject({ code: 2, stdout: expect.stringContaining('the journal ends before the run did') })
 
   const down = await cli.run('down', 'story')
   expect(down.code, down.stderr).toBe(0)

@@ -1,16 +1,13 @@
-// Two runners of one experiment at the same time: the newer one continues, and the older one notices before it acts.
+// Two runners of one experiment at the same time: the newer one gets the journal, and the older one notices before it acts.
 import { randomBytes } from 'node:crypto'
 import { afterEach, beforeEach, describe, expect, inject, test } from 'vitest'
-import { type ResumeState, resumeStateOf } from '../../chaos/runner/resume-state.ts'
-import { resumeStateObject } from '../../operator/chaos/names.ts'
+import { journalObject } from '../../operator/chaos/names.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { SupersededError } from '../../operator/runner/claim.ts'
-import { reasonToLeave } from '../../operator/runner/claim-watch.ts'
+import { JournalStorage } from '../../operator/runner/journal-storage.ts'
 import { RUNNER_FIELD_MANAGER } from '../../operator/runner/run-experiment.ts'
-import { RunStorage } from '../../operator/runner/run-storage.ts'
 import { resources } from '../../operator/runtime/resource.ts'
 import { Writer } from '../../operator/runtime/writer.ts'
-import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'
 import { alwaysLeader, never, openTestNamespace, type TestNamespace } from '../support/api-server.ts'
 
 const tier = inject('apiTier')
@@ -20,94 +17,82 @@ beforeEach(async () => {
 })
 afterEach(() => space?.close())
 
-function runner(holder: string, { uid = 'u-cut', proxied = false } = {}): RunStorage {
+function runner(holder: string, { uid = 'u-cut', proxied = false } = {}): JournalStorage {
   const api = proxied ? space.api : space.direct
   const owner: StoredExperiment = { metadata: { name: 'cut', namespace: space.namespace, uid }, spec: {} }
-  return new RunStorage(api, new Writer(api, alwaysLeader, RUNNER_FIELD_MANAGER), owner, holder)
+  return new JournalStorage(api, new Writer(api, alwaysLeader, RUNNER_FIELD_MANAGER), owner, holder)
 }
-const noted = (note: string): ResumeState => ({ ...resumeStateOf(healthyRun()), notes: [note] })
-const name = () => ({ namespace: space.namespace, name: resumeStateObject('cut') })
+const name = () => ({ namespace: space.namespace, name: journalObject('cut') })
+
+/** Starts a runner with a journal of its own. Returns the function that appends and stores a text. */
+async function begin(storage: JournalStorage): Promise<(text: string) => Promise<void>> {
+  await storage.takeOver(never)
+  const append = storage.begin()
+  return text => {
+    append(text)
+    return storage.flush(never)
+  }
+}
+const found = async (holder = 'next'): Promise<string> => (await runner(holder).takeOver(never)).journal
 
 describe.skipIf(tier.missing !== undefined)('a runner', () => {
-  test('continues from the resume state of the previous one, which then stops', async () => {
-    const [old, next] = [runner('old'), runner('next')]
-    expect(await old.takeOver(never)).toBeUndefined()
-    await old.saveResumeState(noted('of old'), never)
-    const end = new AbortController()
-    const letGo = reasonToLeave(old, end.signal, end.signal)
-    expect(await next.takeOver(never)).toEqual(noted('of old'))
-    // Before a kill the runner saves a resume state, so the old one can no longer repeat a kill.
-    await expect(old.saveResumeState(noted('too late'), never)).rejects.toThrow(SupersededError)
-    expect(await letGo).toBe('next has taken over the run')
-    await next.saveResumeState(noted('of next'), never)
-    expect(await runner('third').takeOver(never)).toEqual(noted('of next'))
-    end.abort()
+  test('gets the journal of the previous one, which can then write no more', async () => {
+    const old = runner('old')
+    const write = await begin(old)
+    for (const text of ['a', 'b']) await write(text)
+    expect(await found()).toBe('ab')
+    // A runner stores its journal before each kill, so the old one makes none.
+    await expect(write('c')).rejects.toThrow(SupersededError)
+    await expect(old.keepFlushing(never)).rejects.toThrow('next has taken over the run')
+    expect(await runner('third').takeOver(never)).toMatchObject({ journal: 'ab', successors: 2, isOver: false })
   })
 
-  test('is the only one that can save a resume state after two take over at the same time', async () => {
-    await runner('before').takeOver(never)
+  test('is the only one that can write after two take over at the same time', async () => {
+    await found('before')
     const both = [runner('a'), runner('b')]
-    await Promise.all(both.map(each => each.takeOver(never)))
-    const saved = await Promise.allSettled(both.map(each => each.saveResumeState(noted('x'), never)))
-    expect(saved.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected'])
-    const [loser] = saved.filter(each => each.status === 'rejected')
-    expect(loser!.reason).toBeInstanceOf(SupersededError)
+    await Promise.allSettled(both.map(each => each.takeOver(never)))
+    const saved = await Promise.allSettled(both.map(each => each.flush(never)))
+    expect(saved.flatMap(each => (each.status === 'rejected' ? each.reason : []))).toEqual([
+      expect.any(SupersededError),
+    ])
   })
 
-  test('keeps its claim through lost answers, edits and a deleted resume state', async () => {
-    const one = runner('one', { proxied: true })
-    await one.takeOver(never)
-    const writes = { match: ({ method }: { method: string }) => method === 'PATCH', times: 1 }
-    space.proxy.inject({ ...writes, fault: { kind: 'cut', server: 'served' } })
-    await one.saveResumeState(noted('first'), never)
+  test('stores each line once through lost answers, edits and a deleted ConfigMap', async () => {
+    const write = await begin(runner('one', { proxied: true }))
+    space.proxy.inject({
+      match: ({ method }) => method === 'PATCH',
+      times: 1,
+      fault: { kind: 'cut', server: 'served' },
+    })
+    await write('a')
     await space.writer.apply(
       resources.configMaps,
       { apiVersion: 'v1', kind: 'ConfigMap', metadata: { ...name(), labels: { team: 'net' } } },
       never,
     )
-    await one.saveResumeState(noted('second'), never)
-    await space.remove(resumeStateObject('cut'))
-    await one.saveResumeState(noted('third'), never)
-    await one.check(never)
-    expect(await runner('two').takeOver(never)).toEqual(noted('third'))
+    await write('b')
+    await space.remove(journalObject('cut'))
+    await write('c')
+    expect(await found()).toBe('abc')
   })
 
-  test('hands over a resume state that is larger than a ConfigMap, and then a smaller one', async () => {
-    const large = (): ResumeState => ({
-      ...noted(''),
-      notes: Array.from({ length: 800 }, () => randomBytes(3_000).toString('base64')),
-    })
-    const one = runner('one', { proxied: true })
-    await one.takeOver(never)
-    const stored = large()
-    for (const state of [large(), stored]) await one.saveResumeState(state, never)
-    // The further pieces of the next one are written, and its first is not.
+  test('leaves a journal that is larger than a ConfigMap, and the last runner empties all of them', async () => {
+    const large = randomBytes(2_050_000).toString('base64')
+    const write = await begin(runner('one', { proxied: true }))
+    for (const text of ['a', large, 'b']) await write(text)
+    // The pieces of the next text are written, and the ConfigMap that names them is not.
     const match = ({ method, path }: { method: string; path: string }) =>
       method === 'PATCH' && path.endsWith(name().name)
     space.proxy.inject({ match, times: 1, fault: { kind: 'fail', status: 403 } })
-    await expect(one.saveResumeState(large(), never)).rejects.toThrow()
+    await expect(write(large)).rejects.toThrow()
     const two = runner('two')
-    expect(await two.takeOver(never)).toEqual(stored)
-    await two.saveResumeState(noted('small'), never)
-    expect(await runner('third').takeOver(never)).toEqual(noted('small'))
+    expect((await two.takeOver(never)).journal === `a${large}b`).toBe(true)
+    await two.clear(never)
+    expect(await runner('third').takeOver(never)).toMatchObject({ journal: '', isOver: true })
   })
 
-  test('leaves its verdict to a successor, which does not run again', async () => {
-    const [one, two] = [runner('one'), runner('two')]
-    await one.takeOver(never)
-    await one.saveResumeState(noted('running'), never)
-    const outcome = { phase: 'Failed', reason: 'ExpectationsNotMet', message: 'two heads' } as const
-    await one.saveOutcome(outcome, never)
-    expect([await two.takeOver(never), two.earlierOutcome]).toEqual([undefined, outcome])
-  })
-
-  test('ignores the resume state of a deleted experiment of the same name', async () => {
-    const gone = runner('gone', { uid: 'u-before' })
-    await gone.takeOver(never)
-    await gone.saveResumeState(noted('of another'), never)
-    const next = runner('next')
-    expect(await next.takeOver(never)).toBeUndefined()
-    await next.saveResumeState(noted('ours'), never)
-    expect(await runner('third').takeOver(never)).toEqual(noted('ours'))
+  test('ignores the journal of a deleted experiment of the same name', async () => {
+    await (await begin(runner('gone', { uid: 'u-before' })))('of another')
+    expect(await found()).toBe('')
   })
 })

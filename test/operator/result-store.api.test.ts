@@ -9,7 +9,6 @@ import type { Testnet } from '../../api/testnet.ts'
 import { parseResources } from '../../chaos/experiment/resources.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { runRecordSchema } from '../../chaos/journal/record.ts'
-import { judge } from '../../chaos/verdict/judge.ts'
 import {
   RESULTS_ACCESS_OBJECT,
   RESULTS_KEY_HEADER,
@@ -18,7 +17,7 @@ import {
 } from '../../operator/results/protocol.ts'
 import { resources } from '../../operator/runtime/resource.ts'
 import { type ResultPlace, ResultWriter } from '../../sdk/jobs/result-writer.ts'
-import { evidenceInStore } from '../../sdk/jobs/runner/evidence.ts'
+import { jobEvidence } from '../../sdk/jobs/runner/evidence.ts'
 import { readRunFolder } from '../../sdk/run-folder/files.ts'
 import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'
 import { never, openTestNamespace, type TestNamespace } from '../support/api-server.ts'
@@ -105,12 +104,15 @@ describe.skipIf(tier.missing !== undefined)('the store of results', () => {
     status: { phase: 'Passed' as const },
   }
   const token = 'the-token-of-the-testnet'
-  const keep = (place: ResultPlace, record = healthyRun()) =>
-    evidenceInStore(place, async () => [{ at: 1, node: 'a', source: 'client', text: `using ${token}` }])(
-      over,
-      { testnet, experiment, record, verdict: judge(record), secrets: [token] },
-      never,
-    )
+  async function keep(place: ResultPlace, record = healthyRun()) {
+    const evidence = jobEvidence(place, async () => [{ at: 1, node: 'a', source: 'client', text: `using ${token}` }])
+    const run = evidence.open({ testnet, experiment, secrets: [token] })
+    const { append } = run.openJournal(() => {})
+    append({ kind: 'run', record })
+    append({ kind: 'end' })
+    await run.conclude({ record }, over, never)
+    return await evidence.store(over, never)
+  }
 
   test('keeps a record of several times the size of a ConfigMap whole, with its report and its logs without secrets', async () => {
     const place = await store.placeOf(ours.namespace, idOf('large'))

@@ -85,10 +85,10 @@ test('a search that is killed continues, and the command of its find repeats the
   expect(find).toMatchObject({ finding: 'limits', faults: [expect.any(String)], of: 10, isShrunk: true })
   expect(readdirSync(join(cli.folder, find!.folder)).sort()).toEqual([
     'experiment.yaml',
+    'journal.jsonl',
     'logs',
     'original',
     'report.html',
-    'run.json',
     'summary.md',
     'testnet.yaml',
     'verdict.json',

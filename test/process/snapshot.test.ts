@@ -1,11 +1,12 @@
 // A node starts from a snapshot: with a lying peer, kills, peers that need old blocks, and the runner's search for canaries.
 // @module-tag full
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Canary } from '../../chaos/journal/record.ts'
 import { findFates } from '../../chaos/runner/canaries.ts'
-import type { Recorder } from '../../chaos/runner/recorder.ts'
 import { Chain, decodeHeader, encodeHeader } from '../../node/chain/index.ts'
 import { Store } from '../../node/store/store.ts'
+import { recorderWithCanaries } from '../support/canary-recorder.ts'
 import { Network, until } from '../support/network.ts'
 import { type PreparedChain, prepareChain } from '../support/prepared-chain.ts'
 
@@ -54,13 +55,12 @@ const caughtUp = (name: string) =>
   })
 
 async function fateOf(id: string, ...names: string[]): Promise<Canary['fate']> {
-  const canary = { id, blocks: [] as Canary['blocks'] } as Canary
   const clients = new Map(names.map(name => [name, network.node(name).client]))
-  const recorder = { record: { canaries: [canary] } } as Recorder
+  const recorder = recorderWithCanaries(id)
   const heads = names.map(async name => ({ name, ...(await network.status(name)).head, recent: [], seenAt: 0 }))
   const round = { views: await Promise.all(heads) }
   await findFates({ clients, recorder, fromHeight: BASE - 2, round, seen: new Map() }, signal)
-  return canary.fate
+  return recorder.record.canaries[0]!.fate
 }
 
 let oldTransaction: string

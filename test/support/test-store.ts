@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { testnetDocument } from '../../api/testnet.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
-import { judge } from '../../chaos/verdict/judge.ts'
 import { checkStoredExperiment, documentOf, type StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { type ResultStoreConfig, resultStoreConfigSchema } from '../../operator/results/config.ts'
 import { folderBackend } from '../../operator/results/folder-backend.ts'
@@ -18,7 +17,7 @@ import { Log } from '../../runtime/observe/log.ts'
 import { connect } from '../../sdk/cluster/connect.ts'
 import { podLogsOfRun } from '../../sdk/cluster/pod-logs.ts'
 import type { ResultPlace } from '../../sdk/jobs/result-writer.ts'
-import { evidenceInStore } from '../../sdk/jobs/runner/evidence.ts'
+import { jobEvidence } from '../../sdk/jobs/runner/evidence.ts'
 import { alwaysLeader, never } from './api-server.ts'
 
 export interface TestStore {
@@ -74,16 +73,12 @@ export async function startTestStore(kubeconfig: string, more: Partial<ResultSto
       const run = {
         testnet: testnetDocument(checkStored(stored).valid!),
         experiment,
-        record,
-        verdict: judge(record),
         secrets: [],
       }
       const place = await placeOf(namespace, resultIdOf(name, creationTimestamp, uid))
-      return await evidenceInStore(place, (...args) => podLogsOfRun(cluster.withNamespaceOf(over), ...args))(
-        over,
-        run,
-        never,
-      )
+      const evidence = jobEvidence(place, (...args) => podLogsOfRun(cluster.withNamespaceOf(over), ...args))
+      await evidence.open(run).conclude({ record }, over, never)
+      return await evidence.store(over, never)
     },
     close: () => {
       closed.abort()

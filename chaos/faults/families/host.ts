@@ -1,10 +1,8 @@
 // What the faults of a CPU and of a running node's disk share. Each node holds them under a lease, and counts what they do.
 
-import type { HostAction, HostCounters, HostFault, HostFaultStatus } from '../../../api/host-faults.ts'
+import type { HostAction, HostCounters, HostFault } from '../../../api/host-faults.ts'
 import { listed } from '../../../foundation/listed.ts'
 import type { Window } from '../../history/history.ts'
-import type { FaultWindow } from '../../journal/record.ts'
-import { MAX_HOST_COUNTERS } from '../../journal/record.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
 import type { LeaseTerms } from '../../runner/leases.ts'
 import type { ChaosTarget } from '../../target/target.ts'
@@ -20,7 +18,7 @@ type Counter = keyof HostCounters
 /** Runs the fault, and keeps its counters in the window. */
 export function holdCounted(
   { targets }: CompiledFault,
-  { target, id, window, now, hold, leased }: FaultRun,
+  { target, id, window, report, now, hold, leased }: FaultRun,
   fault: HostAction,
   terms: Pick<LeaseTerms, 'endsWithLease' | 'leaseMs' | 'revive'>,
 ): Promise<void> {
@@ -37,7 +35,7 @@ export function holdCounted(
         id,
         endsAt: terms.endsWithLease ? Math.min(until, Math.ceil(end())) : until,
       }),
-      counted: (node, status) => setHostCounters(window, node, status),
+      counted: (node, { id: _, ...status }) => report({ machines: [{ node, ...status }] }),
     }),
   )
 }
@@ -50,12 +48,6 @@ const withFinalZeros = (store: ChaosTarget['machines']): Omit<ChaosTarget['machi
   },
   end: (...args) => store.end(...args),
 })
-
-/** Keeps the newest counters of each process of the node. */
-function setHostCounters(window: FaultWindow, node: string, { id: _, ...status }: HostFaultStatus): void {
-  const others = (window.machines ?? []).filter(other => other.node !== node || other.since !== status.since)
-  window.machines = [...others, { node, ...status }].slice(0, MAX_HOST_COUNTERS)
-}
 
 /**
  * Judges the effect by the counters. `proofs`: the counters of which one must be above 0 for each target. Where the fault hits calls at random, one target is

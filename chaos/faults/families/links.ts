@@ -5,7 +5,8 @@ import type { FaultStatus } from '../../../api/observation.ts'
 import { byteText } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import type { Window } from '../../history/history.ts'
-import type { FaultWindow } from '../../journal/record.ts'
+import type { FaultEvidence } from '../../journal/entries.ts'
+import { MAX_LINKS } from '../../journal/record.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
 import { rowsOf } from '../../model/link-rules.ts'
 import type { FaultActuator } from '../actuator.ts'
@@ -16,18 +17,17 @@ import type { FaultRun } from '../fault-type.ts'
 const PACKET_BYTES = 1_500
 /** With this many expected losses, the probability of none is below 5 %. */
 const SURE_LOSSES = 3
-const MAX_LISTED_LINKS = 20_000
 
 /** Returns the actuator that gives the nodes their rows of the fault. */
-export function linkActuator(compiled: CompiledFault, { target, id, window, leased }: FaultRun): FaultActuator {
+export function linkActuator(compiled: CompiledFault, { target, id, report, leased }: FaultRun): FaultActuator {
   const rows = rowsOf(compiled, target.testnet.nodes, id, 0)
   return leased({
     targets: [...rows.keys()],
     store: target.links,
     item: (node, endsAt) => ({ ...rows.get(node)!, endsAt }),
     counted: (node, status) => {
-      addCounters(window, node, status)
-      if (status.failure !== undefined) window.failures.push({ node, message: status.failure })
+      report(linkEvidence(node, status))
+      if (status.failure !== undefined) report({ failures: [{ node, message: status.failure }] })
     },
   })
 }
@@ -35,15 +35,12 @@ export function linkActuator(compiled: CompiledFault, { target, id, window, leas
 export const holdLinks = (compiled: CompiledFault, run: FaultRun): Promise<void> =>
   run.hold(linkActuator(compiled, run))
 
-/** Adds to the counters of the node's earlier processes. */
-export function addCounters({ counters }: FaultWindow, node: string, status: FaultStatus): void {
+/** Returns the counters of those links of a process that carried bytes. */
+export function linkEvidence(node: string, status: FaultStatus): FaultEvidence {
   const used = status.links.filter(
     ({ heldBytes, delayedBytes, leakedBytes }) => heldBytes + delayedBytes + leakedBytes > 0,
   )
-  const known = counters.find(entry => entry.node === node)
-  const links = [...(known?.links ?? []), ...used.map(link => ({ ...link }))].slice(0, MAX_LISTED_LINKS)
-  if (known) known.links = links
-  else counters.push({ node, links })
+  return { counters: [{ node, links: used.slice(0, MAX_LINKS).map(link => ({ ...link })) }] }
 }
 
 interface ByteCounts {

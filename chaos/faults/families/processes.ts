@@ -63,10 +63,6 @@ export function holdDown(
       return kills ? processes.kill(node, until, options) : processes.pause(node, until)
     },
     lift: node => processes[kills ? 'revive' : 'resume'](node, ends.get(node) ?? 0),
-    adopt: (node, until) => {
-      ends.set(node, until)
-      processes.adopt(node, kills ? 'kill' : 'pause', until)
-    },
   })
 }
 

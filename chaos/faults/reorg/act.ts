@@ -1,10 +1,9 @@
 // Makes a reorg of a given depth. The producers stop on one block; behind a partition each side builds its branch to a given height;
-// then the partition ends. The window holds all the state, so another runner can continue.
+// then the partition ends.
 
 import type { BlockRef } from '../../../api/observation.ts'
 import { heightAt } from '../../history/rounds.ts'
 import { inFlightMs } from '../../history/spans.ts'
-import type { FaultWindow } from '../../journal/record.ts'
 import type { NodeChain } from '../../model/convergence.ts'
 import { type CompiledFault, rowId } from '../../model/link-rules.ts'
 import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../../model/run-length.ts'
@@ -24,28 +23,26 @@ export async function runReorg(compiled: CompiledFault<ReorgAction>, run: FaultR
   const { session, window, signal } = run
   const { action: size, name, repetition } = compiled.fault
   const cut = (ended: AbortSignal): Promise<void> => run.hold(linkActuator(compiled, run), { signal: ended })
-  if (window.endedAt !== null) return await cut(signal)
   const roles = rolesIn(compiled, session.testnet)
   const producers = new Producers(session, rowId(session.experiment.name, repetition?.of ?? name))
   const deadline = window.plannedStart + compiled.fault.durationMs!
-  const fork = window.reorg?.fork ?? (await stopOnOneBlock(session, producers, deadline, signal))
+  const fork = await stopOnOneBlock(session, producers, deadline, signal)
   if (fork) {
-    window.reorg ??= { fork }
-    await session.save()
+    run.report({ reorg: { fork } })
     const ended = new AbortController()
     const either = AbortSignal.any([signal, ended.signal])
-    const steps = [cut(either), buildBranches(session, roles, size, window, producers, deadline, either)]
+    const steps = [cut(either), buildBranches(run, roles, size, producers, deadline, either)]
     await Promise.all(steps.map(step => step.finally(() => ended.abort())))
-    window.plannedEnd = Math.min(window.plannedEnd, window.liftedAt ?? window.plannedEnd)
+    run.report({ plannedEnd: Math.min(window.plannedEnd, window.liftedAt ?? window.plannedEnd) })
   } else {
     // As for an event that never came: the run fails if earlier faults have split the network for good.
-    if (!signal.aborted) session.recorder.start(name).failure = 'the nodes did not agree on a block from which to fork'
+    if (!signal.aborted)
+      session.recorder.start(name, { failure: 'the nodes did not agree on a block from which to fork' })
     session.setFault(name, { state: 'failed', until: null })
   }
   // Until they have the other branch, the losers must not lengthen their own.
   const lost = window.reorg?.lost
   await producers.release(lost ? roles.losers : [], { from: (lost?.height ?? 0) + 2 })
-  await session.save()
 }
 
 /** Returns the block on which all running nodes have come to rest. While they differ, one more height is allowed. */
@@ -78,10 +75,9 @@ async function stopOnOneBlock(
 
 /** Resolves when both branches are complete and noted in the window, at the deadline, or when the signal aborts. */
 async function buildBranches(
-  session: Session,
+  { session, window, report }: FaultRun,
   { losers, maker, winners }: ReorgRoles,
   { depth, newBlocks }: ReorgAction,
-  window: FaultWindow,
   producers: Producers,
   deadline: number,
   signal: AbortSignal,
@@ -112,7 +108,7 @@ async function buildBranches(
     const { lost, winner } = tips
     const [lostWork, work] = await Promise.all([workOf(maker!), workOf(winner.name)])
     if (lostWork > 0 && work <= lostWork) continue
-    window.reorg = { ...reorg, lost, won: { hash: winner.recent[0]!, height: winner.height } }
+    report({ reorg: { ...reorg, lost, won: { hash: winner.recent[0]!, height: winner.height } } })
     return
   }
 }

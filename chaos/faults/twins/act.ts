@@ -22,7 +22,7 @@ const lastEnds = new WeakMap<Session, Promise<void>>()
 /** Calls `partition` while the twins run. Never rejects: what goes wrong is in the failures of the window. */
 export async function withTwins(
   { fault: { action: terms, durationMs }, twinNodes }: CompiledFault<TwinsAction>,
-  { session, window, signal }: FaultRun,
+  { session, window, report, signal }: FaultRun,
   partition: () => Promise<void>,
 ): Promise<void> {
   const { elapse, asChainMs } = session
@@ -32,12 +32,12 @@ export async function withTwins(
   const onEach = (what: string, act: (node: string) => Promise<void>) =>
     Promise.all(
       [...twinNodes!.keys()].map(node =>
-        act(node).catch(error => window.failures.push({ node, message: `${what}: ${reasonOf(error)}` })),
+        act(node).catch(error => report({ failures: [{ node, message: `${what}: ${reasonOf(error)}` }] })),
       ),
     )
   const until = session.now() + terms.catchUpWithinMs + (durationMs ?? 0) + terms.togetherMs + asChainMs(ALLOWANCE_MS)
-  if (window.injectedAt === null) await onEach('did not start', node => startTwin(session, node, terms, until, signal))
-  if (window.injectedAt !== null || (window.failures.length === 0 && !signal.aborted)) await partition()
+  await onEach('did not start', node => startTwin(session, node, terms, until, signal))
+  if (window.failures.length === 0 && !signal.aborted) await partition()
   // A script lifts the partition by its signal, and the copies are then still to meet.
   if (window.failures.length === 0 && window.liftedAt !== null)
     await elapse(window.liftedAt + terms.togetherMs - session.now(), session.signal)

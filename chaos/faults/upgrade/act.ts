@@ -26,10 +26,11 @@ export async function beginUpgrade(compiled: Upgrade, session: Session): Promise
     if (failure !== undefined) return failure
   }
   const before = session.record.starts?.find(({ fault }) => fault === when?.after?.fault)?.upgrade
-  start.upgrade ??= action.height && action.height !== before?.height ? { height: action.height } : before!
-  await session.save()
+  const upgrade =
+    start.upgrade ?? (action.height && action.height !== before?.height ? { height: action.height } : before!)
+  session.recorder.start(name, { upgrade })
   const halting = whyNoHalt(compiled, session, compiled.targets)
-  return await session.showWait(`the halt at height ${start.upgrade.height}, to begin ${name}`, deadline, halting)
+  return await session.showWait(`the halt at height ${upgrade.height}, to begin ${name}`, deadline, halting)
 }
 
 export function runUpgrade(compiled: Upgrade, run: FaultRun): Promise<void> {
@@ -50,7 +51,7 @@ export function runUpgrade(compiled: Upgrade, run: FaultRun): Promise<void> {
       changesBuild ? await processes.replace(node, until, { ...action, keep: true }) : undefined,
     // The run is over by then, so even a late node has had its time to apply the plan. Only a pod returns to its own build.
     lift: async node => {
-      if (plan !== undefined && run.window.injectedAt !== null) await noteAppliedPlan(session, run.window, node, plan)
+      if (plan !== undefined && run.window.injectedAt !== null) await noteAppliedPlan(run, node, plan)
       if (changesBuild) await processes.restore(node)
     },
   })

@@ -3,11 +3,12 @@
 import pLimit from 'p-limit'
 import type { ProposalState } from '../../../api/governance.ts'
 import { POLL_MS, REPEATS } from '../../history/constants.ts'
-import type { FaultStart, FaultWindow } from '../../journal/record.ts'
+import type { FaultStart } from '../../journal/record.ts'
 import { highestOf } from '../../model/convergence.ts'
 import { reasonOf } from '../../runner/reason.ts'
 import type { Session } from '../../runner/session.ts'
 import type { NodeClient } from '../../target/node-client.ts'
+import type { FaultRun } from '../fault-type.ts'
 import type { UpgradeAction } from './action.ts'
 
 /** Each vote is a process of the chain's program. */
@@ -28,12 +29,12 @@ export async function passProposal(
   try {
     const times = { blockIntervalMs: testnet.blockIntervalMs, withinMs: Math.max(0, deadline - now()) }
     const request = { plan, proposer: voters[0]!, height, ...times }
-    start.upgrade ??= { plan, ...(await leadingClient(session).proposeUpgrade(request, sending)) }
+    const upgrade = { plan, ...(await leadingClient(session).proposeUpgrade(request, sending)) }
+    session.recorder.start(start.fault, { upgrade })
   } catch (error) {
     return `the plan ${plan} could not be proposed: ${reasonOf(error)}`
   }
-  await session.save()
-  const { height: haltHeight, transaction = '' } = start.upgrade
+  const { height: haltHeight, transaction = '' } = start.upgrade!
   const proposal = `the proposal of the plan ${plan} at height ${haltHeight}`
   let hasVoted = false
   let refusal = ''
@@ -72,7 +73,7 @@ function leadingClient(session: Session): NodeClient {
 }
 
 /** Records at which height the node has applied the plan, if it answers. */
-export async function noteAppliedPlan(session: Session, window: FaultWindow, node: string, plan: string) {
+export async function noteAppliedPlan({ session, report }: FaultRun, node: string, plan: string) {
   const { signal } = session
   for (let attempt = 0; attempt < REPEATS && !signal.aborted; attempt++) {
     if (attempt > 0) await session.elapse(POLL_MS, signal)
@@ -81,7 +82,7 @@ export async function noteAppliedPlan(session: Session, window: FaultWindow, nod
       .appliedHeight(plan, { signal })
       .catch(() => undefined)
     if (height === undefined) continue
-    window.applied = [...(window.applied ?? []), { node, height }]
+    report({ applied: [{ node, height }] })
     return
   }
 }

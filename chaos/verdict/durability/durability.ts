@@ -93,7 +93,7 @@ function mayBeUnsynced(history: RunHistory, { nodes, at }: LostStretch): boolean
 
 /** Returns the height up to which the nodes had stored their chain before the run, whose faults take only later writes. */
 function storedBefore({ rounds: [first], began }: RunHistory): number {
-  // After a takeover the first round is a later one. The newest blocks may still wait in a buffer of the client.
+  // In an older record the first rounds may be missing. The newest blocks may still wait in a buffer of the client.
   return first?.views[0] && first.at <= began + POLL_MS
     ? heightBelow(first.views[0], commonHeight(first), DEEP_BLOCKS)
     : 0

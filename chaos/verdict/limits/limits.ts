@@ -34,11 +34,20 @@ export function checkOwnLimits(history: RunHistory): CheckResult {
         ...(!answer.holds && judged.spans[0] && { at: judged.spans[0].from }),
         ...answer,
         text: `${answer.holds === false ? `a limit was broken ${during}` : judged.phase.name}: ${answer.text}`,
-        isOpen: answer.isOpen && isRunning,
+        isOpen: (answer.isOpen && isRunning) || mayHaveChanged(limit, history, isRunning),
       }))
     })
   })
   return { answers, limit: 'set in `spec.limits` of the experiment' }
+}
+
+/** Whether the rest of a phase in which the journal stops could have met the limit. Nothing makes up for a reorg or a lag. */
+function mayHaveChanged({ figure, during, atLeast, atLeastTimes }: Limit, history: RunHistory, isRunning: boolean) {
+  const { record, compiled, windows, ended } = history
+  const isWorstCase = (figure === 'reorgDepth' || figure === 'lag') && (atLeast ?? atLeastTimes) === undefined
+  if (ended !== record.cutOffAt || isWorstCase) return false
+  const own = compiled.values().filter(({ fault }) => during === 'faults' || during === writtenName(fault))
+  return isRunning || own.some(fault => windows.every(window => window.compiled !== fault))
 }
 
 /** Returns the phases in each of which the limit must hold; none if it names a fault that was not injected. */

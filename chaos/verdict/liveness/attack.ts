@@ -5,6 +5,7 @@ import { byteText, plural, span } from '../../../foundation/format.ts'
 import { type AttackAction, isAttack, tallied, talliesOf } from '../../faults/attack.ts'
 import { POLL_MS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
+import { isCutOff } from '../../history/history.ts'
 import type { RunRound } from '../../history/rounds.ts'
 import { partsInside } from '../../history/spans.ts'
 import { hasEventGap, timelineOf } from '../../history/timeline.ts'
@@ -22,6 +23,8 @@ export function checkAttack(history: RunHistory): CheckResult {
     isAttack(window.compiled) ? { ...window, action: window.compiled.fault.action, tallies: talliesOf(window) } : [],
   )
   if (!attack) return { answers: [] }
+  if (isCutOff(history.record, attack.record, attack.compiled))
+    return { answers: [doubts('aborted', 'the journal ends before the attack does')] }
   const checks = [victimsView, honestDelivery, droppedAttackers, joiningNodes, doubleSigningProofs]
   const parts = [...checks.map(check => check(history, attack)), attackCost(attack.tallies)]
   return {

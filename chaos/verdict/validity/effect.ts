@@ -69,7 +69,7 @@ function judgeFault(history: RunHistory, name: string, repetitions: readonly Win
 
 /**
  * Returns the repetitions of one fault that keep it from counting. Of many, some meet a quiet link or a node that is down, or lose
- * their counters in a takeover. That is accepted while most took effect; one that went wrong never is.
+ * their counters with a process. That is accepted while most took effect; one that went wrong never is.
  */
 function unproven(repetitions: readonly WindowEffect[]): WindowEffect[] {
   const open = repetitions.filter(({ holds }) => holds !== true)

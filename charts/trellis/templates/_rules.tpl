@@ -74,7 +74,7 @@ The operator's permissions in the namespaces it serves. `get`: to check the owne
 - apiGroups: [trellis.dev]
   resources: [chaosexperiments]
   verbs: [list]
-# For its resume state, and the genesis of the testnet.
+# For its journal, and the genesis of the testnet.
 - apiGroups: ['']
   resources: [configmaps]
   verbs: [get, create, patch]

@@ -8,46 +8,52 @@ import type { RunRecord } from '../../../chaos/journal/record.ts'
 import { SERIES_LABEL, VALUES_ANNOTATION } from '../../../operator/chaos/names.ts'
 import { type StoredExperiment, testnetOf } from '../../../operator/chaos/stored-experiment.ts'
 import { type ResultSummary, whyNotLasting } from '../../../operator/results/protocol.ts'
-import type { KeepEvidence } from '../../../operator/runner/evidence.ts'
-import { runFiles } from '../../run-folder/files.ts'
+import type { JobEvidence } from '../../../operator/runner/evidence.ts'
+import { concludeRun } from '../../run.ts'
+import { recordFiles, runFiles } from '../../run-folder/files.ts'
 import { EvidenceKeeper } from '../../run-folder/keeper.ts'
 import { type ResultPlace, ResultWriter } from '../result-writer.ts'
 
-export function evidenceInStore(
-  place: ResultPlace,
+/** `place` is undefined in a cluster without a store, where a runner has no folder to write to. */
+export function jobEvidence(
+  place: ResultPlace | undefined,
   readLogs: (over: StoredExperiment, record: RunRecord, signal: AbortSignal) => Promise<readonly LogLine[]>,
-): KeepEvidence {
-  return async (over, run, signal) => {
-    const writer = new ResultWriter(place)
-    const problems: string[] = []
-    let hasRecord = false
-    try {
-      const kept = await writer.putSummary(summaryOf(over), signal)
-      hasRecord = kept.parts.includes(runFiles.record)
-      const notLasting = whyNotLasting(await writer.facts(signal))
-      if (run) {
-        const { record, verdict, secrets, ...documents } = run
-        const keeper = new EvidenceKeeper(
-          mkdtempSync(join(tmpdir(), 'trellis-run-')),
-          { ...documents, keepsLogs: true },
-          { record, secrets, logs: () => readLogs(over, record, signal) },
-          { update: () => {}, line: text => problems.push(text) },
-        )
-        // The record goes first, because the verdict and the report can be made from it again.
-        const folder = keeper.begin()
-        if (folder) {
-          await writer.mirror(kept, folder, signal)
-          const withRecord = await writer.find(signal)
-          hasRecord = withRecord?.parts.includes(runFiles.record) === true
-          if (verdict) await keeper.keep(verdict)
-          await writer.mirror(withRecord ?? kept, folder, signal)
-        }
+): JobEvidence {
+  const problems: string[] = []
+  const progress = { update: () => {}, line: (text: string) => void problems.push(text) }
+  let concluded: EvidenceKeeper | undefined
+  return {
+    open: ({ secrets, ...documents }) => {
+      const root = place ? mkdtempSync(join(tmpdir(), 'trellis-run-')) : tmpdir()
+      let needsFolder = place !== undefined
+      const request = { ...documents, keepsLogs: true, needsFolder: () => needsFolder }
+      const keeper = new EvidenceKeeper(root, request, progress)
+      return {
+        openJournal: copy => keeper.openJournal({ secrets }, copy),
+        conclude: async ({ record, journal, isVerdictOnly }, over, signal) => {
+          concluded = keeper
+          needsFolder &&= !isVerdictOnly
+          if (isVerdictOnly) problems.push('several runners ended while they were storing it')
+          const recording = { record, journal, secrets, logs: () => readLogs(over, record, signal) }
+          return (await concludeRun(root, request, recording, progress, keeper)).verdict
+        },
       }
-      if (notLasting) problems.push(notLasting)
-    } catch (error) {
-      problems.unshift(`${hasRecord ? 'the report and the logs may be missing: ' : ''}${(error as Error).message}`)
-    }
-    return { ...(hasRecord && { record: place.id }), problems }
+    },
+    store: async (over, signal) => {
+      if (!place) return { problems: ['there is no store of results'] }
+      // The logs and the report exist nowhere else, so only the signal ends the wait for a store that is down.
+      const writer = new ResultWriter({ patienceMs: Number.POSITIVE_INFINITY, ...place })
+      const folder = concluded?.folder
+      try {
+        const kept = await writer.putSummary(summaryOf(over), signal)
+        const notLasting = whyNotLasting(await writer.facts(signal))
+        if (folder) await writer.mirror(kept, folder, signal, runFiles.verdict)
+        if (notLasting) problems.push(notLasting)
+      } catch (error) {
+        problems.unshift((error as Error).message)
+      }
+      return { ...(recordFiles.some(file => writer.hasStored(file)) && { record: place.id }), problems }
+    },
   }
 }
 

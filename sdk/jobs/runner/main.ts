@@ -1,6 +1,6 @@
 // The process of an experiment's Job: `node runner.js --namespace NS --experiment NAME`. The testnet's Secret is mounted at
 // /etc/trellis-runner/testnet, or at the path of --secret. Logs JSON lines on stdout. On SIGTERM the runner lifts all
-// faults and ends the run if it was aborted or deleted; otherwise it continues until another runner has replaced it. Exit
+// faults and judges the run so far. Exit
 // codes: 0 when the outcome is in the status, whatever it is; 1 on a defect; 3 when arguments or environment are invalid,
 // the API server cannot be reached, or another runner takes over.
 import { randomUUID } from 'node:crypto'
@@ -18,7 +18,7 @@ import { Log } from '../../../runtime/observe/log.ts'
 import { connect } from '../../cluster/connect.ts'
 import { podLogsOfRun } from '../../cluster/pod-logs.ts'
 import { PROGRAM } from '../../program-names.ts'
-import { evidenceInStore } from './evidence.ts'
+import { jobEvidence } from './evidence.ts'
 
 const USAGE =
   'usage: node runner.js --namespace NAMESPACE --experiment NAME [--secret FOLDER] [--metrics-port PORT] [--agent-port PORT] [--results URL --result-id ID]'
@@ -86,13 +86,11 @@ async function main(): Promise<void> {
   const meters = new RunnerMeters({ namespace, experiment })
   if (port !== undefined) await serveMetrics(Number(port), meters)
   const images = process.env[runnerEnvironment.images]?.split(' ')
-  const keep =
-    result &&
-    evidenceInStore(result, (over, record, signal) =>
-      podLogsOfRun(connect({ namespace }, PROGRAM, process.env), over, record, signal),
-    )
+  const evidence = jobEvidence(result, (over, record, signal) =>
+    podLogsOfRun(connect({ namespace }, PROGRAM, process.env), over, record, signal),
+  )
   await runStored({
-    keep,
+    evidence,
     api,
     name,
     uid,

@@ -387,7 +387,7 @@ rules:
   - apiGroups: [trellis.dev]
     resources: [chaosexperiments]
     verbs: [list]
-  # For its resume state, and the genesis of the testnet.
+  # For its journal, and the genesis of the testnet.
   - apiGroups: ['']
     resources: [configmaps]
     verbs: [get, create, patch]

@@ -1,4 +1,4 @@
-// The net agents. The verdict in pods: two halves that the kernel keeps apart, run by the command and finished by a second runner.
+// The net agents. The verdict in pods: two halves that the kernel keeps apart, run by the command.
 // Then a client that talks over QUIC. The other cases run without agents.
 // @module-tag full
 import { setTimeout as delay } from 'node:timers/promises'
@@ -66,19 +66,17 @@ describe.skipIf(notOurMachines)('a partition by the kernel', () => {
   const ruleset = (pod: string) => readRuleset(space.name, pod)
   const members = () => Promise.all(names.map(pod => countRuleMembers(space.name, pod)))
 
-  test('is in force in every pod, continues under another runner, heals, and is reported with its verdict', async () => {
+  test('is in force in every pod, heals, and is reported with its verdict', async () => {
     const name = `cut-${++runs}`
-    const killRunner = async (): Promise<void> => {
+    const seeRules = async (): Promise<void> => {
       await chaos.untilInForce(name)
       // All pods begin the cut at one agreed second, soon after they have their rules.
       await testnet.until('every pod drops what comes from the other side', 15_000, async () =>
         (await members()).every(count => count >= 2),
       )
-      const [runner] = await chaos.runners(name)
-      await remove(resources.pods, runner!.metadata, { gracePeriodSeconds: 0 })
     }
     const line = `kubectl trellis chaos run - --report cut.html --record run.json -o json ${halves(name)}`
-    const [{ stdout, stderr }] = await Promise.all([shell.type(`{ ${line}\n} || test $? -le 2`), killRunner()])
+    const [{ stdout, stderr }] = await Promise.all([shell.type(`{ ${line}\n} || test $? -le 2`), seeRules()])
     const verdict = JSON.parse(stdout) as Verdict
     expectResult(verdict, 'passed')
     expect(stderr).toMatch(/fault halves, \d+ s left \| side 1: [\w ]+ at \d+ \(.*\) \| side 2: [\w ]+ at \d+ \(/)
@@ -92,6 +90,33 @@ describe.skipIf(notOurMachines)('a partition by the kernel', () => {
     })
     expect(await members()).toEqual([0, 0, 0, 0])
     expect(JSON.parse((await shell.type('trellis chaos judge run.json -o json')).stdout)).toEqual(verdict)
+  })
+
+  test.each([
+    ['evicted', 'evicted or deleted'],
+    ['killed', 'its runner was lost'],
+  ])('is lifted and judged as far as it came when its runner is %s', async (how, reason) => {
+    await chaos.apply(how, {
+      ...withoutWaiting,
+      faults: [
+        { name: 'halves', duration: '10m', partition: { shape: 'halves' } },
+        { name: 'down', at: '3s', duration: '10m', select: { names: ['miner-0'] }, kill: {} },
+      ],
+    })
+    await testnet.until('the node is down', 120_000, async () => (await chaos.status(how))?.faults?.[1]?.injected === 1)
+    const [runner] = await chaos.runners(how)
+    if (how === 'killed') await crashAll(given.machines!, [runner!.metadata.uid!])
+    else await remove(resources.pods, runner!.metadata, {})
+    await chaos.untilOver(how)
+    const status = await chaos.status(how)
+    expect(status).toMatchObject({
+      phase: 'Inconclusive',
+      message: expect.stringContaining(reason),
+      record: expect.stringContaining(how),
+    })
+    expect(status.message).not.toContain('could not be lifted')
+    expect(await members()).toEqual([0, 0, 0, 0])
+    await testnet.untilReady(120_000)
   })
 
   test('covers a pod that comes back, and is gone at once when it is aborted', async () => {

@@ -1,0 +1,53 @@
+// The part of a history that grows with the samples and events. A runner keeps one and extends it, so each of them is read once.
+
+import type { NodeEventKind } from '../../api/observation.ts'
+import type { RecordedEvent, RunRecord } from '../journal/record.ts'
+import { type BlockHistory, BlockLog } from './blocks.ts'
+import { type EventOf, RoundLog } from './rounds.ts'
+import { EraLog, type ValidatorEra } from './validator-sets.ts'
+
+type Observed = Pick<RunRecord, 'samples' | 'events'>
+
+export class Observations {
+  readonly #observed: Observed
+  readonly #rounds: RoundLog
+  readonly #eras: EraLog
+  readonly #blocks: BlockLog
+  readonly #byKind = new Map<NodeEventKind, RecordedEvent[]>()
+  /** How many of each have been read. */
+  readonly #read = { samples: 0, events: 0, rounds: 0 }
+
+  /** The lists of `observed` may grow at their ends, the samples by whole rounds. */
+  constructor(testnet: RunRecord['testnet'], observed: Observed) {
+    this.#observed = observed
+    this.#rounds = new RoundLog(testnet)
+    this.#eras = new EraLog(testnet)
+    this.#blocks = new BlockLog(testnet.nodes)
+  }
+
+  /** Reads the new samples, and returns the rounds so far. */
+  readRounds(): Pick<RoundLog, 'rounds' | 'newcomers'> {
+    if (this.#read.samples === this.#observed.samples.length) return this.#rounds
+    const samples = this.#observed.samples.slice(this.#read.samples)
+    this.#read.samples += samples.length
+    this.#rounds.add(samples)
+    for (const sample of samples) this.#eras.add(sample)
+    return this.#rounds
+  }
+
+  /** Reads all that is new. The next call changes the blocks and the events in place. */
+  readAll(): Pick<RoundLog, 'rounds' | 'newcomers'> & { blocks: BlockHistory; eras: ValidatorEra[] } {
+    const { rounds, newcomers } = this.readRounds()
+    const knownReports = this.events('block').length
+    for (const recorded of this.#observed.events.slice(this.#read.events))
+      this.#byKind.getOrInsert(recorded.event.kind, []).push(recorded)
+    this.#blocks.add(this.events('block').slice(knownReports), rounds.slice(this.#read.rounds))
+    this.#read.events = this.#observed.events.length
+    this.#read.rounds = rounds.length
+    return { rounds: [...rounds], newcomers, blocks: this.#blocks.history, eras: this.#eras.list() }
+  }
+
+  /** Returns the events of a kind that `readAll` has read. */
+  readonly events = <K extends NodeEventKind>(kind: K) =>
+    (this.#byKind.get(kind) ?? []) as unknown as { node: string; event: EventOf<K> }[]
+}

@@ -1,0 +1,91 @@
+// The entries of a run's journal. Each says what has just become known; fold.ts says how it changes the record.
+
+import { z } from 'zod'
+import { probeRunSchema } from '../../api/probes.ts'
+import { consensusRoundSchema, validatorSetSchema } from '../../api/read-node.ts'
+import { digestSchema, type FaultStart, type FaultWindow, runRecordSchema } from './record.ts'
+
+const { shape } = runRecordSchema
+const position = z.int().min(0)
+const fault = shape.windows.element.shape.fault
+
+const entry = <Kind extends string, Shape extends z.ZodRawShape>(kind: Kind, fields: Shape) =>
+  z.object({ kind: z.literal(kind), ...fields })
+/** Returns the schema of what is recorded for services as for nodes. */
+const observation = <Kind extends string, Shape extends z.ZodRawShape>(kind: Kind, fields: Shape) =>
+  entry(kind, { ...fields, ofService: z.literal(true).optional() })
+
+/** The fields of the record that an entry replaces as a whole. */
+const factsSchema = runRecordSchema
+  .pick({
+    experiment: true,
+    testnet: true,
+    injector: true,
+    simulation: true,
+    sampleMs: true,
+    steady: true,
+    aborted: true,
+    images: true,
+    history: true,
+    historyBefore: true,
+  })
+  .partial()
+
+/** A sample whose long lists are left out or empty. `lists` has their numbers. */
+const packedSampleSchema = shape.samples.element.omit({ round: true }).extend({
+  lists: z.object({ recent: position, members: position, missing: position }).partial().optional(),
+})
+
+export const entrySchema = z.discriminatedUnion('kind', [
+  /** The first entry, with the record from which the fold starts. */
+  entry('run', { record: runRecordSchema }),
+  entry('facts', { facts: factsSchema }),
+  entry('phase', shape.phases.element.shape),
+  entry('note', { text: shape.notes.element }),
+  entry('start', { fault, start: shape.starts.unwrap().element.omit({ fault: true }) }),
+  entry('window', { window: shape.windows.element }),
+  entry('evidence', { fault, evidence: shape.windows.element.omit({ fault: true }).partial() }),
+  entry('command', { command: shape.commands.unwrap().element }),
+  /** Its `passes` and `misses` are only the new ones. */
+  entry('probe', { probe: probeRunSchema.partial().required({ name: true }) }),
+  entry('canary', { canary: shape.canaries.element }),
+  entry('interruption', { interruption: shape.interruptions.unwrap().element, position }),
+  /** The interruptions from this position on were taken back. */
+  entry('interruptions-end', { position }),
+  entry('contention', shape.contention.unwrap().element.shape),
+  entry('reading', { reading: shape.services.unwrap().shape.readings.element }),
+  /** These three are the lists of samples. Each kind is numbered from 0. `rest` is the part of an earlier list that follows. */
+  entry('recent', {
+    hashes: digestSchema.shape.recent.unwrap(),
+    rest: z.object({ list: position, from: position, to: position }).optional(),
+  }),
+  entry('members', { members: validatorSetSchema.shape.members }),
+  entry('missing', { missing: consensusRoundSchema.shape.missing.unwrap() }),
+  observation('round', { round: position, samples: z.array(packedSampleSchema) }),
+  /** `replaces` and `drops` are positions in the record's list. */
+  observation('event', { ...shape.events.element.shape, replaces: position.optional() }),
+  observation('gap', { gap: shape.gaps.element, replaces: position.optional() }),
+  observation('exit', { exit: shape.exits.unwrap().element }),
+  observation('status-error', { error: shape.statusErrors.unwrap().element, drops: position.optional() }),
+  observation('usage', { usage: shape.usage.element }),
+  /** The last entry. A journal without it is that of a run that goes on, or whose runner was lost. */
+  entry('end', {}),
+])
+
+export type JournalEntry = z.infer<typeof entrySchema>
+export type EntryOf<Kind extends JournalEntry['kind']> = Extract<JournalEntry, { kind: Kind }>
+export type PackedSample = z.infer<typeof packedSampleSchema>
+/**
+ * What has become known about a fault. `failures` and the links of `counters` are added to the earlier ones. An item of `hits`,
+ * `applied` and `attacks` replaces that of its node, and one of `machines` that of its process. Other fields replace theirs.
+ */
+export type FaultEvidence = Partial<Omit<FaultWindow, 'fault'>>
+export type StartEvidence = Omit<FaultStart, 'fault'>
+
+/** Where a run writes its journal. */
+export interface JournalSink {
+  /** Appends the entry, and returns it as it is stored: without secrets. Must not throw. */
+  append(entry: JournalEntry): JournalEntry
+  /** Resolves when the entries so far would outlive this process, and never rejects. Absent where `append` ensures that. */
+  flush?(): Promise<void>
+}

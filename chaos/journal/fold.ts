@@ -1,0 +1,207 @@
+// Turns the entries of a journal into the record. The runner and every later reader use this one fold, and nothing else changes
+// a record. Pure.
+
+import { isDeepStrictEqual } from 'node:util'
+import type { BlockRef, NodeEvent } from '../../api/observation.ts'
+import { dropOldest } from '../../foundation/bounded-map.ts'
+import type { EntryOf, JournalEntry, PackedSample } from './entries.ts'
+import {
+  type FaultWindow,
+  MAX_HOST_COUNTERS,
+  MAX_LINKS,
+  MAX_RECENT,
+  type RunRecord,
+  type StatusDigest,
+} from './record.ts'
+
+/** All nodes report a block at about the same time, so the latest texts are enough to share their hashes. */
+const MAX_SHARED_TEXTS = 4_096
+
+export class RecordFold {
+  /** It grows in place. So do its windows, starts, probes and canaries. */
+  readonly record: RunRecord
+  isEnded = false
+  readonly #recent: string[][] = []
+  readonly #members: EntryOf<'members'>['members'][] = []
+  readonly #missing: EntryOf<'missing'>['missing'][] = []
+  readonly #texts = new Map<string, string>()
+  readonly #previous = new Map<string, StatusDigest>()
+
+  constructor(first: JournalEntry) {
+    if (first.kind !== 'run') throw new Error('a journal must begin with the entry `run`')
+    this.record = structuredClone(first.record)
+  }
+
+  /** Changes the record by one entry, and never changes the entry. @throws Error when it does not fit the earlier ones */
+  apply(entry: JournalEntry): void {
+    const { record } = this
+    if (this.isEnded) throw new Error('the run has already ended')
+    const observed = 'ofService' in entry ? existing(record.services, 'service') : record
+    switch (entry.kind) {
+      case 'run':
+        throw new Error('a journal has only one run')
+      case 'facts':
+        Object.assign(record, entry.facts)
+        break
+      case 'phase':
+        record.phases.push({ phase: entry.phase, at: entry.at })
+        break
+      case 'note':
+        record.notes.push(entry.text)
+        break
+      case 'start':
+        record.starts = merge(record.starts, { fault: entry.fault, ...entry.start }, 'fault')
+        break
+      case 'window':
+        record.windows.push(structuredClone(entry.window))
+        break
+      case 'evidence': {
+        const window = record.windows.findLast(({ fault }) => fault === entry.fault)
+        addEvidence(existing(window, 'fault'), entry.evidence)
+        break
+      }
+      case 'command':
+        record.commands = replace(record.commands, [entry.command], 'kind', 'name')
+        break
+      case 'probe': {
+        const { passes = [], misses = [], ...rest } = entry.probe
+        const known = record.probes?.find(({ name }) => name === rest.name)
+        const tries = { passes: [...(known?.passes ?? []), ...passes], misses: [...(known?.misses ?? []), ...misses] }
+        record.probes = merge(record.probes, Object.assign({ tries: 0, slowestMs: 0, ...known }, rest, tries), 'name')
+        break
+      }
+      case 'canary':
+        merge(record.canaries, entry.canary, 'index')
+        break
+      case 'interruption':
+        record.interruptions = (record.interruptions ?? []).toSpliced(entry.position, 1, entry.interruption)
+        break
+      case 'interruptions-end':
+        record.interruptions?.splice(entry.position)
+        break
+      case 'contention':
+        record.contention ??= []
+        record.contention.push({ at: entry.at, share: entry.share })
+        break
+      case 'reading':
+        existing(record.services, 'service').readings.push(entry.reading)
+        break
+      case 'recent': {
+        const { hashes, rest } = entry
+        const older = rest ? existing(this.#recent[rest.list], 'list').slice(rest.from, rest.to) : []
+        this.#recent.push([...hashes.map(hash => this.#share(hash)), ...older].slice(0, MAX_RECENT))
+        break
+      }
+      case 'members':
+        this.#members.push(entry.members)
+        break
+      case 'missing':
+        this.#missing.push(entry.missing)
+        break
+      case 'round':
+        for (const sample of entry.samples)
+          observed.samples.push({
+            round: entry.round,
+            at: sample.at,
+            node: this.#share(sample.node),
+            status: this.#unpack(sample),
+          })
+        break
+      case 'event': {
+        const event = this.#shareTexts(entry.event)
+        if (entry.replaces === undefined) observed.events.push({ node: this.#share(entry.node), event })
+        else existing(observed.events[entry.replaces], 'event').event = event
+        break
+      }
+      case 'gap':
+        observed.gaps.splice(entry.replaces ?? observed.gaps.length, 1, entry.gap)
+        break
+      case 'exit':
+        observed.exits ??= []
+        observed.exits.push(entry.exit)
+        break
+      case 'status-error':
+        observed.statusErrors ??= []
+        if (entry.drops !== undefined) observed.statusErrors.splice(entry.drops, 1)
+        observed.statusErrors.push(entry.error)
+        break
+      case 'usage':
+        observed.usage.push(entry.usage)
+        break
+      case 'end':
+        this.isEnded = true
+        break
+      default:
+        entry satisfies never
+    }
+  }
+
+  /** Returns the status with its lists. It shares what is unchanged with the node's previous one, to save memory. */
+  #unpack({ node, status, lists = {} }: PackedSample): StatusDigest | null {
+    if (!status) return null
+    const previous = this.#previous.get(node)
+    const block = (now: BlockRef, ...known: (BlockRef | undefined)[]): BlockRef =>
+      known.find(each => each?.hash === now.hash && each.height === now.height) ?? this.#shareTexts(now)
+    const digest = { ...status }
+    digest.head = block(status.head, previous?.head)
+    digest.finalized = block(status.finalized, previous?.finalized, digest.head)
+    if (previous && isDeepStrictEqual(previous.mesh, status.mesh)) digest.mesh = previous.mesh
+    if (previous && isDeepStrictEqual(previous.reorgs, status.reorgs)) digest.reorgs = previous.reorgs
+    if (lists.recent !== undefined) digest.recent = existing(this.#recent[lists.recent], 'list')
+    if (status.validators && lists.members !== undefined)
+      digest.validators = { ...status.validators, members: existing(this.#members[lists.members], 'list') }
+    if (status.consensus && lists.missing !== undefined)
+      digest.consensus = { ...status.consensus, missing: existing(this.#missing[lists.missing], 'list') }
+    this.#previous.set(node, digest)
+    return digest
+  }
+
+  #shareTexts<T extends NodeEvent | BlockRef>(value: T): T {
+    const copy = { ...value }
+    for (const field in copy) if (typeof copy[field] === 'string') copy[field] = this.#share(copy[field])
+    return copy
+  }
+
+  #share<T extends string>(text: T): T {
+    const known = this.#texts.get(text)
+    if (known === undefined) dropOldest(this.#texts.set(text, text), MAX_SHARED_TEXTS)
+    return (known ?? text) as T
+  }
+}
+
+/** Changes the window as `FaultEvidence` describes. */
+export function addEvidence(window: FaultWindow, evidence: EntryOf<'evidence'>['evidence']): void {
+  const { failures = [], counters = [], hits, applied, attacks, machines, ...rest } = evidence
+  Object.assign(window, rest)
+  window.failures.push(...failures)
+  for (const { node, links } of counters) {
+    const earlier = window.counters.find(each => each.node === node)?.links ?? []
+    merge(window.counters, { node, links: [...earlier, ...links].slice(0, MAX_LINKS) }, 'node')
+  }
+  if (hits) window.hits = replace(window.hits, hits, 'node')
+  if (applied) window.applied = replace(window.applied, applied, 'node')
+  if (attacks) window.attacks = replace(window.attacks, attacks, 'node')
+  if (machines) window.machines = replace(window.machines, machines, 'node', 'since').slice(0, MAX_HOST_COUNTERS)
+}
+
+/** Copies the fields of the item into the one with the same key, or appends a copy. Returns the list. */
+function merge<T extends object>(list: T[] = [], item: NoInfer<T>, key: keyof T): T[] {
+  const known = list.find(other => other[key] === item[key])
+  if (known) Object.assign(known, item)
+  else list.push({ ...item })
+  return list
+}
+
+/** Puts each item in the place of the one with the same keys, or appends it. Returns the list. */
+function replace<T>(list: T[] = [], items: readonly T[], ...keys: (keyof T)[]): T[] {
+  for (const item of items) {
+    const known = list.findIndex(other => keys.every(key => other[key] === item[key]))
+    list[known < 0 ? list.length : known] = item
+  }
+  return list
+}
+
+function existing<T>(value: T | undefined, what: string): T {
+  if (value === undefined) throw new Error(`it refers to an unknown ${what}`)
+  return value
+}

@@ -1,0 +1,45 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { entriesOf, linesOf } from '../../test/support/journal-of-record.ts'
+import { RecordFold } from './fold.ts'
+import { parseJournal, RUNNER_LOST } from './lines.ts'
+import { SamplePacker } from './sample-packer.ts'
+
+const run = healthyRun()
+const lines = linesOf(entriesOf(run))
+
+test('the fold of a whole journal is its record', () => {
+  expect(parseJournal(lines.join(''))).toEqual(run)
+})
+
+test('a torn last line is left out, and the run counts as aborted', () => {
+  const whole = lines.slice(0, 100).join('')
+  expect(parseJournal(whole + lines[100]!.slice(0, -2))).toEqual({ ...parseJournal(whole), aborted: RUNNER_LOST })
+})
+
+const orphan = '{"line":3,"kind":"evidence","fault":"x","evidence":{}}\n'
+test.each([
+  ['a torn line in the middle', lines.with(2, '{"line":3,\n'), 'line 3 of the journal is damaged: it is not JSON'],
+  ['a missing line', lines.toSpliced(2, 1), 'it was written as line 4'],
+  ['a wrong field', lines.with(2, '{"line":3,"kind":"note","text":1}\n'), 'line 3 of the journal is damaged: text:'],
+  ['evidence of no fault', lines.with(2, orphan), 'unknown fault; `head -n 2`'],
+  ['an entry after the end', [...lines, `{"line":${lines.length + 1},"kind":"end"}\n`], 'has already ended'],
+  ['no whole line', [lines[0]!.slice(0, 50)], 'has no entry'],
+])('refuses a journal with %s', (_, damaged, expected) => {
+  expect(() => parseJournal(damaged.join(''))).toThrow(expected)
+})
+
+test('any lists of blocks come back as the nodes reported them', () => {
+  const report = fc.tuple(fc.constantFrom('a', 'b'), fc.array(fc.constantFrom(...'wxyz'), { maxLength: 6 }))
+  const property = fc.property(fc.array(report, { maxLength: 30 }), reports => {
+    const fold = new RecordFold({ kind: 'run', record: { ...run, samples: [], events: [] } })
+    const packer = new SamplePacker(list => fold.apply(list))
+    const samples = reports.map(([node, recent]) =>
+      packer.pack({ at: 0, node, status: { ...run.samples[0]!.status!, recent } }),
+    )
+    fold.apply({ kind: 'round', round: 1, samples })
+    expect(fold.record.samples.map(({ node, status }) => [node, status!.recent])).toEqual(reports)
+  })
+  fc.assert(property)
+})

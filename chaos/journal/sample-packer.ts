@@ -1,0 +1,75 @@
+// Writes the long lists of samples once. Most nodes report the same blocks and validators, and a new list of blocks mostly repeats the
+// one before it. A journal would otherwise grow with the square of the number of nodes. Pure.
+
+import { dropOldest } from '../../foundation/bounded-map.ts'
+import type { JournalEntry, PackedSample } from './entries.ts'
+import type { Sample } from './record.ts'
+
+/** A list that comes again after so many others is written again. */
+const MAX_KNOWN_LISTS = 256
+
+interface NumberedChain {
+  readonly number: number
+  readonly hashes: readonly string[]
+}
+
+export class SamplePacker {
+  readonly #append: (entry: JournalEntry) => void
+  readonly #counts = { recent: 0, members: 0, missing: 0 }
+  readonly #chainsByHead = new Map<string | undefined, NumberedChain>()
+  readonly #chainsByNode = new Map<string, NumberedChain>()
+  readonly #byIdentity = new WeakMap<object, number>()
+  readonly #byText = new Map<string, number>()
+
+  /** `append` receives each new list, before the sample that refers to it is returned. */
+  constructor(append: (entry: JournalEntry) => void) {
+    this.#append = append
+  }
+
+  pack({ at, node, status: whole }: Omit<Sample, 'round'>): PackedSample {
+    if (!whole) return { at, node, status: null }
+    const { recent, ...status } = whole
+    const { validators, consensus } = status
+    const lists: NonNullable<PackedSample['lists']> = {}
+    if (recent) lists.recent = this.#numberChain(node, recent)
+    if (validators?.members.length) {
+      lists.members = this.#number(validators.members, { kind: 'members', members: validators.members })
+      status.validators = { ...validators, members: [] }
+    }
+    if (consensus?.missing?.length) {
+      lists.missing = this.#number(consensus.missing, { kind: 'missing', missing: consensus.missing })
+      status.consensus = { ...consensus, missing: [] }
+    }
+    return { at, node, status, ...(Object.keys(lists).length > 0 && { lists }) }
+  }
+
+  #number(list: object, entry: JournalEntry & { kind: 'members' | 'missing' }): number {
+    dropOldest(this.#byText, MAX_KNOWN_LISTS)
+    return this.#byIdentity.getOrInsertComputed(list, () =>
+      this.#byText.getOrInsertComputed(JSON.stringify(entry), () => {
+        this.#append(entry)
+        return this.#counts[entry.kind]++
+      }),
+    )
+  }
+
+  #numberChain(node: string, hashes: readonly string[]): number {
+    let chain = this.#chainsByHead.get(hashes[0])
+    if (chain?.hashes.length !== hashes.length || chain.hashes.some((hash, depth) => hash !== hashes[depth])) {
+      this.#append(chainEntry(hashes, this.#chainsByNode.get(node)))
+      chain = { number: this.#counts.recent++, hashes }
+      dropOldest(this.#chainsByHead.set(hashes[0], chain), MAX_KNOWN_LISTS)
+    }
+    this.#chainsByNode.set(node, chain)
+    return chain.number
+  }
+}
+
+/** Returns the entry of a list of hashes, without those at its end that an earlier list has in the same order. */
+function chainEntry(hashes: readonly string[], earlier: NumberedChain | undefined): JournalEntry {
+  const to = (earlier?.hashes.lastIndexOf(hashes.at(-1) ?? '') ?? -1) + 1
+  let shared = 0
+  while (shared < to && earlier!.hashes[to - 1 - shared] === hashes.at(-1 - shared)) shared++
+  const rest = shared > 0 && { rest: { list: earlier!.number, from: to - shared, to } }
+  return { kind: 'recent', hashes: hashes.slice(0, hashes.length - shared), ...rest }
+}
