@@ -1,65 +1,112 @@
-// The directions of dependency. Pure folders import no I/O, no clock, no randomness: those are arguments.
-const pure = '^(api|chaos/(explore|faults)|clients/presets|node/(chain|gossip|sync|peers)|testnet)/'
-/** The folders that each one may import, beside itself. */
+// The directions of dependency (docs/architecture.md). Imports of types count like all others.
+const family = 'clients/(bitcoin|cometbft|cosmos|ethereum)'
+const base = ['foundation', 'api', 'clients/families/specs']
+const presets = ['clients/presets', 'clients/families/(presets|with-exec)']
+const world = [...base, ...presets, 'testnet', 'runtime', 'chaos']
+const recorded = [...base, 'chaos/(model|journal|history)']
+const judged = [...recorded, 'chaos/(faults|verdict)']
+const serving = [...base, 'runtime/(config|http|observe)']
+const reading = [...serving, 'clients/(observer|workload|presets|generic)']
+
+/** What each folder or file may import beside itself. A file follows the last row that matches it, and needs one. */
 const layers = {
   foundation: [],
-  api: ['foundation'],
-  chaos: ['foundation', 'api', 'runtime/network'],
-  'clients/presets': ['foundation', 'api', 'clients/[a-z]+/preset'],
-  'clients/setup': ['foundation', 'api', 'clients/(presets|families|[a-z]+/preset)'],
-  runtime: ['foundation', 'api'],
-  node: ['foundation', 'api', 'runtime'],
-  testnet: ['foundation', 'api', 'chaos', 'clients/(presets|families|[a-z]+/preset)', 'node/chain'],
-  clients: ['foundation', 'api', 'runtime', 'testnet', 'node'],
-  local: [
-    'foundation',
-    'api',
-    'testnet',
-    'runtime',
-    'chaos',
-    'clients/(presets|families|[a-z]+/preset)',
-    'clients/setup',
-  ],
-  operator: [
-    'foundation',
-    'api',
-    'testnet',
-    'runtime',
-    'chaos',
-    'clients/(presets|families|[a-z]+/preset)',
-    'clients/setup',
-    'clients/probes',
-  ],
-  sim: ['foundation', 'api', 'testnet', 'runtime', 'node', 'chaos'],
-  sdk: [
-    'foundation',
-    'api',
-    'testnet',
-    'runtime',
-    'chaos',
-    'clients/(presets|families|[a-z]+/preset)',
-    'clients/probes',
-    'local',
-    'operator',
-  ],
-  tui: ['foundation', 'api', 'sdk'],
-  web: ['foundation', 'api', 'runtime', 'node', 'chaos', 'sdk'],
-  cli: ['foundation', 'api', 'testnet', 'chaos', 'clients/(presets|families|[a-z]+/preset)', 'sdk', 'tui'],
+  api: [...base, 'clients/spec'],
+  runtime: base,
+  // It knows no chain, so it gets only these parts of api/.
+  'runtime/supervisor': ['foundation', 'runtime', 'api/(node-exit)'],
+  node: [...base, 'runtime'],
+
+  'chaos/model': base,
+  'chaos/journal': [...base, 'chaos/model'],
+  'chaos/history': recorded,
+  'chaos/target': [...base, 'chaos/(model|journal)'],
+  'chaos/faults': [...recorded, 'chaos/target/(target|processes|reason)'],
+  'chaos/injector': [...recorded, 'chaos/(target|faults)', 'runtime/network'],
+  'chaos/experiment': [...recorded, 'chaos/faults'],
+  'chaos/verdict': judged,
+  'chaos/runner': [...judged, 'chaos/(target|experiment)'],
+  'chaos/report': judged,
+  'chaos/explore': [...judged, 'chaos/(experiment|report)'],
+
+  'clients/spec': [],
+  'clients/presets': base,
+  'clients/setup': [...base, 'clients/families/recipes'],
+  'clients/workload': serving,
+  'clients/observer': [...serving, 'clients/workload'],
+  'clients/generic': [...reading, 'runtime/host'],
+  'clients/probes': reading,
+  [family]: reading,
+  [`${family}/spec`]: ['foundation', 'clients/spec'],
+  [`${family}/preset`]: [...base, 'clients/presets', `${family}/spec`],
+  [`${family}/setup`]: [...base, 'clients/presets', 'clients/setup/(recipe|error)', `${family}/(spec|preset)`],
+  [`${family}/dashboard`]: ['foundation', 'dashboards/source'],
+  'clients/families': [...reading, family, 'clients/setup/recipe'],
+  'clients/families/specs': ['clients/spec', `${family}/spec`],
+  'clients/families/(presets|with-exec)': [...base, 'clients/presets', `${family}/preset`],
+  'clients/sidecar': [...reading, 'runtime', 'testnet', 'clients/(families|setup)'],
+  'clients/ethereum/execution': [...reading, 'runtime', 'testnet', 'node', 'clients/(ethereum|sidecar)'],
+
+  testnet: [...base, ...presets, 'chaos', 'node/chain'],
+  local: [...world, 'clients/setup'],
+  operator: [...world, 'clients/(setup|probes)'],
+  sim: [...base, 'testnet', 'runtime', 'node', 'chaos'],
+  sdk: [...world, 'clients/probes', 'local', 'operator'],
+  tui: [...base, 'sdk'],
+  web: [...base, 'runtime', 'node', 'chaos', 'sdk'],
+  cli: [...base, ...presets, 'testnet', 'chaos', 'sdk', 'tui'],
+  dashboards: [...world, 'node', 'operator', 'clients/families/dashboards'],
 }
+const within = paths => paths.map(path => `^${path}[/.]`)
+/** These import no I/O, no clock and no randomness: those are arguments. */
+const pure = within([
+  'api',
+  'testnet',
+  'node/(chain|gossip|sync|peers)',
+  'chaos/(model|journal|history|faults|experiment|verdict|explore)',
+  'chaos/target/(target|processes|reason)',
+  'clients/(spec|presets|families)',
+  `${family}/(spec|preset)`,
+])
+const rows = Object.keys(layers)
 const tests = '\\.test\\.ts$'
 
 /** @type {import('dependency-cruiser').IConfiguration} */
 module.exports = {
   forbidden: [
-    // In chaos/ the types of a record and of the faults that read it refer to each other; tools/fault-modules.test.ts checks that folder.
-    { name: 'no-circular', severity: 'error', from: { pathNot: '^chaos/' }, to: { circular: true } },
+    { name: 'no-circular', severity: 'error', from: {}, to: { circular: true } },
     { name: 'not-resolvable', severity: 'error', from: {}, to: { couldNotResolve: true } },
-    ...Object.entries(layers).map(([folder, below]) => ({
-      name: `layer-${folder.replace('/', '-')}`,
+    ...rows.map((row, index) => ({
+      name: `layer ${row}`,
       severity: 'error',
-      from: { path: `^${folder}/`, pathNot: tests },
-      to: { dependencyTypes: ['local'], pathNot: `^(${[folder, ...below].join('|')})/` },
+      from: { path: within([row]), pathNot: [tests, ...within(rows.slice(index + 1))] },
+      to: { dependencyTypes: ['local'], pathNot: within([row, ...layers[row]]) },
     })),
+    {
+      name: 'no-file-without-a-layer',
+      severity: 'error',
+      from: { path: '^(chaos|clients)/', pathNot: [tests, ...within(rows)] },
+      to: {},
+    },
+    {
+      name: 'no-import-without-a-layer',
+      severity: 'error',
+      from: {},
+      to: { path: '^(chaos|clients)/', pathNot: within(rows) },
+    },
+    {
+      name: 'families-apart',
+      comment: 'only Cosmos builds on others: on CometBFT, and on Ethereum for its EVM',
+      severity: 'error',
+      from: { path: `^${family}/`, pathNot: [tests, '^clients/cosmos/'] },
+      to: { path: `^${family}/`, pathNot: '^clients/$1/' },
+    },
+    {
+      name: 'execution-is-its-own-program',
+      severity: 'error',
+      from: { pathNot: '^clients/ethereum/execution/' },
+      to: { path: '^clients/ethereum/execution/' },
+    },
     {
       name: 'only-down-deletes-data',
       comment:
@@ -78,7 +125,7 @@ module.exports = {
       name: 'zx-is-not-shipped',
       comment: 'zx bundles packages without their licence texts, which the notices would need',
       severity: 'error',
-      from: { path: `^(${Object.keys(layers).join('|')})/`, pathNot: tests },
+      from: { path: within(rows), pathNot: tests },
       to: { path: '(^|/)node_modules/zx/' },
     },
     {
