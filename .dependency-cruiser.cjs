@@ -13,8 +13,12 @@ const layers = {
   foundation: [],
   api: [...base, 'clients/spec'],
   runtime: base,
-  // It knows no chain, so it gets only these parts of api/.
-  'runtime/supervisor': ['foundation', 'runtime', 'api/(node-exit)'],
+  // It knows no chain, so it gets only the parts of api/ that are about processes.
+  'runtime/supervisor': [
+    'foundation',
+    'runtime',
+    'api/(node-exit|host-faults|maintenance|wipe|json-log|log-line|pod-supervisor)',
+  ],
   node: [...base, 'runtime'],
 
   'chaos/model': base,

@@ -123,16 +123,16 @@ export const attackFault: FaultType<typeof schema, AttackAction> = {
       'write `select: { roles: [validator], count: 1 }`',
     ],
   ],
-  act: ({ fault, targets }, { session, target, id, report: addEvidence, hold, leased }) => {
+  act: ({ fault, targets }, { net, target, id, report: addEvidence, hold, leased }) => {
     const { strategy, tactic, requestsPerSecond } = fault.action
     return hold(
       leased<AttackOrder, never>({
         targets: target.testnet.attackers ?? [],
         item: (_, endsAt) => ({ id, strategy, tactic, requestsPerSecond, victims: [...targets], endsAt }),
         store: {
-          put: (node, order, options) => session.clientOf(node).putAttack(order, options),
+          put: (node, order, options) => net.clientOf(node).putAttack(order, options),
           end: async (node, _, options) => {
-            const report = await session.clientOf(node).deleteAttack(id, options)
+            const report = await net.clientOf(node).deleteAttack(id, options)
             if (report) addEvidence({ attacks: [{ node, ...report }] })
             return undefined
           },

@@ -1,7 +1,8 @@
-import type { Answer } from '../verdict/answer.ts'
-
 /** What the record shows of one fault's effect. */
-export interface FaultEffect extends Pick<Answer, 'holds' | 'text'> {
+export interface FaultEffect {
+  /** Whether it took effect; null when the record does not show it. */
+  readonly holds: boolean | null
+  readonly text: string
   /** True when it does not hold only because the fault found nothing to act on. */
   readonly isIdle?: boolean
   readonly lines: readonly string[]

@@ -3,9 +3,7 @@
 
 import type { z } from 'zod'
 import type { KindRules } from '../../api/check/rules.ts'
-import type { UserCommand } from '../../api/commands.ts'
 import type { ProcessFault, UnsupportedFaults } from '../../api/host-faults.ts'
-import type { Maintenance } from '../../api/maintenance.ts'
 import type { Rng } from '../../foundation/random.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import type { Cut } from '../model/grudge.ts'
@@ -14,11 +12,9 @@ import type { SelectableNode } from '../model/select.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import type { FaultTraits } from '../model/traits.ts'
 import type { ActionValues, Select, Trigger } from '../model/values.ts'
-import type { Leased, LeaseTerms } from '../runner/leases.ts'
-import type { Session } from '../runner/session.ts'
-import type { ActuatorContext, FaultActuator } from './actuator.ts'
 import type { StoragePromises, Variant, WrittenAction } from './choices.ts'
 import type { FaultEffect } from './effect.ts'
+import type { FaultRun, LiveTestnet } from './fault-run.ts'
 
 /** `Schema` describes the field that the user writes, and `Action` its values, whose `kind` is the name of that field. */
 export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = ActionValues> {
@@ -71,12 +67,12 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = Action
   readonly trigger?: {
     readonly adds: Partial<Trigger>
     /** Resolves with the reason if the fault cannot begin, and never rejects. */
-    wait(fault: CompiledFault<Action>, session: Session): Promise<string | undefined>
+    wait(fault: CompiledFault<Action>, net: LiveTestnet): Promise<string | undefined>
   }
   /** Runs the fault from its start to its end, and fills in `run.window`. It continues from that window, and never rejects. */
   act(fault: CompiledFault<Action>, run: FaultRun): Promise<void>
   /** Ends what an earlier run may have left that has no lease. It is called before every run, also one without this fault. */
-  cleanUp?(session: Session): Promise<void>
+  cleanUp?(net: LiveTestnet): Promise<void>
   /** Returns what the record shows of its effect. No run passes without that proof. */
   effect(history: RunHistory, window: Window<Action>): FaultEffect
 
@@ -159,29 +155,6 @@ export interface ProgramFinder {
 }
 
 export type SimplerFault = readonly [step: string, fields: WrittenAction]
-
-/** What the runner offers to a fault. */
-export interface FaultRun extends ActuatorContext {
-  /** The whole run, for a fault that has to follow the chain or talk to nodes. */
-  readonly session: Session
-  /** Aborts when the fault must end early. */
-  readonly signal: AbortSignal
-  /** Injects the fault, keeps it for its duration, and lifts it. */
-  hold(actuator: FaultActuator, options?: HoldOptions): Promise<void>
-  /** Returns an actuator for something that a store holds for each node, and that expires when the runner is gone. */
-  leased<Item extends Leased, Status>(terms: LeaseTerms<Item, Status>): FaultActuator
-  /** Runs a command of the user, at most once. */
-  step(command: UserCommand): Promise<void>
-  /** Returns the part of an actuator that restarts nodes, which carry out the maintenance while they are stopped. */
-  maintaining(maintenance: Maintenance): Omit<FaultActuator, 'targets'>
-}
-
-export interface HoldOptions {
-  /** Replaces the signal of the run. */
-  readonly signal?: AbortSignal
-  /** Does what the fault needs before it is injected and after it is lifted, and calls `work` in between. */
-  readonly around?: (work: () => Promise<void>) => Promise<void>
-}
 
 /** What is known about the testnet besides the recorded facts. */
 export interface TestnetOutlook {

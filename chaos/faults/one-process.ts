@@ -11,10 +11,10 @@ import type { CompiledFault } from '../model/link-rules.ts'
 import { nodeIn, type ProcessAim, peersAcross, processIn } from '../model/process-names.ts'
 import type { SelectableNode } from '../model/select.ts'
 import type { ActionValues } from '../model/values.ts'
-import type { FaultActuator } from './actuator.ts'
 import { both, type FaultEffect } from './effect.ts'
 import { linkActuator } from './families/links.ts'
-import type { FaultRule, FaultRun, FaultType, SharedFields } from './fault-type.ts'
+import type { FaultActuator, FaultRun } from './fault-run.ts'
+import type { FaultRule, FaultType, SharedFields } from './fault-type.ts'
 import type { PartitionAction } from './partition/shapes/index.ts'
 
 type Aimed = ActionValues & { readonly process: ProcessAim }

@@ -10,8 +10,8 @@ import { traitsOf } from '../faults/table.ts'
 import { failedStep } from '../history/command-runs.ts'
 import type { FaultWindow } from '../journal/record.ts'
 import type { Experiment } from '../model/values.ts'
+import { reasonOf } from '../target/reason.ts'
 import type { CommandEnd, Commands } from '../target/target.ts'
-import { reasonOf } from './reason.ts'
 import type { Session } from './session.ts'
 
 /** The limit for the output of all commands of a run together, because every report quotes it. */

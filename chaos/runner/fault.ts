@@ -1,15 +1,15 @@
 // One fault from its start to its end: injected, renewed, lifted.
 // No fault is left behind: rows and faults of machines expire with their leases, and the fault is always lifted before the promise resolves.
 
-import type { ActuatorContext, FaultActuator } from '../faults/actuator.ts'
-import type { HoldOptions } from '../faults/fault-type.ts'
+import type { FaultActuator, HoldOptions } from '../faults/fault-run.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import { type CompiledFault, isLasting, staggerOf } from '../model/link-rules.ts'
 import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../model/run-length.ts'
+import { reasonOf } from '../target/reason.ts'
+import type { ActuatorContext } from './actuator-context.ts'
 import { runStep } from './commands.ts'
 import { leasedActuator } from './leases.ts'
 import { maintenanceActuator } from './maintenance.ts'
-import { reasonOf } from './reason.ts'
 import type { Session } from './session.ts'
 import { asChainMs, elapse } from './time.ts'
 
@@ -27,8 +27,6 @@ export interface FaultContext extends ActuatorContext {
   readonly flush: () => Promise<void>
   /** Called with a function that injects the fault again into a node that lost it, and with null when the fault ends. */
   readonly onRenewal: (renew: ((node: string) => Promise<void>) | null) => void
-  /** Called with the function that ends a fault that lasts until the end of the run. */
-  readonly onLasting: (end: () => Promise<void>) => void
   readonly onState: (state: 'injecting' | 'active' | 'lifting' | 'over' | 'failed', until: number | null) => void
 }
 
@@ -36,7 +34,12 @@ export interface FaultContext extends ActuatorContext {
 export const runFault = (compiled: CompiledFault, context: FaultContext, signal: AbortSignal): Promise<void> =>
   faultTypeOf(compiled.fault.action).act(compiled, {
     ...context,
+    net: context.session,
     signal,
+    giveUp: failure => {
+      if (!signal.aborted) context.session.reportStart(compiled.fault.name, { failure })
+      context.session.setFault(compiled.fault.name, { state: 'failed', until: null })
+    },
     hold: (actuator, options) => hold(actuator, compiled, context, { signal, ...options }),
     leased: terms => leasedActuator(terms, context),
     step: command => runStep(context.session, command, context.window),

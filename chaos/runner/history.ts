@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { HISTORY_PAGE_BLOCKS, MAX_HISTORY_NODES, type OldBlock, pageStarts, type RunRecord } from '../journal/record.ts'
 import { commonHeight, heightBelow } from '../model/convergence.ts'
 import { type NodeClient, NodeRefused } from '../target/node-client.ts'
-import { reasonOf } from './reason.ts'
+import { reasonOf } from '../target/reason.ts'
 import type { Session } from './session.ts'
 import { asChainMs, elapse } from './time.ts'
 

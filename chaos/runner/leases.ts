@@ -1,8 +1,8 @@
 // Injects a fault into one node under a lease, and lifts it again. fault.ts decides when.
 
-import type { ActuatorContext, FaultActuator } from '../faults/actuator.ts'
+import type { FaultActuator, Leased, LeaseTerms } from '../faults/fault-run.ts'
 import { ALLOWANCE_MS } from '../model/run-length.ts'
-import type { FaultStore } from '../target/target.ts'
+import type { ActuatorContext } from './actuator-context.ts'
 import { elapse } from './time.ts'
 
 /** Injection fails when a node has not accepted its row within this time. */
@@ -10,22 +10,6 @@ const INJECT_TIMEOUT_MS = 3_000
 /** Shorter, for nodes that another fault has stopped and that do not answer: they are retried. */
 const STOPPED_TIMEOUT_MS = 1_000
 const RETRY_MS = 200
-
-export interface Leased {
-  readonly id: string
-  readonly endsAt: number
-}
-
-/** Describes link rows, host faults or orders of attacks, which a store holds for each node. */
-export interface LeaseTerms<Item extends Leased = Leased, Status = unknown>
-  extends Pick<FaultActuator, 'targets' | 'endsWithLease' | 'leaseMs' | 'firstRenewalMs'> {
-  readonly store: Omit<FaultStore<Item, Status>, 'inForce'>
-  readonly item: (node: string, endsAt: number) => Item
-  /** Receives the counters that a node reports. */
-  readonly counted?: (node: string, status: Status) => void
-  /** Starts a node that the fault may have ended, so that the fault can be lifted. */
-  readonly revive?: (node: string) => Promise<void>
-}
 
 export function leasedActuator<Item extends Leased, Status>(
   { store, item, counted = () => {}, revive = async () => {}, ...terms }: LeaseTerms<Item, Status>,

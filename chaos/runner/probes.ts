@@ -3,9 +3,9 @@
 import { CANNOT_TELL, MAX_OUTPUT_CHARS } from '../../api/commands.ts'
 import { MAX_PROBE_MISSES, MAX_PROBE_PASSES, type Probe, type ProbeRun, type ProbeTry } from '../../api/probes.ts'
 import { COMMAND_START_MS } from '../model/run-length.ts'
+import { reasonOf } from '../target/reason.ts'
 import type { CommandEnd, Commands, RepeatRequest } from '../target/target.ts'
 import { chooseNode, recordedText } from './commands.ts'
-import { reasonOf } from './reason.ts'
 import type { Session } from './session.ts'
 import { elapse } from './time.ts'
 

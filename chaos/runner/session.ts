@@ -2,12 +2,13 @@
 
 import { mergeRanImages } from '../../api/ran-images.ts'
 import { compile } from '../faults/compile.ts'
+import type { LiveTestnet } from '../faults/fault-run.ts'
 import { historyOf } from '../faults/history-of.ts'
 import { type Halt, haltsOf } from '../history/halts.ts'
 import { neverUpgraded, type RunHistory } from '../history/history.ts'
 import type { RunRound } from '../history/rounds.ts'
-import type { JournalSink } from '../journal/entries.ts'
-import type { PhaseName, RunRecord } from '../journal/record.ts'
+import type { JournalSink, StartEvidence } from '../journal/entries.ts'
+import type { FaultStart, PhaseName, RunRecord } from '../journal/record.ts'
 import { BranchNames } from '../model/branches.ts'
 import { Reachability } from '../model/connectivity.ts'
 import { type CompiledFault, stopsForGood } from '../model/link-rules.ts'
@@ -17,11 +18,11 @@ import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { actsOnProcesses, keepsNodesDead } from '../model/traits.ts'
 import { type Experiment, writtenName } from '../model/values.ts'
 import { NodeClient } from '../target/node-client.ts'
+import { Processes } from '../target/processes.ts'
+import { reasonOf } from '../target/reason.ts'
 import type { ChaosTarget } from '../target/target.ts'
 import { withLostRowsCovered } from './lost-rows.ts'
-import { Processes } from './processes.ts'
 import type { FaultProgress, RunProgress } from './progress.ts'
-import { reasonOf } from './reason.ts'
 import { type Recorder, startRecording } from './recorder.ts'
 import { Sampler } from './sampler.ts'
 import { SeenBlocks } from './seen-blocks.ts'
@@ -41,7 +42,7 @@ export interface SessionOptions {
   readonly now: () => number
 }
 
-export class Session {
+export class Session implements LiveTestnet {
   /** Only `revise` changes this, and only it and `retarget` change `compiled`. */
   experiment: Experiment
   compiled: readonly CompiledFault[] = []
@@ -180,6 +181,14 @@ export class Session {
       ({ name, role }) => role !== 'light' && this.recorder.newcomers.takesPart(name) && !this.#isHalted(name),
     )
     return new Map(full.flatMap(({ name }) => (this.clients.has(name) ? [[name, this.clients.get(name)!]] : [])))
+  }
+
+  findStart(fault: string | undefined): Readonly<FaultStart> | undefined {
+    return this.record.starts?.find(start => start.fault === fault)
+  }
+
+  reportStart(fault: string, evidence: StartEvidence): void {
+    this.recorder.start(fault, evidence)
   }
 
   /** When the run entered the phase; undefined when it has not. */

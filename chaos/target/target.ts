@@ -20,7 +20,7 @@ import type { RanImage } from '../../api/ran-images.ts'
 import type { TimeLapse } from '../../foundation/time-lapse.ts'
 import type { Interruption, NodeExit } from '../journal/record.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
-import type { NodeCallOptions, NodeEndpoint } from './node-client.ts'
+import type { NodeCallOptions, NodeClient, NodeEndpoint } from './node-client.ts'
 
 export interface ChaosTarget {
   readonly testnet: TestnetFacts
@@ -183,3 +183,17 @@ export interface CanarySource {
   /** The account's transaction with this nonce (0 without an address), encoded for POST /v1/transactions. */
   sign(index: number, nonce: number): Promise<Uint8Array>
 }
+
+/** The calls to a node that faults make themselves. */
+export type NodeControls = Pick<
+  NodeClient,
+  | 'status'
+  | 'faults'
+  | 'wakeTwin'
+  | 'putAttack'
+  | 'deleteAttack'
+  | 'proposeUpgrade'
+  | 'proposal'
+  | 'vote'
+  | 'appliedHeight'
+>

@@ -20,7 +20,6 @@ import type { Observer } from '../../runtime/observe/observer.ts'
 import type { ChainApi } from '../observer/chain-api.ts'
 import { apiTargetOf, exchangeText } from '../observer/json-request.ts'
 import { rpcAnswerSchema } from '../observer/json-rpc.ts'
-import { ClientFolder } from '../sidecar/client-folder.ts'
 import { askCometbft } from './rpc.ts'
 import { E2E_SNAPSHOT_INTERVAL } from './spec.ts'
 
@@ -42,6 +41,8 @@ export interface StateSyncParts {
   readonly config: SidecarConfig
   /** Returns the nodes that the testnet has now. */
   readonly nodes: () => SidecarConfig['nodes']
+  /** Returns what data the client will start with. */
+  readonly readContent: () => ClientStart['data']
   readonly observer: Pick<Observer, 'events' | 'snapshotAbandoned'>
   readonly log: Log
   /** Aborts when the sidecar stops. */
@@ -69,7 +70,7 @@ export class StateSync {
       log.info('the last state sync did not finish, so the client starts without data again')
       writeFileSync(join(config.dataDir, WIPE_FILE), '')
     }
-    this.#data = new ClientFolder(config).content
+    this.#data = parts.readContent()
     if (this.#data === 'kept') return
     mkdirSync(dirname(this.#unfinished), { recursive: true })
     writeFileSync(this.#unfinished, '')

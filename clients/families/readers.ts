@@ -1,10 +1,9 @@
 // Chooses the reader of a client by its API. A sidecar loads the libraries of its own reader only.
 
 import { ConfigError } from '../../runtime/config.ts'
-import type { ChainApi, ChainApiParts } from '../observer/chain-api.ts'
+import type { ChainApiFactory } from '../observer/chain-api.ts'
 import type { ObservedClient } from '../observer/observed-node.ts'
 
-export type ChainApiFactory = (parts: ChainApiParts) => ChainApi
 type Reader = NonNullable<NonNullable<ObservedClient['speaks']>['standard']> | 'commands' | 'mapping'
 
 const loaders: Readonly<Record<Reader, () => Promise<ChainApiFactory>>> = {

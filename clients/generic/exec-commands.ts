@@ -6,7 +6,7 @@ import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
 import type { ChainApiParts } from '../observer/chain-api.ts'
 import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
-import { clientEnvironment } from '../sidecar/client-environment.ts'
+import { clientEnvironment } from '../presets/environment.ts'
 
 /** A command that keeps running loads its libraries first. */
 const FIRST_ANSWER_WITHIN_MS = workLimitMs(10_000)

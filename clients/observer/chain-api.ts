@@ -125,3 +125,5 @@ export interface ChainApiParts {
   /** The connections that the sidecar sees, one for each peer; undefined when it cannot see them. */
   readonly connections: () => readonly ClientPeer[] | undefined
 }
+
+export type ChainApiFactory = (parts: ChainApiParts) => ChainApi

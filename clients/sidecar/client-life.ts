@@ -1,4 +1,5 @@
 // One start of a client: its processes, connections and faults, and what the node's ports serve until it ends.
+
 import { type HostFault, mayProduce } from '../../api/host-faults.ts'
 import type { ProcessExit } from '../../api/node-exit.ts'
 import type { SidecarConfig, SidecarRoster } from '../../api/sidecar-config.ts'
@@ -16,12 +17,13 @@ import type { Log } from '../../runtime/observe/log.ts'
 import { measureLinks } from '../../runtime/observe/measure-links.ts'
 import { createUsageMeter } from '../../runtime/observe/usage.ts'
 import type { PortHandlers } from '../../runtime/supervisor/dormant.ts'
-import { StateSync } from '../cometbft/state-sync.ts'
-import type { ChainApiFactory } from '../families/readers.ts'
+import { StateSync } from '../families/state-sync.ts'
+import type { ChainApiFactory } from '../observer/chain-api.ts'
 import type { NodeObserver, NodeObserverParts } from '../observer/node-observer.ts'
 import type { ObservedProcess } from '../observer/observed-node.ts'
 import { Alarms } from './alarms/alarms.ts'
 import { ClientClock } from './client-clock.ts'
+import { ClientFolder } from './client-folder.ts'
 import { ClientProcess, type ClientProcessParts, launchFields } from './client-process.ts'
 import type { ClientConnections } from './connections.ts'
 import { DirectConnections } from './direct.ts'
@@ -114,6 +116,7 @@ export class ClientLife {
       config.client.stateSync &&
       new StateSync({
         config,
+        readContent: () => new ClientFolder(config).content,
         nodes: () => this.#nodes,
         observer: this.#observer.reporter,
         log,

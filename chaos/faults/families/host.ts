@@ -4,11 +4,10 @@ import type { HostAction, HostCounters, HostFault } from '../../../api/host-faul
 import { listed } from '../../../foundation/listed.ts'
 import type { Window } from '../../history/history.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
-import type { LeaseTerms } from '../../runner/leases.ts'
 import type { ChaosTarget } from '../../target/target.ts'
 import type { FaultEffect } from '../effect.ts'
 import { both } from '../effect.ts'
-import type { FaultRun } from '../fault-type.ts'
+import type { FaultRun, LeaseTerms } from '../fault-run.ts'
 
 /** Each renewal brings the counters, which are lost when another fault ends the process. So the first ones come soon. */
 const FIRST_RENEWAL_MS = 150

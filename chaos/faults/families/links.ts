@@ -9,9 +9,8 @@ import type { FaultEvidence } from '../../journal/entries.ts'
 import { MAX_LINKS } from '../../journal/record.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
 import { rowsOf } from '../../model/link-rules.ts'
-import type { FaultActuator } from '../actuator.ts'
 import type { FaultEffect } from '../effect.ts'
-import type { FaultRun } from '../fault-type.ts'
+import type { FaultActuator, FaultRun } from '../fault-run.ts'
 
 /** Payload of an Ethernet packet: what one loss takes away. */
 const PACKET_BYTES = 1_500

@@ -6,9 +6,9 @@ import { listed } from '../../../foundation/listed.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
 import type { KillOptions } from '../../target/target.ts'
-import type { FaultActuator } from '../actuator.ts'
 import type { FaultEffect } from '../effect.ts'
-import type { FaultRun, SimplerFault } from '../fault-type.ts'
+import type { FaultActuator, FaultRun } from '../fault-run.ts'
+import type { SimplerFault } from '../fault-type.ts'
 import { processEffect } from './process-effect.ts'
 
 export interface Stagger {

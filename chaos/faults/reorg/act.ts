@@ -7,9 +7,8 @@ import { inFlightMs } from '../../history/spans.ts'
 import type { NodeChain } from '../../model/convergence.ts'
 import { type CompiledFault, rowId } from '../../model/link-rules.ts'
 import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../../model/run-length.ts'
-import type { Session } from '../../runner/session.ts'
 import { linkActuator } from '../families/links.ts'
-import type { FaultRun } from '../fault-type.ts'
+import type { FaultRun, LiveTestnet } from '../fault-run.ts'
 import type { ReorgAction } from './roles.ts'
 import { producersAmong, type ReorgRoles, rolesIn } from './roles.ts'
 
@@ -20,13 +19,13 @@ interface Heights {
 }
 
 export async function runReorg(compiled: CompiledFault<ReorgAction>, run: FaultRun): Promise<void> {
-  const { session, window, signal } = run
+  const { net, window, signal } = run
   const { action: size, name, repetition } = compiled.fault
   const cut = (ended: AbortSignal): Promise<void> => run.hold(linkActuator(compiled, run), { signal: ended })
-  const roles = rolesIn(compiled, session.testnet)
-  const producers = new Producers(session, rowId(session.experiment.name, repetition?.of ?? name))
+  const roles = rolesIn(compiled, net.testnet)
+  const producers = new Producers(run, rowId(net.experiment.name, repetition?.of ?? name))
   const deadline = window.plannedStart + compiled.fault.durationMs!
-  const fork = await stopOnOneBlock(session, producers, deadline, signal)
+  const fork = await stopOnOneBlock(net, producers, deadline, signal)
   if (fork) {
     run.report({ reorg: { fork } })
     const ended = new AbortController()
@@ -36,23 +35,21 @@ export async function runReorg(compiled: CompiledFault<ReorgAction>, run: FaultR
     run.report({ plannedEnd: Math.min(window.plannedEnd, window.liftedAt ?? window.plannedEnd) })
   } else {
     // As for an event that never came: the run fails if earlier faults have split the network for good.
-    if (!signal.aborted)
-      session.recorder.start(name, { failure: 'the nodes did not agree on a block from which to fork' })
-    session.setFault(name, { state: 'failed', until: null })
+    run.giveUp('the nodes did not agree on a block from which to fork')
   }
   // Until they have the other branch, the losers must not lengthen their own.
   const lost = window.reorg?.lost
-  await producers.release(lost ? roles.losers : [], { from: (lost?.height ?? 0) + 2 })
+  await producers.release(lost ? roles.losers : [], { from: (lost?.height ?? 0) + 2 }, run.onLasting)
 }
 
 /** Returns the block on which all running nodes have come to rest. While they differ, one more height is allowed. */
 async function stopOnOneBlock(
-  session: Session,
+  net: LiveTestnet,
   producers: Producers,
   deadline: number,
   signal: AbortSignal,
 ): Promise<BlockRef | undefined> {
-  const { sampler, now, testnet } = session
+  const { sampler, now, testnet } = net
   const names = testnet.nodes.map(({ name }) => name)
   while (now() < deadline && !signal.aborted) {
     const to = heightAt(sampler.rounds, Number.POSITIVE_INFINITY) + 1
@@ -60,9 +57,7 @@ async function stopOnOneBlock(
     const since = now()
     const atRest = () => {
       // Two rounds, because a client may have been producing when its limit came.
-      const [first, last] = sampler.rounds
-        .slice(-2)
-        .map(({ at, views }) => at >= since && headOf(session, names, views))
+      const [first, last] = sampler.rounds.slice(-2).map(({ at, views }) => at >= since && headOf(net, names, views))
       return first && last && first.hash === last.hash && last.height >= to ? last : undefined
     }
     await sampler.until(rounds => heightAt(rounds, Number.POSITIVE_INFINITY) >= to || undefined, deadline, signal)
@@ -75,21 +70,21 @@ async function stopOnOneBlock(
 
 /** Resolves when both branches are complete and noted in the window, at the deadline, or when the signal aborts. */
 async function buildBranches(
-  { session, window, report }: FaultRun,
+  { net, window, report }: FaultRun,
   { losers, maker, winners }: ReorgRoles,
   { depth, newBlocks }: ReorgAction,
   producers: Producers,
   deadline: number,
   signal: AbortSignal,
 ): Promise<void> {
-  const { sampler, clients } = session
+  const { sampler } = net
   const reorg = window.reorg!
   const until = <T>(find: (views: readonly NodeChain[]) => T | undefined) =>
     sampler.until(rounds => find(rounds.at(-1)?.views ?? []), deadline, signal)
   const workOf = async (node: string): Promise<bigint> => {
-    const status = await clients
-      .get(node)
-      ?.status({ signal })
+    const status = await net
+      .clientOf(node)
+      .status({ signal })
       .catch(() => undefined)
     return BigInt(status?.head.work ?? 0)
   }
@@ -100,7 +95,7 @@ async function buildBranches(
   for (let to = reorg.fork.height + newBlocks; ; to++) {
     await producers.allow(winners, { to })
     const tips = await until(views => {
-      const lost = headOf(session, losers, views)
+      const lost = headOf(net, losers, views)
       const winner = views.find(({ name, height }) => winners.includes(name) && height >= to)
       return lost && lost.height >= reorg.fork.height + depth && winner ? { lost, winner } : undefined
     })
@@ -114,66 +109,68 @@ async function buildBranches(
 }
 
 /** Returns the head that these nodes share, apart from those that a fault has stopped; undefined when there is none. */
-function headOf(session: Session, nodes: readonly string[], views: readonly NodeChain[]): BlockRef | undefined {
+function headOf(net: LiveTestnet, nodes: readonly string[], views: readonly NodeChain[]): BlockRef | undefined {
   const byName = new Map(views.map(view => [view.name, view]))
-  const [first, ...others] = nodes.filter(node => !session.isStopped(node)).map(node => byName.get(node))
+  const [first, ...others] = nodes.filter(node => !net.isStopped(node)).map(node => byName.get(node))
   const hash = first?.recent[0]
   return hash && others.every(view => view?.recent[0] === hash) ? { hash, height: first.height } : undefined
 }
 
 /** Holds the limits of the producers under leases. A node that misses one gets it with the next renewal. */
 class Producers {
-  readonly #session: Session
+  readonly #net: LiveTestnet
+  readonly #machines: FaultRun['target']['machines']
   readonly #id: string
   readonly #limits = new Map<string, Heights>()
   readonly #released = new AbortController()
   /** One request at a time for each node, so that an old limit cannot overtake a new one. */
   readonly #requests = new Map<string, Promise<unknown>>()
 
-  constructor(session: Session, id: string) {
-    this.#session = session
+  constructor({ net, target }: FaultRun, id: string) {
+    this.#machines = target.machines
+    this.#net = net
     this.#id = id
     void this.#renew()
   }
 
   /** Of these nodes, those that produce blocks may do so only at these heights. */
   async allow(nodes: readonly string[], heights: Heights): Promise<void> {
-    const names = producersAmong(this.#session.testnet.nodes).flatMap(({ name }) => (nodes.includes(name) ? name : []))
+    const names = producersAmong(this.#net.testnet.nodes).flatMap(({ name }) => (nodes.includes(name) ? name : []))
     for (const name of names) this.#limits.set(name, heights)
-    await Promise.all(names.map(name => this.#put(name, this.#session.asChainMs(LEASE_MS))))
+    await Promise.all(names.map(name => this.#put(name, this.#net.asChainMs(LEASE_MS))))
   }
 
   /** Ends all limits, except that `kept` have one until the heal is over. */
-  async release(kept: readonly string[], heights: Heights): Promise<void> {
-    const { experiment, lasting } = this.#session
+  async release(kept: readonly string[], heights: Heights, onLasting: FaultRun['onLasting']): Promise<void> {
+    const { experiment } = this.#net
     this.#released.abort()
     await Promise.all(
       [...this.#limits.keys()].map(async node => {
         if (!kept.includes(node)) return await this.#end(node)
         this.#limits.set(node, heights)
-        await this.#put(node, experiment.heal.withinMs + this.#session.asChainMs(ALLOWANCE_MS))
-        lasting.push(() => this.#end(node))
+        await this.#put(node, experiment.heal.withinMs + this.#net.asChainMs(ALLOWANCE_MS))
+        onLasting(() => this.#end(node))
       }),
     )
   }
 
   async #renew(): Promise<void> {
     const { signal } = this.#released
-    const { elapse } = this.#session
+    const { elapse } = this.#net
     for (await elapse(RENEW_MS, signal); !signal.aborted; await elapse(RENEW_MS, signal))
-      await Promise.all([...this.#limits.keys()].map(node => this.#put(node, this.#session.asChainMs(LEASE_MS))))
+      await Promise.all([...this.#limits.keys()].map(node => this.#put(node, this.#net.asChainMs(LEASE_MS))))
   }
 
   #put(node: string, lastsMs: number): Promise<void> {
-    const { target, now } = this.#session
+    const { now } = this.#net
     return this.#inTurn(node, options => {
       const limit = { kind: 'production', id: this.#id, ...this.#limits.get(node) } as const
-      return target.machines.put(node, { ...limit, endsAt: Math.ceil(now() + lastsMs) }, options)
+      return this.#machines.put(node, { ...limit, endsAt: Math.ceil(now() + lastsMs) }, options)
     })
   }
 
   #end(node: string): Promise<void> {
-    return this.#inTurn(node, options => this.#session.target.machines.end(node, this.#id, options))
+    return this.#inTurn(node, options => this.#machines.end(node, this.#id, options))
   }
 
   async #inTurn(node: string, request: (options: { signal: AbortSignal }) => Promise<unknown>): Promise<void> {

@@ -5,9 +5,8 @@ import { span } from '../../../foundation/format.ts'
 import { highestHead, MAX_LAG_BLOCKS } from '../../model/convergence.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
 import { ALLOWANCE_MS } from '../../model/run-length.ts'
-import { reasonOf } from '../../runner/reason.ts'
-import type { Session } from '../../runner/session.ts'
-import type { FaultRun } from '../fault-type.ts'
+import { reasonOf } from '../../target/reason.ts'
+import type { FaultRun, LiveTestnet } from '../fault-run.ts'
 
 const POLL_EVERY_MS = 250
 const ANSWER_WITHIN_MS = 2_000
@@ -17,17 +16,17 @@ const FOLLOWED_BLOCKS = 3
 const STOP_WITHIN_MS = 10_000
 
 /** By run, the end of its last fault with twins. The next one waits for it, because twins make a fault longer than planned. */
-const lastEnds = new WeakMap<Session, Promise<void>>()
+const lastEnds = new WeakMap<LiveTestnet, Promise<void>>()
 
 /** Calls `partition` while the twins run. Never rejects: what goes wrong is in the failures of the window. */
 export async function withTwins(
   { fault: { action: terms, durationMs }, twinNodes }: CompiledFault<TwinsAction>,
-  { session, window, report, signal }: FaultRun,
+  { net, window, report, signal }: FaultRun,
   partition: () => Promise<void>,
 ): Promise<void> {
-  const { elapse, asChainMs } = session
-  const [before, ended] = [lastEnds.get(session), Promise.withResolvers<void>()]
-  lastEnds.set(session, ended.promise)
+  const { elapse, asChainMs } = net
+  const [before, ended] = [lastEnds.get(net), Promise.withResolvers<void>()]
+  lastEnds.set(net, ended.promise)
   await before
   const onEach = (what: string, act: (node: string) => Promise<void>) =>
     Promise.all(
@@ -35,33 +34,33 @@ export async function withTwins(
         act(node).catch(error => report({ failures: [{ node, message: `${what}: ${reasonOf(error)}` }] })),
       ),
     )
-  const until = session.now() + terms.catchUpWithinMs + (durationMs ?? 0) + terms.togetherMs + asChainMs(ALLOWANCE_MS)
-  await onEach('did not start', node => startTwin(session, node, terms, until, signal))
+  const until = net.now() + terms.catchUpWithinMs + (durationMs ?? 0) + terms.togetherMs + asChainMs(ALLOWANCE_MS)
+  await onEach('did not start', node => startTwin(net, node, terms, until, signal))
   if (window.failures.length === 0 && !signal.aborted) await partition()
   // A script lifts the partition by its signal, and the copies are then still to meet.
   if (window.failures.length === 0 && window.liftedAt !== null)
-    await elapse(window.liftedAt + terms.togetherMs - session.now(), session.signal)
-  await onEach('could not be ended', node => stopTwin(session, node))
+    await elapse(window.liftedAt + terms.togetherMs - net.now(), net.signal)
+  await onEach('could not be ended', node => stopTwin(net, node))
   ended.resolve()
 }
 
 /** Ends the twins that an earlier run has left running. */
-export async function stopAllTwins(session: Session): Promise<void> {
-  await Promise.all(session.testnet.nodes.map(({ twin }) => twin && stopTwin(session, twin.name))).catch(error => {
+export async function stopAllTwins(net: LiveTestnet): Promise<void> {
+  await Promise.all(net.testnet.nodes.map(({ twin }) => twin && stopTwin(net, twin.name))).catch(error => {
     throw new Error(`a twin of an earlier run cannot be ended: ${reasonOf(error)}`)
   })
 }
 
 /** Resolves when the twin follows the chain, or when the signal aborts. */
 async function startTwin(
-  session: Session,
+  net: LiveTestnet,
   node: string,
   { catchUpWithinMs }: TwinsAction,
   until: number,
   signal: AbortSignal,
 ): Promise<void> {
-  const { sampler, now, elapse } = session
-  const client = session.clientOf(node)
+  const { sampler, now, elapse } = net
+  const client = net.clientOf(node)
   const options = { signal, timeoutMs: ANSWER_WITHIN_MS }
   let [state, caughtUpAt] = ['', Number.POSITIVE_INFINITY]
   for (const deadline = now() + catchUpWithinMs; !signal.aborted; await elapse(POLL_EVERY_MS, signal)) {
@@ -84,18 +83,18 @@ async function startTwin(
 }
 
 /** The process that follows a restart is dormant. */
-async function stopTwin(session: Session, node: string): Promise<void> {
-  const client = session.clientOf(node)
-  const { elapse, asChainMs } = session
+async function stopTwin(net: LiveTestnet, node: string): Promise<void> {
+  const client = net.clientOf(node)
+  const { elapse, asChainMs } = net
   const isRunning = (): Promise<boolean> =>
     client.faults({ signal: AbortSignal.timeout(ANSWER_WITHIN_MS) }).then(
       () => true,
       error => error.name === 'TimeoutError',
     )
   if (!(await isRunning())) return
-  await session.processes.restart(node)
-  for (const deadline = session.now() + asChainMs(STOP_WITHIN_MS); await isRunning(); await elapse(POLL_EVERY_MS))
-    if (session.now() >= deadline) throw new Error(`${node} still runs`)
+  await net.processes.restart(node)
+  for (const deadline = net.now() + asChainMs(STOP_WITHIN_MS); await isRunning(); await elapse(POLL_EVERY_MS))
+    if (net.now() >= deadline) throw new Error(`${node} still runs`)
 }
 
 export interface TwinsAction {

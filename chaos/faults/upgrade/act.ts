@@ -6,9 +6,8 @@ import type { FaultStart } from '../../journal/record.ts'
 import { highestHead } from '../../model/convergence.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
 import { endOf } from '../../model/link-rules.ts'
-import type { Session } from '../../runner/session.ts'
 import { holdProcesses } from '../families/processes.ts'
-import type { FaultRun } from '../fault-type.ts'
+import type { FaultRun, LiveTestnet } from '../fault-run.ts'
 import type { UpgradeAction } from './action.ts'
 import { haltWithinMs } from './action.ts'
 import { noteAppliedPlan, passProposal } from './proposal.ts'
@@ -16,35 +15,35 @@ import { noteAppliedPlan, passProposal } from './proposal.ts'
 type Upgrade = CompiledFault<UpgradeAction>
 
 /** Resolves when the first target has halted, or with the reason why none has. */
-export async function beginUpgrade(compiled: Upgrade, session: Session): Promise<string | undefined> {
+export async function beginUpgrade(compiled: Upgrade, net: LiveTestnet): Promise<string | undefined> {
   const { name, action, when } = compiled.fault
-  const start = session.recorder.start(name)
-  const deadline = deadlineOf(compiled, session, start)
+  const start = net.findStart(name)!
+  const deadline = deadlineOf(compiled, net, start)
   if (action.plan !== undefined) {
-    const passing = passProposal(session, { ...action, plan: action.plan }, start, deadline)
-    const failure = await session.showWait(`the vote on the plan ${action.plan}`, deadline, passing)
+    const passing = passProposal(net, { ...action, plan: action.plan }, start, deadline)
+    const failure = await net.showWait(`the vote on the plan ${action.plan}`, deadline, passing)
     if (failure !== undefined) return failure
   }
-  const before = session.record.starts?.find(({ fault }) => fault === when?.after?.fault)?.upgrade
+  const before = net.findStart(when?.after?.fault)?.upgrade
   const upgrade =
     start.upgrade ?? (action.height && action.height !== before?.height ? { height: action.height } : before!)
-  session.recorder.start(name, { upgrade })
-  const halting = whyNoHalt(compiled, session, compiled.targets)
-  return await session.showWait(`the halt at height ${upgrade.height}, to begin ${name}`, deadline, halting)
+  net.reportStart(name, { upgrade })
+  const halting = whyNoHalt(compiled, net, compiled.targets)
+  return await net.showWait(`the halt at height ${upgrade.height}, to begin ${name}`, deadline, halting)
 }
 
 export function runUpgrade(compiled: Upgrade, run: FaultRun): Promise<void> {
-  const { session, processes } = run
+  const { net, processes } = run
   const { name, action } = compiled.fault
   const changesBuild = compiled.traits.process === 'replace'
-  const { plan } = session.recorder.start(name).upgrade!
+  const { plan } = net.findStart(name)!.upgrade!
   return holdProcesses(compiled, run, {
     // Not all together: a node that is cut off reaches the height only through others, which may have to run for that.
     whyNotDue: async node => {
-      const why = await whyNoHalt(compiled, session, [node])
+      const why = await whyNoHalt(compiled, net, [node])
       if (why !== undefined || changesBuild) return why
-      const isOver = () => session.halts.every(halt => halt.node !== node || halt.to <= run.now()) || undefined
-      await session.sampler.until(isOver, run.now() + action.backWithinMs!, run.signal)
+      const isOver = () => net.halts.every(halt => halt.node !== node || halt.to <= run.now()) || undefined
+      await net.sampler.until(isOver, run.now() + action.backWithinMs!, run.signal)
       return undefined
     },
     inject: async (node, until) =>
@@ -57,26 +56,26 @@ export function runUpgrade(compiled: Upgrade, run: FaultRun): Promise<void> {
   })
 }
 
-const deadlineOf = (compiled: Upgrade, { compiled: all, testnet }: Session, { cause }: FaultStart): number =>
+const deadlineOf = (compiled: Upgrade, { compiled: all, testnet }: LiveTestnet, { cause }: FaultStart): number =>
   cause!.at + compiled.fault.when!.delayMs + haltWithinMs(compiled.fault.action, testnet, endOf(all))
 
 /** Waits until one of the nodes has halted. Resolves with the reason when one has passed the height instead, or the time is over. */
-async function whyNoHalt(compiled: Upgrade, session: Session, nodes: readonly string[]): Promise<string | undefined> {
-  const { sampler, testnet, signal } = session
-  const start = session.recorder.start(compiled.fault.name)
+async function whyNoHalt(compiled: Upgrade, net: LiveTestnet, nodes: readonly string[]): Promise<string | undefined> {
+  const { sampler, testnet, signal } = net
+  const start = net.findStart(compiled.fault.name)!
   const { height } = start.upgrade!
-  const halted = (): string[] => session.halts.flatMap(halt => (halt.height === height ? halt.node : []))
+  const halted = (): string[] => net.halts.flatMap(halt => (halt.height === height ? halt.node : []))
   const hasHalted = (): boolean => halted().some(node => nodes.includes(node))
   const beyond = () =>
     sampler.rounds
       .at(-1)
       ?.views.find(view => nodes.includes(view.name) && view.height > highestHaltedHead(height, testnet))
-  await sampler.until(() => hasHalted() || beyond(), deadlineOf(compiled, session, start), signal)
+  await sampler.until(() => hasHalted() || beyond(), deadlineOf(compiled, net, start), signal)
   if (hasHalted()) return undefined
   if (signal.aborted) return 'the run ended before its halt'
   const what = `${halted().length === 0 ? 'no node halted' : 'no halt was seen'} at height ${height}`
   const view = beyond()
   if (view) return `${what}, and ${view.name} went on to height ${view.height}`
-  const limit = span(haltWithinMs(compiled.fault.action, testnet, endOf(session.compiled)))
+  const limit = span(haltWithinMs(compiled.fault.action, testnet, endOf(net.compiled)))
   return `${what} within ${limit} (\`upgrade.within\`), and the highest head is at ${highestHead(sampler.lastAnswered)}`
 }

@@ -5,10 +5,9 @@ import type { ProposalState } from '../../../api/governance.ts'
 import { POLL_MS, REPEATS } from '../../history/constants.ts'
 import type { FaultStart } from '../../journal/record.ts'
 import { highestOf } from '../../model/convergence.ts'
-import { reasonOf } from '../../runner/reason.ts'
-import type { Session } from '../../runner/session.ts'
-import type { NodeClient } from '../../target/node-client.ts'
-import type { FaultRun } from '../fault-type.ts'
+import { reasonOf } from '../../target/reason.ts'
+import type { NodeControls } from '../../target/target.ts'
+import type { FaultRun, LiveTestnet } from '../fault-run.ts'
 import type { UpgradeAction } from './action.ts'
 
 /** Each vote is a process of the chain's program. */
@@ -18,19 +17,19 @@ const SENDING_MS = 28_000
 
 /** Proposes the plan and votes on it. Resolves when it has passed, or with the reason why it has not. */
 export async function passProposal(
-  session: Session,
+  net: LiveTestnet,
   { plan, height, vote = 'approve' }: UpgradeAction & { readonly plan: string },
   start: FaultStart,
   deadline: number,
 ): Promise<string | undefined> {
-  const { signal, now, testnet } = session
+  const { signal, now, testnet } = net
   const sending = { signal, timeoutMs: SENDING_MS }
   const voters = testnet.nodes.flatMap(({ name, weight }) => (weight > 0 ? name : []))
   try {
     const times = { blockIntervalMs: testnet.blockIntervalMs, withinMs: Math.max(0, deadline - now()) }
     const request = { plan, proposer: voters[0]!, height, ...times }
-    const upgrade = { plan, ...(await leadingClient(session).proposeUpgrade(request, sending)) }
-    session.recorder.start(start.fault, { upgrade })
+    const upgrade = { plan, ...(await leadingClient(net).proposeUpgrade(request, sending)) }
+    net.reportStart(start.fault, { upgrade })
   } catch (error) {
     return `the plan ${plan} could not be proposed: ${reasonOf(error)}`
   }
@@ -40,9 +39,9 @@ export async function passProposal(
   let refusal = ''
   let last = 'it is in no block'
   // Nodes that end at their halt may not say in time that it has passed.
-  while (!session.halts.some(halt => halt.height === haltHeight)) {
+  while (!net.halts.some(halt => halt.height === haltHeight)) {
     if (signal.aborted || now() >= deadline) return `${proposal} was not decided within \`upgrade.within\`: ${last}`
-    const found = await readProposal(session, transaction).catch(error => {
+    const found = await readProposal(net, transaction).catch(error => {
       last = reasonOf(error)
     })
     if (found?.state === 'passed') return undefined
@@ -50,34 +49,34 @@ export async function passProposal(
     if (found?.state === 'voting') last = 'its voting period goes on'
     if (found?.state === 'voting' && !hasVoted) {
       hasVoted = true
-      const client = leadingClient(session)
+      const client = leadingClient(net)
       await pLimit(CONCURRENT_VOTES).map(voters, validator =>
         client.vote(found.id, { validator, vote }, sending).catch(error => {
           refusal ||= `; ${validator} could not vote: ${reasonOf(error)}`
         }),
       )
     }
-    await session.elapse(POLL_MS / 2, signal)
+    await net.elapse(POLL_MS / 2, signal)
   }
   return undefined
 }
 
-const readProposal = async (session: Session, transaction: string): Promise<ProposalState> =>
-  await leadingClient(session).proposal(transaction, { signal: session.signal })
+const readProposal = async (net: LiveTestnet, transaction: string): Promise<ProposalState> =>
+  await leadingClient(net).proposal(transaction, { signal: net.signal })
 
 /** Returns the client of the node with the highest head, which is the most likely to reach the quorum. */
-function leadingClient(session: Session): NodeClient {
-  const views = session.sampler.lastAnswered!.views
-  const running = views.filter(({ name }) => !session.isStopped(name))
-  return session.clientOf(highestOf(running.length > 0 ? running : views).name)
+function leadingClient(net: LiveTestnet): NodeControls {
+  const views = net.sampler.lastAnswered!.views
+  const running = views.filter(({ name }) => !net.isStopped(name))
+  return net.clientOf(highestOf(running.length > 0 ? running : views).name)
 }
 
 /** Records at which height the node has applied the plan, if it answers. */
-export async function noteAppliedPlan({ session, report }: FaultRun, node: string, plan: string) {
-  const { signal } = session
+export async function noteAppliedPlan({ net, report }: FaultRun, node: string, plan: string) {
+  const { signal } = net
   for (let attempt = 0; attempt < REPEATS && !signal.aborted; attempt++) {
-    if (attempt > 0) await session.elapse(POLL_MS, signal)
-    const height = await session
+    if (attempt > 0) await net.elapse(POLL_MS, signal)
+    const height = await net
       .clientOf(node)
       .appliedHeight(plan, { signal })
       .catch(() => undefined)

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { KillOptions, Lifecycle, ProcessAct } from '../target/target.ts'
 import { Processes } from './processes.ts'
+import type { KillOptions, Lifecycle, ProcessAct } from './target.ts'
 
 /** Like a real node, it refuses to be paused while it is down. */
 class Model implements Lifecycle {

@@ -1,6 +1,6 @@
 // Combines overlapping faults on processes: a node is down while any fault kills it, and paused while any other fault pauses
 // it. Their supervisor gets only the changes, one at a time for each node.
-import type { Build, KillOptions, Lifecycle, ProcessAct } from '../target/target.ts'
+import type { Build, KillOptions, Lifecycle, ProcessAct } from './target.ts'
 
 /** The result for a node that is down already. */
 const noProcess: ProcessAct = { pid: null }

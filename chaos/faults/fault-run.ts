@@ -1,0 +1,121 @@
+// What the module of a fault gives the runner to inject and lift it, and what it gets for that.
+
+import type { UserCommand } from '../../api/commands.ts'
+import type { Maintenance } from '../../api/maintenance.ts'
+import type { Halt } from '../history/halts.ts'
+import type { RunRound } from '../history/rounds.ts'
+import type { FaultEvidence, StartEvidence } from '../journal/entries.ts'
+import type { FaultStart, FaultWindow } from '../journal/record.ts'
+import type { CompiledFault } from '../model/link-rules.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
+import type { Experiment } from '../model/values.ts'
+import type { Processes } from '../target/processes.ts'
+import type { ChaosTarget, FaultStore, NodeControls, ProcessAct } from '../target/target.ts'
+export interface FaultActuator {
+  readonly targets: readonly string[]
+  /**
+   * Injects the fault into a node, where it ends at `until` unless it is lifted before. Resolves with what was done to the
+   * process, for faults on processes. Rejects with the reason when the node did not apply it.
+   */
+  inject(node: string, until: number): Promise<ProcessAct | undefined>
+  /**
+   * For a fault that lasts, and that each target gets at its own time: resolves when that has come, or with the reason why it does not.
+   */
+  readonly whyNotDue?: (node: string) => Promise<string | undefined>
+  /** Rejects with the reason when the node still has the fault. */
+  lift(node: string): Promise<void>
+  /**
+   * Extends the lease of a fault, or injects it again into a node that lost it. Never rejects. Absent for faults without
+   * leases: repeating those would be another fault, so the record must name them before they are injected.
+   */
+  readonly renew?: (node: string, until: number) => Promise<void>
+  /** True when the lease does not outlast the fault, so that it must be renewed as soon as the end is known. */
+  readonly endsWithLease?: boolean
+  /** How long the lease lasts, in true time. Default: LEASE_MS. */
+  readonly leaseMs?: number
+  /** The true time until the first renewal. It doubles with each one, up to the usual interval. */
+  readonly firstRenewalMs?: number
+}
+
+export interface Leased {
+  readonly id: string
+  readonly endsAt: number
+}
+
+/** Describes link rows, host faults or orders of attacks, which a store holds for each node. */
+export interface LeaseTerms<Item extends Leased = Leased, Status = unknown>
+  extends Pick<FaultActuator, 'targets' | 'endsWithLease' | 'leaseMs' | 'firstRenewalMs'> {
+  readonly store: Omit<FaultStore<Item, Status>, 'inForce'>
+  readonly item: (node: string, endsAt: number) => Item
+  /** Receives the counters that a node reports. */
+  readonly counted?: (node: string, status: Status) => void
+  /** Starts a node that the fault may have ended, so that the fault can be lifted. */
+  readonly revive?: (node: string) => Promise<void>
+}
+
+/** The testnet as a fault sees it, if it has to follow the chain or talk to nodes. Times are those of the chain. */
+export interface LiveTestnet {
+  readonly testnet: TestnetFacts
+  readonly experiment: Pick<Experiment, 'name' | 'heal'>
+  readonly compiled: readonly CompiledFault[]
+  readonly halts: readonly Halt[]
+  readonly sampler: {
+    readonly rounds: readonly RunRound[]
+    readonly lastAnswered: RunRound | undefined
+    readonly intervalMs: number
+    /** Resolves with what `find` finds; with undefined at the deadline, or when the signal aborts. */
+    until<T>(
+      find: (rounds: readonly RunRound[]) => T | undefined,
+      deadline: number,
+      signal: AbortSignal,
+    ): Promise<T | undefined>
+  }
+  readonly processes: Processes
+  /** Aborts when the run does. */
+  readonly signal: AbortSignal
+  readonly now: () => number
+  readonly elapse: (ms: number, signal?: AbortSignal) => Promise<void>
+  readonly asChainMs: (trueMs: number) => number
+  clientOf(node: string): NodeControls
+  isStopped(node: string): boolean
+  showWait<T>(message: string, until: number, wait: Promise<T>): Promise<T>
+  /** Returns how a fault began, as far as it has. */
+  findStart(fault: string | undefined): Readonly<FaultStart> | undefined
+  reportStart(fault: string, evidence: StartEvidence): void
+}
+
+/** What the runner offers to a fault. */
+export interface FaultRun {
+  readonly net: LiveTestnet
+  readonly target: Pick<ChaosTarget, 'testnet' | 'links' | 'machines'>
+  readonly processes: Processes
+  /** The evidence so far. Only `report` changes it. */
+  readonly window: Readonly<FaultWindow>
+  readonly report: (evidence: FaultEvidence) => void
+  /** Id of the fault's rows, or of what its nodes hold. */
+  readonly id: string
+  readonly now: () => number
+  /** True for a node that joins later and has not started yet. */
+  readonly isAwaited: (node: string) => boolean
+  /** Takes a function that ends what lasts until the end of the run. */
+  readonly onLasting: (end: () => Promise<void>) => void
+  /** Reports why the fault cannot begin after all. */
+  giveUp(reason: string): void
+  /** Aborts when the fault must end early. */
+  readonly signal: AbortSignal
+  /** Injects the fault, keeps it for its duration, and lifts it. */
+  hold(actuator: FaultActuator, options?: HoldOptions): Promise<void>
+  /** Returns an actuator for something that a store holds for each node, and that expires when the runner is gone. */
+  leased<Item extends Leased, Status>(terms: LeaseTerms<Item, Status>): FaultActuator
+  /** Runs a command of the user, at most once. */
+  step(command: UserCommand): Promise<void>
+  /** Returns the part of an actuator that restarts nodes, which carry out the maintenance while they are stopped. */
+  maintaining(maintenance: Maintenance): Omit<FaultActuator, 'targets'>
+}
+
+export interface HoldOptions {
+  /** Replaces the signal of the run. */
+  readonly signal?: AbortSignal
+  /** Does what the fault needs before it is injected and after it is lifted, and calls `work` in between. */
+  readonly around?: (work: () => Promise<void>) => Promise<void>
+}
