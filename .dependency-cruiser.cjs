@@ -5,7 +5,7 @@ const presets = ['clients/presets', 'clients/families/(presets|with-exec)']
 const world = [...base, ...presets, 'testnet', 'runtime', 'chaos']
 const recorded = [...base, 'chaos/(model|journal|history)']
 const judged = [...recorded, 'chaos/(faults|verdict)']
-const serving = [...base, 'runtime/(config|http|observe)']
+const serving = [...base, 'runtime/(config|http|observe|node-child)']
 const reading = [...serving, 'clients/(observer|workload|presets|generic)']
 
 /** What each folder or file may import beside itself. A file follows the last row that matches it, and needs one. */
@@ -17,7 +17,8 @@ const layers = {
   'runtime/supervisor': [
     'foundation',
     'runtime',
-    'api/(node-exit|host-faults|maintenance|wipe|json-log|log-line|pod-supervisor)',
+    'api/(node-exit|host-faults|maintenance|wipe|json-log|log-line)',
+    'api/(pod-supervisor|pod-layout|quantity|scripts)',
   ],
   node: [...base, 'runtime'],
 
@@ -35,7 +36,7 @@ const layers = {
 
   'clients/spec': [],
   'clients/presets': base,
-  'clients/setup': [...base, 'clients/families/recipes'],
+  'clients/setup': [...base, 'runtime/node-process', 'clients/families/recipes'],
   'clients/workload': serving,
   'clients/observer': [...serving, 'clients/workload'],
   'clients/generic': [...reading, 'runtime/host'],
@@ -52,7 +53,7 @@ const layers = {
   'clients/ethereum/execution': [...reading, 'runtime', 'testnet', 'node', 'clients/(ethereum|sidecar)'],
 
   testnet: [...base, ...presets, 'chaos', 'node/chain'],
-  local: [...world, 'clients/setup'],
+  local: [...world, 'clients/setup', 'clients/sidecar/shared'],
   operator: [...world, 'clients/(setup|probes)'],
   sim: [...base, 'testnet', 'runtime', 'node', 'chaos'],
   sdk: [...world, 'clients/probes', 'local', 'operator'],
@@ -67,7 +68,7 @@ const pure = within([
   'api',
   'testnet',
   'node/(chain|gossip|sync|peers)',
-  'chaos/(model|journal|history|faults|experiment|verdict|explore)',
+  'chaos/(model|history|faults|experiment|verdict|explore)',
   'chaos/target/(target|processes|reason)',
   'clients/(spec|presets|families)',
   `${family}/(spec|preset)`,

@@ -5,15 +5,13 @@ import { z } from 'zod'
 import { describeApi } from '../clients/families/specs.ts'
 import { alarmSettings } from './alarm.ts'
 import { apiSettings, apiSettingsOf, produceRequest, standardApis, submitRequest } from './client-api.ts'
-import { stopSignals } from './node-exit.ts'
+import { stopSignals, USUAL_STOP_TIMEOUT_MS } from './node-exit.ts'
 import { listPlaceholders, nodePlaceholders, peerPlaceholders, setupPlaceholders } from './placeholders.ts'
 import { image } from './pod-settings.ts'
 import { duration, milliseconds } from './units.ts'
 
 /** A client starts within seconds, on a busy machine within tens of seconds. */
 export const USUAL_START_TIMEOUT_MS = 25_000
-/** Kubernetes gives a pod as long. */
-export const USUAL_STOP_TIMEOUT_MS = 30_000
 /** A command of `setup` or `prepare` may import a chain or derive many keys. */
 export const USUAL_COMMAND_TIMEOUT_MS = 300_000
 

@@ -122,3 +122,6 @@ export function readExits(
   const signalled = request && { sent: request.sent, tookMs: Math.round(Math.max(0, end.at - request.at) / timeLapse) }
   return [{ ...asked, ...describeExit({ ...end, ...signalled, output, words }) }]
 }
+
+/** Kubernetes gives a pod as long. */
+export const USUAL_STOP_TIMEOUT_MS = 30_000

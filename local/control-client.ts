@@ -2,7 +2,7 @@
 
 import { connect } from 'node:net'
 import { z } from 'zod'
-import { USUAL_STOP_TIMEOUT_MS } from '../api/exec.ts'
+import { USUAL_STOP_TIMEOUT_MS } from '../api/node-exit.ts'
 import type { ProcessAct } from '../chaos/target/target.ts'
 import { socketChannel } from '../foundation/rpc/channels.ts'
 import { ConnectionLost, connectRpc, type RemoteCalls } from '../foundation/rpc/connection.ts'

@@ -1,29 +1,11 @@
 // The processes of a node, as the code sees them that starts programs there and applies faults to them. For a built-in
 // node that is its own process, and for a client a `ProgramGroup`.
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
-import type { EventEmitter } from 'node:events'
+
+import { spawn } from 'node:child_process'
 import { NODE_PID_VARIABLE } from '../api/sidecar-config.ts'
 import { withNode } from '../foundation/node-command.ts'
 import { type AskTracer, askOwnTracer, groupLeader } from './host/native.ts'
-
-/** It has the events `spawn`, `error`, `exit` and `close` of a ChildProcess. Its pid may be unknown before `spawn`. */
-export type NodeChild = EventEmitter &
-  Pick<ChildProcessWithoutNullStreams, 'pid' | 'stdout' | 'stderr' | 'kill' | 'exitCode' | 'signalCode'> &
-  Pick<ReturnType<typeof spawn>, 'stdin'>
-
-export interface ChildOptions {
-  readonly cwd?: string
-  /** Changes of the node's environment. */
-  readonly env: NodeJS.ProcessEnv
-  /** Without it the child reads /dev/null, and `stdin` is null. */
-  readonly hasInput?: boolean
-  /** The name of the client's process that it is. In a pod, that process may have a container of its own. */
-  readonly process?: string | undefined
-  /** Whether it gets a process group of its own. */
-  readonly detached?: boolean
-  /** Whether it is a process of the client, and no command that prepares or queries it. */
-  readonly isClient?: boolean
-}
+import type { ChildOptions, NodeChild } from './node-child.ts'
 
 export interface NodeProcess {
   /** The number by which the machine, and so the faults that kill and pause, know the node. */

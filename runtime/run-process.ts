@@ -8,10 +8,10 @@ import type { NodeConfig, Roster } from '../api/node-config.ts'
 import { isTwin } from '../api/roles.ts'
 import { workLimitMs } from '../foundation/time-lapse.ts'
 import { configFiles, readConfig } from './config.ts'
+import { stayDormant } from './dormant.ts'
 import { Log } from './observe/log.ts'
 import { RosterWatch } from './roster-watch.ts'
 import { logFailure } from './start-errors.ts'
-import { stayDormant } from './supervisor/dormant.ts'
 
 /** The process exits after this even if it is not done: supervisors kill after their own grace period anyway. */
 const STOP_WITHIN_MS = workLimitMs(4_000)

@@ -2,8 +2,10 @@
 
 import { readFileSync } from 'node:fs'
 import { join, parse } from 'node:path'
+import { faultTypeOf } from '../chaos/faults/table.ts'
 import { isJournal, parseJournal } from '../chaos/journal/lines.ts'
-import { parseRunRecord, type RunRecord } from '../chaos/journal/record.ts'
+import type { RunRecord } from '../chaos/journal/record.ts'
+import { parseRunRecord } from '../chaos/journal/record-file.ts'
 import { UsageError } from './errors.ts'
 
 /** Returns the recorded run in a file. @throws UsageError */
@@ -12,7 +14,10 @@ export const readRun = (file: string): RunRecord => parseRun(readOutput(file), f
 /** Parses a journal or an exported record. `source` is for messages only. @throws UsageError */
 export function parseRun(text: string, source: string): RunRecord {
   try {
-    return isJournal(text) ? parseJournal(text) : parseRunRecord(text)
+    const record = isJournal(text) ? parseJournal(text) : parseRunRecord(text)
+    // The journal knows no faults, so an unknown one is refused here.
+    for (const { action } of record.experiment.faults) faultTypeOf(action)
+    return record
   } catch (error) {
     const fix = 'name the journal of a run, or a file that `trellis chaos run --record` wrote'
     throw new UsageError(`${source}: ${(error as Error).message}`, fix, 'invalid-input')

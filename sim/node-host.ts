@@ -6,8 +6,8 @@ import { WIPE_FILE } from '../api/wipe.ts'
 import { WITNESSED } from '../chaos/runner/simulation-job.ts'
 import { Attacker } from '../node/attacker/attacker.ts'
 import { Node } from '../node/node.ts'
+import { stayDormant } from '../runtime/dormant.ts'
 import type { Log } from '../runtime/observe/log.ts'
-import { stayDormant } from '../runtime/supervisor/dormant.ts'
 import {
   createProcess,
   endProcess,

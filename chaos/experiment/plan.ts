@@ -25,12 +25,12 @@ import {
 } from '../model/link-rules.ts'
 import { votingPower } from '../model/quorum.ts'
 import { observeMs, runLength, SAMPLE_MS } from '../model/run-length.ts'
+import type { TargetPick } from '../model/select.ts'
 import { matchingNodes } from '../model/select.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { plannedConnectivity, plannedOutages, plannedSpan } from '../model/timeline.ts'
 import { actsOnProcesses, endsProcess, isMomentary, keepsNodesDown, stopsNodes } from '../model/traits.ts'
 import { triggerText, watchedNodes, whyNeverBegins } from '../model/triggers.ts'
-import type { TargetPick } from '../model/values.ts'
 import { type Experiment, writtenName } from '../model/values.ts'
 
 export interface PlannedSide {

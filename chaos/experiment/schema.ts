@@ -12,7 +12,8 @@ import { experimentVariationsSchema } from '../../api/variations.ts'
 import { listed } from '../../foundation/listed.ts'
 import { actionFields, faultKinds, lastingKinds, typesIn, writtenTraits } from '../faults/table.ts'
 import { limitListSchema } from '../model/limits.ts'
-import { MAX_RUN_FAULTS, picks, setChangeRules, triggerEvents } from '../model/values.ts'
+import { picks } from '../model/select.ts'
+import { MAX_RUN_FAULTS, setChangeRules, triggerEvents } from '../model/values.ts'
 
 export const MAX_FAULT_NAME = 63
 /** The default of `heal.within`, unless clients need longer. */

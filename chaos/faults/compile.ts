@@ -7,9 +7,9 @@ import { type Rng, seededRng } from '../../foundation/random.ts'
 import type { FaultStart } from '../journal/record.ts'
 import { drops } from '../model/grudge.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
-import type { SelectableNode } from '../model/select.ts'
+import type { Select, SelectableNode } from '../model/select.ts'
 import { selectNodes, servicesOf } from '../model/select.ts'
-import type { Experiment, ExperimentFault, Select } from '../model/values.ts'
+import type { Experiment, ExperimentFault } from '../model/values.ts'
 import { faultTypeOf, traitsOf } from './table.ts'
 /**
  * Makes the random choices of every fault from the experiment's seed and the fault's name, so that adding a fault changes no other.

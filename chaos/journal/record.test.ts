@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { ends, runWith } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
-import { MAX_RUN_BYTES, parseRunRecord } from './record.ts'
+import { MAX_RUN_BYTES } from './record.ts'
+import { parseRunRecord } from './record-file.ts'
 
 test.each([healthyRun(), runWith(ends(['a'], 1))])('a record is read from its file as it was (%#)', run => {
   expect(parseRunRecord(JSON.stringify(run))).toEqual(run)

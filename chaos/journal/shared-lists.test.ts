@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { runJson } from '../report/json.ts'
-import { parseRunRecord, type RunRecord } from './record.ts'
+import type { RunRecord } from './record.ts'
+import { parseRunRecord } from './record-file.ts'
 
 function largeRun(): RunRecord {
   const run = healthyRun()

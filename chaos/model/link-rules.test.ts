@@ -5,9 +5,10 @@ import { compile } from '../faults/compile.ts'
 import type { FaultAction } from '../faults/table.ts'
 import { Reachability } from './connectivity.ts'
 import { endOf, lengthOf, linkBetween, linkUnder, rowsOf } from './link-rules.ts'
+import type { Select } from './select.ts'
 import { selectNodes } from './select.ts'
 import { plannedOutages, plannedSpan } from './timeline.ts'
-import type { ExperimentFault, Select } from './values.ts'
+import type { ExperimentFault } from './values.ts'
 
 const nodes = ['a', 'b', 'c', 'd'].map((name, index) => ({
   name,

@@ -4,7 +4,6 @@ import type { Criteria } from '../../api/criteria.ts'
 import { roleWords } from '../../api/roles.ts'
 import { shareOf } from '../../api/shares.ts'
 import { type Rng, sampleInOrder } from '../../foundation/random.ts'
-import type { Select } from './values.ts'
 
 /** A process of a node's client, with the TCP ports through which it talks to the others of that node. */
 export interface NamedProcess {
@@ -56,4 +55,18 @@ export function selectNodes<N extends SelectableNode>(nodes: readonly N[], selec
   if (select.pick) return heaviestNodes(matching, select.count)
   const wanted = select.count ?? shareOf(matching.length, select.share ?? 1)
   return sampleInOrder(matching, wanted, rng)
+}
+
+export const picks = ['event-node', 'next-proposer', 'most-weight'] as const
+
+export type TargetPick = (typeof picks)[number]
+
+export interface Select extends Criteria {
+  /** 0..1 */
+  readonly share?: number | undefined
+  readonly count?: number | undefined
+  /** Takes the place of the fault's name in its random choices. */
+  readonly seed?: string | undefined
+  /** Picks among the matching nodes when the fault begins. */
+  readonly pick?: TargetPick | undefined
 }

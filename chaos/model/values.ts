@@ -1,20 +1,10 @@
 // An experiment as values, for the runner and the verdict.
 
 import type { UserCommand } from '../../api/commands.ts'
-import type { Criteria } from '../../api/criteria.ts'
 import type { Probe } from '../../api/probes.ts'
 import type { Limit } from './limits.ts'
 import type { ProcessAim } from './process-names.ts'
-
-export interface Select extends Criteria {
-  /** 0..1 */
-  readonly share?: number | undefined
-  readonly count?: number | undefined
-  /** Takes the place of the fault's name in its random choices. */
-  readonly seed?: string | undefined
-  /** Picks among the matching nodes when the fault begins. */
-  readonly pick?: TargetPick | undefined
-}
+import type { Select } from './select.ts'
 
 /** What a fault waits for, in this order: the end of another fault, a height or an event, and a delay. */
 export interface Trigger {
@@ -97,10 +87,6 @@ export const isFirst = ({ repetition }: ExperimentFault): boolean => (repetition
 
 /** The most faults of a run, with their repetitions. Each has a window in the record. */
 export const MAX_RUN_FAULTS = 256
-
-export const picks = ['event-node', 'next-proposer', 'most-weight'] as const
-
-export type TargetPick = (typeof picks)[number]
 
 export const triggerEvents = ['syncing', 'restarted', 'signed', 'reorged', 'finalized'] as const
 

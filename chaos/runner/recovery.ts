@@ -89,7 +89,7 @@ export async function recover(session: Session): Promise<void> {
     // Only readings from after the deadline show that a service has missed it.
     const latest = Math.max(
       deadline,
-      (session.services.isEmpty ? since : Math.max(since, deadline)) + settleMs(experiment, testnet),
+      (session.services.clients.size === 0 ? since : Math.max(since, deadline)) + settleMs(experiment, testnet),
     )
     const enough = heal ? Math.min(deadline, heal.last.at) + observeMs(experiment, testnet) : deadline
     if (heal) session.enter('observe', 'evidence that the network is healthy', now() < enough ? enough : latest)

@@ -16,6 +16,7 @@ import { startProbes } from './probes.ts'
 import type { RunProgress } from './progress.ts'
 import { abortForJudge, recover } from './recovery.ts'
 import { injectScript, type ScriptSource } from './script.ts'
+import { ServiceWatch } from './service-watch.ts'
 import { Session } from './session.ts'
 import { reachSteadyState } from './steady-state.ts'
 import { SyncWatch } from './sync-watch.ts'
@@ -69,13 +70,15 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
   await preflight(session)
   await prepareCommands(session, script !== undefined)
   let endProbes = async (): Promise<void> => {}
+  const services = new ServiceWatch(session)
   await record(
     session,
+    services,
     async () => {
       const syncs = new SyncWatch(session)
       try {
         const watched = syncs.start()
-        const steady = (await reachSteadyState(session)) && (await session.services.untilCaughtUp())
+        const steady = (await reachSteadyState(session)) && (await services.untilCaughtUp())
         session.recorder.set({ steady })
         await session.flush()
         const unfit = target.timeLapse && (await whyNotFollowing(session))
@@ -99,7 +102,12 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
 }
 
 /** Samples every node and follows its events while `work` runs. */
-async function record(session: Session, work: () => Promise<void>, endProbes: () => Promise<void>): Promise<void> {
+async function record(
+  session: Session,
+  services: ServiceWatch,
+  work: () => Promise<void>,
+  endProbes: () => Promise<void>,
+): Promise<void> {
   const { recorder, sampler, clients, signal, testnet, now } = session
   const collecting = new AbortController()
   const history = testnet.nodes.length <= MAX_NODES_WITH_HISTORY
@@ -108,7 +116,7 @@ async function record(session: Session, work: () => Promise<void>, endProbes: ()
     collectEvents(client, recorder, { signal: collecting.signal, history, triggers, now }),
   )
   collectors.push(sampleUsage(session, collecting.signal), feedChain(session, collecting.signal))
-  collectors.push(session.services.watch(collecting.signal))
+  collectors.push(services.watch(collecting.signal))
   if (session.target.canaries) collectors.push(session.seen.follow(session, collecting.signal))
   let silentRounds = 0
   sampler.start(round => {
@@ -123,7 +131,7 @@ async function record(session: Session, work: () => Promise<void>, endProbes: ()
     isComplete = true
   } finally {
     // First, so that the record ends with the round that the judge has seen.
-    session.services.stop()
+    services.stop()
     await sampler.stop()
     session.noteExits()
     collecting.abort()

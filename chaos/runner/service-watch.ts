@@ -3,7 +3,7 @@
 
 import { truncated } from '../../foundation/truncated.ts'
 import { whyBehind } from '../history/services.ts'
-import { MAX_READINGS, type NodeExit, type RecordedReading } from '../journal/record.ts'
+import { MAX_READINGS, type RecordedReading } from '../journal/record.ts'
 import { SAMPLE_MS, settleMs } from '../model/run-length.ts'
 import { servicesOf } from '../model/select.ts'
 import type { RunService } from '../model/testnet-facts.ts'
@@ -28,21 +28,15 @@ export class ServiceWatch {
   readonly #recorder: Recorder
   readonly #stopped = new AbortController()
 
-  constructor(session: Session, clients: ReadonlyMap<string, NodeClient>) {
+  constructor(session: Session) {
     this.#session = session
-    this.#clients = clients
+    this.#clients = session.services.clients
     this.#services = servicesOf(session.testnet.nodes)
-    this.#recorder = session.recorder.forServices()
-    this.#recorder.beforeProcessEnd = () => session.noteExits()
+    this.#recorder = session.services.recorder
   }
 
   get isEmpty(): boolean {
     return this.#services.length === 0
-  }
-
-  /** Records the ends of services among these. */
-  noteExits(all: readonly NodeExit[]): void {
-    for (const exit of all) if (this.#clients.has(exit.node)) this.#recorder.exit(exit)
   }
 
   /** Resolves when the signal has aborted. */
@@ -59,7 +53,7 @@ export class ServiceWatch {
     })
     await Promise.all([
       ...clients.map(client => collectEvents(client, this.#recorder, { signal, history: true, now })),
-      sampleUsage(session, signal, { clients: this.#clients, recorder: this.#recorder }),
+      sampleUsage(session, signal, session.services),
       ...this.#services.map(service => this.#readAfterFaults(service)),
     ])
     await sampler.stop()

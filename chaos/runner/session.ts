@@ -26,7 +26,6 @@ import type { FaultProgress, RunProgress } from './progress.ts'
 import { type Recorder, startRecording } from './recorder.ts'
 import { Sampler } from './sampler.ts'
 import { SeenBlocks } from './seen-blocks.ts'
-import { ServiceWatch } from './service-watch.ts'
 import { asChainMs, elapse } from './time.ts'
 
 /** Least time between two requests for the ends of processes. */
@@ -59,7 +58,7 @@ export class Session implements LiveTestnet {
   readonly clients: ReadonlyMap<string, NodeClient>
   /** Those of the nodes, and those of the services. */
   readonly processClients: ReadonlyMap<string, NodeClient>
-  readonly services: ServiceWatch
+  readonly services: { readonly clients: ReadonlyMap<string, NodeClient>; readonly recorder: Recorder }
   readonly processes: Processes
   readonly recorder: Recorder
   readonly sampler: Sampler
@@ -116,7 +115,8 @@ export class Session implements LiveTestnet {
       intervalMs: this.interval(SAMPLE_MS),
       now,
     })
-    this.services = new ServiceWatch(this, ofServices)
+    this.services = { clients: ofServices, recorder: this.recorder.forServices() }
+    this.services.recorder.beforeProcessEnd = () => this.noteExits()
   }
 
   /** Replaces the experiment, also in the record. Faults that have begun keep their targets, which follow from seed and name. */
@@ -319,7 +319,7 @@ export class Session implements LiveTestnet {
       if (interruptions) this.recorder.interruptions(interruptions)
       const exits = (this.target.exits?.() ?? []).filter(({ at }) => at >= since && at <= until)
       for (const exit of exits) if (this.clients.has(exit.node)) this.recorder.exit(exit)
-      this.services.noteExits(exits)
+      for (const exit of exits) if (this.services.clients.has(exit.node)) this.services.recorder.exit(exit)
     } catch (error) {
       this.recorder.note(`the ends of processes could not be read: ${reasonOf(error)}`)
     }

@@ -127,3 +127,6 @@ export function missedCount(history: RunHistory, misses: MissCount, said: string
   const missedMs = (to - from) * (1 - limit / certain)
   return missedLimit(history, { from, to, node, missedMs, isOpen: to < history.deadline }, said)
 }
+
+/** A result with the name of its finding. */
+export type NamedResult = CheckResult & Pick<Finding, 'id' | 'group' | 'title'>

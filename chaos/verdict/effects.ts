@@ -6,9 +6,7 @@ import { faultTypeOf } from '../faults/table.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import { isCutOff } from '../history/history.ts'
 import { oncePerHistory } from '../history/once.ts'
-import type { TimeSpan } from '../model/connectivity.ts'
 import { stopsNodes } from '../model/traits.ts'
-import { type Answer, doubts, fails } from './answer.ts'
 
 export type WindowEffect = FaultEffect & { readonly window: Window }
 
@@ -34,18 +32,3 @@ export const unprovenBarriers = (history: RunHistory): Window[] =>
     const hasLapsed = window.record.failures.length > 0
     return isBarrier && (hasLapsed || (!holds && !isIdle)) ? window : []
   })
-
-/** Whether the faults of these times are known to have done their harm, so that a limit may demand that harm. */
-function didHarm(history: RunHistory, spans: readonly TimeSpan[]): boolean {
-  // The recovery is the work of all faults.
-  const isInside = (window: Window): boolean =>
-    spans.some(({ from, to }) => window.from <= to && (from <= window.gone || from >= history.faults!.to))
-  const hasEffect = effectsOf(history).some(({ window, holds }) => holds && isInside(window))
-  return history.compiled.size === 0 || (hasEffect && !unprovenBarriers(history).some(isInside))
-}
-
-/** Returns the answer on harm that the experiment demands and that did not come: a broken promise, if the faults took effect. */
-export const missedHarm = (history: RunHistory, spans: readonly TimeSpan[], text: string, isOpen = false): Answer =>
-  didHarm(history, spans)
-    ? fails('promise', text, isOpen)
-    : doubts('no-effect', `${text}, but a fault may have had no effect`)

@@ -15,6 +15,7 @@ import { processLines } from '../history/process-lines.ts'
 import { clockText, firstLines, sentenceOf, unlike } from '../history/wording.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { servicesOf } from '../model/select.ts'
+import type { NamedResult } from './answer.ts'
 import { type Answer, type CheckResult, doubts, unlessExcused } from './answer.ts'
 import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
@@ -164,9 +165,6 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
     remarks,
   }
 }
-
-/** A result with the name of its finding. */
-export type NamedResult = CheckResult & Pick<Finding, 'id' | 'group' | 'title'>
 
 function findingOf({ id, group, title, answers, limit = '', figures = {}, evidence = [], output }: NamedResult) {
   const [worst] = [false, null, true].flatMap(holds => answers.find(answer => answer.holds === holds) ?? [])

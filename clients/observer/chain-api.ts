@@ -1,10 +1,11 @@
 // The interface between the observer and a client: what it asks, whatever the protocol. Every call rejects when
 // the client does not answer in time or answers with an error, and with a ContractError when its answer cannot be right.
+
 import type { ChainParameters } from '../../api/access.ts'
 import type { Ballot, ProposalState, SentProposal, UpgradeRequest } from '../../api/governance.ts'
 import type { BlockRef, ConsensusRound, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
 import type { Submission, TransactionView } from '../../runtime/http/view.ts'
-import type { NodeProcess } from '../../runtime/node-process.ts'
+import type { ChildOptions, NodeChild } from '../../runtime/node-child.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import type { ClientLoad, LoadSender } from '../workload/load.ts'
 import type { ClientTime } from './client-times.ts'
@@ -115,7 +116,7 @@ export interface ChainApi {
 
 /** What the API of a client depends on. */
 export interface ChainApiParts {
-  readonly node: Pick<NodeProcess, 'spawn'>
+  readonly node: { spawn(command: readonly string[], options: ChildOptions): NodeChild }
   readonly config: ObservedNode
   readonly log: Log
   /** Ends the client and starts it again. */

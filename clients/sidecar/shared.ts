@@ -9,8 +9,8 @@ import { followTimeLapse } from '../../foundation/lapse-clocks.ts'
 import { ipcChannel } from '../../foundation/rpc/channels.ts'
 import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import { ownTimeLapse, toChainTime, toTrueTime } from '../../foundation/time-lapse.ts'
+import type { PortHandlers } from '../../runtime/dormant.ts'
 import { daemonMark, killDaemons } from '../../runtime/supervisor/daemons.ts'
-import type { PortHandlers } from '../../runtime/supervisor/dormant.ts'
 import {
   type ActionOptions,
   type NodeAction,

@@ -1,6 +1,7 @@
 // Requests to the supervisors in the pods of a testnet (api/pod-supervisor.ts).
-import { USUAL_STOP_TIMEOUT_MS } from '../../api/exec.ts'
+
 import type { FileLoss } from '../../api/host-faults.ts'
+import { USUAL_STOP_TIMEOUT_MS } from '../../api/node-exit.ts'
 import {
   type LifecycleAction,
   type SupervisorReport,

@@ -5,7 +5,8 @@ import type { HostCounters } from '../../api/host-faults.ts'
 import { ownNode } from '../../foundation/own-node.ts'
 import { processTree, readCpuTime } from '../../foundation/process-usage.ts'
 import { sendSignal } from '../../foundation/signals.ts'
-import type { NodeChild, NodeProcess } from '../node-process.ts'
+import type { NodeChild } from '../node-child.ts'
+import type { NodeProcess } from '../node-process.ts'
 import { exemptFromFaults } from './native.ts'
 
 /** The child reads each order as a line of JSON, and answers with its counters. */

@@ -4,7 +4,7 @@ import type { Socket } from 'node:net'
 import { constants } from 'node:os'
 import { PassThrough, pipeline } from 'node:stream'
 import { getSystemErrorName } from 'node:util'
-import type { NodeChild } from '../node-process.ts'
+import type { NodeChild } from '../node-child.ts'
 
 /** Returns the usual name of a signal. */
 const signalName = (number: number): NodeJS.Signals =>

@@ -1,13 +1,13 @@
 // One process of a client: passes on what it writes, and shuts it down.
 
+import type { stopSignals } from '../../api/node-exit.ts'
 import { describeExit, type ProcessExit } from '../../api/node-exit.ts'
-import type { ClientConfig } from '../../api/sidecar-config.ts'
 import { freeze, thaw } from '../../foundation/freeze.ts'
 import { pause } from '../../foundation/pause.ts'
 import { isProcessRunning, processTree } from '../../foundation/process-usage.ts'
 import { sendSignal } from '../../foundation/signals.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
-import type { NodeChild } from '../node-process.ts'
+import type { NodeChild } from '../node-child.ts'
 import { OutputLines, type OutputParts } from './output-lines.ts'
 
 /** The end of the client's output that is kept to say why it ended: enough for a panic with its stack. */
@@ -17,7 +17,7 @@ const LAST_WORDS_MS = workLimitMs(1_000)
 const STOP_POLL_MS = workLimitMs(50)
 
 interface Shutdown {
-  readonly stopSignal?: ClientConfig['stopSignal']
+  readonly stopSignal?: (typeof stopSignals)[number]
   /** Whether a shutdown with this exit code is clean, although it is none of the usual ones. */
   readonly isCleanCode: (code: number) => boolean
 }

@@ -5,7 +5,7 @@ import { constants } from 'node:os'
 import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
 import { sendSignal } from '../../foundation/signals.ts'
-import type { ChildOptions } from '../node-process.ts'
+import type { ChildOptions } from '../node-child.ts'
 import { IndirectChild } from './indirect-child.ts'
 
 /** This must equal MAX_REQUEST in native/programs.c. */

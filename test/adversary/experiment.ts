@@ -2,8 +2,9 @@
 
 import type { Shape } from '../../chaos/faults/partition/shapes/index.ts'
 import type { FaultAction } from '../../chaos/faults/table.ts'
+import type { Select } from '../../chaos/model/select.ts'
 import type { RunNode, TestnetFacts } from '../../chaos/model/testnet-facts.ts'
-import type { Experiment, ExperimentFault, Select } from '../../chaos/model/values.ts'
+import type { Experiment, ExperimentFault } from '../../chaos/model/values.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { ProcessAction } from './processes.ts'
 import { enoughForFinality } from './testnet.ts'

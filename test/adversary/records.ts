@@ -1,7 +1,8 @@
 // Runs that were recorded on real testnets, one for each network stack and kind of fault. All of them healed.
 import { readdirSync, readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
-import { parseRunRecord, type RunRecord } from '../../chaos/journal/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
+import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 
 const folder = new URL('../fixtures/records/', import.meta.url)
 

@@ -1,7 +1,8 @@
 // Tests of the simulator and of the truth, without the verdict.
 // @module-tag untimed
 import { describe, expect, test } from 'vitest'
-import { parseRunRecord, type RunRecord } from '../../chaos/journal/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
+import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { conflictOf } from './health.ts'
 import { recordedRuns } from './records.ts'

@@ -1,6 +1,6 @@
 // Speed and size of simulated runs.
 import { readFile } from 'node:fs/promises'
-import { parseRunRecord } from '../../chaos/journal/record.ts'
+import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'
 import { memory } from './process-usage.ts'
 import type { Bench, Row } from './row.ts'

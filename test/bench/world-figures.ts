@@ -3,7 +3,8 @@
 
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { parseRunRecord, type RunRecord } from '../../chaos/journal/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
+import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { figureOf } from '../../chaos/report/outcome.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'

@@ -8,7 +8,8 @@ import type { FindingId } from '../../api/verdict.ts'
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import type { EventOf } from '../../chaos/history/rounds.ts'
 import { distance } from '../../chaos/history/slots.ts'
-import { parseRunRecord, type RunRecord } from '../../chaos/journal/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
+import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 
 const json = gunzipSync(readFileSync(new URL('records/lodestar-halves.json.gz', import.meta.url))).toString()

@@ -9,7 +9,7 @@ import { historyOf } from '../../chaos/faults/history-of.ts'
 import { Observations } from '../../chaos/history/observations.ts'
 import { RecordFold } from '../../chaos/journal/fold.ts'
 import { cutOff, parseJournal } from '../../chaos/journal/lines.ts'
-import { parseRunRecord } from '../../chaos/journal/record.ts'
+import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { failedFindings, judge } from '../../chaos/verdict/judge.ts'
 import { entriesOf, linesOf } from '../support/journal-of-record.ts'
 

@@ -3,7 +3,8 @@
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
-import { parseRunRecord, type RunRecord } from '../../chaos/journal/record.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
+import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 
 /** The gaps are uneven, and wider than any lag that the judge allows. */

@@ -5,7 +5,7 @@ import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import { POLL_MS } from '../../chaos/history/constants.ts'
-import { parseRunRecord } from '../../chaos/journal/record.ts'
+import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { blockDelays } from '../../chaos/report/html/delays.ts'
 
 const text = gunzipSync(

@@ -5,7 +5,7 @@
 import { mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { parseRunRecord } from '../../chaos/journal/record.ts'
+import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'
 
 const testnet = `apiVersion: trellis.dev/v1alpha1

@@ -3,7 +3,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
-import { parseRunRecord } from '../../chaos/journal/record.ts'
+import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { LEASE_MS } from '../../chaos/model/run-length.ts'
 import type { Experiment, ExperimentFault } from '../../chaos/model/values.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'

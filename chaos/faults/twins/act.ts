@@ -1,5 +1,5 @@
 // Runs the twins of a fault around its partition: starts them, waits until they follow the chain, and ends them afterwards.
-// Each twin knows when it has to end, so none outlives its fault when the runner is gone (runtime/supervisor/dormant.ts).
+// Each twin knows when it has to end, so none outlives its fault when the runner is gone (runtime/dormant.ts).
 
 import { span } from '../../../foundation/format.ts'
 import { highestHead, MAX_LAG_BLOCKS } from '../../model/convergence.ts'

@@ -8,7 +8,7 @@ import { wasDown } from '../../history/timeline.ts'
 import { type Figure, figures, type Limit } from '../../model/limits.ts'
 import { matchingNodes } from '../../model/select.ts'
 import { type Answer, doubts, fails, missedLimit, passes } from '../answer.ts'
-import { missedHarm } from '../effects.ts'
+import { missedHarm } from '../missed-harm.ts'
 import { type JudgedPhase, judgedPhase, type Measure, measures } from './measures.ts'
 import { pausesIn } from './phase-figures.ts'
 

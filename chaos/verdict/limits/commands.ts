@@ -6,8 +6,8 @@ import { commandEndText, commandRunOf, failedStep } from '../../history/command-
 import type { RunHistory } from '../../history/history.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import { writtenName } from '../../model/values.ts'
+import type { NamedResult } from '../answer.ts'
 import { type Answer, doubts, fails, passes } from '../answer.ts'
-import type { NamedResult } from '../judge.ts'
 import { checkHealed } from '../liveness/healed.ts'
 
 export function checkCommands(history: RunHistory): NamedResult[] {

@@ -10,8 +10,8 @@ import { partsInside, totalMs } from '../../history/spans.ts'
 import { moment } from '../../history/wording.ts'
 import { isMomentary } from '../../model/traits.ts'
 import { writtenName } from '../../model/values.ts'
+import type { NamedResult } from '../answer.ts'
 import { type Answer, doubts, fails, missedLimit, orPasses } from '../answer.ts'
-import type { NamedResult } from '../judge.ts'
 
 export const checkProbes = (history: RunHistory): NamedResult[] =>
   (history.record.experiment.probes ?? []).map(probe => {

@@ -12,7 +12,8 @@ import { timelineOf } from '../../history/timeline.ts'
 import { moment } from '../../history/wording.ts'
 import { headGroups } from '../../model/convergence.ts'
 import { type Answer, type CheckResult, doubts, fails, passes } from '../answer.ts'
-import { missedHarm, partitionsOf } from '../effects.ts'
+import { partitionsOf } from '../effects.ts'
+import { missedHarm } from '../missed-harm.ts'
 import { checkHealed } from './healed.ts'
 
 type Check = (history: RunHistory) => CheckResult

@@ -2,21 +2,17 @@
 
 import type { AttackTally } from '../../../api/attack.ts'
 import { byteText, plural, span } from '../../../foundation/format.ts'
-import { type AttackAction, isAttack, tallied, talliesOf } from '../../faults/attack.ts'
+import { isAttack, tallied, talliesOf } from '../../faults/attack.ts'
 import { POLL_MS } from '../../history/constants.ts'
-import type { RunHistory, Window } from '../../history/history.ts'
+import type { RunHistory } from '../../history/history.ts'
 import { isCutOff } from '../../history/history.ts'
 import type { RunRound } from '../../history/rounds.ts'
 import { partsInside } from '../../history/spans.ts'
 import { hasEventGap, timelineOf } from '../../history/timeline.ts'
 import { highestOf, MAX_LAG_BLOCKS } from '../../model/convergence.ts'
 import { type Answer, type CheckResult, doubts, fails, missedLimit, orPasses, passes } from '../answer.ts'
+import type { AttackWindow } from './honest-delivery.ts'
 import { honestDelivery } from './honest-delivery.ts'
-
-export interface AttackWindow extends Window {
-  readonly action: AttackAction
-  readonly tallies: readonly AttackTally[]
-}
 
 export function checkAttack(history: RunHistory): CheckResult {
   const [attack] = history.windows.flatMap(window =>

@@ -3,12 +3,13 @@
 
 import type { Participation } from '../../../api/observation.ts'
 import { percentText, plural } from '../../../foundation/format.ts'
+import type { BlockFacts } from '../../history/blocks.ts'
 import { MISSED_TURNS, REPEATS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { type EmptySlot, emptySlots, whoMissed } from '../../history/slots.ts'
 import { moment } from '../../history/wording.ts'
+import type { RunNode } from '../../model/testnet-facts.ts'
 import { type Answer, type CheckResult, doubts, missedCount, orPasses } from '../answer.ts'
-import type { Work } from './validators.ts'
 
 /** Returns the votes that the final chain contains, oldest epoch first. */
 function participations({ events, finalChain }: RunHistory): Participation[] {
@@ -67,4 +68,11 @@ function voting(history: RunHistory, { since, due }: Work, votes: readonly Parti
     return [missedCount(history, { from, node: name, count, limit: REPEATS }, text)]
   })
   return orPasses(silent, shareText(last))
+}
+
+/** The validators that owe work since a time, and the blocks of the final chain since then, newest first. */
+export interface Work {
+  readonly since: number
+  readonly due: readonly RunNode[]
+  readonly chain: readonly BlockFacts[]
 }

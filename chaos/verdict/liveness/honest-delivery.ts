@@ -1,18 +1,19 @@
 // During an attack, the share `attack.timelyBlocks` of the honest blocks must reach the honest nodes within twice the usual time.
 
+import type { AttackTally } from '../../../api/attack.ts'
 import { percentText, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { median, quantile } from '../../../foundation/statistics.ts'
+import type { AttackAction } from '../../faults/attack.ts'
 import { USUAL_TIMELY_SHARE } from '../../faults/attack.ts'
 import { CLOCK_MS, FEWEST_DELIVERIES, STALL_MEDIANS } from '../../history/constants.ts'
-import type { RunHistory } from '../../history/history.ts'
+import type { RunHistory, Window } from '../../history/history.ts'
 import { lateMs } from '../../history/lateness.ts'
 import { isWithin } from '../../history/spans.ts'
 import { hasEventGap } from '../../history/timeline.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
 import { disturbsNodes } from '../../model/traits.ts'
 import { type Answer, type CheckResult, doubts, fails, passes } from '../answer.ts'
-import type { AttackWindow } from './attack.ts'
 
 interface Delivery {
   readonly maker: string
@@ -97,4 +98,9 @@ function deliveriesOf(history: RunHistory, nodes: readonly string[], time: TimeS
         .filter(node => node !== maker && followsFrom(history, node) <= madeAt)
         .map(node => ({ maker, node, height, madeAt, ms: (arrivals.get(node) ?? Infinity) - madeAt })),
     )
+}
+
+export interface AttackWindow extends Window {
+  readonly action: AttackAction
+  readonly tallies: readonly AttackTally[]
 }

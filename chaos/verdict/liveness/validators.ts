@@ -27,7 +27,8 @@ import { settleMs } from '../../model/run-length.ts'
 import type { RunNode } from '../../model/testnet-facts.ts'
 import type { Experiment } from '../../model/values.ts'
 import { type Answer, type CheckResult, doubts, fails, missedCount, orPasses, passes } from '../answer.ts'
-import { missedHarm } from '../effects.ts'
+import { missedHarm } from '../missed-harm.ts'
+import type { Work } from './duties.ts'
 import { doingDuties } from './duties.ts'
 
 type SetRules = NonNullable<Experiment['heal']['validators']>
@@ -38,13 +39,6 @@ const changeWords: Readonly<Record<keyof SetRules, string>> = {
   leave: 'left the validator set',
   join: 'joined the validator set',
   loseWeight: 'lost weight',
-}
-
-/** The validators that owe work since a time, and the blocks of the final chain since then, newest first. */
-export interface Work {
-  readonly since: number
-  readonly due: readonly RunNode[]
-  readonly chain: readonly BlockFacts[]
 }
 
 export function checkValidators(history: RunHistory): CheckResult {

@@ -4,7 +4,7 @@ import { describe } from 'vitest'
 import type { NodeEvent } from '../../../api/observation.ts'
 import { all, type RecordChange, testnet, withoutEvents } from '../../../test/fixtures/chaos/record-changes.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
-import { parseRunRecord } from '../../journal/record.ts'
+import { parseRunRecord } from '../../journal/record-file.ts'
 
 const proof =
   (producer: string, at = 41_000): RecordChange =>

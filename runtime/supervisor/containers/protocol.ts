@@ -1,6 +1,6 @@
 // The lines of JSON between a sidecar and the keeper in the container of a process. Each connection is for one program, which ends
 // when the connection does. Bytes are in base64, and `null` is the end of their stream.
-import type { ChildOptions } from '../../node-process.ts'
+import type { ChildOptions } from '../../node-child.ts'
 
 export type ToKeeper =
   /** A variable with `null` is removed from the keeper's own environment. */

@@ -2,7 +2,8 @@
 
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
-import { parseRunRecord, type RunRecord } from '../../../chaos/journal/record.ts'
+import type { RunRecord } from '../../../chaos/journal/record.ts'
+import { parseRunRecord } from '../../../chaos/journal/record-file.ts'
 import { judge } from '../../../chaos/verdict/judge.ts'
 import { bugs } from '../../mutants/bugs.ts'
 import { withIdleFault, withLateMachine } from '../../mutants/edits.ts'

@@ -4,13 +4,13 @@
 //
 // Nothing of this is stored, so every new process is dormant again.
 import type { RequestListener } from 'node:http'
-import type { NodeConfig } from '../../api/node-config.ts'
-import { TWIN_NOTE } from '../../api/roles.ts'
-import { listen } from '../../foundation/http-listener.ts'
-import { authorizer } from '../http/authorization.ts'
-import { HttpError } from '../http/errors.ts'
-import type { Log } from '../observe/log.ts'
-import { answerError, termsOf } from './requests.ts'
+import type { NodeConfig } from '../api/node-config.ts'
+import { TWIN_NOTE } from '../api/roles.ts'
+import { listen } from '../foundation/http-listener.ts'
+import { authorizer } from './http/authorization.ts'
+import { HttpError } from './http/errors.ts'
+import type { Log } from './observe/log.ts'
+import { answerError, termsOf } from './supervisor/requests.ts'
 
 /** A dormant twin does what it should, so no probe and no scrape may fail. */
 const HEALTHY_PATHS = ['/healthz', '/readyz', '/metrics']

@@ -1,0 +1,30 @@
+// Reads a record that is stored as one JSON document.
+
+import type { RunRecord } from './record.ts'
+import { digestSchema, MAX_RUN_BYTES, RUN_VERSION, runRecordSchema } from './record.ts'
+import { sharedSamplesSchema } from './shared-lists.ts'
+
+const largeRecordSchema = () =>
+  runRecordSchema
+    .omit({ samples: true })
+    .extend({ shared: sharedSamplesSchema(runRecordSchema.shape.samples, digestSchema.shape.recent.unwrap()) })
+    .transform(({ shared, ...rest }): RunRecord => ({ ...rest, samples: shared }))
+
+/** Parses a record as one JSON document, as `--record` exports it. Throws Error with the first problems and their paths. */
+export function parseRunRecord(json: string): RunRecord {
+  if (json.length > MAX_RUN_BYTES)
+    throw new Error(`the run file has ${json.length} characters, more than ${MAX_RUN_BYTES}`)
+  let plain: unknown
+  try {
+    plain = JSON.parse(json)
+  } catch (error) {
+    throw new Error(`the run file is not JSON: ${(error as Error).message}`)
+  }
+  const isLarge = typeof plain === 'object' && plain !== null && 'shared' in plain
+  const result = (isLarge ? largeRecordSchema() : runRecordSchema).safeParse(plain)
+  if (result.success) return result.data
+  const problems = result.error.issues
+    .slice(0, 5)
+    .map(({ path, message }) => `${path.join('.') || 'the document'}: ${message}`)
+  throw new Error(`the file is not a recorded run of version ${RUN_VERSION}: ${problems.join('; ')}`)
+}
