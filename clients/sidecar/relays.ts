@@ -2,6 +2,7 @@
 // host. The relay connects to the sidecar of the peer, which connects to the peer's client:
 //
 //   client -> relay =(link rows of both nodes)=> sidecar of the peer -> client
+//   service -> relay =(link rows of the service)=> endpoint of the node
 
 import { once } from 'node:events'
 import { connect, createServer, type Server, type Socket } from 'node:net'
@@ -10,7 +11,7 @@ import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { pause } from '../../foundation/pause.ts'
 import { readExactly } from '../../foundation/read-exactly.ts'
 import type { LinkRows } from '../../runtime/links/link-rows.ts'
-import { linkTransport } from '../../runtime/links/transport.ts'
+import { type LinkTransport, linkTransport } from '../../runtime/links/transport.ts'
 import { hostComponent } from '../../runtime/wire/addresses.ts'
 import { type RawConnection, Wire } from '../../runtime/wire/wire.ts'
 import type { ClientPeer } from '../observer/chain-api.ts'
@@ -22,12 +23,13 @@ const GREETING_BYTES = 80
 const MAX_EARLY_BYTES = 65_536
 /** Connections of one client to one relay: a client has one to each peer, and old ones that have not ended yet. */
 const MAX_CONNECTIONS = 32
+const MAX_SERVICE_CONNECTIONS = 1_024
 const CONNECT_EVERY_MS = 100
 
-type PeerNode = SidecarConfig['nodes'][number]
+type PeerNode = Pick<SidecarConfig['nodes'][number], 'name' | 'peerId' | 'host' | 'p2p'>
 
 export interface RelaysParts {
-  readonly config: Pick<SidecarConfig, 'name' | 'client'>
+  readonly config: Pick<SidecarConfig, 'name' | 'client' | 'service'>
   /** Returns the nodes that the testnet has now. */
   readonly nodes: () => readonly PeerNode[]
   /** Where the sidecars of peers connect. */
@@ -42,6 +44,9 @@ export interface RelaysParts {
 export class ClientRelays implements ClientConnections {
   readonly #parts: RelaysParts
   readonly #wire: Wire
+  readonly #transports: LinkTransport
+  /** A service has no peers: it only dials, and reaches the endpoints of its nodes without their sidecars. */
+  readonly #isService: boolean
   readonly #servers: Server[] = []
   readonly #open = new Set<Duplex>()
   readonly #connections = new Set<ClientPeer>()
@@ -56,6 +61,8 @@ export class ClientRelays implements ClientConnections {
   constructor(parts: RelaysParts) {
     this.#parts = parts
     const transports = linkTransport(parts.links)
+    this.#transports = transports
+    this.#isService = parts.config.service !== undefined
     this.#wire = new Wire({
       listen: parts.listen,
       wrapTransport: factory => transports.wrap(factory),
@@ -64,13 +71,11 @@ export class ClientRelays implements ClientConnections {
   }
 
   async start(): Promise<void> {
-    const { config } = this.#parts
-    await this.#wire.listen(connection => void this.#accept(connection))
-    for (const { peer, host, port } of config.client.dials) {
-      const node = this.#peerNamed(peer)
+    if (!this.#isService) await this.#wire.listen(connection => void this.#accept(connection))
+    for (const { node, host, port } of this.#routes()) {
       if (!node) continue
       const server = createServer({ noDelay: true }, socket => void this.#dial(socket, node))
-      server.maxConnections = MAX_CONNECTIONS
+      server.maxConnections = this.#isService ? MAX_SERVICE_CONNECTIONS : MAX_CONNECTIONS
       this.#peerAt.set(port, node.peerId)
       server.listen(port, host)
       await once(server, 'listening')
@@ -78,12 +83,22 @@ export class ClientRelays implements ClientConnections {
     }
   }
 
+  /** Returns the address of each relay, with the node to which it leads. */
+  #routes(): { readonly host: string; readonly port: number; readonly node: PeerNode | undefined }[] {
+    const { client, service } = this.#parts.config
+    if (!service) return client.dials.map(({ peer, ...address }) => ({ ...address, node: this.#peerNamed(peer) }))
+    return service.relays.map(({ node: name, port, to }) => {
+      const { peerId } = service.uses.find(used => used.name === name)!
+      return { host: client.host, port, node: { name, peerId, host: to.host, p2p: to.port } }
+    })
+  }
+
   open(): void {
     this.#opened.resolve()
   }
 
   get hasTraffic(): boolean {
-    return this.#hasDialled || this.#wasReached
+    return !this.#isService && (this.#hasDialled || this.#wasReached)
   }
 
   /** Only the port counts: the one that the client dialled, or from which it was dialled. */
@@ -92,12 +107,14 @@ export class ClientRelays implements ClientConnections {
   }
 
   get dialFailure(): string | undefined {
+    if (this.#isService) return undefined
     const isIdle = !this.#hasDialled && this.#servers.length > 0
     return this.#acceptFailure ?? (isIdle ? 'its client has not dialled any of its peers yet' : this.#dialFailure)
   }
 
   /** The oldest connection to each peer. */
-  get connections(): readonly ClientPeer[] {
+  get connections(): readonly ClientPeer[] | undefined {
+    if (this.#isService) return undefined
     const byPeer = new Map([...this.#connections].reverse().map(connection => [connection.id, connection]))
     return [...byPeer.values()]
   }
@@ -105,6 +122,7 @@ export class ClientRelays implements ClientConnections {
   async stop(): Promise<void> {
     for (const server of this.#servers) server.close()
     for (const stream of this.#open) stream.destroy()
+    this.#transports.stop()
     await this.#wire.close()
   }
 
@@ -118,11 +136,11 @@ export class ClientRelays implements ClientConnections {
     const { config } = this.#parts
     this.#hasDialled = true
     const gaveUp = new AbortController()
-    socket.on('error', () => {})
+    this.#open.add(socket.on('error', () => {}).once('close', () => this.#open.delete(socket)))
     const giveUp = (): void => gaveUp.abort(new Error('the client gave up'))
     // Reading is what notices that the client closed the connection.
     const sent = socket.pipe(new PassThrough({ highWaterMark: MAX_EARLY_BYTES }))
-    socket.once('end', giveUp)
+    if (!this.#isService) socket.once('end', giveUp)
     socket.once('close', giveUp)
     try {
       const stream = await this.#greet(peer, config.name, gaveUp.signal)
@@ -131,15 +149,17 @@ export class ClientRelays implements ClientConnections {
       this.#join(sent, stream, socket, { id: peer.peerId, address: peer.host, direction: 'outbound' })
     } catch (error) {
       this.#dialFailure = `${peer.name}: ${(error as Error).message}`
-      socket.destroy()
+      if (this.#isService && !socket.destroyed) socket.resetAndDestroy()
+      else socket.destroy()
     }
   }
 
-  /** Connects to the sidecar of a peer. */
+  /** Connects to the sidecar of a peer, or to the endpoint that a service uses. */
   async #greet({ peerId, host, p2p }: PeerNode, text: string, signal: AbortSignal): Promise<Duplex> {
-    await this.#opened.promise
+    if (!this.#isService) await this.#opened.promise
     const connection = await this.#wire.dial(`${hostComponent(host)}/tcp/${p2p}`, signal)
     connection.identify(peerId)
+    if (this.#isService) return connection.stream
     const greeting = Buffer.alloc(GREETING_BYTES)
     greeting.write(text)
     connection.stream.write(greeting)

@@ -1,7 +1,8 @@
 // Connects the delay line (runtime/network/delay-line.ts) to the hub, where a rule sends the packets of slow links into its tunnel.
-import { DelayLine } from '../../runtime/network/delay-line.ts'
+// Pods need a rule for outgoing packets instead, which would require Linux 5.16 here.
+import { DelayLine, LINE, lineDevice } from '../../runtime/network/delay-line.ts'
 import { runIp, toolsIn } from '../../runtime/network/kernel.ts'
-import { HUB_NAMESPACE, LINE, lineCommands, portAt } from './plan.ts'
+import { HUB_NAMESPACE, portAt } from './plan.ts'
 
 const TABLE = 'netdev trellis_line'
 
@@ -9,18 +10,22 @@ const nft = (script: string): Promise<string> => toolsIn(HUB_NAMESPACE)('nft', [
 
 /** @throws KernelRefused when the kernel lacks VXLAN, or rules for devices */
 export async function startHubLine(nodes: number): Promise<DelayLine> {
-  await runIp(undefined, lineCommands.gateway)
-  await runIp(HUB_NAMESPACE, lineCommands.hub)
+  await runIp(HUB_NAMESPACE, [
+    `link add line ${lineDevice(1)}`,
+    'link set line master bridge0',
+    'link set line type bridge_slave learning off flood off',
+    'link set line up',
+  ])
   const ports = Array.from({ length: nodes }, (_, index) => portAt(index))
   await nft(`table ${TABLE} {
     set slow { type ipv4_addr . ipv4_addr; }
     chain in {
       type filter hook ingress devices = { ${ports.join(', ')} } priority filter;
-      ip saddr . ip daddr @slow fwd to ${LINE.device}
+      ip saddr . ip daddr @slow fwd to line
     }
   }\n`)
   let steered = ''
-  return await DelayLine.start(LINE, async slow => {
+  return await DelayLine.start(HUB_NAMESPACE, async slow => {
     const pairs = slow.join(', ')
     if (pairs === steered) return
     await nft(`flush set ${TABLE} slow\n${pairs && `add element ${TABLE} slow { ${pairs} }\n`}`)

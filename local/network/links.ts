@@ -1,14 +1,15 @@
 // Applies link rows in the network process: those of a run, and the permanent links between regions. A net agent for each node
 // writes the kernel's rules, and the delay line does what netem would.
+
 import { rmSync } from 'node:fs'
-import { isOpen, type LinkRow } from '../../api/link.ts'
+import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import { agentExperiment, faultStatus } from '../../chaos/injector/agent-links.ts'
 import { LeaseHistory } from '../../chaos/injector/lease-history.ts'
 import { Agent } from '../../runtime/network/agent.ts'
-import { type DelayLine, overloadText, splitForLine } from '../../runtime/network/delay-line.ts'
-import { pair } from '../../runtime/network/frames.ts'
+import { type DelayLine, overloadText } from '../../runtime/network/delay-line.ts'
 import { KernelRefused } from '../../runtime/network/kernel.ts'
+import { LineDelays } from '../../runtime/network/line-delays.ts'
 import { isNetem, type Primitive, tryPrimitives, withDelayLine } from '../../runtime/network/preflight.ts'
 import type { TestnetRecord } from '../record.ts'
 import { agentStateFile } from '../state-folder.ts'
@@ -46,7 +47,7 @@ export class Links implements LinkCalls {
 
   private constructor(testnet: Testnet, primitives: readonly Primitive[], line?: DelayLine) {
     this.#testnet = testnet
-    this.#primitives = primitives
+    this.#primitives = line ? withDelayLine(primitives) : primitives
     this.#line = line
   }
 
@@ -73,8 +74,7 @@ export class Links implements LinkCalls {
     await Promise.all([...this.#installed.values()].map(row => this.end(row)))
     this.#run++
     await Promise.all(nodes.map(node => this.#agentOf(node)))
-    const hasDelayLine = this.#line !== undefined
-    return { primitives: hasDelayLine ? withDelayLine(this.#primitives) : this.#primitives, hasDelayLine }
+    return { primitives: this.#primitives, hasDelayLine: this.#line !== undefined }
   }
 
   async put({ node, row, startsAt }: Parameters<LinkCalls['put']>[0]): Promise<void> {
@@ -93,7 +93,6 @@ export class Links implements LinkCalls {
     const failure = this.#failureOf(this.#installed.get(key), liftedAt)
     const name = this.#nameOf(id)
     const report = await (await this.#agentOf(node)).end(claimOf(name))
-    await this.#line?.set(`${node} ${name}`, undefined)
     this.#installed.delete(key)
     return { ...(faultStatus(id, report) ?? { id, endsAt: 0, links: [] }), ...(failure && { failure }) }
   }
@@ -110,18 +109,7 @@ export class Links implements LinkCalls {
   }
 
   async #apply(node: string, name: string, row: LinkRow, startsAt?: number): Promise<void> {
-    const { endsAt } = row
-    const classes = row.classes.map(each => (this.#line ? { ...each, link: splitForLine(each.link).kernel } : each))
-    const agent = await this.#agentOf(node)
-    await agent.hold(claimOf(name), { until: endsAt, startsAt, rows: [{ ...row, classes }] })
-    const from = this.#testnet.nodes.find(({ name }) => name === node)!.inside!.host
-    const links = row.classes.flatMap(({ direction, link, peers }) => {
-      const { line } = splitForLine(link)
-      return direction === 'in' || isOpen(line) ? [] : peers.map(({ host }) => [pair(from, host), line] as const)
-    })
-    // The line goes by the wall clock, which passes the end of any lease while a laptop sleeps.
-    const until = name === REGIONS.id ? Number.POSITIVE_INFINITY : endsAt
-    if (links.length > 0) await this.#line?.set(`${node} ${name}`, { links: new Map(links), endsAt: until })
+    await (await this.#agentOf(node)).hold(claimOf(name), { until: row.endsAt, startsAt, rows: [row] })
   }
 
   async #putRegions(): Promise<void> {
@@ -146,7 +134,14 @@ export class Links implements LinkCalls {
     const stateFile = agentStateFile('.', node)
     rmSync(stateFile, { force: true })
     const options = { namespace: namespaceOf(node), primitives: () => this.#primitives, maxLeaseMs: REGIONS.leaseMs }
-    const agent = Agent.start({ ...options, stateFile, log: (text, fields) => console.error(node, text, fields) })
+    const { inside } = this.#testnet.nodes.find(({ name }) => name === node)!
+    const delays = this.#line && new LineDelays(this.#line, inside!.host)
+    const agent = Agent.start({
+      ...options,
+      stateFile,
+      delays,
+      log: (text, fields) => console.error(node, text, fields),
+    })
     this.#agents.set(node, agent)
     agent.catch(() => this.#agents.delete(node))
     return agent

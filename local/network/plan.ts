@@ -6,8 +6,6 @@ export const hostAt = (index: number): string => `10.99.0.${index + 1}`
 const GATEWAY = '10.99.0.254'
 /** Returns the address at which the shared process serves the ports of the node with this host. It is in the gateway's namespace. */
 export const sharedHostOf = (host: string): string => host.replace(/^10\./, '127.')
-/** The two ends of the tunnel between the hub and the delay line. */
-export const LINE = { host: '10.99.1.1', hub: '10.99.1.2', port: 4_789, device: 'line' } as const
 
 /** Empty files on which the namespaces are mounted, visible only inside. */
 export const HUB_NAMESPACE = './hub.netns'
@@ -54,23 +52,6 @@ export const fasterTcpScript = (factor: number): string =>
   Object.entries({ tcp_rto_min_us: 200_000, tcp_rto_max_ms: 120_000 })
     .map(([name, usual]) => `echo ${Math.ceil(usual / factor)} > /proc/sys/net/ipv4/${name} || true`)
     .join('\n')
-
-/** The tunnel of the delay line. `gso_max_segs` makes the kernel split large packets into those of the wire before they enter it. */
-export const lineCommands = {
-  gateway: [
-    `link add tunnel mtu 1600 type veth peer name tunnel mtu 1600 netns ${HUB_NAMESPACE}`,
-    `address add ${LINE.host}/30 dev tunnel`,
-    'link set tunnel up',
-  ],
-  hub: [
-    `address add ${LINE.hub}/30 dev tunnel`,
-    'link set tunnel up',
-    `link add ${LINE.device} gso_max_segs 1 type vxlan id 1 remote ${LINE.host} dstport ${LINE.port} nolearning`,
-    `link set ${LINE.device} master bridge0`,
-    `link set ${LINE.device} type bridge_slave learning off flood off`,
-    `link set ${LINE.device} up`,
-  ],
-} as const
 
 /**
  * Rules for `nft` that keep the packets of peers from a starting client (clients/sidecar/peer-hold.ts), until its sidecar sends a datagram to the node's `p2p`

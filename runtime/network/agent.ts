@@ -40,7 +40,7 @@ export class Busy extends Error {}
 /** Does for the agent's node what netem would, with a delay line. Its methods get all rows in force. */
 export interface AgentDelays {
   /** Adds its devices, before these get their schedulers. */
-  prepare(rows: readonly ActiveRow[]): Promise<void>
+  prepare?(rows: readonly ActiveRow[]): Promise<void>
   /** `clock`: milliseconds, monotonic. */
   apply(rows: readonly ActiveRow[], clock: () => number): Promise<void>
   /** Returns why it has not done what the row says. */
@@ -189,7 +189,7 @@ export class Agent {
     await saveState(this.#options.stateFile, { leases: this.#leases.state(), numbering: plan.numbering })
     const over = await this.#over(plan)
     const { delays } = this.#options
-    await delays?.prepare(this.#leases.active())
+    await delays?.prepare?.(this.#leases.active())
     await this.#rules.apply(plan, () => now().monotonic)
     await delays?.apply(this.#leases.active(), () => now().monotonic)
     this.#numbering = plan.numbering

@@ -1,6 +1,7 @@
 // Delays, reorders and corrupts packets where the kernel lacks netem. A rule sends the packets of slow links into a VXLAN tunnel
 // that ends at UDP sockets of this process, which returns each packet when it is due. Other packets never leave the kernel.
-// local/network/hub-line.ts and operator/agent/pod-delays.ts make the tunnel and the rule.
+// local/network/hub-line.ts and operator/agent/pod-delays.ts make the rule, and line-delays.ts brings the rows.
+
 import { createSocket, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
@@ -8,6 +9,7 @@ import TinyQueue from 'tinyqueue'
 import { composeLinks, type Link, linkWith, openLink } from '../../api/link.ts'
 import { plural } from '../../foundation/format.ts'
 import { completeChecksum, corrupt, pairOf } from './frames.ts'
+import { runIp } from './kernel.ts'
 
 /** A second of 500 Mbit/s. */
 const MAX_HELD_BYTES = 64 * 1_024 * 1_024
@@ -15,12 +17,20 @@ const MAX_HELD_BYTES = 64 * 1_024 * 1_024
 const SOCKETS = 16
 const BUFFER_BYTES = 8 * 1_024 * 1_024
 
-/** The addresses of the tunnel's ends: that of this process, and the one at which the kernel takes the packets back. */
-export interface LineEnds {
-  readonly host: string
-  readonly hub: string
-  readonly port: number
-}
+/**
+ * The ends of the tunnel: that of this process, and the one at which the kernel takes the packets back. They are
+ * link-local addresses, which no cluster gives to its pods.
+ */
+export const LINE = { host: '169.254.117.1', hub: '169.254.117.2', port: 4_789 }
+/** This exceeds the MTU of any node's device, with the headers of VXLAN. */
+const TUNNEL_MTU = 65_535
+
+/**
+ * Returns the arguments of `ip link add` for a device that leads into the line. `gso_max_segs` makes the kernel split
+ * large packets into those of the wire before they enter it.
+ */
+export const lineDevice = (id: number): string =>
+  `gso_max_segs 1 type vxlan id ${id} remote ${LINE.host} dstport ${LINE.port} nolearning`
 
 /** Returns the properties of a link that the delay line applies, and the others. The kernel's rules count the packets of both. */
 export function splitForLine({
@@ -37,7 +47,7 @@ export function splitForLine({
 export const overloadText = (dropped: number): string =>
   `the delay line was overloaded and dropped ${plural(dropped, 'packet')}; use less load, or a kernel with netem`
 
-/** Links by pair of hosts (frames.ts), until `endsAt`: milliseconds since the epoch, or Infinity. */
+/** Links by pair of hosts (frames.ts), until `endsAt` on the clock of `performance.now`. */
 export interface LineRow {
   readonly links: ReadonlyMap<string, Link>
   readonly endsAt: number
@@ -52,7 +62,6 @@ interface HeldFrame {
 const normal = (): number => Math.sqrt(-2 * Math.log(1 - Math.random())) * Math.cos(2 * Math.PI * Math.random())
 
 export class DelayLine {
-  readonly #ends: LineEnds
   readonly #steer: (pairs: readonly string[]) => Promise<void>
   readonly #rows = new Map<string, LineRow>()
   readonly #held = new TinyQueue<HeldFrame>([], (a, b) => a.dueAt - b.dueAt)
@@ -65,15 +74,21 @@ export class DelayLine {
   #endTimer: NodeJS.Timeout | undefined
   #steering: Promise<void> = Promise.resolve()
 
-  private constructor(ends: LineEnds, steer: (pairs: readonly string[]) => Promise<void>) {
-    this.#ends = ends
+  private constructor(steer: (pairs: readonly string[]) => Promise<void>) {
     this.#steer = steer
   }
 
-  /** `steer` is called after each change, with the pairs of hosts whose packets must come here. */
-  static async start(ends: LineEnds, steer: (pairs: readonly string[]) => Promise<void>): Promise<DelayLine> {
-    const line = new DelayLine(ends, steer)
-    line.#out.on('error', () => line.#dropped++).connect(ends.port, ends.hub)
+  /**
+   * Starts a line with a tunnel to the namespace in the file `hub`. `steer` is called after each change, with the pairs
+   * of hosts whose packets must come here. @throws KernelRefused
+   */
+  static async start(hub: string, steer: (pairs: readonly string[]) => Promise<void>): Promise<DelayLine> {
+    const up = (address: string) => [`address add ${address}/30 dev tunnel`, 'link set tunnel up']
+    const tunnel = `tunnel mtu ${TUNNEL_MTU}`
+    await runIp(undefined, [`link add ${tunnel} type veth peer name ${tunnel} netns ${hub}`, ...up(LINE.host)])
+    await runIp(hub, up(LINE.hub))
+    const line = new DelayLine(steer)
+    line.#out.on('error', () => line.#dropped++).connect(LINE.port, LINE.hub)
     await once(line.#out, 'connect')
     for (let count = 0; count < SOCKETS; count++) await once(line.#listen(), 'listening')
     return line
@@ -82,7 +97,7 @@ export class DelayLine {
   /** Packets that were lost so far because they came faster than this process could take them. */
   get dropped(): number {
     const sockets = readFileSync('/proc/net/udp', 'utf8').trim().split('\n').slice(1)
-    const port = `:${this.#ends.port.toString(16).toUpperCase()}`
+    const port = `:${LINE.port.toString(16).toUpperCase()}`
     const own = sockets.map(line => line.trim().split(/\s+/)).filter(([, local]) => local?.endsWith(port))
     return own.reduce((sum, fields) => sum + Number(fields.at(-1)), this.#dropped)
   }
@@ -99,7 +114,7 @@ export class DelayLine {
   async #update(): Promise<void> {
     const links = new Map<string, { link: Link; deviation: number }>()
     for (const [key, row] of this.#rows) {
-      if (row.endsAt <= Date.now()) this.#rows.delete(key)
+      if (row.endsAt <= performance.now()) this.#rows.delete(key)
       else
         for (const [pair, link] of row.links)
           links.set(pair, { link: composeLinks(links.get(pair)?.link ?? openLink, link), deviation: 0 })
@@ -109,13 +124,13 @@ export class DelayLine {
     const next = Math.min(...this.#rows.values().map(({ endsAt }) => endsAt))
     // If the rule cannot be changed, packets pass without delay.
     if (Number.isFinite(next))
-      this.#endTimer = setTimeout(() => this.set('', undefined).catch(() => {}), next - Date.now())
+      this.#endTimer = setTimeout(() => this.set('', undefined).catch(() => {}), next - performance.now())
     await this.#steer([...links.keys()])
   }
 
   #listen(): Socket {
     const socket = createSocket({ type: 'udp4', reusePort: true, recvBufferSize: BUFFER_BYTES })
-    return socket.on('message', frame => this.#take(frame)).bind(this.#ends.port, this.#ends.host)
+    return socket.on('message', frame => this.#take(frame)).bind(LINE.port, LINE.host)
   }
 
   #take(frame: Buffer): void {

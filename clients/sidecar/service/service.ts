@@ -1,5 +1,6 @@
 // What a sidecar does differently when its client is a service: it waits for the nodes, passes on their URLs and keys, and reads
 // the service instead of a chain (docs/guides/services.md).
+
 import { Router } from 'express'
 import { accessVariables, type ChainAccess, type ChainParameters, nodeVariables } from '../../../api/access.ts'
 import type { LinkClass } from '../../../api/link.ts'
@@ -20,8 +21,8 @@ import { QUERY_WITHIN_MS } from '../../observer/query-limit.ts'
 import type { Client } from '../../presets/client.ts'
 import { servedEndpoints } from '../../presets/endpoints.ts'
 import type { ClientConnections } from '../connections.ts'
+import { ClientRelays } from '../relays.ts'
 import { ServiceReader } from './reader.ts'
-import { ServiceRelays } from './relays.ts'
 
 const POLL_EVERY_MS = 250
 /** Relays lose their rows with the process, and no other end of the link has them. A runner sends them again within this time. */
@@ -34,7 +35,8 @@ export class ServiceClient {
   readonly #service: ServiceConfig
   /** Undefined until the nodes have answered. */
   #reader: ServiceReader | undefined
-  #relays: ServiceRelays | undefined
+  /** The link rows, if relays apply them. */
+  #relayed: LinkRows | undefined
   #hasAnswered = false
   #startedAt = 0
 
@@ -59,8 +61,21 @@ export class ServiceClient {
   }
 
   createRelays(links: LinkRows): ClientConnections {
-    this.#relays = new ServiceRelays(this.#parts.config, links)
-    return this.#relays
+    const { config } = this.#parts
+    this.#relayed = links
+    return new ClientRelays({
+      config,
+      links,
+      listen: config.listen,
+      nodes: () => [],
+      onChange: () => {},
+      isStarting: () => false,
+    })
+  }
+
+  /** Returns whether the relays drop the traffic with this node in either direction. */
+  #isCut({ peerId }: { readonly peerId: string }): boolean {
+    return (['in', 'out'] as const).some(direction => this.#relayed?.effect({ host: '', peerId }, direction).link.drop)
   }
 
   /** Returns the control of the link rows. A node does not shape its endpoints, so relays also do that for the way back. */
@@ -85,7 +100,7 @@ export class ServiceClient {
     // A service has no peers that could hide what it has lost.
     connections.open()
     log.info('waiting for its nodes', { nodes: uses.map(({ name }) => name) })
-    if (this.#relays) await pause(ROWS_WITHIN_MS, signal)
+    if (this.#relayed) await pause(ROWS_WITHIN_MS, signal)
     const [parameters] = await Promise.all(uses.map(used => this.#untilReady(used, signal)))
     if (!parameters || signal.aborted) return
     const preset = await presetOf(this.#service.chain)
@@ -129,7 +144,7 @@ export class ServiceClient {
     for (; !signal.aborted; await pause(POLL_EVERY_MS, signal)) {
       try {
         // In a namespace these requests cross the link of the service. With relays they must wait for it in the same way.
-        if (this.#relays?.isCut(used) || (await get('/readyz')).status !== 200) continue
+        if (this.#isCut(used) || (await get('/readyz')).status !== 200) continue
         return readNodeStatus((await get('/status')).text).parameters ?? {}
       } catch {
         // The node does not listen yet.
