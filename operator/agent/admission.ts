@@ -2,8 +2,10 @@
 // set them. It follows the owners instead:
 //
 //   token -> its pod -> Job -> ChaosExperiment -(spec.testnet)-> Testnet <- StatefulSet <- the pod of the request
+
 import { endPhases } from '../../api/status.ts'
-import { AgentRefusal, type PodReference } from '../../runtime/network/protocol.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
+import type { PodReference } from '../../runtime/network/protocol.ts'
 import { AGENT_AUDIENCE } from '../chaos/names.ts'
 import { experiments } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
@@ -25,9 +27,9 @@ export interface AgentCaller {
   readonly testnet: { readonly name: string; readonly uid: string }
 }
 
-const forbidden = (message: string): AgentRefusal => new AgentRefusal('forbidden', message)
+const forbidden = (message: string): HttpError => new HttpError('forbidden', message)
 
-/** Methods throw AgentRefusal, with the code `unavailable` when the API server does not answer. */
+/** Methods throw HttpError, with the code `unavailable` when the API server does not answer. */
 export class AgentAdmission {
   readonly #api: Api
   readonly #machine: string
@@ -75,7 +77,7 @@ export class AgentAdmission {
   async #review(token: string): Promise<{ namespace: string; account: string; pod: PodReference }> {
     const signal = AbortSignal.timeout(ANSWER_WITHIN_MS)
     const owner = await reviewToken(this.#api, token, AGENT_AUDIENCE, signal).catch(unavailable)
-    if (!owner) throw new AgentRefusal('unauthorized', `the API server does not accept the token for ${AGENT_AUDIENCE}`)
+    if (!owner) throw new HttpError('unauthorized', `the API server does not accept the token for ${AGENT_AUDIENCE}`)
     const { account, pod } = owner
     if (!account || !pod) throw forbidden('the token does not belong to a pod')
     return { namespace: account.namespace, account: account.name, pod }
@@ -106,5 +108,5 @@ const controllerOf = ({ metadata }: KubeObject, { apiVersion, kind }: Pick<ApiRe
 function unavailable(error: unknown): never {
   const isOutside = [ApiError, ConnectionError, DOMException].some(kind => error instanceof kind)
   if (!isOutside) throw error
-  throw new AgentRefusal('unavailable', `the net agent cannot use the API server: ${(error as Error).message}`)
+  throw new HttpError('unavailable', `the net agent cannot use the API server: ${(error as Error).message}`)
 }

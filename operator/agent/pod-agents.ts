@@ -1,12 +1,14 @@
 // Keeps one `Agent` for each pod of this machine that a runner has named, and remembers what the API server has confirmed.
+
 import { readdir, rm, stat } from 'node:fs/promises'
 import { isIPv4 } from 'node:net'
 import { join } from 'node:path'
 import { RecentMap } from '../../foundation/bounded-map.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
 import { Agent } from '../../runtime/network/agent.ts'
 import { DEFAULT_MAX_LEASE_MS } from '../../runtime/network/limits.ts'
 import { type Primitive, tryPrimitives, withDelayLine } from '../../runtime/network/preflight.ts'
-import { AgentRefusal, type PodReference } from '../../runtime/network/protocol.ts'
+import type { PodReference } from '../../runtime/network/protocol.ts'
 import type { AgentAdmitted, AgentRequest } from '../../runtime/network/server.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import { GROUP_LABEL, nodeOfPod } from '../build/names.ts'
@@ -67,7 +69,7 @@ export class PodAgents {
     return [...this.#served.values()].map(({ agent }) => agent)
   }
 
-  /** Returns the agent of the pod, if the caller may use it. @throws AgentRefusal, KernelRefused */
+  /** Returns the agent of the pod, if the caller may use it. @throws HttpError, KernelRefused */
   async admit({ token, pod, changes }: AgentRequest): Promise<AgentAdmitted> {
     const caller = await this.#callerOf(token, changes)
     const served = this.#current(pod.uid, caller) ?? (await this.#open(caller, pod))
@@ -98,14 +100,14 @@ export class PodAgents {
 
   async #check(token: string): Promise<AgentCaller> {
     if (!this.#checks.has(token) && this.#checks.size >= MAX_CHECKS)
-      throw new AgentRefusal('unavailable', `${MAX_CHECKS} tokens are already being checked`)
+      throw new HttpError('unavailable', `${MAX_CHECKS} tokens are already being checked`)
     return await this.#checks.getOrInsertComputed(token, async () => {
       try {
         const caller = await this.#parts.admission.callerOf(token)
         this.#callers.set(token, { caller, at: performance.now() })
         return caller
       } catch (error) {
-        if (!(error instanceof AgentRefusal && error.code === 'unavailable')) this.#callers.delete(token)
+        if (!(error instanceof HttpError && error.code === 'unavailable')) this.#callers.delete(token)
         throw error
       } finally {
         this.#checks.delete(token)
@@ -127,7 +129,7 @@ export class PodAgents {
       const known = this.#current(uid, caller)
       if (known) return known
       await this.#release(uid)
-      if (this.#served.size >= MAX_PODS) throw new AgentRefusal('unavailable', `${MAX_PODS} pods are already served`)
+      if (this.#served.size >= MAX_PODS) throw new HttpError('unavailable', `${MAX_PODS} pods are already served`)
       const network = await openPodNetwork(uid, status?.podIP ?? '')
       const delays = line && isIPv4(network.address) ? new PodDelays(line, network) : undefined
       const { namespace, experiment, testnet } = caller

@@ -1,8 +1,9 @@
 // Finds the network namespace of a pod in /proc, without the help of the container runtime: the kubelet names the cgroup of each pod
 // after its uid. It needs the machine's process namespace and the capability SYS_PTRACE.
+
 import { closeSync, fstatSync, openSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { HttpError } from '../../runtime/http/errors.ts'
 import { toolsIn } from '../../runtime/network/kernel.ts'
-import { AgentRefusal } from '../../runtime/network/protocol.ts'
 import type { Device } from '../../runtime/network/tc-commands.ts'
 
 /** The requests for all pods of a machine come together, and share one walk through /proc. */
@@ -62,7 +63,7 @@ function processesOf(uid: string): string[] {
 
 /**
  * Opens the namespace of the pod's processes that has the pod's address. Some runtimes have helpers in the pod's cgroup that run
- * in the network of the machine. @throws AgentRefusal, KernelRefused
+ * in the network of the machine. @throws HttpError, KernelRefused
  */
 export async function openPodNetwork(uid: string, address: string): Promise<PodNetwork> {
   const tried = new Set([namespaceOf('1'), namespaceOf('self')])
@@ -84,7 +85,7 @@ export async function openPodNetwork(uid: string, address: string): Promise<PodN
     }
   }
   const reason = 'the pod is starting or ending, or its runtime is a sandbox with a kernel of its own'
-  throw new AgentRefusal('unavailable', `no process of the pod has its address: ${reason}`)
+  throw new HttpError('unavailable', `no process of the pod has its address: ${reason}`)
 }
 
 async function deviceWith(address: string, namespace: string): Promise<Device | undefined> {

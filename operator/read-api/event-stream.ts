@@ -18,7 +18,7 @@ export interface StreamParts {
   readonly heartbeatMs: number
 }
 
-/** False when there is no such testnet. @throws ReadError when too many nodes are followed */
+/** False when there is no such testnet. @throws HttpError when too many nodes are followed */
 export function stream(
   response: Response,
   of: TestnetName,

@@ -2,7 +2,7 @@
 
 import type { NodeEvent } from '../../api/observation.ts'
 import { NodeStream } from '../../chaos/target/node-stream.ts'
-import { ReadError } from './read-error.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
 import type { ReadSource, TestnetName } from './source.ts'
 
 /** Nodes followed at the same time, for all listeners together. */
@@ -25,12 +25,12 @@ export class NodeEvents {
     this.#source = source
   }
 
-  /** Returns the function that ends it. @throws ReadError 503 when too many nodes are followed */
+  /** Returns the function that ends it. @throws HttpError 503 when too many nodes are followed */
   listen(of: TestnetName, nodes: readonly string[], listener: Listener): () => void {
     const keys = nodes.map(node => ({ node, key: `${of.namespace}/${of.name}/${node}` }))
     const added = keys.filter(({ key }) => !this.#followed.has(key)).length
     if (this.#followed.size + added > MAX_FOLLOWED_NODES)
-      throw new ReadError(503, `the events of ${this.#followed.size} nodes are being followed`, 'ask for fewer nodes')
+      throw new HttpError('busy', `the events of ${this.#followed.size} nodes are being followed; ask for fewer nodes`)
     for (const { node, key } of keys)
       this.#followed.getOrInsertComputed(key, () => this.#follow(of, node)).listeners.add(listener)
     return () => {

@@ -155,7 +155,7 @@ describe('answers', () => {
   })
 
   test.each([
-    ['/', 404, /there is no \//],
+    ['/', 404, /no such route: GET \//],
     ['/v1/namespaces/n/testnets/other', 404, /no testnet other in namespace n/],
     ['/v1/namespaces/x/testnets/small/nodes', 404, /no testnet small in namespace x/],
     [`${SMALL}/nodes/miner-9/peers`, 404, /no node miner-9/],
@@ -178,7 +178,7 @@ describe('answers', () => {
     for (const method of ['POST', 'PUT', 'PATCH', 'DELETE'])
       expect(await ask(SMALL, { method, body: '{}' })).toMatchObject({
         status: 405,
-        body: { error: expect.stringMatching(/not supported/) },
+        body: { error: expect.stringMatching(/not allowed/) },
       })
     expect((await ask(`${SMALL}/events`, { method: 'HEAD' })).status).toBe(200)
   })

@@ -1,13 +1,16 @@
 // The operator's read API (api/read-api.ts): JSON and server-sent events, no writes, no secrets. Clients reach it through
 // the API server's service proxy, which checks their rights. Paths are relative, because the proxy adds a prefix.
-import express, { type Express, type Request } from 'express'
+
+import type { Express, Request } from 'express'
 import type { NodeView } from '../../api/read-api.ts'
 import { fetchPeers } from '../../chaos/target/node-client.ts'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
+import { answerErrors, createApp, type HttpFailure } from '../../runtime/http/app.ts'
+import { HttpError, onlyMethods } from '../../runtime/http/errors.ts'
+import { onlyQuery } from '../../runtime/http/input.ts'
 import { MAX_READERS, READER_HEARTBEAT_MS, stream } from './event-stream.ts'
 import { LiveViews } from './live-views.ts'
 import { NodeEvents } from './node-events.ts'
-import { ReadError, readErrorHandler, readOnly, unknownReadRoute } from './read-error.ts'
 import type { ReadSource, TestnetName } from './source.ts'
 
 /** All streams, and as many other requests. */
@@ -19,6 +22,7 @@ const MAX_HEADER_BYTES = 16 * 1024
 /** Most nodes whose events one stream contains. */
 const MAX_NODES_OF_STREAM = 64
 const MAX_NAME_CHARS = 63
+const READING = ['GET', 'HEAD']
 
 export interface ReadApiOptions {
   readonly host: string
@@ -61,15 +65,13 @@ function readApi({
   const views = new LiveViews(source, minIntervalMs)
   const nodeEvents = new NodeEvents(source)
   let readers = 0
-  const app = express()
-  app.disable('x-powered-by')
-  app.disable('etag')
-  app.set('query parser', 'simple')
-  app.use(readOnly, (_request, response, next) => {
+  const app = createApp()
+  app.use((request, response, next) => {
+    if (!READING.includes(request.method)) return onlyMethods(...READING)(request, response, next)
     response.setHeader('Cache-Control', 'no-store')
     response.setHeader('X-Content-Type-Options', 'nosniff')
     const unready = source.unready()
-    next(unready && new ReadError(503, unready, 'ask again in a few seconds'))
+    next(unready && new HttpError('busy', `${unready}; ask again in a few seconds`))
   })
 
   app.get(routes.testnets, (request, response) => {
@@ -106,7 +108,7 @@ function readApi({
     const chosen = chosenNodes(request, found(source.nodes(of), request))
     if (request.method === 'HEAD') return void response.type('text/event-stream').end()
     if (readers >= MAX_READERS)
-      throw new ReadError(503, `${readers} streams are open, which is the limit`, 'close one, or request the lists')
+      throw new HttpError('busy', `${readers} streams are open, which is the limit; close one, or request the lists`)
     if (!stream(response, of, chosen, { views, nodeEvents, heartbeatMs })) throw notThere(of)
     readers++
     response.once('close', () => {
@@ -114,18 +116,26 @@ function readApi({
     })
   })
 
-  app.use(unknownReadRoute(Object.values(routes)))
-  app.use(readErrorHandler(onDefect))
-  return app
+  return answerErrors(app, { onDefect, errorBody })
+}
+
+/** Splits a message into what is wrong and its advice, which follows the last semicolon. */
+function errorBody({ message }: HttpFailure) {
+  const [, error = message, help = `there are ${Object.values(routes).join(', ')}`] =
+    /^(.*); (.*)$/s.exec(message) ?? []
+  return { error, help }
 }
 
 async function peersOf({ name, url, state, reason }: NodeView, signal: AbortSignal) {
   if (url === '')
-    throw new ReadError(503, `${name} has no address: it is ${state}${reason && `, ${reason}`}`, 'ask when it runs')
+    throw new HttpError('busy', `${name} has no address: it is ${state}${reason && `, ${reason}`}; ask when it runs`)
   try {
     return await fetchPeers(url, signal)
   } catch (error) {
-    throw new ReadError(502, `${name} at ${url} does not list its peers: ${(error as Error).message}`, 'see its log')
+    throw new HttpError(
+      'bad-answer',
+      `${name} at ${url} does not list its peers: ${(error as Error).message}; see its log`,
+    )
   }
 }
 
@@ -139,10 +149,9 @@ function chosenNodes(request: Request, nodes: readonly NodeView[]): readonly str
   const words = [value].flat().flatMap(text => String(text).split(','))
   const names = words.includes('all') ? nodes.map(({ name }) => name) : [...new Set(words)]
   if (names.length > MAX_NODES_OF_STREAM)
-    throw new ReadError(
-      400,
-      `node: ${names.length} nodes, and a stream carries the events of ${MAX_NODES_OF_STREAM}`,
-      'name those of interest: ?node=miner-0,miner-1',
+    throw new HttpError(
+      'bad-request',
+      `node: ${names.length} nodes, and a stream carries ${MAX_NODES_OF_STREAM}; name some: ?node=miner-0,miner-1`,
     )
   for (const name of names) nodeOf(nodes, name)
   return names
@@ -151,7 +160,7 @@ function chosenNodes(request: Request, nodes: readonly NodeView[]): readonly str
 function nodeOf(nodes: readonly NodeView[], name: string): NodeView {
   const node = nodes.find(candidate => candidate.name === name)
   if (node) return node
-  throw new ReadError(404, `there is no node ${name.slice(0, MAX_NAME_CHARS)}`, `see the list of nodes`)
+  throw new HttpError('not-found', `there is no node ${name.slice(0, MAX_NAME_CHARS)}; see the list of nodes`)
 }
 
 function found<T>(value: T | undefined, request: Request): T {
@@ -160,7 +169,7 @@ function found<T>(value: T | undefined, request: Request): T {
 }
 
 const notThere = ({ namespace, name }: TestnetName) =>
-  new ReadError(404, `there is no testnet ${name} in namespace ${namespace}`, `see ${routes.testnets}`)
+  new HttpError('not-found', `there is no testnet ${name} in namespace ${namespace}; see ${routes.testnets}`)
 
 const testnetName = (request: Request): TestnetName => ({
   namespace: parameter(request, 'namespace'),
@@ -171,17 +180,8 @@ function parameter(request: Request, field: string): string {
   const value = request.params[field]
   if (typeof value === 'string' && value.length <= MAX_NAME_CHARS && /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(value))
     return value
-  throw new ReadError(
-    400,
-    `${field}: expected a name`,
-    `lowercase letters, digits and dashes, ${MAX_NAME_CHARS} at most`,
+  throw new HttpError(
+    'bad-request',
+    `${field}: expected a name; lowercase letters, digits and dashes, ${MAX_NAME_CHARS} at most`,
   )
-}
-
-/** Refuses unknown parameters, so that a typing error is not taken for the default. */
-function onlyQuery(request: Request, ...known: string[]): void {
-  const unknown = Object.keys(request.query).find(name => !known.includes(name))
-  if (unknown === undefined) return
-  const help = known.length > 0 ? `known: ${known.join(', ')}` : 'none is known here'
-  throw new ReadError(400, `${unknown.slice(0, MAX_NAME_CHARS)}: unknown query parameter`, help)
 }

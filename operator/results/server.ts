@@ -1,13 +1,16 @@
 // The HTTP API of the store of results (README.md), and its housekeeping.
 
-import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
+import type { Request, Response } from 'express'
 import pLimit from 'p-limit'
 import { memoryBytes } from '../../api/quantity.ts'
 import { boundedText } from '../../foundation/bounded-text.ts'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { tryParseJson } from '../../foundation/json.ts'
+import { answerErrors, createApp, type HttpFailure } from '../../runtime/http/app.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import type { Api } from '../runtime/api.ts'
 import { isNotFound } from '../runtime/api-error.ts'
@@ -36,7 +39,9 @@ const HOUSEKEEPING_MS = 600_000
 const UPLOAD_WITHIN_MS = 600_000
 const PUBLISHED_AT_A_TIME = 8
 const DAY_MS = 86_400_000
-const ROUTE = /^\/v1\/namespaces\/([^/]+)\/results(?:\/([^/]+)(?:\/parts\/([^/]+))?)?$/
+const RESULTS = '/v1/namespaces/:namespace/results'
+
+type ResultPlace = Readonly<Record<'namespace' | 'id' | 'part', string>>
 
 export interface ResultServerOptions {
   readonly config: ResultStoreConfig
@@ -81,46 +86,50 @@ export async function serveResults({ config, backend, api, log, signal }: Result
       throw new ResultStoreError(403, `this needs the present key in the ConfigMap ${RESULTS_ACCESS_OBJECT}`)
   }
 
-  /** Resolves with the JSON of the answer, unless it has sent another body. */
-  async function answer(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
-    const { method, url = '' } = request
-    if (method === 'GET' && url === '/v1/store') return storeFactsSchema.parse(config)
-    const [, namespace = '', id, part] = ROUTE.exec(url) ?? []
-    if (!RESULT_NAMESPACE.test(namespace) || (id && !RESULT_ID.test(id)) || (part && !RESULT_PART.test(part)))
-      throw new ResultStoreError(400, 'there is no such path')
-    await authorize(request, namespace, id)
-    if (!id) return store.list(namespace)
-    if (method === 'GET' && part) return await pipeline(await store.getPart(namespace, id, part), response)
-    if (method === 'PUT' && part) await store.putPart(namespace, id, part, request, lengthOf(request))
-    else if (method === 'DELETE' && part) await store.deletePart(namespace, id, part)
-    else if (method === 'PUT') {
+  const app = createApp()
+  app.get('/v1/store', (_request, response) => response.json(storeFactsSchema.parse(config)))
+  /** Returns a handler that checks the path and the rights, acts, and answers with the result or the list of them. */
+  function guarded(act?: (place: ResultPlace, request: Request, response: Response) => Promise<unknown>) {
+    return async (request: Request, response: Response): Promise<void> => {
+      const { namespace = '', id = '', part = '' } = request.params as Partial<ResultPlace>
+      if (!RESULT_NAMESPACE.test(namespace) || (id && !RESULT_ID.test(id)) || (part && !RESULT_PART.test(part)))
+        throw new ResultStoreError(400, 'there is no such path')
+      await authorize(request, namespace, id)
+      response.set('cache-control', 'no-store')
+      await act?.({ namespace, id, part }, request, response)
+      if (response.headersSent) return
+      const found = id ? store.find(namespace, id) : store.list(namespace)
+      if (!found) throw resultIsGone(id)
+      response.json(found)
+    }
+  }
+  app.get(`${RESULTS}{/:id}`, guarded())
+  app.put(
+    `${RESULTS}/:id`,
+    guarded(async ({ namespace, id }, request) => {
       await store.putSummary(namespace, id, await summaryIn(request))
       // Each time, because the namespace may have been deleted and created again.
       await publishKey(namespace)
-    } else if (method !== 'GET') throw new ResultStoreError(405, `${method} is not allowed here`)
-    return store.find(namespace, id) ?? Promise.reject(resultIsGone(id))
+    }),
+  )
+  app
+    .route(`${RESULTS}/:id/parts/:part`)
+    .get(guarded(async ({ namespace, id, part }, _, out) => pipeline(await store.getPart(namespace, id, part), out)))
+    .put(guarded(({ namespace, id, part }, request) => store.putPart(namespace, id, part, request, lengthOf(request))))
+    .delete(guarded(({ namespace, id, part }) => store.deletePart(namespace, id, part)))
+  const explain = (error: unknown, { req }: Response): HttpFailure => {
+    // Any other error is one of the back end, or of the API server.
+    const isKnown = error instanceof ResultStoreError || error instanceof HttpError || error instanceof URIError
+    const { message, status } = error as HttpFailure
+    if (!isKnown || status >= 500) log.warn('a request failed', { path: req.url, error: message })
+    return { status: isKnown ? status : 502, message }
   }
-
-  function handle(request: IncomingMessage, response: ServerResponse): void {
-    const send = (status: number, body: unknown): void => {
-      if (response.headersSent || response.destroyed) return
-      response.writeHead(status, { 'Content-Type': 'application/json', 'Cache-Control': 'no-store' })
-      response.end(JSON.stringify(body))
-    }
-    answer(request, response).then(
-      body => send(200, body),
-      (error: Error) => {
-        const status = error instanceof ResultStoreError ? error.status : 502
-        if (status >= 500) log.warn('a request failed', { path: request.url, error: error.message })
-        send(status, { error: error.message })
-      },
-    )
-  }
+  answerErrors(app, { explain, errorBody: ({ message }) => ({ error: message }) })
 
   await keepHouse()
   const timer = setInterval(keepHouse, HOUSEKEEPING_MS)
   signal.addEventListener('abort', () => clearInterval(timer), { once: true })
-  const server = await listen(handle, { host: config.host, port: config.port, signal })
+  const server = await listen(app, { host: config.host, port: config.port, signal })
   server.listening.requestTimeout = UPLOAD_WITHIN_MS
   return server
 }

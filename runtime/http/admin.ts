@@ -1,5 +1,6 @@
 // The administration server: link rows, faults of the machine, and peers. It listens on loopback or
 // requires a bearer token.
+
 import { BlockList, isIP } from 'node:net'
 import express, { type Express, type Router } from 'express'
 import type { z } from 'zod'
@@ -11,9 +12,10 @@ import { RecentMap } from '../../foundation/bounded-map.ts'
 import { CannotRunError } from '../../foundation/cannot-run-error.ts'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { MAX_ROWS, RowRefused } from '../links/table.ts'
+import { answerErrors, createApp } from './app.ts'
 import { authorizer } from './authorization.ts'
 import { countersFor, unpackedRow } from './compact.ts'
-import { errorHandler, HttpError, onlyMethods, unknownRoute } from './errors.ts'
+import { HttpError, onlyMethods } from './errors.ts'
 import { onlyQuery, parameter, textQuery } from './input.ts'
 import type { NodeControl } from './view.ts'
 
@@ -59,9 +61,7 @@ export function isLoopbackAddress(host: string): boolean {
 }
 
 export function adminApp({ token, control, routes, onDefect }: Omit<AdminOptions, 'host' | 'port'>): Express {
-  const app = express()
-  app.disable('x-powered-by')
-  app.disable('etag')
+  const app = createApp()
   const authorize = authorizer(token)
   app.use((request, _response, next) => {
     authorize(request)
@@ -155,9 +155,7 @@ export function adminApp({ token, control, routes, onDefect }: Omit<AdminOptions
   app.all('/v1/host/:id', onlyMethods('PUT', 'DELETE'))
   app.all('/v1/peers/:id/disconnect', onlyMethods('POST'))
   app.all('/v1/browser-listeners/:transport', onlyMethods('PUT'))
-  app.use(unknownRoute)
-  app.use(errorHandler(onDefect))
-  return app
+  return answerErrors(app, { onDefect })
 }
 
 const unknownRow = (id: string): HttpError => new HttpError('not-found', `no row "${id}" is in force`)

@@ -1,23 +1,10 @@
 // Errors as clients see them: {"error": {"code, message, field?"}} with the right status.
-import type { ErrorRequestHandler, RequestHandler } from 'express'
+import type { RequestHandler } from 'express'
 
-export type HttpCode =
-  | 'bad-request'
-  | 'unauthorized'
-  | 'not-found'
-  | 'method-not-allowed'
-  | 'gone'
-  | 'too-large'
-  | 'not-implemented'
-  | 'unsupported-media-type'
-  | 'refused'
-  | 'bad-answer'
-  | 'busy'
-  | 'internal'
-
-const statusOf: Record<HttpCode, number> = {
+const statusOf = {
   'bad-request': 400,
   unauthorized: 401,
+  forbidden: 403,
   'not-found': 404,
   'method-not-allowed': 405,
   gone: 410,
@@ -27,8 +14,10 @@ const statusOf: Record<HttpCode, number> = {
   refused: 422,
   'bad-answer': 502,
   busy: 503,
+  unavailable: 503,
   internal: 500,
 }
+export type HttpCode = keyof typeof statusOf
 
 export class HttpError extends Error {
   readonly code: HttpCode
@@ -46,10 +35,6 @@ export class HttpError extends Error {
   }
 }
 
-export const unknownRoute: RequestHandler = (request, _response, next) => {
-  next(new HttpError('not-found', `no such route: ${request.method} ${request.path.slice(0, 200)}`))
-}
-
 /** Allows only the given methods on a path that exists. */
 export const onlyMethods =
   (...methods: string[]): RequestHandler =>
@@ -59,22 +44,6 @@ export const onlyMethods =
       new HttpError('method-not-allowed', `${request.method} is not allowed on this path; use ${methods.join(' or ')}`),
     )
   }
-
-/** Turns an error of a handler into a response. `onDefect` gets those that are not the client's fault. */
-export function errorHandler(onDefect: (error: unknown, path: string) => void): ErrorRequestHandler {
-  return (error, request, response, _next) => {
-    const answer = asHttpError(error)
-    if (answer.code === 'internal') onDefect(error, request.path)
-    if (response.headersSent) {
-      response.destroy()
-      return
-    }
-    if (answer.code === 'unauthorized') response.setHeader('www-authenticate', 'Bearer')
-    if (answer.code === 'busy') response.setHeader('retry-after', '1')
-    const { code, message, field } = answer
-    response.status(answer.status).json({ error: { code, message, ...(field && { field }) } })
-  }
-}
 
 /** Returns the error as a client gets it. Those of express and its body parsers carry a status and a type. */
 export function asHttpError(error: unknown): HttpError {
@@ -93,5 +62,5 @@ export function asHttpError(error: unknown): HttpError {
       )
     }
   }
-  return new HttpError('internal', 'internal error; the node’s log has more')
+  return new HttpError('internal', 'internal error; the server’s log has more')
 }

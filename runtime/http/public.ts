@@ -7,8 +7,9 @@ import type { NodeUsage } from '../../api/observation.ts'
 import { WATCH_PROTOCOL } from '../../api/status-change.ts'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { packText } from '../../foundation/packed-text.ts'
+import { answerErrors, createApp } from './app.ts'
 import { CompactStatus, wantsCompact } from './compact.ts'
-import { errorHandler, HttpError, onlyMethods, unknownRoute } from './errors.ts'
+import { HttpError, onlyMethods } from './errors.ts'
 import { type EventStreamOptions, eventStream, type StatusSource } from './event-stream.ts'
 import { hashOrHeight, hexParameter, integerQuery, onlyQuery, parameter } from './input.ts'
 import { readinessIn } from './readiness.ts'
@@ -42,9 +43,7 @@ export async function startPublicServer(options: PublicOptions): Promise<Running
 
 export function publicApp(options: Omit<PublicOptions, 'host' | 'port'>): Express {
   const { view, sync, usage, metrics, events, onDefect } = options
-  const app = express()
-  app.disable('x-powered-by')
-  app.disable('etag')
+  const app = createApp()
 
   /** Serves a path that can only be read. */
   const get = (path: string, handler: RequestHandler) => app.route(path).get(handler).all(onlyMethods('GET', 'HEAD'))
@@ -129,9 +128,7 @@ export function publicApp(options: Omit<PublicOptions, 'host' | 'port'>): Expres
   )
 
   app.all('/v1/transactions', onlyMethods('POST'))
-  app.use(unknownRoute)
-  app.use(errorHandler(onDefect))
-  return app
+  return answerErrors(app, { onDefect })
 }
 
 function found<T>(value: T | undefined, message: string): T {

@@ -8,6 +8,11 @@ export function routeUpgrades(server: RunningServer, protocol: string): RunningS
   const { listening } = server
   // Node no longer closes a connection once it is upgraded.
   const sockets = new Set<Socket>()
+  const closeOthers = listening.closeAllConnections.bind(listening)
+  listening.closeAllConnections = () => {
+    closeOthers()
+    for (const socket of sockets) socket.destroy()
+  }
   Object.assign(listening, { shouldUpgradeCallback: ({ headers }: IncomingMessage) => headers.upgrade === protocol })
   listening.on('upgrade', (request: IncomingMessage) => {
     const { socket } = request
@@ -23,11 +28,7 @@ export function routeUpgrades(server: RunningServer, protocol: string): RunningS
     }
     listening.emit('request', request, response)
   })
-  const close = (): Promise<void> => {
-    for (const socket of sockets) socket.destroy()
-    return server.close()
-  }
-  return { ...server, close }
+  return server
 }
 
 export const isUpgraded = (request: IncomingMessage): boolean => 'upgrade' in request && request.upgrade === true

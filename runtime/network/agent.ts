@@ -121,7 +121,7 @@ export class Agent {
   async hold(claim: RunClaim, request: LeaseRequest): Promise<void> {
     for (const [index, { classes }] of request.rows.entries()) {
       for (const [position, { direction, link }] of classes.entries()) {
-        const missing = missingFor(link, direction, this.primitives)
+        const missing = missingFor(this.#options.delays ? splitForLine(link).kernel : link, direction, this.primitives)
         if (missing.length > 0) throw new Unsupported(`rows.${index}.classes.${position}.link`, link, missing)
       }
     }

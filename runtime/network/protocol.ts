@@ -73,16 +73,6 @@ export interface PodReference {
   readonly uid: string
 }
 
-/** The agent does not know the caller, the caller may not act on the pod, or the agent cannot find that out now. */
-export class AgentRefusal extends Error {
-  override readonly name = 'AgentRefusal'
-  readonly code: 'unauthorized' | 'forbidden' | 'unavailable'
-  constructor(code: AgentRefusal['code'], message: string) {
-    super(message)
-    this.code = code
-  }
-}
-
 export interface Report {
   /** The agent's clock, milliseconds since the epoch, so that clients can compare theirs. */
   readonly now: number

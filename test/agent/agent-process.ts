@@ -1,9 +1,9 @@
 // The agent's server for the network of its own process: `node agent-process.ts STATE_FILE PORT`. It has no API server, so a token is
 // the name of a run and its end, with a colon between them. test/operator/agent.api.test.ts tests the real admission.
+import { HttpError } from '../../runtime/http/errors.ts'
 import { Agent } from '../../runtime/network/agent.ts'
 import { DEFAULT_MAX_LEASE_MS } from '../../runtime/network/limits.ts'
 import { tryPrimitives } from '../../runtime/network/preflight.ts'
-import { AgentRefusal } from '../../runtime/network/protocol.ts'
 import { startServer } from '../../runtime/network/server.ts'
 
 const [stateFile = '', port] = process.argv.slice(2)
@@ -14,7 +14,7 @@ await startServer({
   port: Number(port),
   admit: async ({ token }) => {
     const [run = '', notAfter] = token.split(':')
-    if (notAfter === undefined) throw new AgentRefusal('unauthorized', 'not a token')
+    if (notAfter === undefined) throw new HttpError('unauthorized', 'not a token')
     return { agent, run, notAfter: Number(notAfter) }
   },
   agents: () => [agent],
