@@ -19,7 +19,7 @@ import { ordersInFiles } from './maintenance-orders.ts'
 import { runLinks } from './network/run-links.ts'
 import { otherArguments } from './other-arguments.ts'
 import { isAlive } from './process-identity.ts'
-import { hasNamespaces, readRecord, type TestnetRecord } from './record.ts'
+import { hasNamespaces, readRecord, recordReader, type TestnetRecord } from './record.ts'
 import { nodeConfigFile, readJson } from './state-folder.ts'
 import { inTimeLapse } from './time-lapse.ts'
 
@@ -54,6 +54,7 @@ async function trueTimeTarget(folder: string, record: TestnetRecord, experiment:
 function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
   // Safe, because `up` of the same version wrote it from a checked document.
   const expanded = expand(record.testnet as Testnet)
+  const readLatest = recordReader(folder)
   const hosts = new Map(record.nodes.map(node => [node.name, (node.inside ?? node.address).host]))
   const ports = new Map(record.nodes.map(({ name, address }) => [name, address.client]))
   const nodes = record.nodes.map(({ name, address, inside }) => ({
@@ -97,9 +98,9 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
     },
     canaries: canarySource(expanded),
     startsWithinMs: longestStartMs(expanded),
-    interruptions: () => listManualRestarts(readRecord(folder)),
+    interruptions: () => listManualRestarts(readLatest()),
     exits: () =>
-      (readRecord(folder)?.nodes ?? []).flatMap(({ name, exits = [] }) => exits.map(exit => ({ node: name, ...exit }))),
+      (readLatest()?.nodes ?? []).flatMap(({ name, exits = [] }) => exits.map(exit => ({ node: name, ...exit }))),
     gone: async () =>
       isAlive(readRecord(folder)?.supervisor ?? null) ? undefined : `testnet ${expanded.name} was taken down`,
   }

@@ -1,4 +1,5 @@
 // testnet.json: the record of a local testnet, written by its supervisor and read by all other commands.
+import { statSync } from 'node:fs'
 import { z } from 'zod'
 import { type JoinTime, joinTimeSchema } from '../api/join-time.ts'
 import { linkSchema } from '../api/link.ts'
@@ -143,6 +144,17 @@ export function readRecord(folder: string): TestnetRecord | undefined {
     `${recordFile(folder)} is not a record of this version of trellis: ${z.prettifyError(parsed.error)}`,
     'use the version that wrote it, or delete that file: `trellis up FILE` writes it again and keeps the data of the nodes',
   )
+}
+
+/** Returns a `readRecord` for polling, which parses the file again only when it has changed. */
+export function recordReader(folder: string): () => TestnetRecord | undefined {
+  let known: { readonly version: string; readonly record: TestnetRecord | undefined } | undefined
+  return () => {
+    const { ino, size, mtimeMs } = statSync(recordFile(folder), { throwIfNoEntry: false }) ?? {}
+    const version = `${ino} ${size} ${mtimeMs}`
+    if (known?.version !== version) known = { version, record: readRecord(folder) }
+    return known.record
+  }
 }
 
 /** Throws LocalError (disk full, no permission). */

@@ -2,13 +2,15 @@ import { globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { LogLine } from '../api/log-line.ts'
+import { RUNNER_LOST } from '../chaos/journal/lines.ts'
 import type { RunRecord } from '../chaos/journal/record.ts'
+import { startRecording } from '../chaos/runner/recorder.ts'
 import { healthyRun } from '../test/fixtures/chaos/recorded-runs.ts'
 import { temporaryRoot } from '../test/local/testnet-folder.ts'
 import { readExperiment, readTestnet } from './documents.ts'
-import type { Recording, RunRequest } from './driver.ts'
+import type { Recording, RunDriver, RunRequest } from './driver.ts'
 import { describeFailure } from './failure.ts'
-import { concludeRun, verdictWithoutRecord } from './run.ts'
+import { concludeRun, run, verdictWithoutRecord } from './run.ts'
 import { readRunFolder } from './run-folder/files.ts'
 
 const examples = join(import.meta.dirname, '../examples')
@@ -48,6 +50,18 @@ test('a pass leaves a folder without logs, and gets them when a later check fail
   expect(await revise({ ...verdict, result: 'failed' })).toMatchObject({ folder })
   expect(readRunFolder(folder!)).toMatchObject({ verdict: { result: 'failed' }, record: healthyRun(), logs })
   expect(readFileSync(join(folder!, 'logs/b.log'), 'utf8')).toBe('1970-01-01T00:00:01.000Z client lost a\n')
+})
+
+test('the journal is in the folder while the run goes on, without secrets, and stays if the runner throws', async () => {
+  const token = 'the-token-of-the-testnet'
+  const record: RunDriver['record'] = async ({ openJournal }) => {
+    startRecording(healthyRun(), Date.now, openJournal!({ secrets: [token] })).note(`refused ${token}`)
+    throw new Error('a defect')
+  }
+  const driver = { runsFolder: temporary.root, record } as RunDriver
+  await expect(run(driver, request, progress, new AbortController().signal)).rejects.toThrow('a defect')
+  const left = readRunFolder(join(temporary.root, readdirSync(temporary.root)[0]!))
+  expect(left.record).toMatchObject({ notes: ['refused (redacted)'], aborted: RUNNER_LOST })
 })
 
 test('a record that passes does not override a failure that the operator has reported', async () => {

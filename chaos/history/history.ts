@@ -34,6 +34,8 @@ export interface Window<Action = ActionValues> {
 
 export interface RunHistory {
   readonly record: RunRecord
+  /** Histories that extend each other have the same. */
+  readonly observations: Observations
   /** The nodes, with the weights that they have at the end. */
   readonly nodes: readonly RunNode[]
   readonly names: readonly string[]
@@ -141,6 +143,7 @@ export function historyUnder(
   const blocksBetween = (low: number, high: number): number => blocksAbove(counted, low) - blocksAbove(counted, high)
   return {
     record,
+    observations,
     nodes,
     names,
     full: nodes.filter(({ role }) => role !== 'light').map(({ name }) => name),

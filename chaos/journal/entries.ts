@@ -56,7 +56,7 @@ export const entrySchema = z.discriminatedUnion('kind', [
   entry('reading', { reading: shape.services.unwrap().shape.readings.element }),
   /** These three are the lists of samples. Each kind is numbered from 0. `rest` is the part of an earlier list that follows. */
   entry('recent', {
-    hashes: digestSchema.shape.recent.unwrap(),
+    recent: digestSchema.shape.recent.unwrap(),
     rest: z.object({ list: position, from: position, to: position }).optional(),
   }),
   entry('members', { members: validatorSetSchema.shape.members }),

@@ -87,9 +87,9 @@ export class RecordFold {
         existing(record.services, 'service').readings.push(entry.reading)
         break
       case 'recent': {
-        const { hashes, rest } = entry
+        const { recent, rest } = entry
         const older = rest ? existing(this.#recent[rest.list], 'list').slice(rest.from, rest.to) : []
-        this.#recent.push([...hashes.map(hash => this.#share(hash)), ...older].slice(0, MAX_RECENT))
+        this.#recent.push([...recent.map(hash => this.#share(hash)), ...older].slice(0, MAX_RECENT))
         break
       }
       case 'members':

@@ -1,11 +1,14 @@
 // A journal as text: one line of JSON for each entry. Each line has its number, so that a missing one is noticed. Pure.
 
+import { compileLazily } from '../../foundation/compiled-schema.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { entrySchema, type JournalEntry, type JournalSink } from './entries.ts'
 import { RecordFold } from './fold.ts'
 import { MAX_RUN_BYTES, type RunRecord } from './record.ts'
 
 export const RUNNER_LOST = 'the journal ends before the run did, so its runner was lost or is still running'
+
+const compiledEntry = compileLazily(entrySchema)
 
 /** Returns a journal that passes the line of each entry to `write`. */
 export function journalInto(write: (line: string) => void, redact = (entry: JournalEntry) => entry): JournalSink {
@@ -50,7 +53,7 @@ export function parseJournal(text: string): RunRecord {
 
 function parseEntry(value: unknown, expected: number): JournalEntry {
   if (value === undefined) throw new Error('it is not JSON')
-  const { data, error } = entrySchema.safeParse(value)
+  const { data, error } = compiledEntry().safeParse(value)
   if (!data) throw new Error(`${error.issues[0]!.path.join('.') || 'the entry'}: ${error.issues[0]!.message}`)
   const { line } = value as { line?: unknown }
   if (line !== expected) throw new Error(`it was written as line ${line}, so lines were removed or added`)

@@ -71,5 +71,5 @@ function chainEntry(hashes: readonly string[], earlier: NumberedChain | undefine
   let shared = 0
   while (shared < to && earlier!.hashes[to - 1 - shared] === hashes.at(-1 - shared)) shared++
   const rest = shared > 0 && { rest: { list: earlier!.number, from: to - shared, to } }
-  return { kind: 'recent', hashes: hashes.slice(0, hashes.length - shared), ...rest }
+  return { kind: 'recent', recent: hashes.slice(0, hashes.length - shared), ...rest }
 }

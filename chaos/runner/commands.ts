@@ -26,12 +26,10 @@ export async function runStep(session: Session, command: UserCommand, window: Fa
   recorder.evidence(name, { hits: [] })
   const run = await runOnce(session, 'step', name, command, window.targets, at => {
     recorder.evidence(name, { injectedAt: at })
-    session.setFault(name, { state: 'active', until: at + command.timeoutMs })
   })
   const endedAt = run.endedAt!
   const times = window.injectedAt !== null && { liftedAt: endedAt, endedAt, plannedEnd: endedAt }
   recorder.evidence(name, { targets: [run.node], ...times })
-  session.setFault(name, { state: run.exitCode === 0 ? 'over' : 'failed', until: null })
 }
 
 /** Runs the checks one after the other. After a failed step they would look for what never happened. */

@@ -43,7 +43,6 @@ async function runOnB(
     report: evidence => addEvidence(window, evidence),
     flush: async () => {},
     onLasting: () => {},
-    onState: () => {},
     onRenewal: () => {},
     ...more,
   }

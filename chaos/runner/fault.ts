@@ -27,7 +27,6 @@ export interface FaultContext extends ActuatorContext {
   readonly flush: () => Promise<void>
   /** Called with a function that injects the fault again into a node that lost it, and with null when the fault ends. */
   readonly onRenewal: (renew: ((node: string) => Promise<void>) | null) => void
-  readonly onState: (state: 'injecting' | 'active' | 'lifting' | 'over' | 'failed', until: number | null) => void
 }
 
 /** Runs the fault and reports its evidence. Lifts at once when the signal aborts. Never rejects. */
@@ -38,7 +37,6 @@ export const runFault = (compiled: CompiledFault, context: FaultContext, signal:
     signal,
     giveUp: failure => {
       if (!signal.aborted) context.session.reportStart(compiled.fault.name, { failure })
-      context.session.setFault(compiled.fault.name, { state: 'failed', until: null })
     },
     hold: (actuator, options) => hold(actuator, compiled, context, { signal, ...options }),
     leased: terms => leasedActuator(terms, context),
@@ -56,12 +54,10 @@ async function hold(
   const durationMs = compiled.fault.durationMs ?? window.plannedEnd - window.plannedStart
   const stagger = staggerOf(compiled)
   const { lease = { lastsMs: asChainMs(act.leaseMs ?? LEASE_MS), renewMs: asChainMs(RENEW_MS) } } = context
-  context.onState('injecting', null)
   if (isLasting(compiled)) return await untilTheEnd(act, durationMs, stagger, context, signal)
   if (stagger > 0) await oneAfterTheOther(act, durationMs, stagger, context, signal)
   else await around(() => allAtOnce(act, durationMs, { ...context, lease }, signal))
   if (window.injectedAt !== null) report({ endedAt: now() })
-  context.onState(window.failures.length > 0 ? 'failed' : 'over', null)
 }
 
 /** Injects the fault without lifting it: the record ends while it is in force. A signal that aborts skips the targets that are left. */
@@ -72,7 +68,7 @@ async function untilTheEnd(
   context: FaultContext,
   signal: AbortSignal,
 ): Promise<void> {
-  const { window, report, now, onLasting, onState } = context
+  const { window, report, now, onLasting } = context
   onLasting(async () => {
     await Promise.allSettled(act.targets.map(node => act.lift(node)))
   })
@@ -91,7 +87,6 @@ async function untilTheEnd(
     }
     if (done === turns.length) report({ injectedAt: now() })
   }
-  onState(window.failures.length > 0 ? 'failed' : 'active', null)
 }
 
 async function injectWhenDue(act: FaultActuator, node: string, until: number, context: FaultContext): Promise<boolean> {
@@ -118,7 +113,6 @@ async function allAtOnce(
     // The duration of a fault starts once all targets have it.
     report({ injectedAt, plannedEnd: injectedAt + durationMs })
     if (act.endsWithLease) renewAll()
-    context.onState('active', window.plannedEnd)
     context.onRenewal(async node => {
       if (act.targets.includes(node)) await act.renew?.(node, lapse(window.plannedEnd))
     })
@@ -133,7 +127,6 @@ async function allAtOnce(
     context.onRenewal(null)
     report({ liftedAt: now() })
   }
-  context.onState('lifting', null)
   await lift(act, act.targets, context)
 }
 
@@ -149,14 +142,12 @@ async function oneAfterTheOther(
   const over = new AbortController()
   const either = AbortSignal.any([signal, over.signal])
   const firstTurn = Math.max(window.plannedStart, now())
-  const end = firstTurn + (act.targets.length - 1) * staggerMs + durationMs
   await Promise.all(
     act.targets.map(async (node, turn) => {
       await elapse(firstTurn + turn * staggerMs - now(), either)
       if (either.aborted) return
       if (!(await inject(act, [node], now() + durationMs + asChainMs(ALLOWANCE_MS), context))) return over.abort()
       if (window.injectedAt === null) report({ injectedAt: now() })
-      context.onState('active', end)
       await elapse((window.hits?.find(hit => hit.node === node)?.at ?? now()) + durationMs - now(), either)
       await lift(act, [node], context)
     }),

@@ -97,15 +97,14 @@ export async function injectFault(
     isDown: node => session.isDown(node),
     isAwaited: node => recorder.newcomers.isAwaited(node),
     isGone: () => session.gone,
-    report: evidence => recorder.evidence(name, evidence),
+    report: evidence => {
+      recorder.evidence(name, evidence)
+      if (beginningOf(session, compiled) !== undefined) sending ??= sendCanariesOf(session, compiled, startedAt, lifted)
+    },
     flush: () => session.flush(),
     onRenewal: renew => {
       if (renew) session.renewals.set(name, renew)
       else session.renewals.delete(name)
-    },
-    onState: (state, until) => {
-      session.setFault(name, { state, until })
-      if (beginningOf(session, compiled) !== undefined) sending ??= sendCanariesOf(session, compiled, startedAt, lifted)
     },
     onLasting: end => session.lasting.push(end),
   }

@@ -1,7 +1,9 @@
 // The state of a running experiment, for display.
+
 import type { Branch } from '../../api/branch.ts'
-import type { PhaseName } from '../journal/record.ts'
+import type { FaultWindow, PhaseName, RunRecord } from '../journal/record.ts'
 import type { NodeChain } from '../model/convergence.ts'
+import { type CompiledFault, isLasting } from '../model/link-rules.ts'
 import type { Repetition } from '../model/values.ts'
 
 export interface FaultProgress {
@@ -35,6 +37,26 @@ export interface RunProgress {
   readonly canaries: { readonly sent: number; readonly refused: number }
   /** Notes so far, the oldest first. */
   readonly notes: readonly string[]
+}
+
+/** Returns the state of a fault by what the journal says about it. */
+export function readFaultState(
+  { starts, commands, phases }: RunRecord,
+  compiled: CompiledFault,
+  window: FaultWindow | undefined,
+): Pick<FaultProgress, 'state' | 'until'> {
+  if (!window) return { state: 'waiting', until: null }
+  const { fault, injectedAt, liftedAt, endedAt, plannedStart, plannedEnd, failures } = window
+  const step = compiled.traits.step && commands?.find(({ name }) => name === fault)
+  const hasFailed =
+    failures.length > 0 ||
+    (step && step.endedAt !== null && step.exitCode !== 0) ||
+    starts?.some(start => start.fault === fault && start.failure !== undefined)
+  if (hasFailed && (injectedAt === null || endedAt !== null)) return { state: 'failed', until: null }
+  if (injectedAt === null) return { state: phases.at(-1)?.phase === 'inject' ? 'injecting' : 'over', until: null }
+  if (liftedAt !== null) return { state: endedAt === null ? 'lifting' : 'over', until: null }
+  // The timeout of a step counts from its start.
+  return { state: 'active', until: isLasting(compiled) ? null : plannedEnd + (step ? injectedAt - plannedStart : 0) }
 }
 
 /** Returns the progress with its times converted. The display has another clock than a simulator or a time lapse. */

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { type Alarm, alarmSchema, assertionSchema, MAX_ASSERTIONS, placeOfAlarm } from '../../api/alarm.ts'
 import { exitSchema, isCrash } from '../../api/node-exit.ts'
 import type { NodeEvent, NodeStatus } from '../../api/observation.ts'
+import { compileLazily } from '../../foundation/compiled-schema.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import type { Newcomers } from '../history/newcomers.ts'
 import { Observations } from '../history/observations.ts'
@@ -40,6 +41,8 @@ const MAX_ORDERLY_EXITS = MAX_NODE_ERRORS / 4
 const MAX_ERROR_CHARS = 400
 /** Other events leave so much of the record free. */
 const ROOM_FOR_ALARMS = 1_000
+
+const compiledDigest = compileLazily(digestSchema)
 
 type FirstFacts = Pick<RunRecord, 'experiment' | 'testnet' | 'injector' | 'timeLapse' | 'canaryAccounts'>
 type ObservationEntry = EntryOf<'round' | 'event' | 'gap' | 'exit' | 'status-error' | 'usage'>
@@ -85,6 +88,8 @@ export class Recorder {
   readonly listeners = new Set<(event: RecordedEvent) => void>()
   /** Called before an entry that shows the end of a process. What explains it must come first, because a journal can stop anywhere. */
   beforeProcessEnd = (): void => {}
+  /** Called after an entry that says that a fault is in force, is being lifted, or is over. */
+  afterFaultChange = (): void => {}
   readonly #previous = new Map<string, StatusDigest>()
   readonly #statusErrors = new Map<string, string | undefined>()
   /** The alarms as they were sent, with their positions among the events, by node and name. */
@@ -152,6 +157,7 @@ export class Recorder {
 
   evidence(fault: string, evidence: FaultEvidence): void {
     this.append({ kind: 'evidence', fault, evidence })
+    if (evidence.injectedAt ?? evidence.liftedAt ?? evidence.endedAt) this.afterFaultChange()
   }
 
   /** Records what is new about the start of a fault. Returns that start, which shows later news too. */
@@ -318,7 +324,7 @@ function digestOf(status: NodeStatus): StatusDigest | null {
     const { pid, startedAt, now, lagMs, head, finalized, peers, mesh, pool, reorgs, state, validators } = status
     const chain = chainInStatus(status)
     const [recent, heights] = [chain.recent.slice(0, MAX_RECENT), chain.heights?.slice(0, MAX_RECENT)]
-    const digest = digestSchema.parse({
+    const digest = compiledDigest().parse({
       pid,
       startedAt,
       head,

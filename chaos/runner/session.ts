@@ -23,6 +23,7 @@ import { reasonOf } from '../target/reason.ts'
 import type { ChaosTarget } from '../target/target.ts'
 import { withLostRowsCovered } from './lost-rows.ts'
 import type { FaultProgress, RunProgress } from './progress.ts'
+import { readFaultState } from './progress.ts'
 import { type Recorder, startRecording } from './recorder.ts'
 import { Sampler } from './sampler.ts'
 import { SeenBlocks } from './seen-blocks.ts'
@@ -30,6 +31,8 @@ import { asChainMs, elapse } from './time.ts'
 
 /** Least time between two requests for the ends of processes. */
 const EXITS_MS = 1_000
+
+type FaultAim = Omit<FaultProgress, 'state' | 'until'>
 
 export interface SessionOptions {
   readonly experiment: Experiment
@@ -71,7 +74,7 @@ export class Session implements LiveTestnet {
   halts: readonly Halt[] = []
   /** True when the testnet no longer exists. */
   gone = false
-  readonly #faults = new Map<string, FaultProgress>()
+  readonly #faults = new Map<string, FaultAim>()
   readonly #waits = new Set<Pick<RunProgress, 'message' | 'until'>>()
   readonly #onProgress: (progress: RunProgress) => void
   readonly #names = new BranchNames()
@@ -82,6 +85,7 @@ export class Session implements LiveTestnet {
   #phase: PhaseName = 'preflight'
   /** The nodes that were silent or had a new process since their ends were last polled. */
   #mayHaveEnded = new Set<string>()
+  #heads: RunProgress['heads'] = []
   #message = ''
   #until: number | null = null
 
@@ -109,6 +113,7 @@ export class Session implements LiveTestnet {
     const canaryAccounts = target.canaries?.addresses.length ?? 0
     const lapse = target.timeLapse && { timeLapse: target.timeLapse.factor }
     this.recorder = startRecording({ experiment, testnet, injector: fidelity, ...lapse, canaryAccounts }, now, journal)
+    this.recorder.afterFaultChange = () => this.report()
     this.recorder.beforeProcessEnd = () => this.noteExits()
     this.revise(experiment)
     this.sampler = new Sampler([...this.clients.values()], this.recorder, {
@@ -150,8 +155,6 @@ export class Session implements LiveTestnet {
     const isCut = compiled.traits.splitsNetwork && !isTentative && !compiled.isOnServices
     this.#faults.set(fault.name, {
       name: writtenName(fault),
-      state: 'waiting',
-      until: null,
       targets: isTentative ? [] : compiled.targets,
       sides: isCut ? new Reachability(this.testnet.nodes, [compiled]).sides() : [],
       ...(fault.repetition && { repetition: fault.repetition }),
@@ -221,13 +224,8 @@ export class Session implements LiveTestnet {
     await this.#journal?.flush?.()
   }
 
-  fault(name: string): FaultProgress {
+  fault(name: string): FaultAim {
     return this.#faults.get(name)!
-  }
-
-  setFault(name: string, change: Pick<FaultProgress, 'state' | 'until'>): void {
-    this.#faults.set(name, { ...this.fault(name), ...change })
-    this.report()
   }
 
   /** The wanted interval between rounds, or a longer one if the record could not hold the run otherwise. */
@@ -291,6 +289,7 @@ export class Session implements LiveTestnet {
     if (this.#mayHaveEnded.size > 0 && this.now() - this.#exitsAt >= EXITS_MS) void this.pollExits(this.#mayHaveEnded)
     this.#silent = new Set([...this.#silent.difference(digests), ...silent])
     this.halts = haltsOf(this.record, this.compiled)
+    this.#heads = this.#names.of(this.sampler.rounds.at(-1)?.views ?? [])
     this.report()
   }
 
@@ -328,8 +327,12 @@ export class Session implements LiveTestnet {
   /** Returns one entry for each fault of the file: of its repetitions the last that has begun, or else the first. */
   #latestRepetitions(): FaultProgress[] {
     const shown = new Map<string, FaultProgress>()
-    for (const fault of this.#faults.values())
+    const windows = new Map(this.record.windows.map(window => [window.fault, window]))
+    for (const compiled of this.compiled) {
+      const { name } = compiled.fault
+      const fault = { ...this.fault(name), ...readFaultState(this.record, compiled, windows.get(name)) }
       if (fault.state !== 'waiting' || !shown.has(fault.name)) shown.set(fault.name, fault)
+    }
     return [...shown.values()]
   }
 
@@ -342,7 +345,7 @@ export class Session implements LiveTestnet {
       message: this.#message,
       until: this.#until,
       ...this.#waits.values().next().value,
-      heads: this.#names.of(last?.views ?? []),
+      heads: this.#heads,
       views: last?.views ?? [],
       silent: last?.silent ?? [],
       faults: this.#latestRepetitions(),

@@ -3,6 +3,7 @@
 import type { FaultEffect } from '../faults/effect.ts'
 import { serviceHistoryOf } from '../faults/history-of.ts'
 import { faultTypeOf } from '../faults/table.ts'
+import { ENDING_MS } from '../history/constants.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import { isCutOff } from '../history/history.ts'
 import { oncePerHistory } from '../history/once.ts'
@@ -10,13 +11,22 @@ import { stopsNodes } from '../model/traits.ts'
 
 export type WindowEffect = FaultEffect & { readonly window: Window }
 
+/** The effects that a runner has already found. It looks after every stage, and each effect takes a pass over the whole run. */
+const proven = new WeakMap<RunHistory['observations'], Map<string, FaultEffect>>()
+
 export const effectsOf = oncePerHistory((history): readonly WindowEffect[] =>
   history.windows.map((window, index) => {
     // The counters of a fault are collected at its end.
     if (isCutOff(history.record, window.record, window.compiled))
       return { window, holds: null, text: 'the journal ends before the fault does', lines: [], figures: {} }
+    const known = proven.getOrInsertComputed(history.observations, () => new Map())
+    const earlier = known.get(window.record.fault)
+    if (earlier) return { window, ...earlier }
     const own = window.compiled.isOnServices ? serviceHistoryOf(history) : history
-    return { window, ...faultTypeOf(window.compiled.fault.action).effect(own, own.windows[index]!) }
+    const effect = faultTypeOf(window.compiled.fault.action).effect(own, own.windows[index]!)
+    // Late reports may still contradict the effect of a fault that has just ended.
+    if (effect.holds && window.gone + ENDING_MS < history.lastRoundAt) known.set(window.record.fault, effect)
+    return { window, ...effect }
   }),
 )
 

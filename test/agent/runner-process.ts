@@ -61,6 +61,7 @@ export async function runFaultOf({
     counters: [],
   }
   const links = hasAgents ? overAgents(nodes, { run, id, notAfter }) : overNodes(nodes)
+  console.log('injecting')
   await runFault(
     compiled!,
     {
@@ -94,7 +95,6 @@ export async function runFaultOf({
       report: evidence => addEvidence(window, evidence),
       flush: async () => {},
       onRenewal: () => {},
-      onState: state => console.log(state),
     },
     new AbortController().signal,
   )

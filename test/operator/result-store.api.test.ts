@@ -120,7 +120,8 @@ describe.skipIf(tier.missing !== undefined)('the store of results', () => {
       randomBytes(3_000).toString('base64').replace(/.{12}/g, '$&.').slice(0, 4_000),
     )
     const record = { ...healthyRun(), notes }
-    expect(await keep(place, record)).toEqual({ record: place.id, problems: [] })
+    // An idle connection may time out while this process packs the folder. A runner then tries again.
+    expect(await keep({ ...place, patienceMs: 30_000 }, record)).toEqual({ record: place.id, problems: [] })
     const folder = await fetched(place)
     expect(readdirSync(folder)).toContain('report.html')
     const kept = readRunFolder(folder)
