@@ -53,7 +53,7 @@ const layers = {
   'clients/ethereum/execution': [...reading, 'runtime', 'testnet', 'node', 'clients/(ethereum|sidecar)'],
 
   testnet: [...base, ...presets, 'chaos', 'node/chain'],
-  local: [...world, 'clients/setup', 'clients/sidecar/shared'],
+  local: [...world, 'clients/setup', 'clients/sidecar/shared', 'clients/observer', 'clients/families/readers'],
   operator: [...world, 'clients/(setup|probes)'],
   sim: [...base, 'testnet', 'runtime', 'node', 'chaos'],
   sdk: [...world, 'clients/probes', 'local', 'operator'],

@@ -6,7 +6,7 @@ import { protocolOf, type Testnet } from './testnet.ts'
 
 /** Returns what the chain promises by its protocol, or by the API through which its clients are read. */
 export function defaultPromises({ chain, groups }: Pick<Testnet['spec'], 'chain' | 'groups'>): ChainPromises {
-  const read = groups.find(group => isProducer(group) && group.client?.exec?.api)
+  const read = groups.find(group => (isProducer(group) || group.nodes) && group.client?.exec?.api)
   const api = apiSettingsOf(read?.client?.exec?.api).standard
   // What the API of a preset reports, the file's own query may not.
   return promisesOfProtocol[

@@ -305,3 +305,6 @@ export interface FaultStatus {
   /** Why the row has not done what it says for all of its time; its counters then prove nothing. */
   readonly failure?: string
 }
+
+/** The `pid` of a node that Trellis did not start. */
+export const UNKNOWN_PID = 0

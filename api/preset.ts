@@ -40,7 +40,8 @@ export function splitClient(client: unknown): { from: string; field: Path; rest:
 }
 
 /** Returns a Testnet as it is written, with the fields of its presets below its own. */
-export function resolvePresets(testnet: object, read: PresetReader): Resolution {
+export function resolvePresets(written: object, read: PresetReader): Resolution {
+  const testnet = withAttachedDefaults(written)
   const [ownChain = {}, groups] = ['chain', 'groups'].map(field => valueAt(testnet, ['spec', field]))
   const unchanged = { plain: testnet, violations: [], problem: () => undefined }
   if (!Array.isArray(groups) || !isFields(ownChain)) return unchanged
@@ -48,7 +49,8 @@ export function resolvePresets(testnet: object, read: PresetReader): Resolution 
   const uses = groups.flatMap((group: unknown, index) => {
     const own = splitClient(valueAt(group, ['client']))
     if (!own) return []
-    const [layers, path] = [read(own.from), ['spec', 'groups', index, 'client', ...own.field]]
+    const [whole, path] = [read(own.from), ['spec', 'groups', index, 'client', ...own.field]]
+    const layers = Array.isArray(whole) && listsNodes(group) ? whole.map(readingPart) : whole
     if ('from' in own.rest || (own.field[0] === 'from' && 'preset' in own.rest))
       violations.push({ path, message: 'a client has either `preset` or `from`', fix: 'remove one of them' })
     if (!Array.isArray(layers)) violations.push({ path, ...layers })
@@ -93,6 +95,28 @@ export function resolvePresets(testnet: object, read: PresetReader): Resolution 
       return use && inPreset(violation, 3, { client: use.client }, use.layers)
     },
   }
+}
+
+const listsNodes = (group: unknown): group is { nodes: unknown[] } => Array.isArray(valueAt(group, ['nodes']))
+
+/** Adds what follows from a list of nodes that already run: their number, and that no protocol of Trellis starts them. */
+function withAttachedDefaults(testnet: object): object {
+  const spec = valueAt(testnet, ['spec'])
+  if (!isFields(spec) || !Array.isArray(spec.groups) || !spec.groups.some(listsNodes)) return testnet
+  const groups = spec.groups.map(group => (listsNodes(group) ? { count: group.nodes.length || 1, ...group } : group))
+  return { ...testnet, spec: override({ chain: { protocol: 'exec' } }, { ...spec, groups }) }
+}
+
+/** Returns what a preset says about reading a node. Only the testnet's own file may let Trellis write to one that runs. */
+function readingPart({ chain: { finality, promises }, client, problem }: PresetLayer): PresetLayer {
+  const given = (fields: Fields) => Object.fromEntries(Object.entries(fields).filter(([, it]) => it !== undefined))
+  const { api, status, watch, produce } = isFields(client.exec) ? client.exec : ({} as Fields)
+  const url = isFields(api) && typeof api.url === 'string' ? api.url.replace(/^http:\/\/[^/]*/, '{url}') : undefined
+  const exec = given({ api: isFields(api) ? given({ ...api, url, startingBlocks: undefined }) : api, status, watch })
+  // Such a lottery is the one that Trellis holds when it asks for the blocks.
+  const isOurs = produce !== undefined && isFields(promises) && promises.blocks === 'lottery'
+  const kept = isOurs ? { ...promises, blocks: 'unknown' } : promises
+  return { chain: given({ finality, promises: kept }), client: { exec }, variations: {}, problem }
 }
 
 /** Later layers win. Objects are merged field by field, `null` removes a field, and any other value replaces it. */

@@ -3,6 +3,7 @@
 
 import { z } from 'zod'
 import { familyFields } from '../clients/families/specs.ts'
+import { listedNodesSchema, nodeCommandsSchema } from './attached.ts'
 import { defencesSchema, MAX_IDENTITIES } from './attack.ts'
 import { exposeSchema } from './expose.ts'
 import { RATE_MEANING } from './link.ts'
@@ -249,6 +250,8 @@ const group = z.strictObject({
     .max(MAX_NODES)
     .default(1)
     .describe(`Number of nodes. All groups together may have ${MAX_NODES}.`),
+  nodes: listedNodesSchema.optional(),
+  commands: nodeCommandsSchema.optional(),
   identities: z
     .int()
     .min(1)

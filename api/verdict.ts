@@ -160,7 +160,7 @@ export interface Verdict {
   /** The finding that decided, and why; absent when the run has passed. */
   readonly cause?: { readonly finding: Finding['id']; readonly kind: FindingCause } | undefined
   /** What made the faults on links: rules of the kernel, the nodes themselves, below encryption, or the simulator. */
-  readonly fidelity: 'kernel' | 'userspace' | 'simulated'
+  readonly fidelity: 'kernel' | 'userspace' | 'simulated' | 'commands'
   /** How many times as fast as true time the nodes ran. All times of the verdict are those of the chain. */
   readonly timeLapse?: number | undefined
   /** The seed and hash of a simulated run, as in its record. */

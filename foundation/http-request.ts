@@ -1,8 +1,26 @@
 // HTTP requests with limits on time and size. With node:http, because `fetch` takes several times the CPU time, and memory too.
 
-import { Agent, type IncomingHttpHeaders, type IncomingMessage, type RequestOptions, request } from 'node:http'
+import {
+  Agent,
+  type AgentOptions,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  type RequestOptions,
+  request,
+} from 'node:http'
 import type { Duplex, Readable } from 'node:stream'
 import { urlToHttpOptions } from 'node:url'
+
+/** Returns a function that gives the agent for a URL. Most processes never need TLS, so it is loaded on demand. */
+export function agentsByProtocol(options: AgentOptions): (url: string) => Agent {
+  const plain = new Agent(options)
+  let secure: Agent | undefined
+  return url => {
+    if (!/^https:/i.test(url)) return plain
+    secure ??= new (process.getBuiltinModule('node:https').Agent)(options)
+    return secure
+  }
+}
 
 /** An idle connection is closed well before a server of ours would close it, which could cross a request. */
 const keptAlive = new Agent({ keepAlive: true, timeout: 3_000 })

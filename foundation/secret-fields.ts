@@ -39,6 +39,8 @@ export const assignmentPatterns = [
 
 /** These match the user of a URL or of curl, and the password. A port before a list of `ID@HOST` is none. */
 const URL_PASSWORD = /(:\/\/[^\s:/@"]{0,256}:)(?!\d+[,;?])([^\s/"]{1,1024})(?=@)/g
+/** A provider of nodes may put the key of an API into the path of a `url`. */
+const PATH_KEY = /(?<=[^/]\/)(?=[a-z_-]{0,64}\d)[\w-]{24,128}(?=$|[/?])/gi
 const USER_PASSWORD = /((?<!\S)(?:-u |--user[= ])["']?[a-z][\w.@-]{0,256}:)([^\s"']+)/gi
 
 /** Returns what takes the place of a secret. `isSuspect`: its name alone does not prove that it is one. */
@@ -80,6 +82,7 @@ function walk(value: unknown, parent: string, replace: Replace): unknown {
     const label = field === 'value' && typeof name === 'string' ? name : field
     const isNamed = parent === 'env' || parent === 'headers' || /token$|_key$/i.test(label) || CERTAIN_NAME.test(label)
     const text = String(inner)
+    if (field === 'url' && parent === 'nodes') return inText(text, replace).replace(PATH_KEY, key => replace(key))
     const rest = isNamed ? inNamed(label, text, replace) : text
     const replaced = parent === 'files' ? inFile(rest, replace) : inText(rest, replace)
     return replaced === text ? inner : replaced

@@ -14,12 +14,13 @@ import { canarySource } from '../testnet/canary.ts'
 import { expand } from '../testnet/expand.ts'
 import { testnetFacts } from '../testnet/facts.ts'
 import { longestStartMs, longestStopMs } from '../testnet/start-timeout.ts'
+import { commandFaults } from './attached/faults.ts'
 import { controlNode } from './control-client.ts'
 import { ordersInFiles } from './maintenance-orders.ts'
 import { runLinks } from './network/run-links.ts'
 import { otherArguments } from './other-arguments.ts'
 import { isAlive } from './process-identity.ts'
-import { hasNamespaces, readRecord, recordReader, type TestnetRecord } from './record.ts'
+import { hasAttachedNodes, hasNamespaces, readRecord, recordReader, type TestnetRecord } from './record.ts'
 import { nodeConfigFile, readJson } from './state-folder.ts'
 import { inTimeLapse } from './time-lapse.ts'
 
@@ -103,6 +104,7 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
       (readLatest()?.nodes ?? []).flatMap(({ name, exits = [] }) => exits.map(exit => ({ node: name, ...exit }))),
     gone: async () =>
       isAlive(readRecord(folder)?.supervisor ?? null) ? undefined : `testnet ${expanded.name} was taken down`,
+    ...(hasAttachedNodes(record) && commandFaults(folder, record.file, expanded.nodes)),
   }
 }
 

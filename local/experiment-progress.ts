@@ -34,7 +34,7 @@ const run = z.object({
   pid: z.number(),
   /** Milliseconds since the epoch. */
   startedAt: z.number(),
-  fidelity: z.enum(['kernel', 'userspace']),
+  fidelity: z.enum(['kernel', 'userspace', 'commands']),
   phase: z.string(),
   message: z.string(),
   until: z.number().nullable(),

@@ -3,6 +3,7 @@
 import { hash, randomBytes } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
+import { isAttached, notStartedByTrellis } from '../api/attached.ts'
 import { timeoutsOf } from '../api/exec.ts'
 import { joinTimeOf } from '../api/join-time.ts'
 import { milliCores } from '../api/quantity.ts'
@@ -73,7 +74,15 @@ export async function provision(
   progress: (text: string) => void = () => {},
 ): Promise<ProvisionedTestnet> {
   const stopped = findTestnet(root, given.metadata.name)?.record?.testnet as Testnet | undefined
-  const testnet = withSavedIdentity(root, withGenesisHash(given, file, from?.manifest.testnet ?? stopped), from)
+  const attaching = isAttached(given.spec) ? await import('./attached/configs.ts') : undefined
+  if (attaching && from)
+    throw new LocalError(
+      'refused',
+      ...notStartedByTrellis(given.metadata.name, 'restore their data', 'leave out --from'),
+    )
+  const testnet = attaching
+    ? await attaching.identifyNodes(given, clientCommand, signal)
+    : withSavedIdentity(root, withGenesisHash(given, file, from?.manifest.testnet ?? stopped), from)
   const { name } = testnet.metadata
   if (testnet.spec.suspend) {
     throw new LocalError(
@@ -100,7 +109,7 @@ export async function provision(
     const record = await orAsBefore(folder, kept, async () => {
       const names = processesIn(expanded).map(node => node.name)
       const addresses = await planAddresses(names, folder, usedHosts(root, name), {
-        portsOf: clientPorts(expanded, direct),
+        portsOf: attaching ? () => undefined : clientPorts(expanded, direct),
       })
       const chosen = place(recordOf(testnet, expanded, addresses, file, program, kept))
       if (timeLapse) chosen.timeLapse = { factor: timeLapse, origin: chosen.createdAt }
@@ -121,8 +130,8 @@ export async function provision(
   })
   return await orAsBefore(folder, kept, async () => {
     if (from) await (await import('./saved/restore.ts')).restoreData(from, folder, record)
-    const configs = writeConfigs(folder, expanded, record, clientCommand)
-    await setUp(configs, signal)
+    if (attaching) attaching.writeObserverConfigs(folder, expanded, clientCommand)
+    else await setUp(writeConfigs(folder, expanded, record, clientCommand), signal)
     return { folder, record, resumed }
   })
 }
@@ -207,6 +216,8 @@ function usable(root: string, testnet: Testnet): LocalTestnet | undefined {
   }
   if (!record) return found
   const kept = testnetSchema.safeParse(record.testnet).data
+  // Such a folder keeps no chain.
+  if (kept && isAttached(kept.spec) && isAttached(testnet.spec)) return found
   const difference = kept ? chainDifference(testnet, kept) : 'the version of Trellis'
   if (difference) {
     throw new LocalError(
@@ -245,13 +256,14 @@ function recordOf(
     program: [...program],
     // The preparing process, until the supervisor replaces it.
     supervisor: { pid: process.pid, identity: identityOf(process.pid) ?? '' },
-    nodes: processesIn(expanded).map(({ name, group, role, region, peerId, joins, client }) => ({
+    nodes: processesIn(expanded).map(({ name, group, role, region, peerId, joins, client, attached }) => ({
       name,
       group,
       role,
       region,
       peerId,
       address: addresses.get(name)!,
+      ...(attached && { origin: new URL(attached.url).origin }),
       ...(isService({ role }) && { program: nodeProgram({}, SERVICE_PROGRAM) }),
       limits: limitsOf(testnet, group),
       ...(client && { stopTimeoutMs: timeoutsOf(client.settings.exec).stopTimeoutMs }),
@@ -283,8 +295,8 @@ function writeConfigs(
 }
 
 /** What a node needs to be installed. */
-const programsOf = ({ client }: ProcessSpec): string[] =>
-  client ? [client.settings.command ?? client.client.program, ...(client.client.otherPrograms ?? [])] : []
+const programsOf = ({ client, attached }: ProcessSpec): string[] =>
+  client && !attached ? [client.settings.command ?? client.client.program, ...(client.client.otherPrograms ?? [])] : []
 
 /** Hosts of other testnets that may be running. */
 export function usedHosts(root: string, except: string): Set<string> {

@@ -22,6 +22,7 @@ export type ProcessRef = z.infer<typeof process>
 /**
  * not-joined: its group joins later. unable: runs, but cannot work until it is restarted, for example because its disk was
  * full. waiting: between a crash and its restart. killed: ended on request and left down. failed: not restarted any more.
+ * silent: an attached node does not answer.
  */
 const nodeStates = [
   'not-joined',
@@ -29,6 +30,7 @@ const nodeStates = [
   'starting',
   'ready',
   'unable',
+  'silent',
   'waiting',
   'paused',
   'killed',
@@ -56,6 +58,8 @@ const node = z.object({
   region: z.string(),
   peerId: z.string(),
   address,
+  /** Present for a node that already runs: its URL without the path and the credentials. `address` is that of its observer. */
+  origin: z.string().optional(),
   /**
    * Present when it runs in the namespaces of its testnet (network/). `host`: at which it listens and its peers reach it. The ports
    * of `address` lead to the same ports there, and these also over UDP.
@@ -130,6 +134,9 @@ const record = z.object({
   nodes: z.array(node).max(MAX_RECORDED_NODES),
 })
 export type TestnetRecord = z.infer<typeof record>
+
+export const hasAttachedNodes = (record: Pick<TestnetRecord, 'nodes'> | undefined): boolean =>
+  record?.nodes[0]?.origin !== undefined
 
 export const hasNamespaces = ({ nodes }: Pick<TestnetRecord, 'nodes'>): boolean => nodes.some(({ inside }) => inside)
 

@@ -14,7 +14,8 @@ import { RunningCommand } from '../foundation/running-command.ts'
 const WRAPPER = `mark=TRELLIS_COMMAND_ID=$1; shift
 ( (
   trap '' HUP INT TERM
-  read -r _ <&3
+  read -r order <&3
+  [ "$order" != keep ] || exit
   for _ in 1 2 3 4 5; do
     pids=$(grep -lszxF "$mark" /proc/[0-9]*/environ | cut -d/ -f3)
     [ -n "$pids" ] || break
@@ -28,11 +29,16 @@ exec "$@" 2>&1 3<&-`
 /** Longest wait for the watchdog and the rest of the output. */
 const CLOSE_MS = 5_000
 
-/** Resolves when its processes have ended. An abort kills them. @throws when no process can be created */
+/**
+ * Resolves when its processes have ended. An abort kills them. With `keepsDaemons`, a command that ends by itself may
+ * leave processes that do not use its output, such as a node that it has started.
+ * @throws when no process can be created
+ */
 export async function runCommand(
   words: readonly string[],
   env: NodeJS.ProcessEnv,
   { signal, onStart }: Pick<CommandRequest, 'signal' | 'onStart'>,
+  keepsDaemons = false,
 ): Promise<CommandEnd> {
   const child = spawn('/bin/sh', ['-c', WRAPPER, 'trellis', randomUUID(), ...words], {
     env,
@@ -44,7 +50,7 @@ export async function runCommand(
   const lifeline = (child.stdio[3] as Duplex).on('error', () => {}).resume()
   onStart()
   const ended = await once(child, 'exit', { signal }).catch(() => undefined)
-  lifeline.end()
+  lifeline.end(keepsDaemons && ended ? 'keep\n' : '')
   if (!(await command.within(CLOSE_MS, command.ended))) {
     // The command has stopped or killed its watchdog.
     command.close()

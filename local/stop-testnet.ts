@@ -7,7 +7,14 @@ import { STOP_GRACE_MS } from '../runtime/supervisor/restart-policy.ts'
 import { askStop } from './control-client.ts'
 import { LocalError } from './errors.ts'
 import { continueNode, findByArgument, isAlive, signalGroup, signalProcess } from './process-identity.ts'
-import { type ProcessRef, readRecord, stopGraceMs, type TestnetRecord, writeRecord } from './record.ts'
+import {
+  hasAttachedNodes,
+  type ProcessRef,
+  readRecord,
+  stopGraceMs,
+  type TestnetRecord,
+  writeRecord,
+} from './record.ts'
 import { nodeFolder } from './state-folder.ts'
 import { emptyTargets } from './targets-file.ts'
 import type { LocalTestnet } from './testnets.ts'
@@ -24,7 +31,8 @@ export async function stopTestnet(testnet: LocalTestnet, progress: (text: string
   const { folder, name } = testnet
   const supervisor = testnet.record?.supervisor ?? null
   if (isAlive(supervisor)) {
-    progress(`stopping ${name}: its supervisor (process ${supervisor.pid}) ends the nodes`)
+    if (!hasAttachedNodes(testnet.record))
+      progress(`stopping ${name}: its supervisor (process ${supervisor.pid}) ends the nodes`)
     try {
       await askStop(folder)
     } catch {

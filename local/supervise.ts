@@ -7,7 +7,7 @@ import { LocalError } from './errors.ts'
 import { awaitJoins } from './joining.ts'
 import type { LocalMetrics } from './metrics.ts'
 import { Namespaces } from './network/namespaces.ts'
-import { hasNamespaces, readRecord, type TestnetRecord } from './record.ts'
+import { hasAttachedNodes, hasNamespaces, readRecord, type TestnetRecord } from './record.ts'
 import { Sidecars } from './sidecars.ts'
 import { discardUnused, testnetFolder } from './state-folder.ts'
 import { leaveStopped } from './stop-testnet.ts'
@@ -103,7 +103,13 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   await sidecars.stop()
   await network?.stop()
   const by = requested.signal.aborted ? 'request' : timeUp.signal.aborted && !stop.aborted ? 'ttl' : 'signal'
-  if ((by === 'ttl' && failure === undefined) || (isUnproven && by !== 'request') || isInVain || options.isUnwanted?.())
+  const keepsNothing = isUnproven || hasAttachedNodes(record)
+  if (
+    (by === 'ttl' && failure === undefined) ||
+    (keepsNothing && by !== 'request') ||
+    isInVain ||
+    options.isUnwanted?.()
+  )
     deleteTestnet(folder)
   else if (by === 'request' || !discardUnused(folder)) leaveStopped(folder, supervisor.record)
   if (failure !== undefined) throw failure

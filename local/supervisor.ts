@@ -3,6 +3,7 @@
 import { followsChain } from '../api/roles.ts'
 import type { ProcessAct } from '../chaos/target/target.ts'
 import type { ActionOptions, NodeAction } from '../runtime/supervisor/supervised-process.ts'
+import { AttachedNode } from './attached/node.ts'
 import { LocalError } from './errors.ts'
 import type { Namespaces } from './network/namespaces.ts'
 import { childHandle } from './node-handle.ts'
@@ -34,12 +35,12 @@ export interface SupervisorOptions {
 
 export class Supervisor {
   readonly #options: SupervisorOptions
-  readonly #nodes: Map<string, SupervisedNode>
+  readonly #nodes: Map<string, SupervisedNode | AttachedNode>
   #base: TestnetRecord
   #writeTimer: NodeJS.Timeout | undefined
   #pollTimer: NodeJS.Timeout | undefined
   #waiters = new Set<() => void>()
-  #queue: SupervisedNode[] = []
+  #queue: (SupervisedNode | AttachedNode)[] = []
   #stopping: Promise<void> | undefined
   /** True when a node has been ready, so that there is a chain. */
   #wasReady = false
@@ -51,7 +52,7 @@ export class Supervisor {
     this.#nodes = new Map(
       options.record.nodes.map(record => [
         record.name,
-        new SupervisedNode({
+        new (record.origin ? AttachedNode : SupervisedNode)({
           folder: options.folder,
           record,
           connect: reports =>

@@ -1,4 +1,5 @@
 // A testnet in a time lapse. Its nodes and the runner count in the chain's time, and the supervisor and the kernel in true time.
+import { isAttached } from '../api/attached.ts'
 import { type Link, linkValue, linkWith } from '../api/link.ts'
 import { runsClients, type Testnet } from '../api/testnet.ts'
 import type { ChaosTarget, Lifecycle } from '../chaos/target/target.ts'
@@ -14,6 +15,7 @@ export function checkTimeLapse(testnet: Testnet): void {
     throw new LocalError('refused', `${metadata.name} cannot run in a time lapse: ${why}`, fix)
   }
   if (!runsClients(spec)) refuse('that is for the clients of other projects', 'use --simulated')
+  if (isAttached(spec)) refuse('Trellis did not start its nodes')
   if (spec.chain.execution) refuse("its consensus is Trellis' own node")
   if (spec.services?.length) refuse('it has services')
   const limited = spec.groups.find(({ name }) => limitsOf(testnet, name)?.cpu)

@@ -231,6 +231,8 @@ interface EndedTestnet {
   readonly name: string
   /** The folder in which its data is kept. */
   readonly keptIn?: string
+  /** Whether its nodes run on, because Trellis did not start them. */
+  readonly isDetached?: boolean
   /** How many node processes had lost their supervisor. */
   readonly orphans: number
 }

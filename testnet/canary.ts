@@ -1,4 +1,5 @@
 // Signs the canary transactions of a chaos run, from the accounts that the genesis funds for them.
+import { maySend } from '../api/attached.ts'
 import { APPLICATION_ACCOUNTS, CANARY_ACCOUNTS } from '../api/testnet.ts'
 import type { CanarySource } from '../chaos/target/target.ts'
 import { signingKey } from '../foundation/ed25519.ts'
@@ -46,6 +47,7 @@ export const canarySource = (expanded: ExpandedTestnet): CanarySource | undefine
 
 /** Undefined where a client takes none, or runs an application that may not know them. */
 function clientCanaries({ nodes }: ExpandedTestnet): CanarySource | undefined {
+  if (nodes.some(({ attached, client }) => attached && !maySend(client?.settings.exec))) return undefined
   const [first] = nodes
   if (!first?.client || nodes.some(({ client }) => client?.client.hasOtherApplication?.(client.settings)))
     return undefined

@@ -17,6 +17,7 @@ export interface NodePorts {
 }
 
 export interface EndpointNode {
+  readonly name?: string
   readonly group: string
   readonly closedPorts?: readonly string[] | undefined
   readonly parameters?: ChainParameters | undefined
@@ -31,6 +32,8 @@ export function groupClient(testnet: Testnet, { group }: Pick<EndpointNode, 'gro
 /** Returns the endpoints without those at closed ports. `trellis` is the API that Trellis serves for every node. */
 export function nodeEndpoints(testnet: Testnet, node: EndpointNode, { host, http, client = {} }: NodePorts): Endpoints {
   const trellis = `http://${host}:${http}`
+  const listed = testnet.spec.groups.flatMap(({ nodes = [] }) => nodes).find(({ name }) => name === node.name)
+  if (listed) return { rpc: listed.url, trellis }
   const program = groupClient(testnet, node)
   const templates = program?.endpoints
   if (!templates) return { rpc: trellis, metrics: `${trellis}/metrics`, trellis }

@@ -30,6 +30,7 @@ import { pickFamilySettings } from '../clients/families/specs.ts'
 import { withExec } from '../clients/families/with-exec.ts'
 import { anyProgram } from '../clients/presets/exec.ts'
 import { seededRng } from '../foundation/random.ts'
+import { attachedFields } from './attached.ts'
 import { genesisOf } from './genesis.ts'
 import { derive } from './identity.ts'
 import { namedProcesses } from './node-processes.ts'
@@ -107,6 +108,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
       ...(group.reachable === false && { reachable: false }),
       ...(group.peers && { peerGroups: group.peers }),
       ...(group.joins && { joins: group.joins }),
+      ...(group.nodes && attachedFields(group, group.nodes[index]!, weight)),
     }
   })
 
@@ -251,7 +253,7 @@ function membersOf(group: TestnetGroup, below: Settings, regions: readonly strin
     const settings = override ? mergeSettings(groupSettings, override) : groupSettings
     const region = settings.region ?? regions[index % regions.length] ?? DEFAULT_REGION
     return {
-      name: `${group.name}-${index}`,
+      name: group.nodes?.[index]?.name ?? `${group.name}-${index}`,
       group,
       index,
       region,

@@ -7,6 +7,7 @@ import { usedNodesOf } from '../api/service.ts'
 import { MAX_LISTED_VALIDATORS, validatorPositions } from '../api/signers.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import { describeApi } from '../clients/families/specs.ts'
+import { commandNames } from './attached.ts'
 import { namedProcesses } from './node-processes.ts'
 import { seedNodesOf } from './seeds.ts'
 import { servicesUsing } from './services.ts'
@@ -63,9 +64,11 @@ export function testnetFacts(
     triggersBlocks:
       protocol === 'trellis' ||
       (promises.blocks === 'lottery' &&
+        !nodes[0]?.attached &&
         nodes.every(({ weight, client }) => weight === 0 || client?.client.isTriggered)),
     ...(nodes.some(getsGuessedTransactions) && { guessesTransactions: true }),
     ...(nodes.every(({ client }) => describeApi(client?.client.api).takesProposals) && { takesProposals: true }),
+    ...(nodes.some(({ attached }) => attached) && { isAttached: true }),
     latencyMs: Math.max(0, ...links.map(({ link: { delayMs = 0, jitterMs = 0 } }) => delayMs + jitterMs)),
     ...(attackers.length > 0 && {
       attackers: attackers.map(node => node.name),
@@ -88,6 +91,7 @@ export function testnetFacts(
           ...(validator && positions.size > MAX_LISTED_VALIDATORS && { validatorIndex: positions.get(validator)! }),
           ...(joins && { joins: joinTimeOf(joins, startedAt) }),
           ...(peers && { peers }),
+          ...(node.attached && { commands: commandNames(node.attached.commands) }),
           ...(client && { processes: namedProcesses(client, genesis.execution === true, portsOf?.(name)) }),
           ...(validator && twins.has(name) && { twin: reach(twins.get(name)!) }),
           ...servicesUsing(name, served),

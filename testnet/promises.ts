@@ -1,3 +1,4 @@
+import { isAttached } from '../api/attached.ts'
 import { apiSettingsOf } from '../api/client-api.ts'
 import { defaultPromises } from '../api/default-promises.ts'
 import type { ExecSettings } from '../api/exec.ts'
@@ -15,7 +16,9 @@ const FINALITY_EPOCHS = 3
 /** Returns what the chain promises: the defaults of its protocol, what the settings of its clients imply, and what its file says. */
 export function chainPromises({ spec }: Pick<Testnet, 'spec'>): ChainPromises {
   const protocol = protocolOf(spec)
-  const settings = spec.groups.filter(isProducer).map(({ client }) => client ?? presetAlone)
+  const settings = spec.groups
+    .filter(group => isProducer(group) || group.nodes)
+    .map(({ client }) => client ?? presetAlone)
   const implied = (own: ClientSettings): Partial<ChainPromises> | undefined => {
     const name = clientNameOf(spec.chain, own)
     return protocol === 'trellis' || name === undefined || name === 'exec' ? undefined : clients[name].promises?.(own)
@@ -27,6 +30,8 @@ export function chainPromises({ spec }: Pick<Testnet, 'spec'>): ChainPromises {
     ...settings.map(implied),
     // A snap sync of geth downloads all blocks too.
     !spec.chain.execution && spec.groups.some(mayLackOldBlocks) && { prunes: true },
+    // Somebody else has configured these nodes, and decides which of them mine.
+    isAttached(spec) && { prunes: true, ...(defaultPromises(spec).blocks === 'lottery' && { blocks: 'unknown' }) },
     spec.chain.promises,
   )
   if (promises.blocks !== 'duties' || promises.finality !== 'checkpoints') return promises

@@ -1,5 +1,6 @@
 // The expanded form of a Testnet: all properties of its nodes that do not depend on where they run. Plain JSON.
 
+import type { NodeCommands } from '../api/attached.ts'
 import type { Defences } from '../api/attack.ts'
 import type { Link } from '../api/link.ts'
 import type { Genesis, NodeConfig } from '../api/node-config.ts'
@@ -51,6 +52,8 @@ export interface NodeSpec {
     /** The public key of `keys.network`. */
     readonly publicKey: string
   }
+  /** Present for a node that already runs. It does not have the `keys`. */
+  readonly attached?: { readonly url: string; readonly commands: NodeCommands }
   /** Present for nodes behind NAT. */
   readonly reachable?: false
   /** The groups that it dials, where its own group lists them. */
@@ -65,6 +68,7 @@ export interface ServiceSpec extends Pick<NodeSpec, 'name' | 'group' | 'region' 
   readonly client: Omit<NonNullable<NodeSpec['client']>, 'publicKey'>
   readonly settings: ServiceSettings
   readonly joins?: undefined
+  readonly attached?: undefined
 }
 
 /** What a supervisor or a StatefulSet runs. */

@@ -78,7 +78,8 @@ function checkReader({ standard, ...api }: ApiSettings, { submit, produce }: Exe
 }
 
 function checkUrl(url: string | undefined): RuleViolation[] {
-  if (url === undefined || URL.parse(fill(url, () => '1'))?.protocol === 'http:') return []
+  if (url === undefined || URL.parse(fill(url, name => (name === 'url' ? 'http://node' : '1')))?.protocol === 'http:')
+    return []
   const fix = 'write for example http://{host}:{port.api}/rpc, and let the client serve its API without TLS'
   return violation(['api', 'url'], 'is not a URL with http://', fix)
 }

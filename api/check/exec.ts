@@ -81,7 +81,8 @@ function checkVersion(client: ClientSettings, { chain }: Spec): RuleViolation[] 
   })
 }
 
-function checkQuery(exec: ExecSettings, { chain }: Spec): RuleViolation[] {
+/** Returns the violations of the fields that say how a client is read, with paths below `client`. */
+export function checkQuery(exec: ExecSettings, { chain }: Spec): RuleViolation[] {
   const given = (...fields: (keyof ExecSettings)[]) => fields.filter(field => exec[field])
   if (chain.execution)
     return given('status', 'watch', 'api', 'submit', 'produce', 'setup').map(field =>

@@ -32,6 +32,12 @@ const OWN_ACCOUNTS = `(${sum('load')} * self.?load.?accounts.orValue(${builtInLo
 const groups: readonly Rule[] = [
   {
     path: 'spec.groups[]',
+    rule: '!has(self.nodes) && !has(self.commands)',
+    message: 'the operator cannot attach to nodes that already run: use trellis up on a machine that reaches them',
+    fieldPath: '.nodes',
+  },
+  {
+    path: 'spec.groups[]',
     rule: `${isProducerInCel('self')} || self.role == 'attacker' || !has(self.weight)`,
     message: 'applies to role miner or validator only, or to attackers',
     fieldPath: '.weight',

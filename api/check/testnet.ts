@@ -4,6 +4,7 @@ import { familyHints } from '../../clients/families/specs.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import type { Kind } from '../parse.ts'
 import { type Testnet, testnetSchema } from '../testnet.ts'
+import { checkAttached } from './attached.ts'
 import { checkAttackers } from './attackers.ts'
 import { checkChain } from './chain.ts'
 import { checkExec } from './exec.ts'
@@ -28,6 +29,12 @@ import { checkVariations } from './variations.ts'
 export function checkTestnet(testnet: Testnet): RuleViolation[] {
   const unresolved = checkResolved(testnet)
   if (unresolved.length > 0) return unresolved
+  if (testnet.spec.groups.some(({ nodes, commands }) => nodes ?? commands)) {
+    const own = checkAttached(testnet)
+    return own.length > 0
+      ? own
+      : [checkGroups, checkNetwork, checkPeers, checkProtocol].flatMap(check => check(testnet))
+  }
   return [
     ...checkGroups(testnet),
     ...checkJoins(testnet),

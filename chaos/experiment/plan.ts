@@ -5,6 +5,7 @@ import { isOpen } from '../../api/link.ts'
 import { hasRotation, hasSlots, isFinalByVotes } from '../../api/promises.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
+import { whyNoCommand } from '../faults/by-commands.ts'
 import { compile } from '../faults/compile.ts'
 import type { FaultOutlook, TestnetOutlook } from '../faults/fault-type.ts'
 import { meetingOf } from '../faults/partition/effect.ts'
@@ -235,7 +236,9 @@ function isBeforeForGood(compiled: CompiledFault, height: number | undefined): b
 
 /** Returns why the fault can never begin or be made on this chain, with the fix; undefined when it can. */
 export const whyImpossible = (compiled: CompiledFault, testnet: TestnetFacts): string | undefined =>
-  whyNeverBegins(compiled.fault, testnet) ?? faultTypeOf(compiled.fault.action).whyImpossible?.(compiled, testnet)
+  whyNoCommand(compiled, testnet) ??
+  whyNeverBegins(compiled.fault, testnet) ??
+  faultTypeOf(compiled.fault.action).whyImpossible?.(compiled, testnet)
 
 /** Events that never come, and targets that cannot be picked. */
 function startWarnings(compiled: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): Warning[] {

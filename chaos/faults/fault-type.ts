@@ -2,6 +2,7 @@
 // and the search all derive from that table. A module does no I/O of its own: it gets the means in `FaultRun`.
 
 import type { z } from 'zod'
+import type { FaultCommand } from '../../api/attached.ts'
 import type { KindRules } from '../../api/check/rules.ts'
 import type { ProcessFault, UnsupportedFaults } from '../../api/host-faults.ts'
 import type { Rng } from '../../foundation/random.ts'
@@ -58,6 +59,8 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = Action
   testnetRules?(fault: CompiledFault<Action>, setting: FaultSetting): FaultRule[]
   /** Returns why this chain cannot have the fault, with the fix. The plan and the runner both refuse it then. */
   whyImpossible?(fault: CompiledFault<Action>, testnet: TestnetFacts): string | undefined
+  /** Returns the user's command that makes it on attached nodes. Without one, it is refused there. */
+  command?(fault: CompiledFault<Action>): FaultCommand | undefined
   /** Returns warnings for the plan, each with what to change. */
   warnings?(fault: CompiledFault<Action>, outlook: FaultOutlook): (string | false)[]
   /** Returns its fields with the absolute paths of the user's programs that they name. */

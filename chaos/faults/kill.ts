@@ -70,6 +70,7 @@ export const killFault: FaultType<typeof schema, KillAction> = {
     ],
   ],
   localRules: ({ how }) => [[how === 'pod', 'kill.how', 'there are no pods on this machine', 'write `process`']],
+  command: ({ fault: { action } }) => (action.wipe || action.how ? undefined : 'kill'),
   act: (compiled, run) => {
     const { how, wipe } = compiled.fault.action
     return holdDown(compiled, run, { how, loss: wipe && { kind: 'wipe' } })

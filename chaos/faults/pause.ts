@@ -28,6 +28,7 @@ export const pauseFault: FaultType<typeof schema, Stagger & { readonly kind: 'pa
   suitsServices: true,
   onOneProcess: 'pause',
   traits: ({ staggerMs }) => ({ process: 'pause', staggerMs }),
+  command: () => 'pause',
   act: holdDown,
   effect: processEffect,
   search: {

@@ -103,6 +103,7 @@ export const restartFault: FaultType<typeof schema, RestartAction> = {
     return [[fault.action.maintenance && own, 'restart', message, 'remove them, or select other nodes']]
   },
   withPrograms: (fields, find) => (fields.run ? { ...fields, run: fields.run.map(find.nodeCommand) } : fields),
+  command: ({ traits }) => (traits.maintenance ? undefined : 'stop'),
   act: (compiled, run) => {
     const { maintenance } = compiled.fault.action
     const plain = { inject: (node: string) => run.processes.restart(node), lift: async () => {} }

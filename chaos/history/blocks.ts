@@ -204,7 +204,9 @@ export function recordedHeights(chain: ReadonlyMap<number, string>): (height: nu
 export function blockGaps(history: SeenChain, time: TimeSpan, whole?: 'whole'): number[] {
   // An estimate may lie before that of the parent. It must not make the next gap longer.
   let latest = Number.NEGATIVE_INFINITY
-  return keptBlocks(history).flatMap(({ parent, madeAt }) => {
+  return keptBlocks(history).flatMap(({ parent, madeAt, notBefore }) => {
+    // An old block without a time is dated by when a node synced it, which may be late in the run.
+    if (!Number.isFinite(notBefore)) return []
     const [below, since] = [history.blocks.known.get(parent), latest]
     latest = Math.max(latest, madeAt)
     // Only its header dates a block from before the first samples.

@@ -24,8 +24,9 @@ export class EraLog {
   readonly #sets = new Map<unknown, { readonly weights: Weights; readonly number: number }>()
   readonly #numbers = new Map<string, number>()
 
-  constructor({ nodes, validators }: RunRecord['testnet']) {
-    this.#isFixed = validators === 'fixed'
+  constructor({ nodes, validators, isAttached }: RunRecord['testnet']) {
+    // Only the reports show the validators that a testnet of attached nodes does not list.
+    this.#isFixed = validators === 'fixed' && !isAttached
     this.#names = new Map(nodes.map(({ name, validator }) => [validator, name]))
   }
 
@@ -51,3 +52,13 @@ export class EraLog {
     return this.#isFixed || !all[0] ? [] : [{ ...all[0], toHeight }]
   }
 }
+
+/** Returns the weights of the validators in the last reported set that a testnet of attached nodes does not list. */
+export function unlistedWeights({ isAttached, nodes }: RunRecord['testnet'], eras: readonly ValidatorEra[]): number[] {
+  const all = isAttached ? [...(eras.at(-1)?.weights ?? [])] : []
+  return all.flatMap(([key, weight]) => (nodes.some(({ name }) => name === key) ? [] : weight))
+}
+
+/** Returns their sum. */
+export const unlistedWeight = (testnet: RunRecord['testnet'], eras: readonly ValidatorEra[]): number =>
+  unlistedWeights(testnet, eras).reduce((sum, weight) => sum + weight, 0)

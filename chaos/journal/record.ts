@@ -255,7 +255,7 @@ const nodeRecordSchema = z.object({
       'has faults or limits in a former format; judge it with the version of Trellis that recorded it',
     ),
   testnet: testnetFactsSchema,
-  injector: z.enum(['kernel', 'userspace', 'simulated']),
+  injector: z.enum(['kernel', 'userspace', 'simulated', 'commands']),
   /** The factor of a time lapse. All times of the record are then those of the chain. */
   timeLapse: z.int().min(2).optional(),
   /** The seed and hash of a simulated run. Runs of one seed are the same, and then have the same hash. */

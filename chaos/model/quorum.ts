@@ -32,9 +32,10 @@ export function hasQuorum(weight: number, total: number, testnet: Pick<TestnetFa
 export function votingPower(
   names: ReadonlySet<string>,
   testnet: TestnetFacts,
+  outsideWeight = 0,
 ): { readonly weight: number; readonly hasQuorum: boolean } {
   const { nodes } = testnet
-  const total = sumOfWeights(nodes)
+  const total = sumOfWeights(nodes) + outsideWeight
   const weight = nodes.reduce((sum, node) => sum + (names.has(node.name) ? node.weight : 0), 0)
   return { weight: total > 0 ? weight / total : 0, hasQuorum: hasQuorum(weight, total, testnet) }
 }

@@ -33,6 +33,8 @@ const runNodeSchema = z.object({
   validatorIndex: z.int().min(0).optional(),
   /** In a static topology, names of the nodes it can be connected to; absent when nodes find each other. */
   peers: z.array(node).max(MAX_RUN_NODES).optional(),
+  /** For an attached node: the names of the user's commands, and `isolate` if its `cut` can do only that. */
+  commands: z.array(text).max(16).optional(),
   /** The processes of its client, with the ports between them. */
   processes: z
     .array(z.object({ name: node, ports: z.array(z.int()).max(16) }))
@@ -60,6 +62,8 @@ export const testnetFactsSchema = z.object({
   /** `isMajority`: it takes more than this half of the weight, whatever the kind of finality. */
   quorum: z.object({ numerator: z.int().min(1), denominator: z.int().min(1), isMajority: z.literal(true).optional() }),
   ...promiseFields,
+  /** Present when Trellis did not start the nodes. They may be only a part of their network. */
+  isAttached: z.literal(true).optional(),
   /** True when Trellis decides when blocks are produced. */
   triggersBlocks: z.boolean().optional(),
   /** Present when the clients may run an application that accepts the canary transactions, but has no use for them. */

@@ -4,6 +4,7 @@ import type { Verdict } from '../../api/verdict.ts'
 export const fidelityLines: Readonly<Record<Verdict['fidelity'], string>> = {
   kernel: 'Faults on links acted on real packets in the kernel (fidelity: kernel)',
   userspace: 'Faults on links held back or delayed data, and dropped no real packets (fidelity: userspace)',
+  commands: 'Trellis did not start the nodes, and only your commands acted on them (fidelity: commands)',
   simulated: 'The code of the nodes ran in virtual time (fidelity: simulated)',
 }
 

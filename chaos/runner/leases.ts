@@ -43,10 +43,10 @@ export function leasedActuator<Item extends Leased, Status>(
   }
   const end = async (node: string, liftedAt: number): Promise<void> => {
     // A node that was stopped for the whole time had no traffic to act on.
-    if ((await late.get(node)) === false && isStopped(node)) return
+    if ((await late.get(node)) === false && isStopped(node) && target.fidelity !== 'commands') return
     // The row of a node that does not answer ends with its lease: there is no need to retry after that.
     // No packet of a node that is down waits for it, so the heal must not either. Only a net agent can answer for it.
-    while (!isDown(node) || target.fidelity === 'kernel') {
+    while (!isDown(node) || target.fidelity !== 'userspace') {
       try {
         const status = await store.end(node, id, { signal: always, liftedAt })
         if (status) counted(node, status)

@@ -52,9 +52,7 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
   const { experiment, target, script, journal } = options
   const { now = () => toChainTime(target.timeLapse, Date.now()) } = options
   if (experiment.injector !== 'auto' && experiment.injector !== target.fidelity)
-    throw new PreflightFailed([
-      `the ${experiment.injector} injector is not available here: write \`injector: auto\` or \`${target.fidelity}\``,
-    ])
+    throw new PreflightFailed([`the ${experiment.injector} injector is not available here: write \`injector: auto\``])
   const ended = new AbortController()
   const abort = (reason: string): void => ended.abort(new Error(reason))
   const session = new Session({

@@ -26,8 +26,8 @@ export interface ChaosTarget {
   readonly testnet: TestnetFacts
   /** The nodes' own ports, through which the run is observed. */
   readonly nodes: readonly NodeEndpoint[]
-  /** Whether the kernel or the nodes themselves apply link rows. */
-  readonly fidelity: 'kernel' | 'userspace'
+  /** Whether the kernel, the nodes themselves or the user's commands apply link rows. */
+  readonly fidelity: 'kernel' | 'userspace' | 'commands'
   /** With it, all times of this interface are those of the chain. */
   readonly timeLapse?: TimeLapse
   readonly links: FaultStore<LinkRow>

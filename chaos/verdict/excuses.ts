@@ -9,8 +9,10 @@ import type { RunHistory } from '../history/history.ts'
 import { interruptionText, isDisturbance, isObserved } from '../history/interruptions.ts'
 import { oncePerHistory } from '../history/once.ts'
 import { isWithin, partsInside, totalMs } from '../history/spans.ts'
+import { timelineOf } from '../history/timeline.ts'
 import { Reachability, type TimeSpan } from '../model/connectivity.ts'
 import { isSafeWith } from '../model/quorum.ts'
+import { effectsOf } from './effects.ts'
 import { followsAgainAt, holdsQuorum } from './health.ts'
 
 /** Something that was done to a node in this time, and that is no fault of the experiment. */
@@ -33,7 +35,9 @@ export interface Excuse extends TimeSpan {
  */
 export type Premise = 'calm' | 'start' | 'disk' | 'chain'
 
-const listExcuses = oncePerHistory(({ interruptions, launches, record, compiled }): Excuse[] => [
+const listExcuses = oncePerHistory((history): Excuse[] => [...recordedExcuses(history), ...unknownCommands(history)])
+
+const recordedExcuses = ({ interruptions, launches, record, compiled }: RunHistory): Excuse[] => [
   ...interruptions.flatMap((each): Excuse | [] => {
     if (!isObserved(record, each)) return []
     const { node, from, to, change, data } = each
@@ -58,7 +62,29 @@ const listExcuses = oncePerHistory(({ interruptions, launches, record, compiled 
     const excuse = { from, to: Infinity, harm: 'unknown', doubt: 'failed-command', text } as const
     return window.targets.map(node => ({ ...excuse, node }))
   }),
-])
+]
+
+/** Returns the user's commands of which the record does not show what they have done to attached nodes. */
+function unknownCommands(history: RunHistory): Excuse[] {
+  const { record, compiled, stops, stopped, names, lastRoundAt } = history
+  if (!record.testnet.isAttached) return []
+  const excuse = { to: Infinity, harm: 'unknown', doubt: 'failed-command', unnoticedMs: POLL_MS } as const
+  const unproven = record.windows.flatMap(({ fault, plannedStart: from, failures: [failure] }) => {
+    const onAll = (text: string): Excuse[] => names.map(node => ({ ...excuse, node, from, text }))
+    if (compiled.get(fault)?.traits.step)
+      return onAll(`the step ${fault} may have caused that; write what stops or cuts nodes in \`commands\``)
+    if (failure) return onAll(`the fault ${fault} went wrong on ${failure.node}: ${failure.message}`)
+    const effect = effectsOf(history).find(({ window }) => window.record.fault === fault)
+    return effect?.holds === false && !effect.isIdle ? onAll(`the fault ${fault} did not do what it should`) : []
+  })
+  const neverBack = stops.flatMap(({ node, how, from, to }) => {
+    if (to >= lastRoundAt || stopped.has(node) || timelineOf(history, node).answers.some(({ at }) => at >= to))
+      return []
+    const text = `the command \`${how === 'pause' ? 'resume' : 'start'}\` may not have worked for ${node}; see its log`
+    return { ...excuse, node, from, text }
+  })
+  return [...unproven, ...neverBack]
+}
 
 const mayHaveLostData = ({ harm }: Excuse): boolean => harm === 'lost-data' || harm === 'unknown'
 

@@ -6,6 +6,7 @@ import { lateMs } from '../history/lateness.ts'
 import { oncePerHistory } from '../history/once.ts'
 import { isWithin, lastIndexUpTo, partsOutside, unionOf } from '../history/spans.ts'
 import { type NodeAnswer, timelinesOf } from '../history/timeline.ts'
+import { unlistedWeight } from '../history/validator-sets.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import { blocksAbove, highestOf, MAX_LAG_BLOCKS, type NodeChain, sameChain } from '../model/convergence.ts'
 import { drops } from '../model/grudge.ts'
@@ -24,7 +25,8 @@ export const healthOf = oncePerHistory(history => undisturbed(history, unionOf))
 
 /** Returns when each node owes answers. Unless these may need a leader, it does so in a cut too, and only its end disturbs it. */
 export const answersOwed = oncePerHistory(history =>
-  mayHaveLeader(history.record.testnet)
+  // A command of the user may cut a node from its observer too.
+  mayHaveLeader(history.record.testnet) || history.record.testnet.isAttached
     ? healthOf(history)
     : undisturbed(history, cuts => cuts.map(({ to }) => ({ from: to - 1, to }))),
 )
@@ -62,6 +64,12 @@ function touches(history: RunHistory): (Disturbance & { readonly node: string })
     const effect = effectsOf(history).find(effect => effect.window.record === window)
     if (!compiled || effect?.isIdle || compiled.fault.when?.halt) return []
     const { traits } = compiled
+    // The user's commands cut and heal one link after the other, which may take long.
+    if (effect && traits.splitsNetwork && history.record.testnet.isAttached)
+      return window.targets.flatMap(node => [
+        { node, from: window.plannedStart, to: effect.window.from, isUnproven: true },
+        { node, from: effect.window.to, to: effect.window.gone, isUnproven: false },
+      ])
     if (effect && traits.splitsNetwork && traits.ends !== 'when-done') return []
     const end = (isLasting(compiled) ? window.injectedAt : window.endedAt) ?? window.plannedEnd + LEASE_MS
     const staggerMs = traits.process === 'replace' ? 0 : staggerOf(compiled)
@@ -107,8 +115,10 @@ function cutOffSpans(history: RunHistory, run: TimeSpan): Map<string, TimeSpan[]
 }
 
 /** Whether these nodes hold the quorum, with the weights at the start and with those at the end. */
-export function holdsQuorum({ record: { testnet }, nodes }: RunHistory, names: ReadonlySet<string>): boolean {
-  return [testnet, { ...testnet, nodes: [...nodes] }].every(facts => votingPower(names, facts).hasQuorum)
+export function holdsQuorum({ record: { testnet }, nodes, eras }: RunHistory, names: ReadonlySet<string>): boolean {
+  // Nothing says that the validators outside the testnet are at work.
+  const absent = unlistedWeight(testnet, eras)
+  return [testnet, { ...testnet, nodes: [...nodes] }].every(facts => votingPower(names, facts, absent).hasQuorum)
 }
 
 /** Returns a function that gives the highest chain among the nodes that a node could hear at its answer. */

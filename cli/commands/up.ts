@@ -1,6 +1,7 @@
 // trellis up FILE: runs a Testnet on this machine until Ctrl-C, in the background with --detach, or in a cluster.
 
 import { type Command, Option } from 'commander'
+import { isAttached } from '../../api/attached.ts'
 import { readTestnetFile, renamed } from '../../sdk/documents.ts'
 import type { StartedTestnet } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
@@ -54,12 +55,16 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
   const { name } = document.testnet.metadata
   const cluster = chosen?.withNamespaceOf(document.testnet)
   const command = (words: string): string => cluster?.command(words) ?? `\`trellis ${words}\``
-  const next = `${command(`status ${name}`)} shows its status, ${command(`down ${name}`)} deletes it with its data`
+  const words = isAttached(document.testnet.spec)
+    ? { up: 'is attached', down: 'is detached', ends: 'detaches from its nodes' }
+    : { up: 'runs', down: 'is down', ends: 'deletes it with its data' }
+  const next = `${command(`status ${name}`)} shows its status, ${command(`down ${name}`)} ${words.ends}`
   const lifetime = detach || cluster ? 'detached' : 'foreground'
   const driver = await driverOf(cluster, terminal)
   const progress = stderrProgress(terminal.live)
   const { stop, force, release } = listenForInterrupts(() => {
-    if (!cluster) progress.line('stopping; press Ctrl-C again to kill the nodes immediately')
+    if (!cluster && !isAttached(document.testnet.spec))
+      progress.line('stopping; press Ctrl-C again to kill the nodes immediately')
   })
   const ended = new AbortController()
   let started: StartedTestnet | undefined
@@ -81,9 +86,9 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
     for (const line of [...(isSuspended ? [] : usage), ...notes]) terminal.err(line)
     if (local) terminal.err(`Prometheus finds its metrics through ${local.metricsTargets} (file_sd)`)
     if (local && nodeTroubles(name, access.nodes).length > 0) setExit(exitCode.failed)
-    if (!local || detach) terminal.err(`${name} ${isSuspended ? 'is suspended' : 'runs'}; ${next}`)
+    if (!local || detach) terminal.err(`${name} ${isSuspended ? 'is suspended' : words.up}; ${next}`)
     else {
-      terminal.err(`${name} runs until Ctrl-C; \`trellis status ${name}\` in another terminal shows its status`)
+      terminal.err(`${name} ${words.up} until Ctrl-C; \`trellis status ${name}\` in another terminal shows its status`)
       // The testnet keeps running when its page cannot be served.
       if (options.open)
         openTestnet(name, {}, terminal, ended.signal).catch(error =>
@@ -91,7 +96,7 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
         )
       const cause = await local.ended()
       if (cause === 'request') terminal.err(`${name} was ended by \`trellis down\``)
-      else terminal.err(`${name} is down${cause === 'ttl' ? ': its ttl has expired' : kept()}`)
+      else terminal.err(`${name} ${words.down}${cause === 'ttl' ? ': its ttl has expired' : kept()}`)
     }
   } catch (error) {
     progress.clear()

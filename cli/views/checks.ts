@@ -38,9 +38,10 @@ export function checkText(rows: readonly CheckRow[], options: { columns: number;
 }
 
 /** Returns what the check of a testnet is doing during its run. */
-export function checkProgressLine({ phase }: RunProgress): string {
+export function checkProgressLine({ phase, faults }: RunProgress): string {
   if (phase === 'preflight' || phase === 'steady-state') return 'comparing the chain with its promises'
   if (phase === 'done') return 'ending the run'
+  if (faults.length === 0) return 'watching the chain'
   return phase === 'inject' ? 'restarting nodes, and then killing them' : 'watching the chain recover'
 }
 

@@ -8,12 +8,13 @@ import { formatTable } from './table.ts'
 export function planText(plan: TestnetPreview, options: { wide: boolean; columns: number }): string {
   const { chain, promises } = plan
   const services = plan.nodes.filter(isService).length
+  const isAttached = plan.nodes.some(({ attached }) => attached)
   const head = [
     `Testnet ${plan.testnet}: ${plural(plan.nodes.length - services, 'node')}, ${services > 0 ? `${plural(services, 'service')}, ` : ''}${plural(chain.validators, 'validator')}${promises ? '' : `, ${plural(chain.accounts, 'account')}`}`,
     ...(!promises && twoSidesCanFinalize(chain.quorum)
       ? [`warning: with a quorum of ${chain.quorum} the sides of a partition can finalize conflicting blocks`]
       : []),
-    `${chain.isIntervalMeasured ? 'the block interval is measured in each run' : `a block every ${chain.blockIntervalMs / 1_000} s`}, ${finalityText(plan)}, genesis ${chain.genesisTime}`,
+    `${chain.isIntervalMeasured ? 'the block interval is measured in each run' : `a block every ${chain.blockIntervalMs / 1_000} s`}, ${finalityText(plan)}${isAttached ? '' : `, genesis ${chain.genesisTime}`}`,
     ...(promises
       ? [
           `promises: ${Object.entries(promises)
@@ -24,16 +25,23 @@ export function planText(plan: TestnetPreview, options: { wide: boolean; columns
   ]
   const nodes = formatTable<PlannedNode>(
     plan.nodes,
-    [
-      { title: 'NAME', cell: node => node.name },
-      { title: 'ROLE', cell: node => node.role },
-      { title: 'REGION', cell: node => node.region || '-' },
-      { title: 'WEIGHT', cell: node => (node.weight > 0 ? String(node.weight) : '-'), right: true },
-      { title: 'HOST', cell: node => node.host },
-      { title: 'P2P', cell: node => String(node.p2p), right: true },
-      { title: 'HTTP', cell: node => String(node.http), right: true },
-      { title: 'PEER ID', cell: node => node.peerId, wide: true },
-    ],
+    isAttached
+      ? [
+          { title: 'NAME', cell: node => node.name },
+          { title: 'ROLE', cell: node => node.role },
+          { title: 'ALREADY RUNS AT', cell: node => node.attached!.origin },
+          { title: 'COMMANDS', cell: node => node.attached!.commands.join(' ') || '-' },
+        ]
+      : [
+          { title: 'NAME', cell: node => node.name },
+          { title: 'ROLE', cell: node => node.role },
+          { title: 'REGION', cell: node => node.region || '-' },
+          { title: 'WEIGHT', cell: node => (node.weight > 0 ? String(node.weight) : '-'), right: true },
+          { title: 'HOST', cell: node => node.host },
+          { title: 'P2P', cell: node => String(node.p2p), right: true },
+          { title: 'HTTP', cell: node => String(node.http), right: true },
+          { title: 'PEER ID', cell: node => node.peerId, wide: true },
+        ],
     options,
   )
   const links = linksText(plan.links, options.columns)

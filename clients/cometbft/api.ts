@@ -34,14 +34,15 @@ const VALIDATORS_PER_REQUEST = 100
 /** The hash of an empty list, before and since v0.34. */
 const NO_EVIDENCE = ['', createHash('sha256').digest('hex')]
 
+/** Trellis knows its own validators by their public keys, and attached ones by their addresses. */
+const addressOf = (key: string): string => (/^[0-9a-f]{64}$/.test(key) ? cometbft.peerId(key) : key).toUpperCase()
+
 export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   const { genesis, genesisHash } = config
   const { url } = apiTargetOf(config.client)
   /** Height of the oldest block that the client still has. */
   let oldest = 1
-  const byAddress = new Map(
-    genesis.validators.map(({ publicKey }) => [cometbft.peerId(publicKey).toUpperCase(), publicKey]),
-  )
+  const byAddress = new Map(genesis.validators.map(({ publicKey }) => [addressOf(publicKey), publicKey]))
 
   const ask = <M extends CometbftMethod>(method: M, params?: object) => askCometbft(url, method, params)
 
@@ -128,6 +129,10 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       return { hash, height, ...about, finalized: { hash, height }, ...(state && { state }) }
     },
     validators: () => (areKeysOurs ? known?.set : undefined),
+    async identity() {
+      const { node_info, validator_info: own } = await ask('status')
+      return { peerId: node_info.id, validator: own?.address ?? '', weight: Number(own?.voting_power ?? 0) }
+    },
     async consensus() {
       // It has no round yet. In a state sync a Cosmos node has not even validators, and logs this request as an error.
       if (isSyncing) return undefined

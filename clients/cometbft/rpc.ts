@@ -29,7 +29,8 @@ const base64 = z.string().transform(text => Buffer.from(text, 'base64'))
 
 const schemas = {
   status: z.object({
-    node_info: z.object({ version: z.string(), network: z.string() }),
+    node_info: z.object({ version: z.string(), network: z.string(), id: z.string().default('') }),
+    validator_info: z.object({ address: z.string(), voting_power: integer }).optional().catch(undefined),
     sync_info: z.object({
       latest_block_hash: hash,
       latest_block_height: count,

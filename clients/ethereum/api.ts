@@ -38,6 +38,8 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
         .map(key => [ethereumAddress(nodeKey(key)).toLowerCase(), validator!] as const),
     ),
   )
+  // The file names the validator of an attached node by its address.
+  for (const { validator } of nodes) if (validator) producers.set(`0x${validator.toLowerCase()}`, validator)
   let about: { readonly version: string; readonly chainId: string | undefined } | undefined
   let showsPool = true
 

@@ -21,6 +21,7 @@ export const ethereumApiSpec = {
 /** The API of consensus clients. It does not say from which block a client continues after a restart. */
 export const beaconApiSpec = {
   promises: { blocks: 'duties', finality: 'checkpoints', survivesCrash: 'nothing', prunes: true },
+  fields: ['url', 'headers'],
   isReadOnly: true,
   hasEpochs: true,
 } as const satisfies WithPromises<ApiSpec>

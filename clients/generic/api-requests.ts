@@ -35,10 +35,12 @@ export interface SendOptions {
 
 export class ApiRequests {
   readonly #target: ReturnType<typeof apiTargetOf>
+  readonly #pathPrefix: string
   readonly #notReady: string | undefined
 
   constructor(client: ApiClient) {
     this.#target = apiTargetOf(client)
+    this.#pathPrefix = client.pathPrefix ?? ''
     this.#notReady = client.speaks?.notReady
   }
 
@@ -87,7 +89,8 @@ export class ApiRequests {
   async #exchange(field: string, request: ApiRequest, options: SendOptions): Promise<Reply> {
     const { rpc, params, get, post, body = {} } = request
     const { blocks, variables, withinMs = QUERY_WITHIN_MS } = options
-    const url = new URL(get ?? post ?? '', this.#target.url).href
+    const path = get ?? post ?? ''
+    const url = new URL(path.startsWith('/') ? `${this.#pathPrefix}${path}` : path, this.#target.url).href
     const sent = rpc === undefined ? body : { jsonrpc: '2.0', id: 1, method: rpc, params }
     const text = get !== undefined ? undefined : typeof sent === 'string' ? sent : JSON.stringify(sent)
     const answer = await exchangeText(url, text, {

@@ -78,6 +78,8 @@ export interface ChainApi {
   transactions(block: Pick<ClientBlock, 'hash' | 'height'>): Promise<readonly string[]>
   /** The validators of the newest block that was read; absent where the client does not say. */
   validators?(): ValidatorSet | undefined
+  /** Asks a node that Trellis gave no keys who it is. Its weight is 0 unless it is a validator. */
+  identity?(): Promise<{ readonly peerId: string; readonly validator: string; readonly weight: number }>
   /** What keeps the client from its next block. It is called only while the head stands still. */
   consensus?(): Promise<ConsensusRound | undefined>
   /** Undefined when they are unknown. */

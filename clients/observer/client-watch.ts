@@ -56,6 +56,8 @@ export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
   readonly validators?: ReadonlyMap<string, number>
   /** Name of the node with this identity; empty when it is not one of the testnet. */
   readonly nameOf: (peerId: string) => string
+  /** Called when a client that had answered seems to have ended: its port is closed, or its chain stays shorter. */
+  readonly onGone?: (() => void) | undefined
 }
 
 type Peer = Omit<PeerStatus, 'name' | 'score' | 'latencyMs' | 'head'>
@@ -67,6 +69,8 @@ const strayError = ({ height, parent }: ClientBlock, below: BlockRef): ContractE
     `its block ${height} is not the child of its block ${below.height}: its \`parent\` is ${parent}, not ${below.hash}`,
     'parent',
   )
+
+class ShorterChain extends Error {}
 
 export class ClientWatch {
   readonly #parts: ClientWatchParts
@@ -96,6 +100,7 @@ export class ClientWatch {
   readonly #seen = new Set<string>()
   /** When the head was first seen. */
   headSince = 0
+  firstAnsweredAt: number | undefined
   version = ''
   /** The newest final block; undefined before there is one. */
   finalized: BlockRef | undefined
@@ -127,6 +132,12 @@ export class ClientWatch {
   stop(): void {
     this.#ended.abort()
     this.pollNow()
+  }
+
+  /** Makes the client count as silent until its next answer. */
+  expire(): void {
+    this.#error = 'it is paused'
+    this.#answeredAt &&= Math.min(this.#answeredAt, this.#parts.now() - SILENT_AFTER_MS - 1)
   }
 
   /** Asks again now. */
@@ -212,8 +223,11 @@ export class ClientWatch {
         this.#failedPolls++
         this.#mistake =
           error instanceof ContractError ? { error, since: this.#mistake?.since ?? this.#parts.now() } : undefined
-        const { message, cause } = error as Error
-        this.#error = cause instanceof Error ? `${message}: ${cause.message}` : message
+        const { message, cause, code } = error as NodeJS.ErrnoException
+        this.#error = cause instanceof Error ? `${message}: ${cause.message}` : message || String(code)
+        const isGone =
+          code === 'ECONNREFUSED' || (error instanceof ShorterChain && this.#failedPolls >= MAX_FAILED_POLLS)
+        if (isGone && this.startedWith && !signal.aborted) this.#parts.onGone?.()
         if (!signal.aborted && this.#parts.now() - from >= QUERY_WITHIN_MS)
           this.#parts.observer.events.emit({ kind: 'timeout', reason: this.#error })
       }
@@ -251,6 +265,7 @@ export class ClientWatch {
     const head = hash === undefined ? undefined : { hash, height }
     if (!head && height > 0 && !this.head) throw new Error(`it names no block for its height ${height}`)
     this.startedWith ??= { head, finalized }
+    this.firstAnsweredAt ??= headAt
     this.#firstAnswer.resolve()
     // A step back shows at once, also if the rest of the poll fails.
     const kept = finalized && height < Math.min(finalized.height, this.head?.height ?? 0) ? head : finalized
@@ -263,7 +278,7 @@ export class ClientWatch {
     if (isNew && !this.head) throw new Error(`it serves no block up to its head at height ${height}`)
     // btcd shows such heads for a moment during a reorg. If it lasts, the blocks above must not be shown as its chain.
     if (this.head && height < this.head.height)
-      throw new Error(`its chain shrank from ${this.head.height} to ${height} blocks`)
+      throw new ShorterChain(`its chain shrank from ${this.head.height} to ${height} blocks`)
     this.#headAt = headAt
     this.#askedAt = askedAt
     if (finalized && finalized.hash !== this.finalized?.hash) this.#finalize(finalized)

@@ -1,7 +1,6 @@
 // Requests to a client's API.
 
-import { Agent } from 'node:http'
-import { requestText } from '../../foundation/http-request.ts'
+import { agentsByProtocol, requestText } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { truncated } from '../../foundation/truncated.ts'
@@ -13,7 +12,7 @@ import type { ObservedClient } from './observed-node.ts'
 const IDLE_MS = 4_000
 /** Further requests wait: Bitcoin Core refuses them when more than 16 are open. */
 const MAX_CONNECTIONS = 12
-const agent = new Agent({ keepAlive: true, maxSockets: MAX_CONNECTIONS, timeout: IDLE_MS })
+const agentFor = agentsByProtocol({ keepAlive: true, maxSockets: MAX_CONNECTIONS, timeout: IDLE_MS })
 const MAX_SHOWN_CHARS = 300
 
 export interface JsonRequestOptions {
@@ -22,7 +21,7 @@ export interface JsonRequestOptions {
   readonly maxBytes: number
 }
 
-export type ApiClient = Pick<ObservedClient, 'host' | 'api' | 'speaks'>
+export type ApiClient = Pick<ObservedClient, 'host' | 'api' | 'speaks' | 'pathPrefix'>
 
 /** Returns the URL of the client's API, which may contain a user and a password, and the headers of its requests. */
 export const apiTargetOf = ({ host, api, speaks }: ApiClient) => ({
@@ -59,13 +58,14 @@ export async function exchangeText(url: string, body: string | undefined, option
   }
   const answer = await requestText(url, {
     ...options,
-    agent,
+    agent: agentFor(url),
     method: body === undefined ? 'GET' : 'POST',
     headers,
     body,
   })
   if (answer.status !== 401 && answer.status !== 403) return answer
-  const fix = 'write the credentials in `api.url`, as in http://user:password@{host}:{port.api}, or in `api.headers`'
+  const fix =
+    "write the credentials in `api.url` or the node's `url`, as in http://user:password@HOST, or in `api.headers`"
   throw new ContractError(`it answered HTTP ${answer.status} ${shownJson(answer.text)}; ${fix}`, 'api.url')
 }
 

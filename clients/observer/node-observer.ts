@@ -5,7 +5,7 @@ import { createSharedMetrics, type Metrics } from '../../runtime/observe/metrics
 import { Observer } from '../../runtime/observe/observer.ts'
 import { type LoadSender, runLoad } from '../workload/load.ts'
 import type { ChainApi, ChainApiFactory, ChainApiParts } from './chain-api.ts'
-import { ClientWatch } from './client-watch.ts'
+import { ClientWatch, type ClientWatchParts } from './client-watch.ts'
 import type { ObservedNode, ObservedProcess } from './observed-node.ts'
 import { ClientProblem } from './problem.ts'
 import { Production } from './production.ts'
@@ -13,12 +13,15 @@ import { type ClientReading, ClientView } from './view.ts'
 
 export interface NodeObserverParts
   extends Pick<ChainApiParts, 'config' | 'log'>,
+    Pick<ClientWatchParts, 'onGone'>,
     Partial<Omit<ChainApiParts, 'config' | 'log'>> {
   /** The result of `loadApi`. It is called again for each start of the client. */
   readonly createApi: ChainApiFactory
   /** Default: a registry without the metrics of this process. */
   readonly metrics?: Metrics
   readonly process?: ObservedProcess
+  /** Without a `process`: returns how late the observer's own timers are. */
+  readonly lagMs?: () => number
   /** Returns the nodes of a testnet that changes. Default: `config.nodes`. */
   readonly nodes?: () => ObservedNode['nodes']
   /** Returns false while a fault forbids a block of this height. */
@@ -47,11 +50,11 @@ export class NodeObserver {
 
   constructor(parts: NodeObserverParts) {
     this.#parts = parts
-    const { config, log } = parts
+    const { config, log, lagMs = () => 0 } = parts
     this.metrics =
       parts.metrics ?? createSharedMetrics({ testnet: config.testnet, node: config.name, group: config.group })
     this.reporter = new Observer({ log, metrics: this.metrics, now: Date.now })
-    this.view = new ClientView({ config, reading: () => this.#reading, nameOf: peer => this.#nameOf(peer) })
+    this.view = new ClientView({ config, lagMs, reading: () => this.#reading, nameOf: peer => this.#nameOf(peer) })
     this.metrics.onScrape(() => this.#measure())
   }
 
@@ -124,6 +127,7 @@ export class NodeObserver {
       api,
       observer: this.reporter,
       production,
+      onGone: this.#parts.onGone,
       connections,
       now: Date.now,
       blockIntervalMs: config.genesis.blockIntervalMs,

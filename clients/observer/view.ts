@@ -1,6 +1,7 @@
 // What the observer shows of a client, as a node shows itself.
 
 import type { BlockRef, HeadRef, NodeStatus, PeerStatus } from '../../api/observation.ts'
+import { UNKNOWN_PID } from '../../api/observation.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { BlockDetail, BlockView, NodeReader, Submission, TransactionView } from '../../runtime/http/view.ts'
 import type { ChainApi, ClientBlock } from './chain-api.ts'
@@ -21,6 +22,7 @@ export interface ClientReading {
 interface ClientViewParts {
   readonly config: ObservedNode
   readonly reading: () => ClientReading
+  readonly lagMs: () => number
   readonly nameOf: (peerId: string) => string
 }
 
@@ -67,7 +69,7 @@ export class ClientView implements NodeReader {
 
   /** @throws HttpError while the client does not answer: old figures would look like a chain that stands still */
   status(): NodeStatus {
-    const { config, watch, startedAt } = this.#parts
+    const { config, watch, startedAt, process, lagMs } = this.#parts
     if (watch.mistake) throw new HttpError('bad-answer', watch.mistake.message, watch.mistake.field)
     if (watch.silence !== undefined) throw new HttpError('busy', `${config.client.name}: ${watch.silence}`)
     const { name, testnet, role, group, region, peerId, client, genesisHash: genesis } = config
@@ -88,8 +90,8 @@ export class ClientView implements NodeReader {
       version: watch.version,
       stack: client.name,
       peerId,
-      ...(this.#parts.process?.status() ?? { pid: 0 }),
-      startedAt,
+      ...(process?.status() ?? { pid: UNKNOWN_PID, lagMs: Math.round(lagMs()) }),
+      startedAt: process ? startedAt : watch.firstAnsweredAt!,
       now: Date.now(),
       genesis,
       head,
@@ -151,6 +153,8 @@ export class ClientView implements NodeReader {
 
   async submit(bytes: Uint8Array): Promise<Submission> {
     const { api, config } = this.#parts
+    if (config.client.isReadOnly)
+      return { kind: 'refused', isUnsendable: true, reason: 'the file has no `exec.submit`' }
     try {
       return await api.submit(bytes)
     } catch (error) {

@@ -96,7 +96,7 @@ export function statusAfter(
     ...(attack && { attack }),
     ...(cause && { cause }),
     verdict: statusLines(verdict),
-    ...(verdict.fidelity !== 'simulated' && { fidelity: verdict.fidelity }),
+    ...((verdict.fidelity === 'kernel' || verdict.fidelity === 'userspace') && { fidelity: verdict.fidelity }),
   }
 }
 

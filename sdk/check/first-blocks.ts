@@ -84,7 +84,8 @@ export async function watchFirstBlocks(
   signal: AbortSignal,
 ): Promise<CheckRow | undefined> {
   const { targets } = questions
-  const sender = targets.find(({ name }) => facts.nodes.some(node => node.name === name && node.weight > 0))!
+  const sender =
+    targets.find(({ name }) => facts.nodes.some(node => node.name === name && node.weight > 0)) ?? targets[0]!
   const client = new NodeClient({ name: sender.name, statusUrl: `http://${sender.host}:${sender.port}`, adminUrl: '' })
   // Transactions with a nonce are those of Trellis' own chain, which has no adapter.
   const probe = canaries?.addresses.at(-1) === null ? new TransactionProbe(client, canaries, progress) : undefined

@@ -136,12 +136,16 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
     ...restate('alarms', 'alarms', 'fix the client, or set `exec.alarms`').filter(({ state }) => state === 'missing'),
     ...stop,
     ...loading,
-    ...restate('crash', 'durability', hasLost ? fixes.crash : 'say in `promises.survivesCrash` what a node keeps'),
+    ...(record.testnet.isAttached && !hasLost
+      ? []
+      : restate('crash', 'durability', hasLost ? fixes.crash : 'say in `promises.survivesCrash` what a node keeps')),
   ]
   // A failed shutdown, a height of 0 and lost blocks explain what else goes wrong after a restart.
   if (hasLost || [...stop, ...loading].some(({ state }) => state === 'missing')) return rows
   const others = verdict.findings.filter(({ id, passed }) => passed === false && !shown.has(id))
   if (verdict.result === 'inconclusive') return [...rows, unmeasured('recovery', verdict.reason, 'run it again')]
+  if (others.length === 0 && record.testnet.isAttached)
+    return [...rows, unmeasured('recovery', 'a check stops no attached node', 'run an experiment with `commands`')]
   if (others.length === 0) return [...rows, ok('recovery', 'one growing chain again after a restart and a kill')]
   const found = others.map(({ value }) => value).join('; ')
   return [...rows, missing('recovery', found, 'look into it with `trellis up` and examples/chaos/restart-all.yaml')]

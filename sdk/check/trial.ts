@@ -1,5 +1,6 @@
 // What `trellis check FILE` runs: the smallest form of a testnet, and one experiment on it. Pure.
 
+import { isAttached } from '../../api/attached.ts'
 import { testnetKind } from '../../api/check/testnet.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { checkPlain } from '../../api/parse.ts'
@@ -17,7 +18,7 @@ const isThereFromTheStart = ({ role, joins }: TestnetGroup): boolean => role !==
 
 /**
  * Returns the experiment, which restarts nodes and then kills them. It stops all of them together, so that no peer can hide what one
- * has lost. Where a node may lose everything, it stops only one validator.
+ * has lost. Where a node may lose everything, it stops only one validator. Attached nodes are only watched.
  */
 export function trialExperiment(testnet: Testnet): ChaosExperiment {
   const isForgetful = chainPromises(testnet).survivesCrash === 'nothing'
@@ -32,7 +33,7 @@ export function trialExperiment(testnet: Testnet): ChaosExperiment {
     apiVersion: API_VERSION,
     kind: 'ChaosExperiment',
     metadata: { name: 'check' },
-    spec: { testnet: testnet.metadata.name, portable: true, faults },
+    spec: { testnet: testnet.metadata.name, portable: true, faults: isAttached(testnet.spec) ? [] : faults },
   })
 }
 
@@ -41,6 +42,7 @@ export function trialExperiment(testnet: Testnet): ChaosExperiment {
  * node, because it may have an adapter of its own or be the sentries of another. Without such a form it returns the testnet itself.
  */
 export function smallestForm(testnet: Testnet): Testnet {
+  if (isAttached(testnet.spec)) return testnet
   const forms = SIZES.flatMap(size => {
     const checked = checkPlain(testnetKind, withValidators(testnet, size))
     return 'value' in checked ? checked.value : []

@@ -1,7 +1,9 @@
 // Applies a Testnet to a cluster and waits until the operator reports it as ready.
 
+import { isAttached } from '../../api/attached.ts'
 import { timeoutsOf } from '../../api/exec.ts'
 import type { TestnetStatus } from '../../api/status.ts'
+import type { Testnet } from '../../api/testnet.ts'
 import { pause } from '../../foundation/pause.ts'
 import { readyTimeoutMs } from '../../local/ready-timeout.ts'
 import { ApiError, isPassing } from '../../operator/runtime/api-error.ts'
@@ -35,6 +37,8 @@ export async function applyTestnet(
   { force, dryRun = false }: { readonly force: boolean; readonly dryRun?: boolean },
   signal: AbortSignal,
 ): Promise<{ readonly testnet: StoredTestnet; readonly applied: ApplyResult }> {
+  if (isAttached(spec as Testnet['spec']))
+    throw new UsageError('the operator cannot attach to nodes that already run', 'leave out the cluster')
   // The operator would only say it in the status.
   const [problem] = checkStored({ metadata, spec } as StoredTestnet).problems ?? []
   if (problem !== undefined) throw new UsageError(problem, 'nothing was applied')

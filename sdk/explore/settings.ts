@@ -1,6 +1,8 @@
 // The options of `explore` and `shrink`, and their files.
+
 import { dirname } from 'node:path'
 import { z } from 'zod'
+import { isAttached, notStartedByTrellis } from '../../api/attached.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { duration } from '../../api/units.ts'
 import type { Variations } from '../../api/variations.ts'
@@ -65,6 +67,10 @@ export function readSearch<Settings extends CommonSettings>(
   const { testnet, written } = readTestnetFile(file, undefined, documents)
   if (settings.simulated && settings.cluster)
     throw new UsageError('a simulated search works only on this machine', 'leave out the cluster', 'invalid-input')
+  if (isAttached(testnet.spec))
+    throw new UsageError(
+      ...notStartedByTrellis(testnet.metadata.name, 'give each trial a new chain', 'use `trellis chaos run`'),
+    )
   checkLocalSettings(settings)
   if (settings.timeLapse) checkTimeLapse(testnet)
   if (settings.simulated) assertSimulated(testnet)

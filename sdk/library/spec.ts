@@ -517,6 +517,88 @@ export interface TestnetDocument {
        */
       count?: number
       /**
+       * Nodes that already run. Trellis starts nothing, and reads them as `client.exec.api` says (docs/guides/attach.md). Not on Kubernetes. From 1 to 256 items.
+       *
+       * @minItems 1
+       * @maxItems 256
+       */
+      nodes?: {
+        /**
+         * Name of the node in faults and verdicts. A name, such as `node0`. At most 63 characters.
+         */
+        name: string
+        /**
+         * Where the node serves its API: an http or https URL, with a path, a user and a password if it needs them. At most 4096 characters.
+         */
+        url: string
+        /**
+         * The address or key by which blocks name this node's validator. Default: what its API says, or else its name. At most 128 characters.
+         */
+        validator?: string
+        /**
+         * The weight of its validator, where the API reports none. Default: the group's. At least 1.
+         */
+        weight?: number
+        /**
+         * The id by which its peers list it. Default: what its API says, or else its name. At most 128 characters.
+         */
+        peerId?: string
+      }[]
+      /**
+       * With `nodes`: your commands, through which faults act on one node. They run in the folder of this file, and may contain the node's `{name}`, `{index}`, `{url}`, `{host}` and `{port}`.
+       */
+      commands?: {
+        /**
+         * Ends the node without warning, for the fault `kill`. Needs `start`. From 1 to 64 items.
+         *
+         * @minItems 1
+         * @maxItems 64
+         */
+        kill?: string[]
+        /**
+         * Shuts the node down and waits until it has ended, for the fault `restart`. Needs `start`. From 1 to 64 items.
+         *
+         * @minItems 1
+         * @maxItems 64
+         */
+        stop?: string[]
+        /**
+         * Starts the node in the background, with its data. It must do nothing to a node that runs. From 1 to 64 items.
+         *
+         * @minItems 1
+         * @maxItems 64
+         */
+        start?: string[]
+        /**
+         * Freezes the node, for the fault `pause`. Needs `resume`. From 1 to 64 items.
+         *
+         * @minItems 1
+         * @maxItems 64
+         */
+        pause?: string[]
+        /**
+         * Lets a frozen node continue. From 1 to 64 items.
+         *
+         * @minItems 1
+         * @maxItems 64
+         */
+        resume?: string[]
+        /**
+         * Cuts the node from the node `{other.name}`, for the fault `partition`; it runs for both ends of each link. Without a placeholder `{other.*}`, it cuts the node from all others. Needs `heal`. From 1 to 64 items.
+         *
+         * @minItems 1
+         * @maxItems 64
+         */
+        cut?: string[]
+        /**
+         * Undoes `cut`, with the same placeholders. From 1 to 64 items.
+         *
+         * @minItems 1
+         * @maxItems 64
+         */
+        heal?: string[]
+      }
+      /**
        * For attackers: the number of peers that each node appears as (docs/guides/byzantine.md). Default: `1`. From 1 to 32.
        */
       identities?: number

@@ -4,7 +4,7 @@ import type { Testnet } from '../../api/testnet.ts'
 import type { Commands } from '../../chaos/target/target.ts'
 import { requestSender } from '../../clients/probes/request-sender.ts'
 import { secretsIn } from '../../foundation/secret-fields.ts'
-import type { TestnetRecord } from '../../local/record.ts'
+import { hasAttachedNodes, type TestnetRecord } from '../../local/record.ts'
 import { runCommand } from '../../local/run-command.ts'
 import { commandSecrets } from '../../testnet/endpoints.ts'
 import { environmentAt, type TestnetAccess } from '../model/access.ts'
@@ -32,7 +32,7 @@ export function localCommands(record: TestnetRecord, env: NodeJS.ProcessEnv): Co
       requestSender(request, probedUrl(request, node, access.nodes.find(({ name }) => name === node)?.endpoints)),
     run: ({ command }, request) => {
       const node = access.nodes.find(({ name }) => name === request.node)!
-      return runCommand(command, { ...inherited, ...environmentAt(access, node) }, request)
+      return runCommand(command, { ...inherited, ...environmentAt(access, node) }, request, hasAttachedNodes(record))
     },
   }
 }

@@ -1,5 +1,6 @@
 // Testnets on this machine, read from the records of their supervisors, the status of their nodes, and log files.
 
+import { notStartedByTrellis } from '../../api/attached.ts'
 import { nearestOf } from '../../api/explain.ts'
 import { joinsText } from '../../api/join-time.ts'
 import type { Testnet } from '../../api/testnet.ts'
@@ -7,7 +8,7 @@ import { planAddresses } from '../../local/addresses.ts'
 import { downAdvice, upAdvice } from '../../local/advice.ts'
 import { readProgress } from '../../local/experiment-progress.ts'
 import { usedHosts } from '../../local/provision.ts'
-import { pendingJoins } from '../../local/record.ts'
+import { hasAttachedNodes, pendingJoins } from '../../local/record.ts'
 import { restartNode } from '../../local/restart-node.ts'
 import { rootOfStateFolders, testnetFolder } from '../../local/state-folder.ts'
 import { takeDown } from '../../local/take-down.ts'
@@ -71,6 +72,7 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
     logs: async (request, onLines, signal) => {
       const testnet = chooseTestnet(root, request.testnet)
       const { folder, record } = testnet
+      if (request.node !== SUPERVISOR) assertStarted(testnet, 'read their logs')
       const { node = SUPERVISOR } = request
       if (node !== SUPERVISOR) checkNode(testnet, node, record?.nodes.map(({ name }) => name) ?? [], [SUPERVISOR])
       await localLogs(folder, record ?? { nodes: [] }, request, onLines, signal)
@@ -78,17 +80,21 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
     },
     down: async ({ name, keepData }, onProgress) => {
       const testnet = chooseTestnet(root, name)
-      const orphans = await takeDown(testnet, keepData, onProgress)
+      const isDetached = hasAttachedNodes(testnet.record)
+      const orphans = await takeDown(testnet, keepData && !isDetached, onProgress)
+      if (isDetached) return { name: testnet.name, orphans, isDetached }
       return { name: testnet.name, orphans, ...(keepData && { keptIn: testnet.folder }) }
     },
     restart: async ({ testnet: name, node, wipe, force }, onProgress, signal) => {
       const testnet = chooseTestnet(root, name)
+      assertStarted(testnet, 'restart them outside an experiment')
       checkNode(testnet, node, testnet.record?.nodes.map(each => each.name) ?? [])
       onProgress(`restarting ${node}${wipe ? ' without its data' : ''}`)
       await restartNode(testnet, node, { wipe, force }, signal)
       return {}
     },
     save: async ({ name, path }, onProgress, signal) => {
+      assertStarted(chooseTestnet(root, name), 'save their data')
       const { saveTestnet } = await import('../../local/saved/save.ts')
       const { height } = await saveTestnet(chooseTestnet(root, name), path, onProgress, signal)
       return { height }
@@ -103,6 +109,11 @@ export async function previewHere(testnet: Testnet, env: NodeJS.ProcessEnv): Pro
   const { name } = testnet.metadata
   const names = processesIn(expanded).map(node => node.name)
   return previewTestnet(expanded, await planAddresses(names, testnetFolder(root, name), usedHosts(root, name)))
+}
+
+function assertStarted({ name, record }: LocalTestnet, what: string): void {
+  if (hasAttachedNodes(record))
+    throw new UsageError(...notStartedByTrellis(name, what, 'use the tool that started them'))
 }
 
 async function listNodes(testnet: LocalTestnet): Promise<WithNotes<NodeRow[]>> {

@@ -10,7 +10,7 @@ import { downAdvice, upAdvice } from '../../local/advice.ts'
 import { LocalError } from '../../local/errors.ts'
 import { type ProvisionedTestnet, provision } from '../../local/provision.ts'
 import { readyTimeoutMs } from '../../local/ready-timeout.ts'
-import type { TestnetRecord } from '../../local/record.ts'
+import { hasAttachedNodes, type TestnetRecord } from '../../local/record.ts'
 import { discardUnused, removalOptions, rootOfStateFolders, targetsFile } from '../../local/state-folder.ts'
 import { supervisorGraceMs } from '../../local/stop-testnet.ts'
 import { SupervisorProcess } from '../../local/supervisor-process.ts'
@@ -145,6 +145,8 @@ async function awaitConvergence(
 ): Promise<void> {
   const nodes = record.nodes.filter(({ joins }) => !joins)
   progress.line(`${record.name}: ${plural(nodes.length, 'node')} ready`)
+  // Such a chain is not starting, and may wait for the transactions of the run.
+  if (hasAttachedNodes(record)) return
   for (const deadline = Date.now() + CONVERGE_TIMEOUT_MS; !signal.aborted && Date.now() < deadline; ) {
     const conditions = localConditions(await observeNodes({ name: record.name, nodes }), record.chain).filter(
       ({ name }) => name !== 'Ready' && (finalizing || name !== 'Finalizing'),

@@ -14,6 +14,8 @@ export interface PlannedNode {
   readonly host: string
   readonly p2p: number
   readonly http: number
+  /** For a node that already runs: its URL without the path and the credentials, and the names of its commands. */
+  readonly attached?: { readonly origin: string; readonly commands: readonly string[] }
 }
 
 export interface TestnetPreview {
@@ -57,7 +59,7 @@ export function previewTestnet(
     },
     ...(protocol !== 'trellis' && { promises }),
     nodes: [...nodes, ...services.map(each => ({ ...each, weight: 0 }))].map(
-      ({ name, group, role, region, weight, peerId }) => {
+      ({ name, group, role, region, weight, peerId, attached }) => {
         const address = addresses.get(name)
         return {
           name,
@@ -69,6 +71,9 @@ export function previewTestnet(
           host: address?.host ?? '',
           p2p: address?.p2p ?? 0,
           http: address?.http ?? 0,
+          ...(attached && {
+            attached: { origin: new URL(attached.url).origin, commands: Object.keys(attached.commands) },
+          }),
         }
       },
     ),

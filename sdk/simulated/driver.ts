@@ -1,5 +1,6 @@
 // Testnets in virtual time. Each run starts its testnet anew, so the same seed gives the same run.
 
+import { isAttached } from '../../api/attached.ts'
 import type { ParsedDocument } from '../../api/parse.ts'
 import { protocolOf, seedOf, type Testnet } from '../../api/testnet.ts'
 import { checkForMachine, checkWithoutKernel } from '../../chaos/experiment/check.ts'
@@ -81,6 +82,7 @@ export function assertSimulated({ metadata, spec }: Testnet): void {
   const fail = (what: string): never => {
     throw new UsageError(`${metadata.name} ${what}, which cannot be simulated`, 'leave out --simulated')
   }
+  if (isAttached(spec)) fail('lists nodes that already run')
   if (spec.services?.length) fail('has services')
   if (spec.chain.execution) fail(`runs ${spec.chain.execution}`)
   if (protocolOf(spec) !== 'trellis') fail(`runs clients of the protocol \`${protocolOf(spec)}\``)

@@ -2,6 +2,7 @@
 // the process, the samples decide: no answers while it was down, another process afterwards.
 
 import { crashesOf } from '../../../api/node-exit.ts'
+import { UNKNOWN_PID } from '../../../api/observation.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
@@ -104,7 +105,8 @@ function bySamples(kind: ProcessChange, history: RunHistory, window: Window, hit
       return at > hit.at + IN_FLIGHT_MS && at < Math.min(to, until - IN_FLIGHT_MS) && digests.get(node)?.pid === hit.pid
     })
     const what = { kill: 'ended', pause: 'stopped', restart: 'restarted', replace: 'ended' }[kind]
-    const line = hit.pid === null ? 'its process had ended by itself' : `process ${hit.pid} ${what}`
+    const process = hit.pid === UNKNOWN_PID ? 'its process' : `process ${hit.pid}`
+    const line = hit.pid === null ? 'its process had ended by itself' : `${process} ${what}`
     if (kind === 'restart') return [replaced !== false, `${line}, ${successor}`]
     if (kind === 'replace' && inside.length === 0)
       return [null, `${line}, no sample is from the time of the other build`]
@@ -118,7 +120,7 @@ function bySamples(kind: ProcessChange, history: RunHistory, window: Window, hit
       const [acted, how] = replaced ? [true, 'the other build runs'] : withoutAnswer(history, window, node, hit.at)
       return [acted, `${line}, ${how}`]
     }
-    if (answered) return [false, `process ${hit.pid} kept answering`]
+    if (answered) return [false, `${process} kept answering`]
     const back = keepsNodesDead(window.compiled.traits) ? startedAgain(run, node, hit.at) : undefined
     const due = Math.min(record.plannedEnd, hit.until ?? to)
     if (back !== undefined && back < due - IN_FLIGHT_MS)

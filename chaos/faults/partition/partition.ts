@@ -9,6 +9,7 @@ import { faultOn } from '../choices.ts'
 import { holdLinks } from '../families/links.ts'
 import type { FaultRule, FaultType, SimplerFault } from '../fault-type.ts'
 import { partitionEffect } from './effect.ts'
+import { observedPartitionEffect } from './observed-effect.ts'
 import type { PartitionAction, Shape } from './shapes/index.ts'
 import { cutOf, fewestNodes, namedNodes, shapes, togetherness } from './shapes/index.ts'
 
@@ -180,8 +181,12 @@ export const partitionFault: FaultType<typeof schema, PartitionAction> = {
       ],
     ]
   },
+  // Blocks are the only evidence there, and they pass every other cut.
+  command: ({ fault: { action } }) =>
+    action.direction === 'both' && !UNDIRECTED.includes(action.shape) ? 'cut' : undefined,
   act: holdLinks,
-  effect: partitionEffect,
+  effect: (history, window) =>
+    (history.record.testnet.isAttached ? observedPartitionEffect : partitionEffect)(history, window),
   search: {
     variants: [
       { kind: 'partition', weight: 3, draw: faultOn(['one', 'one', 'spare'], [8, 26], () => isolation) },

@@ -25,6 +25,7 @@ import { timelineParts } from './timeline.ts'
 const fidelities: Readonly<Record<Verdict['fidelity'], string>> = {
   kernel: 'kernel: faults on links act on real packets',
   userspace: 'userspace: the nodes or their sidecars held and delayed bytes, below encryption',
+  commands: 'commands: Trellis did not start the nodes, and only your commands acted on them',
   simulated: 'simulated: the code of the nodes in virtual time',
 }
 

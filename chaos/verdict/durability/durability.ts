@@ -47,9 +47,12 @@ export function checkDurability(history: RunHistory): CheckResult {
   const mayForget = survivesCrash === 'nothing'
   const forgetting = hasFinal ? setbacks : lostInShutdowns(history)
   const failures = [...(mayForget ? [] : proofsOf(forgetting)), ...proofsOf(broken)]
-  const unseen = clientStarts(history).flatMap(({ node, event }) =>
-    hasFinal && event.data === 'kept' && event.ranOut ? node : [],
-  )
+  // Nothing keeps the peers from an attached node until its first answer.
+  const unseen = record.testnet.isAttached
+    ? history.names.filter(node => !mayForget && timelineOf(history, node).processes.length > 1)
+    : clientStarts(history).flatMap(({ node, event }) =>
+        hasFinal && event.data === 'kept' && event.ranOut ? node : [],
+      )
   const noPromise = 'this chain does not promise that blocks survive a crash'
   const hidden = 'may have synced before the first answer after a start, which would hide a loss'
   const unmeasured = [

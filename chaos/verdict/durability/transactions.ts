@@ -26,6 +26,8 @@ export function checkTransactions(history: RunHistory): CheckResult {
   const sent = record.canaries.filter(({ fate }) => fate !== 'refused')
   const refusals = refusalsSinceHeal(history, sent)
   const unsendable = record.canaries.find(({ isUnsendable }) => isUnsendable)?.refused
+  if (record.canaryAccounts === 0 && record.testnet.isAttached)
+    return unmeasured('Trellis sent none, because the file gives it no `exec.submit` and no accounts to pay from')
   if (record.canaryAccounts === 0 || (sent.length === 0 && unsendable))
     return unmeasured(`Trellis cannot create transactions for these clients${unsendable ? `: ${unsendable}` : ''}`)
   if (sent.length === 0)

@@ -6,13 +6,27 @@ import { crashText } from '../../history/process-lines.ts'
 import { crashesIn, type NodeTimeline, timelinesOf } from '../../history/timeline.ts'
 import { moment } from '../../history/wording.ts'
 import type { NodeExit } from '../../journal/record.ts'
-import { type Answer, type CheckResult, fails, missedLimit, orPasses, proofsOf, type Violation } from '../answer.ts'
+import {
+  type Answer,
+  type CheckResult,
+  doubts,
+  fails,
+  missedLimit,
+  orPasses,
+  proofsOf,
+  type Violation,
+} from '../answer.ts'
 import { findExcuse } from '../excuses.ts'
 import { alarmLines } from './alarm-text.ts'
 import { hasEndedWith } from './alarms.ts'
 
 export function checkCrash(history: RunHistory): CheckResult {
   const timelines = [...timelinesOf(history).values()]
+  if (history.record.testnet.isAttached)
+    return {
+      answers: timelines.flatMap(own => unexplainedReturn(history, own)),
+      unmeasured: ['Trellis did not start these nodes, so it sees neither their exit codes nor their logs'],
+    }
   // A crash that has an excuse must not hide a later one.
   const hasExcuse = ({ node, at }: NodeExit): boolean => !!findExcuse(history, 'start', [node], { from: at, to: at })
   const first = [...Map.groupBy(crashesIn(history), exit => `${exit.node} ${hasExcuse(exit)}`).values()]
@@ -51,4 +65,12 @@ function unexplainedRestarts(history: RunHistory, { name, processes, crashes }: 
   const [{ pid }, { pid: next, startedAt: at }] = [processes[index - 1]!, processes[index]!]
   const text = `${name} crashed: process ${pid} was replaced by ${next} ${moment(history, at)}, without a fault`
   return [{ at, nodes: [name], text }]
+}
+
+/** An attached node that went away may have crashed. But somebody may as well have restarted it, or a tunnel to it. */
+function unexplainedReturn(history: RunHistory, { name, processes }: NodeTimeline): Answer[] {
+  const at = processes.find(({ cause }) => cause === 'none')?.startedAt
+  if (at === undefined) return []
+  const text = `${name} went away and came back ${moment(history, at)}, and no fault had stopped it through \`commands\`; its log shows whether it crashed`
+  return [doubts('interrupted', { text, at, nodes: [name] }, false)]
 }

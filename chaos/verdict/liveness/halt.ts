@@ -10,6 +10,7 @@ import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { heightAt } from '../../history/rounds.ts'
 import { inFlightMs, isWithin, partsInside, totalMs, unionOf } from '../../history/spans.ts'
+import { unlistedWeight } from '../../history/validator-sets.ts'
 import { moment, withoutUpgradeText } from '../../history/wording.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import { Reachability, type TimeSpan } from '../../model/connectivity.ts'
@@ -66,7 +67,9 @@ export function blockWithinMs(
   if (blocks === 'leader') return promisedMs
   const missing = nodes.filter(({ name, weight }) => weight > 0 && !healthy.has(name))
   const timeoutsMs = promisedMs * (blocks === 'turns' || finality === 'instant' ? Math.max(1, missing.length) : 1)
-  const share = (sumOfWeights(nodes) - sumOfWeights(missing)) / (sumOfWeights(nodes) + attackerWeight)
+  const total = sumOfWeights(nodes) + attackerWeight
+  // Attached nodes need not include a validator.
+  const share = total > 0 ? (sumOfWeights(nodes) - sumOfWeights(missing)) / total : 1
   return blocks === 'turns' ? timeoutsMs : Math.max(timeoutsMs, (CHANCE_INTERVALS * intervalMs) / share)
 }
 
@@ -163,7 +166,12 @@ function crawl(history: RunHistory, { to, healthy }: Core, pauses: readonly Paus
   const { testnet } = history.record
   const present = history.nodes.filter(({ name, weight }) => weight > 0 && healthy.has(name))
   const missing = history.nodes.filter(node => node.weight > 0 && !present.includes(node))
-  const isKnown = hasRotation(testnet) && missing.length <= 1 && history.eras.length <= 1 && !testnet.attackerWeight
+  const isKnown =
+    hasRotation(testnet) &&
+    missing.length <= 1 &&
+    history.eras.length <= 1 &&
+    !testnet.attackerWeight &&
+    unlistedWeight(testnet, history.eras) === 0
   if (!isKnown || to > history.faults!.to) return []
   const blocks = Math.min(present.length, Math.floor(sumOfWeights(present) / sumOfWeights(missing))) - 1
   const limitMs = blockWithinMs(history, healthy)

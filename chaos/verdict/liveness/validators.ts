@@ -19,6 +19,7 @@ import {
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { emptySlots } from '../../history/slots.ts'
+import { unlistedWeight, unlistedWeights } from '../../history/validator-sets.ts'
 import { moment } from '../../history/wording.ts'
 import { highestHead } from '../../model/convergence.ts'
 import { aimedAt } from '../../model/link-rules.ts'
@@ -49,6 +50,10 @@ export function checkValidators(history: RunHistory): CheckResult {
   const heal = healOf(history)
   const changes = setChanges(history, rules)
   if (!heal) return { answers: changes, limit }
+  // Without a reported set, nobody knows the shares of attached validators among those that the file does not name.
+  if (record.testnet.isAttached && eras.length === 0 && keptBlocks(history).some(({ maker }) => !maker))
+    return { answers: changes, limit, unmeasured: ['some blocks name no `validator` of the file as their producer'] }
+  const unlisted = unlistedWeights(record.testnet, eras).length
   // Turns count under the last set of members.
   const members = eras.map(({ weights }) => `${[...weights.keys()].sort()}`)
   const changedAt = eras[members.findLastIndex((each, index) => index > 0 && each !== members[index - 1])]?.at ?? 0
@@ -65,6 +70,7 @@ export function checkValidators(history: RunHistory): CheckResult {
     limit,
     unmeasured: [
       ...parts.flatMap(({ unmeasured = [] }) => unmeasured),
+      ...(unlisted > 0 ? [`the work of ${plural(unlisted, 'validator')} that the file does not list`] : []),
       ...(isUnreported ? ['the clients report no validator set'] : []),
     ],
   }
@@ -77,6 +83,7 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
     // A node that catches up passes through the sets of the past.
     if (at < injecting || fromHeight <= highestHead(before.at(-1))) return []
     return [...new Set([...earlier.keys(), ...weights.keys()])].flatMap(name => {
+      if (history.record.testnet.isAttached && !history.names.includes(name)) return []
       const [was, is] = [earlier.get(name) ?? 0, weights.get(name) ?? 0]
       const kind = is === 0 ? 'leave' : was === 0 ? 'join' : is < was ? 'loseWeight' : undefined
       return kind
@@ -111,7 +118,7 @@ function proposing(history: RunHistory, { since, due, chain }: Work): CheckResul
     return { answers: [] }
   const turns = testnet.blocks === 'unknown' ? turnsBefore(history) : undefined
   const owing = testnet.blocks === 'leader' ? [] : due.filter(({ name }) => turns?.has(name) ?? true)
-  const total = sumOfWeights(owing) + (testnet.attackerWeight ?? 0)
+  const total = sumOfWeights(owing) + (testnet.attackerWeight ?? 0) + unlistedWeight(testnet, history.eras)
   const isRotation = hasRotation(testnet)
   const idle = due.filter(({ name }) => testnet.blocks !== 'leader' && chain.every(({ maker }) => maker !== name))
   const isManyIdle = sumOfWeights(idle.filter(node => owing.includes(node))) * (1 / SHARED_BLOCKS) >= total

@@ -25,7 +25,7 @@ export interface FinalityReport {
 
 export function checkFork(history: RunHistory): CheckResult {
   const { record } = history
-  const { finality } = record.testnet
+  const { finality, isAttached } = record.testnet
   if (finality === 'none') return { answers: [] }
   const reports = finalityReports(history)
   const highest = reports.reduce((most, { height }) => Math.max(most, height), 0)
@@ -36,15 +36,25 @@ export function checkFork(history: RunHistory): CheckResult {
   const isApart = record.experiment.expect === 'apart'
   const conflicts = conflictsOf(history, reports)
   const setbacks = setbacksOf(history).filter(({ isRestart }) => !isRestart)
-  const breaches = isVoted ? withoutQuorum(history, reports) : []
+  // A command may have restarted an attached node between two polls.
+  const reverted = setbacks.flatMap(it =>
+    it.isCertain ? { ...it, ...(isAttached && { premises: ['disk' as const] }) } : [],
+  )
+  // The user's commands do not show exactly when which votes could pass.
+  const knowsVoters = isVoted && !isAttached
+  const breaches = knowsVoters ? withoutQuorum(history, reports) : []
   const answers = [
-    ...proofsOf([...(isApart ? [] : conflicts), ...setbacks.filter(({ isCertain }) => isCertain)]),
+    ...proofsOf([...(isApart ? [] : conflicts), ...reverted]),
     ...proofsOf(breaches),
     ...setbacks.flatMap(({ isCertain, text }) => (isCertain ? [] : doubts('missing-data', `${text}, in one sample`))),
   ]
   return {
     answers: orPasses(answers, `finalized up to height ${highest}, ${plural(conflicts.length, 'conflict')}`),
-    limit: `${isApart ? 'only the sides contradict each other' : 'no conflict'}; no final block reverted${isVoted ? '; none without the quorum' : ''}`,
+    limit: `${isApart ? 'only the sides contradict each other' : 'no conflict'}; no final block reverted${knowsVoters ? '; none without the quorum' : ''}`,
+    remarks:
+      isVoted && isAttached && history.windows.length > 0
+        ? ['attached nodes are not checked for blocks that became final without the quorum']
+        : [],
     figures: { conflicts: conflicts.length, withoutQuorum: breaches.length, highestFinalized: highest },
   }
 }

@@ -1261,6 +1261,118 @@ spec:
                         type: integer
                         minimum: 1
                         maximum: 5000
+                      nodes:
+                        minItems: 1
+                        maxItems: 256
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              minLength: 1
+                              maxLength: 63
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                              description: Name of the node in faults and verdicts. A name, such as `node0`. At most 63 characters.
+                            url:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                              description: "Where the node serves its API: an http or https URL, with a path, a user and a password if it needs them. At most 4096 characters."
+                            validator:
+                              description: "The address or key by which blocks name this node's validator. Default: what its API says, or else its name. At most 128 characters."
+                              type: string
+                              minLength: 1
+                              maxLength: 128
+                            weight:
+                              description: "The weight of its validator, where the API reports none. Default: the group's. At least 1."
+                              type: integer
+                              minimum: 1
+                              maximum: 9007199254740991
+                            peerId:
+                              description: "The id by which its peers list it. Default: what its API says, or else its name. At most 128 characters."
+                              type: string
+                              minLength: 1
+                              maxLength: 128
+                          required:
+                            - name
+                            - url
+                        description: Nodes that already run. Trellis starts nothing, and reads them as `client.exec.api` says (docs/guides/attach.md). Not on Kubernetes. From 1 to 256 items.
+                        x-kubernetes-list-type: atomic
+                      commands:
+                        type: object
+                        properties:
+                          kill:
+                            description: Ends the node without warning, for the fault `kill`. Needs `start`. From 1 to 64 items.
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                            x-kubernetes-list-type: atomic
+                          stop:
+                            description: Shuts the node down and waits until it has ended, for the fault `restart`. Needs `start`. From 1 to 64 items.
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                            x-kubernetes-list-type: atomic
+                          start:
+                            description: Starts the node in the background, with its data. It must do nothing to a node that runs. From 1 to 64 items.
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                            x-kubernetes-list-type: atomic
+                          pause:
+                            description: Freezes the node, for the fault `pause`. Needs `resume`. From 1 to 64 items.
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                            x-kubernetes-list-type: atomic
+                          resume:
+                            description: Lets a frozen node continue. From 1 to 64 items.
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                            x-kubernetes-list-type: atomic
+                          cut:
+                            description: Cuts the node from the node `{other.name}`, for the fault `partition`; it runs for both ends of each link. Without a placeholder `{other.*}`, it cuts the node from all others. Needs `heal`. From 1 to 64 items.
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                            x-kubernetes-list-type: atomic
+                          heal:
+                            description: Undoes `cut`, with the same placeholders. From 1 to 64 items.
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                            x-kubernetes-list-type: atomic
+                        description: "With `nodes`: your commands, through which faults act on one node. They run in the folder of this file, and may contain the node's `{name}`, `{index}`, `{url}`, `{host}` and `{port}`."
                       identities:
                         description: "For attackers: the number of peers that each node appears as (docs/guides/byzantine.md). Default: `1`. From 1 to 32."
                         type: integer
@@ -2119,6 +2231,9 @@ spec:
                       - name
                       - role
                     x-kubernetes-validations:
+                      - rule: "!has(self.nodes) && !has(self.commands)"
+                        message: "the operator cannot attach to nodes that already run: use trellis up on a machine that reaches them"
+                        fieldPath: .nodes
                       - rule: (self.role == 'miner' || self.role == 'validator') || self.role == 'attacker' || !has(self.weight)
                         message: applies to role miner or validator only, or to attackers
                         fieldPath: .weight

@@ -1,0 +1,80 @@
+// Attached nodes already run. Trellis reads them at their URLs, and acts on them only through the user's commands
+// (docs/guides/attach.md).
+
+import { z } from 'zod'
+import { describeApi } from '../clients/families/specs.ts'
+import { apiSettingsOf } from './client-api.ts'
+import { clientText, type ExecSettings } from './exec.ts'
+import { objectName } from './metadata.ts'
+import { placeholdersIn } from './placeholders.ts'
+
+/** One process observes them all. */
+const MAX_ATTACHED_NODES = 256
+const identity = z.string().min(1).max(128).optional()
+
+const listedNode = z.strictObject({
+  name: objectName(63, 'node0').describe('Name of the node in faults and verdicts.'),
+  url: clientText.describe(
+    'Where the node serves its API: an http or https URL, with a path, a user and a password if it needs them.',
+  ),
+  validator: identity.describe(
+    "The address or key by which blocks name this node's validator. Default: what its API says, or else its name.",
+  ),
+  weight: z
+    .int()
+    .min(1)
+    .optional()
+    .describe("The weight of its validator, where the API reports none. Default: the group's."),
+  peerId: identity.describe('The id by which its peers list it. Default: what its API says, or else its name.'),
+})
+export type ListedNode = z.infer<typeof listedNode>
+
+export const listedNodesSchema = z
+  .array(listedNode)
+  .min(1)
+  .max(MAX_ATTACHED_NODES)
+  .describe(
+    'Nodes that already run. Trellis starts nothing, and reads them as `client.exec.api` says (docs/guides/attach.md). Not on Kubernetes.',
+  )
+
+const command = (meaning: string) => z.array(clientText).min(1).max(64).optional().describe(meaning)
+
+export const nodeCommandsSchema = z
+  .strictObject({
+    kill: command('Ends the node without warning, for the fault `kill`. Needs `start`.'),
+    stop: command('Shuts the node down and waits until it has ended, for the fault `restart`. Needs `start`.'),
+    start: command('Starts the node in the background, with its data. It must do nothing to a node that runs.'),
+    pause: command('Freezes the node, for the fault `pause`. Needs `resume`.'),
+    resume: command('Lets a frozen node continue.'),
+    cut: command(
+      'Cuts the node from the node `{other.name}`, for the fault `partition`; it runs for both ends of each link. Without a placeholder `{other.*}`, it cuts the node from all others. Needs `heal`.',
+    ),
+    heal: command('Undoes `cut`, with the same placeholders.'),
+  })
+  .describe(
+    "With `nodes`: your commands, through which faults act on one node. They run in the folder of this file, and may contain the node's `{name}`, `{index}`, `{url}`, `{host}` and `{port}`.",
+  )
+export type NodeCommands = z.infer<typeof nodeCommandsSchema>
+
+/** The commands that make a fault, each with the one that ends it. */
+export const undoCommands = { kill: 'start', stop: 'start', pause: 'resume', cut: 'heal' } as const
+export type FaultCommand = keyof typeof undoCommands
+
+export const attachedPlaceholders = ['name', 'index', 'url', 'host', 'port'] as const
+
+/** Whether `cut` acts on one link. Otherwise it isolates its node. */
+export const cutsOneLink = ({ cut }: NodeCommands): boolean => placeholdersIn(cut).some(it => it.startsWith('other.'))
+
+/** Whether the nodes of the testnet already run. */
+export const isAttached = ({ groups }: { readonly groups: readonly { readonly nodes?: unknown }[] }): boolean =>
+  groups.some(({ nodes }) => nodes !== undefined)
+
+/** Whether the file lets Trellis send transactions to attached nodes. Their own wallets and accounts never pay. */
+export const maySend = ({ submit, accounts = [], api }: ExecSettings = {}): boolean =>
+  submit !== undefined || (accounts.length > 0 && describeApi(apiSettingsOf(api).standard).paysFromAccounts === true)
+
+/** Returns the message and the fix for something that works only on nodes which Trellis has started. */
+export const notStartedByTrellis = (testnet: string, what: string, fix: string): [message: string, fix: string] => [
+  `Trellis did not start the nodes of ${testnet}, so it cannot ${what}`,
+  fix,
+]

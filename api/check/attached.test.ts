@@ -1,0 +1,40 @@
+import { expect, test } from 'vitest'
+import { formatPath } from '../errors.ts'
+import { checkPlain } from '../parse.ts'
+import { resolvePresets } from '../preset.ts'
+import { testnetKind } from './testnet.ts'
+
+const nodes = ['a', 'b'].map(name => ({ name, url: `https://me:secret@${name}.example.com/rpc` }))
+
+function check(group: object, spec: object = {}) {
+  const groups = [{ name: 'all', role: 'validator', client: { exec: { api: 'bitcoin' } }, nodes, ...group }]
+  const exec = { command: ['chaind'], api: 'bitcoin', submit: ['pay'], produce: ['mine'] }
+  const preset = { chain: {}, client: { exec }, variations: {}, problem: () => expect.unreachable() }
+  const header = { apiVersion: 'trellis.dev/v1alpha1', kind: 'Testnet', metadata: { name: 'net' } }
+  return checkPlain(testnetKind, resolvePresets({ ...header, spec: { groups, ...spec } }, () => [preset]).plain)
+}
+
+test.each<[string, object, object?]>([
+  ['', {}],
+  ['', { role: 'full' }, { network: { topology: { shape: 'star' } } }],
+  ['groups[0].count', { count: 3 }],
+  ['groups[0].image', { image: 'chain:1' }],
+  ['groups[0].nodes', { nodes: undefined, commands: {} }],
+  ['groups[0].nodes[1].url', { nodes: [nodes[0], { ...nodes[0], name: 'b' }] }],
+  ['groups[0].nodes[0].url', { nodes: [{ name: 'a', url: 'localhost:26657' }] }],
+  ['groups[0].client.args', { client: { args: ['-v'], exec: { api: 'bitcoin' } } }],
+  ['groups[0].client.exec.produce', { client: { exec: { api: 'bitcoin', produce: ['mine'] } } }],
+  ['groups[0].commands.kill', { commands: { kill: ['true'] } }],
+  ['groups[0].commands.start[0]', { commands: { start: ['{home}'] } }],
+  ['network.links', {}, { network: { links: [{ delay: '1s' }] } }],
+  ['load', {}, { load: { rate: 1 } }],
+])('the refused field of attached nodes is "%s"', (field, group, spec) => {
+  const checked = check(group, spec)
+  expect('value' in checked ? '' : checked.violations.map(({ path }) => formatPath(path.slice(1))).join()).toBe(field)
+})
+
+test('a preset does not let Trellis write to attached nodes', () => {
+  expect(check({ client: { from: './preset.yaml' } })).toHaveProperty('value.spec.groups.0.client.exec', {
+    api: 'bitcoin',
+  })
+})

@@ -1,0 +1,121 @@
+// Rules of a Testnet whose nodes already run. It may have only the fields that Trellis can honour there.
+import { isDeepStrictEqual } from 'node:util'
+import { attachedPlaceholders, cutsOneLink, maySend, undoCommands } from '../attached.ts'
+import type { Path, RuleViolation } from '../errors.ts'
+import { hasOwnQuery } from '../exec.ts'
+import { valueAt } from '../explain.ts'
+import { isProducer } from '../roles.ts'
+import { type Testnet, type TestnetGroup, testnetSpecSchema } from '../testnet.ts'
+import { checkClientApi } from './client-api.ts'
+import { checkQuery } from './exec.ts'
+import { checkTexts } from './placeholders.ts'
+
+type Spec = Testnet['spec']
+
+/** Paths below `spec`, without the index of a group. */
+const honoured = [
+  ...['seed', 'ttl', 'load.rate', 'load.payload', 'network.topology.shape'],
+  ...['protocol', 'blockInterval', 'finality', 'promises'].map(field => `chain.${field}`),
+  ...['name', 'role', 'count', 'weight', 'peers', 'nodes', 'commands'].map(field => `groups.${field}`),
+  ...['api', 'status', 'watch', 'submit', 'accounts', 'startTimeout'].map(field => `groups.client.exec.${field}`),
+]
+const NOT_HERE = 'does not apply to nodes that already run'
+const NAME_THE_API = 'say how the nodes are read, for example with `client: { exec: { api: cometbft } }` in each group'
+
+const when = (isBroken: unknown, path: Path, message: string, fix: string): RuleViolation[] =>
+  isBroken ? [{ path, message, fix }] : []
+const below = (path: Path, violations: readonly RuleViolation[]): RuleViolation[] =>
+  violations.map(each => ({ ...each, path: [...path, ...each.path] }))
+
+/** Returns the violations of a testnet in which a group has `nodes` or `commands`. */
+export function checkAttached({ spec }: Testnet): RuleViolation[] {
+  const { groups, chain, load, network } = spec
+  const unlisted = groups.findIndex(({ nodes }) => !nodes)
+  if (unlisted >= 0) {
+    const message = 'is missing: with `nodes` or `commands` in any group, Trellis starts no node'
+    return when(true, ['spec', 'groups', unlisted, 'nodes'], message, 'list the nodes by `name` and `url`')
+  }
+  const blank = { name: 'blank', role: 'full', client: {} }
+  const defaults = testnetSpecSchema.parse({ load: {}, groups: groups.map(() => blank) })
+  const sends = groups.every(({ client }) => maySend(client?.exec))
+  const needsSender = (isNeeded: unknown, path: Path): RuleViolation[] =>
+    when(
+      isNeeded && !sends,
+      path,
+      'needs transactions, and this file gives Trellis no way to send any',
+      'give each group `client.exec.submit`, or with `api: ethereum` funded `client.exec.accounts`',
+    )
+  return below(
+    ['spec'],
+    [
+      ...unhonoured(spec, defaults, []),
+      ...when(chain.protocol !== 'exec', ['chain', 'protocol'], NOT_HERE, `remove it, and ${NAME_THE_API}`),
+      ...when(network.topology.shape === 'random', ['network', 'topology'], NOT_HERE, 'remove it'),
+      ...needsSender(load, ['load']),
+      ...needsSender(chain.promises?.emptyBlocks === false, ['chain', 'promises', 'emptyBlocks']),
+      ...groups.flatMap((group, index) =>
+        below(['groups', index], [...checkNodes(group, spec), ...checkClient(group, spec), ...checkCommands(group)]),
+      ),
+    ],
+  )
+}
+
+/** Returns a violation for each field that is neither honoured nor at its default. */
+function unhonoured(value: unknown, defaults: Spec, path: Path): RuleViolation[] {
+  const field = path.filter(part => typeof part === 'string').join('.')
+  if (honoured.includes(field) || isDeepStrictEqual(value, valueAt(defaults, path))) return []
+  if (field !== '' && !honoured.some(each => each.startsWith(`${field}.`)))
+    return [{ path, atKey: true, message: NOT_HERE, fix: 'remove it' }]
+  return Object.entries(value as object).flatMap(([part, each]) =>
+    unhonoured(each, defaults, [...path, Array.isArray(value) ? Number(part) : part]),
+  )
+}
+
+function checkNodes(group: TestnetGroup, { groups }: Spec): RuleViolation[] {
+  const { nodes = [], count, role } = group
+  const all = groups.flatMap(each => each.nodes ?? [])
+  return [
+    ...when(count !== nodes.length, ['count'], 'is not the number of `nodes`', 'remove it'),
+    ...when(!isProducer(group) && role !== 'full', ['role'], NOT_HERE, 'write `validator`, `miner` or `full`'),
+    ...nodes.flatMap((node, index) => {
+      const earlier = all.slice(0, all.indexOf(node))
+      const isTaken = [...groups, ...earlier].some(({ name }) => name === node.name)
+      const same = earlier.find(({ url }) => url === node.url)
+      const isHttp = /^https?:$/.test(URL.parse(node.url)?.protocol ?? '')
+      const isValidator = node.validator !== undefined || node.weight !== undefined
+      return below(
+        ['nodes', index],
+        [
+          ...when(isTaken, ['name'], 'is also the name of a group or of another node', 'choose another one'),
+          ...when(!isHttp, ['url'], 'is not an http or https URL', 'write for example http://127.0.0.1:26657'),
+          ...when(same, ['url'], `is also the URL of ${same?.name}`, 'list each node once'),
+          ...when(isValidator && !isProducer(group), [], 'has `validator` or `weight`', 'write `role: validator`'),
+        ],
+      )
+    }),
+  ]
+}
+
+function checkClient({ client }: TestnetGroup, spec: Spec): RuleViolation[] {
+  const { exec = {} } = client ?? {}
+  if (!hasOwnQuery(exec)) return when(true, ['client', 'exec', 'api'], 'is missing', NAME_THE_API)
+  const own = [
+    ...when(valueAt(exec, ['api', 'startingBlocks']), ['api', 'startingBlocks'], NOT_HERE, 'remove it'),
+    ...checkClientApi(exec, attachedPlaceholders, spec),
+    ...checkTexts(['status'], exec.status, [...attachedPlaceholders, 'from']),
+    ...checkTexts(['watch'], exec.watch, attachedPlaceholders),
+  ]
+  return below(['client'], [...checkQuery(exec, spec), ...below(['exec'], own)])
+}
+
+function checkCommands({ commands = {} }: TestnetGroup): RuleViolation[] {
+  const { cut, heal, ...others } = commands
+  const ofOther = cutsOneLink(commands) ? attachedPlaceholders.map(name => `other.${name}`) : []
+  return [
+    ...Object.entries(undoCommands).flatMap(([name, undo]) =>
+      when(name in commands && !commands[undo], ['commands', name], 'could never be undone', `add \`${undo}\``),
+    ),
+    ...checkTexts(['commands'], others, attachedPlaceholders),
+    ...checkTexts(['commands'], { cut, heal }, [...attachedPlaceholders, ...ofOther]),
+  ]
+}

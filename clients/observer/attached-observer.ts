@@ -1,0 +1,52 @@
+// Observes a node that somebody else has started. No supervisor reports its ends, so they are read from its API.
+import { pause } from '../../foundation/pause.ts'
+import { steadyNow } from '../../runtime/clock.ts'
+import { Lateness } from '../../runtime/observe/lateness.ts'
+import { NodeObserver, type NodeObserverParts } from './node-observer.ts'
+
+/** A node that runs answers within this time. A slower one that is taken for silent shows up in the next samples. */
+const ANSWERS_WITHIN_MS = 1_500
+/** A command may return before the node has ended. */
+const SILENT_WITHIN_MS = 5_000
+const RETRY_MS = 100
+
+export class AttachedObserver {
+  readonly observer: NodeObserver
+  readonly #lateness = new Lateness(steadyNow)
+
+  /** Begins to ask the node immediately. */
+  constructor(parts: Pick<NodeObserverParts, 'config' | 'createApi' | 'log' | 'node'>) {
+    this.observer = new NodeObserver({
+      ...parts,
+      onGone: () => this.#beginAgain(),
+      lagMs: () => this.#lateness.worstMs,
+    })
+    void this.observer.start()
+  }
+
+  /** Waits for the effect of a command that should have ended or paused the node. Returns false if it still answers. */
+  async confirmSilence(hasEnded: boolean): Promise<boolean> {
+    // No later sample can disprove a restart, so one lost request must not count as an end.
+    const answers = async (): Promise<boolean> => (await this.#answers()) || (hasEnded && (await this.#answers()))
+    for (const deadline = Date.now() + SILENT_WITHIN_MS; await answers(); await pause(RETRY_MS))
+      if (Date.now() >= deadline) return false
+    if (hasEnded) this.#beginAgain()
+    else this.observer.watch.expire()
+    return true
+  }
+
+  stop(): void {
+    this.observer.stop()
+    this.#lateness.stop()
+  }
+
+  async #answers(): Promise<boolean> {
+    const head = this.observer.api.head().catch(() => undefined)
+    return (await Promise.race([head, pause(ANSWERS_WITHIN_MS)])) !== undefined
+  }
+
+  #beginAgain(): void {
+    this.observer.reset()
+    void this.observer.start()
+  }
+}

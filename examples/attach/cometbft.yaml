@@ -1,0 +1,27 @@
+# Four CometBFT validators that Trellis does not start (docs/guides/attach.md).
+#   examples/attach/network.sh up
+#   trellis up -d examples/attach/cometbft.yaml
+apiVersion: trellis.dev/v1alpha1
+kind: Testnet
+metadata: { name: attached }
+spec:
+  groups:
+    - name: validators
+      role: validator
+      nodes:
+        - { name: node0, url: 'http://127.0.0.1:26607' }
+        - { name: node1, url: 'http://127.0.0.1:26617' }
+        - { name: node2, url: 'http://127.0.0.1:26627' }
+        - { name: node3, url: 'http://127.0.0.1:26637' }
+      client:
+        exec:
+          api: cometbft
+          # Without this, Trellis sends no transactions.
+          submit: { rpc: broadcast_tx_sync, params: { tx: "$base64encode($transaction & '=1')" }, id: hash }
+      # Without these, experiments can only watch.
+      commands:
+        kill: [./network.sh, kill, '{name}']
+        stop: [./network.sh, stop, '{name}']
+        start: [./network.sh, start, '{name}']
+        pause: [./network.sh, pause, '{name}']
+        resume: [./network.sh, resume, '{name}']

@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest'
+import { testnetSchema } from '../api/testnet.ts'
+import { experimentSchema } from '../chaos/experiment/schema.ts'
+import { whyNoCommand } from '../chaos/faults/by-commands.ts'
+import { compile } from '../chaos/faults/compile.ts'
+import { canarySource } from './canary.ts'
+import { expand } from './expand.ts'
+import { testnetFacts } from './facts.ts'
+import { experimentOn } from './heal-time.ts'
+
+const header = { apiVersion: 'trellis.dev/v1alpha1', metadata: { name: 'net' } }
+const nodes = ['a', 'b', 'c', 'd'].map(name => ({ name, url: `http://${name}` }))
+const commands = { kill: ['true'], start: ['true'], cut: ['true'], heal: ['true'] }
+
+function attached(exec: object) {
+  const groups = [{ name: 'all', role: 'validator', count: nodes.length, nodes, commands, client: { exec } }]
+  return testnetSchema.parse({ ...header, kind: 'Testnet', spec: { chain: { protocol: 'exec' }, groups } })
+}
+
+test.each([
+  [{ api: 'bitcoin' }, false],
+  [{ api: 'cometbft' }, false],
+  [{ api: 'ethereum' }, false],
+  [{ api: 'bitcoin', accounts: [{ address: 'a', privateKey: 'b' }] }, false],
+  [{ api: 'ethereum', accounts: [{ address: 'a', privateKey: 'b' }] }, true],
+  [{ api: 'bitcoin', submit: ['pay'] }, true],
+])('attached nodes with %j get transactions: %s', (exec, sends) => {
+  expect(canarySource(expand(attached(exec))) !== undefined).toBe(sends)
+})
+
+test.each([
+  [{ kill: {} }, /^$/],
+  [{ partition: { shape: 'isolate' } }, /^$/],
+  [{ pause: {} }, /write `commands.pause` in the group all/],
+  [{ restart: {} }, /write `commands.stop`/],
+  [{ partition: { shape: 'halves' } }, /can only isolate single nodes/],
+  [{ partition: { shape: 'groups', groups: [['a'], ['b']] } }, /can only isolate single nodes/],
+  [{ partition: { shape: 'isolate', direction: 'in' } }, /cannot reach their packets/],
+  [{ kill: { wipe: true } }, /cannot reach their packets, files/],
+  [{ latency: { delay: '1s' } }, /cannot reach their packets/],
+])('the objection to %j on attached nodes is %s', (action, reason) => {
+  const testnet = attached({ api: 'bitcoin' })
+  const facts = testnetFacts(expand(testnet), () => '', 0)
+  const spec = { testnet: 'net', faults: [{ name: 'hit', duration: '10s', ...action }] }
+  const experiment = experimentOn(experimentSchema.parse({ ...header, kind: 'ChaosExperiment', spec }), testnet)
+  expect(whyNoCommand(compile(experiment, facts.nodes)[0]!, facts) ?? '').toMatch(reason)
+})

@@ -1,0 +1,29 @@
+// What follows from the file for a node that already runs. Pure.
+import { cutsOneLink, type ListedNode, type NodeCommands } from '../api/attached.ts'
+import { isProducer } from '../api/roles.ts'
+import type { TestnetGroup } from '../api/testnet.ts'
+import type { NodeSpec } from './spec.ts'
+
+/** Returns the fields that replace those which Trellis derives from its seed for the nodes that it starts. */
+export function attachedFields(group: TestnetGroup, node: ListedNode, groupWeight: number) {
+  const { name, url, peerId = name, validator = name, weight = groupWeight } = node
+  return {
+    peerId,
+    ...(isProducer(group) && { validator: validator.replace(/^0x/, ''), weight }),
+    attached: { url, commands: group.commands ?? {} },
+  } satisfies Partial<NodeSpec>
+}
+
+/** Returns the values of the node's placeholders, each name after the prefix. */
+export function attachedValues({ name, index, attached }: NodeSpec, prefix = ''): Record<string, string> {
+  const { url } = attached!
+  const { hostname: host, port, protocol } = new URL(url)
+  const values = { name, index, url: url.replace(/\/$/, ''), host, port: port || (protocol === 'https:' ? 443 : 80) }
+  return Object.fromEntries(Object.entries(values).map(([key, value]) => [`${prefix}${key}`, String(value)]))
+}
+
+/** Returns the names of the commands for `RunNode.commands`. */
+export const commandNames = (commands: NodeCommands): string[] => [
+  ...Object.keys(commands),
+  ...(commands.cut && !cutsOneLink(commands) ? ['isolate'] : []),
+]
