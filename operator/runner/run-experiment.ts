@@ -19,6 +19,7 @@ import type { Api } from '../runtime/api.ts'
 import { isNotFound } from '../runtime/api-error.ts'
 import type { ObjectName } from '../runtime/resource.ts'
 import { Writer } from '../runtime/writer.ts'
+import { SupersededError } from './claim.ts'
 import { clusterTarget, whyNoInjector } from './cluster-target.ts'
 import { type JobEvidence, type OpenRun, type RecordedEnd, statusWithReceipt } from './evidence.ts'
 import { HELD_MS, JournalStorage } from './journal-storage.ts'
@@ -103,14 +104,20 @@ export async function runStored(options: StoredRunOptions): Promise<void> {
       state.isAborted = (await isWanted(api, stored, signal)) === false
       if (state.isAborted) ending.abort(options.stop.reason)
       else if (state.hasBegun) ending.abort(new Error("the runner's pod was evicted or deleted"))
-      else abandon('it was stopped before the first fault, so another runner begins the run again')
+      else abandon('it was stopped before it injected a fault, so it leaves the run to another runner')
     }
     if (options.stop.aborted) void onStop()
     else options.stop.addEventListener('abort', () => void onStop(), { once: true })
     const storage = new JournalStorage(api, writer, stored, options.holder)
-    const orLeave = (storing: Promise<void>): Promise<void> =>
-      storing.catch(error => {
-        abandon(`the journal could not be stored: ${(error as Error).message}`)
+    const orLeave = (storing: Promise<void>, liftMs = 0): Promise<void> =>
+      storing.catch(async error => {
+        const reason = `the journal could not be stored: ${(error as Error).message}`
+        // There may be no successor to lift the faults: a deleted experiment takes the rights of its runner with it.
+        if (!(error instanceof SupersededError)) {
+          ending.abort(new Error(reason))
+          await pause(liftMs, signal)
+        }
+        abandon(reason)
         return new Promise<never>(() => {})
       })
     const parts = { ...options, stop: ending.signal, status, storage, writer, signal, state, orLeave }
@@ -152,8 +159,8 @@ interface RunParts extends StoredRunOptions {
   readonly writer: Writer
   readonly signal: AbortSignal
   readonly state: RunState
-  /** Waits for a write of the journal. If that fails, this runner does nothing more, because another one may have the run. */
-  readonly orLeave: (storing: Promise<void>) => Promise<void>
+  /** Waits for a write of the journal. If that fails, it never resolves, and this runner has `liftMs` to end its faults. */
+  readonly orLeave: (storing: Promise<void>, liftMs?: number) => Promise<void>
 }
 
 class UnsupportedError extends Error {
@@ -170,7 +177,7 @@ async function runToItsEnd(stored: StoredExperiment, parts: RunParts): Promise<v
     const secrets = await readSecrets(secretFolder)
     const { journal, successors, isOver } = await persistently(READ_WITHIN_MS, early, () => storage.takeOver(early))
     if (isOver) return log.info('the experiment is already over')
-    void orLeave(storage.keepFlushing(signal))
+    void orLeave(storage.keepFlushing(signal), LIFT_WITHIN_MS)
     const document = documentOf(checkStoredExperiment(given.stored).valid!)
     const experiment = { ...document, spec: { ...document.spec, seed: given.experiment.seed } }
     const run = evidence.open({ testnet: given.testnet, experiment, secrets: [secrets.adminToken] })
@@ -254,7 +261,7 @@ async function recordRun(run: OpenRun, given: RunInput, secrets: Secrets, parts:
   let startedAt: number | undefined
   const flush = (): Promise<void> => {
     state.hasBegun = true
-    return parts.orLeave(storage.flush(signal))
+    return parts.orLeave(storage.flush(signal), LIFT_WITHIN_MS)
   }
   const commands =
     commandsOf(experiment).length === 0 && !experiment.probes
@@ -292,7 +299,7 @@ async function recordRun(run: OpenRun, given: RunInput, secrets: Secrets, parts:
       if (storage.isHeld) status.say(update)
     },
   })
-  await flush()
+  await parts.orLeave(storage.flush(signal))
   return record
 }
 

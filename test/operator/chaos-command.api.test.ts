@@ -1,20 +1,29 @@
 // `trellis chaos` against a cluster: a real API server with its service proxy, a real operator with its Jobs, and runners
 // that the test plays.
+
 import { execFile } from 'node:child_process'
 import { globSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
+import { gunzipSync } from 'node:zlib'
 import { afterAll, afterEach, beforeAll, describe, expect, inject, test } from 'vitest'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { type RunRecord, runRecordSchema } from '../../chaos/journal/record.ts'
+import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { experiments } from '../../operator/chaos/stored-experiment.ts'
+import { JournalStorage } from '../../operator/runner/journal-storage.ts'
+import { RunnerMeters } from '../../operator/runner/metrics.ts'
+import { runStored } from '../../operator/runner/run-experiment.ts'
+import { Log } from '../../runtime/observe/log.ts'
+import { jobEvidence } from '../../sdk/jobs/runner/evidence.ts'
 import { until } from '../cluster/until.ts'
 import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'
 import { callCommand } from '../local/call-command.ts'
 import { type CommandLine, commandLine, type Outcome, type Started } from '../local/command-line.ts'
 import { never } from '../support/api-server.ts'
 import { clusterEgress, operatorService, resultsService } from '../support/cluster-egress.ts'
+import { entriesOf, linesOf } from '../support/journal-of-record.ts'
 import { reportAddress } from '../support/page-server.ts'
 import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
 import { SimulatedKubeletLogs } from '../support/simulated-kubelet-logs.ts'
@@ -460,4 +469,47 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
       stderr: expect.stringContaining('no experiment runs on this machine'),
     })
   })
+
+  test.each([
+    ['sound-turns.halves', '"liftedAt":1', 'Inconclusive', 2],
+    ['commits-with-half.halves', '"phase":"done"', 'Failed', 1],
+  ])(
+    'a real successor judges the journal of %s up to %s, without a store',
+    { tags: 'full' },
+    async (file, last, phase, code) => {
+      const name = { namespace, name: `lost-${code}` }
+      const lost = handle(name.name)
+      await lost.apply()
+      const pod = await lost.placedRunner()
+      const record = parseRunRecord(gunzipSync(readFileSync(`test/mutants/records/${file}.json.gz`)).toString())
+      const lines = linesOf(entriesOf(record))
+      const first = new JournalStorage(cluster.api, cluster.writer, (await lost.stored())!, 'first')
+      await first.takeOver(never)
+      lines
+        .slice(
+          0,
+          lines.findIndex(line => line.includes(last)),
+        )
+        .forEach(first.begin())
+      await first.flush(never)
+
+      cli.file('adminToken', 'the-token-of-the-testnet')
+      await runStored({
+        api: cluster.api,
+        name,
+        uid: undefined,
+        holder: 'second',
+        secretFolder: cli.folder,
+        log: new Log({ write: () => {} }),
+        meters: new RunnerMeters({ namespace, experiment: name.name }),
+        evidence: jobEvidence(undefined, async () => []),
+        stop: never,
+      })
+      await lost.exit(pod, 0)
+      const status = await lost.status()
+      expect(status).toMatchObject({ phase, evidence: 'there is no store of results' })
+      expect(JSON.stringify(status)).not.toMatch(/had no effect|could not be lifted/)
+      expect(await inCluster('judge', name.name)).toMatchObject({ code })
+    },
+  )
 })
