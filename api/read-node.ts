@@ -1,6 +1,8 @@
 // Reads what a node answers and streams (api/observation.ts). A node may run any image, so every answer is checked and its
 // size is bounded. Unknown fields are dropped, but events keep theirs: a newer node may report more. Log lines: json-log.ts.
+
 import { z } from 'zod'
+import { compileLazily } from '../foundation/compiled-schema.ts'
 import { tryParseJson } from '../foundation/json.ts'
 import { MAX_HASH_CHARS } from './hash.ts'
 import {
@@ -81,13 +83,15 @@ export const nodeStatusSchema = z.object({
   timestamps: timestampCountsSchema.optional(),
 })
 
+const compiledStatusSchema = compileLazily(nodeStatusSchema)
+
 /** The body of GET /status. @throws Error that says in a few words what is wrong with it */
 export const readNodeStatus = (body: string): NodeStatus => checkedNodeStatus(tryParseJson(body))
 
 /** The same for a body that is parsed already. */
 export function checkedNodeStatus(value: unknown): NodeStatus {
   if (value === undefined) throw new Error('its status is not JSON')
-  const { data, error } = nodeStatusSchema.safeParse(value)
+  const { data, error } = compiledStatusSchema().safeParse(value)
   if (data) return data
   const { path, message } = error.issues[0]!
   throw new Error(`its status is invalid: ${path.join('.') || 'body'}: ${message}`.slice(0, 256))

@@ -7,7 +7,7 @@
 //   <root>/<testnet>/prometheus-targets.json  addresses of its metrics, for Prometheus (targets-file.ts)
 //   <root>/<testnet>/supervisor.log     output of the supervisor
 //   <root>/<testnet>/unused             exists until a node is ready for the first time
-//   <root>/<testnet>/nodes/<node>/      config.json, data/, node.log; with namespaces agent.json and netns (network/)
+//   <root>/<testnet>/nodes/<node>/      config.json, data/, node.log; with namespaces netns (network/)
 //   <root>/.runs/<run>/                 what a run has left, which outlives its testnet (sdk/run-folder/)
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
@@ -40,7 +40,6 @@ export const supervisorLog = (folder: string): string => join(folder, 'superviso
 export const nodeFolder = (folder: string, node: string): string => join(folder, 'nodes', node)
 export const nodeConfigFile = (folder: string, node: string): string => join(nodeFolder(folder, node), 'config.json')
 export const nodeDataFolder = (folder: string, node: string): string => join(nodeFolder(folder, node), 'data')
-export const agentStateFile = (folder: string, node: string): string => join(nodeFolder(folder, node), 'agent.json')
 export const nodeLogFile = (folder: string, node: string): string => join(nodeFolder(folder, node), 'node.log')
 
 const unusedFile = (folder: string): string => join(folder, 'unused')

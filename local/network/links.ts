@@ -1,7 +1,6 @@
 // Applies link rows in the network process: those of a run, and the permanent links between regions. A net agent for each node
 // writes the kernel's rules, and the delay line does what netem would.
 
-import { rmSync } from 'node:fs'
 import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import { agentExperiment, faultStatus } from '../../chaos/injector/agent-links.ts'
@@ -12,7 +11,6 @@ import { KernelRefused } from '../../runtime/network/kernel.ts'
 import { LineDelays } from '../../runtime/network/line-delays.ts'
 import { isNetem, type Primitive, tryPrimitives, withDelayLine } from '../../runtime/network/preflight.ts'
 import type { TestnetRecord } from '../record.ts'
-import { agentStateFile } from '../state-folder.ts'
 import { startHubLine } from './hub-line.ts'
 import { namespaceOf } from './plan.ts'
 import type { LinkCalls, LinkSupport } from './protocol.ts'
@@ -130,20 +128,15 @@ export class Links implements LinkCalls {
   #agentOf(node: string): Promise<Agent> {
     const known = this.#agents.get(node)
     if (known) return known
-    // It belongs to the namespace of an earlier start.
-    const stateFile = agentStateFile('.', node)
-    rmSync(stateFile, { force: true })
     const options = { namespace: namespaceOf(node), primitives: () => this.#primitives, maxLeaseMs: REGIONS.leaseMs }
     const { inside } = this.#testnet.nodes.find(({ name }) => name === node)!
     const delays = this.#line && new LineDelays(this.#line, inside!.host)
     const agent = Agent.start({
       ...options,
-      stateFile,
       delays,
       log: (text, fields) => console.error(node, text, fields),
     })
     this.#agents.set(node, agent)
-    agent.catch(() => this.#agents.delete(node))
     return agent
   }
 }

@@ -5,11 +5,11 @@ import { splitForLine } from './delay-line.ts'
 import { gateScript } from './gate.ts'
 import { type RunTool, toolsIn } from './kernel.ts'
 import { KernelRules, type PartCounts, totalOf } from './kernel-rules.ts'
-import { type LeaseRequest, Leases, type LeasesState, type Now, type RunClaim } from './leases.ts'
+import { type LeaseRequest, Leases, type LeasesState, type Now, noLeases, type RunClaim } from './leases.ts'
 import { MAX_CLASSES, MAX_ENDED, MAX_MEMBERS } from './limits.ts'
 import { AgentMeters } from './metrics.ts'
 import { type ActiveRow, partsOf } from './parts.ts'
-import { type KernelPlan, type Numbering, planKernel } from './plan.ts'
+import { type KernelPlan, type Numbering, noNumbers, planKernel } from './plan.ts'
 import { missingFor, type Primitive } from './preflight.ts'
 import type { PartReport, Report, RowReport } from './protocol.ts'
 import { loadState, saveState } from './state-file.ts'
@@ -50,7 +50,8 @@ export interface AgentDelays {
 export interface AgentOptions {
   /** Longest lease. */
   readonly maxLeaseMs: number
-  readonly stateFile: string
+  /** Absent where the namespace is new and ends with the agent, so that there is nothing to continue. */
+  readonly stateFile?: string
   /** The file of the network namespace in which it acts; that of this process when absent. */
   readonly namespace?: string
   /** Returns what the kernel supports. */
@@ -92,6 +93,7 @@ export class Agent {
 
   /** Starts an agent that continues the leases of an earlier one. @throws KernelRefused, and errors of reading the file */
   static async start(options: AgentOptions): Promise<Agent> {
+    if (options.stateFile === undefined) return new Agent(options, noLeases, noNumbers)
     const { leases, numbering } = await loadState(options.stateFile)
     const agent = new Agent(options, leases, numbering)
     await agent.#rules.takeUp()
@@ -186,9 +188,9 @@ export class Agent {
     if (plan.steering.length > MAX_CLASSES) {
       throw new Busy(`the fault rules need ${plan.steering.length} traffic classes; ${MAX_CLASSES} at most`)
     }
-    await saveState(this.#options.stateFile, { leases: this.#leases.state(), numbering: plan.numbering })
+    const { delays, stateFile } = this.#options
+    if (stateFile) await saveState(stateFile, { leases: this.#leases.state(), numbering: plan.numbering })
     const over = await this.#over(plan)
-    const { delays } = this.#options
     await delays?.prepare?.(this.#leases.active())
     await this.#rules.apply(plan, () => now().monotonic)
     await delays?.apply(this.#leases.active(), () => now().monotonic)

@@ -29,7 +29,7 @@ export class KernelRules {
   /** The script that declared the table's chains and sets; undefined when unknown. */
   #structure: string | undefined
   /** Whether devices may have schedulers of the agent. */
-  #scheduled = true
+  #scheduled = false
 
   constructor(run: RunTool) {
     this.#run = run
