@@ -106,9 +106,12 @@ export class NodeClient {
 
   /** Returns a status that the node has made during this call. */
   async status(options: NodeCallOptions): Promise<NodeStatus> {
-    const reply = await this.#stream?.status(options.timeoutMs ?? CALL_TIMEOUT_MS, options.signal)
+    const { signal, timeoutMs = CALL_TIMEOUT_MS } = options
+    const endsAt = performance.now() + timeoutMs
+    const reply = await this.#stream?.status(timeoutMs, signal)
     if (reply && 'message' in reply) throw new NodeRefused(reply.status, reply.message)
-    const value = reply?.value ?? tryParseJson(await this.#public('GET', '/status', options))
+    const rest = { signal, timeoutMs: this.#stream ? Math.max(1, Math.round(endsAt - performance.now())) : timeoutMs }
+    const value = reply?.value ?? tryParseJson(await this.#public('GET', '/status', rest))
     return await (this.endpoint.checkStatus ?? checkedNodeStatus)(value, options)
   }
 

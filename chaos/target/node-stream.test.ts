@@ -68,6 +68,17 @@ test('an overdue status is never taken for a later one, and its connection does 
   expect(requests.length).toBeLessThan(5)
 })
 
+test('a status that is too long for the stream is read without it from then on', async () => {
+  const { url, status, requests } = await startNode()
+  const { client, onGap } = await follow(url)
+  status.mockReturnValue({ ...usual, problem: 'x'.repeat(2_000_000) })
+  expect(await client.status(options)).toMatchObject({ name: 'v-0' })
+  await expect.poll(() => requests, { timeout: 10_000 }).toHaveLength(3)
+  for (let count = 0; count < 2; count++) await client.status(options)
+  expect(requests.findLast(({ url }) => url !== '/status')?.socket.destroyed).toBe(false)
+  expect(onGap).not.toHaveBeenCalled()
+})
+
 test('a node at a new address answers immediately, and its restart is a gap', async () => {
   const [before, after] = [await startNode(1), await startNode(2)]
   const { endpoint, client, onEvent, onGap } = await follow(before.url)

@@ -45,6 +45,8 @@ export class NodeStream {
   readonly #options: NodeStreamOptions
   #lastId: string | undefined
   #wasOpen = false
+  /** True after an unreadable message. No further status is requested, so that none can interrupt the events again. */
+  #wasGarbled = false
   /** The connections that have ended since one was last opened. */
   #failures = 0
   /** The present connection, if the node serves statuses on it. */
@@ -66,7 +68,7 @@ export class NodeStream {
   async status(withinMs: number, signal: AbortSignal): Promise<StatusReply | undefined> {
     signal.throwIfAborted()
     // An overdue reply would be too old, and its connection may be dead although the node is back.
-    if (this.#onReply || this.#upgraded?.url !== this.#endpoint.statusUrl) return undefined
+    if (this.#onReply || this.#wasGarbled || this.#upgraded?.url !== this.#endpoint.statusUrl) return undefined
     const { promise, resolve, reject } = Promise.withResolvers<StatusReply | undefined>()
     const onAbort = (): void => reject(signal.reason)
     const cancel = startDeadline(withinMs, reject)
@@ -109,8 +111,18 @@ export class NodeStream {
       this.#upgraded = socket && { url: statusUrl, socket }
     }
     const parser = createParser({ maxBufferSize: maxBytes, onEvent: message => this.#receive(message) })
+    const onText = (text: string): void => {
+      try {
+        parser.feed(text)
+        // The parser throws for a message that is too long only when it is fed again.
+        parser.feed('')
+      } catch (error) {
+        this.#wasGarbled = true
+        throw error
+      }
+    }
     const headers = { accept: 'text/event-stream', connection: 'upgrade', upgrade: WATCH_PROTOCOL }
-    const stream = { silenceMs: SILENCE_MS, onOpen, onText: parser.feed }
+    const stream = { silenceMs: SILENCE_MS, onOpen, onText }
     await request(url.href, { signal, headers, withinMs: CONNECT_TIMEOUT_MS, maxBytes, stream })
   }
 

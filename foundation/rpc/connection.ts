@@ -96,7 +96,12 @@ export function connectRpc<Calls extends object = object>(
     const args = message.a.map((arg, index) => (unset.has(index) ? undefined : arg))
     // Each function starts here, so that calls and notifications start in the order in which they were sent.
     const result = serve(message.m, args)
-    result.catch(error => message.i === undefined && close(error))
+    result.catch(error => {
+      if (message.i !== undefined) return
+      // A notification has no caller that would report this.
+      console.error(error)
+      close(error)
+    })
     deliver({ ...message, m: 'respond', a: [result] })
   }
 

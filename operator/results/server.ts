@@ -10,7 +10,6 @@ import { boundedText } from '../../foundation/bounded-text.ts'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { answerErrors, createApp, type HttpFailure } from '../../runtime/http/app.ts'
-import { HttpError } from '../../runtime/http/errors.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import type { Api } from '../runtime/api.ts'
 import { isNotFound } from '../runtime/api-error.ts'
@@ -117,9 +116,16 @@ export async function serveResults({ config, backend, api, log, signal }: Result
     .get(guarded(async ({ namespace, id, part }, _, out) => pipeline(await store.getPart(namespace, id, part), out)))
     .put(guarded(({ namespace, id, part }, request) => store.putPart(namespace, id, part, request, lengthOf(request))))
     .delete(guarded(({ namespace, id, part }) => store.deletePart(namespace, id, part)))
+  app.all(`${RESULTS}/:id{/parts/:part}`, ({ method }) => {
+    throw new ResultStoreError(405, `${method} is not allowed here`)
+  })
+  // Clients take 404 for a result that is gone.
+  app.use(() => {
+    throw new ResultStoreError(400, 'there is no such path')
+  })
   const explain = (error: unknown, { req }: Response): HttpFailure => {
     // Any other error is one of the back end, or of the API server.
-    const isKnown = error instanceof ResultStoreError || error instanceof HttpError || error instanceof URIError
+    const isKnown = error instanceof ResultStoreError || error instanceof URIError
     const { message, status } = error as HttpFailure
     if (!isKnown || status >= 500) log.warn('a request failed', { path: req.url, error: message })
     return { status: isKnown ? status : 502, message }

@@ -64,17 +64,21 @@ function agentApp(options: ServerOptions): Express {
     const { type, body } = metricsAnswer(await AgentMeters.scrape(meters, ofMachine))
     response.set('content-type', type).end(body)
   })
-  app.use('/v1/pods/:name/:uid', async ({ method, headers, params: { name, uid } }, response, next) => {
+  const admit: RequestHandler = async ({ method, headers, params }, response, next) => {
+    const [name, uid] = [String(params.name), String(params.uid)]
     const [, token] = /^Bearer (\S+)$/i.exec(headers.authorization ?? '') ?? []
     if (token === undefined) throw new HttpError('unauthorized', 'needs a token as `authorization: Bearer`')
     if (!POD_NAME.test(name) || !POD_UID.test(uid))
       throw new HttpError('not-found', 'no pod can have this name and uid')
-    response.locals = {
-      ...(await options.admit({ token, pod: { name, uid }, changes: !['GET', 'DELETE'].includes(method) })),
-    }
+    const admitted = await options.admit({ token, pod: { name, uid }, changes: !['GET', 'DELETE'].includes(method) })
+    const { agent, run, notAfter } = admitted
+    const experiment = String(params.experiment ?? run)
+    response.locals = { agent, claim: { experiment, notAfter } }
+    if (!EXPERIMENT.test(experiment)) throw new HttpError('not-found', 'no experiment can have this name')
+    if (!`${experiment}.`.startsWith(`${run}.`)) throw new HttpError('forbidden', `the token is for the run ${run}`)
     next()
-  })
-  app.use('/v1/pods/:name/:uid', podRoutes(options))
+  }
+  app.use('/v1/pods/:name/:uid', podRoutes(admit, options))
   const explain = (error: unknown, { locals }: Response): HttpFailure => {
     const failure = explainRefusal(error)
     const { agent } = locals as Partial<AgentAdmitted>
@@ -86,39 +90,33 @@ function agentApp(options: ServerOptions): Express {
   return answerErrors(app, { onDefect: options.onDefect, explain })
 }
 
-/** Returns the routes for a caller that has been admitted. */
-function podRoutes({ retry }: ServerOptions): Router {
+/** Returns the routes of a pod. Each reads its body only after `admit`. */
+function podRoutes(admit: RequestHandler, { retry }: ServerOptions): Router {
   const packed = new PackedClasses()
-  const router = Router().use(json({ limit: MAX_AGENT_REQUEST_BYTES, type: () => true, inflate: false }))
+  const router = Router({ mergeParams: true })
+  const readBody = json({ limit: MAX_AGENT_REQUEST_BYTES, type: () => true, inflate: false })
+  const route = (path: string) => router.route(path).all(admit, readBody)
   const preflight = answering(({ primitives }) => ({ primitives }))
   const tryAgain: RequestHandler = (_request, _response, next) => retry().then(() => next())
-  router.route('/preflight').get(preflight).post(tryAgain, preflight).all(onlyMethods('GET', 'POST'))
-  router
-    .route('/gate')
+  route('/preflight').get(preflight).post(tryAgain, preflight).all(onlyMethods('GET', 'POST'))
+  route('/gate')
     .put(answering((agent, { notAfter }, body) => agent.gate(checked(gateSchema, body).ports, notAfter)))
     .all(onlyMethods('PUT'))
-  router
-    .route('/experiments/:experiment')
+  route('/experiments/:experiment')
     .get(answering((agent, claim) => agent.report(claim)))
     .put(answering((agent, claim, body) => agent.put(claim, checked(rowsSchema, packed.expand(body)))))
     .delete(answering((agent, claim) => agent.end(claim)))
     .all(onlyMethods('GET', 'PUT', 'DELETE'))
-  router
-    .route('/experiments/:experiment/lease')
+  route('/experiments/:experiment/lease')
     .post(answering((agent, claim, body) => agent.renew(claim, checked(leaseSchema, body).until)))
     .all(onlyMethods('POST'))
   return router
 }
 
-/** Returns a handler that answers with the result of `act`. It refuses the experiments of other runs. */
+/** Returns a handler that answers with the result of `act`. */
 function answering(act: (agent: Agent, claim: RunClaim, body: unknown) => unknown): RequestHandler {
-  return async ({ params, body }, response) => {
-    const { agent, run, notAfter } = response.locals as AgentAdmitted
-    const experiment = String(params.experiment ?? run)
-    if (!EXPERIMENT.test(experiment)) throw new HttpError('not-found', 'no experiment can have this name')
-    if (!`${experiment}.`.startsWith(`${run}.`)) throw new HttpError('forbidden', `the token is for the run ${run}`)
-    response.json((await act(agent, { experiment, notAfter }, body)) ?? {})
-  }
+  return async ({ body }, response) =>
+    response.json((await act(response.locals.agent, response.locals.claim, body)) ?? {})
 }
 
 function checked<T extends z.ZodType>(schema: T, body: unknown): z.output<T> {
