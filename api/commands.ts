@@ -1,10 +1,9 @@
-// The user's own commands: steps among the faults, and checks after the heal (docs/guides/own-checks.md).
+// The user's own commands: steps among the faults, and those of checks (docs/guides/own-checks.md).
 import { z } from 'zod'
 import type { Rule } from './check/rules.ts'
 import { image } from './pod-settings.ts'
 import { duration, milliseconds } from './units.ts'
 
-export const MAX_CHECKS = 16
 export const MAX_OUTPUT_CHARS = 4_096
 
 export const commandFields = {
@@ -46,9 +45,8 @@ export const resolveCommand = ({
   timeoutMs: milliseconds(timeout),
 })
 
-/** One run of a command, in the record. It is stored before the command starts. */
+/** One run of a step, in the record. It is stored before the command starts. */
 export const commandRunSchema = z.object({
-  kind: z.enum(['step', 'check']),
   name: z.string().max(253),
   /** The node behind TRELLIS_RPC_URL. */
   node: z.string().max(253),

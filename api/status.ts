@@ -2,11 +2,10 @@
 
 import { z } from 'zod'
 import { attackFiguresSchema } from './attack.ts'
-import { MAX_CHECKS } from './commands.ts'
 import { conditionsSchema, MAX_CONDITION_MESSAGE_CHARS } from './conditions.ts'
-import { MAX_PROBES } from './probes.ts'
 import { MAX_SERVICES } from './service.ts'
 import { MAX_GROUPS, MAX_NODES } from './testnet.ts'
+import { MAX_CHECKS } from './user-checks.ts'
 import { causeKinds, findingIds } from './verdict.ts'
 
 /** Head groups listed, the largest first; `headCount` counts all. */
@@ -227,15 +226,7 @@ export const experimentStatusSchema = z
       .describe('The finding that decided a run that has not passed, for programs.'),
     verdict: z
       .array(z.string().max(MAX_VERDICT_LINE_CHARS))
-      .max(
-        findingIds.length +
-          MAX_FAULTS +
-          MAX_CHECKS +
-          MAX_PROBES +
-          MAX_SERVICES +
-          MAX_VERDICT_REMARKS +
-          VERDICT_HEADINGS,
-      )
+      .max(findingIds.length + MAX_FAULTS + MAX_CHECKS + MAX_SERVICES + MAX_VERDICT_REMARKS + VERDICT_HEADINGS)
       .optional()
       .describe('The findings under the titles of their groups, and then the remarks, one line each, for people.'),
     fidelity: z

@@ -7,7 +7,8 @@ const CERTAIN_NAME =
 /** These words have other meanings too: a token may be a currency, and a key the name of an account. */
 const SUSPECT_WORD = 'token|secret|passw|passphrase|credential|mnemonic|cookie|key'
 const SUSPECT_NAME = new RegExp(`(${SUSPECT_WORD})(?!ring|store)`, 'i')
-const PUBLIC_NAME = /(pub(lic)?[-_.]?keys?|file|path|dir|name|denom|type|algo|addr|address|url)$/i
+const PUBLIC_NAME = /(pub(lic)?[-_.]?keys?|file|path|dir|name|denom|type|algo|addr|address|url|ttl|interval|version)$/i
+const MIN_KEY_CHARS = 16
 
 /** Values that only say where a secret is, or that there is none. The files need them to run again. */
 const references = [
@@ -19,6 +20,7 @@ const references = [
 ]
 /** Values that are no secret under a name that is only suspect: words, amounts, addresses and denominations. */
 const plainValues = [
+  /^[a-z]{3,}([A-Z][a-z]{2,}){1,2}$/,
   /^(?=.{1,15}$)([A-Z]+|[A-Z]?[a-z]+([-_][a-z]+)*)(-\d{1,3})?$/,
   /^(\d{1,6}0*[a-z]{0,8}|0x[\da-fA-F]{40}|[a-z]+1[a-z\d]{38}|(ibc|factory)\/.+)$/,
 ]
@@ -93,6 +95,8 @@ function walk(value: unknown, parent: string, replace: Replace): unknown {
 function inNamed(name: string, value: string, replace: Replace): string {
   if (references.some(form => form.test(value))) return value
   if (CERTAIN_NAME.test(name)) return replace(value)
+  // This is the key of an entry, as in a transaction for a key-value store.
+  if (name === 'key' && value.length < MIN_KEY_CHARS) return value
   const isSuspect = SUSPECT_NAME.test(name) && !PUBLIC_NAME.test(name) && !plainValues.some(form => form.test(value))
   return isSuspect ? replace(value, true) : value
 }

@@ -91,10 +91,10 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
     violations.push(...wrong, ...(isEmpty ? [noMatch(path)] : []))
   }
   const services = servicesOf(nodes).map(({ name }) => name)
-  const probed = [...known.names, ...services]
-  for (const [index, { node }] of (spec.probes ?? []).entries())
-    if (node !== undefined && !probed.includes(node))
-      violations.push(unknown(['spec', 'probes', index, 'node'], 'node', node, probed))
+  const addressable = [...known.names, ...services]
+  for (const [index, { node }] of (spec.checks ?? []).entries())
+    if (node !== undefined && !addressable.includes(node))
+      violations.push(unknown(['spec', 'checks', index, 'node'], 'node', node, addressable))
   const all = compile(resolveExperiment(experiment), nodes)
   const compiled = all.filter(({ fault }) => isFirst(fault))
   for (const [index, fault] of spec.faults.entries()) {

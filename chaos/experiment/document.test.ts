@@ -247,7 +247,10 @@ test.each([
   expect(problem).toContain(entry)
 })
 
-test.each([['  matrix: [{ field: seed, values: [a] }]', 'variations: { faults.far.duration: [10s, 60s] }']])(
-  '%s is refused with its new spelling',
-  (line, fix) => expect(problemsOf(document('seed: [a]', line))).toEqual([expect.stringContaining(fix)]),
+test.each([
+  ['  probes: []', '`spec.checks`, and add `every: 1s`'],
+  ['  heal: { checks: [] }', 'to `spec.checks`'],
+  ['  matrix: [{ field: seed, values: [a] }]', 'variations: { faults.far.duration: [10s, 60s] }'],
+])('%s is refused with its new spelling', (line, fix) =>
+  expect(problemsOf(document('seed: [a]', line))).toEqual([expect.stringContaining(fix)]),
 )

@@ -21,8 +21,8 @@ import { typesIn, writtenTraits } from '../faults/table.ts'
 import { figureNames } from '../model/limits.ts'
 import { checkFaults } from './check-faults.ts'
 import { checkLimits } from './check-limits.ts'
-import { checkProbeFields } from './check-probes.ts'
 import { checkSeries } from './check-series.ts'
+import { checkUserCheckFields } from './check-user-checks.ts'
 import { type ChaosExperiment, experimentSchema, runName } from './schema.ts'
 import { formerFields } from './server-rules.ts'
 
@@ -40,8 +40,7 @@ export const checkExperiment = (experiment: ChaosExperiment): RuleViolation[] =>
   ...checkFaults(experiment),
   ...checkLimits(experiment.spec),
   ...checkApart(experiment),
-  ...checkNamesOfChecks(experiment),
-  ...checkProbeFields(experiment),
+  ...checkUserCheckFields(experiment),
   ...checkCommandWords(experiment),
 ]
 
@@ -57,8 +56,7 @@ const checkCommandWords = ({ spec }: ChaosExperiment): RuleViolation[] =>
       path: ['spec', 'faults', index, typesIn(fault)[0]?.kind ?? ''],
       command: writtenTraits(fault).step?.command ?? [],
     })),
-    ...(spec.heal.checks ?? []).map(({ command }, index) => ({ path: ['spec', 'heal', 'checks', index], command })),
-    ...(spec.probes ?? []).map(({ command = [] }, index) => ({ path: ['spec', 'probes', index], command })),
+    ...(spec.checks ?? []).map(({ command = [] }, index) => ({ path: ['spec', 'checks', index], command })),
   ].flatMap(({ path, command }) =>
     command.flatMap((word, index) => {
       const at = [...path, 'command', index]
@@ -71,22 +69,11 @@ const checkCommandWords = ({ spec }: ChaosExperiment): RuleViolation[] =>
       return NODE_PLACEHOLDER.test(word)
         ? {
             path: at,
-            message: `\`${word}\` would not be replaced: steps, checks and probes have no placeholders`,
+            message: `\`${word}\` would not be replaced: steps and checks have no placeholders`,
             fix: 'let the program read a variable of `trellis env`, such as TRELLIS_MINER_0_RPC_URL for the node miner-0',
           }
         : []
     }),
-  )
-
-const checkNamesOfChecks = ({ spec }: ChaosExperiment): RuleViolation[] =>
-  (spec.heal.checks ?? []).flatMap(({ name }, index, all) =>
-    all.findIndex(other => other.name === name) < index
-      ? {
-          path: ['spec', 'heal', 'checks', index, 'name'],
-          message: `\`${name}\` is already the name of another check`,
-          fix: 'give each check its own name',
-        }
-      : [],
   )
 
 const checkApart = ({ spec }: ChaosExperiment): RuleViolation[] =>

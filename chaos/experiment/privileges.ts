@@ -15,8 +15,7 @@ export const privilegedFields = [
   'faults[].replace.args',
   'faults[].upgrade.command',
   'faults[].upgrade.args',
-  'probes[]',
-  'heal.checks[]',
+  'checks[]',
 ]
 
 /** These are privileged too, unless the chart allows the image to everyone. */

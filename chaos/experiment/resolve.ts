@@ -1,8 +1,8 @@
 // Turns a checked ChaosExperiment into values.
 
-import { resolveCommand, type UserCommand } from '../../api/commands.ts'
-import { resolveProbe } from '../../api/probes.ts'
+import type { UserCommand } from '../../api/commands.ts'
 import { milliseconds, percentage } from '../../api/units.ts'
+import { resolveUserCheck } from '../../api/user-checks.ts'
 import { faultTypeOf, resolveAction, traitsOf } from '../faults/table.ts'
 import { resolveLimit } from '../model/limits.ts'
 import { nodeIn } from '../model/process-names.ts'
@@ -24,7 +24,7 @@ export const healWithinMs = ({ heal }: Pick<ChaosExperiment['spec'], 'heal'>): n
 export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes = true): Experiment {
   const { within: steadyWithin, samples: steadySamples, finalizing = finalizes, ...unreadSteady } = spec.steadyState
   const { within: _, samples, lostBlocks, lostTransactions, observe, ...more } = spec.heal
-  const { includedWithin, validators, checks, ...unreadHeal } = more
+  const { includedWithin, validators, ...unreadHeal } = more
   void ([unreadSteady, unreadHeal] satisfies Record<string, never>[])
   return {
     name: metadata.name,
@@ -33,7 +33,7 @@ export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes
     steadyState: { withinMs: milliseconds(steadyWithin), samples: steadySamples, finalizing },
     faults: resolveFaults(spec.faults),
     ...(spec.limits && { limits: spec.limits.map(resolveLimit) }),
-    ...(spec.probes?.length && { probes: spec.probes.map(resolveProbe) }),
+    ...(spec.checks?.length && { checks: spec.checks.map(resolveUserCheck) }),
     ...(spec.expect === 'apart' && { expect: spec.expect }),
     heal: {
       withinMs: healWithinMs(spec),
@@ -42,18 +42,16 @@ export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes
       ...(lostTransactions !== undefined && { lostTransactions }),
       ...(includedWithin !== undefined && { includedWithinMs: milliseconds(includedWithin) }),
       ...(validators && { validators }),
-      ...(checks && { checks: checks.map(check => ({ name: check.name, ...resolveCommand(check) })) }),
       ...(observe !== undefined && { observeMs: milliseconds(observe) }),
     },
     injector: spec.injector,
   }
 }
 
-/** Returns the commands of the steps, the checks and the probes. */
-export const commandsOf = ({ faults, heal, probes = [] }: Experiment): UserCommand[] => [
+/** Returns the commands of the steps and the checks. */
+export const commandsOf = ({ faults, checks = [] }: Experiment): UserCommand[] => [
   ...faults.flatMap(({ action }) => traitsOf(action).step ?? []),
-  ...(heal.checks ?? []),
-  ...probes.flatMap(({ command, image, timeoutMs }) => (command ? { command, image, timeoutMs } : [])),
+  ...checks.flatMap(({ command, image, timeoutMs }) => (command ? { command, image, timeoutMs } : [])),
 ]
 
 /** Returns the faults with their repetitions in the order of the file, each stage after the end of the one before. */

@@ -2,12 +2,11 @@
 // The schema keeps units as text; `resolveExperiment` (experiment-values.ts) turns a checked document into values.
 
 import { z } from 'zod'
-import { commandFields, MAX_CHECKS } from '../../api/commands.ts'
 import { criteriaFields } from '../../api/criteria.ts'
 import { documentHeader } from '../../api/metadata.ts'
-import { MAX_PROBES, probeFields } from '../../api/probes.ts'
 import { MAX_FAULTS } from '../../api/status.ts'
 import { duration, percent } from '../../api/units.ts'
+import { MAX_CHECKS, userCheckFields } from '../../api/user-checks.ts'
 import { experimentVariationsSchema } from '../../api/variations.ts'
 import { listed } from '../../foundation/listed.ts'
 import { actionFields, faultKinds, lastingKinds, typesIn, writtenTraits } from '../faults/table.ts'
@@ -217,12 +216,12 @@ export const experimentSpecSchema = z.strictObject({
       `What to break, and when. Faults may overlap. Each has exactly one of ${faultKinds.map(kind => `\`${kind}\``).join(', ')}. With an empty list the run only observes the testnet, and judges it as after a heal.`,
     ),
   limits: limitListSchema,
-  probes: z
-    .array(z.strictObject({ name: name.describe('Name of the probe, unique among the probes.'), ...probeFields }))
-    .max(MAX_PROBES)
+  checks: z
+    .array(z.strictObject({ name: name.describe('Name of the check, unique among the checks.'), ...userCheckFields }))
+    .max(MAX_CHECKS)
     .optional()
     .describe(
-      'Your own commands or requests, which run again and again from the steady state on, also during the faults (docs/guides/own-checks.md). One that stops succeeding fails the run.',
+      'Your own commands or requests (docs/guides/own-checks.md). Each runs once at the end, or with `every` throughout the run. An exit code from 1 to 124, or a wrong answer, fails the run.',
     ),
   expect: z
     .enum(expectations)
@@ -268,13 +267,6 @@ export const experimentSpecSchema = z.strictObject({
         .optional()
         .describe(
           'Minimum time for which the healed network is observed. The run goes on while a finding is still open. Default: four block intervals where blocks come regularly and eight where they come by chance, or the time to finalize a block if that is longer, and at least 5s.',
-        ),
-      checks: z
-        .array(z.strictObject({ name: name.describe('Name of the check, unique among the checks.'), ...commandFields }))
-        .max(MAX_CHECKS)
-        .optional()
-        .describe(
-          'Your own commands, which run one after the other at the end (docs/guides/own-checks.md). An exit code from 1 to 124 fails the run.',
         ),
     })
     .prefault({})
@@ -368,10 +360,9 @@ export function durationOf(fault: FaultSpec): string | undefined {
 export const hasCommands = (experiment: Pick<ChaosExperiment, 'spec'>): boolean =>
   usesEndpoints(experiment) || experiment.spec.faults.some(fault => writtenTraits(fault).maintenance)
 
-/** True when the experiment has a step, a check or a probe of the user. */
+/** True when the experiment has a step or a check of the user. */
 export const usesEndpoints = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>
-  spec.faults.some(fault => writtenTraits(fault).step) ||
-  [...(spec.heal.checks ?? []), ...(spec.probes ?? [])].length > 0
+  spec.faults.some(fault => writtenTraits(fault).step) || (spec.checks ?? []).length > 0
 
 /** True when the experiment only starts other runs. */
 export const isSeries = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>

@@ -68,12 +68,11 @@ const rules: readonly Rule[] = [
     message: `only ${listed(lastingKinds)} may last until the end of the run: add a duration`,
     fieldPath: '.duration',
   },
-  needsImage('spec.heal.checks[]'),
-  { ...needsImage('spec.probes[]'), rule: '!has(self.command) || has(self.image)' },
+  { ...needsImage('spec.checks[]'), rule: '!has(self.command) || has(self.image)' },
   {
-    path: 'spec.probes[]',
+    path: 'spec.checks[]',
     rule: 'has(self.request) ? !has(self.command) && has(self.node) != has(self.request.url) : has(self.command)',
-    message: 'a probe has either a command, or a request with one of node and request.url',
+    message: 'a check has either a command, or a request with one of node and request.url',
   },
   {
     path: `${FAULT}.when`,
@@ -153,6 +152,8 @@ const rules: readonly Rule[] = [
 
 /** The lists that have a new spelling, with the fix for each. */
 export const formerFields: ReadonlyMap<string, string> = new Map([
+  ['spec.probes', 'move its items to `spec.checks`, and add `every: 1s` to each one that has no `every`'],
+  ['spec.heal.checks', 'move its items to `spec.checks`'],
   [
     'spec.matrix',
     'write `variations` with a list for each field, such as `variations: { faults.far.duration: [10s, 60s] }`',
@@ -165,8 +166,7 @@ export const experimentRules: KindRules = {
   listKeys: {
     'spec.faults': ['name'],
     ...Object.assign({}, ...allFaultTypes.map(({ serverRules }) => serverRules?.listKeys)),
-    'spec.heal.checks': ['name'],
-    'spec.probes': ['name'],
+    'spec.checks': ['name'],
     'status.conditions': ['type'],
   },
 }

@@ -16,7 +16,7 @@ export const runStepFault: FaultType<typeof schema, UserCommand & { readonly kin
   page: {
     title: 'your own command as a step',
     finds:
-      'Bugs that need your own workload during a fault, such as transfers, a deployment or a change of the validators. Let a check in `heal.checks` judge the outcome.',
+      'Bugs that need your own workload during a fault, such as transfers, a deployment or a change of the validators. Let one of `spec.checks` judge the outcome.',
     tookEffectWhen: 'its command ended with exit code 0',
     example: { file: 'examples/commands/transfers.yaml', on: 'examples/quickstart.yaml' },
     notes: [
@@ -53,13 +53,13 @@ export const runStepFault: FaultType<typeof schema, UserCommand & { readonly kin
     return [
       others.length > 0 &&
         fault.atMs >= endOf(others) &&
-        'it runs after all faults, and `heal.within` counts from its end: to test the healed chain, use `heal.checks`',
+        'it runs after all faults, and `heal.within` counts from its end: to test the healed chain, use `checks`',
     ]
   },
   withPrograms: (fields, find) => find.command(fields),
   act: ({ fault }, run) => run.step(fault.action),
   effect: ({ record }, { record: { fault } }) => {
-    const run = commandRunOf(record, 'step', fault)
+    const run = commandRunOf(record, fault)
     const text = `the step ${fault} ${run ? commandEndText(run) : 'did not run'}`
     return { holds: run?.exitCode === 0 || null, text, lines: [], figures: {} }
   },

@@ -1,8 +1,8 @@
 // The entries of a run's journal. Each says what has just become known; fold.ts says how it changes the record.
 
 import { z } from 'zod'
-import { probeRunSchema } from '../../api/probes.ts'
 import { consensusRoundSchema, validatorSetSchema } from '../../api/read-node.ts'
+import { checkRunSchema } from '../../api/user-checks.ts'
 import { digestSchema, type FaultStart, type FaultWindow, runRecordSchema } from './record.ts'
 
 const { shape } = runRecordSchema
@@ -47,7 +47,7 @@ export const entrySchema = z.discriminatedUnion('kind', [
   entry('evidence', { fault, evidence: shape.windows.element.omit({ fault: true }).partial() }),
   entry('command', { command: shape.commands.unwrap().element }),
   /** Its `passes` and `misses` are only the new ones. */
-  entry('probe', { probe: probeRunSchema.partial().required({ name: true }) }),
+  entry('check', { check: checkRunSchema.partial().required({ name: true }) }),
   entry('canary', { canary: shape.canaries.element }),
   entry('interruption', { interruption: shape.interruptions.unwrap().element, position }),
   /** The interruptions from this position on were taken back. */

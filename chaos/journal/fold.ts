@@ -18,7 +18,7 @@ import {
 const MAX_SHARED_TEXTS = 4_096
 
 export class RecordFold {
-  /** It grows in place. So do its windows, starts, probes and canaries. */
+  /** It grows in place. So do its windows, starts, checks and canaries. */
   readonly record: RunRecord
   isEnded = false
   readonly #recent: string[][] = []
@@ -61,13 +61,13 @@ export class RecordFold {
         break
       }
       case 'command':
-        record.commands = replace(record.commands, [entry.command], 'kind', 'name')
+        record.commands = replace(record.commands, [entry.command], 'name')
         break
-      case 'probe': {
-        const { passes = [], misses = [], ...rest } = entry.probe
-        const known = record.probes?.find(({ name }) => name === rest.name)
+      case 'check': {
+        const { passes = [], misses = [], ...rest } = entry.check
+        const known = record.checks?.find(({ name }) => name === rest.name)
         const tries = { passes: [...(known?.passes ?? []), ...passes], misses: [...(known?.misses ?? []), ...misses] }
-        record.probes = merge(record.probes, Object.assign({ tries: 0, slowestMs: 0, ...known }, rest, tries), 'name')
+        record.checks = merge(record.checks, Object.assign({ tries: 0, slowestMs: 0, ...known }, rest, tries), 'name')
         break
       }
       case 'canary':

@@ -1,5 +1,6 @@
 // Reads a record that is stored as one JSON document.
 
+import { upgradeChecks } from './former-checks.ts'
 import type { RunRecord } from './record.ts'
 import { digestSchema, MAX_RUN_BYTES, RUN_VERSION, runRecordSchema } from './record.ts'
 import { sharedSamplesSchema } from './shared-lists.ts'
@@ -16,7 +17,7 @@ export function parseRunRecord(json: string): RunRecord {
     throw new Error(`the run file has ${json.length} characters, more than ${MAX_RUN_BYTES}`)
   let plain: unknown
   try {
-    plain = JSON.parse(json)
+    plain = upgradeChecks(JSON.parse(json))
   } catch (error) {
     throw new Error(`the run file is not JSON: ${(error as Error).message}`)
   }

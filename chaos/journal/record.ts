@@ -2,12 +2,11 @@
 
 import { z } from 'zod'
 import { attackReportSchema } from '../../api/attack.ts'
-import { commandRunSchema, MAX_CHECKS } from '../../api/commands.ts'
+import { commandRunSchema } from '../../api/commands.ts'
 import { MAX_HASH_CHARS } from '../../api/hash.ts'
 import { hostFaultStatusSchema, lostDataSchema } from '../../api/host-faults.ts'
 import { exitSchema } from '../../api/node-exit.ts'
 import type { NodeEvent } from '../../api/observation.ts'
-import { MAX_PROBES, probeRunSchema } from '../../api/probes.ts'
 import { ranImagesSchema } from '../../api/ran-images.ts'
 import {
   consensusRoundSchema,
@@ -19,6 +18,7 @@ import {
   validatorSetSchema,
 } from '../../api/read-node.ts'
 import { MAX_SERVICES, readingSchema } from '../../api/service.ts'
+import { checkRunSchema, MAX_CHECKS } from '../../api/user-checks.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { figureNames } from '../model/limits.ts'
 import { MAX_TEXT_CHARS, millis, node, text } from '../model/record-fields.ts'
@@ -269,17 +269,14 @@ const nodeRecordSchema = z.object({
   steady: z.boolean(),
   /** Why the run ended early. */
   aborted: message.nullable(),
-  /** Where the journal stops, if it has no end. Faults, commands and probes may then be unfinished. */
+  /** Where the journal stops, if it has no end. Faults, commands and checks may then be unfinished. */
   cutOffAt: millis.optional(),
   windows: z.array(windowSchema).max(MAX_RUN_FAULTS),
   starts: z.array(startSchema).max(MAX_RUN_FAULTS).optional(),
-  /** The user's steps and checks that have begun. */
-  commands: z
-    .array(commandRunSchema)
-    .max(MAX_RUN_FAULTS + MAX_CHECKS)
-    .optional(),
-  /** The user's probes, once they have begun. */
-  probes: z.array(probeRunSchema).max(MAX_PROBES).optional(),
+  /** The user's steps that have begun. */
+  commands: z.array(commandRunSchema).max(MAX_RUN_FAULTS).optional(),
+  /** The user's checks, once they have begun. */
+  checks: z.array(checkRunSchema).max(MAX_CHECKS).optional(),
   samples: z.array(sampleSchema).max(MAX_SAMPLES),
   events: z.array(z.object({ node, event: eventSchema })).max(MAX_EVENTS),
   /** Only in older records. Changes are now among the `interruptions`. */

@@ -119,7 +119,7 @@ export interface RunLength {
 }
 
 export function runLength(
-  experiment: Pick<Experiment, 'steadyState' | 'heal' | 'probes'>,
+  experiment: Pick<Experiment, 'steadyState' | 'heal' | 'checks'>,
   compiled: readonly CompiledFault[],
   pace: Pace,
 ): RunLength {
@@ -131,10 +131,10 @@ export function runLength(
   }
 }
 
-/** Returns the longest time that the user's checks take, with the first and the last try of the probes, in milliseconds. */
-export const checksMs = ({ heal, probes = [] }: Pick<Experiment, 'heal' | 'probes'>): number =>
-  (heal.checks ?? []).reduce((sum, { timeoutMs }) => sum + COMMAND_START_MS + timeoutMs, 0) +
-  Math.max(0, ...probes.map(({ timeoutMs }) => COMMAND_START_MS + 2 * timeoutMs))
+/** Returns the longest time that the user's checks add to a run, in milliseconds. Repeated ones add their first and last try. */
+export const checksMs = ({ checks = [] }: Pick<Experiment, 'checks'>): number =>
+  checks.reduce((sum, { everyMs, timeoutMs }) => sum + (everyMs ? 0 : COMMAND_START_MS + timeoutMs), 0) +
+  Math.max(0, ...checks.filter(({ everyMs }) => everyMs).map(({ timeoutMs }) => COMMAND_START_MS + 2 * timeoutMs))
 
 /** Shortest interval between rounds of samples with which the record can hold the whole run, milliseconds. */
 export function sampleIntervalMs(

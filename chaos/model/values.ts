@@ -1,7 +1,6 @@
 // An experiment as values, for the runner and the verdict.
 
-import type { UserCommand } from '../../api/commands.ts'
-import type { Probe } from '../../api/probes.ts'
+import type { UserCheck } from '../../api/user-checks.ts'
 import type { Limit } from './limits.ts'
 import type { ProcessAim } from './process-names.ts'
 import type { Select } from './select.ts'
@@ -59,7 +58,7 @@ export interface Experiment {
   /** Each repetition is a fault of its own. */
   readonly faults: readonly ExperimentFault[]
   readonly limits?: readonly Limit[] | undefined
-  readonly probes?: readonly Probe[] | undefined
+  readonly checks?: readonly UserCheck[] | undefined
   /** Absent when the network is expected to heal. */
   readonly expect?: 'apart' | undefined
   readonly heal: {
@@ -72,7 +71,6 @@ export interface Experiment {
     readonly includedWithinMs?: number | undefined
     readonly validators?: Record<'leave' | 'join' | 'loseWeight', (typeof setChangeRules)[number]>
     readonly observeMs?: number | undefined
-    readonly checks?: readonly (UserCommand & { readonly name: string })[] | undefined
   }
   readonly injector: 'auto' | 'kernel' | 'userspace'
 }

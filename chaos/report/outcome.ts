@@ -27,7 +27,7 @@ const causeWords: Readonly<Record<FindingCause, string>> = {
   'missing-data': 'data is missing',
   'no-effect': 'no proof of an effect',
   'no-steady-state': 'no steady state',
-  'failed-command': 'a command or probe gave no result',
+  'failed-command': 'a step or check gave no result',
   'changed-testnet': 'the testnet was changed',
   interrupted: 'Kubernetes interrupted a node',
   aborted: 'the run was aborted',

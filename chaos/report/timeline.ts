@@ -74,7 +74,7 @@ function faultEntries({ record, windows, ended }: RunHistory, window: FaultWindo
   const { fault, injectedAt, endedAt, targets, sides, failures } = window
   const entry = (at: number | null | undefined, text: string): RunEntry[] =>
     typeof at === 'number' ? [{ at, kind: 'fault', text }] : []
-  const step = commandRunOf(record, 'step', fault)
+  const step = commandRunOf(record, fault)
   if (step)
     return [
       ...entry(injectedAt, `${fault}: the command started`),

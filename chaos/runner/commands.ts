@@ -1,13 +1,13 @@
-// Runs the user's steps and checks.
+// Runs the user's steps, and one try of any command.
 
 import { stripVTControlCharacters } from 'node:util'
 import { type CommandRun, MAX_OUTPUT_CHARS, type UserCommand } from '../../api/commands.ts'
 import { isProducer } from '../../api/roles.ts'
+import type { CheckTry } from '../../api/user-checks.ts'
 import { span } from '../../foundation/format.ts'
 import { Redactor } from '../../foundation/redaction.ts'
 import { commandsOf } from '../experiment/resolve.ts'
 import { traitsOf } from '../faults/table.ts'
-import { failedStep } from '../history/command-runs.ts'
 import type { FaultWindow } from '../journal/record.ts'
 import type { Experiment } from '../model/values.ts'
 import { reasonOf } from '../target/reason.ts'
@@ -22,73 +22,66 @@ const MAX_PROBLEM_CHARS = 1_000
 export async function runStep(session: Session, command: UserCommand, window: FaultWindow): Promise<void> {
   const { fault: name } = window
   const { recorder } = session
-  // A step holds nothing at its nodes.
-  recorder.evidence(name, { hits: [] })
-  const run = await runOnce(session, 'step', name, command, window.targets, at => {
-    recorder.evidence(name, { injectedAt: at })
-  })
-  const endedAt = run.endedAt!
-  const times = window.injectedAt !== null && { liftedAt: endedAt, endedAt, plannedEnd: endedAt }
-  recorder.evidence(name, { targets: [run.node], ...times })
-}
-
-/** Runs the checks one after the other. After a failed step they would look for what never happened. */
-export async function runChecks(session: Session): Promise<void> {
-  const { experiment, record, testnet, signal, now } = session
-  if (!record.steady || failedStep(record)) return
-  const nodes = testnet.nodes.map(({ name }) => name)
-  for (const check of experiment.heal.checks ?? []) {
-    if (signal.aborted) return
-    session.waitUntil(now() + check.timeoutMs, `the check ${check.name}`)
-    await runOnce(session, 'check', check.name, check, nodes)
-  }
-}
-
-async function runOnce(
-  session: Session,
-  kind: CommandRun['kind'],
-  name: string,
-  command: UserCommand,
-  candidates: readonly string[],
-  onStart?: (at: number) => void,
-): Promise<CommandRun> {
-  const { recorder, signal, now } = session
-  const commands = session.target.commands!
-  const id = `${kind}-${name}`
-  const node = chooseNode(session, candidates)
-  let run: CommandRun = { kind, name, node: node ?? candidates[0]!, startedAt: null, endedAt: null, output: '' }
-  const update = (news: Partial<CommandRun>): CommandRun => {
+  const chosen = chooseNode(session, window.targets)
+  const node = chosen ?? window.targets[0]!
+  let run: CommandRun = { name, node, startedAt: null, endedAt: null, output: '' }
+  const update = (news: Partial<CommandRun>): void => {
     run = { ...run, ...news }
     recorder.append({ kind: 'command', command: run })
-    return run
   }
+  // A step holds nothing at its nodes.
+  recorder.evidence(name, { hits: [] })
   update({})
+  const { to, exitCode, problem, output } = await tryCommand(session, command, `step-${name}`, chosen, at => {
+    update({ startedAt: at })
+    recorder.evidence(name, { injectedAt: at })
+  })
+  update({
+    endedAt: to,
+    output: recordedText(session.target.commands!, output, outputRoom(session.experiment)),
+    ...(exitCode === undefined ? { problem: problem ?? timeoutText(session, command) } : { exitCode }),
+  })
+  const times = window.injectedAt !== null && { liftedAt: to, endedAt: to, plannedEnd: to }
+  recorder.evidence(name, { targets: [node], ...times })
+}
 
+/** Runs a command once with the URLs of the node. Its timeout counts from its start. Never rejects. */
+export async function tryCommand(
+  { target, signal, now }: Session,
+  command: UserCommand,
+  id: string,
+  node: string | undefined,
+  onStart?: (at: number) => void,
+): Promise<CheckTry> {
+  const commands = target.commands!
   const timeUp = new AbortController()
+  let from = now()
   let timer: NodeJS.Timeout | undefined
   const started = (): void => {
-    update({ startedAt: now() })
+    from = now()
     timer = setTimeout(() => timeUp.abort(), command.timeoutMs)
-    onStart?.(run.startedAt!)
+    onStart?.(from)
   }
   let end: CommandEnd
   try {
     signal.throwIfAborted()
-    if (node === undefined) throw new Error('it can reach none of the selected nodes')
+    if (!node) throw new Error('it can reach none of the selected nodes')
     end = await commands.run(command, { id, node, onStart: started, signal: AbortSignal.any([signal, timeUp.signal]) })
   } catch (error) {
-    end = { output: '', problem: `${run.startedAt === null ? 'could not be started' : 'was lost'}: ${reasonOf(error)}` }
+    end = { output: '', problem: `${timer ? 'was lost' : 'could not be started'}: ${reasonOf(error)}` }
   }
   clearTimeout(timer)
-  const ended = { endedAt: now(), output: recordedText(commands, end.output, outputRoom(session.experiment)) }
-  if (end.exitCode !== undefined) return update({ ...ended, exitCode: end.exitCode })
-  const stopped = timeUp.signal.aborted
-    ? `was killed after its timeout of ${span(command.timeoutMs)}${commands.timeoutHint ? ` (${commands.timeoutHint})` : ''}`
-    : 'was killed, because the run was aborted'
-  return update({
-    ...ended,
-    problem: recordedText(commands, end.problem ?? stopped, Infinity).slice(0, MAX_PROBLEM_CHARS),
-  })
+  const tried = { from, to: now(), output: end.output }
+  if (end.exitCode !== undefined) return { ...tried, exitCode: end.exitCode }
+  if (end.problem)
+    return { ...tried, problem: recordedText(commands, end.problem, Infinity).slice(0, MAX_PROBLEM_CHARS) }
+  return timeUp.signal.aborted ? tried : { ...tried, problem: 'was killed, because the run was aborted' }
+}
+
+/** Says that a command which runs once has reached its timeout, and what may explain that in this world. */
+export function timeoutText({ target }: Session, { timeoutMs }: Pick<UserCommand, 'timeoutMs'>): string {
+  const hint = target.commands!.timeoutHint
+  return `was killed after its timeout of ${span(timeoutMs)}${hint ? ` (${hint})` : ''}`
 }
 
 /** Chooses as `trellis env` does: the first node that works, and a seed only if there is no other. */

@@ -23,7 +23,7 @@ export function maintenanceActuator(
   // An order must be withdrawn even when the run was aborted.
   const always = { signal: new AbortController().signal }
   const startsWithinMs = asChainMs((target.stopsWithinMs ?? 0) + COMMAND_START_MS)
-  const known = (): CommandRun | undefined => commandRunOf(record, 'step', window.fault)
+  const known = (): CommandRun | undefined => commandRunOf(record, window.fault)
   const restarted = new Set<string>()
 
   async function awaitReport(
@@ -56,7 +56,7 @@ export function maintenanceActuator(
       if (restarted.has(node)) {
         const { output, ...report } = await awaitReport(node)
         const text = recordedText(target.commands ?? { secrets: [] }, output, outputRoom(session.experiment))
-        const run: CommandRun = { kind: 'step', name: window.fault, node, ...report, output: text }
+        const run: CommandRun = { name: window.fault, node, ...report, output: text }
         // The record has one run for all targets: the first that failed, or else the last.
         const before = known()
         if (!before || before.exitCode === 0) session.recorder.append({ kind: 'command', command: run })

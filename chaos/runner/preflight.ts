@@ -56,22 +56,22 @@ export async function preflight(session: Session): Promise<void> {
   }
 }
 
-/** Prepares the steps, checks and probes. A script may bring steps later. Throws PreflightFailed when they cannot run. */
+/** Prepares the steps and checks. A script may bring steps later. Throws PreflightFailed when they cannot run. */
 export async function prepareCommands({ experiment, target, signal }: Session, isScripted: boolean): Promise<void> {
   const all = commandsOf(experiment)
-  const { probes = [] } = experiment
-  const hasAny = all.length + probes.length > 0
+  const { checks = [] } = experiment
+  const hasAny = all.length + checks.length > 0
   if (!hasAny && !isScripted) return
   try {
     if (hasAny && !target.commands) throw new Error('they need processes or pods')
     await target.commands?.prepare(all, signal)
-    for (const { node, request } of probes) {
+    for (const { node, request } of checks) {
       if (node && !target.commands!.reaches(node))
         throw new Error(`${node} is not a node of a group with \`expose: {}\`, which a cluster requires`)
       if (request) target.commands!.sender(request, node ?? '')
     }
   } catch (error) {
-    if (!signal.aborted) throw new PreflightFailed([`steps, checks and probes cannot run: ${reasonOf(error)}`])
+    if (!signal.aborted) throw new PreflightFailed([`steps and checks cannot run: ${reasonOf(error)}`])
   }
 }
 

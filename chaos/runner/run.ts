@@ -8,11 +8,9 @@ import type { Experiment } from '../model/values.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { ChaosTarget } from '../target/target.ts'
 import { feedChain, sampleUsage } from './background.ts'
-import { runChecks } from './commands.ts'
 import { collectEvents } from './event-collector.ts'
 import { injectFaults } from './injection.ts'
 import { PreflightFailed, preflight, prepareCommands, whyNotFollowing } from './preflight.ts'
-import { startProbes } from './probes.ts'
 import type { RunProgress } from './progress.ts'
 import { abortForJudge, recover } from './recovery.ts'
 import { injectScript, type ScriptSource } from './script.ts'
@@ -21,6 +19,7 @@ import { Session } from './session.ts'
 import { reachSteadyState } from './steady-state.ts'
 import { SyncWatch } from './sync-watch.ts'
 import { withFactor } from './time.ts'
+import { runFinalChecks, startRepeatedChecks } from './user-checks.ts'
 
 /** The event history of larger testnets would not fit into the record. */
 const MAX_NODES_WITH_HISTORY = 100
@@ -67,7 +66,7 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
   session.enter('preflight', 'every node to answer', null)
   await preflight(session)
   await prepareCommands(session, script !== undefined)
-  let endProbes = async (): Promise<void> => {}
+  let endRepeatedChecks = async (): Promise<void> => {}
   const services = new ServiceWatch(session)
   await record(
     session,
@@ -83,14 +82,14 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
         if (unfit) throw new PreflightFailed([unfit])
         if (!steady || session.signal.aborted) return
         await watched
-        endProbes = await startProbes(session)
+        endRepeatedChecks = await startRepeatedChecks(session)
         await (script ? injectScript(session, script, syncs) : injectFaults(session, options.endsBy))
       } finally {
         syncs.end()
       }
       if (!session.signal.aborted) await recover(session).catch(error => abortForJudge(session, error))
     },
-    () => endProbes(),
+    () => endRepeatedChecks(),
   )
   // Another build, or code that only a fault has reached, may not follow either.
   const aborted = target.timeLapse && (await whyNotFollowing(session))
@@ -104,7 +103,7 @@ async function record(
   session: Session,
   services: ServiceWatch,
   work: () => Promise<void>,
-  endProbes: () => Promise<void>,
+  endRepeatedChecks: () => Promise<void>,
 ): Promise<void> {
   const { recorder, sampler, clients, signal, testnet, now } = session
   const collecting = new AbortController()
@@ -136,9 +135,9 @@ async function record(
     await Promise.all(collectors)
     // What a check does to the chain is not judged, so the record of the nodes ends here.
     recorder.phase('done')
-    await endProbes()
+    await endRepeatedChecks()
     await session.pollExits()
-    if (isComplete) await runChecks(session)
+    if (isComplete) await runFinalChecks(session)
     session.noteImages()
     if (signal.aborted) recorder.set({ aborted: reasonOf(signal.reason) })
     session.enter('done', '', null)

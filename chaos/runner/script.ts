@@ -73,7 +73,7 @@ export async function injectScript(session: Session, script: ScriptSource, syncs
     const window = windowOf(name)
     const never = session.record.starts?.find(({ fault }) => fault === name)?.failure
     if (never !== undefined) abort(`fault ${name} did not begin: ${never}`)
-    const run = commandRunOf(session.record, 'step', name)
+    const run = commandRunOf(session.record, name)
     if (run && run.exitCode !== 0) abort(`the step ${name} ${commandEndText(run)}`)
     const [failure] = window?.failures ?? []
     if (failure) abort(`fault ${name} failed at ${failure.node}: ${failure.message}`)

@@ -42,7 +42,7 @@ export async function waitForStart(session: Session, compiled: CompiledFault, st
   }
   if (when) {
     const before = record.windows.find(window => window.fault === when.after?.fault)
-    const step = when.after && commandRunOf(record, 'step', when.after.fault)
+    const step = when.after && commandRunOf(record, when.after.fault)
     if (step && step.exitCode !== 0) return giveUp(`the step ${step.name} failed`)
     // A fault that is never undone is over when all its targets have it.
     const isPermanent = session.compiled.some(each => each.fault.name === before?.fault && each.traits.ends === 'never')

@@ -15,8 +15,8 @@ import type { DataLoss, HostFault, HostFaultStatus, LostData } from '../../api/h
 import type { LinkRow } from '../../api/link.ts'
 import type { MaintenanceOrder, MaintenanceReport } from '../../api/maintenance.ts'
 import type { FaultStatus } from '../../api/observation.ts'
-import type { ProbeRequest, ProbeTry } from '../../api/probes.ts'
 import type { RanImage } from '../../api/ran-images.ts'
+import type { CheckTry, UserRequest } from '../../api/user-checks.ts'
 import type { TimeLapse } from '../../foundation/time-lapse.ts'
 import type { Interruption, NodeExit } from '../journal/record.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
@@ -146,10 +146,10 @@ export interface Commands {
   prepare(commands: readonly UserCommand[], signal: AbortSignal): Promise<void>
   /** Resolves when the command has ended. Rejects with the reason when it cannot be started. */
   run(command: UserCommand, request: CommandRequest): Promise<CommandEnd>
-  /** Makes all tries of a probe, where `run` would cost too much for each. Throws when they cannot go on. */
-  repeat?(command: UserCommand, request: RepeatRequest): AsyncIterable<ProbeTry>
-  /** Returns a function that sends the request of a probe once. @throws when the node has no such endpoint */
-  sender(request: ProbeRequest, node: string): (timeoutMs: number) => Promise<CommandEnd>
+  /** Makes all tries of a check, where `run` would cost too much for each. Throws when they cannot go on. */
+  repeat?(command: UserCommand, request: RepeatRequest): AsyncIterable<CheckTry>
+  /** Returns a function that sends the request of a check once. @throws when the node has no such endpoint */
+  sender(request: UserRequest, node: string): (timeoutMs: number) => Promise<CommandEnd>
 }
 
 export interface CommandRequest {

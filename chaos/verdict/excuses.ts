@@ -55,9 +55,9 @@ const recordedExcuses = ({ interruptions, launches, record, compiled }: RunHisto
     return { ...launch, harm: 'wait', doubt: 'late-machine', text }
   }),
   // A command that has failed in a stopped node may have left its data in any state.
-  ...(record.commands ?? []).flatMap(({ kind, name, node: failedIn, exitCode }) => {
+  ...(record.commands ?? []).flatMap(({ name, node: failedIn, exitCode }) => {
     const window = record.windows.find(({ fault }) => fault === name)
-    if (!window || kind !== 'step' || exitCode === 0 || !compiled.get(name)?.traits.maintenance) return []
+    if (!window || exitCode === 0 || !compiled.get(name)?.traits.maintenance) return []
     const [from, text] = [window.plannedStart, `${name} had failed in ${failedIn}`]
     const excuse = { from, to: Infinity, harm: 'unknown', doubt: 'failed-command', text } as const
     return window.targets.map(node => ({ ...excuse, node }))

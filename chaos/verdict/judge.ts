@@ -21,10 +21,10 @@ import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
 import { checkTransactions } from './durability/transactions.ts'
 import type { Premise } from './excuses.ts'
-import { checkCommands } from './limits/commands.ts'
 import { checkOwnLimits } from './limits/limits.ts'
 import { phasesOf } from './limits/phases.ts'
-import { checkProbes } from './limits/probes.ts'
+import { checkSteps } from './limits/steps.ts'
+import { checkUserChecks } from './limits/user-checks.ts'
 import { assertionsOf } from './liveness/alarm-text.ts'
 import { checkAlarms } from './liveness/alarms.ts'
 import { checkHealedOrApart, onEachSide, onOneChain } from './liveness/apart.ts'
@@ -128,7 +128,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
   const results = [
     ...findingIds.map(id => ({ id, ...checks[id], ...resultOf(history, id) })),
     ...checkServices(history),
-    ...[...checkCommands(history), ...checkProbes(history)].map(result => ({
+    ...[...checkSteps(history), ...checkUserChecks(history)].map(result => ({
       ...result,
       answers: result.answers.map(answer => unlessExcused(history, answer)),
     })),

@@ -17,9 +17,8 @@ test.each([
   ['{ name: a, duration: 1s, restart: { run: [[sh]] } }', ''],
   ['{ name: a, duration: 1s, restart: { files: { start.sh: text } } }', ''],
   ['{ name: a, upgrade: { height: 9, args: [--flag] } }', ''],
-  ['', 'probes: [{ name: p, command: [sh] }]'],
-  ['', "probes: [{ name: p, request: { url: 'http://127.0.0.1:1', get: /status } }]"],
-  ['', 'heal: { checks: [{ name: c, command: [sh] }] }'],
+  ['', 'checks: [{ name: p, command: [sh] }]'],
+  ['', "checks: [{ name: p, request: { url: 'http://127.0.0.1:1', get: /status } }]"],
 ])('refuses an upload with %s%s', (fault, more) =>
   expect(upload(fault, more)).rejects.toThrow('the page does not start'),
 )

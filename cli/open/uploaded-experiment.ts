@@ -24,7 +24,7 @@ export async function startUploaded(
       'use `trellis chaos run`',
     )
   if (hasCommands({ spec }))
-    throw new UsageError(`${name} has commands or probes, which the page does not start`, 'use `trellis chaos run`')
+    throw new UsageError(`${name} has commands or checks, which the page does not start`, 'use `trellis chaos run`')
   if (spec.variations !== undefined)
     throw new UsageError(`${name} has \`variations\`, and the page cannot compare runs`, 'use `trellis chaos run`')
   const folder = await mkdtemp(join(tmpdir(), 'trellis-page-'))

@@ -19,6 +19,5 @@ spec:
         command: [node, ./transfers.mjs, send, '10']
         timeout: 3500ms
         image: registry.example.com/transfers:1    # only for a cluster: your image with the script
-  heal:
-    checks:
-      - { name: all-arrived, command: [node, ./transfers.mjs, check], image: registry.example.com/transfers:1 }
+  checks:
+    - { name: all-arrived, command: [node, ./transfers.mjs, check], image: registry.example.com/transfers:1 }

@@ -103,7 +103,7 @@ const portsOf = ({ spec }: Input, group: Group): ExposedEndpoint[] => [
   ...new Map([...exposedEndpoints(spec, group.spec).values()].map(each => [each.port, each])).values(),
 ]
 
-/** The pods that run the steps, checks and probes of experiments. */
+/** The pods that run the steps and checks of experiments. */
 const experimentPods = {
   podSelector: {
     matchExpressions: [{ key: 'app.kubernetes.io/name', operator: 'In', values: [COMMAND_APP, RUNNER_APP] }],

@@ -1,4 +1,4 @@
-// The network policy of the pods of steps, checks and probes. Pure.
+// The network policy of the pods of steps and checks. Pure.
 import { testnetSelector } from '../build/names.ts'
 import { dnsEgress } from '../build/network.ts'
 import type { NetworkPolicy } from '../runtime/resource.ts'

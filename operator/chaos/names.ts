@@ -14,7 +14,7 @@ export const TARGET_LABEL = 'trellis.dev/target'
 const APP_LABEL = 'app.kubernetes.io/name'
 /** Value of APP_LABEL for runners. The network policy of the nodes admits such pods. */
 export const RUNNER_APP = 'trellis-runner'
-/** Value of APP_LABEL for steps, checks and probes. */
+/** Value of APP_LABEL for steps and checks. */
 export const COMMAND_APP = 'trellis-command'
 
 // Two dashes, as in build/names.ts: no object of a testnet can have such a name.
@@ -32,7 +32,7 @@ export const runnerLabels = (experiment: string): Record<string, string> => ({
   [EXPERIMENT_LABEL]: experiment,
 })
 
-/** The labels of the pods of steps, checks and probes. Those of a runner would open the administration ports to them. */
+/** The labels of the pods of steps and checks. Those of a runner would open the administration ports to them. */
 export const commandLabels = (experiment: string): Record<string, string> => ({
   [APP_LABEL]: COMMAND_APP,
   // With an underscore, as in build/names.ts.

@@ -40,7 +40,7 @@ export function whyNot(
   if (usesEndpoints(experiment) && !testnet.spec.groups.some(({ expose, count }) => expose && count > 0))
     return {
       reason: 'Unsupported',
-      message: `steps, checks and probes reach only exposed nodes: give a group of Testnet ${testnet.metadata.name} \`expose: {}\``,
+      message: `steps and checks reach only exposed nodes: give a group of Testnet ${testnet.metadata.name} \`expose: {}\``,
     }
   const faults = checkAgainst(documentOf(experiment), testnet.metadata.name, nodes)
   if (faults.length > 0) return { reason: 'Invalid', message: problemLines(faults).join('; ') }

@@ -1,12 +1,12 @@
-// The steps, checks and probes of an experiment as pods.
+// The steps and checks of an experiment as pods.
 
 import type { UserCommand } from '../../api/commands.ts'
-import { type ProbeTry, probedUrl } from '../../api/probes.ts'
 import { seedOf, type Testnet } from '../../api/testnet.ts'
+import { type CheckTry, requestUrl } from '../../api/user-checks.ts'
 import { COMMAND_START_MS } from '../../chaos/model/run-length.ts'
 import type { CommandEnd, CommandRequest, Commands, RepeatRequest } from '../../chaos/target/target.ts'
+import { requestSender } from '../../clients/checks/request-sender.ts'
 import { apiPassword } from '../../clients/presets/endpoints.ts'
-import { requestSender } from '../../clients/probes/request-sender.ts'
 import { span } from '../../foundation/format.ts'
 import { OutputTail } from '../../foundation/output-tail.ts'
 import { pause } from '../../foundation/pause.ts'
@@ -19,12 +19,12 @@ import type { Api } from '../runtime/api.ts'
 import { isConflict } from '../runtime/api-error.ts'
 import { collectionPath, type ObjectName, objectPath, type Pod, resources } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
+import { checkLoop, readCheckLoop } from './check-loop.ts'
 import { COMMAND_CONTAINER, commandPod, commandStateOf } from './command-pod.ts'
 import { persistently } from './persistently.ts'
-import { probeLoop, readProbeLoop } from './probe-loop.ts'
 
 const POLL_MS = 500
-const PROBE_POLL_MS = 1_000
+const CHECK_POLL_MS = 1_000
 const REQUEST_WITHIN_MS = 15_000
 const LOG_LINES = 200
 /** More than the commands that a run can have at a time. */
@@ -105,10 +105,10 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
     }
   }
 
-  /** Runs the loop of a probe in one pod, and reads the tries from its log. */
-  async function* repeat(command: UserCommand, request: RepeatRequest): AsyncGenerator<ProbeTry> {
+  /** Runs the loop of a check in one pod, and reads the tries from its log. */
+  async function* repeat(command: UserCommand, request: RepeatRequest): AsyncGenerator<CheckTry> {
     const { id, node, everyMs, ending } = request
-    const loop = { ...command, command: probeLoop(command, everyMs), timeoutMs: options.endsBy - Date.now() }
+    const loop = { ...command, command: checkLoop(command, everyMs), timeoutMs: options.endsBy - Date.now() }
     const [done, started] = [new AbortController(), Promise.withResolvers<void>()]
     let lost: Error | undefined
     const ended = commands
@@ -129,7 +129,7 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
         const log = await retried(() => api.text({ method: 'GET', path, query, signal })).catch(error => {
           throw lost ?? error
         })
-        const { tries, isBusy } = readProbeLoop(log)
+        const { tries, isBusy } = readCheckLoop(log)
         const fresh = tries.filter(({ number }) => number > last.number)
         for (const each of fresh) {
           if (each.number > last.number + 1) throw new Error('a try is missing in the log of its pod')
@@ -137,7 +137,7 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
           yield each
         }
         if (ending.aborted && (fresh.length > 0 || (isEnding && !isBusy))) return
-        await pause(PROBE_POLL_MS, request.signal)
+        await pause(CHECK_POLL_MS, request.signal)
       }
     } finally {
       done.abort()
@@ -182,7 +182,7 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
       const spec = testnet.spec.groups.find(({ name }) => name === nodes.find(each => each.name === node)?.group)
       const host = nodeHost(testnet.metadata.name, node, runner.namespace!)
       const endpoints = spec && urlsAt(host, testnet, { spec }, apiPassword(seedOf(testnet)))
-      return requestSender(request, probedUrl(request, node, endpoints))
+      return requestSender(request, requestUrl(request, node, endpoints))
     },
   }
   return commands

@@ -264,7 +264,7 @@ async function recordRun(run: OpenRun, given: RunInput, secrets: Secrets, parts:
     return parts.orLeave(storage.flush(signal), LIFT_WITHIN_MS)
   }
   const commands =
-    commandsOf(experiment).length === 0 && !experiment.probes
+    commandsOf(experiment).length === 0 && !experiment.checks
       ? undefined
       : await podCommands({
           api,

@@ -1,7 +1,6 @@
 // Testnets in a cluster: their objects from the API server, their nodes from the operator.
 
 import type { Branch } from '../../api/branch.ts'
-import { nearestOf } from '../../api/explain.ts'
 import { isOver } from '../../operator/chaos/run.ts'
 import { objectPath, resources } from '../../operator/runtime/resource.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
@@ -20,8 +19,7 @@ import { awaitAborted } from './chaos-follow.ts'
 import type { Cluster } from './connect.ts'
 import { clusterLiveDriver } from './live.ts'
 import { nodesFromPods } from './nodes-from-pods.ts'
-import { podLogs } from './pod-logs.ts'
-import { listTestnetPods } from './pods.ts'
+import { chosenPods, podLogs } from './pod-logs.ts'
 import { OperatorSilent, ReadApiClient } from './read-api.ts'
 import { recordInCluster } from './run.ts'
 import { findSearch, stopSearch } from './searches.ts'
@@ -148,18 +146,7 @@ export function clusterDriver(
         )
       const testnet = await chooseClusterTestnet(cluster, named, stop)
       const { name } = testnet.metadata
-      const pods = await listTestnetPods(cluster, testnet, stop)
-      const found = pods.find(each => each.node === node)
-      if (!found) {
-        const nearest = nearestOf(
-          node,
-          pods.map(each => each.node),
-        )
-        throw new UsageError(
-          `${name} has no pod for node ${node}`,
-          nearest ? `did you mean ${nearest}?` : `${cluster.command(`nodes ${name}`)} lists them`,
-        )
-      }
+      const found = (await chosenPods(cluster, testnet, node, stop))[0]!
       const experiment = force ? undefined : await runningExperimentOn(cluster, testnet, stop)
       if (experiment !== undefined)
         throw new UsageError(

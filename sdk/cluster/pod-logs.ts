@@ -123,7 +123,8 @@ export async function podLogsOfRun(
   return mergeLogs(logs, record)
 }
 
-async function chosenPods(
+/** Returns the pod of the node, or all pods. @throws UsageError when the node has none */
+export async function chosenPods(
   cluster: Cluster,
   testnet: StoredTestnet,
   node: string | undefined,

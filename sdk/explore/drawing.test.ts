@@ -227,9 +227,9 @@ test("the user's limits win over those that follow from the faults", () => {
   expect(spec.heal).toEqual(limits.heal)
 })
 
-test("every run has the user's probes", () => {
-  const probes = [{ name: 'always', command: ['true'] }]
-  expect(searchOf(miners(4), { limits: { probes } }).plan.draw(0)!.candidate.experiment.spec.probes).toEqual(probes)
+test("every run has the user's checks", () => {
+  const checks = [{ name: 'always', command: ['true'] }]
+  expect(searchOf(miners(4), { limits: { checks } }).plan.draw(0)!.candidate.experiment.spec.checks).toEqual(checks)
 })
 
 test('a kind that the nodes refuse is drawn no more, and is an error if the user has named it', () => {

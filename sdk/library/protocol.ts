@@ -21,7 +21,7 @@ export type HostSettings = Pick<
   RunOnceOptions,
   'cluster' | 'simulated' | 'name' | 'keep' | 'within' | 'from' | 'timeLapse'
 >
-export type ScriptSettings = Omit<ScriptOptions, 'checks' | 'signal'>
+export type ScriptSettings = Omit<ScriptOptions, 'signal'>
 
 export type SearchSettings = Omit<ExploreOptions, 'signal' | 'limits'> & { readonly limits?: HostInput | undefined }
 

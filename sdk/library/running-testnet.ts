@@ -34,14 +34,20 @@ export function runningTestnet(host: HostProcess, layout: TestnetLayout): Runnin
       await host.call('until', { goal, within }, signal)
     },
     experiment: async (experiment: ExperimentInput | ((chaos: Chaos) => unknown), options: ScriptOptions = {}) => {
-      const { signal, checks: _checks, ...others } = options
+      const { signal, checks = {}, ...rest } = options
+      // Functions run in this process, and the other checks become a part of the experiment.
+      const all = Object.entries(checks)
+      const written = all.flatMap(([name, check]) => (typeof check === 'function' ? [] : { name, ...check }))
+      const functions = all.flatMap(([title, check]) => (typeof check === 'function' ? [[title, check] as const] : []))
+      const own = { signal, checks: Object.fromEntries(functions) }
+      const others = { ...rest, ...(written.length > 0 && { checks: written }) }
       if (typeof experiment === 'function')
-        return await withChecks(host, await runScript(host, experiment, options), options)
+        return await withChecks(host, await runScript(host, experiment, { ...others, signal }), own)
       // A limit that is ignored could pass a run that should fail.
       const [other] = Object.keys(others)
       if (other !== undefined)
         throw new TrellisError('invalid-input', `\`${other}\` is an option of scripts; write it into the experiment`)
-      return await withChecks(host, await host.call('run', { experiment: toHostInput(experiment) }, signal), options)
+      return await withChecks(host, await host.call('run', { experiment: toHostInput(experiment) }, signal), own)
     },
     save: async (path, { signal } = {}) => await host.call('save', { path: resolve(path) }, signal),
     keep: () => host.call('keep', null),
@@ -53,7 +59,7 @@ export function runningTestnet(host: HostProcess, layout: TestnetLayout): Runnin
 async function runScript(
   host: HostProcess,
   body: (chaos: Chaos) => unknown,
-  { signal, checks: _checks, ...settings }: ScriptOptions,
+  { signal, ...settings }: ScriptOptions,
 ): Promise<JudgedRun> {
   const script = scripts++
   let isOver = false

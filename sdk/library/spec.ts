@@ -2668,13 +2668,13 @@ export interface ExperimentDocument {
       name?: string
     }[]
     /**
-     * Your own commands or requests, which run again and again from the steady state on, also during the faults (docs/guides/own-checks.md). One that stops succeeding fails the run. At most 8 items.
+     * Your own commands or requests (docs/guides/own-checks.md). Each runs once at the end, or with `every` throughout the run. An exit code from 1 to 124, or a wrong answer, fails the run. At most 24 items.
      *
-     * @maxItems 8
+     * @maxItems 24
      */
-    probes?: {
+    checks?: {
       /**
-       * Name of the probe, unique among the probes. For example `halves`. At most 63 characters.
+       * Name of the check, unique among the checks. For example `halves`. At most 63 characters.
        */
       name: string
       /**
@@ -2685,7 +2685,7 @@ export interface ExperimentDocument {
        */
       command?: string[]
       /**
-       * On Kubernetes, where a `command` requires it: the container image in which it runs. It must have `sh`, `sleep` and `tail`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+       * On Kubernetes, where a `command` requires it: the container image in which it runs. With `every` it must have `sh`, `sleep` and `tail`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
        */
       image?: string
       /**
@@ -2736,11 +2736,11 @@ export interface ExperimentDocument {
        */
       node?: string
       /**
-       * The time from the end of one try to the next. Default: `1s`. A duration, from `100ms` to `1h`.
+       * Repeats the check from the steady state on, also during the faults, with this time between two tries. Default: it runs once, at the end. A duration, from `100ms` to `1h`.
        */
       every?: string
       /**
-       * A try that takes longer fails the run, unless the machine was overloaded. Default: `10s`. A duration, from `100ms` to `1h`.
+       * With `every`, a try that takes longer fails the run, unless the machine was overloaded. Without it, the run is inconclusive. Default: `10s` with `every`, otherwise `60s`. A duration, from `100ms` to `1h`.
        */
       timeout?: string
     }[]
@@ -2793,32 +2793,6 @@ export interface ExperimentDocument {
        * Minimum time for which the healed network is observed. The run goes on while a finding is still open. Default: four block intervals where blocks come regularly and eight where they come by chance, or the time to finalize a block if that is longer, and at least 5s. A duration, from `1s` to `1h`.
        */
       observe?: string
-      /**
-       * Your own commands, which run one after the other at the end (docs/guides/own-checks.md). An exit code from 1 to 124 fails the run. At most 16 items.
-       *
-       * @maxItems 16
-       */
-      checks?: {
-        /**
-         * Name of the check, unique among the checks. For example `halves`. At most 63 characters.
-         */
-        name: string
-        /**
-         * The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
-         *
-         * @minItems 1
-         * @maxItems 64
-         */
-        command: string[]
-        /**
-         * On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
-         */
-        image?: string
-        /**
-         * After this time the command and all its processes are killed, and the run is inconclusive. Default: `60s`. A duration, from `100ms` to `1h`.
-         */
-        timeout?: string
-      }[]
     }
     /**
      * What injects link faults. `kernel`: packet rules, which in a cluster need net agents (docs/guides/kubernetes/real-packets.md). `userspace`: the nodes or their sidecars, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`.

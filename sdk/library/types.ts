@@ -81,7 +81,7 @@ export interface ExploreOptions extends SearchOptions {
   /** Leaves the testnet as it is, apart from the values that it lists. Otherwise its preset may let the search draw its size, its load and more. */
   readonly asWritten?: boolean
   /** Limits and checks for every run, or the file of an experiment that has them. Its faults are not used. */
-  readonly limits?: string | URL | Pick<WrittenSpec, 'steadyState' | 'limits' | 'heal' | 'injector'>
+  readonly limits?: string | URL | Pick<WrittenSpec, 'steadyState' | 'limits' | 'checks' | 'heal' | 'injector'>
   /** Timeouts of your client, such as `90s`. Some faults end just before or after them. */
   readonly timers?: readonly string[]
   /** Searches in a time lapse of this factor, or with `true` of one that it chooses. It repeats and shrinks failures in true time. */
@@ -97,10 +97,17 @@ export interface ShrinkOptions extends SearchOptions {
   readonly on: TestnetInput
 }
 
+type WrittenCheck = NonNullable<WrittenSpec['checks']>[number]
+
 /** The limits of a scripted experiment are those of a file. */
 export interface ScriptOptions
-  extends JudgeOptions,
-    Pick<WrittenSpec, 'seed' | 'steadyState' | 'limits' | 'probes' | 'expect' | 'heal' | 'injector' | 'whenBusy'> {
+  extends AbortOptions,
+    Pick<WrittenSpec, 'seed' | 'steadyState' | 'limits' | 'expect' | 'heal' | 'injector' | 'whenBusy'> {
+  /** Your own checks: a list as in a file, or by their names, where each may also be a function. */
+  readonly checks?:
+    | readonly WrittenCheck[]
+    | Readonly<Record<string, OwnCheck | Omit<WrittenCheck, 'name'>>>
+    | undefined
   /** The name of the experiment in reports. Default: `script`. */
   readonly name?: string
   /** The longest time from the first fault to the end of the script. After it the faults are lifted. Default: `10m`. */

@@ -1,8 +1,9 @@
-// The steps, checks and probes of an experiment as processes of this machine.
-import { probedUrl } from '../../api/probes.ts'
+// The steps and checks of an experiment as processes of this machine.
+
 import type { Testnet } from '../../api/testnet.ts'
+import { requestUrl } from '../../api/user-checks.ts'
 import type { Commands } from '../../chaos/target/target.ts'
-import { requestSender } from '../../clients/probes/request-sender.ts'
+import { requestSender } from '../../clients/checks/request-sender.ts'
 import { secretsIn } from '../../foundation/secret-fields.ts'
 import { hasAttachedNodes, type TestnetRecord } from '../../local/record.ts'
 import { runCommand } from '../../local/run-command.ts'
@@ -29,7 +30,7 @@ export function localCommands(record: TestnetRecord, env: NodeJS.ProcessEnv): Co
       secrets.push(...commandSecrets(record.testnet as Testnet, access))
     },
     sender: (request, node) =>
-      requestSender(request, probedUrl(request, node, access.nodes.find(({ name }) => name === node)?.endpoints)),
+      requestSender(request, requestUrl(request, node, access.nodes.find(({ name }) => name === node)?.endpoints)),
     run: ({ command }, request) => {
       const node = access.nodes.find(({ name }) => name === request.node)!
       return runCommand(command, { ...inherited, ...environmentAt(access, node) }, request, hasAttachedNodes(record))

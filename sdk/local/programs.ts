@@ -88,13 +88,10 @@ export function withPrograms(
     }
     return locate ? { ...fault, [kind]: locate(fault[kind], finder) } : fault
   })
-  const { heal } = experiment.spec
-  const checks = heal.checks?.map(check => located(check, `check ${check.name}`))
-  const probes = experiment.spec.probes?.map(({ command, ...probe }) =>
-    command ? located({ ...probe, command }, `probe ${probe.name}`) : probe,
+  const checks = experiment.spec.checks?.map(({ command, ...check }) =>
+    command ? located({ ...check, command }, `check ${check.name}`) : check,
   )
-  const found = { faults, heal: { ...heal, ...(checks && { checks }) }, ...(probes && { probes }) }
-  return { ...experiment, spec: { ...experiment.spec, ...found } }
+  return { ...experiment, spec: { ...experiment.spec, faults, ...(checks && { checks }) } }
 }
 
 function checkArguments(args: readonly string[], spec: Testnet['spec'], fault: string, field: string): void {

@@ -21,7 +21,7 @@ test('the paths of commands move with their file, and other words stay', () => {
         ],
       },
     },
-    experiment: { spec: { heal: { checks: [{ command: ['sh', `${run}/check.sh`] }] } } },
+    experiment: { spec: { checks: [{ command: ['sh', `${run}/check.sh`] }] } },
   })
   const given = documents('.', '..', '') as unknown as Candidate
   const moved = withPaths(given, { testnet: '/net', experiment: '/run/deep' }, path => path)

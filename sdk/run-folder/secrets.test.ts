@@ -32,6 +32,7 @@ test.each([
   { args: ['--keyring-backend', 'test', '--key-type=ed25519', '--peers=tcp://a:26656,ab12@b:26656', '-u', '10:10'] },
   { command: ['sh', '-c', 'run --password "$PASSWORD" http://user:{password}@{host}'] },
   { files: { 'a.js': 'const token = await read()\nsend({ secret: config.secret })' } },
+  { env: { SORT_KEY: 'blockRate', TOKEN_TTL: '1h30m0s' }, args: ['http://a/tx?key=value1'] },
   { select: { seed: 'the-same-nodes-as-before' } },
 ])('keeps %j, which is needed to run it again', value => expect(redacted(value)).toEqual(value))
 
@@ -108,7 +109,7 @@ test('the name of a node stays in the verdict, even if it is also a password', (
 
 test('a record stays readable and keeps its verdict when its hashes and words are secrets, or a text is full', () => {
   const output = 'hunter2 '.repeat(512)
-  const step = { kind: 'step', name: 'a', node: 'a', startedAt: 1, endedAt: 2, exitCode: 0, output } as const
+  const step = { name: 'a', node: 'a', startedAt: 1, endedAt: 2, exitCode: 0, output } as const
   const run = { ...healthyRun(), commands: [step] }
   const hashes = run.samples.flatMap(({ status }) => status?.head.hash ?? [])
   const stored = JSON.stringify(new RunSecrets({}, [...hashes, 'steady-state', 'hunter2']).recorded(run))

@@ -58,13 +58,14 @@ describe.skipIf(!canRun)('two validators of CometBFT', () => {
         { name: 'cut', duration: '5s', partition: { shape: 'halves' } },
         { name: 'send', at: '1s', select: { names: ['a-1'] }, run: { command: ['sh', '-c', send] } },
       ],
-      heal: { within: '60s', checks: [{ name: 'arrived', command: ['sh', '-c', find] }] },
+      heal: { within: '60s' },
+      checks: [{ name: 'arrived', command: ['sh', '-c', find] }],
     })
     expect(fidelity).toBe('kernel')
     expect(passed).toMatchObject({ transactions: true, history: true, fork: true })
-    expect(record.commands).toMatchObject([
+    expect([...record.commands!, ...record.checks!]).toMatchObject([
       { name: 'send', exitCode: 0, output: expect.stringMatching(/^a-1\n.*"code":0/s) },
-      { name: 'arrived', exitCode: 0 },
+      { name: 'arrived', tries: 1, misses: [] },
     ])
 
     // After a round without a decision, another validator than the announced one proposes.

@@ -75,9 +75,9 @@ describe('on one testnet', () => {
         await delay(2_000)
       },
       {
-        heal: { within: '60s', checks: [{ name: 'done', command: ['test', '-e', done] }] },
+        heal: { within: '60s' },
         limits: [{ figure: 'longestPause', during: 'kill', atMost: '1m' }],
-        checks: { 'Three faults': ({ windows }) => windows.length === 3 },
+        checks: { done: { command: ['test', '-e', done] }, 'Three faults': ({ windows }) => windows.length === 3 },
       },
     )
     expectResult(verdict, 'passed')

@@ -140,6 +140,6 @@ export function experimentOf({ experiment: name, bug = '' }: Trial): unknown {
   })
   return {
     ...header,
-    spec: { testnet: 'mutant', faults, limits, ...(name === 'isolate-miner' && { heal: { checks } }) },
+    spec: { testnet: 'mutant', faults, limits, ...(name === 'isolate-miner' && { checks }) },
   }
 }

@@ -32,7 +32,7 @@ const users = { nobody: [], author: [pods, secrets] }
 const command = { command: ['sh', '-c', 'echo $$'], image: 'tools:1' }
 const cut = { name: 'cut', duration: '10s', partition: { shape: 'halves' } }
 const withStep = { faults: [{ name: 'deploy', run: command }] }
-const withCheck = { faults: [cut], heal: { checks: [{ name: 'mine', ...command }] } }
+const withCheck = { faults: [cut], checks: [{ name: 'mine', ...command }] }
 const schedule = { cron: '0 0 1 1 *' }
 const REFUSED = /runs your own program or request/
 

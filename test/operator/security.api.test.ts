@@ -66,8 +66,7 @@ const examples: Readonly<Record<string, { faults: object[] }>> = {
   'faults[].upgrade.command': upgrading({ image: allowedImage, command: 'true' }),
   'faults[].upgrade.args': upgrading({ image: allowedImage, args: ['-v'] }),
   'faults[].upgrade.image': upgrading({ image: 'other:1' }),
-  'probes[]': { faults: [cut], ...{ probes: [{ name: 'it', node: 'miners-0', request: { rpc: 'a' } }] } },
-  'heal.checks[]': { faults: [cut], ...{ heal: { checks: [{ name: 'it', ...command }] } } },
+  'checks[]': { faults: [cut], ...{ checks: [{ name: 'it', node: 'miners-0', request: { rpc: 'a' } }] } },
 }
 const guarded = [...privilegedFields, ...imageFields]
 const written = guarded.filter(field => !field.endsWith('.args'))

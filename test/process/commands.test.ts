@@ -17,14 +17,14 @@ beforeAll(() =>
 afterAll(() => cli.remove())
 
 const sh = (script: string, more: object = {}) => ({ command: ['sh', '-c', script], ...more })
-const fileOf = (faults: object[], checks: object[] = [], probes: object[] = []): string =>
+const fileOf = (faults: object[], checks: object[] = []): string =>
   cli.file(
     'experiment.yaml',
     JSON.stringify({
       apiVersion: 'trellis.dev/v1alpha1',
       kind: 'ChaosExperiment',
       metadata: { name: 'own' },
-      spec: { testnet: 'quickstart', steadyState: { samples: 2 }, faults, probes, heal: { observe: '2s', checks } },
+      spec: { testnet: 'quickstart', steadyState: { samples: 2 }, faults, checks, heal: { observe: '2s' } },
     }),
   )
 async function run(file: string, ...more: string[]) {
@@ -57,7 +57,7 @@ test('a step and a check get the variables of `trellis env`, and no report has t
   )
   const [step, nap] = record.windows
   expect(nap!.plannedStart - step!.endedAt!).toSatisfy(ms => ms >= 0 && ms < 30_000)
-  expect(record.commands![1]!.output).toHaveLength(4_096)
+  expect(record.checks![0]!.misses[0]!.output).toHaveLength(4_096)
   const { accounts } = JSON.parse((await cli.run('env', '-o', 'json')).stdout)
   for (const report of [text, ...['r.html', 'r.xml', 'r.json', 'run.json'].map(cli.read)]) {
     expect(report).toContain('TRELLIS_ACCOUNT_0_PRIVATE_KEY=(redacted)')
@@ -70,28 +70,30 @@ describe('in full', { tags: 'full', timeout: 240_000 }, () => {
   test('the example passes', async () => {
     const { code, text, record } = await run(join(import.meta.dirname, '../../examples/commands/transfers.yaml'))
     expect(code, text).toBe(0)
-    expect(record.commands!.map(({ node }) => node)).toEqual(Array(4).fill('miner-0'))
+    expect([...record.commands!, ...record.checks!].map(({ node }) => node)).toEqual(Array(4).fill('miner-0'))
     expect(text).toContain('of 30 transfers the miners have executed 30, 30')
   })
 
-  test('a probe that a fault breaks fails the run, and one that never worked does not count', async () => {
-    const example = parse(readFileSync(join(import.meta.dirname, '../../examples/commands/probes.yaml'), 'utf8'))
-    const probes = [
-      ...example.spec.probes,
+  test('a repeated check that a fault breaks fails the run, and one that never worked does not count', async () => {
+    const example = parse(readFileSync(join(import.meta.dirname, '../../examples/commands/throughout.yaml'), 'utf8'))
+    const checks = [
+      ...example.spec.checks,
       { name: 'up', node: 'miner-1', every: '200ms', request: { get: '/status', expect: 'head.height > 0' } },
-      { name: 'other', node: 'miner-0', ...sh('test $TRELLIS_NODE = miner-0') },
-      { name: 'never', ...sh('echo $TRELLIS_ACCOUNT_0_PRIVATE_KEY; exit 1') },
+      { name: 'other', every: '1s', node: 'miner-0', ...sh('test $TRELLIS_NODE = miner-0') },
+      { name: 'never', every: '1s', ...sh('echo $TRELLIS_ACCOUNT_0_PRIVATE_KEY; exit 1') },
+      { name: 'back', node: 'miner-1', request: { get: '/status', expect: 'head.height > 0' } },
     ]
     const { code, text, record } = await run(
-      fileOf([{ name: 'crash', duration: '3s', select: { names: ['miner-1'] }, kill: {} }], [], probes),
+      fileOf([{ name: 'crash', duration: '3s', select: { names: ['miner-1'] }, kill: {} }], checks),
     )
     expect(code, text).toBe(1)
-    expect(text).toMatch(/the probe up did not get the expected answer [^|]* during crash/)
-    expect(judge(record).findings.slice(-4)).toMatchObject([
-      { id: 'probe-final-stays', passed: true },
-      { id: 'probe-up', passed: false, output: expect.stringMatching(/ECONN|hang up/) },
-      { id: 'probe-other', passed: true },
-      { id: 'probe-never', passed: null, output: '(redacted)', figures: { tries: 1 } },
+    expect(text).toMatch(/the check up did not get the expected answer [^|]* during crash/)
+    expect(judge(record).findings.slice(-5)).toMatchObject([
+      { id: 'check-final-stays', passed: true },
+      { id: 'check-up', passed: false, output: expect.stringMatching(/ECONN|hang up/) },
+      { id: 'check-other', passed: true },
+      { id: 'check-never', passed: null, output: '(redacted)', figures: { tries: 1 } },
+      { id: 'check-back', passed: true },
     ])
   })
 

@@ -16,7 +16,7 @@ The reference lists every field of the two kinds of documents, with its meaning,
 |---|---|
 | [Testnet](testnet.md) | the chain, the network, groups of nodes, services and load |
 | [Client](client.md) | \`client\` of a group: how Trellis starts a program and reads its chain |
-| [ChaosExperiment](experiment.md) | the timing and the targets of faults, limits, probes, recovery and schedules |
+| [ChaosExperiment](experiment.md) | the timing and the targets of faults, limits, checks, recovery and schedules |
 | [Faults](faults/README.md) | one page for each fault |
 | [Figures](figures.md) | what a limit of an experiment can measure |
 | [Status](status.md) | what the operator reports on Kubernetes |

@@ -60,7 +60,7 @@ function finding(found: Finding, prefix: string): string {
       { class: 'body' },
       textElement('p', {}, value),
       limit ? textElement('p', { class: 'note' }, `limit: ${limit}`) : '',
-      evidence.length > 0 ? shown : '',
+      evidence.length > 0 || output ? shown : '',
     ),
   )
 }

@@ -32,7 +32,7 @@ describe('a node keeps its final blocks', () => {
   const rolledBack = (node: string, blocks?: number | 'all') =>
     stoppedBy({ kind: 'restart', maintenance: { timeoutMs: 1 }, ...(blocks && { loses: { blocks } }) }, [node], 54_800)
   const commandFailed: RecordChange = run => {
-    run.commands = [{ kind: 'step', name: 'fault-1', node: 'b', startedAt: 0, endedAt: 1, exitCode: 1, output: '' }]
+    run.commands = [{ name: 'fault-1', node: 'b', startedAt: 0, endedAt: 1, exitCode: 1, output: '' }]
   }
   const laterRollback = stoppedBy({ kind: 'restart', maintenance: { timeoutMs: 1 } }, ['b'], 59_000)
   const again = all(restarted(['b'], 58_000), finalizedAt(58_000, 59_000, ['b'], 'm34', 34))

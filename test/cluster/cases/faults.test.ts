@@ -41,18 +41,19 @@ describe.skipIf(notInstallable)('in pods', () => {
       { name: 'failing', ...node('process.exit(3)') },
       { name: 'missing', image: given.nodeImage, command: ['/no-such-program'] },
     ]
-    const { commands } = await chaos.untilRecorded('commands', {
+    const record = await chaos.untilRecorded('commands', {
       steadyState: withoutWaiting.steadyState,
       faults: [
         { name: 'ask', select: { names: ['miner-1'] }, run: step },
         faultOn('boot-0', 'flood', { duration: '8s', attack }),
       ],
-      heal: { within: '2m', observe: '1s', checks },
+      heal: { within: '2m', observe: '1s' },
+      checks,
     })
-    expect(commands).toMatchObject([
+    expect([...record.commands!, ...record.checks!]).toMatchObject([
       { name: 'ask', output: 'miner-1 false (redacted) $$ $(HOME)' },
-      { name: 'failing', exitCode: 3 },
-      { name: 'missing', problem: expect.stringContaining('could not be started') },
+      { name: 'failing', misses: [{ exitCode: 3 }] },
+      { name: 'missing', misses: [{ problem: expect.stringContaining('could not be started') }] },
     ])
     expect((await chaos.status('commands')).attack).toMatchObject({
       attacking: 2,

@@ -1,4 +1,4 @@
-// Probes, faults on one process, a restart with a command and an upgrade, in pods of the example chain. The test reads the record.
+// Checks, faults on one process, a restart with a command and an upgrade, in pods of the example chain. The test reads the record.
 // @module-tag full
 
 import { copyFile, mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
@@ -62,7 +62,7 @@ const groups = [
   { name: 'full', role: 'full', image: NEXT, client: { exec }, expose: {} },
 ]
 
-const probes = [
+const checks = [
   { name: 'command', node: 'full-0', image: NEXT, command: ['sh', '-c', 'wget -q -O - "$TRELLIS_RPC_URL/blocks"'] },
   {
     name: 'request',
@@ -74,10 +74,10 @@ const probes = [
     image: NEXT,
     command: ['sh', '-c', '[ ! -e /tmp/tried ] || { echo again; exit 3; }; echo >/tmp/tried'],
   },
-]
+].map(check => ({ ...check, every: '1s' }))
 
 test.skipIf(notOurMachines)(
-  'probes run while a process is killed and paused, a node is rolled back, and the miners halt and get their next image',
+  'checks run while a process is killed and paused, a node is rolled back, and the miners halt and get their next image',
   async () => {
     await installPrograms({ '/usr/bin/busybox': 'busybox-static' }, console.error)
     await installed()
@@ -99,7 +99,7 @@ test.skipIf(notOurMachines)(
     }
     const record = await new Experiments(testnet).untilRecorded('inside', {
       steadyState: withoutWaiting.steadyState,
-      probes,
+      checks,
       faults: [
         faultOn('full-0/app', 'crash', { kill: {} }),
         faultOn('full-0/app', 'hang', { when: { after: 'crash', delay: '2s' }, pause: {} }),
@@ -114,7 +114,7 @@ test.skipIf(notOurMachines)(
       expect.soft(finding.passed, linesOfFinding(finding)).toBe(true)
     }
 
-    const [command, request, once] = record.probes!
+    const [command, request, once] = record.checks!
     for (const { problem, misses, passes } of [command!, request!]) {
       expect.soft({ problem, misses }).toEqual({ misses: [] })
       expect.soft(passes.at(-1)?.from).toBeGreaterThan(record.windows.at(-1)!.plannedStart)

@@ -1161,9 +1161,9 @@ spec:
                       - rule: has(self.atLeast) || has(self.atMost) || has(self.is)
                         message: "a limit needs a bound: give one of atLeast, atMost, is"
                   x-kubernetes-list-type: atomic
-                probes:
-                  description: Your own commands or requests, which run again and again from the steady state on, also during the faults (docs/guides/own-checks.md). One that stops succeeding fails the run. At most 8 items.
-                  maxItems: 8
+                checks:
+                  description: Your own commands or requests (docs/guides/own-checks.md). Each runs once at the end, or with `every` throughout the run. An exit code from 1 to 124, or a wrong answer, fails the run. At most 24 items.
+                  maxItems: 24
                   type: array
                   items:
                     type: object
@@ -1172,7 +1172,7 @@ spec:
                         type: string
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                        description: Name of the probe, unique among the probes. For example `halves`. At most 63 characters.
+                        description: Name of the check, unique among the checks. For example `halves`. At most 63 characters.
                       command:
                         description: The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
                         minItems: 1
@@ -1183,7 +1183,7 @@ spec:
                           maxLength: 16384
                         x-kubernetes-list-type: atomic
                       image:
-                        description: "On Kubernetes, where a `command` requires it: the container image in which it runs. It must have `sh`, `sleep` and `tail`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                        description: "On Kubernetes, where a `command` requires it: the container image in which it runs. With `every` it must have `sh`, `sleep` and `tail`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
                         type: string
                         minLength: 1
                         maxLength: 512
@@ -1241,8 +1241,7 @@ spec:
                         minLength: 1
                         maxLength: 253
                       every:
-                        default: 1s
-                        description: "The time from the end of one try to the next. Default: `1s`. A duration, from `100ms` to `1h`."
+                        description: "Repeats the check from the steady state on, also during the faults, with this time between two tries. Default: it runs once, at the end. A duration, from `100ms` to `1h`."
                         type: string
                         maxLength: 32
                         pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -1252,8 +1251,7 @@ spec:
                           - rule: duration(self) <= duration('1h')
                             message: must be at most 1h
                       timeout:
-                        default: 10s
-                        description: "A try that takes longer fails the run, unless the machine was overloaded. Default: `10s`. A duration, from `100ms` to `1h`."
+                        description: "With `every`, a try that takes longer fails the run, unless the machine was overloaded. Without it, the run is inconclusive. Default: `10s` with `every`, otherwise `60s`. A duration, from `100ms` to `1h`."
                         type: string
                         maxLength: 32
                         pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -1269,7 +1267,7 @@ spec:
                         message: "is missing: in a cluster, name the image in which the command runs"
                         fieldPath: .image
                       - rule: "has(self.request) ? !has(self.command) && has(self.node) != has(self.request.url) : has(self.command)"
-                        message: a probe has either a command, or a request with one of node and request.url
+                        message: a check has either a command, or a request with one of node and request.url
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
@@ -1363,53 +1361,15 @@ spec:
                         - rule: duration(self) <= duration('1h')
                           message: must be at most 1h
                     checks:
-                      description: Your own commands, which run one after the other at the end (docs/guides/own-checks.md). An exit code from 1 to 124 fails the run. At most 16 items.
-                      maxItems: 16
                       type: array
+                      description: "This field was removed: move its items to `spec.checks`."
                       items:
                         type: object
-                        properties:
-                          name:
-                            type: string
-                            maxLength: 63
-                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                            description: Name of the check, unique among the checks. For example `halves`. At most 63 characters.
-                          command:
-                            minItems: 1
-                            maxItems: 64
-                            type: array
-                            items:
-                              type: string
-                              maxLength: 16384
-                            description: The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
-                            x-kubernetes-list-type: atomic
-                          image:
-                            description: "On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
-                            type: string
-                            minLength: 1
-                            maxLength: 512
-                            pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
-                          timeout:
-                            default: 60s
-                            description: "After this time the command and all its processes are killed, and the run is inconclusive. Default: `60s`. A duration, from `100ms` to `1h`."
-                            type: string
-                            maxLength: 32
-                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                            x-kubernetes-validations:
-                              - rule: duration(self) >= duration('100ms')
-                                message: must be at least 100ms
-                              - rule: duration(self) <= duration('1h')
-                                message: must be at most 1h
-                        required:
-                          - name
-                          - command
-                        x-kubernetes-validations:
-                          - rule: has(self.image)
-                            message: "is missing: in a cluster, name the image in which the command runs"
-                            fieldPath: .image
-                      x-kubernetes-list-type: map
-                      x-kubernetes-list-map-keys:
-                        - name
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                      x-kubernetes-validations:
+                        - rule: "false"
+                          message: "was removed: move its items to `spec.checks`"
                 injector:
                   default: auto
                   description: "What injects link faults. `kernel`: packet rules, which in a cluster need net agents (docs/guides/kubernetes/real-packets.md). `userspace`: the nodes or their sidecars, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`."
@@ -1481,6 +1441,16 @@ spec:
                   default: false
                   description: "On Kubernetes: set it to `true` to lift all faults immediately and end the run. This cannot be undone. Without a `schedule` no other field can change. On one machine use `trellis chaos abort`. Default: `false`."
                   type: boolean
+                probes:
+                  type: array
+                  description: "This field was removed: move its items to `spec.checks`, and add `every: 1s` to each one that has no `every`."
+                  items:
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  x-kubernetes-list-type: atomic
+                  x-kubernetes-validations:
+                    - rule: "false"
+                      message: "was removed: move its items to `spec.checks`, and add `every: 1s` to each one that has no `every`"
                 matrix:
                   type: array
                   description: "This field was removed: write `variations` with a list for each field, such as `variations: { faults.far.duration: [10s, 60s] }`."
@@ -1499,7 +1469,7 @@ spec:
                 - rule: "self.faults.all(f, duration(has(f.at) ? f.at : '0s') + duration(has(f.duration) ? f.duration : '0s') <= duration(has(self.duration) ? self.duration : '24h'))"
                   message: "a fault ends after the run: end it earlier or raise spec.duration"
                   fieldPath: .faults
-                - rule: (has(self.schedule) && has(oldSelf.schedule)) || [self.testnet == oldSelf.testnet, has(self.portable) == has(oldSelf.portable) && (!has(self.portable) || self.portable == oldSelf.portable), has(self.testnetVersion) == has(oldSelf.testnetVersion) && (!has(self.testnetVersion) || self.testnetVersion == oldSelf.testnetVersion), has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed), has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || self.duration == oldSelf.duration), self.steadyState == oldSelf.steadyState, self.faults == oldSelf.faults, has(self.limits) == has(oldSelf.limits) && (!has(self.limits) || self.limits == oldSelf.limits), has(self.probes) == has(oldSelf.probes) && (!has(self.probes) || self.probes == oldSelf.probes), self.expect == oldSelf.expect, self.heal == oldSelf.heal, self.injector == oldSelf.injector, self.whenBusy == oldSelf.whenBusy, has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule == oldSelf.schedule), has(self.repeat) == has(oldSelf.repeat) && (!has(self.repeat) || self.repeat == oldSelf.repeat), has(self.variations) == has(oldSelf.variations) && (!has(self.variations) || self.variations == oldSelf.variations), self.keep == oldSelf.keep].all(same, same)
+                - rule: (has(self.schedule) && has(oldSelf.schedule)) || [self.testnet == oldSelf.testnet, has(self.portable) == has(oldSelf.portable) && (!has(self.portable) || self.portable == oldSelf.portable), has(self.testnetVersion) == has(oldSelf.testnetVersion) && (!has(self.testnetVersion) || self.testnetVersion == oldSelf.testnetVersion), has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed), has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || self.duration == oldSelf.duration), self.steadyState == oldSelf.steadyState, self.faults == oldSelf.faults, has(self.limits) == has(oldSelf.limits) && (!has(self.limits) || self.limits == oldSelf.limits), has(self.checks) == has(oldSelf.checks) && (!has(self.checks) || self.checks == oldSelf.checks), self.expect == oldSelf.expect, self.heal == oldSelf.heal, self.injector == oldSelf.injector, self.whenBusy == oldSelf.whenBusy, has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule == oldSelf.schedule), has(self.repeat) == has(oldSelf.repeat) && (!has(self.repeat) || self.repeat == oldSelf.repeat), has(self.variations) == has(oldSelf.variations) && (!has(self.variations) || self.variations == oldSelf.variations), self.keep == oldSelf.keep].all(same, same)
                   message: "is immutable except for `abort`: create a new experiment for another run"
                 - rule: "!has(oldSelf.schedule) || self.testnet == oldSelf.testnet"
                   message: "a schedule stays with its testnet: create another schedule under another name"

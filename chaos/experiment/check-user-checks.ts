@@ -1,17 +1,17 @@
-// Rules between the fields of a probe.
+// Rules between the fields of a check.
 
 import { checkRequest } from '../../api/check/client-api.ts'
 import type { RuleViolation } from '../../api/errors.ts'
 import type { ChaosExperiment } from './schema.ts'
 
-export const checkProbeFields = ({ spec: { probes = [] } }: ChaosExperiment): RuleViolation[] =>
-  probes.flatMap(({ name, command, image, request, node }, index) => {
-    const path = ['spec', 'probes', index]
+export const checkUserCheckFields = ({ spec: { checks = [] } }: ChaosExperiment): RuleViolation[] =>
+  checks.flatMap(({ name, command, image, request, node }, index) => {
+    const path = ['spec', 'checks', index]
     const { url, endpoint, headers: _, ...sent } = request ?? {}
     const rules = [
-      [probes.findIndex(other => other.name === name) < index, 'name', 'is that of another probe', 'change it'],
+      [checks.findIndex(other => other.name === name) < index, 'name', 'is that of another check', 'change it'],
       [!command && !request, '', `does not say what \`${name}\` tries`, 'add `command` or `request`'],
-      [command && request, 'request', 'cannot be combined with `command`', 'move it into a separate probe'],
+      [command && request, 'request', 'cannot be combined with `command`', 'move it into a separate check'],
       [image && request, 'image', 'does not apply to a `request`', 'remove it'],
       [request && !node && !url, 'request', 'does not say where it goes', 'add `node: NAME` beside it, or `url` in it'],
       [url && (node ?? endpoint), 'request.url', 'cannot be combined with `node` or `endpoint`', 'keep one of the two'],

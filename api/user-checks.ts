@@ -1,4 +1,4 @@
-// Probes: commands and requests of the user that must succeed throughout a run (docs/guides/own-checks.md).
+// The user's checks: commands and requests that must succeed after a run, or throughout it (docs/guides/own-checks.md).
 
 import { z } from 'zod'
 import type { Endpoints } from './access.ts'
@@ -6,15 +6,15 @@ import { commandFields, MAX_OUTPUT_CHARS } from './commands.ts'
 import { checkedRequestFields } from './protocols.ts'
 import { duration, milliseconds } from './units.ts'
 
-export const MAX_PROBES = 8
+export const MAX_CHECKS = 24
 /** Two for each start and each end of the 256 faults that a run may have, and some to spare. */
-export const MAX_PROBE_PASSES = 1_100
-/** The first misses name the cause. The try that breaks a probe is kept in any case. */
-export const MAX_PROBE_MISSES = 4
+export const MAX_CHECK_PASSES = 1_100
+/** The first misses name the cause. The try that breaks a check is kept in any case. */
+export const MAX_CHECK_MISSES = 4
 
 const text = z.string().min(1).max(4_096)
 
-const probeRequest = z.strictObject({
+const userRequest = z.strictObject({
   url: text.optional().describe('The URL, with `http://`, of another server. Not with `node`.'),
   endpoint: z
     .string()
@@ -33,14 +33,14 @@ const probeRequest = z.strictObject({
       'A JSONata expression that must be true for the answer. `$previous` is the answer before it, and in the first try the same one. Default: any answer that is no error.',
     ),
 })
-export type ProbeRequest = z.infer<typeof probeRequest>
+export type UserRequest = z.infer<typeof userRequest>
 
-export const probeFields = {
+export const userCheckFields = {
   command: commandFields.command.optional().describe(commandFields.command.description!),
   image: commandFields.image.describe(
-    'On Kubernetes, where a `command` requires it: the container image in which it runs. It must have `sh`, `sleep` and `tail`.',
+    'On Kubernetes, where a `command` requires it: the container image in which it runs. With `every` it must have `sh`, `sleep` and `tail`.',
   ),
-  request: probeRequest.optional().describe('An HTTP request, in the place of a `command`.'),
+  request: userRequest.optional().describe('An HTTP request, in the place of a `command`.'),
   node: z
     .string()
     .min(1)
@@ -49,57 +49,64 @@ export const probeFields = {
     .describe(
       'The node, or on one machine the service, that gets the `request`, or to which `TRELLIS_RPC_URL` leads. Default for a `command`: the first node.',
     ),
-  every: duration({ min: '100ms', max: '1h' }).default('1s').describe('The time from the end of one try to the next.'),
+  every: duration({ min: '100ms', max: '1h' })
+    .optional()
+    .describe(
+      'Repeats the check from the steady state on, also during the faults, with this time between two tries. Default: it runs once, at the end.',
+    ),
   timeout: duration({ min: '100ms', max: '1h' })
-    .default('10s')
-    .describe('A try that takes longer fails the run, unless the machine was overloaded.'),
+    .optional()
+    .describe(
+      'With `every`, a try that takes longer fails the run, unless the machine was overloaded. Without it, the run is inconclusive. Default: `10s` with `every`, otherwise `60s`.',
+    ),
 }
 
 /** It has either a command or a request. */
-export type Probe = Omit<z.infer<z.ZodObject<typeof probeFields>>, 'every' | 'timeout'> & {
+export type UserCheck = Omit<z.infer<z.ZodObject<typeof userCheckFields>>, 'every' | 'timeout'> & {
   readonly name: string
-  readonly everyMs: number
+  /** Absent for a check that runs once, at the end. */
+  readonly everyMs?: number
   readonly timeoutMs: number
 }
 
-export const resolveProbe = ({
+export const resolveUserCheck = ({
   every,
-  timeout,
+  timeout = every ? '10s' : '60s',
   ...fields
-}: z.infer<z.ZodObject<typeof probeFields>> & { readonly name: string }): Probe => ({
+}: z.infer<z.ZodObject<typeof userCheckFields>> & { readonly name: string }): UserCheck => ({
   ...fields,
-  everyMs: milliseconds(every),
+  ...(every && { everyMs: milliseconds(every) }),
   timeoutMs: milliseconds(timeout),
 })
 
-const times = { from: z.number(), to: z.number() }
-
-const probeTrySchema = z.object({
-  ...times,
+const checkTrySchema = z.object({
+  from: z.number(),
+  to: z.number(),
   /** Absent when it did not end by itself. A request has 1 for a wrong answer, and 125 when its expression failed. */
   exitCode: z.int().optional(),
   /** What ended it instead. Absent together with `exitCode` when it reached its timeout. */
   problem: z.string().max(MAX_OUTPUT_CHARS).optional(),
   output: z.string().max(MAX_OUTPUT_CHARS),
 })
-export type ProbeTry = z.infer<typeof probeTrySchema>
+export type CheckTry = z.infer<typeof checkTrySchema>
 
-/** What a probe has done, in the record. */
-export const probeRunSchema = z.object({
+/** What a check has done, in the record. */
+export const checkRunSchema = z.object({
   name: z.string().max(253),
+  node: z.string().max(253).optional(),
   tries: z.int().min(0),
   /** The longest try that succeeded. */
   slowestMs: z.number().min(0),
   /** Of the tries that succeeded, the first two after each start and each end of a fault. */
-  passes: z.array(z.object(times)).max(MAX_PROBE_PASSES),
-  misses: z.array(probeTrySchema).max(MAX_PROBE_MISSES + 1),
+  passes: z.array(checkTrySchema.partial({ output: true })).max(MAX_CHECK_PASSES),
+  misses: z.array(checkTrySchema).max(MAX_CHECK_MISSES + 1),
   /** Why it stopped before the end of the observation, if no try was the reason. */
   problem: z.string().max(MAX_OUTPUT_CHARS).optional(),
 })
-export type ProbeRun = z.infer<typeof probeRunSchema>
+export type CheckRun = z.infer<typeof checkRunSchema>
 
 /** Returns the URL to which a request goes. `endpoints`: those of the node. @throws Error when it has no such endpoint */
-export function probedUrl({ url, endpoint = 'rpc' }: ProbeRequest, node: string, endpoints: Endpoints = {}): string {
+export function requestUrl({ url, endpoint = 'rpc' }: UserRequest, node: string, endpoints: Endpoints = {}): string {
   const usable = Object.keys(endpoints).filter(name => endpoints[name]!.startsWith('http:'))
   if (url !== undefined || usable.includes(endpoint)) return url ?? endpoints[endpoint]!
   throw new Error(

@@ -2,11 +2,11 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
-import type { ProbeRequest } from '../../api/probes.ts'
+import type { UserRequest } from '../../api/user-checks.ts'
 import { requestSender } from './request-sender.ts'
 
 /** The server gives these answers in turn: a number is an HTTP status, and null is none. */
-async function senderTo(request: ProbeRequest, ...answers: (object | number | null)[]) {
+async function senderTo(request: UserRequest, ...answers: (object | number | null)[]) {
   const server = createServer((_, response) => {
     const answer = answers.shift()
     if (typeof answer === 'number') response.writeHead(answer).end('no')

@@ -1,9 +1,10 @@
-// Findings: one for each probe of the user. It must have succeeded before the faults, and have run during each.
+// Findings: one for each check of the user. A repeated one must succeed before the faults, and run during each.
 
 import { CANNOT_TELL } from '../../../api/commands.ts'
-import type { Probe, ProbeRun, ProbeTry } from '../../../api/probes.ts'
+import type { CheckRun, CheckTry, UserCheck } from '../../../api/user-checks.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
+import { exitText, failedStep } from '../../history/command-runs.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { runnerShare } from '../../history/lateness.ts'
 import { partsInside, totalMs } from '../../history/spans.ts'
@@ -13,48 +14,61 @@ import { writtenName } from '../../model/values.ts'
 import type { NamedResult } from '../answer.ts'
 import { type Answer, doubts, fails, missedLimit, orPasses } from '../answer.ts'
 
-export const checkProbes = (history: RunHistory): NamedResult[] =>
-  (history.record.experiment.probes ?? []).map(probe => {
-    const { name, timeoutMs } = probe
-    const run = history.record.probes?.find(other => other.name === name)
+export const checkUserChecks = (history: RunHistory): NamedResult[] =>
+  (history.record.experiment.checks ?? []).map(check => {
+    const { name, everyMs, timeoutMs } = check
+    const run = history.record.checks?.find(other => other.name === name)
     const misses = (run?.misses ?? []).map(miss => ({
       ...miss,
-      answer: judgeMiss(history, probe, run!, miss),
+      answer: judgeMiss(history, check, run!, miss),
     }))
-    const problem = run ? run.problem : 'did not run'
+    const problem = run?.problem ?? (run?.tries ? undefined : 'did not run')
     const answers = [
       ...misses.map(({ answer }) => answer),
-      ...(problem ? [doubts('failed-command', `the probe ${name} ${problem}`)] : []),
+      ...(problem ? [doubts('failed-command', `the check ${name} ${problem}`)] : []),
     ]
+    if (everyMs && answers.length === 0) answers.push(...unmetFaults(history, run!))
+    const isMoot = !everyMs && failedStep(history.record)
+    const times = everyMs ? ` ${plural(run?.tries ?? 0, 'time')}, each time` : ''
+    const shown = misses.find(({ answer }) => answer.holds === false) ?? misses[0] ?? run?.passes[0]
     return {
-      id: `probe-${name}`,
+      id: `check-${name}`,
       group: 'limits',
-      title: `Probe ${name}`,
+      title: `UserCheck ${name}`,
       answers: orPasses(
-        answers.length > 0 ? answers : unprobedFaults(history, run!),
-        `it succeeded ${plural(run?.tries ?? 0, 'time')}, each time within ${span(run?.slowestMs ?? 0)}`,
+        isMoot ? [doubts('failed-command', `the check ${name} does not count, because a step failed`)] : answers,
+        `it succeeded${times} within ${span(run?.slowestMs ?? 0)}`,
       ),
-      limit: `every try succeeds within ${span(timeoutMs)}`,
-      figures: { tries: run?.tries ?? 0 },
-      output: (misses.find(({ answer }) => answer.holds === false) ?? misses[0])?.output,
+      limit: `${everyMs ? 'every try' : 'it'} succeeds within ${span(timeoutMs)}`,
+      figures: { tries: run?.tries ?? 0, ...(shown?.exitCode && { exitCode: shown.exitCode }) },
+      evidence: run?.node && check.command ? [`it had the URLs of ${run.node}`] : [],
+      output: shown?.output,
     }
   })
 
-function judgeMiss(history: RunHistory, { name, request, timeoutMs }: Probe, run: ProbeRun, miss: ProbeTry): Answer {
+function judgeMiss(history: RunHistory, check: UserCheck, run: CheckRun, miss: CheckTry): Answer {
   const { record, faults, lastRoundAt } = history
+  const { name, request, everyMs, timeoutMs } = check
   const { from, to, exitCode, problem } = miss
   const cannotTell = problem !== undefined || (exitCode ?? 0) >= CANNOT_TELL
   const ofRequest = cannotTell ? 'could not test the answer' : 'did not get the expected answer'
-  const ended = request ? ofRequest : `ended with exit code ${exitCode}`
+  const ended = request ? ofRequest : exitText(exitCode)
   const what = problem ?? (exitCode === undefined ? `took longer than ${span(timeoutMs)}` : ended)
+  if (!everyMs) {
+    // No earlier try shows how long it takes on a healthy chain, so its timeout proves nothing.
+    const text = `the check ${name} ${what}`
+    return cannotTell || exitCode === undefined
+      ? doubts('failed-command', text)
+      : fails('promise', `${text} after ${span(to - from)}`)
+  }
   // The first targets have a fault before all have it.
   const firstAt = Math.min(faults?.from ?? Infinity, ...record.windows.map(({ plannedStart }) => plannedStart))
   if (!faults || to < firstAt || run.passes.length === 0)
-    return doubts('failed-command', { text: `the probe ${name} ${what} before any fault`, at: to })
+    return doubts('failed-command', { text: `the check ${name} ${what} before any fault`, at: to })
   const inForce = history.windows.filter(window => window.record.plannedStart <= to && from <= window.gone)
   const during = inForce.length > 0 ? `, during ${listed(inForce.map(window => window.record.fault))}` : ''
   const when = history.compiled.size > 0 ? ` ${moment(history, Math.max(to, faults.from))}${during}` : ''
-  const said = { text: `the probe ${name} ${what}${when}`, at: to, arose: { from, to } }
+  const said = { text: `the check ${name} ${what}${when}`, at: to, arose: { from, to } }
   if (cannotTell) return doubts('failed-command', said)
   if (exitCode !== undefined) return fails('promise', said)
   // The record does not show how much longer it needed. It waits for a CPU as the runner does, so losing half of its time explains the miss.
@@ -68,7 +82,7 @@ function judgeMiss(history: RunHistory, { name, request, timeoutMs }: Probe, run
 }
 
 /** Returns a doubt for each fault that no try has met. Of a repeated fault one repetition is enough. */
-function unprobedFaults({ windows }: RunHistory, { name, passes }: ProbeRun): Answer[] {
+function unmetFaults({ windows }: RunHistory, { name, passes }: CheckRun): Answer[] {
   const isMet = (window: Window): boolean =>
     passes.some(pass =>
       isMomentary(window.compiled.traits)
@@ -78,7 +92,7 @@ function unprobedFaults({ windows }: RunHistory, { name, passes }: ProbeRun): An
           2 * totalMs(partsInside([pass], window)) >= Math.min(pass.to - pass.from, window.to - window.from),
     )
   return [...Map.groupBy(windows, ({ compiled }) => writtenName(compiled.fault))].flatMap(([fault, own]) => {
-    const text = `the probe ${name} did not run during ${fault}`
+    const text = `the check ${name} did not run during ${fault}`
     return own.some(isMet) ? [] : doubts('too-short', { text, limit: 'lower `every`, or make the fault longer' })
   })
 }

@@ -1,6 +1,6 @@
-// Sends the request of a probe as a sidecar sends those of `exec.api`, and tests the answer.
+// Sends the request of a check as a sidecar sends those of `exec.api`, and tests the answer.
 import { CANNOT_TELL } from '../../api/commands.ts'
-import type { ProbeRequest } from '../../api/probes.ts'
+import type { UserRequest } from '../../api/user-checks.ts'
 import { ApiRequests } from '../generic/api-requests.ts'
 import { evaluate } from '../generic/expressions.ts'
 import { shownJson } from '../observer/json-request.ts'
@@ -8,12 +8,12 @@ import { shownJson } from '../observer/json-request.ts'
 const refuse = (): Promise<never> => Promise.reject(new Error('`request.expect` cannot send requests; use a `command`'))
 const noRequests = { rpc: refuse, get: refuse, post: refuse }
 
-/** Names the fields of a probe in an error, which was worded for those of a client. */
+/** Names the fields of a check in an error, which was worded for those of a client. */
 const reworded = (error: unknown): string =>
   (error as Error).message.replace(/^exec\./, '').replace(/; (correct the request|write the credentials).*$/s, '')
 
 /** Returns a function that makes one try. It ends like a command, and has no exit code when no answer came in time. */
-export function requestSender(request: ProbeRequest, url: string) {
+export function requestSender(request: UserRequest, url: string) {
   // A kept connection could be closed by the server just when the next try begins.
   const speaks = { url, headers: { connection: 'close', ...request.headers } }
   const requests = new ApiRequests({ host: '', api: 0, speaks })

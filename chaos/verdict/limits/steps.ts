@@ -1,24 +1,23 @@
-// Findings: one for each step and each check of the user. Only the exit code of a check can fail a run.
+// Findings: one for each step of the user. A step cannot fail a run.
 
-import { CANNOT_TELL, type CommandRun } from '../../../api/commands.ts'
+import type { CommandRun } from '../../../api/commands.ts'
 import { historyOf } from '../../faults/history-of.ts'
 import { commandEndText, commandRunOf, failedStep } from '../../history/command-runs.ts'
 import type { RunHistory } from '../../history/history.ts'
-import type { RunRecord } from '../../journal/record.ts'
 import { writtenName } from '../../model/values.ts'
 import type { NamedResult } from '../answer.ts'
-import { type Answer, doubts, fails, passes } from '../answer.ts'
+import { type Answer, doubts, passes } from '../answer.ts'
 import { checkHealed } from '../liveness/healed.ts'
 
-export function checkCommands(history: RunHistory): NamedResult[] {
+export function checkSteps(history: RunHistory): NamedResult[] {
   const { record, compiled } = history
-  const { faults, heal } = record.experiment
+  const { faults } = record.experiment
   const steps = Map.groupBy(
     faults.filter(({ name }) => compiled.get(name)!.traits.step ?? compiled.get(name)!.traits.maintenance),
     writtenName,
   )
-  const stepResults = [...steps].map(([name, repetitions]): NamedResult => {
-    const runs = repetitions.flatMap(each => commandRunOf(record, 'step', each.name) ?? [])
+  return [...steps].map(([name, repetitions]): NamedResult => {
+    const runs = repetitions.flatMap(each => commandRunOf(record, each.name) ?? [])
     const answers = [judgeStep(history, name, runs, repetitions.length)]
     return {
       id: `step-${name}`,
@@ -28,14 +27,6 @@ export function checkCommands(history: RunHistory): NamedResult[] {
       ...detailsOf(runs, compiled.get(repetitions[0]!.name)!.traits.step ? undefined : 'in'),
     }
   })
-  const checkResults = (heal.checks ?? []).map(({ name }): NamedResult => {
-    const run = commandRunOf(record, 'check', name)
-    const answers = [judgeCheck(record, name, run)]
-    const figures: Record<string, number> = run?.exitCode === undefined ? {} : { exitCode: run.exitCode }
-    const details = detailsOf(run ? [run] : [])
-    return { id: `check-${name}`, group: 'limits', title: `Check ${name}`, answers, figures, ...details }
-  })
-  return [...stepResults, ...checkResults]
 }
 
 const detailsOf = (runs: readonly CommandRun[], where = 'with the URLs of') => ({
@@ -61,13 +52,4 @@ function hidesSlowHeal({ record, windows, faults }: RunHistory, name: string): b
   if (!isLast || steps.length === windows.length || record.experiment.expect === 'apart') return false
   const others = record.windows.filter(window => !steps.some(step => step.record === window))
   return checkHealed(historyOf({ ...record, windows: others })).answers.some(({ holds }) => holds === false)
-}
-
-function judgeCheck(record: RunRecord, name: string, run: CommandRun | undefined): Answer {
-  if (failedStep(record)) return doubts('failed-command', `the check ${name} does not count, because a step failed`)
-  if (!run) return doubts('failed-command', `the check ${name} did not run`)
-  const { exitCode = CANNOT_TELL } = run
-  const text = `the check ${name} ${commandEndText(run)}`
-  if (exitCode >= CANNOT_TELL) return doubts('failed-command', text)
-  return exitCode === 0 ? passes(`it ${commandEndText(run)}`) : fails('promise', text)
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { CommandRun } from '../../../api/commands.ts'
+import type { CheckTry } from '../../../api/user-checks.ts'
 import {
   all,
   anotherFault,
@@ -19,24 +19,27 @@ import { verdictText } from '../../report/text.ts'
 import { judge } from '../judge.ts'
 
 const command = { command: ['mine'], timeoutMs: 5_000 }
-const ran =
-  (kind: CommandRun['kind'], end: Partial<CommandRun> | undefined): RecordChange =>
+const check =
+  (end?: Partial<CheckTry>): RecordChange =>
   run => {
-    const usual = { kind, name: 'fault-1', node: 'a', output: '', startedAt: 0, endedAt: 2_000 }
-    if (end) run.commands = [...(run.commands ?? []), { ...usual, ...end }]
+    run.experiment = { ...run.experiment, checks: [{ name: 'fault-1', ...command }] }
+    const tried = { [end?.exitCode === 0 ? 'passes' : 'misses']: [{ from: 0, to: 2_000, output: '', ...end }] }
+    if (end) run.checks = [{ name: 'fault-1', tries: 1, slowestMs: 0, passes: [], misses: [], ...tried }]
   }
-const check = (end?: Partial<CommandRun>) => all(heal({ checks: [{ name: 'fault-1', ...command }] }), ran('check', end))
 const step = (exitCode: number, to = 40_500) =>
-  all(anotherFault({ kind: 'run', ...command }, ['a'], 30_000, to), ran('step', { exitCode }))
+  all(anotherFault({ kind: 'run', ...command }, ['a'], 30_000, to), run => {
+    run.commands = [{ name: 'fault-1', node: 'a', output: '', startedAt: 0, endedAt: 2_000, exitCode }]
+  })
 const slowHeal = all(reorgsUpTo(undefined), forked(40_000, 46_000), heal({ withinMs: 4_000 }))
 
 testFinding('check-fault-1', [
-  ['exit code 0', 'passed', 'exit code 0', check({ exitCode: 0 })],
+  ['exit code 0', 'passed', 'succeeded', check({ exitCode: 0 })],
   ['exit code 1', 'promise', 'the check fault-1 ended with exit code 1 after 2', check({ exitCode: 1 })],
   ['exit code 124', 'promise', 'exit code 124', check({ exitCode: 124 })],
   ['it cannot tell', 'failed-command', 'exit code 125', check({ exitCode: 125 })],
   ['its program is missing', 'failed-command', 'could not start a program', check({ exitCode: 127 })],
   ['it was killed', 'failed-command', 'SIGKILL', check({ problem: 'was ended by SIGKILL' })],
+  ['it timed out', 'failed-command', 'took longer', check({})],
   ['it did not run', 'failed-command', /did not run;/, check()],
   ['it did not run after a failed step', 'failed-command', 'because a step failed', step(1), check()],
 ])

@@ -1,12 +1,12 @@
-// All tries of a probe's command run in one pod, below a shell that reports them in the pod's log. Pure.
+// All tries of a check's command run in one pod, below a shell that reports them in the pod's log. Pure.
 import { MAX_OUTPUT_CHARS, type UserCommand } from '../../api/commands.ts'
-import type { ProbeTry } from '../../api/probes.ts'
+import type { CheckTry } from '../../api/user-checks.ts'
 
 /**
  * Arguments: seconds between tries, the timeout in seconds, the command. Lines of output are marked, so that they cannot pass for a
  * report. As the first process of its container, the shell can kill all that a try has left.
  */
-const LOOP = `every=$1 limit=$2 out=$HOME/.probe-output number=0; shift 2
+const LOOP = `every=$1 limit=$2 out=$HOME/.check-output number=0; shift 2
 exec 3>&2 2>/dev/null
 while :; do
   number=$((number + 1))
@@ -24,19 +24,19 @@ while :; do
   sleep "$every" 2>&3 || exit 125
 done`
 
-export const probeLoop = ({ command, timeoutMs }: UserCommand, everyMs: number): string[] => [
-  ...['sh', '-c', LOOP, 'probe', String(everyMs / 1_000), String(timeoutMs / 1_000)],
+export const checkLoop = ({ command, timeoutMs }: UserCommand, everyMs: number): string[] => [
+  ...['sh', '-c', LOOP, 'check', String(everyMs / 1_000), String(timeoutMs / 1_000)],
   ...command,
 ]
 
 export interface LoopReport {
-  readonly tries: readonly (ProbeTry & { readonly number: number })[]
+  readonly tries: readonly (CheckTry & { readonly number: number })[]
   /** Whether another try has begun. */
   readonly isBusy: boolean
 }
 
 /** Returns the complete tries in a part of the log, whose lines begin with the kubelet's time. */
-export function readProbeLoop(log: string): LoopReport {
+export function readCheckLoop(log: string): LoopReport {
   const tries: LoopReport['tries'][number][] = []
   let open: { readonly from: number; readonly lines: string[] } | undefined
   for (const line of log.split('\n').slice(0, -1)) {

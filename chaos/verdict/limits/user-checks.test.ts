@@ -1,0 +1,76 @@
+import { expect, test } from 'vitest'
+import type { CheckRun, CheckTry } from '../../../api/user-checks.ts'
+import {
+  all,
+  changedAt,
+  lateTimers,
+  type RecordChange,
+  runWith,
+  stoppedBy,
+} from '../../../test/fixtures/chaos/record-changes.ts'
+import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
+import { parseRunRecord } from '../../journal/record-file.ts'
+import { judge } from '../judge.ts'
+
+const passesAt = (...times: number[]) => ({ passes: times.map(from => ({ from, to: from + 100 })) })
+const check =
+  (fields?: Partial<CheckRun>): RecordChange =>
+  run => {
+    run.experiment = { ...run.experiment, checks: [{ name: 'p', command: ['p'], everyMs: 1_000, timeoutMs: 4_000 }] }
+    if (fields)
+      run.checks = [{ name: 'p', tries: 40, slowestMs: 100, misses: [], ...passesAt(19_000, 21_000), ...fields }]
+  }
+const miss = (to: number, exitCode?: number): CheckTry => ({
+  from: to - (exitCode ? 100 : 4_000),
+  to,
+  ...(exitCode && { exitCode }),
+  output: 'stale',
+})
+const missed = (...misses: CheckTry[]) => check({ misses })
+const busyRunner: RecordChange = run => void Object.assign(run, { contention: [{ at: 29_000, share: 0.8 }] })
+const changed = changedAt(25_000, 'a', 'restarted')
+const failedRollback = all(stoppedBy({ kind: 'restart', maintenance: { timeoutMs: 1 } }, ['b'], 35_000), run => {
+  run.commands = [{ name: 'fault-1', node: 'b', startedAt: 35_100, endedAt: 35_200, exitCode: 1, output: '' }]
+})
+
+testFinding('check-p', [
+  ['it always succeeds', 'passed', 'succeeded 40 times', check({})],
+  ['it breaks in a fault', 'promise', /code 1 9.9 s after the first fault began, during cut/, missed(miss(30_000, 1))],
+  ['it breaks after the faults', 'promise', /after the last fault;/, missed(miss(50_000, 1))],
+  ['it breaks before the faults', 'failed-command', 'before any fault', missed(miss(19_900, 1))],
+  ['it cannot tell', 'failed-command', 'exit code 125', missed(miss(30_000, 125))],
+  ['it breaks after it could not tell', 'promise', 'exit code 2', missed(miss(30_000, 125), miss(32_000, 2))],
+  ['it breaks in a changed testnet', 'changed-testnet', 'exit code 1', missed(miss(30_000, 1)), changed],
+  ['it breaks after a failed rollback', 'failed-command', 'had failed in b', missed(miss(36_000, 1)), failedRollback],
+  ['it breaks before a failed rollback', 'promise', 'exit code 1', missed(miss(30_000, 1)), failedRollback],
+  ['it times out', 'promise', 'took longer than 4.0 s', missed(miss(30_000))],
+  ['it times out on a late machine', 'late-machine', 'late', missed(miss(30_000)), lateTimers(25_000, 31_000)],
+  ['it needs the CPU', 'late-machine', 'busy', check({ misses: [miss(30_000)], slowestMs: 1_000 }), busyRunner],
+  ['it times out after the last sample', 'missing-data', 'past the last sample', missed(miss(63_500))],
+  ['no try met the fault', 'too-short', 'did not run during cut', check(passesAt(19_000, 20_010, 41_000))],
+  ['one long try spans the fault', 'passed', 'succeeded', check({ passes: [{ from: 19_000, to: 45_000 }] })],
+  ['it was lost', 'failed-command', 'was lost', check({ problem: 'was lost: its pod was replaced' })],
+  ['it did not run', 'failed-command', 'did not run', check()],
+])
+
+test('an older record keeps the results of a probe and of a check with the same name', () => {
+  const {
+    checks: probes,
+    experiment: { checks, heal, ...experiment },
+    ...run
+  } = runWith(missed(miss(30_000, 1)))
+  const former = {
+    ...run,
+    experiment: {
+      ...experiment,
+      probes: checks,
+      heal: { ...heal, checks: [{ name: 'p', command: ['p'], timeoutMs: 9 }] },
+    },
+    probes,
+    commands: [{ kind: 'check', name: 'p', node: 'a', startedAt: 1, endedAt: 2, exitCode: 0, output: 'fine' }],
+  }
+  expect(judge(parseRunRecord(JSON.stringify(former))).findings.slice(-2)).toMatchObject([
+    { passed: true, output: 'fine' },
+    { passed: false, output: 'stale' },
+  ])
+})
