@@ -3,11 +3,14 @@ import { tryParseJson } from './json.ts'
 
 /** The value of such a name is a secret, however short. */
 const CERTAIN_NAME =
-  /(password|passwd|passphrase|(^|[-_.]|rpc)pass|secret|mnemonic|authorization|(api|access|admin|auth|bearer|secret|priv|private)[-_.]?(key|token))$/i
+  /(password|passwd|passphrase|(^|[-_.]|rpc)pass|[-_.]pwd?|secret|mnemonic|authorization|(api|access|admin|auth|bearer|secret|priv|private)[-_.]?(key|token))s?$/i
+const PASSWORD_WORD = /passw|passphrase|mnemonic/i
 /** These words have other meanings too: a token may be a currency, and a key the name of an account. */
-const SUSPECT_WORD = 'token|secret|passw|passphrase|credential|mnemonic|cookie|key'
+const SUSPECT_WORD =
+  'token|secret|passw|passphrase|credential|mnemonic|cookie|key|jwt|auth(?![a-z])|seed(?![a-z]|[-_.]?(?:node|mode))'
 const SUSPECT_NAME = new RegExp(`(${SUSPECT_WORD})(?!ring|store)`, 'i')
-const PUBLIC_NAME = /(pub(lic)?[-_.]?keys?|file|path|dir|name|denom|type|algo|addr|address|url|ttl|interval|version)$/i
+const PUBLIC_NAME =
+  /(pub(lic)?[-_.]?keys?|file|path|dir|name|denom|type|algo|addr|address|(?<!secret.)url|ttl|interval|version)$/i
 const MIN_KEY_CHARS = 16
 
 /** Values that only say where a secret is, or that there is none. The files need them to run again. */
@@ -16,13 +19,14 @@ const references = [
   /^(\.\.?|~)\/|^(\/[a-z0-9_.-]+){2,}$/,
   /^[\w./-]+\.(hex|json|key|pem|txt|toml|ya?ml|jwt|env|dat)$/,
   // A placeholder, or a variable or a command of a shell.
-  /\{[A-Za-z][\w.-]*\}|^\$([A-Z_][A-Z\d_]*$|\()/,
+  /\{(password|key|validator|home|name|index|host|port|id|chain|peers?|members?|TRELLIS_\w+)(\.[\w.-]+)?\}/,
+  /\$\{\w+\}|^\$([A-Z_][A-Z\d_]*$|\()/,
 ]
 /** Values that are no secret under a name that is only suspect: words, amounts, addresses and denominations. */
 const plainValues = [
   /^[a-z]{3,}([A-Z][a-z]{2,}){1,2}$/,
   /^(?=.{1,15}$)([A-Z]+|[A-Z]?[a-z]+([-_][a-z]+)*)(-\d{1,3})?$/,
-  /^(\d{1,6}0*[a-z]{0,8}|0x[\da-fA-F]{40}|[a-z]+1[a-z\d]{38}|(ibc|factory)\/.+)$/,
+  /^(\d{1,6}0*[a-z]{0,8}|0x[\da-fA-F]{40}|(?![\da-f]+$)[a-z]+1[ac-hj-np-z02-9]{38}|(ibc|factory)\/.+)$/,
 ]
 
 const NAME = String.raw`[\w.-]{0,64}(?:${SUSPECT_WORD}|pass|authorization)[\w.-]{0,32}`
@@ -65,12 +69,19 @@ export function secretsIn(value: unknown): string[] {
 export const replaceUrlPasswords = (text: string, replace: Replace): string =>
   text.replace(URL_PASSWORD, (_, user, password) => user + inNamed('password', password, replace))
 
+/** Whether a field of any object may be secret. Those with the name `key` or `seed` are not, nor are the keys of labels. */
+const isSecretField = (name: string): boolean =>
+  CERTAIN_NAME.test(name) ||
+  (/(token|credential|.seed|.(?<!topology|label)key)s?$/i.test(name) && !/seeds$/i.test(name))
+
 /** `parent`: the name of the field that has the value. */
 function walk(value: unknown, parent: string, replace: Replace): unknown {
   if (typeof value === 'string') return inText(value, replace)
   if (Array.isArray(value))
     return value.map((item, at) =>
-      typeof item === 'string' ? inArgument(item, String(value[at - 1]), replace) : walk(item, parent, replace),
+      typeof item === 'string'
+        ? inArgument(isSecretField(parent) ? inNamed(parent, item, replace) : item, String(value[at - 1]), replace)
+        : walk(item, parent, replace),
     )
   if (typeof value !== 'object' || value === null) return value
   const { kind, name } = value as Record<string, unknown>
@@ -82,7 +93,7 @@ function walk(value: unknown, parent: string, replace: Replace): unknown {
     if (typeof inner !== 'string' && typeof inner !== 'number') return walk(inner, field, replace)
     // A container lists its variables with `name` and `value`.
     const label = field === 'value' && typeof name === 'string' ? name : field
-    const isNamed = parent === 'env' || parent === 'headers' || /token$|_key$/i.test(label) || CERTAIN_NAME.test(label)
+    const isNamed = parent === 'env' || parent === 'headers' || isSecretField(label)
     const text = String(inner)
     if (field === 'url' && parent === 'nodes') return inText(text, replace).replace(PATH_KEY, key => replace(key))
     const rest = isNamed ? inNamed(label, text, replace) : text
@@ -94,7 +105,7 @@ function walk(value: unknown, parent: string, replace: Replace): unknown {
 
 function inNamed(name: string, value: string, replace: Replace): string {
   if (references.some(form => form.test(value))) return value
-  if (CERTAIN_NAME.test(name)) return replace(value)
+  if (CERTAIN_NAME.test(name) || (PASSWORD_WORD.test(name) && !PUBLIC_NAME.test(name))) return replace(value)
   // This is the key of an entry, as in a transaction for a key-value store.
   if (name === 'key' && value.length < MIN_KEY_CHARS) return value
   const isSuspect = SUSPECT_NAME.test(name) && !PUBLIC_NAME.test(name) && !plainValues.some(form => form.test(value))

@@ -81,6 +81,8 @@ export async function writeDump(driver: Driver, source: DumpSource, folder: stri
 function encode(path: string, value: unknown): string {
   const replacer = (field: string, inner: unknown): unknown => {
     if (field === 'managedFields' || field === 'kubectl.kubernetes.io/last-applied-configuration') return undefined
+    // The plan of an experiment has the spec of its testnet as text.
+    if (field === 'spec' && typeof inner === 'string') return undefined
     return field === 'seed' ? REDACTED : inner
   }
   const json = JSON.stringify(value, replacer, 2)

@@ -33,6 +33,7 @@ test.each([
   { command: ['sh', '-c', 'run --password "$PASSWORD" http://user:{password}@{host}'] },
   { files: { 'a.js': 'const token = await read()\nsend({ secret: config.secret })' } },
   { env: { SORT_KEY: 'blockRate', TOKEN_TTL: '1h30m0s' }, args: ['http://a/tx?key=value1'] },
+  { args: ['--p2p.seeds=ab12@b:1', '--seed-node=10.0.0.1:80', '--authrpc.port=8551'], topologyKey: 'a.io/zone' },
   { select: { seed: 'the-same-nodes-as-before' } },
 ])('keeps %j, which is needed to run it again', value => expect(redacted(value)).toEqual(value))
 
@@ -78,6 +79,12 @@ test('a record loses the secrets of its samples, and its other samples are not c
   expect(samples[1]!.status!.problem).toBe(REDACTED)
 })
 
+test.each([
+  ['PASSWORD_PROD', 'correct-horse'],
+  ['DB_PASSWORD', 'x9{Kq}7zLm2'],
+  ['TOKEN', `a1${'c3'.repeat(19)}`],
+])('%s=%s only looks harmless', (name, value) => expect(redacted({ env: { [name]: value } }).env[name]).toBe(REDACTED))
+
 const PASSWORD = 'made+up!42'
 test.each([
   { env: { DB_URL: `postgres://app:${encodeURIComponent(PASSWORD)}@db/x` } },
@@ -87,6 +94,10 @@ test.each([
   { args: ['-u', `app:${PASSWORD}`] },
   { args: ['-c', `DB_PASS='${PASSWORD}' run`] },
   { args: ['-c', `curl -H "X-Api-Key: ${PASSWORD}" x`] },
+  ...['SEED', 'JWT', 'RPC_AUTH', 'KEYSTORE_PW', 'SECRET_URL'].map(name => ({ env: { [name]: PASSWORD } })),
+  { files: { 'a.json': JSON.stringify({ privateKeys: [PASSWORD] }) } },
+  { files: { 'a.json': { signingKey: PASSWORD } } },
+  { files: { 'node.key': PASSWORD } },
   { headers: { Authorization: `Bearer ${PASSWORD}` } },
   { files: { 'a.toml': `[db]\npassword = "${PASSWORD}"\n` } },
   { files: { 'a.yaml': `db:\n  password: ${PASSWORD}\n` } },

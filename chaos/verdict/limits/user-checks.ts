@@ -34,7 +34,7 @@ export const checkUserChecks = (history: RunHistory): NamedResult[] =>
     return {
       id: `check-${name}`,
       group: 'limits',
-      title: `UserCheck ${name}`,
+      title: `Check ${name}`,
       answers: orPasses(
         isMoot ? [doubts('failed-command', `the check ${name} does not count, because a step failed`)] : answers,
         `it succeeded${times} within ${span(run?.slowestMs ?? 0)}`,
