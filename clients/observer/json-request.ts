@@ -2,7 +2,7 @@
 
 import { agentsByProtocol, requestText } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
-import { workLimitMs } from '../../foundation/time-lapse.ts'
+import { ownTimeLapse, workLimitMs } from '../../foundation/time-lapse.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import type { ClientTime } from './client-times.ts'
 import { ContractError } from './contract-error.ts'
@@ -12,7 +12,12 @@ import type { ObservedClient } from './observed-node.ts'
 const IDLE_MS = 4_000
 /** Further requests wait: Bitcoin Core refuses them when more than 16 are open. */
 const MAX_CONNECTIONS = 12
-const agentFor = agentsByProtocol({ keepAlive: true, maxSockets: MAX_CONNECTIONS, timeout: IDLE_MS })
+// The client counts that time in its time lapse, and a socket in true time.
+const agentFor = agentsByProtocol({
+  keepAlive: true,
+  maxSockets: MAX_CONNECTIONS,
+  timeout: IDLE_MS / (ownTimeLapse?.factor ?? 1),
+})
 const MAX_SHOWN_CHARS = 300
 
 export interface JsonRequestOptions {
