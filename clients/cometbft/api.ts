@@ -13,10 +13,11 @@ import { apiTargetOf, askDateHeader } from '../observer/json-request.ts'
 import { RpcError } from '../observer/json-rpc.ts'
 import { isTextCanary } from '../presets/exec.ts'
 import type { LoadSender } from '../workload/load.ts'
+import { BlockBatch } from './block-batch.ts'
 import { BROADCAST_BATCH, broadcast, cometbftTransactionId, keyValueWrites } from './load.ts'
 import { cometbft } from './preset/cometbft.ts'
 import { heightOfRound, roundOf } from './round.ts'
-import { askCometbft, type CometbftMethod, failedTransactions, limits } from './rpc.ts'
+import { askCometbft, type CometbftMethod, failedTransactions, limits, parseAnswer } from './rpc.ts'
 import { nextTurn, type RankedValidator } from './turns.ts'
 
 /** Blocks that `blockchain` returns at most. */
@@ -44,7 +45,14 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   let oldest = 1
   const byAddress = new Map(genesis.validators.map(({ publicKey }) => [addressOf(publicKey), publicKey]))
 
-  const ask = <M extends CometbftMethod>(method: M, params?: object) => askCometbft(url, method, params)
+  const batch = new BlockBatch(url)
+  /** The height of the last block that the client has announced, until the next poll. */
+  let announced: number | undefined
+
+  async function ask<M extends CometbftMethod>(method: M, params?: object) {
+    const result = batch.take(method, params)
+    return result ? parseAnswer(method, result) : await askCometbft(url, method, params)
+  }
 
   /** A validator that joined with a key of its own is named by its address. */
   const keyOf = (address: string): string => byAddress.get(address) ?? address
@@ -115,6 +123,9 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   return {
     reportsBlocks: true,
     async head() {
+      const block = isSyncing ? undefined : announced
+      announced = undefined
+      await batch.load(block)
       const { node_info, sync_info } = await ask('status')
       const { latest_block_hash, latest_block_height, earliest_block_height } = sync_info
       oldest = Math.max(1, earliest_block_height)
@@ -213,7 +224,11 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
     async start(onBlock, signal) {
       // Connections of peers wait meanwhile: a peer that is refused dials again only after 5 s.
       while (!signal.aborted && !(await ask('status').catch(() => undefined))) await pause(START_RETRY_MS, signal)
-      void follow(`${url.replace(/^http/, 'ws').replace(/\/$/, '')}/websocket`, onBlock, signal)
+      const onHeight = (height: number | undefined): void => {
+        announced = height
+        onBlock()
+      }
+      void follow(`${url.replace(/^http/, 'ws').replace(/\/$/, '')}/websocket`, onHeight, signal)
     },
   }
 
@@ -259,7 +274,7 @@ function failureIn(line: string): string | undefined {
 }
 
 /** Subscribes to new blocks, and again whenever the connection ends. */
-async function follow(url: string, onBlock: () => void, signal: AbortSignal): Promise<void> {
+async function follow(url: string, onBlock: (height: number | undefined) => void, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     const socket = new WebSocket(url, { handshakeTimeout: limits.withinMs, maxPayload: limits.maxBytes })
     const closed = Promise.withResolvers<void>()
@@ -274,7 +289,7 @@ async function follow(url: string, onBlock: () => void, signal: AbortSignal): Pr
           params: { query: "tm.event='NewBlockHeader'" },
         }),
       )
-    socket.onmessage = onBlock
+    socket.onmessage = ({ data }) => onBlock(Number(/"height":\s*"(\d+)"/.exec(String(data))?.[1]) || undefined)
     // An error is followed by `close`.
     socket.onerror = () => {}
     socket.onclose = () => closed.resolve()

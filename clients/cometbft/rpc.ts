@@ -116,12 +116,12 @@ export async function askCometbft<M extends CometbftMethod>(
   params: object = {},
   ownLimits = limits,
 ): Promise<Answer<M>> {
-  return parseResult(
-    schemas[method],
-    method,
-    await callRpc(url, { jsonrpc: '2.0', method, params }, ownLimits),
-  ) as Answer<M>
+  return parseAnswer(method, await callRpc(url, { jsonrpc: '2.0', method, params }, ownLimits))
 }
+
+/** Returns the checked result of a call. @throws ContractError */
+export const parseAnswer = <M extends CometbftMethod>(method: M, result: unknown): Answer<M> =>
+  parseResult(schemas[method], method, result) as Answer<M>
 
 /**
  * Returns the positions of the transactions that failed, in a block that has `count` of them.
