@@ -81,7 +81,9 @@ export class Sidecars {
   }
 
   #spawn(command: readonly string[], { timeLapse }: TestnetRecord): RpcConnection<SharedCalls> {
-    const [program = '', ...args] = [...(this.#network?.enterGateway() ?? []), ...command, '--shared']
+    // By the last argument `trellis down` finds a process that has lost its supervisor.
+    const mark = nodeFolder(this.#folder, '*')
+    const [program = '', ...args] = [...(this.#network?.enterGateway() ?? []), ...command, '--shared', mark]
     const env = { ...nodeEnvironment(process.env), ...sidecarEnvironment, ...timeLapseEnvironment(timeLapse) }
     const proc = this.#network ? [openSync('/proc', 'r')] : []
     // In a new session, so that Ctrl-C reaches only this process, which then ends the nodes in order.

@@ -68,6 +68,7 @@ export function serveTestnet() {
     readiness: (name: string) => nodes.get(name)!.readiness(),
   }
   const parent: RpcConnection<SharedReports> = connectRpc(ipcChannel(process), calls)
+  process.on('SIGTERM', () => parent.close())
   void parent.closed.then(async () => {
     await Promise.all(nodes.keys().map(name => supervised(name).stop()))
     process.exit()

@@ -1,63 +1,61 @@
 // The only program of Trellis in the container of a process: `keeper.js SOCKET`. It starts the programs that the sidecar requests, and
 // outlives them, so that no fault ends the container.
 import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { rmSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import { constants } from 'node:os'
-import { createInterface } from 'node:readline'
 import { withNode } from '../../../foundation/node-command.ts'
 import { processTree } from '../../../foundation/process-usage.ts'
+import { socketChannel } from '../../../foundation/rpc/channels.ts'
+import { connectRpc } from '../../../foundation/rpc/connection.ts'
 import { sendSignal } from '../../../foundation/signals.ts'
-import type { FromKeeper, ToKeeper } from './protocol.ts'
+import type { ChildOptions } from '../../node-process.ts'
+import type { IndirectChild } from '../indirect-child.ts'
 
 /** A node runs a few commands beside its process. */
 const MAX_PROGRAMS = 64
 
-function start(socket: Socket, { command, cwd, env: changes, hasInput }: Extract<ToKeeper, { command: unknown }>) {
-  const send = (message: FromKeeper): boolean => socket.write(`${JSON.stringify(message)}\n`)
-  const fail = ({ errno = -constants.errno.EINVAL }: NodeJS.ErrnoException): void => void send({ errno: -errno })
-  const entries = Object.entries({ ...process.env, ...changes }).filter(([, value]) => value !== null)
-  const env = Object.fromEntries(entries) as NodeJS.ProcessEnv
-  const [program = '', ...args] = withNode(command, env)
-  let child: ChildProcess
-  try {
-    // In a process group of its own, so that what it starts ends with it.
-    child = spawn(program, args, { cwd, env, detached: true, stdio: [hasInput ? 'pipe' : 'ignore', 'pipe', 'pipe'] })
-  } catch (error) {
-    return void fail(error as NodeJS.ErrnoException)
-  }
-  const { pid } = child
-  if (pid === undefined) return void child.once('error', fail)
-  send({ pid })
-  child.stdin?.on('error', () => {})
-  for (const stream of ['stdout', 'stderr'] as const) {
-    const output = child[stream]!
-    output.on('data', (bytes: Buffer) => send({ stream, output: bytes.toString('base64') }) || output.pause())
-    output.once('close', () => send({ stream, output: null }))
-    socket.on('drain', () => output.resume()).once('close', () => output.destroy())
-  }
-  child.once('exit', (code, signal) => send({ status: signal ? constants.signals[signal] : code! << 8 }))
-  socket.once('close', () => {
-    const hasEnded = child.exitCode !== null || child.signalCode !== null
-    for (const each of [...(hasEnded ? [] : processTree([pid])), -pid]) sendSignal(each, 'SIGKILL')
-  })
-  return child
+/** Each connection is for one program, which ends when it does. Bytes are in base64, and `null` ends their stream. */
+export interface KeeperCalls {
+  /** `unset` names the variables to remove from the keeper's environment. */
+  start(command: readonly string[], options: ChildOptions, unset: readonly string[]): Promise<void>
+  kill(signal: NodeJS.Signals): void
+  input(bytes: string | null): void
+}
+
+export interface KeeperReports extends Pick<IndirectChild, 'started' | 'ended'> {
+  output(stream: 'stdout' | 'stderr', bytes: string | null): void
 }
 
 function serve(socket: Socket): void {
   let child: ChildProcess | undefined
-  socket.on('error', () => {})
-  // Otherwise it would wait until a sidecar that is gone has read the rest of the output.
-  socket.once('end', () => socket.destroy())
-  createInterface(socket)
-    .on('error', () => {})
-    .on('line', line => {
-      const message: ToKeeper = JSON.parse(line)
-      if ('command' in message) child = start(socket, message)
-      else if ('signal' in message) child?.kill(message.signal)
-      else if (message.input === null) child?.stdin?.end()
-      else child?.stdin?.write(message.input, 'base64')
-    })
+  const { call, notify, closed } = connectRpc<KeeperReports>(socketChannel(socket), {
+    async start(command, { cwd, env: changes, hasInput }, unset) {
+      const env = { ...process.env, ...changes }
+      for (const name of unset) delete env[name]
+      const [program = '', ...args] = withNode(command, env)
+      // In a process group of its own, so that what it starts ends with it.
+      child = spawn(program, args, { cwd, env, detached: true, stdio: [hasInput ? 'pipe' : 'ignore', 'pipe', 'pipe'] })
+      child.stdin?.on('error', () => {})
+      await once(child, 'spawn')
+      notify('started', child.pid!)
+      child.once('exit', (code, signal) => notify('ended', signal ? constants.signals[signal] : code! << 8))
+      for (const stream of ['stdout', 'stderr'] as const) passOn(stream).catch(() => {})
+    },
+    kill: signal => child?.kill(signal),
+    input: bytes => void (bytes === null ? child?.stdin?.end() : child?.stdin?.write(bytes, 'base64')),
+  } satisfies KeeperCalls)
+  async function passOn(stream: 'stdout' | 'stderr'): Promise<void> {
+    for await (const bytes of child![stream]!) await call.output(stream, bytes.toString('base64'))
+    notify('output', stream, null)
+  }
+  void closed.then(() => {
+    socket.destroy()
+    if (child?.pid === undefined) return
+    const hasEnded = child.exitCode !== null || child.signalCode !== null
+    for (const each of [...(hasEnded ? [] : processTree([child.pid])), -child.pid]) sendSignal(each, 'SIGKILL')
+  })
 }
 
 const path = process.argv[2]!

@@ -3,17 +3,18 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { constants } from 'node:os'
-import { createInterface } from 'node:readline'
 import { keeperSocket, LAYOUT_VARIABLE, type PodLayout, processContainer } from '../../../api/pod-layout.ts'
 import { adopt } from '../../../foundation/adopted.ts'
 import { pause } from '../../../foundation/pause.ts'
+import { socketChannel } from '../../../foundation/rpc/channels.ts'
+import { ConnectionLost, connectRpc, type RpcConnection } from '../../../foundation/rpc/connection.ts'
 import { imageTracer, type TracerCommand } from '../../host/native.ts'
 import type { ChildOptions, NodeChild } from '../../node-child.ts'
 import { type NodeProcess, thisProcess } from '../../node-process.ts'
 import { withScriptPaths } from '../command-line.ts'
 import { ownDaemonMark } from '../daemons.ts'
 import { IndirectChild } from '../indirect-child.ts'
-import type { FromKeeper, ToKeeper } from './protocol.ts'
+import type { KeeperCalls, KeeperReports } from './keeper.ts'
 
 /** After its end, Kubernetes waits up to five minutes before it starts a container again. */
 const KEEPER_WITHIN_MS = 330_000
@@ -39,30 +40,30 @@ async function reach(path: string, signal: AbortSignal): Promise<Socket | undefi
 /** Starts a command in the container of a process. `env` changes that container's environment. */
 function spawnInContainer(name: string, words: readonly string[], { env, ...options }: ChildOptions): NodeChild {
   const container = processContainer(name)
-  let socket: Socket | undefined
-  const send = (message: ToKeeper): void => void socket?.write(`${JSON.stringify(message)}\n`)
+  let keeper: RpcConnection<KeeperCalls> | undefined
   const child = new IndirectChild({
     program: words[0] ?? '',
     hasInput: options.hasInput ?? false,
-    sendSignal: (_, signal) => send({ signal }),
+    sendSignal: (_, signal) => keeper?.notify('kill', signal),
   })
   const unwanted = new AbortController()
   const kill = child.kill.bind(child)
   child.kill = signal => {
     // A shutdown must not wait for a container that is away.
-    if (!socket) unwanted.abort()
+    if (!keeper) unwanted.abort()
     return kill(signal)
   }
-  child.once('close', () => socket?.destroy())
+  child.once('close', () => keeper?.close())
   child.once('spawn', () => adopt([...adopted.add(child.pid!)]))
   child.once('exit', () => adopted.delete(child.pid!) && adopt([...adopted]))
 
-  function take(message: FromKeeper): void {
-    if ('pid' in message) child.started(message.pid)
-    else if ('errno' in message) child.failed(message.errno)
-    else if ('status' in message) child.ended(message.status)
-    else if (message.output === null) child[message.stream].end()
-    else if (child[message.stream].writable) child[message.stream].write(message.output, 'base64')
+  const reports: KeeperReports = {
+    started: pid => child.started(pid),
+    ended: status => child.ended(status),
+    output(stream, bytes) {
+      if (bytes === null) child[stream].end()
+      else if (child[stream].writable) child[stream].write(bytes, 'base64')
+    },
   }
 
   /** Ends the program as its container has: by a kill. */
@@ -75,20 +76,16 @@ function spawnInContainer(name: string, words: readonly string[], { env, ...opti
 
   reach(keeperSocket(name), unwanted.signal).then(
     reached => {
-      socket = reached
       if (!reached) return lose()
-      reached.on('error', () => {})
-      reached.once('close', () => lose(`error: the container ${container} has ended, for example for lack of memory`))
-      createInterface(reached)
-        .on('error', () => {})
-        .on('line', line => line.endsWith('}') && take(JSON.parse(line)))
-      const changes = Object.entries({ ...ownDaemonMark(), ...env }).map(([variable, value]) => [
-        variable,
-        value ?? null,
-      ])
-      send({ ...options, command: words, env: Object.fromEntries(changes) })
-      child.stdin?.on('data', (bytes: Buffer) => send({ input: bytes.toString('base64') }))
-      child.stdin?.once('end', () => send({ input: null }))
+      keeper = connectRpc(socketChannel(reached), reports)
+      const { call, notify, closed } = keeper
+      void closed.then(() => lose(`error: the container ${container} has ended, for example for lack of memory`))
+      const unset = Object.keys(env).filter(variable => env[variable] === undefined)
+      call.start(words, { ...options, env: { ...ownDaemonMark(), ...env } }, unset).catch(error => {
+        if (!(error instanceof ConnectionLost)) child.failed(-error.errno || constants.errno.EINVAL)
+      })
+      child.stdin?.on('data', (bytes: Buffer) => notify('input', bytes.toString('base64')))
+      child.stdin?.once('end', () => notify('input', null))
     },
     ({ errno = 0, code }: NodeJS.ErrnoException) =>
       child.failed(
