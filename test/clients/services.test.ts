@@ -15,9 +15,10 @@ const follower = (name: string, ...args: string[]) => ({
   env: { CHAIN: '{TRELLIS_CHAIN_ID}' },
   ports: { api: 8000 },
   progress: { get: '/head', height: 'height', hash: 'hash' },
+  // A node serves 100 blocks in one answer, and on a busy machine the chain grows longer.
   compare: {
-    service: { get: '/blocks', value: '$[height <= $height].hash' },
-    node: { get: '/v1/blocks?from=0&limit=100', value: 'blocks[height <= $height].hash' },
+    service: { get: '/blocks', value: '$[height <= $height and height > $height - 90].hash' },
+    node: { get: '/v1/blocks?limit=100', value: 'blocks[height <= $height and height > $height - 90].hash' },
   },
 })
 
@@ -48,6 +49,7 @@ test('a service that keeps dead blocks fails a reorg behind a cut, and a sound o
     heal: { within: '12s' },
   })
   const finding = (wanted: string) => findings.find(({ id }) => id === wanted)!
+  expect(finding('service-sound').passed, finding('service-sound').value).toBe(true)
   expect(findings.filter(({ passed }) => passed === false).map(({ id }) => id)).toEqual(['service-careless'])
   expect(finding('service-careless').value).toMatch(/still differed from that of miner-0 .*: only the service has "/)
   expect(finding('service-sound')).toMatchObject({ passed: true, value: expect.stringContaining('its data agreed') })
