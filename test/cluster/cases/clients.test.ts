@@ -86,6 +86,12 @@ describe.skipIf('missing' in found)('CometBFT in a cluster', () => {
     expect(evidence).toMatch(/validator-0: [1-9]\d* timestamps? of its own showed the skewed time/)
     expect(evidence).toMatch(/validator-1: stopped for \S+ m?s, ran for \d+ ms/)
     expect(record.windows.find(({ fault }) => fault === 'disk')!.machines![0]!.delayedCalls).toBeGreaterThan(0)
+    // A kill ends only the client, so its next start waits for no process of Node.js.
+    const { until } = record.windows.find(({ fault }) => fault === 'wipe')!.hits![0]!
+    const starts = record.events.flatMap(({ node, event }) =>
+      node === 'full-0' && event.kind === 'start' ? event : [],
+    )
+    expect(starts.at(-1)!.launchedAt! - until!).toBeLessThan(1_500)
     const { height } = (await testnet.nodeStatus('validator-0')).head
     await testnet.until('it has caught up', 180_000, async () => {
       const status = await testnet.nodeStatus('full-0').catch(() => undefined)
