@@ -21,6 +21,8 @@ export const exitSchema = z.object({
   askedBy: z.enum(['experiment', 'user', 'trellis']).optional(),
   /** It ended by itself while a fault kept another process of its node from it. The sidecar starts it again. */
   isConsequence: z.literal(true).optional(),
+  /** A client was ended because its sidecar or its tracer had failed. */
+  isDefect: z.literal(true).optional(),
   /** The signals that Trellis sent to it, in order. */
   sent: z
     .array(z.enum([...stopSignals, 'SIGKILL']))
@@ -58,7 +60,8 @@ function hasFailedToStop({ sent = [], code, signal, hasCleanCode }: Omit<Process
 export const crashesOf = <Exit extends ProcessExit>({ exits = [] }: { readonly exits?: readonly Exit[] | undefined }) =>
   exits.filter(isCrash)
 
-interface SeenEnd extends Pick<ProcessExit, 'at' | 'process' | 'sent' | 'tookMs' | 'code' | 'hasCleanCode'> {
+interface SeenEnd
+  extends Pick<ProcessExit, 'at' | 'process' | 'sent' | 'tookMs' | 'code' | 'hasCleanCode' | 'isDefect'> {
   readonly signal: string | null
   /** The end of what it wrote. */
   readonly output: string
@@ -107,7 +110,10 @@ export const exitLine = (node: string, { reason }: ProcessExit, askedBy?: EndReq
 
 /** Returns the ends of a client's processes if they are known, and otherwise explains that of the node from its log. */
 export function readExits(
-  { client, ...end }: Pick<SeenEnd, 'at' | 'code' | 'signal'> & { readonly client?: ClientReport | undefined },
+  {
+    client,
+    ...end
+  }: Pick<SeenEnd, 'at' | 'code' | 'signal' | 'isDefect'> & { readonly client?: ClientReport | undefined },
   lines: readonly string[],
   request?: EndRequest,
   timeLapse = 1,

@@ -64,7 +64,7 @@ export async function askNetwork<Call extends keyof LinkCalls>(
 /** `workMs`: how long the supervisor may wait for a node before it answers. */
 async function ask<T>(folder: string, use: (calls: RemoteCalls<ControlCalls>) => Promise<T>, workMs = 0): Promise<T> {
   const parsed = control.safeParse(readJson(controlFile(folder)))
-  if (!parsed.success) throw gone(folder, 'it has no control endpoint')
+  if (!parsed.success) throw gone(folder, 'it has no control endpoint of this version of Trellis')
   const socket = connect({ host: '127.0.0.1', port: parsed.data.port, noDelay: true })
   socket.write(parsed.data.token)
   const timeoutMs = REQUEST_TIMEOUT_MS + workMs

@@ -1,5 +1,5 @@
 // Starts and calls the process that supervises and observes all clients of a testnet (clients/sidecar/shared.ts).
-import { spawn } from 'node:child_process'
+import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
 import type { SharedCalls, SharedReports } from '../clients/sidecar/shared.ts'
 import { endText } from '../foundation/process-end.ts'
@@ -7,6 +7,7 @@ import { ipcChannel } from '../foundation/rpc/channels.ts'
 import { connectRpc, type RpcConnection } from '../foundation/rpc/connection.ts'
 import { timeLapseEnvironment } from '../foundation/time-lapse.ts'
 import { killDaemons } from '../runtime/supervisor/daemons.ts'
+import { STOP_GRACE_MS } from '../runtime/supervisor/restart-policy.ts'
 import { nodeEnvironment } from '../testnet/program.ts'
 import { fromSystemError } from './errors.ts'
 import type { Namespaces } from './network/namespaces.ts'
@@ -14,6 +15,8 @@ import type { NodeHandle, NodeReports } from './node-handle.ts'
 import { hasSidecar, nativeTracer, niceOf, sidecarEnvironment } from './program.ts'
 import type { NodeRecord, TestnetRecord } from './record.ts'
 import { nodeConfigFile, nodeDataFolder, nodeFolder, nodeLogFile } from './state-folder.ts'
+
+const ANSWERS_WITHIN_MS = 4_000
 
 /** A call fails when the process has ended, which `ended` reports. */
 const ignore = (): undefined => undefined
@@ -25,6 +28,7 @@ export class Sidecars {
   readonly #folder: string
   readonly #network: Namespaces | undefined
   readonly #reports = new Map<string, NodeReports>()
+  #child: ChildProcess | undefined
   #rpc: RpcConnection<SharedCalls> | undefined
 
   constructor(folder: string, network: Namespaces | undefined) {
@@ -56,7 +60,7 @@ export class Sidecars {
   }
 
   /** Returns the handle of a node, which works after `start`. */
-  handle({ name }: NodeRecord, reports: NodeReports): NodeHandle {
+  handle({ name, stopTimeoutMs = 0 }: NodeRecord, reports: NodeReports): NodeHandle {
     this.#reports.set(name, reports)
     return {
       start: () => {
@@ -64,7 +68,7 @@ export class Sidecars {
         reports.status({ state: 'running', pid: null, restarts: 0, hasCrashed: false }, 0)
         this.#rpc!.notify('start', name)
       },
-      stop: async force => await this.#rpc?.call.stop(name, force).catch(ignore),
+      stop: force => this.#orKill(this.#rpc?.call.stop(name, force), force ? 0 : STOP_GRACE_MS + stopTimeoutMs),
       act: (action, options = {}) => this.#rpc!.call.act(name, action, options),
       limitMemory: limit => this.#rpc!.call.limitMemory(name, limit),
       readiness: () => this.#rpc!.call.readiness(name).catch(ignore),
@@ -77,7 +81,14 @@ export class Sidecars {
 
   async stop(): Promise<void> {
     this.#rpc?.close()
-    if (this.#rpc) await this.ended
+    await this.#orKill(this.#rpc && this.ended, 0)
+  }
+
+  /** Waits for work of the process that may take this long, and kills the process if it hangs. */
+  async #orKill(work: Promise<unknown> | undefined, workMs: number): Promise<void> {
+    const timer = setTimeout(() => this.#child?.kill('SIGKILL'), workMs + ANSWERS_WITHIN_MS)
+    await work?.catch(ignore)
+    clearTimeout(timer)
   }
 
   #spawn(command: readonly string[], { timeLapse }: TestnetRecord): RpcConnection<SharedCalls> {
@@ -88,6 +99,7 @@ export class Sidecars {
     const proc = this.#network ? [openSync('/proc', 'r')] : []
     // In a new session, so that Ctrl-C reaches only this process, which then ends the nodes in order.
     const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'ignore', 'inherit', 'ipc', ...proc] })
+    this.#child = child
     for (const descriptor of proc) closeSync(descriptor)
     child.on('error', ({ message }) => child.pid ?? this.#ended.resolve(`cannot be started: ${message}`))
     child.once('exit', (code, signal) => {

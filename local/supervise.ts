@@ -1,3 +1,6 @@
+// The lifecycle of a supervisor: starts the nodes, serves the control endpoint, runs until it is stopped, and ends the
+// nodes. Their data is kept, except at the end of a ttl and when the owner of a temporary testnet is gone.
+
 import type { Server } from 'node:net'
 import { alarmAt } from '../runtime/supervisor/alarm.ts'
 import { upAdvice } from './advice.ts'

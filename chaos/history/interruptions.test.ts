@@ -47,6 +47,15 @@ testResult([
     evicted,
     withEvent('c', { at: 50_000, kind: 'finalized', hash: 'other', height: 12 }),
   ],
+  [
+    'an error of its sidecar is no crash of a client',
+    'inconclusive',
+    'an error of Trellis interrupted b',
+    ends(['b'], 52_200),
+    run => Object.assign(run.exits!.at(-1)!, { isDefect: true }),
+    silent(52_200, 55_000, ['b']),
+    restarted(['b'], 55_000),
+  ],
   ['a later crash still fails', 'failed', /^b crashed/, evicted, ends(['b'], 58_000)],
   ['an earlier crash still fails', 'failed', /^b crashed/, evicted, ends(['b'], 43_000)],
   [

@@ -10,17 +10,27 @@ import { type ProcessStop, startedAgain } from './stops.ts'
 /** Returns the interruptions with the fate of each node's data. A change of the whole testnet interrupts every node. */
 export function readInterruptions(record: RunRecord): Interruption[] {
   const { name, nodes } = record.testnet
-  return [...(record.interruptions ?? []), ...readFormerChanges(record)].flatMap((each): Interruption[] => {
-    const { node, from, change, takes, data } = each
-    const known = nodes.find(other => other.name === node)
-    if (change === 'joined' && known?.joins) return []
-    if (change && node === name && !known) return nodes.map(other => ({ ...each, node: other.name }))
-    if (takes !== 'pod' || data === 'lost') return [each]
-    // A volume may have been deleted with its pod, and older records do not say whether there was one.
-    const found = findNextStart(record, node, from)?.data
-    return [{ ...each, data: found !== 'none' && (data ?? found) === 'kept' ? 'kept' : 'lost' }]
-  })
+  return [...(record.interruptions ?? []), ...readFormerChanges(record), ...readDefects(record)].flatMap(
+    (each): Interruption[] => {
+      const { node, from, change, takes, data } = each
+      const known = nodes.find(other => other.name === node)
+      if (change === 'joined' && known?.joins) return []
+      if (change && node === name && !known) return nodes.map(other => ({ ...each, node: other.name }))
+      if (takes !== 'pod' || data === 'lost') return [each]
+      // A volume may have been deleted with its pod, and older records do not say whether there was one.
+      const found = findNextStart(record, node, from)?.data
+      return [{ ...each, data: found !== 'none' && (data ?? found) === 'kept' ? 'kept' : 'lost' }]
+    },
+  )
 }
+
+const DEFECT = 'an error of Trellis'
+
+/** Returns an interruption for each time that the failure of a sidecar or a tracer ended a client. */
+const readDefects = ({ exits = [] }: RunRecord): Interruption[] =>
+  exits.flatMap(({ node, at, isDefect, reason: message }) =>
+    isDefect ? { node, from: at, to: at, takes: 'process', reasons: [{ at, reason: DEFECT, message }] } : [],
+  )
 
 /** Returns the first start of the node's client since that time. */
 export function findNextStart({ events }: Pick<RunRecord, 'events'>, node: string, since: number) {
@@ -88,6 +98,7 @@ export const platformReasonText = ({ reason, message }: Interruption['reasons'][
 export function interruptionText(interruption: Interruption): string {
   const { node, isRequested, reasons, change, data } = interruption
   if (change) return changesText([interruption])
+  if (reasons[0]?.reason === DEFECT) return `${DEFECT} interrupted ${node} (it ${reasons[0].message})`
   const why = reasons.map(platformReasonText).at(isRequested ? -1 : 0) ?? 'no reason is given'
   if (isRequested) return `Kubernetes was still starting the container of ${node} (${why})`
   const loss = data === 'lost' ? ' and took its data, which only `storage` keeps' : ''

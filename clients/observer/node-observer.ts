@@ -161,11 +161,20 @@ export class NodeObserver {
     }
     const sender: LoadSender = {
       ...current,
-      send: accounts => renewed().send(accounts),
-      results: block => renewed().results(block),
+      send: async accounts => renewed().send(accounts),
+      results: async block => renewed().results(block),
     }
     const [isReady, recent] = [() => this.view.ready(), () => this.watch.recent]
-    void runLoad({ load, sender, isReady, recent, metrics: this.metrics, log }, this.#stopped.signal)
+    // It outlives this start of the client, and so must its errors.
+    const failed = new AbortController()
+    runLoad(
+      { load, sender, isReady, recent, metrics: this.metrics, log },
+      AbortSignal.any([this.#stopped.signal, failed.signal]),
+    ).catch(error => {
+      failed.abort()
+      this.#sendsLoad = false
+      log.error('the load has stopped until the next start', { error })
+    })
   }
 
   #nameOf(peer: string): string {
@@ -177,6 +186,9 @@ export class NodeObserver {
     const { config } = this.#parts
     const { head, finalized, peers, pool, version } = this.watch
     const { metrics } = this
+    // They may still show an earlier start of the client.
+    for (const name of ['info', 'justified_height', 'finalized_height'] as const)
+      metrics.get(`trellis_node_${name}`).reset()
     metrics
       .get('trellis_node_info')
       .set({ version, stack: config.client.name, role: config.role, region: config.region }, 1)

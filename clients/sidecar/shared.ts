@@ -2,6 +2,7 @@
 // it. It runs in the testnet's namespaces and in its time lapse, but the times and pids in its calls are the machine's.
 import { fstatSync, openSync, readFileSync, writeSync } from 'node:fs'
 import type { Server } from 'node:net'
+import { setFlagsFromString } from 'node:v8'
 import { logStamp, printable } from '../../api/log-line.ts'
 import { exitLine, type ProcessExit } from '../../api/node-exit.ts'
 import { MAX_CONNECTIONS } from '../../foundation/http-listener.ts'
@@ -59,6 +60,8 @@ export function serveTestnet() {
     /** Notes that nobody waits for the testnet to be ready any more. */
     markReady(): void {
       isStarting = false
+      // V8 would let the heap grow fourfold. Not earlier, because it then refuses compiled code (ADR 34).
+      setFlagsFromString('--heap-growing-percent=25')
     },
     start: (name: string) => supervised(name).start(),
     stop: (name: string, force: boolean) => supervised(name).stop(force),

@@ -2,6 +2,7 @@
 // the client is killed, paused and started again. client-life.ts has what belongs to one start.
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { RequestListener, Server } from 'node:http'
+import { flushCompileCache } from 'node:module'
 import type { Socket } from 'node:net'
 import { asWritten } from '../../api/log-line.ts'
 import { LAST_WORDS_LINES } from '../../api/node-exit.ts'
@@ -82,7 +83,7 @@ export class SupervisedClient {
   /** Starts the client, for its supervisor. */
   readonly begin = (build?: OtherBuild): ProgramGroup => {
     this.#tail.clear()
-    const group = new ProgramGroup({ ...this.#parts, write: this.#write })
+    const group = new ProgramGroup({ ...this.#parts, write: this.#write }, error => start.fail(error))
     const log = new Log({ write: group.write })
     const start: Start = { group, fail: error => group.exit(logFailure(error, log)) }
     this.#start = start
@@ -151,6 +152,8 @@ export class SupervisedClient {
       start.handlers = await life.open()
       life.startClient().catch(fail)
       roster.start()
+      // Otherwise Node keeps its copy of the cache until the process ends.
+      flushCompileCache()
       await group.ended
     } finally {
       roster.stop()
@@ -169,9 +172,9 @@ export class SupervisedClient {
 
   /** Returns the observer, which then knows nothing of earlier starts. */
   #observe(parts: NodeObserverParts, config: SidecarConfig): NodeObserver {
-    // The workload keeps the log of the first start, so this one must not fall silent with it.
+    // The workload outlives this start, so its log must not fall silent with it.
     const log = new Log({ write: this.#write }).child({ node: config.name }, config.logLevel)
-    this.#observer?.reset(parts)
+    this.#observer?.reset({ ...parts, log })
     this.#observer ??= new NodeObserver({ ...parts, log, metrics: this.#createMetrics(config) })
     this.#observer.reporter.restart()
     markStart(this.#observer.metrics)

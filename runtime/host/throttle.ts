@@ -99,13 +99,14 @@ export class Throttle {
       running.waiting.shift()?.resolve()
     })
     const fail = (how: string): void => {
-      if (this.#running !== running || this.#node.gone?.aborted) return
+      if (this.#running !== running) return
       this.#running = undefined
-      for (const pid of processTree(this.#order.programs)) sendSignal(pid, 'SIGCONT')
+      const isGone = this.#node.gone?.aborted
+      if (!isGone) for (const pid of processTree(this.#order.programs)) sendSignal(pid, 'SIGCONT')
       const error = new Error(`the process that limits the CPU time ${how}`)
-      // This ends the node, which must not run on without its limit.
-      if (this.#order.standing !== null) throw error
       for (const { reject } of running.waiting) reject(error)
+      // This ends the node, which must not run on without its limit.
+      if (this.#order.standing !== null && !isGone) throw error
     }
     child.on('error', error => fail(`cannot be started: ${error.message}`))
     child.once('exit', (code, signal) => fail(`ended with ${signal ?? `exit code ${code}`}`))

@@ -10,6 +10,9 @@ import type { NodeChild } from '../node-child.ts'
 const signalName = (number: number): NodeJS.Signals =>
   (Object.entries(constants.signals).find(([, each]) => each === number)?.[0] ?? `SIG${number}`) as NodeJS.Signals
 
+/** The codes of errors with which a stream ends early. */
+const CLOSED = /^(EPIPE|ECONNRESET|ECANCELED|ERR_STREAM_\w+)$/
+
 interface IndirectChildParts {
   readonly program: string
   readonly hasInput: boolean
@@ -35,9 +38,13 @@ export class IndirectChild extends EventEmitter implements NodeChild {
   }
 
   /** Takes the connection for one of its three descriptors. */
-  attach(descriptor: number, socket: Socket): void {
+  attach(descriptor: number, socket: Socket, onDefect: (error: Error) => void): void {
     const stream = [this.stdin!, this.stdout, this.stderr][descriptor]!
-    pipeline(descriptor === 0 ? [stream, socket] : [socket, stream], () => socket.destroy())
+    pipeline(descriptor === 0 ? [stream, socket] : [socket, stream], error => {
+      socket.destroy()
+      // What a reader of the output throws arrives here too.
+      if (error && !CLOSED.test(error.code ?? '')) onDefect(error)
+    })
   }
 
   kill(signal: NodeJS.Signals | number = 'SIGTERM'): boolean {

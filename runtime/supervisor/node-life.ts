@@ -11,6 +11,8 @@ export interface LifeEnd {
   readonly signal: string | null
   /** Why it could not be started. */
   readonly failure?: string
+  /** Present when the sidecar or the tracer has failed, and not the client. */
+  readonly isDefect?: true
   readonly client?: ClientReport | undefined
 }
 

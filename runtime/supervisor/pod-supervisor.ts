@@ -1,3 +1,7 @@
+// The supervisor in the first process of a node's container (pod-main.ts, or clients/sidecar/main.ts). It runs
+// the node, so that neither a fault nor a crash ends the container, and serves the requests of api/pod-supervisor.ts.
+// Exit codes: 0 after SIGTERM, 1 when the node has failed for good, 3 when the supervisor cannot run, 137 after a kill for memory.
+
 import type { IncomingMessage } from 'node:http'
 import { z } from 'zod'
 import { fileLossSchema } from '../../api/host-faults.ts'

@@ -59,7 +59,7 @@ export class ProgramGroup implements NodeLife, NodeProcess {
   #resumed: PromiseWithResolvers<void> | undefined
   #onExit = (): void => {}
 
-  constructor(place: GroupPlace) {
+  constructor(place: GroupPlace, onDefect: (error: unknown) => void) {
     this.#place = place
     this.writeOutput = place.write
     const { tracer, enter } = place
@@ -69,7 +69,7 @@ export class ProgramGroup implements NodeLife, NodeProcess {
     const ask = leader && tracerAt(leader.stdio[4] as Duplex)
     this.#leader = leader
     this.askTracer = 'problem' in tracer ? async () => tracer.problem : ask!
-    if ('command' in tracer) this.#traced = new TracerPrograms(leader!.stdio[3] as Duplex, this.untilRunning)
+    if ('command' in tracer) this.#traced = new TracerPrograms(leader!.stdio[3] as Duplex, this.untilRunning, onDefect)
     // Either answers a line once it runs.
     this.opened = Promise.race([ask?.(''), this.ended])
   }
@@ -142,7 +142,7 @@ export class ProgramGroup implements NodeLife, NodeProcess {
   /** Ends this life with one of the exit codes of a node, and kills what still runs. */
   exit(code: number, client?: LifeEnd['client']): void {
     if (!this.gone.aborted) this.#onExit()
-    this.#end({ code, signal: null, client })
+    this.#end({ code, signal: null, client, ...(code === 1 && !client && { isDefect: true }) })
   }
 
   #lead(command: readonly string[]): ChildProcess {
@@ -154,7 +154,8 @@ export class ProgramGroup implements NodeLife, NodeProcess {
       stdio: ['ignore', 'ignore', 'pipe', 'pipe', 'pipe'],
     })
     leader.on('error', ({ message }) => this.#end({ code: null, signal: null, failure: message }))
-    leader.once('exit', (code, signal) => this.#end({ code, signal }))
+    // A client may kill its whole process group.
+    leader.once('exit', (code, signal) => this.#end({ code, signal, ...(signal !== 'SIGKILL' && { isDefect: true }) }))
     leader.stderr!.on('data', write)
     if (leader.pid === undefined) return leader
     this.#pid = outerPid(leader.pid)

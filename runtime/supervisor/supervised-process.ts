@@ -1,3 +1,6 @@
+// One node under its supervisor, which kills, pauses and restarts it on request, and starts it again after a crash.
+// This is the same for built-in nodes, clients and services, on one machine and in a pod.
+
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { FileLoss, LostData } from '../../api/host-faults.ts'
@@ -157,7 +160,8 @@ export class SupervisedProcess {
     if (action === 'restore') return await this.#restore()
     if (action === 'pause') return await this.#pause(options.until)
     if (action === 'revive') this.#revive()
-    else this.#resume()
+    else if (action === 'resume') this.#resume()
+    else throw new Error(`there is no action ${JSON.stringify(action)}`)
     return { pid: null }
   }
 

@@ -14,17 +14,19 @@ const MAX_REQUEST_BYTES = 2 << 20
 export class TracerPrograms {
   readonly #channel: Duplex
   readonly #untilRunning: () => Promise<void>
+  readonly #onDefect: (error: unknown) => void
   /** The programs that have not ended, by id. */
   readonly #children = new Map<number, IndirectChild>()
   #lastId = 0
 
-  /** A program runs its first instruction only after `untilRunning` has resolved. */
-  constructor(channel: Duplex, untilRunning: () => Promise<void>) {
+  /** A program runs only after `untilRunning` has resolved. `onDefect` gets what its listeners throw. */
+  constructor(channel: Duplex, untilRunning: () => Promise<void>, onDefect: (error: unknown) => void) {
+    this.#onDefect = onDefect
     this.#channel = channel
     this.#untilRunning = untilRunning
     createInterface(channel.on('error', () => {}))
       .on('error', () => {})
-      .on('line', line => this.#take(line))
+      .on('line', line => Promise.try(() => this.#take(line)).catch(onDefect))
   }
 
   /** Starts a program. `env` is its whole environment. */
@@ -65,7 +67,7 @@ export class TracerPrograms {
       for (const descriptor of child.stdin ? [0, 1, 2] : [1, 2]) {
         const writable = descriptor === 0
         const fd = openSync(`/proc/${pid}/fd/${descriptor}`, writable ? files.O_WRONLY : files.O_RDONLY)
-        child.attach(descriptor, new Socket({ fd, writable, readable: !writable }))
+        child.attach(descriptor, new Socket({ fd, writable, readable: !writable }), this.#onDefect)
       }
     } catch (error) {
       const { errno = 0, message } = error as NodeJS.ErrnoException

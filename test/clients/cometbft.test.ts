@@ -113,7 +113,7 @@ describe.skipIf(!canRun)('two validators of CometBFT', () => {
   })
 
   test('leave no process after `down`', async () => {
-    // The supervisor, and a sidecar or its launcher and a client for each node.
+    // The supervisor, the process of the sidecars with the shell that stands for it, and two clients.
     expect(processesOf(cli.home).length).toBeGreaterThanOrEqual(5)
     expect(await cli.run('down', 'net')).toMatchObject({ code: 0 })
     expect(processesOf(cli.home)).toEqual([])

@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { getPriority } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { crashesOf } from '../../api/node-exit.ts'
 import { readNodeStatus } from '../../api/read-node.ts'
 import { threadStates } from '../../foundation/freeze.ts'
@@ -123,6 +123,15 @@ describe.skipIf(!canRun)('three nodes of an ordinary user', () => {
 
 describe.skipIf(!canRun)('a new testnet for each test', () => {
   const silent = `status: [echo, '{"height":0,"blocks":[]}']`
+
+  test('an error in the sidecar of one node ends only that node, and is marked as ours', async () => {
+    const cli = commandLine()
+    onTestFinished(() => cli.remove())
+    await cli.up(testnetOf(`{ exec: { command: [sleep, '600'], ${silent} } }, resources: { limits: { cpu: 500m } }`, 2))
+    const nodes = async () => (await askRecord(join(cli.home, 'net'))).nodes
+    process.kill(below((await nodes())[0]!.process!.pid, /trellis-cpu|throttle-child/)[0]!, 'SIGKILL')
+    await expect.poll(nodes, soon).toMatchObject([{ state: 'ready', exits: [{ isDefect: true }] }, { restarts: 0 }])
+  })
 
   test('a client gets its folder, its environment and no input, and its last words are the reason', async () => {
     const cli = commandLine()

@@ -52,12 +52,20 @@ describe.skipIf('problem' in tracer)('the native tracer', () => {
       request.writeUInt32LE(request.length - 4)
       channel.write(request)
     }
-    const programs = new TracerPrograms(channel, async () => {})
+    const defects: unknown[] = []
+    const programs = new TracerPrograms(
+      channel,
+      async () => {},
+      error => defects.push(error),
+    )
     const options = { cwd: '/', env: { PATH: process.env.PATH, CODE: '7' }, hasInput: true }
     const child = programs.spawn(['sh', '-c', 'cat > /dev/stdout; pwd; ls /proc/$$/fd; exit $CODE'], options)
     child.stdin!.end('input\n')
     expect(await Promise.all([text(child.stdout), once(child, 'exit')])).toEqual(['input\n/\n0\n1\n2\n', [7, null]])
     await expect(once(programs.spawn(['no-such-program'], options), 'exit')).rejects.toThrow('ENOENT')
+    const echo = programs.spawn(['echo'], options).once('exit', () => expect.unreachable())
+    echo.stdout.on('data', () => expect.unreachable())
+    await expect.poll(() => defects).toHaveLength(2)
     const sleeper = programs.spawn(['sleep', '600'], options)
     await once(sleeper, 'spawn')
     channel.destroy()

@@ -10,7 +10,7 @@ import { processTree } from '../../../foundation/process-usage.ts'
 import { socketChannel } from '../../../foundation/rpc/channels.ts'
 import { connectRpc } from '../../../foundation/rpc/connection.ts'
 import { sendSignal } from '../../../foundation/signals.ts'
-import type { ChildOptions } from '../../node-process.ts'
+import type { ChildOptions } from '../../node-child.ts'
 import type { IndirectChild } from '../indirect-child.ts'
 
 /** A node runs a few commands beside its process. */
