@@ -7,6 +7,10 @@ const config = { client: { env: {} }, dataDir: tmpdir() }
 const place = { node: thisProcess, config }
 const sh = (script: string): string[] => ['sh', '-c', script]
 
+test('the error of a command does not repeat the password in a URL', async () => {
+  await expect(commandRunner(place)(['false', 'http://me:hunter2@node'])).rejects.toThrow('http://me:(redacted)@node')
+})
+
 test('a command answers with its standard output', async () => {
   expect(await commandRunner(place)(sh('cat; echo noise >&2; echo answer'))).toBe('answer\n')
 })

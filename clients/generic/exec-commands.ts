@@ -1,7 +1,10 @@
 // Runs the commands of the testnet's file that query a client and send it transactions.
+
 import pLimit from 'p-limit'
 import { endText } from '../../foundation/process-end.ts'
+import { REDACTED } from '../../foundation/redaction.ts'
 import { type CommandExit, RunningCommand } from '../../foundation/running-command.ts'
+import { replaceUrlPasswords } from '../../foundation/secret-fields.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
 import type { ChainApiParts } from '../observer/chain-api.ts'
@@ -20,7 +23,7 @@ interface Place extends Pick<ChainApiParts, 'node'> {
 
 /** Starts a command in the node's process group, so that it pauses and ends with the node. */
 function start({ node, config: { client, dataDir } }: Place, words: readonly string[], onPrint = (): void => {}) {
-  const name = words.join(' ').slice(0, MAX_SHOWN_CHARS)
+  const name = replaceUrlPasswords(words.join(' '), () => REDACTED).slice(0, MAX_SHOWN_CHARS)
   const child = node.spawn(words, {
     cwd: dataDir,
     env: { ...clientEnvironment(dataDir, client), ...exemptFromFaults },

@@ -1,6 +1,5 @@
 // Observes a node that somebody else has started. No supervisor reports its ends, so they are read from its API.
 import { pause } from '../../foundation/pause.ts'
-import { steadyNow } from '../../runtime/clock.ts'
 import { Lateness } from '../../runtime/observe/lateness.ts'
 import { NodeObserver, type NodeObserverParts } from './node-observer.ts'
 
@@ -12,7 +11,7 @@ const RETRY_MS = 100
 
 export class AttachedObserver {
   readonly observer: NodeObserver
-  readonly #lateness = new Lateness(steadyNow)
+  readonly #lateness = new Lateness(() => performance.now())
 
   /** Begins to ask the node immediately. */
   constructor(parts: Pick<NodeObserverParts, 'config' | 'createApi' | 'log' | 'node'>) {
