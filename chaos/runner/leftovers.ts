@@ -6,8 +6,13 @@ import { rowId } from '../model/link-rules.ts'
 import { writtenName } from '../model/values.ts'
 import type { ChaosTarget } from '../target/target.ts'
 
-/** Returns the nodes at which something could not be lifted. Never rejects. */
-export async function liftLeftovers(record: RunRecord, target: ChaosTarget, signal: AbortSignal): Promise<string[]> {
+/** Returns the nodes at which something could not be lifted. `isTruncated`: the run went on after the record. Never rejects. */
+export async function liftLeftovers(
+  record: RunRecord,
+  target: ChaosTarget,
+  signal: AbortSignal,
+  isTruncated = false,
+): Promise<string[]> {
   const { experiment, testnet, windows, starts } = record
   const { lifecycle, maintenance, links, machines } = target
   const faults = compile(experiment, testnet.nodes, starts)
@@ -16,7 +21,9 @@ export async function liftLeftovers(record: RunRecord, target: ChaosTarget, sign
 
   async function liftAt(node: string): Promise<void> {
     const open = windows.filter(({ hits }) => hits?.some(hit => hit.node === node && hit.until === null))
-    const held = faults.filter(({ fault }) => open.some(window => window.fault === fault.name))
+    const held = faults.filter(({ fault, traits }) =>
+      isTruncated ? traits.process : open.some(window => window.fault === fault.name),
+    )
     if (held.some(({ traits }) => traits.process === 'replace')) await lifecycle?.restart(node, signal, null)
     if (held.length > 0) {
       await lifecycle?.revive(node, signal)

@@ -1,6 +1,7 @@
 // Judges harm that an experiment demands, such as a least depth of a reorg.
 
 import type { RunHistory, Window } from '../history/history.ts'
+import { isCutOffInFaults } from '../history/history.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import { type Answer, doubts, fails } from './answer.ts'
 import { effectsOf, unprovenBarriers } from './effects.ts'
@@ -18,4 +19,6 @@ function didHarm(history: RunHistory, spans: readonly TimeSpan[]): boolean {
 export const missedHarm = (history: RunHistory, spans: readonly TimeSpan[], text: string, isOpen = false): Answer =>
   didHarm(history, spans)
     ? fails('promise', text, isOpen)
-    : doubts('no-effect', `${text}, but a fault may have had no effect`)
+    : isCutOffInFaults(history.record)
+      ? doubts('aborted', `${text}, but the journal ends during the faults`)
+      : doubts('no-effect', `${text}, but a fault may have had no effect`)

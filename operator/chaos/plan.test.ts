@@ -246,7 +246,7 @@ describe('an experiment that runs', () => {
       'whose runners died',
       endedJob('a', 'Failed', T0),
       'RunnerFailed',
-      /replacements died; its last log line: boiler burst.*; no record, report or logs were kept/,
+      /replacements died; its last log line: boiler burst.*; no report or logs were kept/,
     ],
     [
       'that took too long',

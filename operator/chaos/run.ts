@@ -93,7 +93,7 @@ export function decideRun(experiment: ValidExperiment, context: RunContext): Dec
 
 /** Returns the end of a run that no runner has finished. Only a runner can write to the store of results. */
 const endedWithoutRunner: typeof ended = (before, phase, reason, message, now) =>
-  ended(before, phase, reason, `${message}; no record, report or logs were kept, only this status`, now)
+  ended(before, phase, reason, `${message}; no report or logs were kept`, now)
 
 /** Deletes the runner of an experiment that is over, if that does not end by itself. */
 export function afterwards(experiment: StoredExperiment, world: ChaosWorld, now: number): Decision {

@@ -36,9 +36,12 @@ const indexSchema = z.object({
   pieces: z.array(z.string()).default([]),
   /** How many runners have found the run begun. */
   successors: z.int().default(0),
+  /** The run went on after the last line that is stored. */
+  isTruncated: z.boolean().default(false),
   /** The final status is written, and the store of results has the journal. */
   isOver: z.boolean().default(false),
 })
+export type EarlierJournal = z.infer<typeof indexSchema> & { readonly journal: string }
 type Data = ConfigMap['binaryData']
 const bytesIn = (data: Data, key = JOURNAL_KEY): Buffer => Buffer.from(data?.[key] ?? '', 'base64')
 const indexIn = (data: Data) => indexSchema.parse(tryParseJson(bytesIn(data, INDEX_KEY).toString()) ?? {})
@@ -96,13 +99,14 @@ export class JournalStorage {
   }
 
   /** Makes this runner the only one that can write, and returns what earlier ones have left. */
-  async takeOver(signal: AbortSignal): Promise<{ journal: string; successors: number; isOver: boolean }> {
-    const data = await this.#claim.take(signal)
+  async takeOver(signal: AbortSignal): Promise<EarlierJournal> {
+    const data = await persistently(FLUSH_WITHIN_MS, signal, () => this.#claim.take(signal))
     this.#index = indexIn(data)
     this.#index.successors++
     this.#tail = bytesIn(data)
     await this.flush(signal)
-    return { ...this.#index, journal: await readStoredJournal(this.#api, this.#owner, signal) }
+    const read = () => readStoredJournal(this.#api, this.#owner, signal)
+    return { ...this.#index, journal: await persistently(FLUSH_WITHIN_MS, signal, read) }
   }
 
   /** Begins a new journal in place of the stored one. Returns the function that appends a line. */
@@ -111,6 +115,7 @@ export class JournalStorage {
     this.#tail = Buffer.alloc(0)
     return line => {
       if (this.#storedBytes < MAX_STORED_BYTES) this.#lines.push(line)
+      else this.#index.isTruncated = true
     }
   }
 

@@ -11,6 +11,7 @@ import { liftLeftovers } from '../../chaos/runner/leftovers.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { recordExperiment } from '../../chaos/runner/run.ts'
 import { withAnyCut } from '../../chaos/runner/script.ts'
+import { judge } from '../../chaos/verdict/judge.ts'
 import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { Log } from '../../runtime/observe/log.ts'
@@ -22,7 +23,7 @@ import { Writer } from '../runtime/writer.ts'
 import { SupersededError } from './claim.ts'
 import { clusterTarget, whyNoInjector } from './cluster-target.ts'
 import { type JobEvidence, type OpenRun, type RecordedEnd, statusWithReceipt } from './evidence.ts'
-import { HELD_MS, JournalStorage } from './journal-storage.ts'
+import { type EarlierJournal, HELD_MS, JournalStorage } from './journal-storage.ts'
 import type { RunnerMeters } from './metrics.ts'
 import { type RunnerStatus, statusAfter, statusRefused, statusWhile } from './outcome.ts'
 import { persistently } from './persistently.ts'
@@ -104,7 +105,11 @@ export async function runStored(options: StoredRunOptions): Promise<void> {
       state.isAborted = (await isWanted(api, stored, signal)) === false
       if (state.isAborted) ending.abort(options.stop.reason)
       else if (state.hasBegun) ending.abort(new Error("the runner's pod was evicted or deleted"))
-      else abandon('it was stopped before it injected a fault, so it leaves the run to another runner')
+      else {
+        // The journal may already prove a crash.
+        if (storage.isHeld) await orLeave(storage.flush(signal))
+        abandon('it was stopped before it injected a fault, so it leaves the run to another runner')
+      }
     }
     if (options.stop.aborted) void onStop()
     else options.stop.addEventListener('abort', () => void onStop(), { once: true })
@@ -168,25 +173,18 @@ class UnsupportedError extends Error {
 }
 
 async function runToItsEnd(stored: StoredExperiment, parts: RunParts): Promise<void> {
-  const { api, name, secretFolder, evidence, storage, status, log, stop, signal, orLeave } = parts
-  // For the time before any fault is in force.
-  const early = AbortSignal.any([signal, stop])
+  const { evidence, storage, status, log, stop, signal, orLeave } = parts
+  const earlier = await storage.takeOver(signal)
+  if (earlier.isOver) return log.info('the experiment is already over')
+  void orLeave(storage.keepFlushing(signal), LIFT_WITHIN_MS)
+  const record = earlier.journal === '' ? undefined : parseJournal(earlier.journal)
   let last: RunnerStatus
   try {
-    const given = await persistently(READ_WITHIN_MS, early, () => readRunInput(api, name, early))
-    const secrets = await readSecrets(secretFolder)
-    const { journal, successors, isOver } = await persistently(READ_WITHIN_MS, early, () => storage.takeOver(early))
-    if (isOver) return log.info('the experiment is already over')
-    void orLeave(storage.keepFlushing(signal), LIFT_WITHIN_MS)
-    const document = documentOf(checkStoredExperiment(given.stored).valid!)
-    const experiment = { ...document, spec: { ...document.spec, seed: given.experiment.seed } }
-    const run = evidence.open({ testnet: given.testnet, experiment, secrets: [secrets.adminToken] })
-    const earlier = journal === '' ? undefined : parseJournal(journal)
-    if (earlier && (earlier.steady || earlier.cutOffAt === undefined)) {
-      await Promise.all([cleanUp(earlier, given, secrets, parts), pause(HELD_MS, signal)])
-      // The runners before this one may have run out of memory over the report.
-      last = await conclude(stored, run, { record: earlier, journal, isVerdictOnly: successors > 2 }, parts)
-    } else last = await conclude(stored, run, { record: await recordRun(run, given, secrets, parts) }, parts)
+    if (record && !mayBeginAgain(record)) last = await finishLostRun(stored, record, earlier, parts)
+    else {
+      const { run, given, secrets } = await openRun(parts, AbortSignal.any([signal, stop]))
+      last = await conclude(stored, run, { record: await recordRun(run, given, secrets, parts) }, parts)
+    }
   } catch (error) {
     last = statusOfRefusal(error, stop)
     await evidence.store(
@@ -197,8 +195,41 @@ async function runToItsEnd(stored: StoredExperiment, parts: RunParts): Promise<v
   log.info('the run is over', { phase: last.phase, reason: last.reason, message: last.message })
   await orLeave(storage.flush(signal))
   await status.end(last)
-  if (last.record !== undefined)
+  if (last.record !== undefined && last.evidence === undefined)
     await storage.clear(signal).catch(error => log.warn('the journal stays in ConfigMaps', { error: String(error) }))
+}
+
+/** Whether a lost runner has neither begun the faults nor proved anything. */
+const mayBeginAgain = (record: RunRecord): boolean =>
+  !record.steady && record.cutOffAt !== undefined && judge(record).result !== 'failed'
+
+/** Reads the input of the run, and begins its evidence. */
+async function openRun({ api, name, secretFolder, evidence }: RunParts, signal: AbortSignal) {
+  const given = await persistently(READ_WITHIN_MS, signal, () => readRunInput(api, name, signal))
+  const secrets = await readSecrets(secretFolder)
+  const document = documentOf(checkStoredExperiment(given.stored).valid!)
+  const experiment = { ...document, spec: { ...document.spec, seed: given.experiment.seed } }
+  return { given, secrets, run: evidence.open({ testnet: given.testnet, experiment, secrets: [secrets.adminToken] }) }
+}
+
+/** Cleans up after a lost runner and judges its journal. The verdict needs no testnet. */
+async function finishLostRun(
+  stored: StoredExperiment,
+  record: RunRecord,
+  { journal, successors, isTruncated }: EarlierJournal,
+  parts: RunParts,
+): Promise<RunnerStatus> {
+  const { state, signal } = parts
+  const released = pause(HELD_MS, signal)
+  if (isTruncated) state.notes.push('the journal was too long for ConfigMaps, so only its beginning was judged')
+  const opened = await openRun(parts, signal).catch(error => {
+    state.notes.push(`its testnet could not be read: ${(error as Error).message}`)
+  })
+  if (opened) await cleanUp(record, { ...opened, isTruncated }, parts)
+  await released
+  const run = opened?.run ?? { conclude: async () => judge(record) }
+  // The runners before this one may have run out of memory over the report.
+  return await conclude(stored, run, { record, journal, isVerdictOnly: successors > 2 }, parts)
 }
 
 /** Returns the status of a run that could not begin. @throws the error if it has another meaning */
@@ -223,7 +254,11 @@ async function openTarget(given: RunInput, secrets: Secrets, parts: RunParts, be
 }
 
 /** Ends the faults and the commands of a lost runner. A failure becomes a note, because all of them also end by themselves. */
-async function cleanUp(record: RunRecord, given: RunInput, secrets: Secrets, parts: RunParts): Promise<void> {
+async function cleanUp(
+  record: RunRecord,
+  { given, secrets, isTruncated }: { given: RunInput; secrets: Secrets; isTruncated: boolean },
+  parts: RunParts,
+): Promise<void> {
   if (record.cutOffAt === undefined) return
   const { api, writer, name, state, log, signal } = parts
   log.info('cleaning up after a lost runner')
@@ -233,7 +268,7 @@ async function cleanUp(record: RunRecord, given: RunInput, secrets: Secrets, par
     const { experiment, injector } = record
     const before = injector === 'kernel' ? injector : 'userspace'
     const { target } = await openTarget({ ...given, experiment }, secrets, { ...parts, stop }, before)
-    const stuck = await liftLeftovers(record, target, stop)
+    const stuck = await liftLeftovers(record, target, stop, isTruncated)
     if (stuck.length > 0) state.notes.push(`the faults of ${listed(stuck)} could not be lifted, and end as planned`)
   } catch (error) {
     state.notes.push(`the faults could not be lifted, and end as planned: ${(error as Error).message}`)
@@ -306,7 +341,7 @@ async function recordRun(run: OpenRun, given: RunInput, secrets: Secrets, parts:
 /** Judges the run and stores its evidence. Returns the final status, which comes last, because a tool may then delete the experiment. */
 async function conclude(
   stored: StoredExperiment,
-  run: OpenRun,
+  run: Pick<OpenRun, 'conclude'>,
   end: RecordedEnd,
   { evidence, state, log, stop, signal }: RunParts,
 ): Promise<RunnerStatus> {

@@ -53,13 +53,13 @@ export async function fetchRecord(
     return { record, logs, folder }
   } catch (error) {
     signal.throwIfAborted()
-    return { none: (error as Error).message }
+    return (await fromConfigMaps(cluster, over, signal)) ?? { none: (error as Error).message }
   } finally {
     if (draft) rmSync(draft, { recursive: true, force: true })
   }
 }
 
-/** Returns the journal that has not reached the store, which lasts as long as its experiment. It comes without logs. */
+/** Returns the journal that the store does not have, which lasts as long as its experiment. It comes without logs. */
 async function fromConfigMaps(
   cluster: Cluster,
   over: StoredExperiment,

@@ -11,7 +11,7 @@ const KEPT = { ofEachResult: 50, bytes: 1024 ** 3 }
 /** A folder without a verdict is being written for at most this long after its last entry. After that, its process was killed. */
 const WRITING_MS = 3_600_000
 /** When the folders are too large, they are deleted in this order. */
-const LEAST_WANTED_FIRST = ['passed', 'inconclusive', 'failed'] as const
+const LEAST_WANTED_FIRST = ['passed', 'inconclusive', 'unjudged', 'failed'] as const
 /** When the folder was created, in UTC, and its experiment: `20260131-120041-halves`. */
 const RUN_NAME = /^(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)-[a-z0-9-]+$/
 
@@ -68,7 +68,7 @@ export const isRunOf = (experiment: string, { name, verdict }: PastRun): boolean
 export function pruneRunFolders(root: string, own: string, now: number, kept = KEPT): void {
   const runs = pastRuns(root)
     .filter(({ verdict, endedAt }) => verdict || now - endedAt > WRITING_MS)
-    .map(({ folder, verdict }) => ({ folder, result: verdict?.result ?? 'inconclusive', bytes: bytesIn(folder) }))
+    .map(({ folder, verdict }) => ({ folder, result: verdict?.result ?? 'unjudged', bytes: bytesIn(folder) }))
   let bytes = runs.reduce((sum, run) => sum + run.bytes, 0)
   const remove = (run: (typeof runs)[number]): void => {
     if (run.folder === own) return

@@ -17,7 +17,7 @@ export class Machine {
   /** How the nodes show lateness: by their `timers`, by their `waits` for a CPU, or by both. */
   shows: 'timers' | 'waits' | 'both' = 'timers'
   readonly spells: LostTime[] = []
-  /** Times in which the runner was gone, as before a takeover. */
+  /** Times in which the runner was gone. */
   readonly absences: TimeSpan[] = []
   readonly #agenda: Agenda
 

@@ -1,5 +1,5 @@
 // Disturbances that occur on every machine and are not problems of the network: missing answers, interrupted streams, slow imports,
-// lateness, a takeover, a fault without effect, and records without their optional fields.
+// lateness, a runner that stalls, a fault without effect, and records without their optional fields.
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import { IDLE_FAULT } from './injector.ts'

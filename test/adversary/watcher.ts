@@ -198,7 +198,7 @@ export class Watcher {
     })
   }
 
-  /** The runner sees nothing for so long, as before a takeover. Nodes keep their events for the next one, or do not. */
+  /** The runner sees nothing for so long. Nodes keep their events for it, or do not. */
   leave(network: SimulatedNetwork, ms: number): void {
     if (this.#isOver) return
     const { now } = this.#agenda

@@ -473,15 +473,19 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
   test.each([
     ['sound-turns.halves', '"liftedAt":1', 'Inconclusive', 2],
     ['commits-with-half.halves', '"phase":"done"', 'Failed', 1],
+    ['sound-turns.halves', '"steady":true', 'Failed', 1],
   ])(
     'a real successor judges the journal of %s up to %s, without a store',
     { tags: 'full' },
     async (file, last, phase, code) => {
-      const name = { namespace, name: `lost-${code}` }
+      const name = { namespace, name: `lost-${last.replace(/\W/g, '').toLowerCase()}` }
       const lost = handle(name.name)
       await lost.apply()
       const pod = await lost.placedRunner()
       const record = parseRunRecord(gunzipSync(readFileSync(`test/mutants/records/${file}.json.gz`)).toString())
+      // A crash before the steady state must not be erased by a new beginning.
+      const crash = { node: record.testnet.nodes[0]!.name, at: record.phases[2]!.at - 100, code: 1, reason: 'ended' }
+      if (last.includes('steady')) record.exits = [crash]
       const lines = linesOf(entriesOf(record))
       const first = new JournalStorage(cluster.api, cluster.writer, (await lost.stored())!, 'first')
       await first.takeOver(never)

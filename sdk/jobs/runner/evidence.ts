@@ -44,6 +44,7 @@ export function jobEvidence(
       // The logs and the report exist nowhere else, so only the signal ends the wait for a store that is down.
       const writer = new ResultWriter({ patienceMs: Number.POSITIVE_INFINITY, ...place })
       const folder = concluded?.folder
+      if (!concluded) problems.push('the run has no folder')
       try {
         const kept = await writer.putSummary(summaryOf(over), signal)
         const notLasting = whyNotLasting(await writer.facts(signal))
