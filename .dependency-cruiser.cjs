@@ -13,10 +13,10 @@ const layers = {
   foundation: [],
   api: [...base, 'clients/spec'],
   runtime: base,
-  // It knows no chain, so it gets only the parts of api/ that are about processes.
+  // It knows no chain, so it gets only the parts of api/ and runtime/ that are about processes.
   'runtime/supervisor': [
     'foundation',
-    'runtime',
+    'runtime/(config|host|node-child|node-process|http/(app|authorization|errors)|observe/(events|log))',
     'api/(node-exit|host-faults|maintenance|wipe|json-log|log-line)',
     'api/(pod-supervisor|pod-layout|quantity|scripts)',
   ],

@@ -45,3 +45,14 @@ test('only the modules of faults ask for the kind of a fault; other code asks fo
     )
   expect(lines.filter(line => asksForKind.test(line))).toEqual([])
 })
+
+test('at least two faults set each trait', () => {
+  const traits = [...read('chaos/model/traits.ts').matchAll(/^ {2}readonly (\w+)\?/gm)].map(([, name]) => name)
+  const declared = (source: string): string => /^( +)traits: .*\n(\1[ }].*\n)*/m.exec(source)?.[0] ?? ''
+  // A module sets `oneProcess` through `onOneProcess`.
+  const modules = sourcesIn('chaos/faults')
+    .map(read)
+    .map(source => declared(source) + (source.includes('onOneProcess: ') ? 'oneProcess' : ''))
+  expect(traits).toContain('process')
+  expect(traits.filter(name => modules.filter(text => new RegExp(`\\b${name}\\b`).test(text)).length < 2)).toEqual([])
+})

@@ -1,7 +1,7 @@
 import { didYouMean } from '../../api/explain.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { FaultRule } from '../faults/fault-type.ts'
-import { writtenTraits } from '../faults/table.ts'
+import { typesIn, writtenTraits } from '../faults/table.ts'
 import { repetitionName } from '../model/values.ts'
 import { type ChaosExperiment, durationOf, type FaultSpec, MAX_FAULT_NAME } from './schema.ts'
 
@@ -57,7 +57,7 @@ function afterRules(fault: FaultSpec, faults: readonly FaultSpec[]): FaultRule[]
   return [
     [!awaited, 'when.after', `there is no fault \`${after}\``, didYouMean(after, names) ?? 'name another fault'],
     [
-      awaited && durationOf(awaited) === undefined && writtenTraits(awaited).ends !== 'never',
+      awaited && durationOf(awaited) === undefined && !typesIn(awaited)[0]?.trigger,
       'when.after',
       `\`${after}\` lasts until the end of the run`,
       'give it a `duration`',
@@ -85,7 +85,7 @@ function repeatRules(fault: FaultSpec, all: readonly FaultSpec[]): FaultRule[] {
       every && duration && milliseconds(every) <= milliseconds(duration),
       'repeat.every',
       `${every} leaves no time between repetitions of ${duration}`,
-      `it counts from start to start: make it longer than \`${writtenTraits(fault).step ? 'run.timeout' : 'duration'}\``,
+      `it counts from start to start: make it longer than \`${writtenTraits(fault).commands === 'beside-nodes' ? 'run.timeout' : 'duration'}\``,
     ],
     [
       targets === 'same' && select?.pick,

@@ -180,7 +180,7 @@ function serviceFaultRules({ fault, traits, targets }: CompiledFault, nodes: rea
   return [
     [!suitsServices, action.kind, `cannot hit the service ${first}`, `select a node, such as ${uses[0]}`],
     [
-      traits.maintenance ?? traits.oneProcess,
+      traits.commands === 'in-nodes' || traits.oneProcess,
       action.kind,
       `cannot act inside the service ${first}`,
       'name the service alone, without `run`, `files` or a process',

@@ -17,7 +17,8 @@ import {
   type Varied,
   vary,
 } from '../../api/vary.ts'
-import { typesIn, writtenTraits } from '../faults/table.ts'
+import { writtenCommand } from '../faults/run.ts'
+import { typesIn } from '../faults/table.ts'
 import { figureNames } from '../model/limits.ts'
 import { checkFaults } from './check-faults.ts'
 import { checkLimits } from './check-limits.ts'
@@ -54,7 +55,7 @@ const checkCommandWords = ({ spec }: ChaosExperiment): RuleViolation[] =>
   [
     ...spec.faults.map((fault, index) => ({
       path: ['spec', 'faults', index, typesIn(fault)[0]?.kind ?? ''],
-      command: writtenTraits(fault).step?.command ?? [],
+      command: writtenCommand(fault),
     })),
     ...(spec.checks ?? []).map(({ command = [] }, index) => ({ path: ['spec', 'checks', index], command })),
   ].flatMap(({ path, command }) =>

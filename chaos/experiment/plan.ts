@@ -208,7 +208,7 @@ function clocksOf(all: readonly CompiledFault[]): ReadonlyMap<string, string> {
         event ||
         halt ||
         fault.select.pick === 'next-proposer' ||
-        (before && (height || staggerOf(before) > 0 || before.traits.step))
+        (before && (height || staggerOf(before) > 0 || before.traits.commands === 'beside-nodes'))
       )
         return `fault ${fault.name}`
       if (before) return clockOf(before)

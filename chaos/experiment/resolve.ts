@@ -3,7 +3,8 @@
 import type { UserCommand } from '../../api/commands.ts'
 import { milliseconds, percentage } from '../../api/units.ts'
 import { resolveUserCheck } from '../../api/user-checks.ts'
-import { faultTypeOf, resolveAction, traitsOf } from '../faults/table.ts'
+import { isStep } from '../faults/run.ts'
+import { faultTypeOf, resolveAction } from '../faults/table.ts'
 import { resolveLimit } from '../model/limits.ts'
 import { nodeIn } from '../model/process-names.ts'
 import { writtenStages } from '../model/stages.ts'
@@ -50,7 +51,7 @@ export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes
 
 /** Returns the commands of the steps and the checks. */
 export const commandsOf = ({ faults, checks = [] }: Experiment): UserCommand[] => [
-  ...faults.flatMap(({ action }) => traitsOf(action).step ?? []),
+  ...faults.flatMap(({ action }) => (isStep(action) ? action : [])),
   ...checks.flatMap(({ command, image, timeoutMs }) => (command ? { command, image, timeoutMs } : [])),
 ]
 

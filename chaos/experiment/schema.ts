@@ -358,11 +358,11 @@ export function durationOf(fault: FaultSpec): string | undefined {
 
 /** True when the experiment runs commands of the user, beside the nodes or in them. */
 export const hasCommands = (experiment: Pick<ChaosExperiment, 'spec'>): boolean =>
-  usesEndpoints(experiment) || experiment.spec.faults.some(fault => writtenTraits(fault).maintenance)
+  usesEndpoints(experiment) || experiment.spec.faults.some(fault => writtenTraits(fault).commands === 'in-nodes')
 
 /** True when the experiment has a step or a check of the user. */
 export const usesEndpoints = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>
-  spec.faults.some(fault => writtenTraits(fault).step) || (spec.checks ?? []).length > 0
+  spec.faults.some(fault => writtenTraits(fault).commands === 'beside-nodes') || (spec.checks ?? []).length > 0
 
 /** True when the experiment only starts other runs. */
 export const isSeries = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>

@@ -7,7 +7,7 @@ import { faultTypeOf } from './table.ts'
 /** Returns why the fault cannot be made on attached nodes, with the fix; undefined when it can, or they are not. */
 export function whyNoCommand(compiled: CompiledFault, { isAttached, nodes }: TestnetFacts): string | undefined {
   const { fault, traits, targets, sides = [] } = compiled
-  if (!isAttached || traits.step) return undefined
+  if (!isAttached || traits.commands === 'beside-nodes') return undefined
   const command = fault.action.process ? undefined : faultTypeOf(fault.action).command?.(compiled)
   if (!command)
     return 'Trellis did not start these nodes, so it cannot reach their packets, files, clocks or programs: use a plain `kill`, `restart` or `pause`, or a `partition` into separate sides (docs/guides/attach.md)'

@@ -67,7 +67,7 @@ export const restartFault: FaultType<typeof schema, RestartAction> = {
     process: 'restart',
     ends: 'by-itself',
     staggerMs,
-    ...(maintenance && { maintenance, extraMs: maintenance.timeoutMs }),
+    ...(maintenance && { commands: 'in-nodes', extraMs: maintenance.timeoutMs }),
     ...(loses && { loses: typeof loses.blocks === 'number' ? loses.blocks : Infinity }),
   }),
   rules: ({ run, files = {}, timeout, loses }) => {
@@ -103,7 +103,7 @@ export const restartFault: FaultType<typeof schema, RestartAction> = {
     return [[fault.action.maintenance && own, 'restart', message, 'remove them, or select other nodes']]
   },
   withPrograms: (fields, find) => (fields.run ? { ...fields, run: fields.run.map(find.nodeCommand) } : fields),
-  command: ({ traits }) => (traits.maintenance ? undefined : 'stop'),
+  command: ({ traits }) => (traits.commands === 'in-nodes' ? undefined : 'stop'),
   act: (compiled, run) => {
     const { maintenance } = compiled.fault.action
     const plain = { inject: (node: string) => run.processes.restart(node), lift: async () => {} }

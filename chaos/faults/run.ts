@@ -6,11 +6,19 @@ import { commandFields, needsImage, resolveCommand } from '../../api/commands.ts
 import { commandEndText, commandRunOf } from '../history/command-runs.ts'
 import { endOf } from '../model/link-rules.ts'
 import { COMMAND_START_MS } from '../model/run-length.ts'
+import type { ActionValues } from '../model/values.ts'
 import type { FaultType } from './fault-type.ts'
 
 const schema = z.strictObject(commandFields)
 
-export const runStepFault: FaultType<typeof schema, UserCommand & { readonly kind: 'run' }> = {
+type StepAction = UserCommand & { readonly kind: 'run' }
+
+export const isStep = (action: ActionValues): action is StepAction => action.kind === 'run'
+
+/** Returns the command of a fault as a file has it; empty unless it is a step. */
+export const writtenCommand = ({ run }: { readonly run?: z.infer<typeof schema> }): string[] => run?.command ?? []
+
+export const runStepFault: FaultType<typeof schema, StepAction> = {
   meaning:
     'Runs your own command as a step (docs/guides/own-checks.md). The URLs in its environment lead to the first selected node that is running. If the command fails, the run is inconclusive. Not with `duration`.',
   page: {
@@ -27,7 +35,7 @@ export const runStepFault: FaultType<typeof schema, UserCommand & { readonly kin
   schema,
   resolve: fields => ({ kind: 'run', ...resolveCommand(fields) }),
   timeLimit: { of: ({ timeout }) => timeout, inCel: 'self.run.timeout' },
-  traits: step => ({ step, extraMs: COMMAND_START_MS }),
+  traits: () => ({ commands: 'beside-nodes', extraMs: COMMAND_START_MS }),
   rules: (_, { duration }) => [
     [
       duration,
@@ -49,7 +57,7 @@ export const runStepFault: FaultType<typeof schema, UserCommand & { readonly kin
   },
   // The heal is measured from the end of the last fault or step, so a step after all faults makes it look short.
   warnings: ({ fault }, { all }) => {
-    const others = all.filter(({ traits }) => !traits.step)
+    const others = all.filter(({ traits }) => traits.commands !== 'beside-nodes')
     return [
       others.length > 0 &&
         fault.atMs >= endOf(others) &&

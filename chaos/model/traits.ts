@@ -1,10 +1,8 @@
 // What a fault does, in the terms in which the planner, the runner, the judge and the search ask for it. They never ask
 // for its kind. Several faults set each trait: what only one fault needs belongs in its module (ADR 97).
 
-import type { UserCommand } from '../../api/commands.ts'
 import type { HostAbility } from '../../api/host-faults.ts'
 import type { Link } from '../../api/link.ts'
-import type { Maintenance } from '../../api/maintenance.ts'
 import type { SearchKind } from '../../api/search.ts'
 import type { ProcessAim } from './process-names.ts'
 import type { Pace } from './testnet-facts.ts'
@@ -39,10 +37,11 @@ export interface FaultTraits {
    * by themselves, and have that long for it.
    */
   readonly halt?: { readonly height?: number; readonly backWithinMs?: number }
-  /** What it does to each target while that is stopped. The record has that as a step. */
-  readonly maintenance?: Maintenance
-  /** The user's command that it runs. It is then a step, which does nothing to nodes by itself and ends with the command. */
-  readonly step?: UserCommand
+  /**
+   * Where it runs commands of the user, which the record has as a step. `in-nodes`: in each target while that is
+   * stopped. `beside-nodes`: it does nothing to nodes by itself, and ends with its command.
+   */
+  readonly commands?: 'in-nodes' | 'beside-nodes'
 
   /** What the hosts of its targets must be able to do. */
   readonly needs?: HostAbility
@@ -87,7 +86,7 @@ export const keepsNodesDead = (traits: FaultTraits): boolean => keepsNodesDown(t
 
 /** True when it acts only for a moment, so that its duration may be too short for samples. */
 export const isMomentary = (traits: FaultTraits): boolean =>
-  Boolean(traits.step) || (traits.ends === 'by-itself' && !stopsNodes(traits))
+  traits.commands === 'beside-nodes' || (traits.ends === 'by-itself' && !stopsNodes(traits))
 
 /** True when its targets may come back without data that they had synced. */
 export const losesData = ({ loses }: FaultTraits): boolean =>

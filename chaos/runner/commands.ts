@@ -95,7 +95,7 @@ export function chooseNode(session: Session, candidates: readonly string[]): str
 
 /** Returns how many characters of its output the record keeps for each command. */
 export function outputRoom(experiment: Experiment): number {
-  const inNodes = experiment.faults.filter(({ action }) => traitsOf(action).maintenance)
+  const inNodes = experiment.faults.filter(({ action }) => traitsOf(action).commands === 'in-nodes')
   return Math.min(MAX_OUTPUT_CHARS, Math.floor(MAX_RUN_OUTPUT_CHARS / (commandsOf(experiment).length + inNodes.length)))
 }
 

@@ -126,8 +126,9 @@ export function faultProblems(target: ChaosTarget, compiled: readonly CompiledFa
     const reasons = [
       // The seed gives each repetition other targets.
       own.map(each => whyImpossible(each, target.testnet)).find(Boolean),
-      traits.step && (target.commands ? target.commands.whyNoStep?.(targets) : 'steps cannot run here'),
-      traits.maintenance &&
+      traits.commands === 'beside-nodes' &&
+        (target.commands ? target.commands.whyNoStep?.(targets) : 'steps cannot run here'),
+      traits.commands === 'in-nodes' &&
         !target.maintenance &&
         'a script in a cluster cannot run commands in nodes or change their files',
       traits.needsTrueTime &&

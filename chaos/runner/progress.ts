@@ -47,7 +47,7 @@ export function readFaultState(
 ): Pick<FaultProgress, 'state' | 'until'> {
   if (!window) return { state: 'waiting', until: null }
   const { fault, injectedAt, liftedAt, endedAt, plannedStart, plannedEnd, failures } = window
-  const step = compiled.traits.step && commands?.find(({ name }) => name === fault)
+  const step = compiled.traits.commands === 'beside-nodes' && commands?.find(({ name }) => name === fault)
   const hasFailed =
     failures.length > 0 ||
     (step && step.endedAt !== null && step.exitCode !== 0) ||

@@ -57,7 +57,7 @@ const recordedExcuses = ({ interruptions, launches, record, compiled }: RunHisto
   // A command that has failed in a stopped node may have left its data in any state.
   ...(record.commands ?? []).flatMap(({ name, node: failedIn, exitCode }) => {
     const window = record.windows.find(({ fault }) => fault === name)
-    if (!window || exitCode === 0 || !compiled.get(name)?.traits.maintenance) return []
+    if (!window || exitCode === 0 || compiled.get(name)?.traits.commands !== 'in-nodes') return []
     const [from, text] = [window.plannedStart, `${name} had failed in ${failedIn}`]
     const excuse = { from, to: Infinity, harm: 'unknown', doubt: 'failed-command', text } as const
     return window.targets.map(node => ({ ...excuse, node }))
@@ -71,7 +71,7 @@ function unknownCommands(history: RunHistory): Excuse[] {
   const excuse = { to: Infinity, harm: 'unknown', doubt: 'failed-command', unnoticedMs: POLL_MS } as const
   const unproven = record.windows.flatMap(({ fault, plannedStart: from, failures: [failure] }) => {
     const onAll = (text: string): Excuse[] => names.map(node => ({ ...excuse, node, from, text }))
-    if (compiled.get(fault)?.traits.step)
+    if (compiled.get(fault)?.traits.commands === 'beside-nodes')
       return onAll(`the step ${fault} may have caused that; write what stops or cuts nodes in \`commands\``)
     if (failure) return onAll(`the fault ${fault} went wrong on ${failure.node}: ${failure.message}`)
     const effect = effectsOf(history).find(({ window }) => window.record.fault === fault)

@@ -58,7 +58,7 @@ export class ScriptedRun {
     const { within } = checkArguments('experiment', ownSettings, this.#settings)
     const written = { ...fault, name: fault.name ?? this.#freeName(fault) }
     assertUntimed(written)
-    if (writtenTraits(written).step && !isLocal)
+    if (writtenTraits(written).commands === 'beside-nodes' && !isLocal)
       throw new UsageError(
         `fault ${written.name} has \`run\`, which a script cannot add to a run in a cluster`,
         'start the command from the script itself',
@@ -82,7 +82,7 @@ export class ScriptedRun {
       const script = new Script(step, spec.limits)
       // The run is planned as if its first fault lasted for the whole script. A pause stands in for a step.
       const plan = this.#experimentWith([
-        writtenTraits(written).step
+        writtenTraits(written).commands === 'beside-nodes'
           ? { name, duration: within, pause: { stagger: '0s' } }
           : { ...written, duration: within },
       ])
@@ -140,7 +140,9 @@ export class ScriptedRun {
     const { name = 'script', within: _within, ...spec } = this.#settings
     if (spec.limits && !isWhole) spec.limits = limitsFor(spec.limits, faults)
     // A step ends with its command.
-    const timed = faults.map(({ duration, ...fault }) => (writtenTraits(fault).step ? fault : { ...fault, duration }))
+    const timed = faults.map(({ duration, ...fault }) =>
+      writtenTraits(fault).commands === 'beside-nodes' ? fault : { ...fault, duration },
+    )
     return readSingleRun({ metadata: { name }, spec: { ...spec, faults: timed } }, this.#executor.testnet.metadata.name)
   }
 
@@ -172,7 +174,8 @@ function assertUntimed({ name, stage, at, when, repeat, duration, ...action }: W
   if (stage !== undefined) refuse('has `stage`, but begins when it is injected', 'wait in the script')
   if (repeat !== undefined) refuse('has `repeat`, but is injected once', 'inject it in a loop')
   const traits = writtenTraits(action)
-  if (traits.step && duration !== undefined) refuse('has `duration`, but ends with its command', 'set `run.timeout`')
+  if (traits.commands === 'beside-nodes' && duration !== undefined)
+    refuse('has `duration`, but ends with its command', 'set `run.timeout`')
   if (traits.ends === 'never')
     refuse('stays in force after the run, but a script lifts all its faults', 'run it as an experiment of its own')
   // These undo themselves, so the time until they are lifted would hide a slow recovery.

@@ -35,7 +35,8 @@ const systemFor: Readonly<Record<string, string>> = {
 /** Returns where the fault works with these fields, by the traits and rules with which the planner and the runner refuse it. */
 function supportOf(fault: Fault, fields: unknown): Support {
   const action = fault.resolve(fault.schema.parse(fields))
-  const { link, maintenance, step, needs, needsTrueTime } = fault.traits(action)
+  const { link, commands, needs, needsTrueTime } = fault.traits(action)
+  const [maintenance, step] = [commands === 'in-nodes', commands === 'beside-nodes']
   const isRefused = (isSimulated: boolean) => fault.localRules?.(action, isSimulated).some(([isBroken]) => isBroken)
   const needsKernel = link !== undefined && whyKernelOnly(link) !== undefined
   const onOwnNode = !isRefused(false) && !needsKernel && !maintenance && fault.page.onlyOn !== 'clients'

@@ -45,7 +45,7 @@ export function heldByAll({ compiled, record, from, to }: Window): TimeSpan {
 
 /** The time in which any of the faults was in force, without overlaps, in order. Steps count only where there is no other fault. */
 export function inForce(windows: readonly Window[]): TimeSpan[] {
-  const others = windows.filter(({ compiled }) => !compiled.traits.step)
+  const others = windows.filter(({ compiled }) => compiled.traits.commands !== 'beside-nodes')
   return unionOf((others.length > 0 ? others : windows).map(heldByAll))
 }
 

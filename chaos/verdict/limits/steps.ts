@@ -13,7 +13,7 @@ export function checkSteps(history: RunHistory): NamedResult[] {
   const { record, compiled } = history
   const { faults } = record.experiment
   const steps = Map.groupBy(
-    faults.filter(({ name }) => compiled.get(name)!.traits.step ?? compiled.get(name)!.traits.maintenance),
+    faults.filter(({ name }) => compiled.get(name)!.traits.commands),
     writtenName,
   )
   return [...steps].map(([name, repetitions]): NamedResult => {
@@ -24,7 +24,7 @@ export function checkSteps(history: RunHistory): NamedResult[] {
       group: 'validity',
       title: `Step ${name}`,
       answers,
-      ...detailsOf(runs, compiled.get(repetitions[0]!.name)!.traits.step ? undefined : 'in'),
+      ...detailsOf(runs, compiled.get(repetitions[0]!.name)!.traits.commands === 'beside-nodes' ? undefined : 'in'),
     }
   })
 }
@@ -47,7 +47,7 @@ function judgeStep(history: RunHistory, name: string, runs: readonly CommandRun[
 
 /** The heal is measured from the end of the last fault or step, so a step that waits for the chain could hide a slow heal. */
 function hidesSlowHeal({ record, windows, faults }: RunHistory, name: string): boolean {
-  const steps = windows.filter(({ compiled }) => compiled.traits.step)
+  const steps = windows.filter(({ compiled }) => compiled.traits.commands === 'beside-nodes')
   const isLast = steps.some(({ gone, compiled }) => gone === faults?.to && writtenName(compiled.fault) === name)
   if (!isLast || steps.length === windows.length || record.experiment.expect === 'apart') return false
   const others = record.windows.filter(window => !steps.some(step => step.record === window))

@@ -32,7 +32,7 @@ export function checkEffect(history: RunHistory): CheckResult {
       ...(step ? [doubts('failed-command', `the step ${step.name} ${commandEndText(step)}`)] : []),
       ...problems.map(text => doubts('no-effect', text)),
       ...[...byFault(history)].flatMap(([name, own]) =>
-        step && own[0]!.window.compiled.traits.step ? [] : judgeFault(history, name, own),
+        step && own[0]!.window.compiled.traits.commands === 'beside-nodes' ? [] : judgeFault(history, name, own),
       ),
     ],
     limit,
