@@ -1,5 +1,4 @@
 // Rules of a Testnet whose nodes already run. It may have only the fields that Trellis can honour there.
-import { isDeepStrictEqual } from 'node:util'
 import { attachedPlaceholders, cutsOneLink, maySend, undoCommands } from '../attached.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { hasOwnQuery } from '../exec.ts'
@@ -63,7 +62,8 @@ export function checkAttached({ spec }: Testnet): RuleViolation[] {
 /** Returns a violation for each field that is neither honoured nor at its default. */
 function unhonoured(value: unknown, defaults: Spec, path: Path): RuleViolation[] {
   const field = path.filter(part => typeof part === 'string').join('.')
-  if (honoured.includes(field) || isDeepStrictEqual(value, valueAt(defaults, path))) return []
+  // Both have passed the schema, so their keys are in the same order.
+  if (honoured.includes(field) || JSON.stringify(value) === JSON.stringify(valueAt(defaults, path))) return []
   if (field !== '' && !honoured.some(each => each.startsWith(`${field}.`)))
     return [{ path, atKey: true, message: NOT_HERE, fix: 'remove it' }]
   return Object.entries(value as object).flatMap(([part, each]) =>

@@ -9,7 +9,7 @@ import type { RunRecord } from '../../chaos/journal/record.ts'
 import type { StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { RunnerStatus } from './outcome.ts'
 
-export interface RunToKeep {
+interface RunToKeep {
   readonly testnet: Testnet
   readonly experiment: ChaosExperiment
   /** The tokens that must stay out of the folder. */

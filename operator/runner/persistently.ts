@@ -21,5 +21,5 @@ export async function persistently<T>(withinMs: number, signal: AbortSignal, wor
 }
 
 /** Whether a retry may succeed: the API server cannot be reached, or is temporarily unable to answer. */
-export const mayPass = (error: unknown): boolean =>
+const mayPass = (error: unknown): boolean =>
   error instanceof ConnectionError || (error instanceof ApiError && (error.status >= 500 || error.status === 429))

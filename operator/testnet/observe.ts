@@ -19,7 +19,7 @@ const MAX_WARNINGS = 256
 const TOKEN_BYTES = 32
 
 /** Kinds of objects that a plan may apply. */
-export const applied: readonly ApiResource[] = [
+const applied: readonly ApiResource[] = [
   resources.networkPolicies,
   resources.services,
   resources.podDisruptionBudgets,
@@ -94,7 +94,7 @@ export function observeTestnet(
 }
 
 /** The administration token in the testnet's Secret; undefined when it has no valid one. */
-export function storedToken(
+function storedToken(
   { metadata: { name, uid = '' } }: TestnetWorld['testnet'],
   stored: ReadonlyMap<string, KubeObject>,
 ): string | undefined {
