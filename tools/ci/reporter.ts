@@ -42,6 +42,12 @@ export default class TestReporter extends DefaultReporter {
     super({ summary: false })
   }
 
+  /** Prints the errors of a file when it ends, because the end of the run may be half an hour away. */
+  override onTestModuleEnd(module: TestModule): void {
+    super.onTestModuleEnd(module)
+    for (const failure of reportFile(module).failures) this.log(failure)
+  }
+
   override onTestRunEnd(
     modules: readonly TestModule[],
     unhandled: readonly SerializedError[],
