@@ -93,6 +93,7 @@ export type TestnetStatus = z.infer<typeof testnetStatusSchema>
 
 export const experimentPhases = [
   'Pending',
+  'Running',
   'SteadyState',
   'Injecting',
   'Healing',
@@ -133,7 +134,12 @@ export const experimentStatusSchema = z
     conditions: conditionsSchema.describe(
       '`Accepted`: the experiment can run on its testnet. `Complete`: it is over. `Passed`: it is over and has passed. `Ready`: it has passed, or is an accepted schedule. While that is false, either `Reconciling` or `Stalled` is true (docs/guides/kubernetes/gitops.md).',
     ),
-    phase: z.enum(experimentPhases).optional().describe('The current step of the run, or its result once it is over.'),
+    phase: z
+      .enum(experimentPhases)
+      .optional()
+      .describe(
+        'The current step of the run, or its result once it is over. A series is `Running` while its next run starts.',
+      ),
     reason: z
       .string()
       .max(64)

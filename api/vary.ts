@@ -41,7 +41,7 @@ export const TESTNET = 'testnet.'
 /** The violation for such a field when all runs share one testnet. */
 export const onlyOwnTestnets = {
   message: 'is a field of the Testnet, so every run needs its own testnet',
-  fix: 'run it on one machine, with the file of the testnet: `trellis chaos run FILE --on TESTNET.yaml`',
+  fix: 'run it with the file of the testnet: `trellis chaos run FILE --on TESTNET.yaml`',
 }
 export const isOfTestnet = ({ field }: Pick<Assignment, 'field'>): boolean => field.startsWith(TESTNET)
 

@@ -98,7 +98,7 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
   ],
   'chaos report': [
     example('trellis chaos report', 'the last run on this machine'),
-    example('trellis chaos report nightly -n default', "last night's run of the schedule nightly, as nightly-N.html"),
+    example('trellis chaos report nightly -n default', "last night's run of the schedule nightly"),
     example('trellis chaos report nightly-12 -n default --record run.json', 'an earlier run, and its record'),
     example('trellis chaos report run.json --report report.html', 'from a file'),
   ],

@@ -110,7 +110,7 @@ export interface StepListener {
   line(text: string): void
 }
 
-/** `from`, `timeLapse`, `allowsFailedNodes` and `force` are for this machine. A cluster needs `written`. */
+/** `from`, `timeLapse`, `allowsFailedNodes` and `force` are for this machine. A cluster prefers `written`. */
 export interface UpRequest extends Pick<ProvisionOptions, 'testnet' | 'from' | 'timeLapse'> {
   readonly written?: TestnetFile['written']
   /** Paths in the testnet are relative to this file. */

@@ -13,6 +13,7 @@ import { traitsOf } from '../chaos/faults/table.ts'
 import type { Experiment } from '../chaos/model/values.ts'
 import { listed } from '../foundation/listed.ts'
 import { unsupportedHere } from '../local/program.ts'
+import { checkCanaries } from '../testnet/canary.ts'
 import { expand, placements } from '../testnet/expand.ts'
 import { testnetFacts } from '../testnet/facts.ts'
 import { experimentOn } from '../testnet/heal-time.ts'
@@ -72,7 +73,10 @@ export function planRuns(
     if ('violations' in varied) return varied.violations
     const testnet = varied.value
     const facts = testnetFacts(expand(testnet), () => '', now)
-    const violations = checkAgainst(run.experiment, facts.name, placements(testnet))
+    const violations = [
+      ...checkAgainst(run.experiment, facts.name, placements(testnet)),
+      ...checkCanaries(run.experiment, testnet),
+    ]
     const refuseIfPortable = (reason: string | undefined): void => {
       if (value.spec.portable && reason) throw new UnfitError(value.metadata.name, facts.name, reason)
     }

@@ -25,19 +25,18 @@ export function addJudge(chaos: Command, terminal: Terminal, setExit: SetExit): 
   add(
     'report',
     'find or write the HTML report of a finished run',
-    'Prints the verdict of a finished run and the path of its report. If the run has no folder with a report, it writes one to NAME.html; --report names another file. For a search in a cluster it fetches the finds into NAME/. The exit code is 0 whatever the result.',
+    'Prints the verdict of a finished run and the path of its report. --report writes it to a file of your choice, also for a run without a folder. For a search in a cluster it fetches the finds into NAME/. The exit code is 0 whatever the result.',
   ).action(async (run: string | undefined, options: JudgeOptions) => {
     checkReports(options)
     const found = findRun(run, options, terminal)
     if (typeof found !== 'string' && showStored(found, options, terminal)) return
-    const withFile = (name: string) => ({ ...options, report: options.report ?? `${name.replaceAll('/', '-')}.html` })
-    const { report } = await judgeRun(found, options, withFile, terminal, () => {})
-    if (report) terminal.err(`the report is in ${report}`)
+    const hasReport = await judgeRun(found, options, terminal, () => {})
+    if (!hasReport && !options.report) terminal.err('add `--report FILE` to write the HTML report')
   })
   add('judge', 'judge a finished run again', 'Judges a finished run again. The exit code is its result.').action(
     async (run: string | undefined, options: JudgeOptions) => {
       checkReports(options)
-      await judgeRun(findRun(run, options, terminal), options, () => options, terminal, setExit)
+      await judgeRun(findRun(run, options, terminal), options, terminal, setExit)
     },
   )
 }
@@ -52,38 +51,36 @@ function showStored(found: StoredRunEvidence, options: ReportOptions, terminal: 
   return true
 }
 
-/** Prints the verdict and writes the reports. `optionsFor` gives their files by the name of the run; its result is returned. */
+/** Prints the verdict and writes the requested reports. Returns whether it has fetched a folder with a report. */
 async function judgeRun(
   run: StoredRunEvidence | string,
-  place: JudgeOptions,
-  optionsFor: (name: string) => ReportOptions,
+  options: JudgeOptions,
   terminal: Terminal,
   setExit: SetExit,
-): Promise<ReportOptions> {
+): Promise<boolean> {
   if (typeof run !== 'string') {
     const { record, verdict, logs, folder } = run
-    const options = record ? optionsFor(record.experiment.name) : place
     const recording = record ? { record } : { reported: verdict!, whyNoRecord: 'its folder has none' }
     report({ ...judgeAgain(recording, options.record, notesTo(terminal)), logs, folder }, options, terminal, setExit)
-    return options
+    return false
   }
   const { compareRuns, finishedExperiment, requireRecord } = await import('../../sdk/cluster/chaos-results.ts')
   const { findSearch } = await import('../../sdk/cluster/searches.ts')
-  return await withClusterOf(place, terminal, async (cluster, progress, signal) => {
+  return await withClusterOf(options, terminal, async (cluster, progress, signal) => {
     const search = await findSearch(cluster, run, signal)
-    if (search) return await showSearch(cluster, search, place, terminal, setExit).then(() => ({}))
+    if (search) return await showSearch(cluster, search, options, terminal, setExit).then(() => true)
     const over = await finishedExperiment(cluster, run, progress, signal)
-    const options = optionsFor(over.metadata.name)
     const judgeOne = (recording: Recording, number: number): RunResult =>
       judgeAgain(recording, options.record && numbered(options.record, number), progress)
     const comparison = await compareRuns(cluster, over, judgeOne, progress, signal)
-    if (comparison) reportComparison(comparison, options, terminal, setExit)
-    else {
-      const recording = await requireRecord(cluster, over, progress, signal, rootOfRunFolders(terminal.env))
-      const evidence = { logs: await recording.logs(), folder: recording.folder }
-      report({ ...judgeAgain(recording, options.record, progress), ...evidence }, options, terminal, setExit)
+    if (comparison) {
+      reportComparison(comparison, options, terminal, setExit)
+      return false
     }
-    return options
+    const recording = await requireRecord(cluster, over, progress, signal, rootOfRunFolders(terminal.env))
+    const evidence = { logs: await recording.logs(), folder: recording.folder }
+    report({ ...judgeAgain(recording, options.record, progress), ...evidence }, options, terminal, setExit)
+    return recording.folder !== undefined
   })
 }
 

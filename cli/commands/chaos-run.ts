@@ -68,14 +68,15 @@ export async function chaosRun(
   const chosen = await clusterOf(options, terminal)
   checkWorld(options, chosen !== undefined)
   const inFolder = filesInFolder(file)
-  const sources = inFolder ? readFolder(file, inFolder, chosen !== undefined) : [{ file, ...readExperimentFile(file) }]
+  const sources = inFolder ? readFolder(file, inFolder) : [{ file, ...readExperimentFile(file) }]
   const document = sources[0]!
   const { value: experiment } = document.parsed
   const cluster = chosen?.withNamespaceOf(document.written)
-  if (cluster) assertFollowable(document, options)
   const on = options.on === undefined ? undefined : readTestnetOrName(options.on)
-  if (cluster && typeof on === 'object')
-    throw new UsageError('--on with a file works only on this machine', 'name a Testnet of the cluster')
+  // The operator runs one experiment on a Testnet that exists. For anything more, this command starts each run.
+  const isForOperator = cluster !== undefined && !inFolder && typeof on !== 'object'
+  if (isForOperator) assertFollowable(document, options)
+  else if (cluster) for (const source of sources) assertSingle(source, options)
   const start = await startOf(options, typeof on === 'object')
   const driver: RunDriver = simulated
     ? (await import('../../sdk/simulated/driver.ts')).simulatedDriver(terminal.env)
@@ -91,20 +92,20 @@ export async function chaosRun(
     const { planned, unfit } = await planAll(driver, sources, on, inFolder && progress, stop)
     const isCompared = inFolder !== undefined || experiment.spec.variations !== undefined || options.seeds !== undefined
     const requests = requestsOf(planned, options, isCompared, {
-      keep: { replace, detach },
+      ...(isForOperator ? { keep: { replace, detach } } : {}),
       force,
       keepsLogs: options.logs,
       needsFolder: options.seeds === undefined ? undefined : firstFailures(),
       onProgress: simulated && isCompared ? undefined : now => display.update(now),
     })
     checkReports({ ...options, record: requests[0]?.recordFile })
-    const inCluster = cluster && (await import('./chaos-in-cluster.ts'))
+    const inCluster = isForOperator ? await import('./chaos-in-cluster.ts') : undefined
     // An experiment that runs already is only followed.
     if (!inFolder && (replace || !(await inCluster?.exists(cluster!, experiment, stop)))) warn(planned, progress)
     if (inCluster && (detach || isSeries(experiment))) {
       const request = { ...requests[0]!, experiment, recordFile: options.record }
       const series = { runs: requests, runsFolder: driver.runsFolder }
-      await inCluster.leaveToOperator(cluster, request, {
+      await inCluster.leaveToOperator(cluster!, request, {
         options,
         terminal,
         setExit,
@@ -151,8 +152,7 @@ export async function chaosRun(
 }
 
 /** Returns the experiments among the files of a folder. Testnets may lie beside them. */
-function readFolder(folder: string, files: readonly string[], isInCluster: boolean): Source[] {
-  if (isInCluster) throw new UsageError('a folder of experiments runs only on this machine', 'name one of its files')
+function readFolder(folder: string, files: readonly string[]): Source[] {
   const sources = files.flatMap(file => {
     const documents = readDocuments(file)
     return documents.some(({ kind }) => kind === 'ChaosExperiment')
@@ -204,9 +204,27 @@ function checkWorld(options: RunOptions, isInCluster: boolean): void {
   }
   if (isInCluster) refuse(['simulated'], 'works only on this machine', 'leave out --context')
   if (!options.simulated) refuse(['seed', 'seeds', 'jobs'], 'needs --simulated', 'add it')
-  if (isInCluster) refuse(['from', 'timeLapse'], 'works only on this machine', 'leave it out')
+  if (isInCluster)
+    refuse(['from'], 'works only on this machine: Trellis cannot copy saved data into pods', 'leave it out')
+  if (isInCluster) refuse(['timeLapse'], 'works only on this machine: all nodes must share one clock', 'leave it out')
   else refuse(['detach', 'replace'], 'works only in a cluster', 'add --context, or leave it out')
 }
+
+/** Refuses what only the operator can do, for runs that this command starts one by one. */
+function assertSingle({ parsed: { value } }: ExperimentFile, { detach }: RunOptions): void {
+  const what = detach ? '--detach' : value.spec.schedule ? '`schedule`' : value.spec.repeat && '`repeat`'
+  if (!what) return
+  throw new UsageError(
+    `${what} leaves ${value.metadata.name} to the operator, which runs no folder and starts no testnet`,
+    'start the testnet with `up`, and name one experiment',
+  )
+}
+
+/** Returns the document of one run, without the fields of a series. */
+const asSingleRun = ({ metadata, spec: { keep: _keep, suspend: _suspend, ...spec } }: PlannedRun['experiment']) => ({
+  metadata,
+  spec,
+})
 
 /** A schedule without a number of runs has no end to wait for. */
 function assertFollowable({ parsed: { value } }: ExperimentFile, { detach, report, record }: RunOptions): void {
@@ -248,7 +266,7 @@ function requestsOf(
     .flatMap(run => all.map(seed => ({ ...run, seed })))
     .map(({ testnet, experiment, assignments, seed, written, name }, index) => ({
       ...shared,
-      written,
+      written: shared.keep ? written : asSingleRun(experiment),
       testnet,
       experiment,
       seed,

@@ -86,6 +86,7 @@ async function uninstall(options: PlaceOptions, terminal: Terminal): Promise<voi
     const remaining = await remainingTestnets(cluster, signal)
     progress.clear()
     terminal.out(`the operator is removed; ${remaining}`)
+    terminal.out("the runners' roles, the volume of results, the Lease and the ConfigMaps trellis--results stay")
   })
 }
 

@@ -79,3 +79,10 @@ test.each([
   const { stdout, stderr } = await callCommand(cli, 'plan', ...files(faults, on))
   expect(`${stdout}${stderr}`.replaceAll(/\s+/g, ' ')).toContain(reason)
 })
+
+test('`plan` refuses a limit on lost transactions where Trellis can send none', async () => {
+  const experiment = 'heal: { lostTransactions: 0 }, faults: [{ name: all, duration: 2s, kill: {} }]'
+  const on = 'groups: [{ name: miner, role: miner, count: 2, client: monero }]'
+  const { code, stderr } = await callCommand(cli, 'plan', ...files(experiment, on))
+  expect([code, stderr]).toEqual([3, expect.stringContaining('spec.heal.lostTransactions: cannot be measured')])
+})

@@ -49,7 +49,8 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
   if (file === undefined)
     throw new UsageError("missing required argument 'file'", 'name a Testnet, or a saved one with --from')
   const chosen = await clusterOf(options, terminal)
-  if (chosen && from) throw new UsageError('--from works only on this machine', 'leave it out')
+  if (chosen && from)
+    throw new UsageError('--from works only on this machine: Trellis cannot copy saved data into pods', 'leave it out')
   const saved = named === undefined ? from?.manifest.testnet : undefined
   const document = saved ? { testnet: renamed(saved, options.name) } : readTestnetFile(file, options.name)
   const { name } = document.testnet.metadata

@@ -43,8 +43,4 @@ async function watch(
 
 /** Whether the terminal cannot show a dashboard, or the user asked for text that a program or a screen reader can follow. */
 const isPlain = ({ plain }: WatchOptions, { env, columns }: Terminal): boolean =>
-  plain === true ||
-  Boolean(env.NO_COLOR) ||
-  env.TERM === 'dumb' ||
-  !Number.isFinite(columns) ||
-  process.stdin.isTTY !== true
+  plain === true || env.TERM === 'dumb' || !Number.isFinite(columns) || process.stdin.isTTY !== true

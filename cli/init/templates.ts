@@ -96,6 +96,10 @@ ${client === 'trellis' ? OWN_GROUPS : clientGroups(client)}
 export function renderStarterExperiment(client: StarterClient): string {
   const lostTransactions =
     client === 'exec' ? 'Needs `submit` in the testnet.\n    # ' : 'Every accepted one must reach a block.\n    '
+  const transactions =
+    client === 'monero'
+      ? 'This preset has no `submit`, so Trellis sends no test transactions.'
+      : `Trellis sends test transactions during the run. ${lostTransactions}lostTransactions: 0`
   return `# yaml-language-server: $schema=./${starterFiles.experimentSchema}
 # Cuts the testnet in half, reconnects it, and judges whether it heals.
 apiVersion: ${API_VERSION}
@@ -123,6 +127,6 @@ spec:
   heal:
     # All nodes have the same head again within this time.
     within: 60s
-    # Trellis sends test transactions during the run. ${lostTransactions}lostTransactions: 0
+    # ${transactions}
 `
 }

@@ -21,10 +21,11 @@ import type { ExperimentHold } from '../testnet/world.ts'
 import { WriteMemory } from '../testnet/write-memory.ts'
 import { enforcedSince } from './command-policy.ts'
 import { holdBy } from './hold.ts'
+import { commandsObject, EXPERIMENT_LABEL, runnerObject } from './names.ts'
 import { observeChaos } from './observe.ts'
 import { planChaos } from './plan.ts'
-import { isOver } from './run.ts'
-import { checkStoredExperiment, experiments } from './stored-experiment.ts'
+import { isOver, jobOf } from './run.ts'
+import { checkStoredExperiment, experiments, type StoredExperiment } from './stored-experiment.ts'
 import type { ChaosWorld, ExperimentChanges } from './world.ts'
 
 /** Retry interval until the informers have listed. */
@@ -34,6 +35,10 @@ const LISTED_WITHIN_MS = 10_000
 /** Retry interval for refused objects, because quotas and roles may change. */
 const REFUSED_MS = 5_000
 const MAX_REFUSALS = 1_024
+/** An experiment that is forgotten is only cleaned up once more. */
+const MAX_CLEANED = 65_536
+/** The longest journal has fewer ConfigMaps. */
+const MAX_JOURNAL_PIECES = 512
 
 export interface ChaosControllerParts {
   readonly runner: NonNullable<OperatorConfig['runner']>
@@ -53,6 +58,8 @@ export class ChaosController {
   readonly #startedAt = performance.now()
   /** The server's reasons by uid of the experiment. */
   readonly #refusals = new RecentMap<string, string>(MAX_REFUSALS)
+  /** The uids of the finished experiments whose runner's objects are deleted. */
+  readonly #cleaned = new RecentMap<string, true>(MAX_CLEANED)
 
   constructor(parts: ChaosControllerParts) {
     this.#parts = parts
@@ -78,6 +85,8 @@ export class ChaosController {
     let refused = false
     for (const plan of plans) refused = (await this.#carryOut(plan, signal)) || refused
     if (!this.#runningOn(key)) await this.#restoreImages(key, signal)
+    for (const each of world.experiments)
+      if (isOver(each) && each.status?.plan && !jobOf(each, world)) await this.#cleanUp(each, signal)
     const after = [requeueAfterMs, ...(refused ? [REFUSED_MS] : [])].filter(time => time !== undefined)
     return after.length > 0 ? { requeueAfterMs: Math.min(...after) } : {}
   }
@@ -103,6 +112,29 @@ export class ChaosController {
     const open = world.experiments.flatMap(each => (isOver(each) ? [] : (checkStoredExperiment(each).valid ?? [])))
     const isNeeded = open.some(({ spec }) => privilegedPlaces(spec, limits.experimentImages).length > 0)
     return isNeeded ? await enforcedSince(api, runner.commands, signal) : undefined
+  }
+
+  /** Deletes what a runner that is gone has needed. Its journal stays unless the store of results has the record. */
+  async #cleanUp({ metadata, status }: StoredExperiment, signal: AbortSignal): Promise<void> {
+    const { api, writer } = this.#parts
+    const { namespace, name: experiment, uid: owner = '' } = metadata
+    if (this.#cleaned.get(owner)) return
+    const remove = async (resource: ApiResource<KubeObject>, found: KubeObject | undefined): Promise<void> => {
+      if (!found?.metadata.ownerReferences?.some(({ uid }) => uid === owner)) return
+      await writer.delete(resource, found.metadata, { uid: found.metadata.uid ?? '' }, signal).catch(error => {
+        // The object then goes with its experiment.
+        if (!isRefusal(error) && !isConflict(error)) throw error
+      })
+    }
+    for (const resource of [resources.roleBindings, resources.serviceAccounts, resources.networkPolicies])
+      for (const name of [runnerObject(experiment), commandsObject(experiment)])
+        await remove(resource, await ifFound(api.get<KubeObject>(resource, { namespace, name }, signal)))
+    const selection = { namespace, labelSelector: `${EXPERIMENT_LABEL}=${experiment}` }
+    const journal = status?.record
+      ? await api.page(resources.configMaps, selection, MAX_JOURNAL_PIECES, undefined, signal)
+      : undefined
+    for (const piece of journal?.items ?? []) await remove(resources.configMaps, piece)
+    this.#cleaned.set(owner, true)
   }
 
   /** Gives pods their own image again, where a runner that replaced it is gone. */

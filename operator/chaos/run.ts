@@ -18,6 +18,8 @@ import type { ChaosWorld, Removal } from './world.ts'
 
 /** Reconciliation interval while the decision depends on the clock. */
 const REQUEUE_MS = 2_000
+/** How long the Job of a finished run is kept. Without a record, the log of its pod may be all that explains the run. */
+const JOB_KEPT_MS = { withRecord: 60_000, without: 3_600_000 }
 /** Longest wait for a testnet that is neither provisioned nor stalled, for example because of a quota. */
 const PROVISIONED_WITHIN = '1h'
 
@@ -95,15 +97,16 @@ export function decideRun(experiment: ValidExperiment, context: RunContext): Dec
 const endedWithoutRunner: typeof ended = (before, phase, reason, message, now) =>
   ended(before, phase, reason, `${message}; no report or logs were kept`, now)
 
-/** Deletes the runner of an experiment that is over, if that does not end by itself. */
+/** Deletes the runner of an experiment that is over: a while after its end, or when it does not end by itself. */
 export function afterwards(experiment: StoredExperiment, world: ChaosWorld, now: number): Decision {
   const said = storedStatus(experiment)
   const job = jobOf(experiment, world)
-  if (!job || endOfJob(job) || job.metadata.deletionTimestamp) return nothing(said)
+  if (!job || job.metadata.deletionTimestamp) return nothing(said)
+  const keptMs = endOfJob(job) ? JOB_KEPT_MS[experiment.status?.record ? 'withRecord' : 'without'] : GONE_WITHIN_MS
   const since = now - (Date.parse(said.endedAt ?? '') || 0)
-  return since > GONE_WITHIN_MS
+  return since > keptMs
     ? { ...nothing(said), remove: [removal(resources.jobs, job)] }
-    : { ...nothing(said), requeueAfterMs: GONE_WITHIN_MS - since + 1 }
+    : { ...nothing(said), requeueAfterMs: keptMs - since + 1 }
 }
 
 /** Deletes the Job, so that the runner lifts its faults and reports the end. Waits for that until GONE_WITHIN_MS. */

@@ -212,7 +212,9 @@ describe('a schedule', () => {
     lab.settle()
     expect(lab.made).toEqual(['nightly-1'])
     expect(lab.series.status).toMatchObject({
+      phase: 'Running',
       reason: 'RunUnderWay',
+      message: 'run 1 (nightly-1) is under way',
       runs: { nextTime: iso(T0 + (24 * 60 + 30) * MINUTE) },
     })
     lab.end('Passed')

@@ -1,7 +1,7 @@
 // A series (a schedule, repeats or a matrix): creates its runs, counts their results and deletes the oldest. Pure.
 
 import { lastTime, nextTime } from '../../api/cron.ts'
-import type { ExperimentPhase, ExperimentStatus } from '../../api/status.ts'
+import type { ExperimentStatus } from '../../api/status.ts'
 import { assignmentsText, countCombinations } from '../../api/vary.ts'
 import { runsOf } from '../../chaos/experiment/document.ts'
 import { runName, runNumber } from '../../chaos/experiment/schema.ts'
@@ -46,7 +46,8 @@ export function decideSeries(
       : { said: ended(settled, 'Aborted', 'Aborted', summary(counts), now), create: [], remove }
   }
   const rounds = spec.repeat ?? (spec.schedule ? Number.POSITIVE_INFINITY : 1)
-  const isLast = counts.made >= rounds * combinations
+  const total = rounds * combinations
+  const isLast = counts.made >= total
   // The series ends only after its oldest runs are deleted, because afterwards it is no longer reconciled.
   const tidy = newestFirst.filter(isOver).length <= keep
   if (isLast && !active && tidy) return { said: sumUp(settled, counts, now), create: [], remove }
@@ -63,16 +64,23 @@ export function decideSeries(
   }
   const progress = { ...settled, runs: progressed }
   if (active) {
-    const phase: ExperimentPhase = active.status?.phase ?? 'Pending'
-    const message = `${active.metadata.name} is running; ${spec.suspend ? `${SUSPENDED}; ` : ''}${summary(counts)}`
+    const { phase: own = 'Pending' } = active.status ?? {}
+    const phase = own === 'Pending' ? 'Running' : own
+    const which = `run ${counts.made}${Number.isFinite(total) ? ` of ${total}` : ''} (${active.metadata.name})`
+    const before = counts.made > 1 ? `; before it, ${summary({ ...counts, made: counts.made - 1 })}` : ''
+    const message = `${which} is under way${spec.suspend ? `; ${SUSPENDED}` : ''}${before}`
     return { said: { ...progress, phase, reason: 'RunUnderWay', message }, create: [], remove, requeueAfterMs }
   }
   if (make) {
     const run = runOf(series, counts.made + 1)
-    const wait = refused === undefined ? `${run.object.metadata.name} is starting` : refused
+    const starting = {
+      phase: 'Running',
+      reason: 'RunUnderWay',
+      message: `${run.object.metadata.name} is starting`,
+    } as const
     return {
       // The run is counted only when it exists, so that it is created even if the operator dies now.
-      said: pending(settled, refused === undefined ? 'RunUnderWay' : 'RunRefused', wait),
+      said: refused === undefined ? { ...settled, ...starting } : pending(settled, 'RunRefused', refused),
       create: [run],
       remove,
       requeueAfterMs,

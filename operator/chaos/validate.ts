@@ -12,6 +12,7 @@ import { isLasting, lengthOf } from '../../chaos/model/link-rules.ts'
 import { healLimitMs, latestStarts, runLength } from '../../chaos/model/run-length.ts'
 import { writtenName } from '../../chaos/model/values.ts'
 import { secondsText } from '../../foundation/format.ts'
+import { checkCanaries } from '../../testnet/canary.ts'
 import { placements } from '../../testnet/expand.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import { whyUnfit } from '../../testnet/portable.ts'
@@ -42,9 +43,9 @@ export function whyNot(
       reason: 'Unsupported',
       message: `steps and checks reach only exposed nodes: give a group of Testnet ${testnet.metadata.name} \`expose: {}\``,
     }
-  const faults = checkAgainst(documentOf(experiment), testnet.metadata.name, nodes)
+  const [own, document] = [documentOf(experiment), testnetDocument(testnet)]
+  const faults = [...checkAgainst(own, testnet.metadata.name, nodes), ...checkCanaries(own, document)]
   if (faults.length > 0) return { reason: 'Invalid', message: problemLines(faults).join('; ') }
-  const document = testnetDocument(testnet)
   const unfit = experiment.spec.portable && whyUnfit(experimentOn(documentOf(experiment), document), document)
   return unfit
     ? { reason: 'Unsupported', message: `it does not fit Testnet ${testnet.metadata.name}: ${unfit}` }

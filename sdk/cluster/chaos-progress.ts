@@ -84,6 +84,7 @@ function phaseOf({ phase, reason }: ExperimentStatus): RunProgress['phase'] | un
       return reason === 'WaitingForEvidence' ? 'observe' : reason === 'Judging' ? 'done' : 'heal'
     case undefined:
     case 'Pending':
+    case 'Running':
     case 'Passed':
     case 'Failed':
     case 'Inconclusive':

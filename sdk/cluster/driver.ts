@@ -24,7 +24,12 @@ import { OperatorSilent, ReadApiClient } from './read-api.ts'
 import { recordInCluster } from './run.ts'
 import { findSearch, stopSearch } from './searches.ts'
 import { DOWN_TIMEOUT_MS, takeDownTestnet } from './take-down.ts'
-import { chooseClusterTestnet, clusterTestnetUnderTest, listClusterTestnets } from './testnet-objects.ts'
+import {
+  chooseClusterTestnet,
+  clusterTestnetUnderTest,
+  findClusterTestnet,
+  listClusterTestnets,
+} from './testnet-objects.ts'
 
 export function clusterDriver(
   cluster: Cluster,
@@ -48,7 +53,13 @@ export function clusterDriver(
     place: `${cluster.context}/${cluster.namespace}`,
     runsFolder: rootOfRunFolders(env),
     up: async ({ file, lifetime, timeoutMs, forceConflicts: force = false, ...document }, progress, stop) => {
-      const written = withScripts({ testnet: document.testnet, written: document.written! }, file)
+      const written = withScripts({ testnet: document.testnet, written: document.written ?? document.testnet }, file)
+      const { name } = written.metadata
+      if (lifetime === 'private' && (await findClusterTestnet(cluster, name, stop)))
+        throw new UsageError(
+          `testnet ${name} already exists ${cluster.place}`,
+          `use it with \`--on ${name}\`, or choose another namespace with -n`,
+        )
       // An abort must not leave a temporary testnet behind that nobody knows of.
       const { testnet, applied } = await applyTestnet(
         cluster,
@@ -69,8 +80,8 @@ export function clusterDriver(
     },
     plan: async ({ document, on }, stop) => {
       assertNotAborted(document.value)
-      const name = typeof on === 'string' ? on : on.metadata.name
-      return planRuns(document, await clusterTestnetUnderTest(cluster, name, stop), Date.now())
+      if (typeof on !== 'string') return planRuns(document, { testnet: on, world: 'cluster' }, Date.now())
+      return planRuns(document, await clusterTestnetUnderTest(cluster, on, stop), Date.now())
     },
     record: (request, progress, stop) => recordInCluster(cluster, env, request, progress, stop),
     abort: async (named, onProgress, stop) => {

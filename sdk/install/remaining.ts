@@ -13,7 +13,7 @@ export async function remainingTestnets(cluster: Cluster, signal: AbortSignal): 
     return remainingText((await listClusterTestnets(cluster, undefined, signal)).length, cluster.context)
   } catch (error) {
     // The cluster does not know Testnets.
-    if (error instanceof UsageError) return 'nothing of Trellis stays'
+    if (error instanceof UsageError) return 'its custom resource definitions are deleted'
     throw error
   }
 }

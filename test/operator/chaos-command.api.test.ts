@@ -2,7 +2,7 @@
 // that the test plays.
 
 import { execFile } from 'node:child_process'
-import { globSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
+import { globSync, mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
@@ -111,6 +111,7 @@ const says = (started: Started, pattern: RegExp) =>
   until(`the command says ${pattern}`, { withinMs: 30_000, describe: () => JSON.stringify(started.output()) }, () =>
     pattern.test(started.output().stderr),
   )
+const refusal = (pattern: RegExp) => ({ code: 3, stdout: '', stderr: expect.stringMatching(pattern) })
 const stamp = () => new Date().toISOString()
 
 const inForce = (): ExperimentStatus => ({
@@ -152,6 +153,29 @@ const recordOf = (experiment: string, change: Partial<RunRecord> = {}): RunRecor
 }
 
 describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
+  test('runs a folder on a testnet of a file, and deletes what it has made', async () => {
+    const testnet = (name: string) =>
+      cli.file(
+        `${name}.json`,
+        JSON.stringify({ apiVersion: 'trellis.dev/v1alpha1', kind: 'Testnet', metadata: { name }, spec }),
+      )
+    const { spec } = (await net.stored())!
+    mkdirSync(join(cli.folder, 'suite'))
+    renameSync(resolve(cli.folder, fileOf('one')), join(cli.folder, 'suite/one.yaml'))
+    expect(await inCluster('run', 'suite', '--on', testnet('net'))).toMatchObject(refusal(/testnet net already exists/))
+    expect(await inCluster('run', 'suite', '--detach')).toMatchObject(refusal(/runs no folder/))
+    handle('one')
+    const run = start('run', 'suite', '--on', testnet('own'))
+    await says(run, /one-\w+ created/)
+    const [name] = /one-\w+/.exec(run.output().stderr)!
+    const one = handle(name)
+    await one.placedRunner()
+    await end(one, passed, recordOf(name))
+    expect(await run.ended).toMatchObject({ code: 0, stdout: expect.stringContaining('suite on own') })
+    expect(await one.stored()).toBeUndefined()
+    expect(await callCommand(cli, 'status', 'own', '-n', namespace)).toMatchObject({ code: 3 })
+  })
+
   test('runs an experiment, shows both sides, and judges its record again', async () => {
     const cut = handle('cut')
     const reports = ['--report', 'cut.html', '--junit', 'cut.xml', '--record', 'run.json', '-o', 'json']
@@ -307,7 +331,6 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     }
     const kubeconfig = cli.file('reader.yaml', cluster.tier.kubeconfigOf('reader'))
     const asReader = (...args: string[]) => inCluster(...args, '--kubeconfig', kubeconfig)
-    const refusal = (pattern: RegExp) => ({ code: 3, stdout: '', stderr: expect.stringMatching(pattern) })
     const apply = (seconds: number, suspend: boolean) => {
       const spec = `schedule: { cron: '0 0 29 2 *' }
   suspend: ${suspend}
@@ -345,8 +368,9 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     )
     const report = await asReader('report', 'leap', '--record', 'leap.json')
     expect(report).toMatchObject({ code: 0, stdout: expect.stringContaining('leap-1 on net') })
-    expect(report.stderr).toMatch(/last finished run of leap is leap-1.*report is in leap-1\.html/s)
-    expect(cli.read('leap-1.html')).toContain('<!doctype html>')
+    expect(report.stderr).toMatch(/last finished run of leap is leap-1/)
+    expect(report.stdout).toMatch(/^Report +.*leap-1.*report\.html$/m)
+    expect(readdirSync(cli.folder)).not.toContain('leap-1.html')
     expect(runRecordSchema.parse(JSON.parse(cli.read('leap.json')))).toEqual(runRecordSchema.parse(record))
     expect((await asReader('list', 'leap')).stdout).toMatch(
       /^leap-1 .* Passed +3 +6\.7s +█+\n\nheal time in 1 of 1 run: median 6\.7s.*\nleap: no run starts while/m,

@@ -1,5 +1,3 @@
-// The life of an experiment under the operator: a real API server and controller-manager, simulated kubelets, and runners
-// that the test plays.
 import { afterAll, beforeAll, describe, expect, inject, test, vi } from 'vitest'
 import { OWN_IMAGE_ANNOTATION } from '../../operator/build/names.ts'
 import { type KubeObject, resource, resources } from '../../operator/runtime/resource.ts'
@@ -98,6 +96,17 @@ describe.skipIf(tier.missing !== undefined)('an experiment', () => {
     await cut.until('it is counted', async () => (await counted()) === 1)
     expect(await metric('trellis_experiment_heal_seconds_sum')).toBe(6.7)
     expect(await metric('trellis_experiment_heal_seconds_count')).toBe(1)
+    await cut.say({ ...passed, startedAt: now, endedAt: new Date(Date.now() - 60_000).toISOString(), record: 'cut-1' })
+    for (const resource of [
+      resources.jobs,
+      resources.serviceAccounts,
+      resources.roleBindings,
+      resources.networkPolicies,
+    ])
+      await cut.until(
+        `its ${resource.kind} is deleted`,
+        async () => !(await cluster.get<KubeObject>(resource, namespace, 'cut--runner')),
+      )
     await net.remove()
     await cut.until('its series are gone', async () => (await metric('trellis_testnet_nodes')) === 0)
   })

@@ -49,14 +49,14 @@ The operator's permissions in the namespaces it serves. `get`: to check the owne
   verbs: [patch]
 - apiGroups: [batch]
   resources: [jobs]
-  # delete: of an experiment that is aborted.
+  # delete: of an experiment that is aborted or over.
   verbs: [get, list, watch, create, delete]
 - apiGroups: ['']
   resources: [serviceaccounts]
-  verbs: [get, create]
+  verbs: [get, create, delete]
 - apiGroups: [rbac.authorization.k8s.io]
   resources: [rolebindings]
-  verbs: [get, create]
+  verbs: [get, create, delete]
 {{- end -}}
 
 {{/* The permissions of a runner in the namespace of its experiment. */}}

@@ -1430,7 +1430,7 @@ spec:
                   maxProperties: 32
                   x-kubernetes-validations:
                     - rule: self.all(field, !field.startsWith('testnet.'))
-                      message: "a path with testnet. is a field of the Testnet, so every run needs its own testnet: run it on one machine, with the file of the testnet: `trellis chaos run FILE --on TESTNET.yaml`"
+                      message: "a path with testnet. is a field of the Testnet, so every run needs its own testnet: run it with the file of the testnet: `trellis chaos run FILE --on TESTNET.yaml`"
                 keep:
                   default: 10
                   description: "On Kubernetes: the number of finished runs of a `schedule`, `repeat` or `variations` to keep. At least one run of each combination is kept. Default: `10`. From 1 to 100."
@@ -1541,10 +1541,11 @@ spec:
                   x-kubernetes-list-map-keys:
                     - type
                 phase:
-                  description: The current step of the run, or its result once it is over.
+                  description: The current step of the run, or its result once it is over. A series is `Running` while its next run starts.
                   type: string
                   enum:
                     - Pending
+                    - Running
                     - SteadyState
                     - Injecting
                     - Healing
