@@ -1,13 +1,14 @@
 // The interface of the supervisor in a pod (runtime/supervisor/pod-supervisor.ts):
 //
 //   GET  /healthz                    the liveness probe. It does not depend on the node, so the kubelet never ends a fault
+//   GET  /v1/trouble                 why the node is not ready; {} when no reason is known
 //   GET  /v1/lifecycle?since=TIME    the state, with the ends of processes after that time
 //   POST /v1/lifecycle/kill          {"until", "wipe"?, "loss"?}: kills the node, and keeps it down until then, also in another container
 //   POST /v1/lifecycle/halt          {"until"}: shuts it down, and keeps it down in this container
 //   POST /v1/lifecycle/pause         {"until"}
 //   POST /v1/lifecycle/revive, /resume and /restart
 //
-// Times are milliseconds since the epoch. All but the probe need the administration token. An action is done when it is answered.
+// Times are milliseconds since the epoch. All but the first two need the administration token. An action is done when it is answered.
 import { z } from 'zod'
 import { lostDataSchema } from './host-faults.ts'
 import { exitSchema } from './node-exit.ts'
@@ -46,3 +47,8 @@ export const supervisorActSchema = z.object({
   lost: lostDataSchema.optional(),
   runningThreads: z.int().optional(),
 })
+
+export const TROUBLE_PATH = '/v1/trouble'
+/** A node that is `unable` runs, but cannot work. One that is `waiting` may still become ready by itself. */
+export const podTroubleSchema = z.object({ kind: z.enum(['crashing', 'unable', 'waiting']), reason: z.string() })
+export type PodTrouble = z.infer<typeof podTroubleSchema>

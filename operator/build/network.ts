@@ -109,7 +109,7 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
       ingress: [
         { from: [{ podSelector: selector }], ...betweenPeers },
         ...(expanded.services ? [{ from: [services], ports: toNodes }] : []),
-        { from: only(settings.operator), ports: open('http', 'admin') },
+        { from: only(settings.operator), ports: [...open('http', 'admin'), ...each([SUPERVISOR_PORT])] },
         { from: [runners], ports: [...open('http', 'admin'), ...each([SUPERVISOR_PORT])] },
         ...(settings.scraper ? [{ from: only(settings.scraper), ports: metrics }] : []),
       ],

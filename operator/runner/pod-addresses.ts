@@ -34,7 +34,13 @@ export class PodAddresses {
   readonly #keys: ReadonlyMap<string, string>
   readonly #listeners = new Set<(node: string) => void>()
 
-  constructor(api: Api, namespace: string, testnet: Pick<ExpandedTestnet, 'name' | 'nodes' | 'services'>) {
+  /** `onLeaving` is called when a pod begins to go, which is the last chance to read its log. */
+  constructor(
+    api: Api,
+    namespace: string,
+    testnet: Pick<ExpandedTestnet, 'name' | 'nodes' | 'services'>,
+    onLeaving?: (node: string, pod: Pod) => void,
+  ) {
     const [name, nodes] = [testnet.name, processesIn(testnet)]
     this.#events = new Informer<Event>(api, resources.events, {
       selection: { namespace, fieldSelector: 'reason=Killing' },
@@ -57,6 +63,7 @@ export class PodAddresses {
           this.history.see(node, change.kind === 'deleted' ? undefined : change.object, Date.now())
         const before = change.kind === 'updated' ? addressOf(change.before) : undefined
         const after = change.kind === 'deleted' ? undefined : addressOf(change.object)
+        if (node !== undefined && before && !after) onLeaving?.(node, change.object)
         const same = before?.ip === after?.ip && before?.uid === after?.uid
         if (node !== undefined && !same) for (const listener of this.#listeners) listener(node)
       },

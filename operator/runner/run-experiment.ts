@@ -18,7 +18,7 @@ import type { Log } from '../../runtime/observe/log.ts'
 import { checkStoredExperiment, documentOf, experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
 import { isNotFound } from '../runtime/api-error.ts'
-import type { ObjectName } from '../runtime/resource.ts'
+import type { ObjectName, Pod } from '../runtime/resource.ts'
 import { Writer } from '../runtime/writer.ts'
 import { SupersededError } from './claim.ts'
 import { clusterTarget, whyNoInjector } from './cluster-target.ts'
@@ -59,6 +59,8 @@ export interface StoredRunOptions {
   readonly log: Log
   readonly meters: RunnerMeters
   readonly evidence: JobEvidence
+  /** Called when the pod of a node begins to go during the run. */
+  readonly onPodLeaving?: (node: string, pod: Pod) => void
   /** Aborted when this process has to end. It then lifts its faults and judges the run so far. */
   readonly stop: AbortSignal
 }
@@ -248,7 +250,7 @@ function statusOfRefusal(error: unknown, stop: AbortSignal): RunnerStatus {
 async function openTarget(given: RunInput, secrets: Secrets, parts: RunParts, before?: 'kernel' | 'userspace') {
   const { api, agentPort, signal, stop } = parts
   const { namespace = '' } = parts.name
-  const pods = new PodAddresses(api, namespace, given.expanded)
+  const pods = new PodAddresses(api, namespace, given.expanded, parts.onPodLeaving)
   await pods.start(signal)
   return { pods, ...(await clusterTarget({ api, namespace, given, secrets, pods, agentPort, signal, stop, before })) }
 }

@@ -591,7 +591,7 @@ describe('the cause', () => {
         ],
       },
       reason: 'ProbeFailing',
-      says: /it runs but is not ready: Readiness probe failed: HTTP probe failed with statuscode: 503\./,
+      says: /it runs but is not ready: its node is still starting\./,
     },
     {
       name: 'of a probe that failed while the node started',

@@ -6,7 +6,7 @@ import type { Event, PersistentVolumeClaim, Pod, StatefulSet } from '../runtime/
 import { containerProblem } from './container-problem.ts'
 import { failureText, missingPods } from './missing-pods.ts'
 import { type CauseReason, causeReasons, type PodProblem, type PodView, quote } from './pod-problem.ts'
-import { conditionOf, containersOf, isReady, isTerminating, madeAt } from './pods.ts'
+import { conditionOf, containersOf, isReady, isTerminating, isUp, madeAt } from './pods.ts'
 import type { ObjectRefusal, Rounds, ValidTestnet } from './world.ts'
 
 export interface Cause {
@@ -25,7 +25,7 @@ export interface CauseInput {
   readonly warnings: readonly Event[]
   readonly lostMachines: ReadonlyMap<string, string>
   readonly refusals: readonly ObjectRefusal[]
-  readonly rounds?: Pick<Rounds, 'latest'>
+  readonly rounds?: Pick<Rounds, 'latest' | 'troubles'>
 }
 
 /** Binding volumes and placing pods usually takes less. Until then a pod that waits for them is not reported. */
@@ -107,13 +107,17 @@ const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
 
 /** The problem of each pod that is not ready and has a known cause. */
 export function findingsByPod(
-  { pods, claims, warnings, lostMachines, rounds }: Omit<CauseInput, 'statefulSets' | 'refusals'>,
+  { testnet, pods, claims, warnings, lostMachines, rounds }: Omit<CauseInput, 'statefulSets' | 'refusals'>,
   now: number,
 ): Map<string, PodProblem> {
   const about = Map.groupBy(warnings, ({ regarding }) => `${regarding?.kind}/${regarding?.name}`)
   const claimsByName = new Map(claims.map(claim => [claim.metadata.name, claim]))
   const statuses = [...(rounds?.latest.values() ?? [])].flatMap(({ status }) => (status?.problem ? status : []))
   const problems = new Map(statuses.map(({ testnet, name, problem }) => [podName(testnet, name), problem]))
+  const mistaken = [...(rounds?.latest ?? [])].flatMap(([name, { isMistake }]) =>
+    isMistake && testnet ? podName(testnet.metadata.name, name) : [],
+  )
+  const lacksPeers = !pods.every(isUp)
   const findings = new Map<string, PodProblem>()
   for (const pod of pods) {
     const lost = lostMachines.has(pod.spec?.nodeName ?? '')
@@ -137,6 +141,9 @@ export function findingsByPod(
             (!container || !regarding?.fieldPath || regarding.fieldPath.endsWith(`{${container}}`)),
         )?.note,
       problem: problems.get(pod.metadata.name),
+      trouble: rounds?.troubles?.get(pod.metadata.name),
+      hasMistake: mistaken.includes(pod.metadata.name),
+      lacksPeers,
       lostMachines,
       now,
     }

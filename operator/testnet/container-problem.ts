@@ -7,6 +7,8 @@ import { type ContainerStatus, containersOf, madeAt } from './pods.ts'
 
 /** A node is ready within a second or two. A probe that fails for longer than this is reported. */
 const PROBE_PATIENCE_MS = 20_000
+/** What a node waits for is not worth showing before this time. */
+const USUAL_START_MS = 5_000
 /** A process that has run for this long is starting slowly, whatever ended the ones before it: a fault may have killed them. */
 const RUNS_AGAIN_MS = 60_000
 
@@ -23,7 +25,7 @@ export function containerProblem(view: PodView): PodProblem | undefined {
     const isNode = container.name === NODE_CONTAINER
     const of = { ...view, container, selection: isNode ? '' : ` -c ${container.name}` }
     const problem =
-      imagePull(of) ?? cannotStart(of) ?? outOfMemory(of) ?? crashLoop(of) ?? notWorking(of) ?? probeFailing(of)
+      imagePull(of) ?? cannotStart(of) ?? outOfMemory(of) ?? cannotWork(of) ?? crashLoop(of) ?? probeFailing(of)
     if (problem) return isNode ? problem : { ...problem, what: `container ${container.name}: ${problem.what}` }
   }
   return undefined
@@ -125,17 +127,34 @@ function crashLoop(view: ContainerView): PodProblem | undefined {
 
 const times = (restarts: number): string => (restarts === 1 ? 'restarted once' : `restarted ${restarts} times`)
 
-function notWorking({ container, pod, problem }: ContainerView): PodProblem | undefined {
-  if (container.name !== NODE_CONTAINER || !container.state?.running || problem === undefined) return undefined
+/** Returns what the node or its supervisor reports while their container runs. */
+function cannotWork({
+  container,
+  pod,
+  problem,
+  trouble,
+  hasMistake,
+  lacksPeers,
+}: ContainerView): PodProblem | undefined {
+  if (container.name !== NODE_CONTAINER || !container.state?.running) return undefined
   const fix = `See \`kubectl logs ${pod.metadata.name}\``
-  return { reason: 'NotWorking', what: `its client runs but does not work: ${quote(problem)}`, fix }
+  if (trouble?.kind === 'crashing') return { reason: 'CrashLoop', what: quote(trouble.reason), fix }
+  if (trouble?.kind === 'unable' && hasMistake)
+    return { reason: 'WrongAdapter', what: quote(trouble.reason), fix: 'Correct the Testnet or its image' }
+  const why = problem ?? (trouble?.kind === 'unable' && !lacksPeers ? trouble.reason : undefined)
+  return why === undefined
+    ? undefined
+    : { reason: 'NotWorking', what: `its client runs but does not work: ${quote(why)}`, fix }
 }
 
-function probeFailing({ container, pod, selection, warning, now }: ContainerView): PodProblem | undefined {
+function probeFailing({ container, pod, selection, warning, trouble, now }: ContainerView): PodProblem | undefined {
   const { running } = container.state ?? {}
   const since = Date.parse(running?.startedAt ?? '') || madeAt(pod)
-  const note = warning(['Unhealthy'], undefined, container.name)
-  if (!running || note === undefined || now - since < PROBE_PATIENCE_MS) return undefined
+  const isNode = container.name === NODE_CONTAINER
+  const known = isNode ? trouble?.reason : undefined
+  const probed = warning(['Unhealthy'], undefined, container.name)
+  const note = known ?? (isNode && probed?.includes('statuscode') ? 'its node is still starting' : probed)
+  if (!running || note === undefined || now - since < (known ? USUAL_START_MS : PROBE_PATIENCE_MS)) return undefined
   return {
     reason: 'ProbeFailing',
     what: `it runs but is not ready: ${quote(note)}`,

@@ -1,6 +1,7 @@
 // The Testnet controller: observe, plan, apply, report. It is level-based: a key is only a name, and each reconciliation
 // plans from the present state.
 
+import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
 import { isService } from '../../api/roles.ts'
 import { blockIntervalOf } from '../../api/testnet.ts'
 import { nodeOfPod, ports, ROLE_LABEL } from '../build/names.ts'
@@ -18,7 +19,7 @@ import { ChainAccesses } from './exposure.ts'
 import { drawToken, observeTestnet, worldKey } from './observe.ts'
 import { OwnSecrets, readSecret, secretsBeside } from './own-secrets.ts'
 import { earliest, invalidPlan, Planner } from './plan.ts'
-import { isUp } from './pods.ts'
+import { isReady, isUp } from './pods.ts'
 import { type NodePoller, type PollAssignment, type PollTimes, pollIntervalMs } from './poller.ts'
 import { Refusals } from './refusals.ts'
 import { SetupKeeper } from './setup-keeper.ts'
@@ -157,6 +158,9 @@ export class TestnetController {
     return {
       testnet: name,
       targets,
+      unready: pods
+        .filter(pod => isUp(pod) && !isReady(pod))
+        .map(pod => ({ name: pod.metadata.name, host: pod.status!.podIP!, port: SUPERVISOR_PORT })),
       intervalMs: pollIntervalMs({ ...of, settled: converged }, pollTimes),
       apartMs: pollIntervalMs({ ...of, settled: true }, pollTimes),
     }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { explainTrouble } from '../../runtime/supervisor/trouble.ts'
 import { FakeCluster } from '../../test/fixtures/operator/cluster.ts'
 import type { Pod } from '../runtime/resource.ts'
 import { causesOf } from './causes.ts'
@@ -122,3 +123,31 @@ function inState(pod: Pod, state: object, lastState: object = {}): Pod {
     },
   }
 }
+
+const crash = { at: 0, code: 2, reason: 'ended with exit code 2: no genesis' }
+const unable = { state: 'unable', reason: 'jq was not found' } as const
+test.each([
+  ['a missing program', unable, [], true, 'unable', 'WrongAdapter: jq was not found'],
+  ['a silent client', unable, [], false, 'unable', 'NotWorking: its client runs but does not work: jq was not found'],
+  [
+    'two crashes',
+    undefined,
+    [crash, crash],
+    false,
+    'waiting',
+    `CrashLoop: its node keeps crashing: it ${crash.reason}`,
+  ],
+  ['one crash', undefined, [crash], false, 'starting', `it starts again after a crash: it ${crash.reason}`],
+  ['a wait', { state: 'starting', waitsFor: 'no leader' }, [], false, 'starting', 'is not ready: no leader'],
+] as const)('the supervisor of a pod names %s', (_, readiness, exits, isMistake, state, reason) => {
+  const cluster = new FakeCluster(spec())
+  cluster.settle()
+  cluster.pods.set('t-m-1', inState(cluster.pods.get('t-m-1')!, { running: {} }))
+  const rounds = {
+    latest: new Map([['m-1', { at: cluster.now, status: undefined, ...(isMistake && { isMistake }) }]]),
+    earlier: new Map(),
+    troubles: new Map([['t-m-1', explainTrouble({ state: 'running' }, readiness, exits, 1_000)!]]),
+  }
+  const views = cluster.planner.nodeViews({ ...cluster.world(), rounds }, cluster.now + 6_000)
+  expect(views.find(({ name }) => name === 'm-1')).toMatchObject({ state, reason: expect.stringContaining(reason) })
+})

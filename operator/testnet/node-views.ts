@@ -69,7 +69,7 @@ function stateOf(
   if (finding?.reason === 'NodeLost') return 'silent'
   if (isTerminating(pod)) return 'stopped'
   if (isReady(pod)) return silent ? 'silent' : 'ready'
-  if (finding?.reason === 'NotWorking') return 'unable'
+  if (finding?.reason === 'NotWorking' || finding?.reason === 'WrongAdapter') return 'unable'
   if (finding && failures.has(finding.reason)) return 'failed'
   return finding?.reason === 'CrashLoop' || finding?.reason === 'OOMKilled' ? 'waiting' : 'starting'
 }

@@ -1,4 +1,5 @@
 // Why a pod is not ready, and what the checks that find out know of it.
+import type { PodTrouble } from '../../api/pod-supervisor.ts'
 import type { PersistentVolumeClaim, Pod } from '../runtime/resource.ts'
 
 /** The most fundamental first. Of several causes the first one is reported in full. */
@@ -13,6 +14,7 @@ export const causeReasons = [
   'CannotStart',
   'OOMKilled',
   'CrashLoop',
+  'WrongAdapter',
   'PodEvicted',
   'NotWorking',
   'ProbeFailing',
@@ -34,6 +36,12 @@ export interface PodView {
   readonly warning: (reasons: readonly string[], like?: RegExp, container?: string) => string | undefined
   /** Why its client does not work, by its last answer. */
   readonly problem: string | undefined
+  /** Why it is not ready, by its supervisor. */
+  readonly trouble: PodTrouble | undefined
+  /** Whether the way to read its client has a mistake, by its last answer. */
+  readonly hasMistake: boolean
+  /** Whether another pod does not run yet. A client may give no answer without its peers. */
+  readonly lacksPeers: boolean
   readonly lostMachines: ReadonlyMap<string, string>
   /** Milliseconds since the epoch. */
   readonly now: number

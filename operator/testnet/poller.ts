@@ -1,8 +1,10 @@
 // Polls the nodes of testnets for their status, in rounds. Independent of Kubernetes: `follow` sets which nodes to poll.
 import pLimit from 'p-limit'
 import type { Branch } from '../../api/branch.ts'
+import type { PodTrouble } from '../../api/pod-supervisor.ts'
 import { BranchNames } from '../../chaos/model/branches.ts'
 import { askNode, type PollTarget, type StatusAnswer } from '../../runtime/http/request-status.ts'
+import { requestTrouble } from '../../runtime/supervisor/trouble.ts'
 import { statusBranches } from '../../testnet/head-groups.ts'
 import type { Rounds } from './world.ts'
 
@@ -35,6 +37,8 @@ export function pollIntervalMs(
 export interface PollAssignment {
   readonly testnet: string
   readonly targets: readonly PollTarget[]
+  /** The supervisors of the pods that run and are not ready, by the name of the pod. */
+  readonly unready?: readonly PollTarget[]
   readonly intervalMs: number
   /** Least time between the two rounds that growth is judged by. */
   readonly apartMs: number
@@ -53,6 +57,7 @@ interface Round {
   /** When it began; monotonic. */
   readonly at: number
   readonly answers: ReadonlyMap<string, StatusAnswer>
+  readonly troubles: ReadonlyMap<string, PodTrouble>
 }
 
 interface Course {
@@ -144,6 +149,7 @@ export class NodePoller {
     return {
       latest: history.at(-1)?.answers ?? none,
       earlier: (history.length > 1 ? history[0]?.answers : undefined) ?? none,
+      troubles: history.at(-1)?.troubles,
     }
   }
 
@@ -184,12 +190,18 @@ export class NodePoller {
     course.asking = true
     const maxRecent = targets.length > RECENT_BLOCKS.above ? RECENT_BLOCKS.many : RECENT_BLOCKS.few
     const options = { testnet: following.testnet, maxRecent, withinMs: ANSWER_WITHIN_MS }
-    await pLimit(MAX_CONCURRENT_POLLS).map(targets, async target => {
+    const [limit, troubles] = [pLimit(MAX_CONCURRENT_POLLS), new Map<string, PodTrouble>()]
+    const asked = limit.map(targets, async target => {
       if (this.#courses.get(key) === course) answers.set(target.name, await this.#limit(askNode, target, options))
     })
+    await limit.map(following.unready ?? [], async ({ name, host, port }) => {
+      const trouble = await this.#limit(requestTrouble, host, port, ANSWER_WITHIN_MS)
+      if (trouble) troubles.set(name, trouble)
+    })
+    await asked
     course.asking = false
     if (this.#courses.get(key) !== course) return
-    course.history.push({ at: began, endedAt: Date.now(), answers })
+    course.history.push({ at: began, endedAt: Date.now(), answers, troubles })
     const statuses = [...answers.values()].flatMap(({ status }) => status ?? [])
     course.branches = statusBranches(course.names, statuses)
     const far = course.history.findLastIndex(({ at }) => at <= began - following.apartMs * NEARLY)

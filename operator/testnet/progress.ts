@@ -25,6 +25,7 @@ const patienceMs: Readonly<Record<string, number>> = {
   CannotStart: 120_000,
   OOMKilled: 120_000,
   CrashLoop: 120_000,
+  WrongAdapter: 120_000,
   HeadsDiffer: 120_000,
 }
 /** A fork ends only with further blocks, so a slow chain gets at least so many block intervals. */

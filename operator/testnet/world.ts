@@ -1,6 +1,8 @@
 // The input and the output of a reconciliation of a Testnet. `observe` makes the `World` from informer stores and the node
 // poller, the pure `Planner` makes a `Plan` of it, and `applyPlan` writes that.
+
 import type { ChainAccess } from '../../api/access.ts'
+import type { PodTrouble } from '../../api/pod-supervisor.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import type { StatusAnswer } from '../../runtime/http/request-status.ts'
@@ -41,6 +43,8 @@ export interface ExperimentHold {
 export interface Rounds {
   readonly latest: ReadonlyMap<string, StatusAnswer>
   readonly earlier: ReadonlyMap<string, StatusAnswer>
+  /** What the supervisors of the pods that are not ready said in the latest round, by the name of the pod. */
+  readonly troubles?: ReadonlyMap<string, PodTrouble> | undefined
 }
 
 export interface TestnetWorld {

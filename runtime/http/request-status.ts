@@ -9,9 +9,9 @@ import { truncated } from '../../foundation/truncated.ts'
 export const MAX_ANSWER_BYTES = 256 * 1024
 const MAX_MISTAKE_CHARS = 512
 
-const mistakeSchema = z.object({
+const refusalSchema = z.object({
   error: z.object({
-    code: z.literal('bad-answer'),
+    code: z.string(),
     message: z.string().transform(text => truncated(text, MAX_MISTAKE_CHARS)),
   }),
 })
@@ -49,9 +49,11 @@ export async function askNode(
     // Keeps no connection open, because thousands of idle ones between poll rounds would cost more than they save.
     const options = { agent: false, headers: { accept: 'application/json' }, withinMs, maxBytes: MAX_ANSWER_BYTES }
     const answer = await requestText({ host, port, path: '/status' }, options)
-    const mistake = answer.status === 200 ? undefined : mistakeSchema.safeParse(tryParseJson(answer.text)).data
-    if (mistake) return { at: Date.now(), status: undefined, error: mistake.error.message, isMistake: true }
-    if (answer.status !== 200) throw new Error(`it answers ${answer.status}`)
+    if (answer.status !== 200) {
+      const { code, message } = refusalSchema.safeParse(tryParseJson(answer.text)).data?.error ?? {}
+      const error = message ?? `it answers ${answer.status}`
+      return { at: Date.now(), status: undefined, error, ...(code === 'bad-answer' && { isMistake: true }) }
+    }
     const status = readNodeStatus(answer.text)
     // The address of a deleted pod may be given to another one.
     if (status.testnet !== testnet || status.name !== name)

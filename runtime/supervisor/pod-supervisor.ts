@@ -10,13 +10,16 @@ import {
   type LifecycleAction,
   lifecycleActions,
   MAX_POD_EXITS,
+  type PodTrouble,
   SUPERVISOR_STOPPING,
   type SupervisorReport,
+  TROUBLE_PATH,
 } from '../../api/pod-supervisor.ts'
 import { listen } from '../../foundation/http-listener.ts'
 import { readConfig } from '../config.ts'
 import { authorizer } from '../http/authorization.ts'
 import { HttpError } from '../http/errors.ts'
+import { readinessOf } from '../http/readiness.ts'
 import { Log } from '../observe/log.ts'
 import { SUPERVISOR_VARIABLE, type SupervisorTerms } from './become-supervisor.ts'
 import { addressWaitFile, killFile, oomKills, terminationLog } from './container.ts'
@@ -24,6 +27,7 @@ import { killDaemons } from './daemons.ts'
 import { answerError, termsOf } from './requests.ts'
 import { EXIT_UNUSABLE } from './restart-policy.ts'
 import { type ProcessSite, SupervisedProcess, type SupervisorAct } from './supervised-process.ts'
+import { explainTrouble } from './trouble.ts'
 
 /**
  * A node that has failed for good ends its container, so that Kubernetes reports it and tries again. That waits until a runner can
@@ -36,7 +40,7 @@ const settingsSchema = z.object({
   name: z.string(),
   dataDir: z.string(),
   adminToken: z.string(),
-  listen: z.object({ host: z.string() }),
+  listen: z.object({ host: z.string(), http: z.int() }),
 })
 
 const startedAt = Date.now()
@@ -45,7 +49,7 @@ const rootLog = new Log({ write: line => void process.stdout.write(line) })
 type PodNode = (dataDir: string) => Pick<ProcessSite, 'begin' | 'lastLines'>
 
 async function supervise(
-  { name, dataDir, adminToken, listen: { host } }: z.infer<typeof settingsSchema>,
+  { name, dataDir, adminToken, listen: { host, http } }: z.infer<typeof settingsSchema>,
   create: PodNode,
 ) {
   const { port, stopTimeoutMs }: SupervisorTerms = JSON.parse(process.env[SUPERVISOR_VARIABLE] ?? '')
@@ -97,10 +101,24 @@ async function supervise(
     return acted
   }
 
+  let loggedReason: string | undefined
+  /** Returns why the node is not ready, and logs each new reason why it cannot work. */
+  async function findTrouble(): Promise<Partial<PodTrouble>> {
+    const readiness = node.status.state === 'running' ? await readinessOf(host, http) : undefined
+    const trouble = explainTrouble(node.status, readiness, exits, Date.now())
+    const reason = trouble?.kind === 'unable' ? trouble.reason : undefined
+    if (reason && reason !== loggedReason) log.error('the node is not ready', { error: reason })
+    loggedReason = reason ?? loggedReason
+    return trouble ?? {}
+  }
+
   const authorize = authorizer(adminToken)
-  async function answerTo(request: IncomingMessage): Promise<SupervisorReport | SupervisorAct | { ok: true }> {
+  async function answerTo(
+    request: IncomingMessage,
+  ): Promise<SupervisorReport | SupervisorAct | Partial<PodTrouble> | { ok: true }> {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://pod')
     if (pathname === '/healthz') return { ok: true }
+    if (pathname === TROUBLE_PATH) return await findTrouble()
     authorize(request)
     requestedAt = Date.now()
     const action = lifecycleActions.find(each => pathname === `/v1/lifecycle/${each}`)

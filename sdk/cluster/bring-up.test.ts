@@ -16,6 +16,7 @@ test("`up` waits for the images, and then for each step that has the client's st
 test.each([
   ['CrashLoop', 1, 5_000],
   ['CrashLoop', 2, 30_000],
+  ['WrongAdapter', 1, 0],
   ['NotWorking', 1, 30_000],
   ['ImagePull', 1, Number.POSITIVE_INFINITY],
 ])('`up` bears %s in generation %i for %d ms', (reason, generation, ms) => {

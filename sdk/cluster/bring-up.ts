@@ -70,6 +70,7 @@ export function clusterReadyMs(stored: StoredTestnet): number {
 export function patienceMs({ metadata, status }: StoredTestnet): number {
   const has = (...reasons: string[]) => status?.conditions?.some(({ reason = '' }) => reasons.includes(reason))
   if (has('CrashLoop', 'OOMKilled')) return metadata.generation === 1 ? SECOND_CRASH_MS : NOT_WORKING_MS
+  if (has('WrongAdapter')) return metadata.generation === 1 ? 0 : NOT_WORKING_MS
   return has('NotWorking') ? NOT_WORKING_MS : Number.POSITIVE_INFINITY
 }
 

@@ -4,6 +4,7 @@
 
 import pLimit from 'p-limit'
 import type { Branch } from '../../api/branch.ts'
+import { type PodTrouble, SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
 import type { NodeView } from '../../api/read-api.ts'
 import { isService } from '../../api/roles.ts'
 import { BranchNames } from '../../chaos/model/branches.ts'
@@ -14,7 +15,8 @@ import { objectPath, resources } from '../../operator/runtime/resource.ts'
 import { Planner } from '../../operator/testnet/plan.ts'
 import { checkStored } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet, TestnetWorld, ValidTestnet } from '../../operator/testnet/world.ts'
-import { askNode, type StatusAnswer } from '../../runtime/http/request-status.ts'
+import { askNode } from '../../runtime/http/request-status.ts'
+import { requestTrouble } from '../../runtime/supervisor/trouble.ts'
 import { statusBranches } from '../../testnet/head-groups.ts'
 import { UsageError } from '../errors.ts'
 import type { Cluster } from './connect.ts'
@@ -64,15 +66,26 @@ export async function nodesFromPods(
   if (running.length > MAX_ASKED_NODES) return alone(`more than ${MAX_ASKED_NODES} nodes are not asked one by one`)
   if (await isForwardForbidden(cluster, running[0].pod, signal))
     return alone('heights, heads and peers need permission to `get` pods/portforward, which the role `edit` has')
-  const answers = await pLimit(MAX_TUNNELS).map(
-    running,
-    async node => [node.name, await askThroughTunnel(cluster, valid.metadata.name, node, signal)] as const,
-  )
+  const troubles = new Map<string, PodTrouble>()
+  const options = { testnet: valid.metadata.name, maxRecent: RECENT_BLOCKS, withinMs: ANSWER_WITHIN_MS }
+  const answers = await pLimit(MAX_TUNNELS).map(running, async ({ name, pod, state }) => {
+    signal.throwIfAborted()
+    const done = new AbortController()
+    const forward = (port: number) => forwardPort(cluster, pod, port, done.signal)
+    try {
+      const trouble =
+        state !== 'ready' && (await requestTrouble(FORWARD_HOST, await forward(SUPERVISOR_PORT), ANSWER_WITHIN_MS))
+      if (trouble) troubles.set(pod, trouble)
+      return [name, await askNode({ name, host: FORWARD_HOST, port: await forward(ports.http) }, options)] as const
+    } finally {
+      done.abort()
+    }
+  })
   // A node without an answer is not called silent, because its tunnel may have failed.
-  const latest = new Map(answers.filter(([, { status }]) => status))
-  if (latest.size === 0) return alone('no node answered through port-forward')
+  const latest = new Map(answers.filter(([, { status, isMistake }]) => status ?? isMistake))
+  if (latest.size + troubles.size === 0) return alone('no node answered through port-forward')
   const statuses = answers.flatMap(([, { status }]) => status ?? [])
-  const asked = { ...world, rounds: { latest, earlier: new Map() } }
+  const asked = { ...world, rounds: { latest, earlier: new Map(), troubles } }
   const share = latest.size < running.length ? `${latest.size} of ${running.length}` : 'the'
   return {
     nodes: planner.nodeViews(asked, Date.now()),
@@ -110,21 +123,4 @@ async function observeWorld(cluster: Cluster, testnet: ValidTestnet, signal: Abo
 async function isForwardForbidden(cluster: Cluster, pod: string, signal: AbortSignal): Promise<boolean> {
   const path = objectPath(resources.pods, { namespace: cluster.namespace, name: pod }, 'portforward')
   return (await fetchText(cluster, { path, signal })).status === 403
-}
-
-async function askThroughTunnel(
-  cluster: Cluster,
-  testnet: string,
-  { name, pod }: NodeView,
-  signal: AbortSignal,
-): Promise<StatusAnswer> {
-  signal.throwIfAborted()
-  const done = new AbortController()
-  try {
-    const port = await forwardPort(cluster, pod, ports.http, done.signal)
-    const options = { testnet, maxRecent: RECENT_BLOCKS, withinMs: ANSWER_WITHIN_MS }
-    return await askNode({ name, host: FORWARD_HOST, port }, options)
-  } finally {
-    done.abort()
-  }
 }

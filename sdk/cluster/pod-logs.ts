@@ -38,6 +38,9 @@ const RUN_LOGS_WITHIN_MS = 60_000
 /** The end of a run is known in whole seconds, and by the clock of another machine. */
 const AFTER_RUN_MS = 5_000
 
+/** A runner keeps the logs of the first so many pods that go, each with so many lines and characters. */
+const MAX_FORMER = { pods: 32, lines: 4_000, chars: 1_000_000 }
+
 /** A log as a kubelet serves it, with its time before each line, or the reason why there is none. */
 interface ServedLog {
   readonly stamped: readonly string[]
@@ -87,12 +90,33 @@ export async function tailPod(
   return problem ? [`${node} has no log: ${problem}`] : asWritten(stamped.map(withoutStamp))
 }
 
+/** The log of a pod that has gone during a run. */
+export type FormerLog = Pick<TestnetPod, 'node' | 'pod'> & ServedLog
+
+/** Adds the last lines of a pod that is going to `saved`, until its container ends, and closes `cluster`. Never rejects. */
+export async function saveLog(cluster: Cluster, going: Omit<FormerLog, 'stamped'>, saved: FormerLog[]): Promise<void> {
+  if (saved.length >= MAX_FORMER.pods) return cluster.close()
+  const stamped: string[] = []
+  saved.push({ ...going, stamped })
+  const query = { container: CONTAINER, follow: 'true', timestamps: 'true', tailLines: String(MAX_FORMER.lines) }
+  const signal = AbortSignal.timeout(RUN_LOGS_WITHIN_MS)
+  let chars = 0
+  await followLines(cluster, { path: logPath(going.pod), query, signal }, line => {
+    if (!STAMPED.test(line)) return
+    stamped.push(line)
+    chars += line.length
+    while (chars > MAX_FORMER.chars) chars -= stamped.shift()!.length
+  }).catch(() => {})
+  cluster.close()
+}
+
 /** Returns the lines that the pods still have, up to the end of the experiment. @throws UsageError, ApiError, ConnectionError */
 export async function podLogsOfRun(
   cluster: Cluster,
   over: StoredExperiment,
   record?: RunRecord,
   stop?: AbortSignal,
+  former: readonly FormerLog[] = [],
 ): Promise<LogLine[]> {
   const signal = AbortSignal.any([AbortSignal.timeout(RUN_LOGS_WITHIN_MS), ...(stop ? [stop] : [])])
   const testnet = await chooseClusterTestnet(cluster, testnetOf(over), signal)
@@ -104,17 +128,22 @@ export async function podLogsOfRun(
     .filter(other => testnetOf(other) === testnet.metadata.name)
     .map(({ status }) => [status?.startedAt, status?.endedAt].map(time => Date.parse(time ?? '')))
     .filter(([, to]) => to! <= (Date.parse(over.status?.startedAt ?? '') || startAt) && to! < endAt)
-  const logs = await pLimit(MAX_AT_ONCE).map(pods, async ({ node, pod }) => {
+  // A node may have no new pod yet.
+  const latest = new Map([...former, ...pods].map(({ node, pod }) => [node, pod]))
+  const logs = await pLimit(MAX_AT_ONCE).map([...latest], async ([node, pod]) => {
     // One log that is too long or too slow must not cost the others.
     const { stamped, problem } = await fetchBoth(cluster, pod, limit, signal).catch(
       (error: Error): ServedLog => ({ stamped: [], problem: error.message }),
     )
-    const upToEnd = parse(node, stamped).filter(({ at }) => at <= endAt + AFTER_RUN_MS)
+    const saved = former
+      .flatMap(log => (log.node === node ? log.stamped : []))
+      .filter(line => !stamped[0] || stampOf(line) < stampOf(stamped[0]))
+    const upToEnd = parse(node, [...saved, ...stamped]).filter(({ at }) => at <= endAt + AFTER_RUN_MS)
     const lines = withoutRuns(upToEnd, earlier)
     const gaps = [
       problem && `the pod has no log: ${problem}`,
       Date.parse(pod.metadata.creationTimestamp ?? '') > startAt &&
-        'the pod was created after the run began; the lines of an earlier one are gone',
+        `the pod was created after the run began; ${saved[0] ? 'the last lines of an earlier one come first' : 'the lines of an earlier one are gone'}`,
       restartsOf(pod) > 1 && 'earlier lines are gone, because a kubelet keeps only those of the last two containers',
       stamped.length >= limit && `only the last ${limit} lines of each container were read`,
     ].flatMap(text => (text ? noticeAt(lines[0] ?? { at: startAt, node }, text) : []))

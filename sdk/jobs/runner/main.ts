@@ -16,7 +16,7 @@ import { credentials } from '../../../operator/runtime/credentials.ts'
 import { StartError } from '../../../operator/runtime/start-error.ts'
 import { Log } from '../../../runtime/observe/log.ts'
 import { connect } from '../../cluster/connect.ts'
-import { podLogsOfRun } from '../../cluster/pod-logs.ts'
+import { type FormerLog, podLogsOfRun, saveLog } from '../../cluster/pod-logs.ts'
 import { PROGRAM } from '../../program-names.ts'
 import { jobEvidence } from './evidence.ts'
 
@@ -86,11 +86,12 @@ async function main(): Promise<void> {
   const meters = new RunnerMeters({ namespace, experiment })
   if (port !== undefined) await serveMetrics(Number(port), meters)
   const images = process.env[runnerEnvironment.images]?.split(' ')
-  const evidence = jobEvidence(result, (over, record, signal) =>
-    podLogsOfRun(connect({ namespace }, PROGRAM, process.env), over, record, signal),
-  )
+  const cluster = () => connect({ namespace }, PROGRAM, process.env)
+  const former: FormerLog[] = []
+  const evidence = jobEvidence(result, (over, record, signal) => podLogsOfRun(cluster(), over, record, signal, former))
   await runStored({
     evidence,
+    ...(result && { onPodLeaving: (node, pod) => void saveLog(cluster(), { node, pod }, former) }),
     api,
     name,
     uid,

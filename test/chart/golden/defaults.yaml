@@ -341,14 +341,14 @@ rules:
     verbs: [patch]
   - apiGroups: [batch]
     resources: [jobs]
-    # delete: of an experiment that is aborted.
+    # delete: of an experiment that is aborted or over.
     verbs: [get, list, watch, create, delete]
   - apiGroups: ['']
     resources: [serviceaccounts]
-    verbs: [get, create]
+    verbs: [get, create, delete]
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [rolebindings]
-    verbs: [get, create]
+    verbs: [get, create, delete]
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [clusterroles]
     resourceNames: [trellis-runner]

@@ -23,6 +23,26 @@ interface Cause {
 const network = { stack: 'casper', topology: { shape: 'full' } }
 const absent = 'localhost/trellis-node:absent'
 
+async function remove(testnet: RunningTestnet): Promise<void> {
+  await testnet.delete()
+  await testnet.until('it is gone', 60_000, async () => (await testnet.pods()).length === 0)
+}
+
+/** Returns the case of a client that runs this script, and whose `status` is not in its image. */
+function ofClient(name: string, reason: string, script: string, says: string): Cause {
+  const exec = {
+    command: ['/usr/local/bin/node', '--eval', script, '{host}', '{port.p2p}', '{peers}'],
+    status: ['jq-missing'],
+  }
+  const spec = {
+    image: given.nodeImage,
+    network: {},
+    chain: { protocol: 'exec' },
+    groups: [miners(1, { client: { exec } })],
+  }
+  return { name, reason, spec, says: [says], fix: remove }
+}
+
 const causes: readonly Cause[] = [
   {
     name: 'image',
@@ -42,6 +62,8 @@ const causes: readonly Cause[] = [
     says: ['ill-miner-0', 'cannot run'],
     fix: testnet => testnet.change({ image: given.nodeImage }),
   },
+  ofClient('adapter', 'WrongAdapter', 'setInterval(Boolean, 1000)', 'jq-missing'),
+  ofClient('client', 'CrashLoop', 'console.error("no genesis"); process.exit(2)', 'no genesis'),
   {
     name: 'scheduling',
     reason: 'Unschedulable',
@@ -55,10 +77,7 @@ const causes: readonly Cause[] = [
     spec: { defaults: { storage: { size: '16Mi', className: 'nobody-has-this' } } },
     says: ['data-ill-miner-0', 'nobody-has-this'],
     // Storage cannot be changed: another testnet takes its place.
-    fix: async testnet => {
-      await testnet.delete()
-      await testnet.until('it is gone', 60_000, async () => (await testnet.pods()).length === 0)
-    },
+    fix: remove,
   },
 ]
 
@@ -75,6 +94,6 @@ describe.skipIf(notInstallable)('a cause is named', () => {
     const { message } = await testnet.untilCondition('Ready', 'False', NAMED_MS, reason)
     for (const part of says) expect(message).toMatch(part)
     await fix(testnet)
-    if (name !== 'volume') await testnet.untilReady(90_000)
+    if (fix !== remove) await testnet.untilReady(90_000)
   })
 })

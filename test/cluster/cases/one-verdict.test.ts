@@ -111,6 +111,7 @@ describe.skipIf(notInstallable).concurrent('in pods', () => {
     ])
     expect.soft(record.exits!.filter(isCrash)).toEqual([])
     expect.soft(judge(record)).toMatchObject({ result: 'inconclusive', cause: { kind: 'interrupted' } })
+    expect.soft(judge(record).reason).toMatch(/miner-1 \(Eviction.* took its data.*`storage`/)
     await testnet.untilReady(120_000)
     expect([await genesisOf('miner-0'), await genesisOf('miner-1')]).toEqual([genesis, genesis])
   })
