@@ -13,6 +13,7 @@ import {
   lastWindow,
   type RecordChange,
   restarted,
+  runWith,
   silent,
   stoppedBy,
   testnet,
@@ -22,6 +23,7 @@ import { times } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../test/fixtures/chaos/verdict-tables.ts'
 import type { Interruption } from '../journal/record.ts'
 import { runTimelineOf } from '../report/timeline.ts'
+import { judge } from '../verdict/judge.ts'
 
 /** Kubernetes keeps the node down in this time. */
 const interrupted = (node: string, from: number, to: number | null, fields: Partial<Interruption> = {}): RecordChange =>
@@ -89,18 +91,21 @@ const losesTransaction = (node: string) =>
   )
 const fork = withEvent('c', { at: 50_000, kind: 'finalized', hash: 'other', height: 12 })
 const withoutVolume = (node: string) => interrupted(node, 30_000, 33_000, { data: 'lost' })
+const deletedByFault = interrupted('b', 30_000, 33_000, { data: 'lost', isRequested: true })
 const withVolume = interrupted('b', 30_000, 33_000, { data: 'kept' })
 const loss = `${named} and took its data, which only \`storage\` keeps`
 
 for (const [what, happens] of Object.entries({ refusesToStart, signsTwice }))
   testResult([
     [`${what} after the loss of its data`, 'inconclusive', loss, withoutVolume('b'), happens('b')],
+    [`${what} after a fault deleted its pod`, 'inconclusive', '`storage`', deletedByFault, happens('b')],
     [`${what} with a volume`, 'failed', /^b /, withVolume, happens('b')],
     [`${what} with a new volume`, 'inconclusive', loss, withVolume, start('b', 34_000, 'none'), happens('b')],
     [`${what} beside a node without data`, 'failed', /^c /, withoutVolume('b'), happens('b'), happens('c')],
   ])
 
 testResult([
+  ['a pod that a fault deletes takes no pass away', 'passed', '', deletedByFault],
   ['a transaction may go with its pod', 'inconclusive', loss, withoutVolume('b'), losesTransaction('b')],
   ['that of another node may not', 'failed', 'is lost', withoutVolume('b'), losesTransaction('c')],
   ['two of four validators without data may fork', 'inconclusive', loss, withoutVolume('b'), withoutVolume('d'), fork],
@@ -191,4 +196,9 @@ test('the timeline has the reason that Kubernetes gave', () => {
     [54_000, 'b', 'it can run again after 8.0 s'],
   ])
   expect(entries.filter(({ text }) => text.includes('killed by the fault'))).toEqual([])
+})
+
+test("an interruption excuses a failed check of the user's script", () => {
+  const own = { ...finding('healed'), id: 'own-1', passed: false, cause: 'promise' } as const
+  expect([runWith(), runWith(evicted)].map(run => judge(run, [own]).result)).toEqual(['failed', 'inconclusive'])
 })

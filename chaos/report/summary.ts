@@ -42,7 +42,7 @@ const advice: Readonly<Record<Doubt, string>> = {
   'failed-command': 'fix the step or the check, and run it again',
   'changed-testnet': 'run it again, and leave the testnet alone meanwhile',
   interrupted:
-    'remove the cause that Kubernetes names, such as too little memory or a drained machine, and run it again',
+    'remove the cause that is named, such as too little memory, a drained machine or no `storage`, and run it again',
   aborted: 'run it again, and let it finish',
   'internal-error': 'report this bug in Trellis, with the record of the run',
 }

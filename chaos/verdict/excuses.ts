@@ -44,7 +44,8 @@ const recordedExcuses = ({ interruptions, launches, record, compiled }: RunHisto
     const harm = change === 'reconfigured' ? 'unknown' : data === 'lost' ? 'lost-data' : 'disturbance'
     return {
       ...{ node, from, to: to ?? Infinity },
-      harm: isDisturbance(each) ? harm : 'wait',
+      // Unlike a wipe, a fault that deletes a pod without a volume also takes the files of `keep`.
+      harm: isDisturbance(each) || data === 'lost' ? harm : 'wait',
       unnoticedMs: change ? 0 : NOTICED_WITHIN_MS,
       doubt: change ? 'changed-testnet' : 'interrupted',
       text: interruptionText(each),

@@ -16,7 +16,7 @@ import { clockText, firstLines, sentenceOf, unlike } from '../history/wording.ts
 import type { RunRecord } from '../journal/record.ts'
 import { servicesOf } from '../model/select.ts'
 import type { NamedResult } from './answer.ts'
-import { type Answer, type CheckResult, doubts, unlessExcused } from './answer.ts'
+import { type Answer, type CheckResult, doubts, fails, unlessExcused } from './answer.ts'
 import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
 import { checkTransactions } from './durability/transactions.ts'
@@ -139,7 +139,11 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
     wasCutShort && answer.holds === false && answer.isOpen ? doubts('too-short', answer) : answer
   const findings = [
     ...results.flatMap(result => findingOf({ ...result, answers: result.answers.map(settled) }) ?? []),
-    ...own,
+    ...own.map((finding): Finding => {
+      if (finding.passed !== false) return finding
+      const { holds, text, cause } = unlessExcused(history, fails('promise', finding.value))
+      return holds === false ? finding : { ...finding, passed: null, value: text, cause: cause! }
+    }),
   ]
   const remarks = results.flatMap(({ id, remarks = [], unmeasured = [] }): Remark[] => [
     ...remarks.map(text => ({ id, text, isUnmeasured: false })),

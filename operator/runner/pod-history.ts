@@ -76,7 +76,7 @@ export class PodHistory {
   /** Notes that the runner is about to delete the node's pod. Returns the function that takes this back. */
   expectDeletion(node: string, now: number): () => void {
     this.#leaving.set(node, this.#pods.get(node)?.metadata.uid)
-    const begun = this.#begin(node, { takes: 'pod', isRequested: true }, reasonAt(now, 'Deleted'))
+    const begun = this.#begin(node, { ...lossOf(this.#pods.get(node)), isRequested: true }, reasonAt(now, 'Deleted'))
     return () => {
       this.#leaving.delete(node)
       this.#open.delete(node)
@@ -92,8 +92,7 @@ export class PodHistory {
       this.#pods.delete(node)
       this.#unreachable.delete(node)
       const isExpected = this.#leaving.get(node) === before.metadata.uid
-      const data = before.spec?.volumes?.some(it => it.name === DATA_VOLUME && !it.emptyDir) ? 'kept' : 'lost'
-      if (!isExpected) this.#begin(node, { takes: 'pod', data }, whyGone(isSame ? pod! : before, now))
+      if (!isExpected) this.#begin(node, lossOf(before), whyGone(isSame ? pod! : before, now))
     }
     if (!pod || isGone(pod)) return
     this.#pods.set(node, pod)
@@ -218,6 +217,12 @@ const reasonAt = (at: number, reason: string, message?: string): Reason => ({
 })
 
 const isWait = ({ reasons }: Interruption): boolean => reasons[0]?.reason === DNS
+
+/** Returns what a node loses with this pod. */
+function lossOf(pod: Pod | undefined): Pick<Interruption, 'takes' | 'data'> {
+  const hasVolume = pod?.spec?.volumes?.some(({ name, emptyDir }) => name === DATA_VOLUME && !emptyDir)
+  return { takes: 'pod', data: hasVolume ? 'kept' : 'lost' }
+}
 
 const isGone = (pod: Pod): boolean => isTerminating(pod) || ['Succeeded', 'Failed'].includes(pod.status?.phase ?? '')
 

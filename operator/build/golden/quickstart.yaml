@@ -16,7 +16,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 252655c6ca262b79719cc465b2d2f054
+    trellis.dev/intent: 4ae83ae8088899736bb14dfbd4e8abde
 spec:
   podSelector:
     matchLabels:
@@ -46,6 +46,8 @@ spec:
           port: 17402
         - protocol: TCP
           port: 17403
+        - protocol: TCP
+          port: 17409
     - from:
         - podSelector:
             matchLabels:

@@ -16,7 +16,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: ec5b0f5723c858253adab00120795596
+    trellis.dev/intent: b3b378763a1e3153682464e79aab57fe
 spec:
   podSelector:
     matchLabels:
@@ -46,6 +46,8 @@ spec:
           port: 17402
         - protocol: TCP
           port: 17403
+        - protocol: TCP
+          port: 17409
     - from:
         - podSelector:
             matchLabels:

@@ -16,7 +16,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 23adb4c666bdad81a71655fa0a4b661e
+    trellis.dev/intent: f7113c066b02951a0e4242f6e66ecb41
 spec:
   podSelector:
     matchLabels:
@@ -46,6 +46,8 @@ spec:
           port: 17402
         - protocol: TCP
           port: 17403
+        - protocol: TCP
+          port: 17409
     - from:
         - podSelector:
             matchLabels:
