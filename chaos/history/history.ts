@@ -13,8 +13,8 @@ import type { ActionValues } from '../model/values.ts'
 import { type BlockHistory, lastChain } from './blocks.ts'
 import { CLOCK_MS, POLL_MS } from './constants.ts'
 import { type Halt, haltsOf } from './halts.ts'
-import { interruptionStops, isObserved, readInterruptions } from './interruptions.ts'
-import type { Launch } from './launches.ts'
+import { beganInRecord, interruptionStops, readInterruptions } from './interruptions.ts'
+import type { LaunchWait } from './launches.ts'
 import { findLaunches } from './launches.ts'
 import type { Newcomer } from './newcomers.ts'
 import { Observations } from './observations.ts'
@@ -52,7 +52,7 @@ export interface RunHistory {
   /** What the platform and people did to nodes and services. */
   readonly interruptions: readonly Interruption[]
   /** When Trellis was starting clients after faults. */
-  readonly launches: readonly Launch[]
+  readonly launches: readonly LaunchWait[]
   /** All faults by name, injected or not. */
   readonly compiled: ReadonlyMap<string, CompiledFault>
   /** Faults that were injected at all their targets, and ended or last until the end. */
@@ -119,7 +119,7 @@ export function historyUnder(
   const { events } = observations
   const byFaults = stopsOf(record, compiled, ended)
   const interruptions = readInterruptions(record)
-  const observed = interruptions.filter(each => names.includes(each.node) && isObserved(record, each))
+  const observed = interruptions.filter(each => names.includes(each.node) && beganInRecord(record, each))
   const stops = [...byFaults, ...interruptionStops(record, observed)]
   const launches = findLaunches(
     record,

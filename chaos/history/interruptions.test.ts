@@ -91,14 +91,13 @@ const losesTransaction = (node: string) =>
   )
 const fork = withEvent('c', { at: 50_000, kind: 'finalized', hash: 'other', height: 12 })
 const withoutVolume = (node: string) => interrupted(node, 30_000, 33_000, { data: 'lost' })
-const deletedByFault = interrupted('b', 30_000, 33_000, { data: 'lost', isRequested: true })
+const deletedByFault = interrupted('b', 44_000, 47_000, { data: 'lost', isRequested: true })
 const withVolume = interrupted('b', 30_000, 33_000, { data: 'kept' })
 const loss = `${named} and took its data, which only \`storage\` keeps`
 
 for (const [what, happens] of Object.entries({ refusesToStart, signsTwice }))
   testResult([
     [`${what} after the loss of its data`, 'inconclusive', loss, withoutVolume('b'), happens('b')],
-    [`${what} after a fault deleted its pod`, 'inconclusive', '`storage`', deletedByFault, happens('b')],
     [`${what} with a volume`, 'failed', /^b /, withVolume, happens('b')],
     [`${what} with a new volume`, 'inconclusive', loss, withVolume, start('b', 34_000, 'none'), happens('b')],
     [`${what} beside a node without data`, 'failed', /^c /, withoutVolume('b'), happens('b'), happens('c')],
@@ -106,6 +105,7 @@ for (const [what, happens] of Object.entries({ refusesToStart, signsTwice }))
 
 testResult([
   ['a pod that a fault deletes takes no pass away', 'passed', '', deletedByFault],
+  ['it explains a refusal to start', 'inconclusive', '`storage`', deletedByFault, ends(['b'], 47_100)],
   ['a transaction may go with its pod', 'inconclusive', loss, withoutVolume('b'), losesTransaction('b')],
   ['that of another node may not', 'failed', 'is lost', withoutVolume('b'), losesTransaction('c')],
   ['two of four validators without data may fork', 'inconclusive', loss, withoutVolume('b'), withoutVolume('d'), fork],
@@ -154,6 +154,7 @@ testFinding('fork', [
 const apart = forked(times.gone, Infinity)
 testFinding('healed', [
   ['an interruption explains a late heal', 'interrupted', named, apart, interrupted('b', 41_000, 44_000)],
+  ['a node that joins does not', 'promise', 'had not healed', apart, changedAt(41_000, 'e', 'joined')],
   ['one at the very end does not', 'promise', 'had not healed', apart, interrupted('b', 58_000, 58_600)],
 ])
 
@@ -200,5 +201,7 @@ test('the timeline has the reason that Kubernetes gave', () => {
 
 test("an interruption excuses a failed check of the user's script", () => {
   const own = { ...finding('healed'), id: 'own-1', passed: false, cause: 'promise' } as const
-  expect([runWith(), runWith(evicted)].map(run => judge(run, [own]).result)).toEqual(['failed', 'inconclusive'])
+  const duringCheck = interrupted('b', times.done + 1_000, null)
+  const results = [all(), evicted, duringCheck].map(change => judge(runWith(change), [own]).result)
+  expect(results).toEqual(['failed', 'inconclusive', 'inconclusive'])
 })

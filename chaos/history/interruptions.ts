@@ -68,7 +68,7 @@ function readFormerChanges(record: RunRecord): Interruption[] {
 export const isDisturbance = ({ isRequested, to }: Interruption): boolean => !isRequested || to === null
 
 /** Tells whether an interruption began before the record ended, so that the record can show its effects. */
-export const isObserved = ({ phases }: RunRecord, { from }: Interruption): boolean =>
+export const beganInRecord = ({ phases }: RunRecord, { from }: Interruption): boolean =>
   phases.every(({ phase, at }) => phase !== 'done' || from < at)
 
 /** Returns interruptions as stops, so that every check knows when nodes were down and what they may have lost. */

@@ -8,16 +8,20 @@ import { findNextStart } from './interruptions.ts'
 import { type ProcessStop, startedAgain } from './stops.ts'
 
 /** `to` is Infinity while the client has not started. */
-export interface Launch extends TimeSpan {
+export interface LaunchWait extends TimeSpan {
   readonly node: string
 }
 
 /** Returns the launch after each stop, for clients that report it. A service is left out: it waits for its nodes. */
-export function findLaunches(record: RunRecord, stops: readonly ProcessStop[], starts: RunRecord['events']): Launch[] {
+export function findLaunches(
+  record: RunRecord,
+  stops: readonly ProcessStop[],
+  starts: RunRecord['events'],
+): LaunchWait[] {
   if (record.testnet.nodes[0]?.role === SERVICE_ROLE) return []
   const dated = starts.filter(({ event }) => event.kind === 'start' && event.launchedAt !== undefined)
   const byNode = Map.groupBy(dated, ({ node }) => node)
-  return stops.flatMap(({ node, how, from: endedAt, to: from }): Launch[] => {
+  return stops.flatMap(({ node, how, from: endedAt, to: from }): LaunchWait[] => {
     const events = byNode.get(node)
     if (how === 'pause' || !events) return []
     // A restart is dated when it is confirmed, which may be after the launch.

@@ -138,6 +138,7 @@ async function record(
     await endRepeatedChecks()
     await session.pollExits()
     if (isComplete) await runFinalChecks(session)
+    session.noteExits()
     session.noteImages()
     if (signal.aborted) recorder.set({ aborted: reasonOf(signal.reason) })
     session.enter('done', '', null)

@@ -314,7 +314,8 @@ export class Session implements LiveTestnet {
     const since = this.enteredAt('steady-state') ?? this.#exitsAt
     try {
       const until = this.enteredAt('done') ?? Infinity
-      const interruptions = this.target.interruptions?.().filter(it => (it.to ?? Infinity) >= since && it.from <= until)
+      // The user's last checks run after that, and an interruption can explain their failure.
+      const interruptions = this.target.interruptions?.().filter(it => (it.to ?? Infinity) >= since)
       if (interruptions) this.recorder.interruptions(interruptions)
       const exits = (this.target.exits?.() ?? []).filter(({ at }) => at >= since && at <= until)
       for (const exit of exits) if (this.clients.has(exit.node)) this.recorder.exit(exit)

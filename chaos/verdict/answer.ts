@@ -107,7 +107,7 @@ export function unlessExcused(history: RunHistory, answer: Answer, ofProofs: rea
     suspects = nodes,
     premises = cause === 'proof' ? ofProofs : ['calm' as const],
   } = answer
-  const arose = answer.arose ?? { from: at ?? history.began, to: at ?? history.ended }
+  const arose = answer.arose ?? { from: at ?? history.began, to: at ?? Infinity }
   const [excuse] = premises.flatMap(premise => findExcuse(history, premise, suspects, arose) ?? [])
   return excuse ? excusedBy(excuse, answer) : answer
 }

@@ -6,7 +6,7 @@ import type { Doubt } from '../../api/verdict.ts'
 import { NOTICED_WITHIN_MS, POLL_MS } from '../history/constants.ts'
 import { followsWithinMs } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
-import { interruptionText, isDisturbance, isObserved } from '../history/interruptions.ts'
+import { beganInRecord, interruptionText, isDisturbance } from '../history/interruptions.ts'
 import { oncePerHistory } from '../history/once.ts'
 import { isWithin, partsInside, totalMs } from '../history/spans.ts'
 import { timelineOf } from '../history/timeline.ts'
@@ -22,6 +22,10 @@ export interface Excuse extends TimeSpan {
   readonly harm: 'wait' | 'disturbance' | 'lost-data' | 'unknown'
   /** It may have begun this much earlier than it was noticed. */
   readonly unnoticedMs?: number
+  /** It began when the nodes were no longer observed, so it can explain only the user's last checks. */
+  readonly isAfterRecord?: boolean
+  /** A new node keeps no other from its work. */
+  readonly takesNoTime?: boolean
   readonly doubt: Doubt
   readonly text: string
 }
@@ -37,15 +41,18 @@ export type Premise = 'calm' | 'start' | 'disk' | 'chain'
 
 const listExcuses = oncePerHistory((history): Excuse[] => [...recordedExcuses(history), ...unknownCommands(history)])
 
-const recordedExcuses = ({ interruptions, launches, record, compiled }: RunHistory): Excuse[] => [
+const recordedExcuses = ({ interruptions, launches, record, compiled, ended }: RunHistory): Excuse[] => [
   ...interruptions.flatMap((each): Excuse | [] => {
-    if (!isObserved(record, each)) return []
+    const isAfterRecord = !beganInRecord(record, each)
+    if (isAfterRecord && each.to !== null && each.to <= ended) return []
     const { node, from, to, change, data } = each
     const harm = change === 'reconfigured' ? 'unknown' : data === 'lost' ? 'lost-data' : 'disturbance'
     return {
       ...{ node, from, to: to ?? Infinity },
       // Unlike a wipe, a fault that deletes a pod without a volume also takes the files of `keep`.
       harm: isDisturbance(each) || data === 'lost' ? harm : 'wait',
+      isAfterRecord,
+      takesNoTime: change === 'joined',
       unnoticedMs: change ? 0 : NOTICED_WITHIN_MS,
       doubt: change ? 'changed-testnet' : 'interrupted',
       text: interruptionText(each),
@@ -102,9 +109,9 @@ function affectedUntil(history: RunHistory, excuse: Excuse, hasFullTime: boolean
 export function findExcuse(history: RunHistory, premise: Premise, nodes: readonly string[], time: TimeSpan) {
   // A node cannot miss its data before it has started again, and the loss is known by then.
   const mayBeEarlier = premise === 'calm' || premise === 'chain'
-  const earlier = listExcuses(history).filter(
-    ({ harm, from, unnoticedMs = 0 }) => harm !== 'wait' && from <= time.to + (mayBeEarlier ? unnoticedMs : 0),
-  )
+  const earlier = listExcuses(history)
+    .filter(({ isAfterRecord }) => !isAfterRecord || time.to === Infinity)
+    .filter(({ harm, from, unnoticedMs = 0 }) => harm !== 'wait' && from <= time.to + (mayBeEarlier ? unnoticedMs : 0))
   const own = earlier.filter(({ node }) => nodes.length === 0 || nodes.includes(node))
   switch (premise) {
     case 'calm':
@@ -142,9 +149,9 @@ export function excusedTime(
   blamed: readonly string[],
   canSpare?: (taken: ReadonlySet<string>) => boolean,
 ) {
-  const parts = listExcuses(history).flatMap(by =>
-    partsInside([{ from: by.from, to: affectedUntil(history, by, blamed.includes(by.node)), by }], time),
-  )
+  const parts = listExcuses(history)
+    .filter(({ takesNoTime }) => !takesNoTime)
+    .flatMap(by => partsInside([{ from: by.from, to: affectedUntil(history, by, blamed.includes(by.node)), by }], time))
   const edges = [...new Set(parts.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)
   const lost = edges.slice(1).flatMap((to, before) => {
     const from = edges[before]!

@@ -18,7 +18,7 @@ function didHarm(history: RunHistory, spans: readonly TimeSpan[]): boolean {
 /** Returns the answer on harm that the experiment demands and that did not come: a broken promise, if the faults took effect. */
 export const missedHarm = (history: RunHistory, spans: readonly TimeSpan[], text: string, isOpen = false): Answer =>
   didHarm(history, spans)
-    ? fails('promise', text, isOpen)
+    ? fails('promise', { text, arose: { from: history.began, to: spans.at(-1)!.to }, suspects: [] }, isOpen)
     : isCutOffInFaults(history.record)
       ? doubts('aborted', `${text}, but the journal ends during the faults`)
       : doubts('no-effect', `${text}, but a fault may have had no effect`)

@@ -8,6 +8,7 @@ import { replaceUrlPasswords } from '../../foundation/secret-fields.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
 import type { ChainApiParts } from '../observer/chain-api.ts'
+import { ContractError } from '../observer/contract-error.ts'
 import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
 import { clientEnvironment } from '../presets/environment.ts'
 
@@ -31,10 +32,13 @@ function start({ node, config: { client, dataDir } }: Place, words: readonly str
   })
   const command = new RunningCommand(child, { maxChars: MAX_CHARS })
   child.stdout.on('data', () => (command.stdout.isCut ? command.close() : onPrint()))
-  const failure = ({ code, signal, error }: CommandExit): Error =>
-    command.stdout.isCut
-      ? new Error(`${name} printed more than ${MAX_CHARS.stdout} characters`)
-      : (error ?? new Error(`${name} ${endText(code, signal, command.stderr.text)}`))
+  function failure({ code, signal, error }: CommandExit): Error {
+    if (command.stdout.isCut) return new Error(`${name} printed more than ${MAX_CHARS.stdout} characters`)
+    // No wait for the client helps here.
+    if (error?.message.includes('ENOENT'))
+      return new ContractError(`the program ${words[0]} or its interpreter was not found (ENOENT)`)
+    return error ?? new Error(`${name} ${endText(code, signal, command.stderr.text)}`)
+  }
   return { name, command, input: child.stdin!, failure }
 }
 

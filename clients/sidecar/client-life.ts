@@ -183,7 +183,7 @@ export class ClientLife {
     const { trusted } = this.#stateSync ?? {}
     const start = {
       kind: 'start',
-      launchedAt: Date.now(),
+      launchedAt: this.#client.launchedAt,
       ...data,
       ...maintained,
       ...(trusted && { trusted }),

@@ -51,6 +51,8 @@ export interface ClientProcessParts {
 type Program = Partial<Omit<ClientConfig['processes'][number], 'command'>> & { readonly command: readonly string[] }
 
 export class ClientProcess {
+  /** When its first program was started. The time until that one listens is the client's own. */
+  launchedAt = Date.now()
   readonly faults: ProcessFaults
   readonly #parts: ClientProcessParts
   readonly #folder: ClientFolder
@@ -135,6 +137,7 @@ export class ClientProcess {
     const taken = await whyPortIsTaken(client, node, signal)
     if (taken !== undefined) return this.#parts.onEnd({ wasRunning: false, reason: taken })
     await this.#parts.beforeRun?.()
+    this.launchedAt = Date.now()
     for (const name of this.#programs.keys()) if (!(await this.#launch(name, signal))) return
     this.#isUp = !signal.aborted
   }

@@ -143,6 +143,7 @@ test.each([
   const cluster = new FakeCluster(spec())
   cluster.settle()
   cluster.pods.set('t-m-1', inState(cluster.pods.get('t-m-1')!, { running: {} }))
+  for (const { status } of cluster.pods.values()) status!.podIP ??= '10.0.0.1'
   const rounds = {
     latest: new Map([['m-1', { at: cluster.now, status: undefined, ...(isMistake && { isMistake }) }]]),
     earlier: new Map(),

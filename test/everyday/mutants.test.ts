@@ -121,6 +121,8 @@ test.each(Object.entries(bugs))(
     const [beginning, end] = [record.windows[0]!.plannedStart - 1_000, record.phases.at(-1)!.at]
     for (const change of ['joined', 'removed', 'restarted', 'suspended', 'reconfigured'] as const) {
       const other = change === 'joined' ? 'miner-9' : names.find(node => !nodes.includes(node))
+      // A check of the user runs after the end, so a change that lasts can explain it.
+      if (id.startsWith('check-') && change !== 'restarted') continue
       expectDespite(end, nodes[0] ?? record.testnet.name, change)
       if (cause !== 'proof') continue
       expectDespite(at! + 2_000, nodes[0] ?? names[0]!, change)

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import {
   action,
   all,
+  changedAt,
   counters,
   during,
   finalizes,
@@ -171,6 +172,12 @@ describe('phase limits', () => {
       false,
       '8 heights finalized, expected "stalls"',
       all(during('stalls'), finalizes(2), counters({ delayedBytes: 1_000 })),
+    ],
+    [
+      'the same after a restart by hand',
+      null,
+      'b was restarted',
+      all(during('stalls'), finalizes(2), counters({ delayedBytes: 1_000 }), changedAt(25_000, 'b', 'restarted')),
     ],
     ['the same under a fault without effect', null, 'no effect', all(during('stalls'), finalizes(2))],
     ['only old votes where it should stall', null, 'votes from before', all(during('stalls'), finalizes(1))],

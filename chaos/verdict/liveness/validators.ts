@@ -91,7 +91,7 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
         : []
     })
   })
-  // The chain may punish a validator whose twin ran.
+  // The chain may punish a validator whose twin ran, and may punish downtime long after it.
   const twinned = twinnedSince(history)
   return Object.entries(rules).flatMap(([kind, rule]): Answer[] => {
     const own = changes.filter(change => change.kind === kind)
@@ -100,7 +100,7 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
       return own.map(({ name, at, text }) =>
         rule !== 'forbidden' || twinned.has(name)
           ? passes(text)
-          : fails('promise', { text: `${text} ${field}`, at, nodes: [name] }),
+          : fails('promise', { text: `${text} ${field}`, at, nodes: [name], arose: { from: history.began, to: at } }),
       )
     if (eras.length === 0) return [doubts('missing-data', `the clients report no validator set ${field}`)]
     const text = `no validator ${changeWords[kind as keyof SetRules]} ${field}`

@@ -1,6 +1,9 @@
 // What must not depend on Kubernetes: the end of a kill, the genesis, and who is blamed for the end of a container. The tests read the record.
 // @module-tag full
 
+import { mkdtempDisposable } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, test } from 'vitest'
 import { $ } from 'zx'
 import { isCrash } from '../../../api/node-exit.ts'
@@ -112,6 +115,16 @@ describe.skipIf(notInstallable).concurrent('in pods', () => {
     expect.soft(record.exits!.filter(isCrash)).toEqual([])
     expect.soft(judge(record)).toMatchObject({ result: 'inconclusive', cause: { kind: 'interrupted' } })
     expect.soft(judge(record).reason).toMatch(/miner-1 \(Eviction.* took its data.*`storage`/)
+    await using runs = await mkdtempDisposable(join(tmpdir(), 'trellis-verdict-'))
+    const env = { ...process.env, KUBECONFIG: given.kubeconfig, TRELLIS_RUNS: runs.path }
+    await $({
+      env,
+      quiet: true,
+    })`${join(import.meta.dirname, '../../../bin/trellis')} chaos report second -n ${space.name}`
+    for (const node of ['miner-0', 'miner-1']) {
+      const log = await $`cat ${runs.path}/*/logs/${node}.log`.text()
+      expect.soft(log).toContain('the last lines of an earlier one come first')
+    }
     await testnet.untilReady(120_000)
     expect([await genesisOf('miner-0'), await genesisOf('miner-1')]).toEqual([genesis, genesis])
   })
