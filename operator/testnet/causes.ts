@@ -6,7 +6,7 @@ import type { Event, PersistentVolumeClaim, Pod, StatefulSet } from '../runtime/
 import { containerProblem } from './container-problem.ts'
 import { failureText, missingPods } from './missing-pods.ts'
 import { type CauseReason, causeReasons, type PodProblem, type PodView, quote } from './pod-problem.ts'
-import { conditionOf, containersOf, isReady, isTerminating, isUp, madeAt } from './pods.ts'
+import { conditionOf, containersOf, isReady, isSupervised, isTerminating, madeAt } from './pods.ts'
 import type { ObjectRefusal, Rounds, ValidTestnet } from './world.ts'
 
 export interface Cause {
@@ -117,7 +117,7 @@ export function findingsByPod(
   const mistaken = [...(rounds?.latest ?? [])].flatMap(([name, { isMistake }]) =>
     isMistake && testnet ? podName(testnet.metadata.name, name) : [],
   )
-  const lacksPeers = !pods.every(isUp)
+  const lacksPeers = !pods.every(isSupervised)
   const findings = new Map<string, PodProblem>()
   for (const pod of pods) {
     const lost = lostMachines.has(pod.spec?.nodeName ?? '')

@@ -19,7 +19,7 @@ import { ChainAccesses } from './exposure.ts'
 import { drawToken, observeTestnet, worldKey } from './observe.ts'
 import { OwnSecrets, readSecret, secretsBeside } from './own-secrets.ts'
 import { earliest, invalidPlan, Planner } from './plan.ts'
-import { isReady, isUp } from './pods.ts'
+import { isReady, isSupervised, isUp } from './pods.ts'
 import { type NodePoller, type PollAssignment, type PollTimes, pollIntervalMs } from './poller.ts'
 import { Refusals } from './refusals.ts'
 import { SetupKeeper } from './setup-keeper.ts'
@@ -159,7 +159,7 @@ export class TestnetController {
       testnet: name,
       targets,
       unready: pods
-        .filter(pod => isUp(pod) && !isReady(pod))
+        .filter(pod => isSupervised(pod) && !isReady(pod))
         .map(pod => ({ name: pod.metadata.name, host: pod.status!.podIP!, port: SUPERVISOR_PORT })),
       intervalMs: pollIntervalMs({ ...of, settled: converged }, pollTimes),
       apartMs: pollIntervalMs({ ...of, settled: true }, pollTimes),

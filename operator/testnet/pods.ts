@@ -26,6 +26,10 @@ export const isUp = ({ metadata, status }: Pod): boolean =>
   Boolean(status.podIP) &&
   nodeContainer({ metadata, status })?.started === true
 
+/** Tells whether the pod's supervisor runs. A node that keeps crashing may never pass its startup probe. */
+export const isSupervised = (pod: Pod): boolean =>
+  !isTerminating(pod) && Boolean(pod.status?.podIP) && nodeContainer(pod)?.state?.running !== undefined
+
 /** When it became ready or not ready, or was created; milliseconds since the epoch. */
 export const readinessSince = (pod: Pod): number =>
   Date.parse(conditionOf(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp ?? '') || 0

@@ -107,7 +107,7 @@ export class NodePoller {
   follow(key: string, following: PollAssignment): void {
     if (this.#options.signal.aborted) return
     // Rounds without nodes would only cause needless reconciliations.
-    if (following.targets.length === 0) return void this.forget(key)
+    if (following.targets.length === 0 && !following.unready?.length) return void this.forget(key)
     const now = this.#now()
     const known = this.#courses.get(key)
     if (known) {
