@@ -53,16 +53,14 @@ export async function clusterDumpSource(
     runs: new Set(ownRuns.map(({ metadata }) => metadata.name)),
     objects: new Set(lists.flat().map(({ metadata }) => metadata.name)),
   }
-  const files: DumpSource['files'] = {
-    'testnet.yaml': () => testnet,
-    'experiments.yaml': () => runs,
-    'events.yaml': async () =>
-      eventsAbout(testnet, known, await listAll(cluster, resources.events, { namespace }, signal)),
-    'operator/pods.yaml': () => operators,
-  }
+  const files: DumpSource['files'] = { 'testnet.yaml': () => testnet }
   // Lists come without the kind of their items, and a Secret is recognized by its kind.
   for (const [{ apiVersion, kind, plural }, list] of objects)
     files[`objects/${plural}.yaml`] = async () => (await list).map(object => ({ apiVersion, kind, ...object }))
+  files['experiments.yaml'] = async () => await runs
+  files['events.yaml'] = async () =>
+    eventsAbout(testnet, known, await listAll(cluster, resources.events, { namespace }, signal))
+  files['operator/pods.yaml'] = async () => await operators
   for (const pod of [...operatorPods, ...lists[kinds.indexOf(resources.pods)]!] as Pod[])
     for (const { name: container } of [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])])
       if (container !== 'node')
