@@ -16,7 +16,7 @@ const layers = {
   // It knows no chain, so it gets only the parts of api/ and runtime/ that are about processes.
   'runtime/supervisor': [
     'foundation',
-    'runtime/(config|host|node-child|node-process|http/(app|authorization|errors)|observe/(events|log))',
+    'runtime/(config|host|node-child|node-process|readiness|http/(app|authorization|errors)|observe/(events|log))',
     'api/(node-exit|host-faults|maintenance|wipe|json-log|log-line)',
     'api/(pod-supervisor|pod-layout|quantity|scripts)',
   ],
@@ -53,7 +53,13 @@ const layers = {
   'clients/ethereum/execution': [...reading, 'runtime', 'testnet', 'node', 'clients/(ethereum|sidecar)'],
 
   testnet: [...base, ...presets, 'chaos', 'node/chain'],
-  local: [...world, 'clients/setup', 'clients/sidecar/shared', 'clients/observer', 'clients/families/readers'],
+  local: [
+    ...world,
+    'clients/setup',
+    'clients/sidecar/shared',
+    'clients/observer',
+    'clients/families/(readers|programs)',
+  ],
   operator: [...world, 'clients/(setup|checks)'],
   sim: [...base, 'testnet', 'runtime', 'node', 'chaos'],
   sdk: [...world, 'clients/checks', 'local', 'operator'],

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import { exitLine, LAST_WORDS_LINES, type ProcessExit } from '../api/node-exit.ts'
 import type { SidecarConfig } from '../api/sidecar-config.ts'
 import { NATIVE_PROBLEM_VARIABLE } from '../foundation/native-program.ts'
-import { type Readiness, readinessOf } from '../runtime/http/readiness.ts'
+import { type Readiness, readinessOf } from '../runtime/readiness.ts'
 import { commandLine, type OtherBuild, withOtherBuild } from '../runtime/supervisor/command-line.ts'
 import { daemonMark, killDaemons } from '../runtime/supervisor/daemons.ts'
 import { childLife, type NodeLife } from '../runtime/supervisor/node-life.ts'
@@ -20,7 +20,7 @@ import type { NodeRecord, TestnetRecord } from './record.ts'
 import { nodeConfigFile, nodeDataFolder, nodeFolder, nodeLogFile } from './state-folder.ts'
 import { wakeAt } from './wake.ts'
 
-export interface NodeHandle extends Pick<SupervisedProcess, 'start' | 'act' | 'limitMemory'> {
+export interface SupervisedHandle extends Pick<SupervisedProcess, 'start' | 'act' | 'limitMemory'> {
   stop(force: boolean): Promise<void>
   /** Resolves with undefined when the node does not answer. */
   readiness(): Promise<Readiness | undefined>
@@ -40,7 +40,7 @@ interface ChildSite {
 }
 
 /** Returns the handle of a node that runs as a child of this process. */
-export function childHandle(node: NodeRecord, reports: NodeReports, site: ChildSite): NodeHandle {
+export function childHandle(node: NodeRecord, reports: NodeReports, site: ChildSite): SupervisedHandle {
   const { folder, record, network, isStarting } = site
   const { name, address, stopTimeoutMs = 0, program: own = record.program } = node
   const [cwd, dataDir, log] = [nodeFolder(folder, name), nodeDataFolder(folder, name), nodeLogFile(folder, name)]

@@ -11,7 +11,7 @@ import { STOP_GRACE_MS } from '../runtime/supervisor/restart-policy.ts'
 import { nodeEnvironment } from '../testnet/program.ts'
 import { fromSystemError } from './errors.ts'
 import type { Namespaces } from './network/namespaces.ts'
-import type { NodeHandle, NodeReports } from './node-handle.ts'
+import type { NodeReports, SupervisedHandle } from './node-handle.ts'
 import { hasSidecar, nativeTracer, niceOf, sidecarEnvironment } from './program.ts'
 import type { NodeRecord, TestnetRecord } from './record.ts'
 import { nodeConfigFile, nodeDataFolder, nodeFolder, nodeLogFile } from './state-folder.ts'
@@ -60,7 +60,7 @@ export class Sidecars {
   }
 
   /** Returns the handle of a node, which works after `start`. */
-  handle({ name, stopTimeoutMs = 0 }: NodeRecord, reports: NodeReports): NodeHandle {
+  handle({ name, stopTimeoutMs = 0 }: NodeRecord, reports: NodeReports): SupervisedHandle {
     this.#reports.set(name, reports)
     return {
       start: () => {

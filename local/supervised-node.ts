@@ -4,11 +4,11 @@ import { joinText } from '../api/join-time.ts'
 import { readJsonLogLine } from '../api/json-log.ts'
 import type { ProcessAct } from '../chaos/target/target.ts'
 import { pause } from '../foundation/pause.ts'
-import { type Readiness, readyPollMs } from '../runtime/http/readiness.ts'
+import { type Readiness, readyPollMs } from '../runtime/readiness.ts'
 import type { ActionOptions, NodeAction, ProcessStatus } from '../runtime/supervisor/supervised-process.ts'
 import { fromSystemError } from './errors.ts'
 import { boundLog, tailLog } from './log-file.ts'
-import type { NodeHandle, NodeReports } from './node-handle.ts'
+import type { NodeReports, SupervisedHandle } from './node-handle.ts'
 import { identityOf } from './process-identity.ts'
 import { MAX_RECORDED_EXITS, type NodeRecord } from './record.ts'
 import { nodeDataFolder, nodeLogFile } from './state-folder.ts'
@@ -23,14 +23,14 @@ const RECOVERED_AFTER_MS = 3_000
 export interface SupervisedNodeOptions {
   readonly folder: string
   readonly record: NodeRecord
-  readonly connect: (reports: NodeReports) => NodeHandle
+  readonly connect: (reports: NodeReports) => SupervisedHandle
   readonly onChange: () => void
 }
 
 export class SupervisedNode {
   readonly #options: SupervisedNodeOptions
   #record: NodeRecord
-  readonly #process: NodeHandle
+  readonly #process: SupervisedHandle
   /** The last report of its supervisor. An answer to a request from before it is out of date. */
   #status: ProcessStatus | undefined
   /** When it last became ready. */

@@ -6,6 +6,7 @@ import { marked } from 'marked'
 import { expect, test } from 'vitest'
 import { $ } from 'zx'
 import { parseResources } from '../chaos/experiment/resources.ts'
+import { testnetKindIn } from '../sdk/presets.ts'
 import { silentProgram } from './generate/command-page.ts'
 
 const MAX_WORDS = 35_000
@@ -81,7 +82,8 @@ test('every complete Testnet and ChaosExperiment in a block is valid', () => {
     .flatMap(({ page, text }) => text.split(/^---$/m).map(text => ({ page, text })))
     .filter(({ text }) => isComplete(text))
   expect(resources.length).toBeGreaterThan(10)
-  for (const { page, text } of resources) expect.soft(() => parseResources(text, page)).not.toThrow()
+  for (const { page, text } of resources)
+    expect.soft(() => parseResources(text, page, testnetKindIn(page))).not.toThrow()
 })
 
 /** Returns the commands and options that a line of a shell gives to `trellis`, and that it does not have. */

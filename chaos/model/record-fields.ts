@@ -8,4 +8,4 @@ export const MAX_TEXT_CHARS = 4_096
 
 export const text = z.string().max(MAX_TEXT_CHARS)
 
-export const node = z.string().max(253)
+export const recordedName = z.string().max(253)

@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { joinTimeSchema } from '../../api/join-time.ts'
 import { promiseFields } from '../../api/promises.ts'
 import { MAX_SERVICES, MAX_USED_NODES } from '../../api/service.ts'
-import { millis, node, text } from './record-fields.ts'
+import { millis, recordedName as node, text } from './record-fields.ts'
 
 /** A thousand validators, with their seeds and other nodes. */
 export const MAX_RUN_NODES = 1_200

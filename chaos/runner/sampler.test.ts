@@ -18,7 +18,10 @@ test('polls many nodes in batches, and a node that does not answer keeps no batc
       throw new Error('no answer')
     },
   })) as unknown as NodeClient[]
-  const sampler = new Sampler(clients, startRecording(healthyRun(), Date.now), { intervalMs: 60_000, now: Date.now })
+  const run = healthyRun()
+  const nodes = clients.map(({ name }) => ({ ...run.testnet.nodes[0]!, name }))
+  const recorder = startRecording({ ...run, testnet: { ...run.testnet, nodes } }, Date.now)
+  const sampler = new Sampler(clients, recorder, { intervalMs: 60_000, now: Date.now })
   const { silent } = await new Promise<Sampler['rounds'][number]>(resolve => sampler.start(resolve))
   await sampler.stop()
   expect(silent).toEqual(clients.map(({ name }) => name))

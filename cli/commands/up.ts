@@ -57,9 +57,9 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
   const cluster = chosen?.withNamespaceOf(document.testnet)
   const command = (words: string): string => cluster?.command(words) ?? `\`trellis ${words}\``
   const words = isAttached(document.testnet.spec)
-    ? { up: 'is attached', down: 'is detached', ends: 'detaches from its nodes' }
-    : { up: 'runs', down: 'is down', ends: 'deletes it with its data' }
-  const next = `${command(`status ${name}`)} shows its status, ${command(`down ${name}`)} ${words.ends}`
+    ? { up: 'is attached', down: 'is detached', ends: `${command(`down ${name}`)} detaches, and deletes no node` }
+    : { up: 'runs', down: 'is down', ends: `${command(`down ${name}`)} deletes it with its data` }
+  const next = `${command(`status ${name}`)} shows its status, ${words.ends}`
   const lifetime = detach || cluster ? 'detached' : 'foreground'
   const driver = await driverOf(cluster, terminal)
   const progress = stderrProgress(terminal.live)

@@ -17,7 +17,7 @@ import { BlockBatch } from './block-batch.ts'
 import { BROADCAST_BATCH, broadcast, cometbftTransactionId, keyValueWrites } from './load.ts'
 import { cometbft } from './preset/cometbft.ts'
 import { heightOfRound, roundOf } from './round.ts'
-import { askCometbft, type CometbftMethod, failedTransactions, limits, parseAnswer } from './rpc.ts'
+import { askCometbft, type CometbftMethod, failedTransactions, limits, parseCometbftAnswer } from './rpc.ts'
 import { nextTurn, type RankedValidator } from './turns.ts'
 
 /** Blocks that `blockchain` returns at most. */
@@ -51,7 +51,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
 
   async function ask<M extends CometbftMethod>(method: M, params?: object) {
     const result = batch.take(method, params)
-    return result ? parseAnswer(method, result) : await askCometbft(url, method, params)
+    return result ? parseCometbftAnswer(method, result) : await askCometbft(url, method, params)
   }
 
   /** A validator that joined with a key of its own is named by its address. */

@@ -116,11 +116,11 @@ export async function askCometbft<M extends CometbftMethod>(
   params: object = {},
   ownLimits = limits,
 ): Promise<Answer<M>> {
-  return parseAnswer(method, await callRpc(url, { jsonrpc: '2.0', method, params }, ownLimits))
+  return parseCometbftAnswer(method, await callRpc(url, { jsonrpc: '2.0', method, params }, ownLimits))
 }
 
 /** Returns the checked result of a call. @throws ContractError */
-export const parseAnswer = <M extends CometbftMethod>(method: M, result: unknown): Answer<M> =>
+export const parseCometbftAnswer = <M extends CometbftMethod>(method: M, result: unknown): Answer<M> =>
   parseResult(schemas[method], method, result) as Answer<M>
 
 /**

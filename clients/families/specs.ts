@@ -17,8 +17,6 @@ export const protocolSpecs = { cometbft: cometbftProtocol, cosmos: cosmosProtoco
 
 /** The values of `chain.execution`: the clients that execute the blocks of Trellis' own chain. */
 export const executionSpecs = { geth: gethExecution }
-/** The source of the program that runs a node beside such a client. */
-export const EXECUTION_SOURCE = 'clients/ethereum/execution/main.ts'
 
 /** The presets that are code (ADR 68), with the ports that their users expect. A protocol's first is its default. */
 export const clientSpecs = {

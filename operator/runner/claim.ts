@@ -30,7 +30,7 @@ export interface ClaimOptions {
   readonly object: Intent<ConfigMap>
 }
 
-export class RunClaim {
+export class RunnerClaim {
   readonly #options: ClaimOptions
   #data: ConfigMap['binaryData']
   #version: string | undefined

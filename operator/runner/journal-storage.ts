@@ -14,7 +14,7 @@ import type { Api } from '../runtime/api.ts'
 import { controlledBy } from '../runtime/owner.ts'
 import { type ConfigMap, resources } from '../runtime/resource.ts'
 import type { Intent, Writer } from '../runtime/writer.ts'
-import { dataOwnedBy, RunClaim } from './claim.ts'
+import { dataOwnedBy, RunnerClaim } from './claim.ts'
 import { persistently } from './persistently.ts'
 
 const JOURNAL_KEY = 'journal.jsonl.gz'
@@ -66,7 +66,7 @@ export class JournalStorage {
   readonly #writer: Writer
   readonly #holder: string
   readonly #owner: StoredExperiment
-  readonly #claim: RunClaim
+  readonly #claim: RunnerClaim
   readonly #inTurn = pLimit(1)
   #index = indexIn(undefined)
   #lines: string[] = []
@@ -83,7 +83,7 @@ export class JournalStorage {
     this.#owner = owner
     const { namespace, uid = '' } = owner.metadata
     const name = journalObject(owner.metadata.name)
-    this.#claim = new RunClaim({
+    this.#claim = new RunnerClaim({
       api,
       writer,
       holder,

@@ -14,7 +14,7 @@ export interface OtherBuild {
 }
 
 /** Where the programs of a node run. */
-export interface Placement {
+export interface ProgramPlacement {
   /** A command that runs the words after it in the node's namespaces. */
   readonly enter?: readonly string[] | undefined
   readonly nice?: number | undefined
@@ -23,7 +23,10 @@ export interface Placement {
 }
 
 /** Returns the command that runs `command` at this place, as the same process. */
-export function commandLine(command: readonly string[], { enter = [], nice = 0, tracer = [] }: Placement): string[] {
+export function commandLine(
+  command: readonly string[],
+  { enter = [], nice = 0, tracer = [] }: ProgramPlacement,
+): string[] {
   return [...(nice > 0 ? ['nice', '-n', `${nice}`] : []), ...enter, ...tracer, ...command]
 }
 

@@ -12,7 +12,7 @@ import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { type AskTracer, type TracerCommand, tracerAt } from '../host/native.ts'
 import type { ChildOptions, NodeChild } from '../node-child.ts'
 import type { NodeProcess } from '../node-process.ts'
-import { commandLine, type Placement, withScriptPaths } from './command-line.ts'
+import { commandLine, type ProgramPlacement, withScriptPaths } from './command-line.ts'
 import { podLayout, podProcess } from './containers/spawn.ts'
 import { IndirectChild } from './indirect-child.ts'
 import type { LifeEnd, NodeLife } from './node-life.ts'
@@ -25,7 +25,7 @@ const DRAIN_MS = workLimitMs(1_000)
 const GONE_WITHIN_MS = workLimitMs(3_000)
 const GONE_POLL_MS = workLimitMs(5)
 
-export interface GroupPlace extends Pick<Placement, 'enter' | 'nice'> {
+export interface GroupPlace extends Pick<ProgramPlacement, 'enter' | 'nice'> {
   /** Takes the place of `enter` for the first process, and also prepares the namespaces for a start. */
   readonly enterFirst?: readonly string[] | undefined
   readonly tracer: TracerCommand

@@ -3,7 +3,7 @@ import { crashesOf, type ProcessExit } from '../../api/node-exit.ts'
 import { type PodTrouble, podTroubleSchema, TROUBLE_PATH } from '../../api/pod-supervisor.ts'
 import { requestText } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
-import type { Readiness } from '../http/readiness.ts'
+import type { Readiness } from '../readiness.ts'
 import { CRASH_WINDOW_MS } from './restart-policy.ts'
 
 const MAX_ANSWER_BYTES = 16_384

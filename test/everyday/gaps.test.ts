@@ -12,7 +12,8 @@ const spread = (height: number): number => 7 * height + (height % 3)
 
 function withGaps(text: string): RunRecord {
   const isHeight = (key: string): boolean => key === 'height' || key === 'fromHeight'
-  const record: RunRecord = JSON.parse(text, (key, value) => (isHeight(key) ? spread(value) : value))
+  const current = JSON.stringify(parseRunRecord(text))
+  const record: RunRecord = JSON.parse(current, (key, value) => (isHeight(key) ? spread(value) : value))
   for (const { status } of record.samples)
     if (status?.recent)
       status.heights = status.recent.map((_, depth) => spread(Math.floor(status.head.height / 7) - depth))

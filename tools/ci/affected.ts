@@ -40,7 +40,7 @@ const onRequest: readonly (readonly [part: RegExp, words: RegExp])[] = [
   [/^(tui\/|sdk\/watch\/)/, /(\[|run\()'open'|--open|servePage|['` ]watch['`; ]/],
   [/^sim\//, /--simulated|Simulator/],
   [
-    /^clients\/(sidecar|execution)\//,
+    /^clients\/(sidecar|observer|generic|bitcoin|cometbft|cosmos|ethereum)\//,
     /\b(protocol|execution): [a-z$'"]|chainFieldOf|exampled|examples\/clients|'clients\//,
   ],
   [/^(operator\/|sdk\/(cluster|install)\/|(cli|sdk)\/.*cluster\.ts|charts\/)/, /kube|--context|'(un)?install'/i],

@@ -45,18 +45,14 @@ describe('a change', () => {
   test.each([
     ['web light worker.ts', 'test/web/page test/web/light-node test/cluster/cases/quickstart', 'test/process/kill'],
     ['web page.css', 'test/web/page test/release/install', 'test/clients/cometbft test/cluster/cases/life'],
-    [
-      'clients sidecar cometbft-api.ts',
-      'test/clients/cometbft test/cluster/cases/clients',
-      'test/web/page test/process/kill',
-    ],
+    ['clients cometbft api.ts', 'test/clients/cometbft test/cluster/cases/clients', 'test/web/page test/process/kill'],
     [
       'node peers policy.ts',
       'node/peers/policy test/process/hostile test/process/simulated-peers',
       'test/chart/values',
     ],
     ['sim stubs tcp.ts', 'test/everyday/story test/process/simulated-attacks', 'test/clients/cometbft'],
-    ['chaos agent server.ts', 'test/agent/lease.kernel test/cluster/cases/chaos-partition', 'test/process/hostile'],
+    ['runtime network server.ts', 'test/agent/lease.kernel test/cluster/cases/chaos-partition', 'test/process/hostile'],
     ['operator main.ts', 'test/operator/process.api test/cluster/cases/life', 'test/clients/cometbft'],
     ['tui dashboard.ts', 'test/watch/watch test/watch/terminal', 'test/clients/cometbft test/process/kill'],
     ['charts trellis values.yaml', 'test/chart/templates test/cluster/cases/quickstart', 'test/process/kill'],

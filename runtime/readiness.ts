@@ -1,8 +1,7 @@
 // Reads /readyz of a node process.
 
-import { requestText } from '../../foundation/http-request.ts'
-import { tryParseJson } from '../../foundation/json.ts'
-import type { NodeReader } from './view.ts'
+import { requestText } from '../foundation/http-request.ts'
+import { tryParseJson } from '../foundation/json.ts'
 
 const limits = { withinMs: 1_000, maxBytes: 1_048_576 }
 const MAX_REASON_CHARS = 512
@@ -36,8 +35,16 @@ export async function readinessOf(host: string, port: number): Promise<Readiness
   }
 }
 
+/** What a node says about its readiness. */
+interface ReadinessSource {
+  ready(): boolean
+  storeFailure(): string | undefined
+  problem?(): string | undefined
+  waitsFor?(): string | undefined
+}
+
 /** Returns the readiness of a node of this process. */
-export function readinessIn(view: NodeReader): Readiness {
+export function readinessIn(view: ReadinessSource): Readiness {
   const reason = view.storeFailure() ?? view.problem?.()
   if (reason !== undefined) return { state: 'unable', reason: reason.slice(0, MAX_REASON_CHARS) }
   if (view.ready()) return { state: 'ready' }
