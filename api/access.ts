@@ -25,6 +25,7 @@ export type ChainParameters = Readonly<Record<string, string>>
 /** What is the same at all nodes of a testnet. */
 export interface ChainAccess {
   readonly testnet: string
+  /** Empty when it is unknown. */
   readonly chainId: string
   /** Further facts of the chain, such as its denomination. */
   readonly parameters: ChainParameters
@@ -48,7 +49,7 @@ export const nodeVariables = (nodes: readonly { name: string; endpoints: Endpoin
 export const accessVariables = (chain: ChainAccess, endpoints: Endpoints): Record<string, string> => ({
   ...toVariables('', { testnet: chain.testnet }),
   // With a prefix, so that a client cannot set a variable that Trellis reads, such as TRELLIS_HOME.
-  ...toVariables('chain ', { id: chain.chainId, ...chain.parameters }),
+  ...toVariables('chain ', { ...(chain.chainId && { id: chain.chainId }), ...chain.parameters }),
   ...toVariables('', endpoints, ' url'),
   ...Object.assign({}, ...chain.accounts.map((account, index) => toVariables(`account ${index} `, account))),
 })

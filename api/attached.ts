@@ -62,6 +62,16 @@ export type FaultCommand = keyof typeof undoCommands
 
 export const attachedPlaceholders = ['name', 'index', 'url', 'host', 'port'] as const
 
+/** Returns the values of those placeholders, each name after the prefix. `index`: that of the node in its group. */
+export function listedNodeValues({ name, url }: ListedNode, index: number, prefix = ''): Record<string, string> {
+  const { hostname: host, port, protocol } = new URL(url)
+  const values = { name, index, url: url.replace(/\/$/, ''), host, port: port || (protocol === 'https:' ? 443 : 80) }
+  return Object.fromEntries(Object.entries(values).map(([key, value]) => [`${prefix}${key}`, String(value)]))
+}
+
+/** Returns the part of a node's URL that goes before the paths of a mapping. */
+export const pathPrefixOf = (url: string): string => new URL(url).pathname.replace(/\/$/, '')
+
 /** Whether `cut` acts on one link. Otherwise it isolates its node. */
 export const cutsOneLink = ({ cut }: NodeCommands): boolean => placeholdersIn(cut).some(it => it.startsWith('other.'))
 

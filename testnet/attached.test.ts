@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest'
+import { accessVariables } from '../api/access.ts'
 import { testnetSchema } from '../api/testnet.ts'
 import { experimentSchema } from '../chaos/experiment/schema.ts'
 import { whyNoCommand } from '../chaos/faults/by-commands.ts'
 import { compile } from '../chaos/faults/compile.ts'
 import { canarySource } from './canary.ts'
+import { chainAccess } from './endpoints.ts'
 import { expand } from './expand.ts'
 import { testnetFacts } from './facts.ts'
 import { experimentOn } from './heal-time.ts'
@@ -44,4 +46,10 @@ test.each([
   const spec = { testnet: 'net', faults: [{ name: 'hit', duration: '10s', ...action }] }
   const experiment = experimentOn(experimentSchema.parse({ ...header, kind: 'ChaosExperiment', spec }), testnet)
   expect(whyNoCommand(compile(experiment, facts.nodes)[0]!, facts) ?? '').toMatch(reason)
+})
+
+test.each(['bitcoin', 'cometbft', 'ethereum'])('no id or account is made up for an attached %s chain', async api => {
+  const variables = async (reported = {}) => accessVariables(await chainAccess(attached({ api }), reported), {})
+  expect(await variables()).toEqual({ TRELLIS_TESTNET: 'net' })
+  expect(await variables({ chainId: '7' })).toEqual({ TRELLIS_TESTNET: 'net', TRELLIS_CHAIN_ID: '7' })
 })

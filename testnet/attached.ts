@@ -1,5 +1,5 @@
 // What follows from the file for a node that already runs. Pure.
-import { cutsOneLink, type ListedNode, type NodeCommands } from '../api/attached.ts'
+import { cutsOneLink, type ListedNode, listedNodeValues, type NodeCommands } from '../api/attached.ts'
 import { isProducer } from '../api/roles.ts'
 import type { TestnetGroup } from '../api/testnet.ts'
 import type { NodeSpec } from './spec.ts'
@@ -15,12 +15,8 @@ export function attachedFields(group: TestnetGroup, node: ListedNode, groupWeigh
 }
 
 /** Returns the values of the node's placeholders, each name after the prefix. */
-export function attachedValues({ name, index, attached }: NodeSpec, prefix = ''): Record<string, string> {
-  const { url } = attached!
-  const { hostname: host, port, protocol } = new URL(url)
-  const values = { name, index, url: url.replace(/\/$/, ''), host, port: port || (protocol === 'https:' ? 443 : 80) }
-  return Object.fromEntries(Object.entries(values).map(([key, value]) => [`${prefix}${key}`, String(value)]))
-}
+export const attachedValues = ({ name, index, attached }: NodeSpec, prefix = ''): Record<string, string> =>
+  listedNodeValues({ name, url: attached!.url }, index, prefix)
 
 /** Returns the names of the commands for `RunNode.commands`. */
 export const commandNames = (commands: NodeCommands): string[] => [

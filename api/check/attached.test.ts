@@ -33,6 +33,27 @@ test.each<[string, object, object?]>([
   expect('value' in checked ? '' : checked.violations.map(({ path }) => formatPath(path.slice(1))).join()).toBe(field)
 })
 
+const mapping = { head: { get: '/tip' }, block: { get: '/blocks/{height}' } }
+
+test.each<[string, string, object, boolean]>([
+  ['http://a:1', 'http://a:2', { api: { ...mapping, url: 'http://{host}:1' } }, true],
+  ['http://a:1', 'http://a:2', { api: { standard: 'bitcoin', url: 'http://me:secret@a:1' } }, true],
+  ['http://a:1', 'http://a:2', { status: ['ask', '{host}'] }, true],
+  ['http://a/?node=1', 'http://a/?node=2', { api: mapping }, true],
+  ['http://localhost:1/rpc', 'http://127.0.0.1:1/rpc/', { api: 'bitcoin' }, true],
+  ['http://a:1', 'http://b:1', { api: { ...mapping, url: 'http://{host}:2' } }, false],
+  ['http://a/1', 'http://a/2', { api: mapping }, false],
+  ['http://a/1', 'http://a/2', { api: { ...mapping, head: { get: "$string('/tip')" } } }, false],
+  ['http://a/?node=1', 'http://a/?node=2', { api: 'ethereum' }, false],
+  ['http://a:1', 'http://a:2', { api: { ...mapping, url: 'http://proxy', headers: { node: '{name}' } } }, false],
+  ['http://a:1', 'http://a:2', { status: ['ask', '{name}'] }, false],
+])('%s and %s with %j are refused as one node: %s', (a, b, exec, isRefused) => {
+  const group = { nodes: Object.entries({ a, b }).map(([name, url]) => ({ name, url })), client: { exec } }
+  const checked = check(group, { chain: { promises: { finality: 'none' } } })
+  const messages = 'value' in checked ? [] : checked.violations.map(({ message }) => message)
+  expect(messages).toEqual(isRefused ? [expect.stringContaining('at the same place as a')] : [])
+})
+
 test('a preset does not let Trellis write to attached nodes', () => {
   expect(check({ client: { from: './preset.yaml' } })).toHaveProperty('value.spec.groups.0.client.exec', {
     api: 'bitcoin',

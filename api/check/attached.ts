@@ -1,8 +1,18 @@
 // Rules of a Testnet whose nodes already run. It may have only the fields that Trellis can honour there.
-import { attachedPlaceholders, cutsOneLink, maySend, undoCommands } from '../attached.ts'
+import {
+  attachedPlaceholders,
+  cutsOneLink,
+  type ListedNode,
+  listedNodeValues,
+  maySend,
+  pathPrefixOf,
+  undoCommands,
+} from '../attached.ts'
+import { apiSettingsOf, isExpression } from '../client-api.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { hasOwnQuery } from '../exec.ts'
 import { valueAt } from '../explain.ts'
+import { fill } from '../placeholders.ts'
 import { isProducer } from '../roles.ts'
 import { type Testnet, type TestnetGroup, testnetSpecSchema } from '../testnet.ts'
 import { checkClientApi } from './client-api.ts'
@@ -50,6 +60,7 @@ export function checkAttached({ spec }: Testnet): RuleViolation[] {
       ...unhonoured(spec, defaults, []),
       ...when(chain.protocol !== 'exec', ['chain', 'protocol'], NOT_HERE, `remove it, and ${NAME_THE_API}`),
       ...when(network.topology.shape === 'random', ['network', 'topology'], NOT_HERE, 'remove it'),
+      ...checkDistinct(groups),
       ...needsSender(load, ['load']),
       ...needsSender(chain.promises?.emptyBlocks === false, ['chain', 'promises', 'emptyBlocks']),
       ...groups.flatMap((group, index) =>
@@ -94,6 +105,39 @@ function checkNodes(group: TestnetGroup, { groups }: Spec): RuleViolation[] {
       )
     }),
   ]
+}
+
+/** Refuses nodes that would be read at the same place, since one node always agrees with itself. */
+function checkDistinct(groups: Spec['groups']): RuleViolation[] {
+  const firstWith = new Map<string, ListedNode>()
+  return groups.flatMap((group, groupIndex) =>
+    group.nodes!.flatMap((node, index) => {
+      const request = headRequestText(group, node, index)
+      const first = request === undefined ? node : firstWith.getOrInsert(request, node)
+      // `checkNodes` reports equal URLs.
+      return when(
+        first.url !== node.url,
+        ['groups', groupIndex, 'nodes', index, 'url'],
+        `would be read at the same place as ${first.name}, which would hide a fork`,
+        'give each node its own host, port or path, and write `{url}` for any address in `client.exec`',
+      )
+    }),
+  )
+}
+
+/** Returns the request or command that reads the node's head, as a text to compare; undefined if either is invalid. */
+function headRequestText({ client }: TestnetGroup, node: ListedNode, index: number): string | undefined {
+  if (!URL.canParse(node.url)) return undefined
+  const { api, status, watch } = fill(client?.exec ?? {}, listedNodeValues(node, index))
+  if (!api) return (status ?? watch)?.join(' ')
+  const { url = node.url, headers, head } = apiSettingsOf(api)
+  const path = head?.get ?? head?.post ?? ''
+  const target = URL.parse(path.startsWith('/') ? `${pathPrefixOf(node.url)}${path}` : path, url)
+  if (!target) return undefined
+  if (target.hostname === 'localhost') target.hostname = '127.0.0.1'
+  // The path that an expression gives is not known yet.
+  const pathname = pathPrefixOf(isExpression(path) ? node.url : target.href)
+  return JSON.stringify([target.origin, pathname, target.search, headers, head])
 }
 
 function checkClient({ client }: TestnetGroup, spec: Spec): RuleViolation[] {

@@ -73,3 +73,10 @@ test.each([
   const logs = [...'abcdefgh'].map(letter => line(30_000, nodes[0]!, `x${letter.repeat(3)}y ${long}`))
   expect(expectOneScreen(swollen, { record, logs })).not.toContain('\u001b')
 })
+
+test.each(['no-steady-state', 'interrupted'] as const)('after %s, attached nodes are sent to their own logs', kind => {
+  const record = runWith(idleFault)
+  const verdict = judge(record)
+  const text = expectOneScreen({ ...verdict, fidelity: 'commands', cause: { ...verdict.cause!, kind } }, { record })
+  expect(text).toMatch(/\nTo do .* own log/)
+})

@@ -47,6 +47,15 @@ const advice: Readonly<Record<Doubt, string>> = {
   'internal-error': 'report this bug in Trellis, with the record of the run',
 }
 
+/** Trellis has neither the logs of attached nodes nor a say in their resources. */
+const attachedAdvice: typeof advice = {
+  ...advice,
+  'no-steady-state':
+    "see with `trellis check FILE` and in the nodes' own logs why they do not follow one chain; if they only need more time, raise `steadyState.within`",
+  'failed-command': 'fix the command, the step or the check, and run it again',
+  interrupted: "see in the node's own log why it went away, and run it again",
+}
+
 /** A label, its texts, and how many lines they may take. Each text begins a line. */
 type Row = readonly [label: string, texts: readonly string[], most: number]
 
@@ -127,7 +136,8 @@ const LAST_LINES = 4
 
 function causeRows(verdict: Verdict, lead: Finding | undefined, columns: number): Row[] {
   const { result, reason, cause, findings } = verdict
-  const toDo: Row = ['To do', result === 'inconclusive' && cause ? [advice[cause.kind as Doubt] ?? ''] : [], 3]
+  const fixes = verdict.fidelity === 'commands' ? attachedAdvice : advice
+  const toDo: Row = ['To do', result === 'inconclusive' && cause ? [fixes[cause.kind as Doubt] ?? ''] : [], 3]
   // What else is open in a run that was no test at all only follows from that.
   if (!lead || lead.id === 'conditions') return [toDo]
   const { at, nodes = [], evidence, limit } = lead

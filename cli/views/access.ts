@@ -10,7 +10,7 @@ export function accessLines(access: TestnetAccess, envCommand: string): string[]
   const node = defaultNode(access)
   const [account] = accounts
   const rows = Object.entries({
-    'chain id': chainId,
+    ...(chainId && { 'chain id': chainId }),
     ...parameters,
     ...node?.endpoints,
     ...(account && { 'funded account': account.address, 'its private key': account.privateKey }),

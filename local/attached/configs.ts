@@ -4,7 +4,7 @@ import { addAbortListener } from 'node:events'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type ListedNode, maySend } from '../../api/attached.ts'
+import { type ListedNode, maySend, pathPrefixOf } from '../../api/attached.ts'
 import { apiSettingsOf, requestVariables } from '../../api/client-api.ts'
 import { timeoutsOf } from '../../api/exec.ts'
 import { fill } from '../../api/placeholders.ts'
@@ -59,7 +59,7 @@ function observerConfigs(expanded: ExpandedTestnet, { dataDirOf, commandOf }: Ob
     const client: ObservedNode['client'] = {
       name: 'exec',
       speaks: { url, ...apiSettingsOf(exec.api) },
-      pathPrefix: new URL(url).pathname.replace(/\/$/, ''),
+      pathPrefix: pathPrefixOf(url),
       status: exec.status && commandOf(node, exec.status),
       watch: exec.watch && commandOf(node, exec.watch),
       submit: Array.isArray(exec.submit) ? commandOf(node, exec.submit) : exec.submit,

@@ -120,7 +120,7 @@ async function listNodes(testnet: LocalTestnet): Promise<WithNotes<NodeRow[]>> {
   const nodes = testnet.record?.nodes ?? []
   const observation = await observeNodes({ name: testnet.name, nodes: testnet.standing === 'running' ? nodes : [] })
   const value = nodeRows(nodes, observation.nodes)
-  const troubles = testnet.standing === 'running' ? nodeTroubles(testnet.name, value) : []
+  const troubles = testnet.standing === 'running' ? nodeTroubles(testnet.name, value, hasAttachedNodes({ nodes })) : []
   return { value, notes: [...deadNote(testnet), ...troubles] }
 }
 
@@ -143,7 +143,7 @@ async function report(testnet: LocalTestnet): Promise<WithNotes<TestnetReport>> 
       ...serviceConditions(rows),
     ],
   }
-  return { value, notes: nodeTroubles(name, rows) }
+  return { value, notes: nodeTroubles(name, rows, hasAttachedNodes(record)) }
 }
 
 function checkNode(

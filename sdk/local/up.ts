@@ -112,7 +112,7 @@ function startSupervisor(
         .finally(() => clearInterval(repeat))
         .then(now => now ?? ended().then(() => Promise.reject(interrupted)))
       wasReady = true
-      onChange = troubleReporter(name, ready.nodes, line => progress.line(line))
+      onChange = troubleReporter(name, ready.nodes, line => progress.line(line), hasAttachedNodes(ready))
       if (lifetime !== 'foreground') signal.removeEventListener('abort', stop)
       if (lifetime === 'detached') supervisor.order('detach')
       await warnIfUnconnected(ready, progress, signal)

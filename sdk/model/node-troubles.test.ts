@@ -14,3 +14,7 @@ test('a single node is named in the reason and in the command', () => {
     'a-0 cannot run: the disk of /net/a-0/data is full; `trellis restart net a-0` starts it again',
   ])
 })
+
+test('an attached node gets no command that Trellis would refuse', () => {
+  expect(nodeTroubles('net', [full('a-0')], true)).toEqual([expect.stringMatching(/is full; see the node's own log/)])
+})
