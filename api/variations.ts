@@ -34,7 +34,7 @@ const fieldValues = z
 export type VariedValue = z.infer<typeof fieldValues>[number]
 
 export const experimentVariationsSchema = named(fieldValues).meta({
-  description: `Lists of values by the path of their field, such as \`faults.far.duration: [10s, 60s]\`. The experiment runs once for each combination, up to ${MAX_COMBINATIONS} in all (docs/guides/matrix.md). A path begins below \`spec\`, and addresses the items of lists by their names. Write booleans and decimals in quotes. The prefix \`testnet.\` addresses the Testnet: each run then gets its own, which needs \`trellis chaos run --on FILE\` on one machine.`,
+  description: `Lists of values by the path of their field, such as \`faults.far.duration: [10s, 60s]\`. The experiment runs once for each combination, up to ${MAX_COMBINATIONS} in all (docs/guides/matrix.md). A path begins below \`spec\`, and addresses the items of lists by their names. Write booleans and decimals in quotes. The prefix \`testnet.\` addresses the Testnet: each run then gets its own, which needs \`trellis chaos run --on FILE\`.`,
   maxProperties: MAX_ENTRIES,
 })
 

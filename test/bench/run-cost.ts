@@ -15,8 +15,8 @@ import { checkoutOf } from './versus/builds.ts'
 /** The build in which each client had a sidecar that ended with it. */
 const OLDER_COMMIT = 'ee3a2048'
 const FAULTS = 60
-/** As many faults as a run may have. */
-const LONG_RUN_FAULTS = 256
+/** As many faults and repetitions as a run may have, over more than half an hour. */
+const LONG_RUN = { faults: 64, timing: { repeat: { times: 4, every: '18s' } } }
 
 const client = { args: ['--proxy_app', 'persistent_kvstore'] }
 const testnet = {
@@ -34,11 +34,12 @@ const actions = [
 ]
 
 /** Writes the files of a run in which each stage hits two nodes, and returns the arguments of its command. */
-function prepareRun(cli: CommandLine, count: number, duration: string): string[] {
+function prepareRun(cli: CommandLine, count: number, timing = {}): string[] {
   const faults = Array.from({ length: count }, (_, index) => ({
     name: `fault-${index}`,
     stage: 1 + Math.floor(index / 2),
-    duration,
+    duration: '4s',
+    ...timing,
     select: { names: [`validator-${index % 5}`] },
     ...actions[index % actions.length],
   }))
@@ -51,7 +52,7 @@ function prepareRun(cli: CommandLine, count: number, duration: string): string[]
 async function cpuRows(checkout: string, column: string, { say, trials = FAULTS }: BenchOptions): Promise<Row[]> {
   const cli = commandLine(realNodes, join(checkout, 'bin/trellis'))
   try {
-    const cost = await measureOwnCost(cli, prepareRun(cli, trials, '4s'))
+    const cost = await measureOwnCost(cli, prepareRun(cli, trials))
     if (cost.stdout === '') throw new Error(`${column}: the run has no verdict:\n${cost.stderr}`)
     const { result, reason } = JSON.parse(cost.stdout) as Verdict
     say(`${column}: ${result}: ${reason}`)
@@ -73,7 +74,7 @@ async function cpuRows(checkout: string, column: string, { say, trials = FAULTS 
 
 async function memoryRow({ say }: BenchOptions): Promise<Row> {
   const cli = commandLine(realNodes)
-  const { child, ended } = cli.start(prepareRun(cli, LONG_RUN_FAULTS, '14s'))
+  const { child, ended } = cli.start(prepareRun(cli, LONG_RUN.faults, LONG_RUN.timing))
   try {
     const minutes: number[] = []
     while (minutes.length < 30) {

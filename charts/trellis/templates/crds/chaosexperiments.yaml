@@ -1426,7 +1426,7 @@ spec:
                       maxLength: 128
                       x-kubernetes-int-or-string: true
                     x-kubernetes-list-type: atomic
-                  description: "Lists of values by the path of their field, such as `faults.far.duration: [10s, 60s]`. The experiment runs once for each combination, up to 64 in all (docs/guides/matrix.md). A path begins below `spec`, and addresses the items of lists by their names. Write booleans and decimals in quotes. The prefix `testnet.` addresses the Testnet: each run then gets its own, which needs `trellis chaos run --on FILE` on one machine."
+                  description: "Lists of values by the path of their field, such as `faults.far.duration: [10s, 60s]`. The experiment runs once for each combination, up to 64 in all (docs/guides/matrix.md). A path begins below `spec`, and addresses the items of lists by their names. Write booleans and decimals in quotes. The prefix `testnet.` addresses the Testnet: each run then gets its own, which needs `trellis chaos run --on FILE`."
                   maxProperties: 32
                   x-kubernetes-validations:
                     - rule: self.all(field, !field.startsWith('testnet.'))
