@@ -40,10 +40,11 @@ export async function writeDump(driver: Driver, source: DumpSource, folder: stri
     ...source.files,
   }
   // All are read before any is written, because one file may repeat the secrets of another.
-  const files = await limit.map(Object.entries(readers), async ([path, read]) => ({
-    path,
-    value: await attempt(path, read),
-  }))
+  const reads = Object.entries(readers).map(([path, read]) => ({ path, result: limit(read) }))
+  await Promise.allSettled(reads.map(({ result }) => result))
+  // What is missing is listed in the order of the files, and not in that of the errors.
+  const files: { path: string; value: unknown }[] = []
+  for (const { path, result } of reads) files.push({ path, value: await attempt(path, () => result) })
   const keys =
     testnet && ((await attempt('the keys to redact', () => keysOfTestnet(testnet))) ?? [secretSeedOf(testnet)])
   const written = secretsIn(files.filter(({ value }) => typeof value === 'object'))

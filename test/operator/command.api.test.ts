@@ -154,6 +154,16 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
     expect(await outcome(demo)).toMatchObject({ code: 3, stderr: expect.stringContaining('use `trellis demo`') })
   })
 
+  test('adds a node to a running testnet whose file has changed', async () => {
+    await inCluster('up', small('growing'))
+    expect(await inCluster('up', small('growing', { miners: 3 }))).toMatchObject({
+      code: 0,
+      stderr: expect.stringMatching(/growing changed/),
+      stdout: expect.stringMatching(/\nminers-2 .*ready/),
+    })
+    await inCluster('down', 'growing')
+  })
+
   test('reports what the API server refuses, with the field', async () => {
     await inCluster('up', small('strict'), '--detach')
     expect(await inCluster('up', small('strict', { field: 'seed: other' }))).toMatchObject({
