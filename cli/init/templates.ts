@@ -4,6 +4,7 @@ import { chainFieldOf } from '../../api/check/protocol.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { type ClientName, isPresetFile, type PresetFile } from '../../api/protocols.ts'
 import { clients } from '../../clients/families/presets.ts'
+import { presetFileSpecs } from '../../clients/families/specs.ts'
 
 /** `trellis` is our own node. */
 export type StarterClient = 'trellis' | ClientName | PresetFile | 'exec'
@@ -97,7 +98,7 @@ export function renderStarterExperiment(client: StarterClient): string {
   const lostTransactions =
     client === 'exec' ? 'Needs `submit` in the testnet.\n    # ' : 'Every accepted one must reach a block.\n    '
   const transactions =
-    client === 'monero'
+    isPresetFile(client) && 'takesNoTransactions' in presetFileSpecs[client]
       ? 'This preset has no `submit`, so Trellis sends no test transactions.'
       : `Trellis sends test transactions during the run. ${lostTransactions}lostTransactions: 0`
   return `# yaml-language-server: $schema=./${starterFiles.experimentSchema}
