@@ -1,4 +1,4 @@
-// What the observer is told about a node: its address and the declared facts, and what only its starter can know.
+// What the observer knows about a node: its address and the declared facts, and what only its starter can know.
 import type { Genesis } from '../../api/node-config.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
