@@ -3,9 +3,10 @@ import { existsSync, statSync } from 'node:fs'
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { testnetKind } from '../api/check/testnet.ts'
 import { InputError } from '../api/errors.ts'
+import { type ExecSettings, sendsTransactions } from '../api/exec.ts'
 import { type Kind, parseDocuments } from '../api/parse.ts'
 import { type PresetLayer, type PresetReader, presetKind, resolvePresets, splitClient } from '../api/preset.ts'
-import { isPresetFile, presetFiles } from '../api/protocols.ts'
+import { isPresetFile, type PresetFile, presetFiles } from '../api/protocols.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { packageFolder } from '../foundation/package-folder.ts'
 import { readInput } from './input-file.ts'
@@ -34,6 +35,12 @@ export const testnetKindIn = (file: string): Kind<Testnet> => ({
   ...testnetKind,
   resolve: plain => resolvePresets(plain, from => readPreset(from, dirname(file), dirname(file), 1)),
 })
+
+/** Tells whether a preset file that comes with Trellis says how to send transactions. */
+export function presetSends(name: PresetFile): boolean {
+  const [{ client }] = readPreset(name, '.', '.', 1) as [PresetLayer]
+  return sendsTransactions(client.exec as ExecSettings)
+}
 
 /** `base`: the folder of the file that names the preset. `home`: that of the testnet. @throws InputError, UsageError */
 function readPreset(from: string, base: string, home: string, depth: number): ReturnType<PresetReader> {

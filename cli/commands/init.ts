@@ -8,6 +8,7 @@ import { clients } from '../../clients/families/presets.ts'
 import { presetFileSpecs } from '../../clients/families/specs.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { UsageError } from '../../sdk/errors.ts'
+import { presetSends } from '../../sdk/presets.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
 import {
@@ -39,7 +40,7 @@ export function addInit(program: Command, terminal: Terminal): void {
       const readSchema = (name: string): string => readFileSync(join(packageFolder(), 'schemas', name), 'utf8')
       writeNewFiles(folder, {
         [starterFiles.testnet]: renderStarterTestnet(client),
-        [starterFiles.experiment]: renderStarterExperiment(client),
+        [starterFiles.experiment]: renderStarterExperiment(client, isPresetFile(client) && !presetSends(client)),
         [starterFiles.testnetSchema]: readSchema('testnet.json'),
         [starterFiles.experimentSchema]: readSchema('chaos-experiment.json'),
       })

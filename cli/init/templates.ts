@@ -4,7 +4,6 @@ import { chainFieldOf } from '../../api/check/protocol.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { type ClientName, isPresetFile, type PresetFile } from '../../api/protocols.ts'
 import { clients } from '../../clients/families/presets.ts'
-import { presetFileSpecs } from '../../clients/families/specs.ts'
 
 /** `trellis` is our own node. */
 export type StarterClient = 'trellis' | ClientName | PresetFile | 'exec'
@@ -94,13 +93,12 @@ ${client === 'trellis' ? OWN_GROUPS : clientGroups(client)}
 }
 
 /** Returns the text of the experiment's file. */
-export function renderStarterExperiment(client: StarterClient): string {
+export function renderStarterExperiment(client: StarterClient, lacksSubmit: boolean): string {
   const lostTransactions =
     client === 'exec' ? 'Needs `submit` in the testnet.\n    # ' : 'Every accepted one must reach a block.\n    '
-  const transactions =
-    isPresetFile(client) && 'takesNoTransactions' in presetFileSpecs[client]
-      ? 'This preset has no `submit`, so Trellis sends no test transactions.'
-      : `Trellis sends test transactions during the run. ${lostTransactions}lostTransactions: 0`
+  const transactions = lacksSubmit
+    ? 'This preset has no `submit`, so Trellis sends no test transactions.'
+    : `Trellis sends test transactions during the run. ${lostTransactions}lostTransactions: 0`
   return `# yaml-language-server: $schema=./${starterFiles.experimentSchema}
 # Cuts the testnet in half, reconnects it, and judges whether it heals.
 apiVersion: ${API_VERSION}

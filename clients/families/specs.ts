@@ -33,7 +33,7 @@ export const presetFileSpecs = {
     program: 'etcd',
     source: 'the Debian package etcd-server, which works without root too (docs/start/install.md)',
   },
-  monero: { program: 'monerod', source: 'the Debian package monero', takesNoTransactions: true },
+  monero: { program: 'monerod', source: 'the Debian package monero' },
 }
 
 /** The programs of which Trellis can build any release. */
