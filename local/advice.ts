@@ -1,7 +1,8 @@
 // Advice about a testnet of this machine: commands to run, and which data they delete. Pure.
 
 /** Always says which data `down` deletes. */
-export const downAdvice = (testnet: string): string => `\`trellis down ${testnet}\` deletes it with its data`
+export const downAdvice = (testnet: string, isAttached = false): string =>
+  `\`trellis down ${testnet}\` ${isAttached ? 'detaches, and deletes no node' : 'deletes it with its data'}`
 
 export const upAdvice = ({ file, name }: { readonly file: string; readonly name: string }): string =>
   `\`trellis up ${file} --name ${name}\` starts it again with its data`

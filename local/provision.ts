@@ -29,7 +29,7 @@ import { chooseNetwork } from './network/choice.ts'
 import { placesOf } from './places.ts'
 import { identityOf } from './process-identity.ts'
 import { nodeProgram } from './program.ts'
-import { type NodeAddress, type TestnetRecord, writeRecord } from './record.ts'
+import { hasAttachedNodes, type NodeAddress, type TestnetRecord, writeRecord } from './record.ts'
 import type { SavedFile } from './saved/archive.ts'
 import { continuing, whyOtherChain } from './saved/manifest.ts'
 import { setUp } from './setup.ts'
@@ -211,7 +211,7 @@ function usable(root: string, testnet: Testnet): LocalTestnet | undefined {
     throw new LocalError(
       'name-in-use',
       `testnet ${name} ${state} (process ${record?.supervisor?.pid}, from ${record?.file})`,
-      `${downAdvice(name)}; --name NAME starts this one under another name`,
+      `${downAdvice(name, hasAttachedNodes(record))}; --name NAME starts this one under another name`,
     )
   }
   if (!record) return found

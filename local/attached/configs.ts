@@ -91,7 +91,7 @@ export const commandsUntil = (signal: AbortSignal): Pick<NodeProcess, 'spawn'> =
 
 /**
  * Returns the testnet with the identities and weights that its nodes report.
- * @throws LocalError when a node does not answer, or is not the validator that the file says
+ * @throws LocalError when a node does not answer, is listed twice, or is not the validator that the file says
  */
 export async function identifyNodes(
   testnet: Testnet,
@@ -108,6 +108,7 @@ export async function identifyNodes(
     const ask = async (node: NodeSpec, index: number) =>
       [node.name, await identify(node, configs[index]!, AbortSignal.any([signal, done.signal]))] as const
     const found = new Map(await Promise.all(expanded.nodes.map(ask)))
+    refuseSameNode(found)
     const groups = testnet.spec.groups.map(group => ({
       ...group,
       nodes: group.nodes!.map(node => ({ ...node, ...found.get(node.name) })),
@@ -116,6 +117,17 @@ export async function identifyNodes(
   } finally {
     done.abort()
     rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+/** Throws when two URLs lead to one node, which always agrees with itself. */
+function refuseSameNode(found: ReadonlyMap<string, Partial<ListedNode>>): void {
+  const firstWith = new Map<string, string>()
+  for (const [name, { peerId }] of found) {
+    const first = peerId ? firstWith.getOrInsert(peerId, name) : name
+    if (first === name) continue
+    const problem = `${first} and ${name} both report the id ${peerId}, so they are one node, which would hide a fork`
+    throw new LocalError('node-failed', problem, 'list each node once, at a URL that leads only to it')
   }
 }
 

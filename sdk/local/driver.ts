@@ -126,7 +126,9 @@ async function listNodes(testnet: LocalTestnet): Promise<WithNotes<NodeRow[]>> {
 
 const deadNote = ({ name, standing, record }: LocalTestnet): string[] =>
   standing === 'dead'
-    ? [`the supervisor of ${name} is gone; ${upAdvice({ file: 'FILE', ...record, name })}, ${downAdvice(name)}`]
+    ? [
+        `the supervisor of ${name} is gone; ${upAdvice({ file: 'FILE', ...record, name })}, ${downAdvice(name, hasAttachedNodes(record))}`,
+      ]
     : []
 
 async function report(testnet: LocalTestnet): Promise<WithNotes<TestnetReport>> {

@@ -117,8 +117,15 @@ describe.skipIf(!canRun)('nodes that already run', { timeout: 300_000 }, () => {
       ['explore', 'net.yaml'],
     ])
       expect((await cli.run(...args)).stderr).toContain('Trellis did not start the nodes of attached')
+    expect((await cli.run('up', '-d', 'net.yaml')).stderr).toContain('detaches, and deletes no node')
     expect((await cli.run('down')).stdout).toContain('is detached')
     expect(await answers(1)).toBe(true)
+  })
+
+  test('are refused where two URLs lead to one of them', async () => {
+    const nodes = [...example.spec.groups[0].nodes, { name: 'again', url: `http://${host}:26607` }]
+    const { stderr } = await cli.run('up', '-d', testnetWith({ nodes }))
+    expect(stderr).toContain('node0 and again both report the id')
   })
 
   test('pass where only a part is listed, and get no transaction unless the file says how', async () => {
