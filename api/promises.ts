@@ -5,6 +5,7 @@ import { namesIn, protocolSpecs, standardApiSpecs } from '../clients/families/sp
 import type { StandardApi } from './client-api.ts'
 import type { Protocol } from './protocols.ts'
 import { duration } from './units.ts'
+import { findingIds } from './verdict.ts'
 
 /** `unknown` is what Trellis assumes of a program that does not say. */
 const blockSchedules = ['lottery', 'turns', 'slots', 'duties', 'leader', 'unknown'] as const
@@ -13,6 +14,7 @@ const finalityKinds = ['checkpoints', 'instant', 'reported', 'none'] as const
 export type FinalityKind = (typeof finalityKinds)[number]
 
 const MAX_PATTERN_CHARS = 200
+const GAP_NAME = new RegExp(`^(${findingIds.join('|')}|(service|check)-.+)$`)
 
 function isPattern(text: string): boolean {
   try {
@@ -110,9 +112,16 @@ export const promiseFields = {
     .describe(
       'A regular expression for the message with which a release halts at the height of an upgrade. Case is ignored, and the message must also name the height. Default: `\\b(halt|upgrade)`.',
     ),
+  acceptGaps: z
+    .array(z.string().max(80).regex(GAP_NAME, 'is not the id of a finding, such as `durability` or `service-NAME`'))
+    .max(32)
+    .optional()
+    .describe(
+      'Promises that may stay untested, by the ids of their findings, such as `[durability]`. A run is inconclusive if one of its faults tests a promise and Trellis could not check it. With this field the run can pass, and its sentence names the gap. A violation that Trellis does see still fails the run. Default: none.',
+    ),
 }
 /** The promises that a file may state for Trellis' own chain. The others follow from its code. */
-export const ownChainPromises: readonly string[] = ['blockWithin', 'respondsWithin']
+export const ownChainPromises: readonly string[] = ['blockWithin', 'respondsWithin', 'acceptGaps']
 const promises = z.strictObject(promiseFields)
 export type ChainPromises = Readonly<z.infer<typeof promises>>
 
@@ -120,7 +129,7 @@ export type ChainPromises = Readonly<z.infer<typeof promises>>
 export const promisesSpec = promises
   .partial()
   .describe(
-    "What the chain guarantees, and therefore what a verdict demands of it (docs/how-it-works/verdicts.md). Trellis' own chain takes only `blockWithin` and `respondsWithin`.",
+    "What the chain guarantees, and therefore what a verdict demands of it (docs/how-it-works/verdicts.md). Trellis' own chain takes only `blockWithin`, `respondsWithin` and `acceptGaps`.",
   )
 
 const usual = { emptyBlocks: true, validators: 'fixed', survivesCrash: 'blocks', prunes: false } as const

@@ -38,6 +38,7 @@ export const doubtKinds = [
   'late-machine',
   'too-short',
   'missing-data',
+  'untested',
   'no-effect',
   'no-steady-state',
   'failed-command',
@@ -62,6 +63,8 @@ export interface Finding {
   readonly limit: string
   /** false fails the run. null means unknown, and makes a run inconclusive that has not failed. */
   readonly passed: boolean | null
+  /** What a pass rests on, such as 4 of the unit `restart`. The count is never 0. */
+  readonly checked?: { readonly count: number; readonly unit: string }
   /** Absent when it has passed. */
   readonly cause?: FindingCause
   /** The first bad moment, in milliseconds on the clock of the record. Absent when it has passed, or is about no moment. */
@@ -81,8 +84,26 @@ export interface Remark {
   /** The check that made it, which may have no finding in this run. */
   readonly id: Finding['id']
   readonly text: string
-  /** The text says why a part of that check is not possible with these clients. */
-  readonly isUnmeasured: boolean
+}
+
+/** Why a check could not test its promise, or a part of it. */
+export interface Gap {
+  /** Completes "it was not tested:". */
+  readonly reason: string
+  /** What to change, in the imperative. */
+  readonly fix: string
+  /** false where the chain does not make the promise. */
+  readonly isPromised?: boolean
+}
+
+export interface JudgedGap extends Omit<Gap, 'isPromised'> {
+  /** The check, whose id is also the name of the promise. */
+  readonly id: Finding['id']
+  /**
+   * `blocking`: the run cannot pass. `accepted`: it can, because of `promises.acceptGaps`. `not-promised`: the chain
+   * does not make the promise. `no-fault`: no fault of the run tests it.
+   */
+  readonly status: 'blocking' | 'accepted' | 'not-promised' | 'no-fault'
 }
 
 export const MAX_EVIDENCE = 16
@@ -177,6 +198,8 @@ export interface Verdict {
   /** The figures before, during and after the faults. */
   readonly phases: readonly PhaseFigures[]
   readonly findings: readonly Finding[]
+  /** What the run could not test; absent without any. None of these has a finding that passed or failed. */
+  readonly gaps?: readonly JudgedGap[] | undefined
   readonly remarks: readonly Remark[]
 }
 

@@ -9,7 +9,7 @@ import { parseResources } from '../chaos/experiment/resources.ts'
 import { testnetKindIn } from '../sdk/presets.ts'
 import { silentProgram } from './generate/command-page.ts'
 
-const MAX_WORDS = 35_000
+const MAX_WORDS = 36_000
 
 const read = (path: string): string => readFileSync(path, 'utf8')
 const pages = globSync('docs/**/*.md').filter(page => !/^docs\/adr\/\d/.test(page))

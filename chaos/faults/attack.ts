@@ -9,6 +9,7 @@ import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
+import { consensusPromises } from '../model/traits.ts'
 import { faultOn } from './choices.ts'
 import type { FaultEffect } from './effect.ts'
 import type { FaultType } from './fault-type.ts'
@@ -79,7 +80,7 @@ export const attackFault: FaultType<typeof schema, AttackAction> = {
     ...(dropWithin && { dropWithinMs: milliseconds(dropWithin) }),
     ...(timelyBlocks && { timelyShare: percentage(timelyBlocks) }),
   }),
-  traits: () => ({ standsAlone: true }),
+  traits: () => ({ tests: [...consensusPromises, 'attack'], standsAlone: true }),
   rules: ({ strategy, tactic }, { repeat, select }) => [
     [
       tactic && strategyOfTactic[tactic] !== strategy,

@@ -6,6 +6,7 @@ import { MIN_COMPACT_BLOCK_BYTES } from '../../api/stacks.ts'
 import { bytesPerSecond, rate } from '../../api/units.ts'
 import { percentText } from '../../foundation/format.ts'
 import type { RunHistory, Window } from '../history/history.ts'
+import { consensusPromises } from '../model/traits.ts'
 import { anySize, faultOn } from './choices.ts'
 import type { FaultEffect } from './effect.ts'
 import { countBytes, holdLinks, notCounted } from './families/links.ts'
@@ -37,7 +38,7 @@ export const bandwidthFault: FaultType<typeof schema, BandwidthAction> = {
   schema,
   resolve: fields => ({ kind: 'bandwidth', rate: bytesPerSecond(fields.rate) }),
   suitsServices: true,
-  traits: ({ rate }) => ({ link: linkWith({ rate }) }),
+  traits: ({ rate }) => ({ tests: consensusPromises, link: linkWith({ rate }) }),
   warnings: ({ fault: { action } }, { testnet: { blockIntervalMs, finality }, loadBytes, hasCompactRelay }) => {
     if (loadBytes === undefined) return []
     // A transaction crosses the busiest link by itself, and again if its block is sent whole. With small blocks, simulated testnets

@@ -3,6 +3,7 @@
 import { z } from 'zod'
 import { linkWith } from '../../api/link.ts'
 import { percent, percentage } from '../../api/units.ts'
+import { consensusPromises } from '../model/traits.ts'
 import { anySize, faultOn } from './choices.ts'
 import { byExpectedHits, countBytes, holdLinks, notCounted } from './families/links.ts'
 import type { FaultType } from './fault-type.ts'
@@ -27,7 +28,7 @@ export const corruptionFault: FaultType<typeof schema, { readonly kind: 'corrupt
   schema,
   resolve: fields => ({ kind: 'corruption', corruption: percentage(fields.percent) }),
   suitsServices: true,
-  traits: ({ corruption }) => ({ link: linkWith({ corruption }) }),
+  traits: ({ corruption }) => ({ tests: consensusPromises, link: linkWith({ corruption }) }),
   act: holdLinks,
   effect: (_, window) => {
     const bytes = countBytes(window)

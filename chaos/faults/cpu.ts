@@ -3,6 +3,7 @@
 import { z } from 'zod'
 import { cpu, milliCores } from '../../api/quantity.ts'
 import { span } from '../../foundation/format.ts'
+import { consensusPromises } from '../model/traits.ts'
 import { faultOn } from './choices.ts'
 import { byCounters, holdCounted } from './families/host.ts'
 import type { FaultType } from './fault-type.ts'
@@ -31,7 +32,13 @@ export const cpuFault: FaultType<typeof schema, { readonly kind: 'cpu'; readonly
   schema,
   resolve: ({ limit }) => ({ kind: 'cpu', milliCores: milliCores(limit) }),
   suitsServices: true,
-  traits: () => ({ impairs: 'work', needs: 'cpu', needsTrueTime: true, leasesHostFault: true }),
+  traits: () => ({
+    tests: consensusPromises,
+    impairs: 'work',
+    needs: 'cpu',
+    needsTrueTime: true,
+    leasesHostFault: true,
+  }),
   // The node may also be too slow to handle the request that lifts the limit.
   act: (compiled, run) =>
     holdCounted(compiled, run, compiled.fault.action, { endsWithLease: true, leaseMs: CPU_LEASE_MS }),

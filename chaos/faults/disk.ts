@@ -8,7 +8,7 @@ import { listed } from '../../foundation/listed.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { plannedSpan } from '../model/timeline.ts'
-import { endsProcess } from '../model/traits.ts'
+import { endsProcess, resyncPromises, storagePromises } from '../model/traits.ts'
 import type { FaultChoices, WrittenAction } from './choices.ts'
 import { anySize, faultOn, SHORTEST_MS } from './choices.ts'
 import type { FaultEffect } from './effect.ts'
@@ -81,8 +81,16 @@ export const diskFault: FaultType<typeof schema, DiskAction> = {
   suitsServices: true,
   traits: action =>
     'damage' in action
-      ? { process: 'kill', loses: 'integrity', needs: 'damage', standsAlone: true, searchKind: 'damage' }
+      ? {
+          tests: resyncPromises,
+          process: 'kill',
+          loses: 'integrity',
+          needs: 'damage',
+          standsAlone: true,
+          searchKind: 'damage',
+        }
       : {
+          tests: storagePromises,
           impairs: 'work',
           ...((action.full || action.errors > 0) && { loses: 'failed-writes' }),
           needs: 'disk',

@@ -39,7 +39,7 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = Action
   readonly onOneProcess?: ProcessFault['does']
 
   /** Returns what the fault does, which is all that other code knows about it. */
-  traits(action: Action, when?: Trigger): FaultTraits
+  traits(action: Action, when?: Trigger): FaultTraits & Required<Pick<FaultTraits, 'tests'>>
   /** True when it needs nothing but a process or its links, so that it can hit a service too. */
   readonly suitsServices?: true
   /** Whether `select` may choose the node. Default: any node. */

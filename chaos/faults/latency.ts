@@ -7,6 +7,7 @@ import { span } from '../../foundation/format.ts'
 import { quantile } from '../../foundation/statistics.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import { linkUnder } from '../model/link-rules.ts'
+import { consensusPromises } from '../model/traits.ts'
 import { anySize, faultOn } from './choices.ts'
 import type { FaultEffect } from './effect.ts'
 import { countBytes, holdLinks, notCounted } from './families/links.ts'
@@ -64,7 +65,7 @@ export const latencyFault: FaultType<typeof schema, LatencyAction> = {
     }
   },
   suitsServices: true,
-  traits: ({ kind: _, ...link }) => ({ link: linkWith(link) }),
+  traits: ({ kind: _, ...link }) => ({ tests: consensusPromises, link: linkWith(link) }),
   act: holdLinks,
   effect: latencyEffect,
   search: {

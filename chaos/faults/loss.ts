@@ -5,6 +5,7 @@ import { linkWith } from '../../api/link.ts'
 import { percent, percentage } from '../../api/units.ts'
 import { byteText, plural } from '../../foundation/format.ts'
 import type { RunHistory, Window } from '../history/history.ts'
+import { consensusPromises } from '../model/traits.ts'
 import { anySize, faultOn } from './choices.ts'
 import type { FaultEffect } from './effect.ts'
 import { byExpectedHits, countBytes, holdLinks, notCounted } from './families/links.ts'
@@ -34,7 +35,7 @@ export const lossFault: FaultType<typeof schema, LossAction> = {
   schema,
   resolve: fields => ({ kind: 'loss', loss: percentage(fields.percent) }),
   suitsServices: true,
-  traits: ({ loss }) => ({ link: linkWith({ loss }) }),
+  traits: ({ loss }) => ({ tests: consensusPromises, link: linkWith({ loss }) }),
   act: holdLinks,
   effect: lossEffect,
   search: {

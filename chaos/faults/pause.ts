@@ -1,6 +1,7 @@
 // `pause` freezes processes.
 
 import { z } from 'zod'
+import { consensusPromises } from '../model/traits.ts'
 import { anySize, faultOn } from './choices.ts'
 import { processEffect } from './families/process-effect.ts'
 import type { Stagger } from './families/processes.ts'
@@ -27,7 +28,7 @@ export const pauseFault: FaultType<typeof schema, Stagger & { readonly kind: 'pa
   mayLast: true,
   suitsServices: true,
   onOneProcess: 'pause',
-  traits: ({ staggerMs }) => ({ process: 'pause', staggerMs }),
+  traits: ({ staggerMs }) => ({ tests: consensusPromises, process: 'pause', staggerMs }),
   command: () => 'pause',
   act: holdDown,
   effect: processEffect,

@@ -6,6 +6,7 @@ import { commandFields, needsImage, resolveCommand } from '../../api/commands.ts
 import { commandEndText, commandRunOf } from '../history/command-runs.ts'
 import { endOf } from '../model/link-rules.ts'
 import { COMMAND_START_MS } from '../model/run-length.ts'
+import { consensusPromises } from '../model/traits.ts'
 import type { ActionValues } from '../model/values.ts'
 import type { FaultType } from './fault-type.ts'
 
@@ -35,7 +36,7 @@ export const runStepFault: FaultType<typeof schema, StepAction> = {
   schema,
   resolve: fields => ({ kind: 'run', ...resolveCommand(fields) }),
   timeLimit: { of: ({ timeout }) => timeout, inCel: 'self.run.timeout' },
-  traits: () => ({ commands: 'beside-nodes', extraMs: COMMAND_START_MS }),
+  traits: () => ({ tests: consensusPromises, commands: 'beside-nodes', extraMs: COMMAND_START_MS }),
   rules: (_, { duration }) => [
     [
       duration,

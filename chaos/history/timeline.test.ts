@@ -82,9 +82,9 @@ testResult([
 
 testFinding('durability', [
   ['after a whole watch', 'passed', '', watched()],
-  ['after a late watch', 'unmeasured', '', watched({ watchedSince: 24_000 })],
-  ['a node has written nothing', 'unmeasured', '', watched({ wroteNothing: true })],
-  ['it syncs elsewhere', 'unmeasured', '', watched({ syncedOutside: '/db' })],
+  ['after a late watch', 'untested', '', watched({ watchedSince: 24_000 })],
+  ['a node has written nothing', 'untested', '', watched({ wroteNothing: true })],
+  ['it syncs elsewhere', 'untested', '', watched({ syncedOutside: '/db' })],
 ])
 
 const failsAtB = (errors: number) => leased({ ...disk, errors }, { failedCalls: 3 }, ['b', 'c'])

@@ -4,14 +4,36 @@
 import type { HostAbility } from '../../api/host-faults.ts'
 import type { Link } from '../../api/link.ts'
 import type { SearchKind } from '../../api/search.ts'
+import type { FindingId } from '../../api/verdict.ts'
 import type { ProcessAim } from './process-names.ts'
 import type { Pace } from './testnet-facts.ts'
 
 /** What the supervisor does. `replace` starts another build, and the node's own one again when the fault ends. */
 export type ProcessChange = 'kill' | 'pause' | 'restart' | 'replace'
 
+/** What any disturbance tests: the nodes still agree, and the chain goes back to work. */
+export const consensusPromises: readonly FindingId[] = [
+  'fork',
+  'state',
+  'signing',
+  'transactions',
+  'halt',
+  'responsive',
+  'healed',
+  'finalizing',
+  'validators',
+  'pace',
+]
+/** A node that lost its data by design must also get the old blocks back. */
+export const resyncPromises: readonly FindingId[] = [...consensusPromises, 'history']
+/** A node that starts again from its own data must also have kept its blocks. */
+export const storagePromises: readonly FindingId[] = [...resyncPromises, 'durability']
+
 /** A trait that is absent does not apply. */
 export interface FaultTraits {
+  /** The promises that it tests, by their findings. A run that cannot check one of them has a gap. */
+  readonly tests?: readonly FindingId[]
+
   /** What it does to the links that it is aimed at. */
   readonly link?: Link
   /** It cuts the links between sets of nodes. */

@@ -25,6 +25,7 @@ const causeWords: Readonly<Record<FindingCause, string>> = {
   'late-machine': 'the machine was late',
   'too-short': 'too short to tell',
   'missing-data': 'data is missing',
+  untested: 'not tested',
   'no-effect': 'no proof of an effect',
   'no-steady-state': 'no steady state',
   'failed-command': 'a step or check gave no result',
@@ -48,11 +49,13 @@ export const groupedFindings = ({ findings }: Pick<Verdict, 'findings'>): { titl
     .map(([name, title]) => ({ title, findings: findings.filter(({ group }) => group === name) }))
     .filter(group => group.findings.length > 0)
 
-/** Returns a text for each remark. Those that say what was not measured come last. */
-export const remarkTexts = ({ remarks }: Pick<Verdict, 'remarks'>): string[] =>
-  remarks
-    .toSorted((a, b) => Number(a.isUnmeasured) - Number(b.isUnmeasured))
-    .map(({ id, text, isUnmeasured }) => (isUnmeasured ? `not measured (${id}): ${text}` : text))
+/** Returns a text for each remark, and then for each gap that has no finding. */
+export const remarkTexts = ({ remarks, gaps = [] }: Pick<Verdict, 'remarks' | 'gaps'>): string[] => [
+  ...remarks.map(({ text }) => text),
+  ...gaps.flatMap(({ id, status, reason, fix }) =>
+    status === 'blocking' ? [] : `not tested (${id}${status === 'accepted' ? ', accepted' : ''}): ${reason}; ${fix}`,
+  ),
+]
 
 /** Returns a figure of a finding; undefined when the run did not measure it. */
 export const figureOf = ({ findings }: Pick<Verdict, 'findings'>, id: FindingId, name: string): number | undefined =>

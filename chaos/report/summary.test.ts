@@ -35,11 +35,11 @@ test('a rare line of one node is shown among the errors that all nodes write, wi
   expect(text.match(/d \(2x on 2 nodes\): ERROR/g)).toHaveLength(3)
 })
 
-test('what was not measured is one line, which says how to get it measured', () => {
+test('what was not tested is one line', () => {
   const record = runWith(({ samples }) => {
     for (const { status } of samples) delete status?.state
   })
-  expect(textOf(record)).toContain('\nNot measured  state; `trellis check FILE` says what to add\n')
+  expect(textOf(record)).toContain('\nNot tested    state; -v says why\n')
 })
 
 test('an inconclusive run says what to do, and an interrupted one little more', () => {
@@ -61,9 +61,8 @@ test.each([
     reason: long,
     simulation: { seed: long, hash: long },
     targets: nodes.map(fault => ({ fault, nodes, sides: [] })),
-    remarks: verdict.findings.flatMap(({ id }) =>
-      [true, false].map(isUnmeasured => ({ id, text: long, isUnmeasured })),
-    ),
+    remarks: verdict.findings.map(({ id }) => ({ id, text: long })),
+    gaps: verdict.findings.map(({ id }) => ({ id, reason: long, fix: long, status: 'accepted' })),
     findings: verdict.findings.map(finding => ({
       ...finding,
       ...{ title: long, value: `${finding.id} ${long}`, limit: long, output: long.repeat(9), evidence: nodes, nodes },

@@ -8,6 +8,7 @@ import { listed } from '../../foundation/listed.ts'
 import { cut, wrap } from '../../foundation/width.ts'
 import { clockText, sentenceOf } from '../history/wording.ts'
 import type { RunRecord } from '../journal/record.ts'
+import { gapNames } from '../verdict/gaps.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import { fidelityDetails } from './fidelity.ts'
 import { type LineOptions, page, resultTones } from './lines.ts'
@@ -35,6 +36,7 @@ const advice: Readonly<Record<Doubt, string>> = {
   'too-short': 'lengthen `heal.observe` or the fault, and run it again',
   'missing-data':
     'run it again; if the data is missing again, `trellis check FILE` shows what the client does not report',
+  untested: 'make that change, or accept the gap in the file of the testnet, and run it again',
   'no-effect':
     'remove the cause, if one is named; otherwise run it again, and then make the fault stronger or longer, or change its targets',
   'no-steady-state':
@@ -81,7 +83,7 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
       ['Run', [`${experiment} on ${testnet}`], 1],
       [simulation ? 'Simulated' : 'Time', [fidelityDetails(verdict).slice('; '.length)], 1],
       ['Faults', isAborted ? [] : [targetTexts(verdict).join('; ')], 1],
-      ['Not measured', isAborted ? [] : unmeasuredText(verdict, columns - LABEL_COLUMNS), 1],
+      ['Not tested', isAborted ? [] : untestedText(verdict), 1],
     ]),
     ...labelled('Report', report ? [report] : []),
     ...labelled('Folder', folder ? [folder] : []),
@@ -128,8 +130,7 @@ function passRows(verdict: Verdict): Row[] {
   ]
 }
 
-const remarksOf = ({ remarks }: Verdict): string[] =>
-  remarks.flatMap(({ text, isUnmeasured }) => (isUnmeasured ? [] : text))
+const remarksOf = ({ remarks }: Verdict): string[] => remarks.map(({ text }) => text)
 
 /** Lines of a command's output that are shown. The last ones usually say why it failed. */
 const LAST_LINES = 4
@@ -158,14 +159,9 @@ function causeRows(verdict: Verdict, lead: Finding | undefined, columns: number)
   ]
 }
 
-/** `trellis check` tries a client, and says what it must report. The remarks on the other findings say themselves what is missing. */
-function unmeasuredText({ remarks }: Verdict, columns: number): string[] {
-  const ids = [...new Set(remarks.flatMap(({ id, isUnmeasured }) => (isUnmeasured ? id : [])))]
-  const how = ids.some(id => id === 'state' || id === 'transactions')
-    ? '`trellis check FILE` says what to add'
-    : '-v says what is missing'
-  const forms = [ids.join(', '), `${ids[0]} and ${ids.length - 1} more`].map(names => `${names}; ${how}`)
-  return ids.length === 0 ? [] : [forms.find(form => form.length <= columns) ?? forms[0]!]
+function untestedText({ gaps = [] }: Verdict): string[] {
+  const names = new Set([...gapNames(gaps, 'accepted'), ...gaps.map(({ id }) => id)])
+  return names.size > 0 ? [`${[...names].join(', ')}; -v says why`] : []
 }
 
 /** The most entries of logs that are shown. Each may take two lines. */

@@ -1,6 +1,6 @@
 // What a check says: answers that are true, false or unknown. The worst of them becomes its finding.
 
-import type { Doubt, Finding, FindingCause, Ground } from '../../api/verdict.ts'
+import type { Doubt, Finding, FindingCause, Gap, Ground } from '../../api/verdict.ts'
 import type { RunHistory } from '../history/history.ts'
 import { lateMs, latenessText } from '../history/lateness.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
@@ -36,8 +36,12 @@ export interface CheckResult {
   readonly evidence?: readonly string[]
   /** What is worth knowing and decides nothing. */
   readonly remarks?: readonly string[]
-  /** Why a part of the check is not possible with these clients, which decides nothing either. */
-  readonly unmeasured?: readonly string[]
+  /** What it could not test. gaps.ts decides what that means for the run. */
+  readonly gaps?: readonly Gap[]
+  /** What a pass rests on. With a count of 0 there is no tick. */
+  readonly checked?: Finding['checked']
+  /** Replaces the title of a pass where the usual one would be untrue, as after a loss that is allowed. */
+  readonly passTitle?: string | false
   readonly output?: string | undefined
 }
 

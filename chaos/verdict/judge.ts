@@ -5,8 +5,8 @@ import {
   type FindingGroup,
   type FindingId,
   findingIds,
+  type JudgedGap,
   MAX_EVIDENCE,
-  type Remark,
   type Verdict,
 } from '../../api/verdict.ts'
 import { historyOf, serviceHistoryOf } from '../faults/history-of.ts'
@@ -21,6 +21,7 @@ import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
 import { checkTransactions } from './durability/transactions.ts'
 import type { Premise } from './excuses.ts'
+import { acceptedClause, withGapsJudged } from './gaps.ts'
 import { checkOwnLimits } from './limits/limits.ts'
 import { phasesOf } from './limits/phases.ts'
 import { checkSteps } from './limits/steps.ts'
@@ -137,23 +138,23 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
   const wasCutShort = record.aborted !== null || results.some(({ answers }) => answers.some(isFinalFailure))
   const settled = (answer: Answer): Answer =>
     wasCutShort && answer.holds === false && answer.isOpen ? doubts('too-short', answer) : answer
+  const terms = { ...record.testnet, faults: history.windows.map(({ compiled }) => compiled.traits) }
+  const judged = results.map(result => withGapsJudged({ ...result, answers: result.answers.map(settled) }, terms))
+  const gaps = judged.flatMap(({ gaps }) => gaps)
   const findings = [
-    ...results.flatMap(result => findingOf({ ...result, answers: result.answers.map(settled) }) ?? []),
+    ...judged.flatMap(result => findingOf(result) ?? []),
     ...own.map((finding): Finding => {
       if (finding.passed !== false) return finding
       const { holds, text, cause } = unlessExcused(history, fails('promise', finding.value))
       return holds === false ? finding : { ...finding, passed: null, value: text, cause: cause! }
     }),
   ]
-  const remarks = results.flatMap(({ id, remarks = [], unmeasured = [] }): Remark[] => [
-    ...remarks.map(text => ({ id, text, isUnmeasured: false })),
-    ...unmeasured.map(text => ({ id, text, isUnmeasured: true })),
-  ])
+  const remarks = results.flatMap(({ id, remarks = [] }) => remarks.map(text => ({ id, text })))
   const processes = processLines(history, ...(record.services ? [serviceHistoryOf(history)] : []))
   return {
     experiment: record.experiment.name,
     testnet: record.testnet.name,
-    ...conclude(record, findings, results.find(({ id }) => id === 'healed')!.answers[0]),
+    ...conclude(record, findings, gaps, results.find(({ id }) => id === 'healed')!.answers[0]),
     fidelity: record.injector,
     ...(record.timeLapse && { timeLapse: record.timeLapse }),
     ...(record.simulation && { simulation: record.simulation }),
@@ -166,11 +167,13 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
     ...(history.events('assertion').length > 0 && { assertions: assertionsOf(history) }),
     phases: phasesOf(history),
     findings,
+    ...(gaps.length > 0 && { gaps }),
     remarks,
   }
 }
 
-function findingOf({ id, group, title, answers, limit = '', figures = {}, evidence = [], output }: NamedResult) {
+function findingOf(result: NamedResult) {
+  const { id, group, title, passTitle, answers, checked, limit = '', figures = {}, evidence = [], output } = result
   const [worst] = [false, null, true].flatMap(holds => answers.find(answer => answer.holds === holds) ?? [])
   if (!worst) return undefined
   const lineOf = ({ text, at, holds }: Answer): string =>
@@ -183,10 +186,11 @@ function findingOf({ id, group, title, answers, limit = '', figures = {}, eviden
   return {
     id,
     group,
-    title,
+    title: (worst.holds && passTitle) || title,
     value: shown.join('; '),
     limit: worst.limit ?? limit,
     passed: worst.holds,
+    ...(worst.holds && checked && { checked }),
     ...(!worst.holds && worst.at !== undefined && { at: worst.at }),
     ...(!worst.holds && nodes.length > 0 && { nodes }),
     ...(worst.cause && { cause: worst.cause }),
@@ -206,16 +210,23 @@ export function failedFindings({ findings }: Pick<Verdict, 'findings'>): Finding
   return [...new Set([...proofs, ...failed.filter(({ group }) => group === 'liveness'), ...failed])]
 }
 
-/** The worst finding decides. A run that was no valid test explains the other doubts, so that is named. */
+/** The worst finding decides. An invalid test explains the other doubts, and any doubt may explain a gap. */
 function conclude(
   { experiment }: RunRecord,
   findings: readonly Finding[],
+  gaps: readonly JudgedGap[],
   heal: Answer | undefined,
 ): Pick<Verdict, 'result' | 'reason' | 'cause'> {
   const unknown = findings.filter(({ passed }) => passed === null)
-  const [first] = [...failedFindings({ findings }), ...unknown.filter(({ group }) => group === 'validity'), ...unknown]
+  const [first] = [
+    ...failedFindings({ findings }),
+    ...unknown.filter(({ group }) => group === 'validity'),
+    ...unknown.filter(({ cause }) => cause !== 'untested'),
+    ...unknown,
+  ]
   const healed = experiment.faults.length > 0 ? heal?.text : undefined
-  if (!first) return { result: 'passed', reason: healed ?? 'the testnet ran well with no faults' }
+  if (!first)
+    return { result: 'passed', reason: (healed ?? 'the testnet ran well with no faults') + acceptedClause(gaps) }
   const cause = { finding: first.id, kind: first.cause! }
   return { result: first.passed === false ? 'failed' : 'inconclusive', reason: sentenceOf(first), cause }
 }

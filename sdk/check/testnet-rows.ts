@@ -113,7 +113,7 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
   const restate = (name: string, id: FindingId, fix: string): CheckRow[] => {
     shown.add(id)
     const finding = verdict.findings.find(each => each.id === id)
-    const why = verdict.remarks.find(remark => remark.id === id && remark.isUnmeasured)?.text
+    const why = verdict.gaps?.find(gap => gap.id === id)?.reason
     if (!finding) return why === undefined ? [] : [unmeasured(name, why, fix)]
     const { passed, value } = finding
     return [passed ? ok(name, value) : passed === false ? missing(name, value, fix) : unmeasured(name, value, fix)]

@@ -134,7 +134,7 @@ export interface TestnetDocument {
         stake?: string
       }
       /**
-       * What the chain guarantees, and therefore what a verdict demands of it (docs/how-it-works/verdicts.md). Trellis' own chain takes only `blockWithin` and `respondsWithin`.
+       * What the chain guarantees, and therefore what a verdict demands of it (docs/how-it-works/verdicts.md). Trellis' own chain takes only `blockWithin`, `respondsWithin` and `acceptGaps`.
        */
       promises?: {
         /**
@@ -197,6 +197,12 @@ export interface TestnetDocument {
          * A regular expression for the message with which a release halts at the height of an upgrade. Case is ignored, and the message must also name the height. Default: `\b(halt|upgrade)`. At most 200 characters.
          */
         haltMessage?: string
+        /**
+         * Promises that may stay untested, by the ids of their findings, such as `[durability]`. A run is inconclusive if one of its faults tests a promise and Trellis could not check it. With this field the run can pass, and its sentence names the gap. A violation that Trellis does see still fails the run. Default: none. At most 32 items.
+         *
+         * @maxItems 32
+         */
+        acceptGaps?: string[]
       }
       /**
        * Maximum size of a block. geth needs at least 512KiB. Default: `1MiB`. A size, from `1KiB` to `4MiB`.

@@ -10,7 +10,7 @@ test('reads the lines of a status, and puts the groups first that need attention
     { group: 'liveness', title: 'No halt', value: 'halted: at 9', passed: false, cause: 'promise', limit: '15 s' },
     { group: 'validity', title: 'Effect', value: 'none', passed: null, cause: 'no-effect' },
   ].map(finding => ({ ...finding, evidence: [] as readonly string[] })) as Finding[]
-  const remarks = [{ id: 'state', text: 'no state root', isUnmeasured: true }] as const
+  const remarks = [{ id: 'state', text: 'state: no root' }] as const
   const sections = verdictSections(statusLines({ findings, remarks }))
   expect(sections.map(({ title, outcome }) => `${title} ${outcome}`)).toEqual([
     'Liveness failed',
@@ -22,5 +22,5 @@ test('reads the lines of a status, and puts the groups first that need attention
     { outcome: 'passed', title: 'No crash', value: 'none' },
     { outcome: 'failed', title: 'No halt (broken promise)', value: 'halted: at 9 (limit: 15 s)' },
   ])
-  expect(sections[3]!.lines).toEqual([{ outcome: 'remark', title: 'not measured (state): no state root', value: '' }])
+  expect(sections[3]!.lines).toEqual([{ outcome: 'remark', title: 'state: no root', value: '' }])
 })

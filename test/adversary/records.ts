@@ -11,5 +11,7 @@ export const recordedRuns: readonly (readonly [name: string, copy: () => RunReco
   .sort()
   .map(file => {
     const record = parseRunRecord(gunzipSync(readFileSync(new URL(file, folder))).toString('utf8'))
+    // The runner of these records did not read old blocks yet.
+    record.testnet.acceptGaps = ['history']
     return [file.replace('.json.gz', ''), () => structuredClone(record)]
   })

@@ -80,7 +80,7 @@ describe.skipIf(!canRun)('nodes that already run', { timeout: 300_000 }, () => {
   const experiment = (...faults: object[]): string =>
     cli.file('run.yaml', JSON.stringify({ ...parse(cli.read('watch.yaml')), spec: { testnet: 'attached', faults } }))
   const onNode3 = { name: 'hit', duration: '8s', select: { names: ['node3'] } }
-  const unmeasured = ({ remarks }: Verdict) => remarks.flatMap(({ id, isUnmeasured }) => (isUnmeasured ? id : []))
+  const unmeasured = ({ gaps = [] }: Verdict) => gaps.map(({ id }) => id)
   const answers = (number: number): Promise<boolean> =>
     fetch(`http://${host}:266${number}7/health`, { signal: AbortSignal.timeout(2_000) }).then(Boolean, () => false)
 

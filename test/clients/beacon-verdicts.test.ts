@@ -73,10 +73,8 @@ test('a distance counts the empty slots too', () => {
 test.each([
   ['no participation', votes(() => undefined)],
   ['no names', votes(({ absent: _, ...rest }) => rest)],
-])('with %s from the clients, the validators are not measured', (_, change) => {
-  const { result, remarks } = judgeWith(change)
-  expect(result).toBe('passed')
-  expect(remarks).toContainEqual(expect.objectContaining({ id: 'validators', isUnmeasured: true }))
+])('with %s from the clients, the validators are not tested', (_, change) => {
+  expect(judgeWith(change).cause).toEqual({ finding: 'validators', kind: 'untested' })
 })
 
 test('a run cannot pass before the votes of an epoch after the heal are counted', () => {
@@ -109,13 +107,9 @@ test.each([
   })
 })
 
-test('empty slots whose proposers no client names are reported as not measured', () => {
+test('empty slots whose proposers no client names are a gap', () => {
   const unnamed = eachBlock(event => delete event.missed)
-  expect(judgeWith(missesSlots('validator-1', 3), unnamed).remarks).toContainEqual({
-    id: 'validators',
-    text: 'it is not known who missed 3 slots',
-    isUnmeasured: true,
-  })
+  expect(judgeWith(missesSlots('validator-1', 3), unnamed).reason).toContain('it is not known who missed 3 slots')
 })
 
 test('a validator that chance gave no slot for a while is not blamed', () => {

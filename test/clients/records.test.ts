@@ -27,14 +27,19 @@ test.each([
 })
 
 // `crashes`: a kill, a wipe, a power loss and a restart in turn. bitcoind is Litecoin Core with -nosettings.
-test.each(['etcd-preset-halves', 'monero-halves', 'monero-crashes', 'bitcoind-crashes'])(
+test.each(['etcd-preset-halves', 'monero-halves', 'bitcoind-crashes'])(
   'the recorded run %s of a preset in a file passes',
   name => expect(judge(recordOf(name))).toMatchObject({ result: 'passed', fidelity: 'kernel' }),
 )
 
+test('a power loss whose tracer came late has not tested durability', () =>
+  expect(judge(recordOf('monero-crashes')).cause).toEqual({ finding: 'durability', kind: 'untested' }))
+
 // A sample of `npm run bench -- verdicts`, recorded while both cores were busy. A former judge failed these two, and ended their runs early.
 const cutShort = ['btcd.restart-all', 'litecoin.one-link']
 const tooLate = ['etcd.pause-half', 'monero.back-without-data']
+// Nothing read the data of its members before they met again.
+const untested = ['etcd.kill-all']
 const sample = globSync('*.json.gz', { cwd: new URL('records/sound', import.meta.url) }).map(file =>
   file.replace('.json.gz', ''),
 )
@@ -45,7 +50,9 @@ test('the sample of sound runs has all seven clients', () =>
 test.each(sample)('the sound run %s does not fail', name => {
   const verdict = judge(recordOf(`sound/${name}`))
   expectOneScreen(verdict)
-  expect(verdict.result, verdict.reason).toBe([...cutShort, ...tooLate].includes(name) ? 'inconclusive' : 'passed')
+  expect(verdict.result, verdict.reason).toBe(
+    [...cutShort, ...tooLate, ...untested].includes(name) ? 'inconclusive' : 'passed',
+  )
 })
 
 test('a devnet that has lost one of two validators is observed on, and fails at once only where a quorum is promised', () => {

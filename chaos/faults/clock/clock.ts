@@ -5,7 +5,7 @@ import type { HostFault } from '../../../api/host-faults.ts'
 import { duration, milliseconds } from '../../../api/units.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
-import { endsProcess } from '../../model/traits.ts'
+import { consensusPromises, endsProcess } from '../../model/traits.ts'
 import type { Variant } from '../choices.ts'
 import { faultOn, tenthsText } from '../choices.ts'
 import type { FaultType } from '../fault-type.ts'
@@ -41,7 +41,7 @@ export const clockFault: FaultType<typeof schema, ClockAction> = {
     offsetMs: ahead ? milliseconds(ahead) : -milliseconds(behind),
   }),
   suitsServices: true,
-  traits: () => ({ impairs: 'time', needs: 'clock', leasesHostFault: true }),
+  traits: () => ({ tests: consensusPromises, impairs: 'time', needs: 'clock', leasesHostFault: true }),
   rules: ({ ahead, behind }) => [
     [
       !ahead === !behind,

@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { namesSchema } from '../../../api/criteria.ts'
 import { pluralIs } from '../../../foundation/format.ts'
 import { directions } from '../../model/grudge.ts'
+import { consensusPromises } from '../../model/traits.ts'
 import type { FaultDraft } from '../choices.ts'
 import { faultOn } from '../choices.ts'
 import { holdLinks } from '../families/links.ts'
@@ -75,6 +76,7 @@ export const partitionFault: FaultType<typeof schema, PartitionAction> = {
   resolve: fields => ({ kind: 'partition', ...fields }),
   suitsServices: true,
   traits: ({ shape, direction }) => ({
+    tests: consensusPromises,
     link: { drop: true },
     splitsNetwork: true,
     isolates: shape === 'isolate',

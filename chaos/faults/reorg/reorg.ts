@@ -2,6 +2,7 @@
 
 import { z } from 'zod'
 import { votingPower } from '../../model/quorum.ts'
+import { consensusPromises } from '../../model/traits.ts'
 import type { FaultType } from '../fault-type.ts'
 import { isolated } from '../partition/partition.ts'
 import { cutOf } from '../partition/shapes/index.ts'
@@ -49,6 +50,7 @@ export const reorgFault: FaultType<typeof schema, ReorgAction> = {
     inCel: `(has(self.duration) ? self.duration : '${USUAL_LIMIT}')`,
   },
   traits: () => ({
+    tests: consensusPromises,
     link: { drop: true },
     splitsNetwork: true,
     isolates: true,

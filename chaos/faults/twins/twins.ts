@@ -10,6 +10,7 @@ import type { CompiledFault } from '../../model/link-rules.ts'
 import { isSafeWith, votingPower } from '../../model/quorum.ts'
 import { matchingNodes } from '../../model/select.ts'
 import { plannedSpan } from '../../model/timeline.ts'
+import { consensusPromises } from '../../model/traits.ts'
 import { linkActuator } from '../families/links.ts'
 import type { FaultRule, FaultSetting, FaultType } from '../fault-type.ts'
 import { isolated } from '../partition/partition.ts'
@@ -58,6 +59,7 @@ export const twinsFault: FaultType<typeof schema, TwinsAction> = {
     catchUpWithinMs: milliseconds(catchUpWithin),
   }),
   traits: ({ catchUpWithinMs, togetherMs }) => ({
+    tests: consensusPromises,
     link: { drop: true },
     splitsNetwork: true,
     mayFork: true,

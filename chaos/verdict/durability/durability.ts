@@ -55,16 +55,22 @@ export function checkDurability(history: RunHistory): CheckResult {
       )
   const noPromise = 'this chain does not promise that blocks survive a crash'
   const hidden = 'may have synced before the first answer after a start, which would hide a loss'
-  const unmeasured = [
-    ...(mayForget && hasEndedProcess(history) ? [noPromise] : unseenWrites(history).slice(0, 1)),
-    ...(unseen.length > 0 ? [`${listed([...new Set(unseen)])} ${hidden}`] : []),
+  const gaps = [
+    ...(mayForget && hasEndedProcess(history)
+      ? [{ reason: noPromise, fix: 'say in `promises.survivesCrash` what a node keeps', isPromised: false }]
+      : unseenWrites(history)
+          .slice(0, 1)
+          .map(reason => ({ reason, fix: 'let the client keep its data in `{home}`' }))),
+    ...(unseen.length > 0 && !mayForget
+      ? [{ reason: `${listed([...new Set(unseen)])} ${hidden}`, fix: 'let the client answer without its peers' }]
+      : []),
   ]
   const forgotten = mayForget ? setbacks.slice(0, 1) : []
   return {
-    answers: failures.length > 0 || unmeasured.length > 0 ? failures : [passes('no promised block was lost')],
+    answers: failures.length > 0 ? failures : [passes('no promised block was lost')],
     limit: `no node loses a final block, and at most ${plural(allowed, 'block')} gone from every node (\`heal.lostBlocks\`)`,
     figures: { lostBlocks },
-    unmeasured,
+    gaps,
     remarks: [
       ...kept.map(({ text }) => `${text}; a limit on \`reorgDepth\` can forbid that`),
       ...forgotten.map(({ text }) => `${text}, which \`promises.survivesCrash: nothing\` allows`),

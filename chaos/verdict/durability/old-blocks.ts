@@ -26,10 +26,12 @@ export function checkOldBlocks(history: RunHistory): CheckResult {
         : doubts('missing-data', `a reorg reached the blocks that were read from ${reading.node}`, true),
     ),
   ]
-  if (answers.length + blocks === 0) return { answers, unmeasured: healOf(history) ? ['no old blocks were read'] : [] }
+  const unread = { reason: 'no old blocks were read', fix: 'lengthen `heal.observe`, so that the chain has some' }
+  if (answers.length + blocks === 0) return { answers, gaps: healOf(history) ? [unread] : [] }
   return {
     answers: orPasses(answers, `${plural(blocks, 'old block')} read again from ${plural(settled.length, 'node')}`),
     limit: 'every node serves the same old blocks as before',
+    checked: { count: blocks, unit: 'block' },
     figures: { blocks, changed: changes.length },
   }
 }

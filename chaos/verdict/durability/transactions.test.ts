@@ -155,7 +155,7 @@ testFinding('transactions', [
   ['it has no account that pays', 'passed', '4 of 4 included', refuses, unsendable],
   ['it takes one in the end', 'passed', '5 of 5 included', later('refused', 'refused', 'refused', 'included')],
   ['all refuse, also after the heal', 'missing-data', 'pool full', every('refused'), refuses, restart],
-  ['all refuse during the faults', 'unmeasured', 'no node took', every('refused'), unlimited],
+  ['all refuse during the faults', 'untested', 'no node took', every('refused'), unlimited],
   ['the same with a limit of the user', 'missing-data', 'no node took', every('refused')],
   ['none can be created', 'unmeasured', 'cannot create', every('refused'), unsendable, unlimited],
   ['no accounts', 'unmeasured', 'cannot create', noAccounts, unlimited],

@@ -1,6 +1,7 @@
 // Finding: the canary transactions that were sent to every side during the faults, and after the heal, are in the chain.
 
 import { shortHash } from '../../../api/hash.ts'
+import type { Gap } from '../../../api/verdict.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { INCLUDING_BLOCKS, REPEATS, RESPONDS_WITHIN_MS } from '../../history/constants.ts'
@@ -19,25 +20,33 @@ export function checkTransactions(history: RunHistory): CheckResult {
   const within = includedWithinMs === undefined ? '' : ` within ${span(includedWithinMs)}`
   const limit = `at most ${lostTransactions ?? 0} lost, ${repeatsTransactions ? '' : 'none twice, '}the others included${within} (\`heal.lostTransactions\`, \`heal.includedWithin\`)`
   // A limit of the user must be measured for a pass.
-  const unmeasured = (why: string, isOpen = false): CheckResult =>
+  const untested = (gap: Gap, isOpen = false): CheckResult =>
     lostTransactions === undefined && !isOpen
-      ? { answers: [], unmeasured: [why] }
-      : { answers: [doubts('missing-data', why, isOpen)], limit }
+      ? { answers: [], gaps: [gap] }
+      : { answers: [doubts('missing-data', gap.reason, isOpen)], limit }
   const sent = record.canaries.filter(({ fate }) => fate !== 'refused')
   const refusals = refusalsSinceHeal(history, sent)
   const unsendable = record.canaries.find(({ isUnsendable }) => isUnsendable)?.refused
-  if (record.canaryAccounts === 0 && record.testnet.isAttached)
-    return unmeasured('Trellis sent none, because the file gives it no `exec.submit` and no accounts to pay from')
-  if (record.canaryAccounts === 0 || (sent.length === 0 && unsendable))
-    return unmeasured(`Trellis cannot create transactions for these clients${unsendable ? `: ${unsendable}` : ''}`)
+  if (record.canaryAccounts === 0 || (sent.length === 0 && unsendable)) {
+    const reason = `Trellis cannot create transactions for these clients${unsendable ? `: ${unsendable}` : ''}`
+    return untested({ reason, fix: 'add `exec.submit`', isPromised: false })
+  }
+  if (sent.length === 0 && refusals.length > 0) return { answers: refusals, limit }
   if (sent.length === 0)
-    return refusals.length > 0 ? { answers: refusals, limit } : unmeasured('no node took a canary transaction')
+    return untested({
+      reason: 'no node took a canary transaction',
+      fix: 'see with `trellis check FILE` why they refuse',
+    })
   const found = sent.filter(
     ({ blocks, duringFault, fate }) => blocks.length > 0 || duringFault === 'included' || fate === 'included',
   )
   if (guessesTransactions && found.length === 0)
-    return unmeasured(
-      'the application may have no use for the canary transactions, so write `exec.submit`',
+    return untested(
+      {
+        reason: 'the application may have no use for the canary transactions',
+        fix: 'write `exec.submit`',
+        isPromised: false,
+      },
       sent.some(canary => !hadTime(history, canary)),
     )
   const count = (fate: Canary['fate']): number => sent.filter(canary => canary.fate === fate).length
@@ -61,7 +70,11 @@ export function checkTransactions(history: RunHistory): CheckResult {
     ...each(owed.length + unclear.length > allowed ? unclear : [], canary => [unclearFate(history, canary)]),
     ...refusals,
   ]
-  if (answers.length === 0 && included === 0) return unmeasured('no canary transaction outlived its node')
+  if (answers.length === 0 && included === 0)
+    return untested({
+      reason: 'no canary transaction was included',
+      fix: 'set `heal.lostTransactions` to excuse fewer',
+    })
   const refused = record.canaries.length - sent.length
   const summary = [
     `${included} of ${sent.length} included`,
@@ -74,6 +87,8 @@ export function checkTransactions(history: RunHistory): CheckResult {
   return {
     answers: [...answers, passes(summary.filter(Boolean).join(', '))],
     limit,
+    checked: { count: sent.length - unclear.length, unit: 'transaction' },
+    passTitle: included < sent.length && `${plural(sent.length - included, 'missing transaction')} excused`,
     // Ids in another form than those of `submit` are never found.
     remarks:
       found.length > 0 ? [] : ['no canary transaction was found: a block must list the ids that `exec.submit` gives'],

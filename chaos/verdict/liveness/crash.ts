@@ -25,7 +25,7 @@ export function checkCrash(history: RunHistory): CheckResult {
   if (history.record.testnet.isAttached)
     return {
       answers: timelines.flatMap(own => unexplainedReturn(history, own)),
-      unmeasured: ['Trellis did not start these nodes, so it sees neither their exit codes nor their logs'],
+      gaps: [{ reason: 'Trellis sees no exit codes or logs of attached nodes', fix: 'read their logs in a check' }],
     }
   // A crash that has an excuse must not hide a later one.
   const hasExcuse = ({ node, at }: NodeExit): boolean => !!findExcuse(history, 'start', [node], { from: at, to: at })
@@ -37,6 +37,7 @@ export function checkCrash(history: RunHistory): CheckResult {
   return {
     answers: orPasses(answers, 'no process ended by itself, and no shutdown failed'),
     limit: 'only faults end processes',
+    checked: { count: timelines.length, unit: 'node' },
     figures: { crashes: crashesIn(history).length },
   }
 }

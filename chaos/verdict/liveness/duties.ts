@@ -35,10 +35,10 @@ export function doingDuties(history: RunHistory, work: Work): CheckResult {
   const unowned = empty.filter(({ node }) => node === undefined).length
   return {
     answers: [...fillingSlots(history, work, empty), ...(votes.length > 0 ? voting(history, work, votes) : [])],
-    unmeasured: [
+    gaps: [
       ...(votes.length > 0 ? [] : ['it is not known which validators vote']),
       ...(unowned >= REPEATS ? [`it is not known who missed ${plural(unowned, 'slot')}`] : []),
-    ],
+    ].map(reason => ({ reason, fix: 'let the clients serve proposer duties and `/eth/v2/debug/beacon/states`' })),
   }
 }
 

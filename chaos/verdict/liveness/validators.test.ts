@@ -66,7 +66,7 @@ describe('in a rotation', () =>
     ['one misses four', 'too-short', 'no block of d in the last 18 blocks', stops(52)],
     ['one misses one', 'passed', '', stops(64)],
     ['one misses five on a late machine', 'late-machine', '', stops(48), lateBy(0.3)],
-    ['one has too little weight to be judged', 'passed', '3 validators', set(0, [30, 30, 30, 1]), stops(0)],
+    ['one has too little weight to be judged', 'unmeasured', 'd had no block', set(0, [30, 30, 30, 1]), stops(0)],
     ['more weight, more turns', 'promise', 'its turn came 5 times', set(0, [3, 2, 2, 3]), stops(52)],
     ['empty slots are turns', 'promise', 'slots', slots, stops(56), testnet({ blockIntervalMs: 500 })],
     ['slow blocks are not', 'too-short', '', stops(56), testnet({ blockIntervalMs: 500 })],
@@ -86,7 +86,7 @@ describe('in a rotation', () =>
       turns,
     ],
     ['a block without a known producer may be its own', 'passed', '', stops(48), anonymous(69_000)],
-    ['no block has a known producer', 'unmeasured', 'no block names', anonymous(0)],
+    ['no block has a known producer', 'untested', 'no block names', anonymous(0)],
     ['no fault was injected', 'absent', '', stops(0), run => void run.windows.splice(0)],
     ['one is kept down by a fault', 'passed', '', stops(30), killedForGood(['d'])],
     ['one proposes but does not sign', 'promise', 'd signed none of the last 12', unsigned(58)],
@@ -108,7 +108,7 @@ describe('the validator set', () =>
     ['does so as expected', 'passed', 'd left', jailed, stops(44), rule({ leave: 'expected' })],
     ['loses none, against the expectation', 'promise', 'no validator left', equal, rule({ leave: 'expected' })],
     ['is not reported, against the expectation', 'missing-data', '', rule({ leave: 'expected' })],
-    ['is not reported', 'passed', '', testnet({ validators: 'changing' })],
+    ['is not reported', 'untested', '', testnet({ validators: 'changing' })],
     ['slashes one', 'passed', 'd lost weight at height 44', equal, set(44, [3, 3, 3, 1])],
     [
       'slashes all, which is forbidden',
@@ -152,13 +152,20 @@ describe('in a lottery', () =>
     ['one of four may be unlucky', 'passed', '', stops(52)],
     ['a longer absence leaves a doubt', 'too-short', 'no block of d in the last 29', stops(40)],
     ['chance cannot explain this one', 'promise', 'binomial test', longRun, stops(40)],
-    ['it can if an attacker has most of the weight', 'passed', '', longRun, stops(40), testnet({ attackerWeight: 12 })],
+    [
+      'it can if an attacker has most of the weight',
+      'unmeasured',
+      '',
+      longRun,
+      stops(40),
+      testnet({ attackerWeight: 12 }),
+    ],
     ['one with nearly all of the weight has no luck', 'promise', '', set(0, [1, 1, 1, 100]), stops(60)],
     ['the chain leaves out all blocks of one', 'promise', 'although it produced 14', longRun, stops(40), leftOut(14)],
     ['it leaves out some', 'passed', '', leftOut(14)],
     [
       'its blocks may be among missing events',
-      'passed',
+      'unmeasured',
       '',
       longRun,
       stops(40),
@@ -173,15 +180,15 @@ describe('where nothing is promised', () => {
   const made = (makerOf: (height: number) => string) => all(grows({ makerOf, end: 110_000 }), unknown)
   testFinding('validators', [
     ['those that shared the work must go on', 'promise', 'no block of d', longRun, unknown, stops(40)],
-    ['one leader makes all blocks', 'passed', '', made(() => 'a')],
-    ['a new leader is no stopped validator', 'passed', '', made(height => (height < 30 ? 'a' : 'c'))],
+    ['one leader makes all blocks', 'unmeasured', '', made(() => 'a')],
+    ['a new leader is no stopped validator', 'unmeasured', '', made(height => (height < 30 ? 'a' : 'c'))],
     [
       'producers that are drawn for four blocks are absent for longer',
       'passed',
       '',
       made(height => names[Math.floor(height / 4) % (height < 50 ? 4 : 3)]!),
     ],
-    ['so is one that seldom had a block', 'passed', '', made(height => (height === 9 ? 'd' : names[height % 3]!))],
+    ['so is one that seldom had a block', 'unmeasured', '', made(height => (height === 9 ? 'd' : names[height % 3]!))],
   ])
 })
 

@@ -1,7 +1,8 @@
 // Finding: after the heal every validator proposes and signs again, and the validator set changed only as the experiment allows.
 
-import { hasRotation } from '../../../api/promises.ts'
+import { hasRotation, hasSlots } from '../../../api/promises.ts'
 import { hasSignatureOf } from '../../../api/signers.ts'
+import type { Gap } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { twinnedSince } from '../../faults/twins/reactions.ts'
@@ -52,7 +53,11 @@ export function checkValidators(history: RunHistory): CheckResult {
   if (!heal) return { answers: changes, limit }
   // Without a reported set, nobody knows the shares of attached validators among those that the file does not name.
   if (record.testnet.isAttached && eras.length === 0 && keptBlocks(history).some(({ maker }) => !maker))
-    return { answers: changes, limit, unmeasured: ['some blocks name no `validator` of the file as their producer'] }
+    return {
+      answers: changes,
+      limit,
+      gaps: [unknownProducers(history, 'some blocks name no `validator` of the file as their producer')],
+    }
   const unlisted = unlistedWeights(record.testnet, eras).length
   // Turns count under the last set of members.
   const members = eras.map(({ weights }) => `${[...weights.keys()].sort()}`)
@@ -68,13 +73,21 @@ export function checkValidators(history: RunHistory): CheckResult {
   return {
     answers: [...changes, ...parts.flatMap(({ answers }) => answers)],
     limit,
-    unmeasured: [
-      ...parts.flatMap(({ unmeasured = [] }) => unmeasured),
-      ...(unlisted > 0 ? [`the work of ${plural(unlisted, 'validator')} that the file does not list`] : []),
-      ...(isUnreported ? ['the clients report no validator set'] : []),
+    checked: { count: due.length, unit: 'validator' },
+    gaps: [
+      ...parts.flatMap(({ gaps = [] }) => gaps),
+      ...(isUnreported ? [{ reason: 'the clients report no validator set', fix: 'report it as `validators`' }] : []),
     ],
+    remarks: unlisted > 0 ? [`the chain also has ${plural(unlisted, 'validator')} that the file does not list`] : [],
   }
 }
+
+/** Returns the gap of blocks whose producers are unknown. Only a schedule promises each validator a block. */
+const unknownProducers = ({ record: { testnet }, nodes }: RunHistory, reason: string): Gap => ({
+  reason,
+  fix: testnet.isAttached ? 'give each node its `validator`' : "report a validator's name or public key as `producer`",
+  isPromised: (hasRotation(testnet) || hasSlots(testnet)) && sumOfWeights(nodes) > 0,
+})
 
 function setChanges(history: RunHistory, rules: SetRules): Answer[] {
   const { eras, injecting, before, faults, lastRoundAt, deadline } = history
@@ -112,7 +125,7 @@ function proposing(history: RunHistory, { since, due, chain }: Work): CheckResul
   const { record, blocks, windows, names } = history
   const { testnet, experiment } = record
   if (blocks.known.values().every(({ maker }) => maker === undefined))
-    return { answers: [], unmeasured: ['no block names its producer'] }
+    return { answers: [], gaps: [unknownProducers(history, 'no block names its producer')] }
   // A validator with duties that does not propose leaves empty slots. Where the clients name their owners, chance plays no part.
   if (testnet.blocks === 'duties' && emptySlots(history)?.every(({ at, node }) => at < since || node !== undefined))
     return { answers: [] }
@@ -149,13 +162,11 @@ function proposing(history: RunHistory, { since, due, chain }: Work): CheckResul
     return isAwaited ? [passes(`${name} has had no block yet`, true)] : []
   })
   const idleNames = idle.map(({ name }) => name)
+  const reason = `${listed(idleNames, 3)} had no block since the heal, which may be chance`
   const producers = new Set(chain.flatMap(({ maker }) => maker ?? []))
   return {
     answers: [...answers, passes(`${plural(producers.size, 'validator')} produced blocks since the heal`)],
-    unmeasured:
-      idle.length > 0
-        ? [`${listed(idleNames, 3)} had no block since the heal, which may be chance: lengthen \`heal.observe\``]
-        : [],
+    gaps: idle.length > 0 ? [{ reason, fix: 'lengthen `heal.observe`', isPromised: false }] : [],
   }
 }
 

@@ -48,7 +48,7 @@ testFinding('fork', [
   ['a final block that a node knows before it has it', 'passed', '', finalizedAt(40_500, 50_000, ['b'], 'l24', 24)],
   ['a placeholder for the genesis', 'passed', '0 conflicts', placeholder],
   ['a chain without finality', 'absent', '', lower(56_000), testnet({ finality: 'none' })],
-  ['no final block', 'unmeasured', 'no block became final', neverFinal(names)],
+  ['no final block', 'untested', 'no block became final', neverFinal(names)],
   ['finality without the quorum', 'proof', 'a finalized height 24 although only 2 of 4 of the weight', byHalf],
   ['the same with blocks that are shown late', 'passed', '', byHalf, shownLate],
   ['the same with instant finality', 'proof', 'only 2 of 4', byHalf, instant],

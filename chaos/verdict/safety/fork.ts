@@ -31,8 +31,10 @@ export function checkFork(history: RunHistory): CheckResult {
   const highest = reports.reduce((most, { height }) => Math.max(most, height), 0)
   // Otherwise only the client knows when a block may become final.
   const isVoted = isFinalByVotes(finality)
-  if (highest === 0)
-    return { answers: [], unmeasured: [isVoted ? 'no block became final' : 'the clients report no final block'] }
+  if (highest === 0) {
+    const fix = isVoted ? 'lengthen `heal.observe`' : 'report `finalized`, or write `promises.finality: none`'
+    return { answers: [], gaps: [{ reason: 'no block became final', fix, isPromised: isVoted }] }
+  }
   const isApart = record.experiment.expect === 'apart'
   const conflicts = conflictsOf(history, reports)
   const setbacks = setbacksOf(history).filter(({ isRestart }) => !isRestart)

@@ -23,8 +23,10 @@ export function checkSigning(history: RunHistory): CheckResult {
     return (honest.has(producer) || blocks === 'duties') && !earlier.has(`${producer} ${height}`) && !isOfTwin(event)
   })
   const remarks = twinRemarks(history)
-  const unmeasured = isFinalByVotes(finality) ? ['this chain does not promise to report double signing'] : []
-  if (proofs.length === 0 && !reportsDoubleSigning) return { answers: [], remarks, unmeasured }
+  const reason = 'this chain does not promise to report double signing'
+  const fix = 'if its clients do, write `promises.reportsDoubleSigning: true`'
+  const gaps = isFinalByVotes(finality) ? [{ reason, fix, isPromised: false }] : []
+  if (proofs.length === 0 && !reportsDoubleSigning) return { answers: [], remarks, gaps }
   const offences = [...Map.groupBy(proofs, ({ event }) => event.producer)].map(([producer, its]) => {
     const { at, height } = its.reduce((a, b) => (b.event.at < a.event.at ? b : a)).event
     const witnesses = listed([...new Set(its.map(({ node }) => node))])

@@ -17,7 +17,11 @@ export function checkState(history: RunHistory): CheckResult {
     ofBlock.some(({ node }) => node !== ofBlock[0]!.node),
   )
   const otherSets = findOtherValidatorSets(history)
-  if (reports.length + otherSets.length === 0) return { answers: [], unmeasured: ['the clients report no state root'] }
+  if (reports.length + otherSets.length === 0)
+    return {
+      answers: [],
+      gaps: [{ reason: 'the clients report no state root', fix: 'report `stateRoot`', isPromised: false }],
+    }
   const splits = compared
     .map(ofBlock =>
       [...Map.groupBy(ofBlock, ({ root }) => root)].map(([root, its]) => ({ name: shortHash(root), its })),
@@ -30,11 +34,17 @@ export function checkState(history: RunHistory): CheckResult {
   const unseen = uncompared(history, reports, compared.flat())
   const text = `no state of ${listed(unseen, 3)} since the heal could be compared with that of another node`
   const open = unseen.length > 0 ? [doubts('too-short', text)] : []
-  if (failures.length + open.length + compared.length === 0)
-    return { answers: [], unmeasured: ['no two nodes reported the state of the same block'] }
+  if (failures.length + open.length + compared.length === 0) {
+    const reason = 'no two nodes reported the state of the same block'
+    return {
+      answers: [],
+      gaps: [{ reason, fix: 'let two nodes report `stateRoot`', isPromised: history.full.length > 1 }],
+    }
+  }
   return {
     answers: orPasses([...failures, ...open], `the same after each of ${plural(compared.length, 'block')}`),
     limit: 'one state root and one validator set for each block',
+    checked: { count: compared.length, unit: 'block' },
     figures: { blocks: compared.length, differing: failures.length },
   }
 }

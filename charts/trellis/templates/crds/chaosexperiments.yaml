@@ -1761,6 +1761,7 @@ spec:
                         - late-machine
                         - too-short
                         - missing-data
+                        - untested
                         - no-effect
                         - no-steady-state
                         - failed-command

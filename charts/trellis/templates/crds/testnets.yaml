@@ -341,7 +341,16 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 200
-                      description: What the chain guarantees, and therefore what a verdict demands of it (docs/how-it-works/verdicts.md). Trellis' own chain takes only `blockWithin` and `respondsWithin`.
+                        acceptGaps:
+                          description: "Promises that may stay untested, by the ids of their findings, such as `[durability]`. A run is inconclusive if one of its faults tests a promise and Trellis could not check it. With this field the run can pass, and its sentence names the gap. A violation that Trellis does see still fails the run. Default: none. At most 32 items."
+                          maxItems: 32
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 80
+                            pattern: ^(fork|state|signing|durability|history|transactions|crash|alarms|halt|responsive|healed|finalizing|validators|pace|attack|limits|conditions|effect|(service|check)-.+)$
+                          x-kubernetes-list-type: atomic
+                      description: What the chain guarantees, and therefore what a verdict demands of it (docs/how-it-works/verdicts.md). Trellis' own chain takes only `blockWithin`, `respondsWithin` and `acceptGaps`.
                     maxBlockBytes:
                       default: 1MiB
                       description: "Maximum size of a block. geth needs at least 512KiB. Default: `1MiB`. A size, from `1KiB` to `4MiB`."
