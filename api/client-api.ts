@@ -58,6 +58,26 @@ const absent = expression(
   'A JSONata expression that is true for an answer which says that there is no such block, because its height was skipped or pruned. Default: HTTP 404, or `null`.',
 )
 
+const file = (description: string) =>
+  text
+    .optional()
+    .describe(
+      `${description} The path is relative to the node's folder; if it begins with \`./\`, or the node is attached, to this file.`,
+    )
+
+const tlsSettings = z.strictObject({
+  ca: file("The PEM file with the issuer of the server's certificate, or with that certificate if it is self-signed."),
+  cert: file('The PEM file with the client certificate that Trellis presents.'),
+  key: file('The PEM file with the key of `cert`, unless that file contains it.'),
+  serverName: text
+    .optional()
+    .describe("The name in the server's certificate. Default: the host of an attached node, and otherwise any name."),
+  verify: z
+    .boolean()
+    .optional()
+    .describe("Whether Trellis verifies the server's certificate. Default: only with `ca`, and for attached nodes."),
+})
+
 export const apiSettings = z.strictObject({
   standard: z
     .enum(standardApis)
@@ -68,12 +88,14 @@ export const apiSettings = z.strictObject({
   url: text
     .optional()
     .describe(
-      'Where the client serves its API, with a user and a password if it needs them. Default: `http://{host}:{port.api}`.',
+      'Where the client serves its API: an http or https URL, with a user and a password if it needs them. All requests keep its query. Default: `http://{host}:{port.api}`.',
     ),
   headers: z
     .record(z.string().regex(/^[\w-]{1,128}$/, 'expected the name of an HTTP header'), text)
     .optional()
     .describe('HTTP headers of every request.'),
+  tls: tlsSettings.optional().describe('The certificates for an https URL.'),
+  cookieFile: file('The file in which the client writes `user:password`. Trellis reads it for each request.'),
   startingBlocks: z
     .boolean()
     .optional()
@@ -134,3 +156,23 @@ export const isExpression = (value: unknown): value is string => typeof value ==
 /** Returns `exec.api` in its long form. */
 export const apiSettingsOf = (api: StandardApi | ApiSettings | undefined): ApiSettings =>
   typeof api === 'string' ? { standard: api } : (api ?? {})
+
+/** Returns the settings with the path of each file replaced. */
+export function mapApiFiles(api: ApiSettings, replace: (path: string) => string): ApiSettings {
+  const tls = { ...api.tls }
+  for (const field of ['ca', 'cert', 'key'] as const) if (tls[field]) tls[field] = replace(tls[field])
+  return { ...api, ...(api.tls && { tls }), ...(api.cookieFile && { cookieFile: replace(api.cookieFile) }) }
+}
+
+/** Returns the URL of a request's path. `prefix` goes before an absolute path, and the query of `base` is kept. */
+export function mappedUrl(base: string, prefix: string, path: string): string {
+  const { origin, search } = new URL(base)
+  const url = new URL(path.startsWith('/') ? `${prefix}${path}` : path, base)
+  if (url.origin !== origin) return url.href
+  const kept = search
+    .slice(1)
+    .split('&')
+    .filter(pair => !url.searchParams.has(pair.split('=')[0]!))
+  if (path !== '') url.search = [...kept, url.search.slice(1)].filter(Boolean).join('&')
+  return url.href
+}

@@ -111,7 +111,7 @@ function withAttachedDefaults(testnet: object): object {
 function readingPart({ chain: { finality, promises }, client, problem }: PresetLayer): PresetLayer {
   const given = (fields: Fields) => Object.fromEntries(Object.entries(fields).filter(([, it]) => it !== undefined))
   const { api, status, watch, produce } = isFields(client.exec) ? client.exec : ({} as Fields)
-  const url = isFields(api) && typeof api.url === 'string' ? api.url.replace(/^http:\/\/[^/]*/, '{url}') : undefined
+  const url = isFields(api) && typeof api.url === 'string' ? api.url.replace(/^https?:\/\/[^/]*/, '{url}') : undefined
   const exec = given({ api: isFields(api) ? given({ ...api, url, startingBlocks: undefined }) : api, status, watch })
   // Such a lottery is the one that Trellis holds when it asks for the blocks.
   const isOurs = produce !== undefined && isFields(promises) && promises.blocks === 'lottery'

@@ -15,7 +15,7 @@ export const MAX_CHECK_MISSES = 4
 const text = z.string().min(1).max(4_096)
 
 const userRequest = z.strictObject({
-  url: text.optional().describe('The URL, with `http://`, of another server. Not with `node`.'),
+  url: text.optional().describe('The http or https URL of another server. Not with `node`.'),
   endpoint: z
     .string()
     .min(1)
@@ -107,7 +107,7 @@ export type CheckRun = z.infer<typeof checkRunSchema>
 
 /** Returns the URL to which a request goes. `endpoints`: those of the node. @throws Error when it has no such endpoint */
 export function requestUrl({ url, endpoint = 'rpc' }: UserRequest, node: string, endpoints: Endpoints = {}): string {
-  const usable = Object.keys(endpoints).filter(name => endpoints[name]!.startsWith('http:'))
+  const usable = Object.keys(endpoints).filter(name => /^https?:/.test(endpoints[name]!))
   if (url !== undefined || usable.includes(endpoint)) return url ?? endpoints[endpoint]!
   throw new Error(
     `${node} has no HTTP endpoint \`${endpoint}\`: set \`request.endpoint\` to one of ${usable.join(', ')}`,

@@ -9,6 +9,7 @@ import {
   request,
 } from 'node:http'
 import type { Duplex, Readable } from 'node:stream'
+import type { ConnectionOptions } from 'node:tls'
 import { urlToHttpOptions } from 'node:url'
 
 /** Returns a function that gives the agent for a URL. Most processes never need TLS, so it is loaded on demand. */
@@ -27,6 +28,7 @@ const keptAlive = new Agent({ keepAlive: true, timeout: 3_000 })
 
 export interface BoundedRequest extends Pick<RequestOptions, 'method' | 'headers' | 'agent' | 'createConnection'> {
   readonly body?: string | Uint8Array | undefined
+  readonly tls?: ConnectionOptions | undefined
   /** The time limit for the whole answer. */
   readonly withinMs: number
   readonly maxBytes: number
@@ -50,12 +52,12 @@ export interface TextAnswer {
  */
 export function requestText(
   target: string | Pick<RequestOptions, 'host' | 'port' | 'path'>,
-  { body, withinMs, maxBytes, signal, stream, ...options }: BoundedRequest,
+  { body, withinMs, maxBytes, signal, stream, tls, ...options }: BoundedRequest,
 ): Promise<TextAnswer> {
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted()
     const place = typeof target === 'string' ? urlToHttpOptions(new URL(target)) : target
-    const sent = request({ ...place, agent: keptAlive, ...options })
+    const sent = request({ ...place, agent: keptAlive, ...tls, ...options })
     let connection: Pick<Duplex, 'destroyed'> & { destroy(): void } = sent
     const settle = (): void => {
       cancelDeadline()

@@ -1,7 +1,7 @@
 // What a sidecar runs and writes for one node: the launch of its preset, with the changes of the testnet's file. Pure.
 
 import { exceptPanic } from '../api/alarm.ts'
-import { apiSettingsOf, requestVariables } from '../api/client-api.ts'
+import { apiSettingsOf, mapApiFiles, requestVariables } from '../api/client-api.ts'
 import { mergeLayers } from '../api/config-layers.ts'
 import { timeoutsOf } from '../api/exec.ts'
 import { fill, placeholdersIn, setupPlaceholders } from '../api/placeholders.ts'
@@ -53,7 +53,9 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
   const { host, ...ports } = place.listen
   const { watch } = exec
   const { status, api, submit, produce } = fill(written, values, Object.values(requestVariables).flat())
-  const speaks = api ? apiSettingsOf(api) : client.api && { standard: client.api }
+  const fileAt = (path: string): string =>
+    /^\.{0,2}\//.test(path) ? absolute([program, path]).at(-1)! : `${place.home}/${path}`
+  const speaks = api ? mapApiFiles(apiSettingsOf(api), fileAt) : client.api && { standard: client.api }
   const namesChainFile = launch.genesis === CHAIN_FILE || placeholdersIn(settings).includes('genesis')
   const presetChanges = Object.fromEntries((launch.setup?.changes ?? []).map(path => [path, launch.files[path]]))
   return {

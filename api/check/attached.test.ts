@@ -39,7 +39,7 @@ test.each<[string, string, object, boolean]>([
   ['http://a:1', 'http://a:2', { api: { ...mapping, url: 'http://{host}:1' } }, true],
   ['http://a:1', 'http://a:2', { api: { standard: 'bitcoin', url: 'http://me:secret@a:1' } }, true],
   ['http://a:1', 'http://a:2', { status: ['ask', '{host}'] }, true],
-  ['http://a/?node=1', 'http://a/?node=2', { api: mapping }, true],
+  ['http://a/?node=1', 'http://a/?node=2', { api: mapping }, false],
   ['http://localhost:1/rpc', 'http://127.0.0.1:1/rpc/', { api: 'bitcoin' }, true],
   ['http://a:1', 'http://b:1', { api: { ...mapping, url: 'http://{host}:2' } }, false],
   ['http://a/1', 'http://a/2', { api: mapping }, false],

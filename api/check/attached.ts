@@ -8,7 +8,7 @@ import {
   pathPrefixOf,
   undoCommands,
 } from '../attached.ts'
-import { apiSettingsOf, isExpression } from '../client-api.ts'
+import { apiSettingsOf, isExpression, mappedUrl } from '../client-api.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { hasOwnQuery } from '../exec.ts'
 import { valueAt } from '../explain.ts'
@@ -132,8 +132,8 @@ function headRequestText({ client }: TestnetGroup, node: ListedNode, index: numb
   if (!api) return (status ?? watch)?.join(' ')
   const { url = node.url, headers, head } = apiSettingsOf(api)
   const path = head?.get ?? head?.post ?? ''
-  const target = URL.parse(path.startsWith('/') ? `${pathPrefixOf(node.url)}${path}` : path, url)
-  if (!target) return undefined
+  if (!URL.canParse(path, url)) return undefined
+  const target = new URL(mappedUrl(url, pathPrefixOf(node.url), path))
   if (target.hostname === 'localhost') target.hostname = '127.0.0.1'
   // The path that an expression gives is not known yet.
   const pathname = pathPrefixOf(isExpression(path) ? node.url : target.href)

@@ -17,12 +17,15 @@ import { checkTexts } from './placeholders.ts'
 
 type RequestKind = keyof typeof requestVariables
 
+/** The fields that every standard API takes. */
+const STANDARD_FIELDS = ['url', 'headers', 'tls', 'cookieFile']
+
 const violation = (path: Path, message: string, fix: string): RuleViolation[] => [{ path, message, fix }]
 
 /** Returns the violations with paths below `exec`. `known`: the placeholders of the node. */
 export function checkClientApi(exec: ExecSettings, known: readonly string[], spec: Testnet['spec']): RuleViolation[] {
   const api = apiSettingsOf(exec.api)
-  const { head, block, blocks, notReady, url, headers } = api
+  const { head, block, blocks, notReady, url, headers, tls, cookieFile } = api
   const { submit, produce } = exec
   const checkAction = (kind: RequestKind, path: Path, action: ApiRequest | string[] | undefined): RuleViolation[] => {
     const names = [...known, ...requestVariables[kind]]
@@ -31,8 +34,8 @@ export function checkClientApi(exec: ExecSettings, known: readonly string[], spe
   }
   return [
     ...(exec.api ? checkReader(api, exec) : []),
-    ...checkUrl(url),
-    ...checkTexts(['api'], { url, headers }, known),
+    ...checkUrl(api, known.includes('url')),
+    ...checkTexts(['api'], { url, headers, tls, cookieFile }, known),
     ...(notReady ? checkExpression(['api', 'notReady'], notReady, known) : []),
     ...checkAction('head', ['api', 'head'], head),
     ...checkAction('block', ['api', 'block'], block),
@@ -52,7 +55,7 @@ function checkReader({ standard, ...api }: ApiSettings, { submit, produce }: Exe
   })
   if (standard) {
     const { fields = [], isReadOnly } = describeApi(standard)
-    const others = Object.keys(api).filter(field => !fields.includes(field))
+    const others = Object.keys(api).filter(field => ![...STANDARD_FIELDS, ...fields].includes(field))
     const actions = isReadOnly ? Object.entries({ submit, produce }).filter(([, action]) => action) : []
     return [...others.map(field => ['api', field]), ...actions.map(([field]) => [field])].map(path =>
       refused(path, `with \`api: ${standard}\``),
@@ -77,11 +80,14 @@ function checkReader({ standard, ...api }: ApiSettings, { submit, produce }: Exe
   ]
 }
 
-function checkUrl(url: string | undefined): RuleViolation[] {
-  if (url === undefined || URL.parse(fill(url, name => (name === 'url' ? 'http://node' : '1')))?.protocol === 'http:')
-    return []
-  const fix = 'write for example http://{host}:{port.api}/rpc, and let the client serve its API without TLS'
-  return violation(['api', 'url'], 'is not a URL with http://', fix)
+function checkUrl({ url = '{url}', tls }: ApiSettings, isAttached: boolean): RuleViolation[] {
+  const { protocol = '' } = URL.parse(fill(url, name => (name === 'url' ? 'http://node' : '1'))) ?? {}
+  const example = isAttached ? '{url}/rpc' : 'http://{host}:{port.api}/rpc'
+  if (!/^https?:$/.test(protocol))
+    return violation(['api', 'url'], 'is not an http or https URL', `write for example ${example}`)
+  if (tls && protocol === 'http:' && !isAttached)
+    return violation(['api', 'tls'], 'needs an https URL', "write `api.url: 'https://{host}:{port.api}'`")
+  return tls?.key && !tls.cert ? violation(['api', 'tls', 'cert'], 'is missing', 'name the certificate of `key`') : []
 }
 
 /** Returns the violations of a request and of its expressions. `names`: the placeholders of the node and the variables of the request. */

@@ -16,10 +16,10 @@ export const checkUserCheckFields = ({ spec: { checks = [] } }: ChaosExperiment)
       [request && !node && !url, 'request', 'does not say where it goes', 'add `node: NAME` beside it, or `url` in it'],
       [url && (node ?? endpoint), 'request.url', 'cannot be combined with `node` or `endpoint`', 'keep one of the two'],
       [
-        url && URL.parse(url)?.protocol !== 'http:',
+        url && !/^https?:$/.test(URL.parse(url)?.protocol ?? ''),
         'request.url',
-        'is not a URL with http://',
-        'write for example http://127.0.0.1:8545, or use a `command` for TLS',
+        'is not an http or https URL',
+        'write for example http://127.0.0.1:8545',
       ],
     ] as const
     return [

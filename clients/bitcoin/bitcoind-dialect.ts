@@ -2,9 +2,9 @@
 import type { Block } from 'bitcoinjs-lib'
 import { z } from 'zod'
 import { pause } from '../../foundation/pause.ts'
+import { apiTargetOf } from '../observer/api-target.ts'
 import type { ChainApiParts } from '../observer/chain-api.ts'
 import { ContractError } from '../observer/contract-error.ts'
-import { apiTargetOf } from '../observer/json-request.ts'
 import { callRpc, parseResult, RpcError } from '../observer/json-rpc.ts'
 import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
 import { type BitcoinDialect, bitcoinHash } from './dialect.ts'
@@ -22,10 +22,10 @@ const networkSchema = z.object({ subversion: z.string().max(256) })
 const tipSchema = z.object({ hash: bitcoinHash })
 
 export function bitcoindDialect({ config: { client } }: ChainApiParts): BitcoinDialect {
-  const { url, headers } = apiTargetOf(client)
+  const target = apiTargetOf(client)
 
   const ask: BitcoinDialect['ask'] = async (schema, method, ...params) =>
-    parseResult(schema, method, await callRpc(url, { method, params }, { ...limits, headers }))
+    parseResult(schema, method, await callRpc(target, { method, params }, limits))
 
   /** Forks measure work with other hash functions, so the client decides which nonce is the first good one. */
   async function submitSolved(block: Block): Promise<void> {

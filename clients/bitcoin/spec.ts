@@ -10,7 +10,7 @@ export const bitcoinProtocol = {
 
 export const bitcoinApiSpec = {
   promises: bitcoinProtocol.promises,
-  fields: ['url', 'headers', 'startingBlocks'],
+  fields: ['startingBlocks'],
   weakens: isMarked => ({ survivesCrash: 'nothing', ...(!isMarked && { blockTimes: 'other' }) }),
 } as const satisfies WithPromises<ApiSpec>
 

@@ -1,8 +1,10 @@
 // Sends the request of a check as a sidecar sends those of `exec.api`, and tests the answer.
+
 import { CANNOT_TELL } from '../../api/commands.ts'
 import type { UserRequest } from '../../api/user-checks.ts'
 import { ApiRequests } from '../generic/api-requests.ts'
 import { evaluate } from '../generic/expressions.ts'
+import type { ApiClient } from '../observer/api-target.ts'
 import { shownJson } from '../observer/json-request.ts'
 
 const refuse = (): Promise<never> => Promise.reject(new Error('`request.expect` cannot send requests; use a `command`'))
@@ -12,11 +14,15 @@ const noRequests = { rpc: refuse, get: refuse, post: refuse }
 const reworded = (error: unknown): string =>
   (error as Error).message.replace(/^exec\./, '').replace(/; (correct the request|write the credentials).*$/s, '')
 
-/** Returns a function that makes one try. It ends like a command, and has no exit code when no answer came in time. */
-export function requestSender(request: UserRequest, url: string) {
+/**
+ * Returns a function that makes one try. It ends like a command, and has no exit code when no answer came in time.
+ * `client` is that of the check's node, whose certificates and cookie apply.
+ */
+export function requestSender(request: UserRequest, url: string, client: ApiClient = {}) {
+  const { host, speaks: { tls, cookieFile } = {} } = client
   // A kept connection could be closed by the server just when the next try begins.
-  const speaks = { url, headers: { connection: 'close', ...request.headers } }
-  const requests = new ApiRequests({ host: '', api: 0, speaks })
+  const speaks = { url, tls, cookieFile, headers: { connection: 'close', ...request.headers } }
+  const requests = new ApiRequests({ ...(host !== undefined && { host }), speaks })
   let last: { readonly value: unknown } | undefined
   return async (withinMs: number): Promise<{ readonly exitCode?: number; readonly output: string }> => {
     const previous = last

@@ -1,15 +1,17 @@
 // Asks a CometBFT node over its JSON-RPC port.
+
 import { createHash } from 'node:crypto'
 import { stripVTControlCharacters } from 'node:util'
-import { WebSocket } from 'ws'
+import { type ClientOptions, WebSocket } from 'ws'
 import { hashKey } from '../../api/hash.ts'
 import type { ValidatorSet } from '../../api/observation.ts'
 import { pause } from '../../foundation/pause.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { TransactionView } from '../../runtime/http/view.ts'
+import { type ApiTarget, apiTargetOf, readCredentials, targetBelow } from '../observer/api-target.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { validatorName } from '../observer/consensus-watch.ts'
-import { apiTargetOf, askDateHeader } from '../observer/json-request.ts'
+import { askDateHeader } from '../observer/json-request.ts'
 import { RpcError } from '../observer/json-rpc.ts'
 import { isTextCanary } from '../presets/exec.ts'
 import type { LoadSender } from '../workload/load.ts'
@@ -40,18 +42,18 @@ const addressOf = (key: string): string => (/^[0-9a-f]{64}$/.test(key) ? cometbf
 
 export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   const { genesis, genesisHash } = config
-  const { url } = apiTargetOf(config.client)
+  const target = apiTargetOf(config.client)
   /** Height of the oldest block that the client still has. */
   let oldest = 1
   const byAddress = new Map(genesis.validators.map(({ publicKey }) => [addressOf(publicKey), publicKey]))
 
-  const batch = new BlockBatch(url)
+  const batch = new BlockBatch(target)
   /** The height of the last block that the client has announced, until the next poll. */
   let announced: number | undefined
 
   async function ask<M extends CometbftMethod>(method: M, params?: object) {
     const result = batch.take(method, params)
-    return result ? parseCometbftAnswer(method, result) : await askCometbft(url, method, params)
+    return result ? parseCometbftAnswer(method, result) : await askCometbft(target, method, params)
   }
 
   /** A validator that joined with a key of its own is named by its address. */
@@ -116,7 +118,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
 
   const readResults: LoadSender['results'] = async block => {
     const ids = await readTransactions(block)
-    const failed = await failedTransactions(url, block.height, ids.length)
+    const failed = await failedTransactions(target, block.height, ids.length)
     return ids.map((id, index) => ({ id, succeeded: !failed.has(index) }))
   }
 
@@ -197,8 +199,8 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       return { count: total, bytes: total_bytes }
     },
     async submit(bytes) {
-      if (!isTextCanary(bytes)) return (await broadcast(url, [bytes]))[0]!
-      const answer = (await broadcast(url, [Buffer.concat([bytes, Buffer.from('=1')])]))[0]!
+      if (!isTextCanary(bytes)) return (await broadcast(target, [bytes]))[0]!
+      const answer = (await broadcast(target, [Buffer.concat([bytes, Buffer.from('=1')])]))[0]!
       hasAccepted ||= answer.kind === 'accepted'
       // Only a refusal by the application has an id.
       if (hasAccepted || answer.kind !== 'refused' || answer.id === undefined) return answer
@@ -207,7 +209,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
     },
     load(load) {
       const next = keyValueWrites(config.name, load)
-      return { batch: BROADCAST_BATCH, send: accounts => broadcast(url, accounts.map(next)), results: readResults }
+      return { batch: BROADCAST_BATCH, send: accounts => broadcast(target, accounts.map(next)), results: readResults }
     },
     time: () => askDateHeader(config.client),
     crashIn: failureIn,
@@ -228,7 +230,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
         announced = height
         onBlock()
       }
-      void follow(`${url.replace(/^http/, 'ws').replace(/\/$/, '')}/websocket`, onHeight, signal)
+      void follow(targetBelow(target, '/websocket'), onHeight, signal)
     },
   }
 
@@ -273,10 +275,22 @@ function failureIn(line: string): string | undefined {
   return `${what}: ${quoted ?? word ?? 'see its log'}`
 }
 
+function openSocket(target: ApiTarget): WebSocket {
+  const { headers, tls } = readCredentials(target)
+  const options = { headers, handshakeTimeout: limits.withinMs, maxPayload: limits.maxBytes }
+  return new WebSocket(target.url, { ...(tls as ClientOptions), ...options })
+}
+
 /** Subscribes to new blocks, and again whenever the connection ends. */
-async function follow(url: string, onBlock: (height: number | undefined) => void, signal: AbortSignal): Promise<void> {
+async function follow(
+  target: ApiTarget,
+  onBlock: (height: number | undefined) => void,
+  signal: AbortSignal,
+): Promise<void> {
   while (!signal.aborted) {
-    const socket = new WebSocket(url, { handshakeTimeout: limits.withinMs, maxPayload: limits.maxBytes })
+    // The polls report a file of the credentials that cannot be read.
+    const socket = await Promise.try(openSocket, target).catch(() => pause(RECONNECT_MS, signal))
+    if (!socket) continue
     const closed = Promise.withResolvers<void>()
     const close = (): void => socket.terminate()
     signal.addEventListener('abort', close, { once: true })

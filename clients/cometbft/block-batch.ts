@@ -1,19 +1,21 @@
 // Requests all that the observer reads about a new block in one JSON-RPC batch. An HTTP request costs both ends more CPU
 // time than the calls in it.
+
 import { z } from 'zod'
+import type { ApiTarget } from '../observer/api-target.ts'
 import { postJson } from '../observer/json-request.ts'
 import { type CometbftMethod, limits } from './rpc.ts'
 
 const answersSchema = z.array(z.object({ id: z.int(), result: z.unknown().optional() }))
 
 export class BlockBatch {
-  readonly #url: string
+  readonly #target: ApiTarget
   /** The results that have not been taken, by their calls as JSON. */
   readonly #results = new Map<string, unknown>()
   #isRefused = false
 
-  constructor(url: string) {
-    this.#url = url
+  constructor(target: ApiTarget) {
+    this.#target = target
   }
 
   /** Replaces the results by those for this block, or by none. @throws Error when the client does not answer in time */
@@ -30,7 +32,7 @@ export class BlockBatch {
     ]
     const batch = calls.map(([method, params], id) => ({ jsonrpc: '2.0', id, method, params }))
     try {
-      for (const { id, result } of answersSchema.parse(await postJson(this.#url, batch, limits)))
+      for (const { id, result } of answersSchema.parse(await postJson(this.#target, batch, limits)))
         this.#results.set(JSON.stringify(calls[id]), result)
     } catch (error) {
       if ((error as Error).name === 'TimeoutError') throw error

@@ -1,7 +1,9 @@
 // The load of a CometBFT node.
+
 import { createHash } from 'node:crypto'
 import { z } from 'zod'
 import type { Submission } from '../../runtime/http/view.ts'
+import type { ApiTarget } from '../observer/api-target.ts'
 import { postJson } from '../observer/json-request.ts'
 import { RpcError, rpcAnswerSchema } from '../observer/json-rpc.ts'
 import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
@@ -22,14 +24,14 @@ export const cometbftTransactionId = (transaction: Uint8Array): string =>
   createHash('sha256').update(transaction).digest('hex')
 
 /** Sends the transactions in one request, so at most as many as the node's batch size. @throws Error when the client does not answer */
-export async function broadcast(url: string, transactions: readonly Uint8Array[]): Promise<Submission[]> {
+export async function broadcast(target: ApiTarget, transactions: readonly Uint8Array[]): Promise<Submission[]> {
   const calls = transactions.map((tx, id) => ({
     jsonrpc: '2.0',
     id,
     method: 'broadcast_tx_sync',
     params: { tx: tx.toBase64() },
   }))
-  const answers = answersSchema.parse(await postJson(url, calls, limits))
+  const answers = answersSchema.parse(await postJson(target, calls, limits))
   return transactions.map((transaction, index) => {
     const id = cometbftTransactionId(transaction)
     // An error of the whole request is its only answer.

@@ -1,5 +1,7 @@
 // The methods of CometBFT's JSON-RPC that sidecars use, and the parts of their answers that they read.
+
 import { z } from 'zod'
+import type { ApiTarget } from '../observer/api-target.ts'
 import { callRpc, parseResult } from '../observer/json-rpc.ts'
 import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
 
@@ -111,12 +113,12 @@ export type CometbftRoundState = Answer<'consensus_state'>['round_state']
 
 /** @throws RpcError, or Error when the node does not answer or answers something else */
 export async function askCometbft<M extends CometbftMethod>(
-  url: string,
+  target: ApiTarget,
   method: M,
   params: object = {},
   ownLimits = limits,
 ): Promise<Answer<M>> {
-  return parseCometbftAnswer(method, await callRpc(url, { jsonrpc: '2.0', method, params }, ownLimits))
+  return parseCometbftAnswer(method, await callRpc(target, { jsonrpc: '2.0', method, params }, ownLimits))
 }
 
 /** Returns the checked result of a call. @throws ContractError */
@@ -127,9 +129,13 @@ export const parseCometbftAnswer = <M extends CometbftMethod>(method: M, result:
  * Returns the positions of the transactions that failed, in a block that has `count` of them.
  * @throws Error when the node does not have a result for each
  */
-export async function failedTransactions(url: string, height: number, count: number): Promise<ReadonlySet<number>> {
+export async function failedTransactions(
+  target: ApiTarget,
+  height: number,
+  count: number,
+): Promise<ReadonlySet<number>> {
   if (count === 0) return new Set()
-  const results = (await askCometbft(url, 'block_results', { height: String(height) })).txs_results ?? []
+  const results = (await askCometbft(target, 'block_results', { height: String(height) })).txs_results ?? []
   if (results.length < count)
     throw new Error(`it has results for ${results.length} of the ${count} transactions in its block ${height}`)
   return new Set(results.flatMap(({ code }, index) => (code === 0 ? [] : [index])))

@@ -50,7 +50,6 @@ export const cometbftProtocol = {
 
 export const cometbftApiSpec = {
   promises: cometbftConsensus.promises,
-  fields: ['url'],
   guessesTransactions: true,
 } as const satisfies WithPromises<ApiSpec>
 

@@ -17,8 +17,9 @@ import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import type { Observer } from '../../runtime/observe/observer.ts'
+import { apiTargetOf } from '../observer/api-target.ts'
 import type { ChainApi } from '../observer/chain-api.ts'
-import { apiTargetOf, exchangeText } from '../observer/json-request.ts'
+import { exchangeText } from '../observer/json-request.ts'
 import { rpcAnswerSchema } from '../observer/json-rpc.ts'
 import { askCometbft } from './rpc.ts'
 import { E2E_SNAPSHOT_INTERVAL } from './spec.ts'
@@ -118,7 +119,7 @@ export class StateSync {
           const problem = 'its state sync has brought no block yet; its peers must serve snapshots'
           return Date.now() - this.#running.since < OVERDUE_MS ? head : { ...head, problem, isCatchingUp: true }
         }
-        const { sync_info } = await askCometbft(apiTargetOf(config.client).url, 'status')
+        const { sync_info } = await askCometbft(apiTargetOf(config.client), 'status')
         const height = sync_info.earliest_block_height - 1
         rmSync(this.#unfinished, { force: true })
         void this.#running.server.close()
@@ -153,7 +154,7 @@ export class StateSync {
     for (; !signal.aborted; await pause(RETRY_MS, signal)) {
       const answers = await Promise.allSettled(
         this.#peers().map(async url => {
-          const { sync_info } = await askCometbft(url, 'status', {}, limits)
+          const { sync_info } = await askCometbft({ url }, 'status', {}, limits)
           return { url, height: sync_info.latest_block_height, hash: sync_info.latest_block_hash }
         }),
       )
@@ -170,7 +171,7 @@ export class StateSync {
     if (!body) return void response.destroy()
     let refusal: string | undefined
     const ask = async (url: string) => {
-      const { text } = await exchangeText(url, body, limits)
+      const { text } = await exchangeText({ url }, body, limits)
       if (rpcAnswerSchema.parse(tryParseJson(text)).result) return { url, text }
       refusal = text
       throw new Error(`${url} has no result`)

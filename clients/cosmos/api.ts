@@ -1,10 +1,12 @@
 // Asks a node of a Cosmos SDK chain: CometBFT's API, limited to what the application has executed. The transactions of a block
 // are those that succeeded.
+
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { cometbftApi } from '../cometbft/api.ts'
 import { askCometbft, failedTransactions } from '../cometbft/rpc.ts'
+import { apiTargetOf } from '../observer/api-target.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { cosmosGovernance } from './governance.ts'
 import { type ChainFacts, canaryKey, FACTS_FILE } from './preset/accounts.ts'
@@ -27,7 +29,7 @@ const withStakeAdvice = (reason: string): string =>
 
 export function cosmosApi(parts: ChainApiParts): ChainApi {
   const { client, dataDir } = parts.config
-  const url = `http://${client.host}:${client.api}`
+  const target = apiTargetOf(client)
   const comet = cometbftApi(parts)
   // For the program's own commands: the folder has the operators' keys.
   const home = dataDir.length <= MAX_PARAMETER_CHARS && { nodeHome: dataDir }
@@ -37,12 +39,12 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
   const readFacts = (): ChainFacts => (facts ??= JSON.parse(readFileSync(join(dataDir, FACTS_FILE), 'utf8')))
   let wallet: CosmosWallet | undefined
   const transfer: CosmosWallet['transfer'] = (keys, memo) => {
-    wallet ??= new CosmosWallet(url, readFacts())
+    wallet ??= new CosmosWallet(target, readFacts())
     return wallet.transfer(keys, memo)
   }
 
   async function readFailures(height: number, count: number): Promise<ReadonlySet<number>> {
-    const failures = failuresByHeight.get(height) ?? (await failedTransactions(url, height, count))
+    const failures = failuresByHeight.get(height) ?? (await failedTransactions(target, height, count))
     failuresByHeight.set(height, failures)
     return failures
   }
@@ -56,7 +58,7 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
   return {
     ...comet,
     withAdvice: withStakeAdvice,
-    governance: cosmosGovernance(parts, url, readFacts),
+    governance: cosmosGovernance(parts, target, readFacts),
     async head() {
       const { finalized: _, hash: storedHash, ...stored } = await comet.head()
       const { prefix, denoms, gasPrice = `0${denoms[0]}`, evmDenom } = readFacts()
@@ -81,7 +83,7 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
     async transaction(id) {
       const found = await comet.transaction(id)
       if (found?.state !== 'included') return found
-      const { code, log } = (await askCometbft(url, 'tx', { hash: Uint8Array.fromHex(id).toBase64() })).tx_result
+      const { code, log } = (await askCometbft(target, 'tx', { hash: Uint8Array.fromHex(id).toBase64() })).tx_result
       const reason = `code ${code}: ${log}`.slice(0, MAX_REASON_CHARS)
       return code === 0 ? found : { id, state: 'failed', block: found.block, height: found.height, reason }
     },
@@ -89,7 +91,8 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
       const [text, index] = CANARY.exec(Buffer.from(bytes).toString('latin1')) ?? []
       if (!text) return await comet.submit(bytes)
       // With an old state the node would accept a sequence that is used up, and the transfer would count as lost.
-      if ((await askCometbft(url, 'status')).sync_info.catching_up) return { kind: 'busy', reason: 'it is catching up' }
+      if ((await askCometbft(target, 'status')).sync_info.catching_up)
+        return { kind: 'busy', reason: 'it is catching up' }
       return (await transfer([canaryKey(Number(index)).toHex()], text))[0]!
     },
     load({ accounts: keys, payloadBytes }) {

@@ -1,5 +1,6 @@
 // Proposes a software upgrade on a Cosmos SDK chain, and votes on it. The chain's own program signs, because only it knows the keys
 // of the operators. The field numbers are those of cosmos/gov/v1 and cosmos/upgrade/v1beta1.
+
 import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
@@ -9,6 +10,7 @@ import { tryParseJson } from '../../foundation/json.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { askCometbft } from '../cometbft/rpc.ts'
 import { commandRunner } from '../generic/exec-commands.ts'
+import type { ApiTarget } from '../observer/api-target.ts'
 import type { ChainApiParts, Governance } from '../observer/chain-api.ts'
 import { RpcError } from '../observer/json-rpc.ts'
 import { requiredFee } from './fee.ts'
@@ -29,11 +31,11 @@ const textOf = (fields: ProtobufFields, field: number): string => Buffer.from(fi
 const messageOf = (fields: ProtobufFields, field: number): ProtobufFields =>
   decodeFields(fields.nested.get(field) ?? new Uint8Array())
 
-export function cosmosGovernance(parts: ChainApiParts, url: string, readFacts: () => ChainFacts): Governance {
+export function cosmosGovernance(parts: ChainApiParts, target: ApiTarget, readFacts: () => ChainFacts): Governance {
   const { client, dataDir, genesis } = parts.config
 
   async function query(method: string, request: Uint8Array = new Uint8Array()): Promise<ProtobufFields> {
-    const { response } = await askCometbft(url, 'abci_query', { path: `/cosmos.${method}`, data: request.toHex() })
+    const { response } = await askCometbft(target, 'abci_query', { path: `/cosmos.${method}`, data: request.toHex() })
     if (response.code !== 0) throw new Error(`the chain does not answer the query cosmos.${method}: ${response.log}`)
     return decodeFields(response.value ?? new Uint8Array())
   }
@@ -48,7 +50,7 @@ export function cosmosGovernance(parts: ChainApiParts, url: string, readFacts: (
       )([
         ...[client.command![0]!, 'tx', 'gov', ...words, '--from', from, '--gas', String(GAS_LIMIT), ...fee],
         ...['--home', dataDir, '--keyring-backend', 'test', '--chain-id', chainId],
-        ...['--node', url.replace(/^http/, 'tcp'), '--broadcast-mode', 'sync', '--output', 'json', '--yes'],
+        ...['--node', target.url.replace(/^http/, 'tcp'), '--broadcast-mode', 'sync', '--output', 'json', '--yes'],
       ])
       const sent = sentSchema.safeParse(tryParseJson(printed.slice(printed.indexOf('{')))).data
       if (!sent) throw new Error(`\`tx gov ${words[0]}\` printed no result: ${printed.slice(0, 200)}`)
@@ -69,7 +71,7 @@ export function cosmosGovernance(parts: ChainApiParts, url: string, readFacts: (
       if (votingMs > withinMs)
         throw new Error(`a vote takes ${span(votingMs)}: shorten ${PERIOD_FIELD}, or raise \`upgrade.within\``)
       const authority = textOf(await query('upgrade.v1beta1.Query/Authority'), 1)
-      const head = (await askCometbft(url, 'status')).sync_info.latest_block_height
+      const head = (await askCometbft(target, 'status')).sync_info.latest_block_height
       // Blocks that were slow when they were measured may speed up to the configured interval.
       const fastestMs = Math.min(blockIntervalMs, genesis.blockIntervalMs)
       const height = wanted ?? head + Math.ceil((votingMs + MARGIN.ms) / fastestMs) + MARGIN.blocks
@@ -89,7 +91,7 @@ export function cosmosGovernance(parts: ChainApiParts, url: string, readFacts: (
     },
     async proposal(transaction) {
       const hash = Uint8Array.fromHex(transaction).toBase64()
-      const found = await askCometbft(url, 'tx', { hash }).catch(error => {
+      const found = await askCometbft(target, 'tx', { hash }).catch(error => {
         if (!(error instanceof RpcError && error.message.includes('not found'))) throw error
       })
       if (!found) return { state: 'pending' }

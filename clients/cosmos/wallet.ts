@@ -1,8 +1,10 @@
 // Sends bank transfers through one node of a Cosmos SDK chain. Sequences and the fee follow the node's refusals, so they recover
 // from restarts, partitions and lost answers.
+
 import type { Submission } from '../../runtime/http/view.ts'
 import { broadcast } from '../cometbft/load.ts'
 import { askCometbft } from '../cometbft/rpc.ts'
+import type { ApiTarget } from '../observer/api-target.ts'
 import { feeAtPrice, requiredFee, withFeeAdvice } from './fee.ts'
 import { bech32Address, type ChainFacts, cosmosPublicKey, RECIPIENT_KEY } from './preset/accounts.ts'
 import {
@@ -19,15 +21,15 @@ const MAX_ATTEMPTS = 3
 type Sender = Omit<Transfer['from'], 'sequence'> & { sequence: bigint }
 
 export class CosmosWallet {
-  readonly #url: string
+  readonly #target: ApiTarget
   readonly #facts: ChainFacts
   readonly #recipient: string
   /** The senders, by private key. They are at most the accounts of the canaries and of this node's load. */
   readonly #senders = new Map<string, Sender>()
   #fee: Coin | undefined
 
-  constructor(url: string, facts: ChainFacts) {
-    this.#url = url
+  constructor(target: ApiTarget, facts: ChainFacts) {
+    this.#target = target
     this.#facts = facts
     this.#recipient = bech32Address(cosmosPublicKey(RECIPIENT_KEY), facts.prefix)
     this.#fee = feeAtPrice(facts.gasPrice ?? '')
@@ -42,7 +44,7 @@ export class CosmosWallet {
       const { chainId, denoms } = this.#facts
       const same = { chainId, to: this.#recipient, coin: { amount: '1', denom: denoms[0] }, fee: this.#fee, memo }
       const transactions = due.map(from => signTransferWithFixedNonce({ ...same, from }))
-      const sent = await broadcast(this.#url, transactions)
+      const sent = await broadcast(this.#target, transactions)
       due = due.filter((sender, index) => {
         answers.set(sender, sent[index]!)
         return this.#learn(sender, sent[index]!)
@@ -70,7 +72,7 @@ export class CosmosWallet {
     const publicKey = cosmosPublicKey(privateKey)
     const address = bech32Address(publicKey, this.#facts.prefix)
     const query = { path: '/cosmos.auth.v1beta1.Query/AccountInfo', data: encodeAccountRequest(address).toHex() }
-    const { code, log, value } = (await askCometbft(this.#url, 'abci_query', query)).response
+    const { code, log, value } = (await askCometbft(this.#target, 'abci_query', query)).response
     if (code !== 0 || !value) throw new Error(`the account ${address} cannot be read: ${log}`)
     return this.#senders.getOrInsert(key, { address, publicKey, privateKey, ...decodeAccount(value) })
   }

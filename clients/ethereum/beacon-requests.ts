@@ -1,6 +1,7 @@
 // Requests to the Beacon API (github.com/ethereum/beacon-APIs), and the forms that several answers share.
 import { z } from 'zod'
-import { type ApiClient, apiTargetOf, getJson } from '../observer/json-request.ts'
+import { type ApiClient, apiTargetOf, targetBelow } from '../observer/api-target.ts'
+import { getJson } from '../observer/json-request.ts'
 import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
 
 /** A block with its transactions, or a state: with the mainnet preset that has 6 MB, and 500 bytes for each validator. */
@@ -39,10 +40,10 @@ export const headerSchema = withData(
 export type AskBeacon = <S extends z.ZodType>(schema: S, path: string) => Promise<z.infer<S>>
 
 export function beaconRequests(client: ApiClient): AskBeacon {
-  const { url, headers } = apiTargetOf(client)
+  const target = apiTargetOf(client)
   return async (schema, path) => {
     const limits = { withinMs: QUERY_WITHIN_MS, maxBytes: MAX_ANSWER_BYTES }
-    const answer = await getJson(`${url.replace(/\/$/, '')}/eth/${path}`, { ...limits, headers })
+    const answer = await getJson(targetBelow(target, `/eth/${path}`), limits)
     const { success, data } = schema.safeParse(answer)
     if (success) return data
     throw new Error(`unexpected answer to ${path}: ${JSON.stringify(answer).slice(0, MAX_SHOWN_CHARS)}`)

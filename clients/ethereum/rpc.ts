@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
-import { apiTargetOf } from '../observer/json-request.ts'
+import { apiTargetOf } from '../observer/api-target.ts'
 import { callRpc, parseResult, RpcError } from '../observer/json-rpc.ts'
 import type { ObservedNode } from '../observer/observed-node.ts'
 import { prefixedHash } from './beacon-requests.ts'
@@ -49,11 +49,11 @@ export class EthereumRpc {
   async ask<S extends z.ZodType>(schema: S, method: string, ...params: readonly unknown[]): Promise<z.infer<S>> {
     const { client } = this.#config
     const isEngine = method.startsWith('engine_')
-    const { url, headers } = isEngine
+    const target = isEngine
       ? { url: `http://${client.host}:${client.ports?.engine}`, headers: { authorization: `Bearer ${this.#token()}` } }
       : apiTargetOf(client)
     try {
-      return parseResult(schema, method, await callRpc(url, { jsonrpc: '2.0', method, params }, { ...limits, headers }))
+      return parseResult(schema, method, await callRpc(target, { jsonrpc: '2.0', method, params }, limits))
     } catch (error) {
       const isRefusal = error instanceof RpcError && !(isEngine && OWN_FAILURES.has(error.code))
       throw isRefusal ? new EthereumError(error.message) : error

@@ -14,14 +14,12 @@ export const gethExecution: ExecutionSpec = {
 
 export const ethereumApiSpec = {
   promises: { blocks: 'unknown', finality: 'reported', survivesCrash: 'nothing', blockTimes: 'other' },
-  fields: ['url', 'headers'],
   paysFromAccounts: true,
 } as const satisfies WithPromises<ApiSpec>
 
 /** The API of consensus clients. It does not say from which block a client continues after a restart. */
 export const beaconApiSpec = {
   promises: { blocks: 'duties', finality: 'checkpoints', survivesCrash: 'nothing', prunes: true },
-  fields: ['url', 'headers'],
   isReadOnly: true,
   hasEpochs: true,
 } as const satisfies WithPromises<ApiSpec>

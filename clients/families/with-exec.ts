@@ -36,7 +36,12 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
   const spoken = [...Object.keys(base.ports), ...udp, ...peerPorts, ...inner, ...Object.values(given).flatMap(portsIn)]
   const further = ports.flatMap(({ name }) => (spoken.includes(name) ? [] : [[name, usualEndpoint(name)] as const]))
   const usual = Object.entries(base.endpoints).filter(([, url]) => !portsIn(url).some(port => udp.includes(port)))
-  const endpoints = { ...Object.fromEntries([...usual, ...further]), ...given }
+  const { url: apiUrl = '' } = apiSettingsOf(exec.api)
+  const usesTls = (url: string): boolean => apiUrl.startsWith('https:') && portsIn(url)[0] === portsIn(apiUrl)[0]
+  const defaults = [...usual, ...further].map(
+    ([name, url]) => [name, usesTls(url) ? url.replace(/^(http|ws):/, '$1s:') : url] as const,
+  )
+  const endpoints = { ...Object.fromEntries(defaults), ...given }
   // The file's own query may not list transactions, and those of the preset would then count as lost.
   const hasCoins = apiSettingsOf(exec.api).startingBlocks
   const ownCanary = hasCoins && !exec.submit ? regtestCoins.canary : sendsTransactions(exec) ? textCanary : undefined

@@ -1,9 +1,10 @@
 // Sends the requests that a testnet's file describes (docs/guides/json-apis.md).
-import { type ApiRequest, isExpression } from '../../api/client-api.ts'
+import { type ApiRequest, isExpression, mappedUrl } from '../../api/client-api.ts'
 import { fill } from '../../api/placeholders.ts'
 import { tryParseJson } from '../../foundation/json.ts'
+import { type ApiClient, type ApiTarget, apiTargetOf } from '../observer/api-target.ts'
 import { ContractError } from '../observer/contract-error.ts'
-import { type ApiClient, apiTargetOf, exchangeText, shownJson } from '../observer/json-request.ts'
+import { exchangeText, shownJson } from '../observer/json-request.ts'
 import { METHOD_NOT_FOUND } from '../observer/json-rpc.ts'
 import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
 import { type Evaluation, evaluate, type RequestFunctions, type Variables, wrongExpression } from './expressions.ts'
@@ -34,7 +35,7 @@ export interface SendOptions {
 }
 
 export class ApiRequests {
-  readonly #target: ReturnType<typeof apiTargetOf>
+  readonly #target: ApiTarget
   readonly #pathPrefix: string
   readonly #notReady: string | undefined
 
@@ -89,15 +90,10 @@ export class ApiRequests {
   async #exchange(field: string, request: ApiRequest, options: SendOptions): Promise<Reply> {
     const { rpc, params, get, post, body = {} } = request
     const { blocks, variables, withinMs = QUERY_WITHIN_MS } = options
-    const path = get ?? post ?? ''
-    const url = new URL(path.startsWith('/') ? `${this.#pathPrefix}${path}` : path, this.#target.url).href
+    const url = mappedUrl(this.#target.url, this.#pathPrefix, get ?? post ?? '')
     const sent = rpc === undefined ? body : { jsonrpc: '2.0', id: 1, method: rpc, params }
     const text = get !== undefined ? undefined : typeof sent === 'string' ? sent : JSON.stringify(sent)
-    const answer = await exchangeText(url, text, {
-      headers: this.#target.headers,
-      withinMs,
-      maxBytes: MAX_ANSWER_BYTES,
-    })
+    const answer = await exchangeText({ ...this.#target, url }, text, { withinMs, maxBytes: MAX_ANSWER_BYTES })
     const { status } = answer
     const json = tryParseJson(answer.text)
     const whole = json === undefined ? answer.text.trim() : json
@@ -122,6 +118,9 @@ export class ApiRequests {
           : value === null
       if (isAbsent) throw new AbsentBlock(answered())
     }
+    // A client may add its routes only when it has loaded its chain, so this is no ContractError.
+    if (status === NOT_FOUND && field === 'api.head' && !WRONG_CALLS.includes(Object(error).code))
+      throw new Error(`exec.${field}: ${answered()}; unless it is still starting, correct the request, or \`api.url\``)
     const isNoCall = !hasFailed && value === undefined
     if (isNoCall || WRONG_STATUSES.includes(status) || WRONG_CALLS.includes(Object(error).code))
       throw new ContractError(`exec.${field}: ${answered()}; correct the request, or \`api.url\``, field)

@@ -1,7 +1,7 @@
 // Makes the answer of docs/guides/own-client.md from the requests and expressions in `exec.api` (docs/guides/json-apis.md).
 import { type ApiSettings, blockFieldNames, headFieldNames } from '../../api/client-api.ts'
+import type { ApiClient } from '../observer/api-target.ts'
 import { ContractError } from '../observer/contract-error.ts'
-import type { ApiClient } from '../observer/json-request.ts'
 import { shownJson } from '../observer/json-request.ts'
 import { AbsentBlock, ApiRequests } from './api-requests.ts'
 import type { AnswerSource } from './exec-api.ts'

@@ -4,9 +4,9 @@ import { agentsByProtocol, requestText } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { ownTimeLapse, workLimitMs } from '../../foundation/time-lapse.ts'
 import { truncated } from '../../foundation/truncated.ts'
+import { type ApiClient, type ApiTarget, apiTargetOf, readCredentials } from './api-target.ts'
 import type { ClientTime } from './client-times.ts'
 import { ContractError } from './contract-error.ts'
-import type { ObservedClient } from './observed-node.ts'
 
 /** An idle connection is closed before the client would close it, which could cross a request (CometBFT: after 10 s). */
 const IDLE_MS = 4_000
@@ -21,64 +21,73 @@ const agentFor = agentsByProtocol({
 const MAX_SHOWN_CHARS = 300
 
 export interface JsonRequestOptions {
-  readonly headers?: Readonly<Record<string, string>> | undefined
   readonly withinMs: number
   readonly maxBytes: number
 }
-
-export type ApiClient = Pick<ObservedClient, 'host' | 'api' | 'speaks' | 'pathPrefix'>
-
-/** Returns the URL of the client's API, which may contain a user and a password, and the headers of its requests. */
-export const apiTargetOf = ({ host, api, speaks }: ApiClient) => ({
-  url: speaks?.url ?? `http://${host}:${api}`,
-  headers: speaks?.headers,
-})
 
 /** Returns a value as the beginning of its JSON. */
 export const shownJson = (value: unknown, maxChars = MAX_SHOWN_CHARS): string =>
   truncated(JSON.stringify(value) ?? 'nothing', maxChars)
 
 /** The JSON of the answer, whatever its status. @throws Error when it does not come within the limits, or is no JSON */
-export const postJson = (url: string, value: unknown, limits: JsonRequestOptions): Promise<unknown> =>
-  exchangeJson(url, JSON.stringify(value), limits)
+export const postJson = (target: ApiTarget, value: unknown, limits: JsonRequestOptions): Promise<unknown> =>
+  exchangeJson(target, JSON.stringify(value), limits)
 
 /** Works like `postJson`, but sends a GET request. */
-export const getJson = (url: string, limits: JsonRequestOptions): Promise<unknown> =>
-  exchangeJson(url, undefined, limits)
+export const getJson = (target: ApiTarget, limits: JsonRequestOptions): Promise<unknown> =>
+  exchangeJson(target, undefined, limits)
 
-async function exchangeJson(url: string, body: string | undefined, limits: JsonRequestOptions): Promise<unknown> {
-  const { status, text } = await exchangeText(url, body, limits)
+async function exchangeJson(target: ApiTarget, body: string | undefined, limits: JsonRequestOptions): Promise<unknown> {
+  const { status, text } = await exchangeText(target, body, limits)
   const json = tryParseJson(text)
-  if (json !== undefined) return json
-  const problem = `it answered HTTP ${status} without JSON: ${shownJson(text)}`
-  throw status === 404 ? new ContractError(`${problem}; write the path in \`api.url\``, 'api.url') : new Error(problem)
+  // Bitcoin Core gives this status to the error for an unknown method, and a REST API to an unknown block.
+  const isAnswer = json !== undefined && (body === undefined || Object(json).error?.code < 0)
+  // A client may add its routes only when it has loaded its chain, so this is no ContractError.
+  if (status === 404 && !isAnswer)
+    throw new Error(
+      `it answered HTTP 404 ${shownJson(text)}; unless it is still starting, write the path in \`api.url\``,
+    )
+  if (json === undefined) throw new Error(`it answered HTTP ${status} without JSON: ${shownJson(text)}`)
+  return json
 }
 
 /** Sends a POST request, or without a body a GET request. @throws ContractError when the client refuses the credentials */
-export async function exchangeText(url: string, body: string | undefined, options: JsonRequestOptions) {
-  const headers = {
-    accept: 'application/json',
-    ...(body && { 'content-type': 'application/json' }),
-    ...options.headers,
-  }
-  const answer = await requestText(url, {
-    ...options,
-    agent: agentFor(url),
-    method: body === undefined ? 'GET' : 'POST',
-    headers,
-    body,
-  })
+export async function exchangeText(target: ApiTarget, body: string | undefined, limits: JsonRequestOptions) {
+  const answer = await send(target, body === undefined ? 'GET' : 'POST', body, limits)
   if (answer.status !== 401 && answer.status !== 403) return answer
+  const problem = `it answered HTTP ${answer.status} ${shownJson(answer.text)}`
+  // A killed client leaves its old cookie, which the next one may replace only after it has begun to listen.
+  if (target.cookieFile) throw new Error(`${problem} to the credentials in \`api.cookieFile\``)
   const fix =
-    "write the credentials in `api.url` or the node's `url`, as in http://user:password@HOST, or in `api.headers`"
-  throw new ContractError(`it answered HTTP ${answer.status} ${shownJson(answer.text)}; ${fix}`, 'api.url')
+    'write the credentials in its URL, as in http://user:password@HOST, or set `api.headers` or `api.cookieFile`'
+  throw new ContractError(`${problem}; ${fix}`, 'api.url')
+}
+
+/** The fixes for errors of TLS, by their codes. */
+const tlsFixes = [
+  [/ALTNAME/, 'write a name of its certificate in `api.tls.serverName`'],
+  [/ALERT_(\w*CERTIFICATE|UNKNOWN_CA)/, 'name a certificate that it accepts in `api.tls.cert` and `api.tls.key`'],
+  [/CERT|LEAF_SIGNATURE/, 'name the issuer of its certificate in `api.tls.ca`, or write `api.tls.verify: false`'],
+] as const
+
+async function send(target: ApiTarget, method: string, body: string | undefined, limits: JsonRequestOptions) {
+  const { headers: own, tls } = readCredentials(target)
+  const headers = { accept: 'application/json', ...(body && { 'content-type': 'application/json' }), ...own }
+  try {
+    return await requestText(target.url, { ...limits, agent: agentFor(target.url), method, headers, tls, body })
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException
+    const [, fix] = tlsFixes.find(([pattern]) => pattern.test(String(code))) ?? []
+    throw fix ? new Error(`TLS failed with ${code}; ${fix}`) : error
+  }
 }
 
 /** Returns the time in the Date header of the client's HTTP server. @throws Error when it does not answer */
 export async function askDateHeader(client: ApiClient): Promise<ClientTime | undefined> {
-  const from = Date.now()
-  const { origin } = new URL(apiTargetOf(client).url)
-  const { headers } = await requestText(origin, { method: 'HEAD', withinMs: workLimitMs(3_000), maxBytes: 0 })
+  const [from, target] = [Date.now(), apiTargetOf(client)]
+  // Some servers send a body with the answer to HEAD, which would spoil the next answer on that connection.
+  const root = { ...target, url: new URL(target.url).origin, headers: { connection: 'close' } }
+  const { headers } = await send(root, 'HEAD', undefined, { withinMs: workLimitMs(3_000), maxBytes: 0 })
   const time = Date.parse(headers.date ?? '')
   return Number.isNaN(time) ? undefined : { time, stepMs: 1_000, from, to: Date.now() }
 }

@@ -1,5 +1,7 @@
 // JSON-RPC calls to a client.
+
 import { z } from 'zod'
+import type { ApiTarget } from './api-target.ts'
 import { ContractError } from './contract-error.ts'
 import { type JsonRequestOptions, postJson, shownJson } from './json-request.ts'
 
@@ -23,11 +25,11 @@ export class RpcError extends Error {
 
 /** Returns the result. Without `jsonrpc`, the call is one of version 1. @throws RpcError, or Error when the client does not answer */
 export async function callRpc(
-  url: string,
+  target: ApiTarget,
   call: { readonly jsonrpc?: '2.0'; readonly method: string; readonly params: object },
   options: JsonRequestOptions,
 ): Promise<unknown> {
-  const { result, error } = rpcAnswerSchema.parse(await postJson(url, { id: 1, ...call }, options))
+  const { result, error } = rpcAnswerSchema.parse(await postJson(target, { id: 1, ...call }, options))
   if (error?.code === METHOD_NOT_FOUND) throw new RpcError({ ...error, message: `${call.method}: ${error.message}` })
   if (error) throw new RpcError(error)
   return result

@@ -7,7 +7,7 @@ import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
 export interface ObservedClient
   extends Pick<ClientConfig, 'name' | 'speaks' | 'status' | 'watch' | 'finality' | 'blockTimes' | 'startTimeoutMs'>,
     Pick<ClientConfig, 'accounts' | 'submit' | 'produce' | 'load' | 'password'>,
-    Partial<Pick<ClientConfig, 'host' | 'api' | 'ports' | 'env' | 'command'>> {
+    Partial<Pick<ClientConfig, 'host' | 'api' | 'ports' | 'env' | 'command' | 'direct' | 'inPod'>> {
   /** Goes before the paths of a mapping, for a node that is served below a path. */
   readonly pathPrefix?: string
   /** With true, no transaction is sent to it. */

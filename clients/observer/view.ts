@@ -152,13 +152,13 @@ export class ClientView implements NodeReader {
   }
 
   async submit(bytes: Uint8Array): Promise<Submission> {
-    const { api, config } = this.#parts
+    const { api, config, watch } = this.#parts
     if (config.client.isReadOnly)
       return { kind: 'refused', isUnsendable: true, reason: 'the file has no `exec.submit`' }
     try {
       return await api.submit(bytes)
     } catch (error) {
-      if (error instanceof HttpError) throw error
+      if (error instanceof HttpError && watch.silence === undefined) throw error
       // The client does not answer, as while it starts or stops.
       return { kind: 'busy', reason: `${config.client.name}: ${(error as Error).message}` }
     }

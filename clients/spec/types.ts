@@ -44,7 +44,7 @@ export interface ExecutionSpec {
 
 /** An API for which Trellis has a reader. An absent property does not apply. */
 export interface ApiSpec {
-  /** The fields of `exec.api` that its reader takes. */
+  /** The fields of `exec.api` that only its reader takes. */
   readonly fields?: readonly string[]
   /** Whether it takes neither transactions nor requests for blocks. */
   readonly isReadOnly?: true

@@ -3,9 +3,9 @@
 import { addAbortListener } from 'node:events'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { isAbsolute, join } from 'node:path'
 import { type ListedNode, maySend, pathPrefixOf } from '../../api/attached.ts'
-import { apiSettingsOf, requestVariables } from '../../api/client-api.ts'
+import { apiSettingsOf, mapApiFiles, mappedUrl, requestVariables } from '../../api/client-api.ts'
 import { timeoutsOf } from '../../api/exec.ts'
 import { fill } from '../../api/placeholders.ts'
 import type { Testnet } from '../../api/testnet.ts'
@@ -14,7 +14,9 @@ import type { ChainApi } from '../../clients/observer/chain-api.ts'
 import { NodeObserver } from '../../clients/observer/node-observer.ts'
 import type { ObservedNode } from '../../clients/observer/observed-node.ts'
 import { listed } from '../../foundation/listed.ts'
+import { OWN_NODE } from '../../foundation/own-node-word.ts'
 import { pause } from '../../foundation/pause.ts'
+import { REDACTED } from '../../foundation/redaction.ts'
 import { type NodeProcess, thisProcess } from '../../runtime/node-process.ts'
 import { Log } from '../../runtime/observe/log.ts'
 import { attachedValues } from '../../testnet/attached.ts'
@@ -56,9 +58,14 @@ function observerConfigs(expanded: ExpandedTestnet, { dataDirOf, commandOf }: Ob
     const { name, group, role, region, peerId, load } = node
     const { url } = node.attached!
     const exec = fill(node.client!.settings.exec!, attachedValues(node), LATER)
+    const fileAt = (path: string): string =>
+      isAbsolute(path) ? path : commandOf(node, [OWN_NODE, `./${path}`]).at(-1)!
+    // A path after `{url}` belongs before the query of the node's URL.
+    const path = /^\{url\}(\/.*)/.exec(apiSettingsOf(node.client!.settings.exec!.api).url ?? '')?.[1]
+    const below = path && { url: mappedUrl(url, pathPrefixOf(url), fill(path, attachedValues(node))) }
     const client: ObservedNode['client'] = {
       name: 'exec',
-      speaks: { url, ...apiSettingsOf(exec.api) },
+      speaks: { url, ...mapApiFiles(apiSettingsOf(exec.api), fileAt), ...below },
       pathPrefix: pathPrefixOf(url),
       status: exec.status && commandOf(node, exec.status),
       watch: exec.watch && commandOf(node, exec.watch),
@@ -134,7 +141,7 @@ function refuseSameNode(found: ReadonlyMap<string, Partial<ListedNode>>): void {
 async function identify(node: NodeSpec, config: ObservedNode, signal: AbortSignal): Promise<Partial<ListedNode>> {
   const [createApi, log] = [await loadApi(config.client), new Log({ write: () => {} })]
   const { api } = new NodeObserver({ config, createApi, log, node: commandsUntil(signal) })
-  const own = await firstAnswer(node, api, signal)
+  const own = await firstAnswer(node, config.client.speaks!.url!, api, signal)
   const members = api.validators?.()?.members
   const weight = own?.weight ?? (members && (members.find(({ key }) => key === node.validator)?.weight ?? 0))
   if (node.validator === undefined) return { ...(own && { peerId: own.peerId }) }
@@ -144,7 +151,7 @@ async function identify(node: NodeSpec, config: ObservedNode, signal: AbortSigna
   throw new LocalError('node-failed', message, `move it to a group with \`role: full\`${keys}`)
 }
 
-async function firstAnswer({ name, attached, client }: NodeSpec, api: ChainApi, signal: AbortSignal) {
+async function firstAnswer({ name, client }: NodeSpec, url: string, api: ChainApi, signal: AbortSignal) {
   const { commandTimeoutMs: withinMs = ANSWER_WITHIN_MS } = timeoutsOf(client!.settings.exec)
   for (const deadline = Date.now() + withinMs; !signal.aborted; await pause(RETRY_MS, signal)) {
     try {
@@ -154,9 +161,12 @@ async function firstAnswer({ name, attached, client }: NodeSpec, api: ChainApi, 
       if (Date.now() < deadline) continue
       // The error for a host with several addresses has only a code.
       const { message, code } = error as NodeJS.ErrnoException
-      const problem = `${name} cannot be read at ${new URL(attached!.url).origin}: ${message || code}`
+      const problem = `${name} cannot be read at ${shownUrl(url)}: ${message || code}`
       throw new LocalError('node-failed', problem, 'start the node, or correct its `url` or `client.exec`')
     }
   }
   throw new LocalError('interrupted', 'interrupted', 'run it again')
 }
+
+/** Returns a URL without its password and query, and without a part of its path that is as long as a provider's key. */
+const shownUrl = (url: string): string => new URL(url).origin + pathPrefixOf(url).replace(/[\w-]{20,}/g, REDACTED)

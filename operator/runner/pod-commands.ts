@@ -1,5 +1,6 @@
 // The steps and checks of an experiment as pods.
 
+import { apiSettingsOf } from '../../api/client-api.ts'
 import type { UserCommand } from '../../api/commands.ts'
 import { seedOf, type Testnet } from '../../api/testnet.ts'
 import { type CheckTry, requestUrl } from '../../api/user-checks.ts'
@@ -182,7 +183,10 @@ export async function podCommands(options: PodCommandsOptions): Promise<Commands
       const spec = testnet.spec.groups.find(({ name }) => name === nodes.find(each => each.name === node)?.group)
       const host = nodeHost(testnet.metadata.name, node, runner.namespace!)
       const endpoints = spec && urlsAt(host, testnet, { spec }, apiPassword(seedOf(testnet)))
-      return requestSender(request, requestUrl(request, node, endpoints))
+      const { tls, cookieFile } = apiSettingsOf(spec?.client?.exec?.api)
+      if (request.url === undefined && (tls?.cert ?? cookieFile))
+        throw new Error(`only the pod of ${node} has the credentials of its API: write a \`command\` with its own`)
+      return requestSender(request, requestUrl(request, node, endpoints), request.url ? {} : { host })
     },
   }
   return commands

@@ -812,7 +812,7 @@ export interface TestnetDocument {
                      */
                     standard?: 'ethereum' | 'bitcoin' | 'cometbft' | 'beacon'
                     /**
-                     * Where the client serves its API, with a user and a password if it needs them. Default: `http://{host}:{port.api}`. At most 4096 characters.
+                     * Where the client serves its API: an http or https URL, with a user and a password if it needs them. All requests keep its query. Default: `http://{host}:{port.api}`. At most 4096 characters.
                      */
                     url?: string
                     /**
@@ -821,6 +821,35 @@ export interface TestnetDocument {
                     headers?: {
                       [k: string]: string
                     }
+                    /**
+                     * The certificates for an https URL.
+                     */
+                    tls?: {
+                      /**
+                       * The PEM file with the issuer of the server's certificate, or with that certificate if it is self-signed. The path is relative to the node's folder; if it begins with `./`, or the node is attached, to this file. At most 4096 characters.
+                       */
+                      ca?: string
+                      /**
+                       * The PEM file with the client certificate that Trellis presents. The path is relative to the node's folder; if it begins with `./`, or the node is attached, to this file. At most 4096 characters.
+                       */
+                      cert?: string
+                      /**
+                       * The PEM file with the key of `cert`, unless that file contains it. The path is relative to the node's folder; if it begins with `./`, or the node is attached, to this file. At most 4096 characters.
+                       */
+                      key?: string
+                      /**
+                       * The name in the server's certificate. Default: the host of an attached node, and otherwise any name. At most 4096 characters.
+                       */
+                      serverName?: string
+                      /**
+                       * Whether Trellis verifies the server's certificate. Default: only with `ca`, and for attached nodes.
+                       */
+                      verify?: boolean
+                    }
+                    /**
+                     * The file in which the client writes `user:password`. Trellis reads it for each request. The path is relative to the node's folder; if it begins with `./`, or the node is attached, to this file. At most 4096 characters.
+                     */
+                    cookieFile?: string
                     /**
                      * With `standard: bitcoin` on regtest: Trellis gives every node the same 101 first blocks, and its transactions spend their coins. Default: the node's wallet pays.
                      */
@@ -2699,7 +2728,7 @@ export interface ExperimentDocument {
        */
       request?: {
         /**
-         * The URL, with `http://`, of another server. Not with `node`. At most 4096 characters.
+         * The http or https URL of another server. Not with `node`. At most 4096 characters.
          */
         url?: string
         /**

@@ -1,5 +1,6 @@
 // The steps and checks of an experiment as processes of this machine.
 
+import { readFileSync } from 'node:fs'
 import type { Testnet } from '../../api/testnet.ts'
 import { requestUrl } from '../../api/user-checks.ts'
 import type { Commands } from '../../chaos/target/target.ts'
@@ -7,6 +8,7 @@ import { requestSender } from '../../clients/checks/request-sender.ts'
 import { secretsIn } from '../../foundation/secret-fields.ts'
 import { hasAttachedNodes, type TestnetRecord } from '../../local/record.ts'
 import { runCommand } from '../../local/run-command.ts'
+import { nodeConfigFile } from '../../local/state-folder.ts'
 import { commandSecrets } from '../../testnet/endpoints.ts'
 import { environmentAt, type TestnetAccess } from '../model/access.ts'
 import { nodeRows } from '../model/node-rows.ts'
@@ -16,9 +18,10 @@ import { observeNodes } from './node-status.ts'
 /** What an earlier `trellis env` may have left of another testnet. */
 const STALE = /^TRELLIS_(ACCOUNT_|CHAIN_|.*_URL$)/
 
-export function localCommands(record: TestnetRecord, env: NodeJS.ProcessEnv): Commands {
+export function localCommands(folder: string, record: TestnetRecord, env: NodeJS.ProcessEnv): Commands {
   const inherited = Object.fromEntries(Object.entries(env).filter(([name]) => !STALE.test(name)))
   const secrets = secretsIn({ env })
+  const clientOf = (node: string) => JSON.parse(readFileSync(nodeConfigFile(folder, node), 'utf8')).client
   let access: TestnetAccess
   return {
     secrets,
@@ -30,7 +33,11 @@ export function localCommands(record: TestnetRecord, env: NodeJS.ProcessEnv): Co
       secrets.push(...commandSecrets(record.testnet as Testnet, access))
     },
     sender: (request, node) =>
-      requestSender(request, requestUrl(request, node, access.nodes.find(({ name }) => name === node)?.endpoints)),
+      requestSender(
+        request,
+        requestUrl(request, node, access.nodes.find(({ name }) => name === node)?.endpoints),
+        request.url ? {} : clientOf(node),
+      ),
     run: ({ command }, request) => {
       const node = access.nodes.find(({ name }) => name === request.node)!
       return runCommand(command, { ...inherited, ...environmentAt(access, node) }, request, hasAttachedNodes(record))

@@ -137,7 +137,7 @@ export async function recordHere(
     const length = runLength(values, compile(values, target.testnet.nodes), target.testnet)
     writer = new ProgressWriter(folder, experiment.metadata.name, length, target.fidelity)
     const recorded = await recordExperiment({
-      target: { ...target, commands: localCommands(record, process.env) },
+      target: { ...target, commands: localCommands(folder, record, process.env) },
       experiment: values,
       script: source,
       journal: openJournal?.({ secrets, testnetFolder: dirname(record.file) }),

@@ -29,7 +29,11 @@ describe.skipIf(folders.includes(false))('two nodes with Lodestar and geth', { t
   afterAll(() => cli.remove())
 
   const callGeth = (method: string, ...params: unknown[]) =>
-    callRpc(endpoints.rpc!, { jsonrpc: '2.0', method, params }, { withinMs: 60_000, maxBytes: 1_000_000 }) as Promise<{
+    callRpc(
+      { url: endpoints.rpc! },
+      { jsonrpc: '2.0', method, params },
+      { withinMs: 60_000, maxBytes: 1_000_000 },
+    ) as Promise<{
       number: string
     } | null>
 

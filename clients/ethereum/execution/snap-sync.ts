@@ -89,7 +89,9 @@ export class SnapSync {
     const answers = await Promise.allSettled(
       nodes()
         .filter(({ name }) => name !== config.name)
-        .map(async ({ host, api }) => ethereumBlock.parse(await callRpc(`http://${host}:${api}`, call, limits))),
+        .map(async ({ host, api }) =>
+          ethereumBlock.parse(await callRpc({ url: `http://${host}:${api}` }, call, limits)),
+        ),
     )
     const [next] = answers
       .flatMap(answer => (answer.status === 'fulfilled' ? answer.value : []))

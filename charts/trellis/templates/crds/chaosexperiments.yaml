@@ -1193,7 +1193,7 @@ spec:
                         type: object
                         properties:
                           url:
-                            description: The URL, with `http://`, of another server. Not with `node`. At most 4096 characters.
+                            description: The http or https URL of another server. Not with `node`. At most 4096 characters.
                             type: string
                             minLength: 1
                             maxLength: 4096

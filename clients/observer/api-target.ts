@@ -1,0 +1,63 @@
+// Where a client's API is, and the credentials that it demands.
+import { readFileSync } from 'node:fs'
+import type { ConnectionOptions } from 'node:tls'
+import { pathPrefixOf } from '../../api/attached.ts'
+import { type ApiSettings, mappedUrl } from '../../api/client-api.ts'
+import type { ObservedClient } from './observed-node.ts'
+
+export type ApiClient = Pick<ObservedClient, 'host' | 'api' | 'speaks' | 'pathPrefix' | 'direct' | 'inPod'>
+
+/** The paths of its files are absolute. */
+export interface ApiTarget extends Pick<ApiSettings, 'headers' | 'tls' | 'cookieFile'> {
+  /** It may contain a user and a password. */
+  readonly url: string
+  /** Whether Trellis has started the server, at an address that no certificate can name beforehand. */
+  readonly isOurs?: boolean
+}
+
+export const LOOPBACK_HOSTS: readonly string[] = ['127.0.0.1', 'localhost', '[::1]']
+
+/** Returns the target of the requests to a client. */
+export function apiTargetOf({ host, api, speaks = {}, direct, inPod }: ApiClient): ApiTarget {
+  const { url = `http://${host}:${api}`, headers, tls, cookieFile } = speaks
+  const target = { url, headers, tls, cookieFile, isOurs: host !== undefined }
+  const place = direct && !inPod ? new URL(url) : undefined
+  if (!place || !LOOPBACK_HOSTS.includes(place.hostname)) return target
+  // That loopback is in the node's namespace, where its sidecar forwards to it (clients/sidecar/loopback.ts).
+  const written = place.host
+  place.hostname = host!
+  return { ...target, url: place.href, headers: { host: written, ...headers } }
+}
+
+/** Returns the target with a path after its own. */
+export function targetBelow(target: ApiTarget, path: string): ApiTarget {
+  return { ...target, url: mappedUrl(target.url, pathPrefixOf(target.url), path) }
+}
+
+/**
+ * Returns the headers and the TLS options of one request. It reads the files each time, because a client may replace
+ * them at any start. @throws Error while a file is missing
+ */
+export function readCredentials({ url, headers, cookieFile, tls = {}, isOurs }: ApiTarget) {
+  const cookie = cookieFile && Buffer.from(readApiFile('cookieFile', cookieFile).trim()).toString('base64')
+  const plain = { headers: { ...(cookie && { authorization: `Basic ${cookie}` }), ...headers } }
+  if (!/^https:/i.test(url)) return { ...plain, tls: undefined }
+  const { ca, cert, key, serverName, verify = !isOurs || ca !== undefined } = tls
+  const options: ConnectionOptions = {
+    rejectUnauthorized: verify,
+    ...(ca && { ca: readApiFile('tls.ca', ca) }),
+    ...(cert && { cert: readApiFile('tls.cert', cert), key: readApiFile('tls.key', key ?? cert) }),
+    ...(serverName ? { servername: serverName } : isOurs && verify && { checkServerIdentity: acceptAnyName }),
+  }
+  return { ...plain, tls: options }
+}
+
+const acceptAnyName = (): undefined => undefined
+
+function readApiFile(field: string, path: string): string {
+  try {
+    return readFileSync(path, 'utf8')
+  } catch (error) {
+    throw new Error(`the file of \`api.${field}\` cannot be read: ${(error as Error).message}`)
+  }
+}
