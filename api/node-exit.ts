@@ -97,6 +97,10 @@ export interface EndRequest extends Pick<ProcessExit, 'at' | 'sent'> {
   readonly askedBy: NonNullable<ProcessExit['askedBy']>
 }
 
+/** Returns the signals of a request, and the time from the first until the end. `timeLapse`: that of `endedAt`. */
+export const signalsOf = (request: EndRequest | undefined, endedAt: number, timeLapse = 1) =>
+  request && { sent: request.sent, tookMs: Math.round(Math.max(0, endedAt - request.at) / timeLapse) }
+
 /** How the processes of a client ended. `error` says why, unless they were asked to. */
 export const clientReportSchema = z.object({ error: z.string().optional(), exits: z.array(exitSchema) })
 export type ClientReport = z.infer<typeof clientReportSchema>
@@ -125,8 +129,7 @@ export function readExits(
   const isExplained = logged.some(({ level }) => level === 'error') || readJsonLogLine(lines.at(-1) ?? '') !== undefined
   // A process that was killed had no time to say why, and its last error is about something else.
   const words = end.signal ? '' : isExplained ? lastWords(lines)!.split('\n')[0]! : output
-  const signalled = request && { sent: request.sent, tookMs: Math.round(Math.max(0, end.at - request.at) / timeLapse) }
-  return [{ ...asked, ...describeExit({ ...end, ...signalled, output, words }) }]
+  return [{ ...asked, ...describeExit({ ...end, ...signalsOf(request, end.at, timeLapse), output, words }) }]
 }
 
 /** Kubernetes gives a pod as long. */

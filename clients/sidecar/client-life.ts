@@ -101,7 +101,7 @@ export class ClientLife {
       client: {
         isAlone: true,
         onClock: offsetMs => this.#clock.setOffset(offsetMs),
-        processFaults: () => this.#client.faults,
+        processFaults: () => this.#client.programs,
       },
     })
     this.#clock = new ClientClock({ askTime: () => this.#observer.api.time?.(), hasSkewedAll: faultHost.hasSkewedAll })

@@ -7,7 +7,8 @@ import { isCrash } from '../../api/node-exit.ts'
 import type { ClientConfig } from '../../api/sidecar-config.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
-import { type ClientEnd, ClientProcess } from './client-process.ts'
+import type { ClientEnd } from '../../runtime/supervisor/node-programs.ts'
+import { ClientProcess } from './client-process.ts'
 
 const sh = (script: string): string[] => ['sh', '-c', script]
 /** Does this at SIGTERM. */

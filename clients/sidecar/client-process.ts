@@ -1,4 +1,4 @@
-// Runs the client: prepares its folder, starts its processes in the node's process group, and ends them.
+// Prepares the folder of a client, and tells the supervisor which programs and commands to run there.
 
 import { getPriority } from 'node:os'
 import { delimiter, dirname, isAbsolute } from 'node:path'
@@ -11,22 +11,15 @@ import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
 import type { NewEvent } from '../../runtime/observe/events.ts'
-import { ProcessFaults } from '../../runtime/supervisor/process-faults.ts'
-import { RunningProgram } from '../../runtime/supervisor/running-program.ts'
+import { type ClientEnd, NodePrograms } from '../../runtime/supervisor/node-programs.ts'
+import { ProgramLife } from '../../runtime/supervisor/program-life.ts'
+import { SupervisedProcess } from '../../runtime/supervisor/supervised-process.ts'
 import { clientEnvironment } from '../presets/environment.ts'
 import type { Alarms } from './alarms/alarms.ts'
 import { ClientFolder } from './client-folder.ts'
 import { isListening, whyPortIsTaken } from './ports.ts'
 
 const CONNECT_EVERY_MS = 100
-
-export interface ClientEnd extends Partial<ProcessExit> {
-  /** False when it could not be started at all. */
-  readonly wasRunning: boolean
-  readonly reason: string
-  /** The ends of the node's other processes, which follow. */
-  readonly others?: readonly ProcessExit[]
-}
 
 export interface ClientProcessParts {
   readonly node: NodeProcess
@@ -53,14 +46,11 @@ type Program = Partial<Omit<ClientConfig['processes'][number], 'command'>> & { r
 export class ClientProcess {
   /** When its first program was started. The time until that one listens is the client's own. */
   launchedAt = Date.now()
-  readonly faults: ProcessFaults
+  readonly programs: NodePrograms
   readonly #parts: ClientProcessParts
   readonly #folder: ClientFolder
-  /** By name, in the order of their start. */
-  readonly #programs: ReadonlyMap<string, Program>
-  readonly #running = new Set<RunningProgram>()
-  #isUp = false
-  #isPreparing = false
+  /** The latest command that has run in its folder. */
+  #command: SupervisedProcess | undefined
   /** Aborts when the sidecar ends the processes of this start. */
   #ending = new AbortController()
   #stopping = false
@@ -68,22 +58,17 @@ export class ClientProcess {
   constructor(parts: ClientProcessParts) {
     this.#parts = parts
     this.#folder = new ClientFolder(parts.config)
-    const { processes, stopTimeoutMs } = parts.config.client
-    const { mainName = MAIN_PROCESS, emit = () => {} } = parts
-    this.#programs = new Map<string, Program>(processes.map(each => [each.name, each])).set(mainName, {
-      // The command of a service is complete only when its nodes have answered.
-      get command() {
-        return parts.config.client.command
-      },
-    })
-    this.faults = new ProcessFaults({
-      names: [...this.#programs.keys()],
-      state: () => (this.#stopping ? 'over' : this.#isUp ? 'up' : 'changing'),
-      running: name => (this.#isUp ? this.#find(name) : undefined),
-      launch: name => this.#launch(name, this.#ending.signal),
-      untilRunning: parts.node.untilRunning,
+    const { config, mainName = MAIN_PROCESS } = parts
+    const { processes, stopTimeoutMs } = config.client
+    // The command of a service is complete only when its nodes have answered.
+    const named = (name: string): Program =>
+      processes.find(each => each.name === name) ?? { command: config.client.command }
+    this.programs = new NodePrograms({
+      ...parts,
+      names: [...processes.map(({ name }) => name), mainName],
+      begin: name => this.#begin(named(name), true),
+      untilListening: (name, isRunning) => this.#awaitPort(named(name), isRunning),
       stopTimeoutMs,
-      emit,
     })
   }
 
@@ -92,17 +77,8 @@ export class ClientProcess {
     return this.#parts.config.dataDir
   }
 
-  /** The processes in the order of the file, also when a fault has started one of them later. */
-  get #children(): RunningProgram[] {
-    return [...this.#programs.keys()].flatMap(name => this.#find(name) ?? [])
-  }
-
-  #find(name: string): RunningProgram | undefined {
-    return this.#running.values().find(program => program.name === this.#programs.get(name)!.name)
-  }
-
   get pids(): number[] {
-    return this.#children.flatMap(({ pid }) => pid ?? [])
+    return [...this.programs.pids, ...(this.#command?.life?.roots ?? [])]
   }
 
   /** What the client has in its folder from earlier starts. Read it before `start`. */
@@ -131,29 +107,12 @@ export class ClientProcess {
     const { client } = config
     this.#folder.wipeIfAsked()
     await this.#folder.writeFiles()
-    this.#isPreparing = true
     if (!(await this.#prepare(signal))) return
-    this.#isPreparing = false
     const taken = await whyPortIsTaken(client, node, signal)
     if (taken !== undefined) return this.#parts.onEnd({ wasRunning: false, reason: taken })
     await this.#parts.beforeRun?.()
     this.launchedAt = Date.now()
-    for (const name of this.#programs.keys()) if (!(await this.#launch(name, signal))) return
-    this.#isUp = !signal.aborted
-  }
-
-  /** Starts a process unless it runs. Resolves with whether the next one may start. */
-  async #launch(name: string, signal: AbortSignal): Promise<boolean> {
-    if (signal.aborted || this.#find(name)) return !signal.aborted
-    const program = this.#programs.get(name)!
-    const { running, ended } = this.#spawn(program, signal)
-    let hasEnded = false
-    void ended.then(end => {
-      if (!end || running.isStopping) return
-      hasEnded = end.wasRunning && this.faults.takeEnd(name, running)
-      if (!hasEnded) this.#parts.onEnd({ ...end, others: this.#children.map(other => other.exitWithNode) })
-    })
-    return program.listens === undefined || (await this.#awaitPort(program, signal, () => hasEnded))
+    if (!signal.aborted) await this.programs.start()
   }
 
   /** Changes files of a client that has not started yet. @throws ConfigError */
@@ -168,19 +127,29 @@ export class ClientProcess {
     timeUp: AbortSignal,
   ): Promise<Partial<ClientEnd> & { output: string }> {
     if (this.#stopping || timeUp.aborted) return { output: '' }
-    this.#isPreparing = true
     const {
       command: [build = ''],
       env,
     } = this.#parts.config.client
     // So the name of the client's program means the build that the node runs.
     const path = isAbsolute(build) && { PATH: `${dirname(build)}${delimiter}${env.PATH ?? process.env.PATH}` }
-    const { running, ended } = this.#spawn({ command, env: { ...exemptFromFaults, ...path } }, this.#ending.signal)
-    const kill = (): void => void running.kill()
-    timeUp.addEventListener('abort', kill)
-    const end = await ended
-    timeUp.removeEventListener('abort', kill)
-    return { ...end, output: running.output }
+    return await this.#run(command, timeUp, { ...path })
+  }
+
+  /** Runs a command that faults spare. The result has no reason when the client was stopped meanwhile. */
+  async #run(
+    command: readonly string[],
+    timeUp: AbortSignal,
+    env = {},
+  ): Promise<Partial<ClientEnd> & { output: string }> {
+    const { signal } = this.#ending
+    const life = this.#begin({ command, env: { ...exemptFromFaults, ...env } }, false)
+    const supervised = new SupervisedProcess({ begin: () => life, onCrash: () => {} })
+    this.#command = supervised
+    supervised.start()
+    timeUp.addEventListener('abort', () => void supervised.stop(true))
+    const [end] = await Promise.all([life.ended, life.closed])
+    return { ...(!signal.aborted && life.describe(end)), output: life.output }
   }
 
   /** False when a command failed, or the sidecar stops. */
@@ -189,14 +158,12 @@ export class ClientProcess {
     if (prepare.length === 0 || this.#folder.isPrepared) return true
     for (const command of prepare) {
       if (signal.aborted) return false
-      const fail = (reason: string): void =>
-        this.#parts.onEnd({ wasRunning: false, reason: `cannot be prepared: ${command.join(' ')} ${reason}` })
-      const timer = setTimeout(() => fail(tooSlow('end', commandTimeoutMs)), workLimitMs(commandTimeoutMs))
+      const timeUp = AbortSignal.timeout(workLimitMs(commandTimeoutMs))
       // They set up the machine, and are not run again after a fault has hit what they wrote.
-      const end = await this.#spawn({ command, env: exemptFromFaults }, signal).ended
-      clearTimeout(timer)
-      if (end?.code === 0) continue
-      if (end) fail(end.reason)
+      const { code, reason } = await this.#run(command, timeUp)
+      if (code === 0 && !timeUp.aborted) continue
+      const how = timeUp.aborted ? tooSlow('end', commandTimeoutMs) : reason
+      if (reason) this.#parts.onEnd({ wasRunning: false, reason: `cannot be prepared: ${command.join(' ')} ${how}` })
       return false
     }
     // The commands may have replaced them.
@@ -205,8 +172,10 @@ export class ClientProcess {
     return true
   }
 
-  /** Resolves with true once the process accepts connections, or a fault has made it end. */
-  async #awaitPort({ name, listens = '' }: Program, signal: AbortSignal, hasEnded: () => boolean): Promise<boolean> {
+  /** Resolves with true once the process accepts connections, or has ended. */
+  async #awaitPort({ name, listens }: Program, isRunning: () => boolean): Promise<boolean> {
+    if (listens === undefined) return true
+    const { signal } = this.#ending
     const { host, ports, startTimeoutMs } = this.#parts.config.client
     const port = ports[listens]!
     for (
@@ -215,39 +184,35 @@ export class ClientProcess {
       await pause(CONNECT_EVERY_MS, signal)
     ) {
       if (signal.aborted) return false
-      if (hasEnded() || (await isListening(host, port))) return true
+      if (!isRunning() || (await isListening(host, port))) return true
     }
     const reason = `process ${name} ${tooSlow(`listen on ${host}:${port}`, startTimeoutMs)}`
     this.#parts.onEnd({ wasRunning: false, reason })
     return false
   }
 
-  /** Starts a program. `ended` resolves with undefined when the sidecar has ended all processes. */
-  #spawn({ name, command, env }: Program, signal: AbortSignal) {
+  #begin({ name, command, env }: Program, isClient: boolean): ProgramLife {
     const { config, node, alarms, onPrograms, isStarting } = this.#parts
-    const watch = this.#isPreparing ? undefined : alarms?.watch(name, node.gone)
+    const watch = isClient ? alarms?.watch(name, node.gone) : undefined
     const child = node.spawn(command, {
       process: name,
-      isClient: !this.#isPreparing,
+      isClient,
       cwd: config.dataDir,
       env: { ...clientEnvironment(config.dataDir, config.client), ...env, ...watch?.env },
     })
-    const output = { name, write: node.writeOutput, stream: watch?.stream ?? (() => () => {}) }
     const { stopSignal, cleanExitCodes = [] } = config.client
     const isCleanCode = (code: number): boolean =>
       cleanExitCodes.includes(code) || (code === 1 && isStarting?.() === true)
-    const running = new RunningProgram(child, output, { stopSignal, isCleanCode })
-    this.#running.add(running)
-    child.once('spawn', () => onPrograms?.(this.pids))
-    const ended = running.closed.then((error): ClientEnd | undefined => {
-      watch?.close()
-      this.#running.delete(running)
-      onPrograms?.(this.pids)
-      if (signal.aborted) return undefined
-      if (!error) return { wasRunning: true, ...running.exit }
-      return { wasRunning: false, reason: `${name ? `process ${name} ` : ''}cannot be started: ${error.message}` }
+    const life = new ProgramLife(child, {
+      name,
+      write: node.writeOutput,
+      stream: watch?.stream,
+      stopSignal,
+      isCleanCode,
     })
-    return { running, ended }
+    for (const event of ['spawn', 'close']) child.once(event, () => onPrograms?.(this.pids))
+    child.once('close', () => watch?.close())
+    return life
   }
 
   /** Shuts the client down for good, and returns how its processes ended. */
@@ -262,18 +227,12 @@ export class ClientProcess {
     await this.start()
   }
 
-  /** Ends the processes in the reverse order of their start, so that each still has those that it depends on. */
   async #end(): Promise<ProcessExit[]> {
     this.#ending.abort()
-    this.#isUp = false
-    // Another process may need a paused one for its shutdown.
-    for (const program of this.#running) program.resume()
-    const { config, node } = this.#parts
-    const deadline = Date.now() + workLimitMs(config.client.stopTimeoutMs)
-    const exits: ProcessExit[] = []
-    for (const program of this.#children.reverse()) exits.push(await program.stop(deadline, node.gone))
-    // How a command of `prepare` takes an interruption says nothing about the client.
-    return this.#isPreparing ? [] : exits
+    // How a command takes an interruption says nothing about the client.
+    const command = this.#command?.act('halt', { graceMs: this.#parts.config.client.stopTimeoutMs })
+    const [exits] = await Promise.all([this.programs.stop(), command])
+    return exits
   }
 }
 

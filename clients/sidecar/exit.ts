@@ -2,8 +2,8 @@
 import type { ClientReport } from '../../api/node-exit.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import type { Log } from '../../runtime/observe/log.ts'
+import type { ClientEnd } from '../../runtime/supervisor/node-programs.ts'
 import { EXIT_UNUSABLE } from '../../runtime/supervisor/restart-policy.ts'
-import type { ClientEnd } from './client-process.ts'
 
 /** Logs why the client has ended, and returns the node's exit code with the report for its supervisor. */
 export function reportEnd(

@@ -6,7 +6,8 @@ import type { ProcessFault } from '../../api/host-faults.ts'
 import type { ClientConfig } from '../../api/sidecar-config.ts'
 import { threadStates } from '../../foundation/freeze.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
-import { type ClientEnd, ClientProcess } from './client-process.ts'
+import type { ClientEnd } from '../../runtime/supervisor/node-programs.ts'
+import { ClientProcess } from './client-process.ts'
 
 const idle = ['sleep', '600']
 const wait = { timeout: 20_000 }
@@ -37,7 +38,7 @@ async function started({ onTestFinished, expect }: TestContext) {
     ends,
     pids: { app, signer, main },
     apply: (...all: ProcessFault['does'][]) =>
-      client.faults.apply(all.map(does => ({ kind: 'process', id: does, endsAt: 1, name: 'app', does }))),
+      client.programs.apply(all.map(does => ({ kind: 'process', id: does, endsAt: 1, name: 'app', does }))),
     until: (...expected: string[]) => expect.poll(() => changes, wait).toEqual(expected),
   }
 }

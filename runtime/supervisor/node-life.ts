@@ -1,8 +1,9 @@
-// One life of a node, from a start to its end, as its supervisor sees it.
+// One life of a node or of one of its programs, from a start to its end, as its supervisor sees it.
 import type { ChildProcess } from 'node:child_process'
-import type { ClientReport } from '../../api/node-exit.ts'
+import type { ClientReport, EndRequest, ProcessExit, stopSignals } from '../../api/node-exit.ts'
 import { freeze, thaw } from '../../foundation/freeze.ts'
 import { sendSignal, sendToGroup } from '../../foundation/signals.ts'
+import type { NodeChild } from '../node-child.ts'
 import { clientReportFile } from './container.ts'
 
 export interface LifeEnd {
@@ -24,6 +25,10 @@ export interface NodeLife {
   readonly ended: Promise<LifeEnd>
   /** Resolves after `ended`, when the output is complete. */
   readonly closed: Promise<unknown>
+  /** The signal with which `terminate` asks for a shutdown. Default: SIGTERM. */
+  readonly stopSignal?: (typeof stopSignals)[number] | undefined
+  /** Returns the entry for its end. Without this, the supervisor reads that from the node's log. */
+  describe?(end: LifeEnd, request?: EndRequest): ProcessExit
   /** Begins a shutdown. */
   terminate(): void
   kill(): void
@@ -32,27 +37,32 @@ export interface NodeLife {
   resume(): void
 }
 
+/** Resolves when the process has ended, or could not be started. */
+export const endOfChild = (child: Pick<NodeChild, 'on' | 'once' | 'pid'>): Promise<LifeEnd> =>
+  new Promise(resolve => {
+    child.on(
+      'error',
+      error => child.pid ?? resolve({ at: Date.now(), code: null, signal: null, failure: error.message }),
+    )
+    child.once('exit', (code, signal) => resolve({ at: Date.now(), code, signal }))
+  })
+
 /** Returns the life of a node that is a program of ours. Its process must lead a new session. */
 export function childLife(child: ChildProcess, dataDir: string): NodeLife {
   const { pid = null } = child
   const reported = clientReportFile(dataDir)
   reported.remove()
-  const ended = new Promise<LifeEnd>(resolve => {
-    child.on('error', ({ message }) => pid ?? resolve({ at: Date.now(), code: null, signal: null, failure: message }))
-    child.once('exit', (code, signal) => {
-      // An execution client must not outlive its node.
-      sendSignal(-pid!, 'SIGKILL')
-      resolve({ at: Date.now(), code, signal, client: reported.read() })
-    })
-  })
+  // An execution client must not outlive its node.
+  child.once('exit', () => sendSignal(-pid!, 'SIGKILL'))
+  const ended = endOfChild(child).then(end => ({ ...end, client: reported.read() }))
   return {
     pid,
     roots: pid === null ? [] : [pid],
     ended,
     closed: pid === null ? ended : new Promise(resolve => child.once('close', resolve)),
     terminate: () => child.kill('SIGTERM'),
-    kill: () => sendToGroup(pid!, 'SIGKILL'),
+    kill: () => pid && sendToGroup(pid, 'SIGKILL'),
     pause: isWanted => freeze(pid!, isWanted),
-    resume: () => thaw(pid!),
+    resume: () => pid && thaw(pid),
   }
 }

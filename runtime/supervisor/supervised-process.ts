@@ -1,5 +1,5 @@
-// One node under its supervisor, which kills, pauses and restarts it on request, and starts it again after a crash.
-// This is the same for built-in nodes, clients and services, on one machine and in a pod.
+// Starts, stops, kills, pauses and restarts a node or one of its programs, and reports how it has ended. This is the
+// same for built-in nodes, clients, services and their commands, on one machine and in a pod (ADR 101).
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -34,12 +34,12 @@ export interface ProcessStatus {
 }
 
 /** What differs between one machine and a pod. */
-export interface ProcessSite {
+export interface ProcessSite<Life = NodeLife> {
   readonly dataDir: string
   /** The time that the node's client may take to shut down; 0 without a client. */
   readonly stopTimeoutMs: number
   /** Starts the node, in its own build or in this one. @throws Error with the reason */
-  begin(build: OtherBuild | undefined): NodeLife
+  begin(build: OtherBuild | undefined): Life
   /** Ends what the process has left outside of its group. */
   cleanUp(): void
   /** Returns the last lines that the latest process wrote. */
@@ -52,6 +52,12 @@ export interface ProcessSite {
   isEnding?(): boolean
   /** Makes sure that a pause ends even without the supervisor. Returns the function that cancels this. */
   wakeAt?(pid: number, until: number): () => void
+}
+
+/** A program inside a node has no data and no log of its own, and its owner decides what follows a crash. */
+interface ProgramSite<Life> extends Pick<ProcessSite<Life>, 'begin'> {
+  /** Gets an end that nobody asked for. The program then waits for a start. */
+  onCrash(exit: ProcessExit, life: Life, wasRunning: boolean): void
 }
 
 /**
@@ -70,6 +76,8 @@ export interface ActionOptions {
   readonly wipe?: boolean | undefined
   /** What a kill does to the node's files. */
   readonly loss?: FileLoss | undefined
+  /** The time that a halt waits before it kills, if not that of a node. */
+  readonly graceMs?: number | undefined
   /** True when a person wants the action, and no experiment. */
   readonly byHand?: boolean | undefined
 }
@@ -81,14 +89,16 @@ export interface SupervisorAct {
   readonly runningThreads?: number | undefined
 }
 
-export class SupervisedProcess {
-  readonly #site: ProcessSite
+export class SupervisedProcess<Life extends NodeLife = NodeLife> {
+  /** How its last life has ended. */
+  exits: readonly ProcessExit[] = []
+  readonly #site: Pick<ProcessSite<Life>, 'begin'> & Partial<ProcessSite<Life> & ProgramSite<Life>>
   #state: SupervisedState = 'stopped'
   #reason: string | undefined
   /** It stays until its output is complete. */
-  #life: NodeLife | undefined
+  #life: Life | undefined
   /** The same life, until it ends. */
-  #running: NodeLife | undefined
+  #running: Life | undefined
   /** The build that runs instead of the node's own until it is restored, and the one that has become its own. */
   #otherBuild: OtherBuild | undefined
   #keptBuild: OtherBuild | undefined
@@ -108,7 +118,7 @@ export class SupervisedProcess {
   /** Whether the process should run, so that its end is a crash. */
   #isWanted = false
 
-  constructor(site: ProcessSite) {
+  constructor(site: ProcessSite<Life> | ProgramSite<Life>) {
     this.#site = site
   }
 
@@ -117,25 +127,32 @@ export class SupervisedProcess {
     return { state: this.#state, reason: this.#reason, pid: this.pid, restarts: this.#restarts, hasCrashed }
   }
 
+  /** The present life, until its output is complete. */
+  get life(): Life | undefined {
+    return this.#life
+  }
+
   /** Null while no process runs. */
   get pid(): number | null {
     return this.#running?.pid ?? null
   }
 
-  /** Starts the process unless it is running. Never throws: an error is the reason of the state `failed`. */
+  /** Starts the process unless it is running. An error makes a node `failed`; that of a program is thrown. */
   start(): void {
     this.#isWanted = true
     clearTimeout(this.#restartTimer)
     if (this.#life !== undefined) return
     this.#killedFor = undefined
+    const { dataDir, onCrash } = this.#site
     try {
-      mkdirSync(this.#site.dataDir, { recursive: true, mode: 0o700 })
+      if (dataDir) mkdirSync(dataDir, { recursive: true, mode: 0o700 })
       // Another build may not know of them.
-      forgetUnsynced(this.#site.dataDir)
+      if (dataDir) forgetUnsynced(dataDir)
       this.#life = this.#running = this.#site.begin(this.#otherBuild ?? this.#keptBuild)
       this.#exited = this.#watch(this.#life)
-      if (this.pid !== null) this.#set('running')
+      this.#set('running')
     } catch (error) {
+      if (onCrash) throw error
       this.#set('failed', (error as Error).message)
     }
   }
@@ -145,7 +162,7 @@ export class SupervisedProcess {
     this.#isOver = true
     this.#cancelRestore()
     this.#release()
-    await this.#end('user', force ? 0 : STOP_GRACE_MS + this.#site.stopTimeoutMs)
+    await this.#end('user', force ? 0 : STOP_GRACE_MS + (this.#site.stopTimeoutMs ?? 0))
     if (this.#state !== 'failed') this.#set('stopped')
   }
 
@@ -155,7 +172,7 @@ export class SupervisedProcess {
    */
   async act(action: NodeAction, options: ActionOptions = {}): Promise<SupervisorAct> {
     if (action === 'kill') return await this.#keepDown(0, options)
-    if (action === 'halt') return await this.#keepDown(this.#graceMs, options)
+    if (action === 'halt') return await this.#keepDown(options.graceMs ?? this.#graceMs, options)
     if (action === 'restart') return await this.#restart(options)
     if (action === 'restore') return await this.#restore()
     if (action === 'pause') return await this.#pause(options.until)
@@ -221,12 +238,12 @@ export class SupervisedProcess {
     if (this.#otherBuild && until !== undefined) this.#cancelRestore = alarmAt(until, () => void this.#restore())
   }
 
-  /** Stops all threads of the node. For a node that is paused, it only changes the end. */
+  /** Stops all threads. It does so again for a paused program, which the end of its node's pause has continued. */
   async #pause(until: number | undefined): Promise<SupervisorAct> {
     const [life, pid] = [this.#life, this.#state === 'paused' ? null : this.pid]
     if (pid !== null) this.#set('paused')
     if (this.#state === 'paused') this.#undoAt(until, () => this.#resume())
-    if (pid === null) return { pid }
+    if (this.pid === null) return { pid }
     const isPaused = (): boolean => this.#running === life && this.#state === 'paused' && this.#isWanted
     return { pid, runningThreads: (await life!.pause(isPaused)) || undefined }
   }
@@ -240,7 +257,7 @@ export class SupervisedProcess {
 
   /** A kill at the end of a shutdown fails the run, so our own node gets as long as a client does. */
   get #graceMs(): number {
-    return Math.max(USUAL_STOP_TIMEOUT_MS, STOP_GRACE_MS + this.#site.stopTimeoutMs)
+    return Math.max(USUAL_STOP_TIMEOUT_MS, STOP_GRACE_MS + (this.#site.stopTimeoutMs ?? 0))
   }
 
   async #keepDown(graceMs: number, { byHand, until, wipe, loss }: ActionOptions): Promise<SupervisorAct> {
@@ -250,12 +267,12 @@ export class SupervisedProcess {
     this.#set('killed')
     if (!this.#isOver) this.#undoAt(until, () => this.#revive())
     if (wipe) this.#wipe()
-    return { pid, ...(loss && { lost: applyFileLoss(this.#site.dataDir, loss, Date.now()) }) }
+    return { pid, ...(loss && { lost: applyFileLoss(this.#site.dataDir!, loss, Date.now()) }) }
   }
 
   /** Marks the data folder. The node itself deletes its chain when it starts, because only it knows its files. */
   #wipe(): void {
-    writeFileSync(join(this.#site.dataDir, WIPE_FILE), '')
+    writeFileSync(join(this.#site.dataDir!, WIPE_FILE), '')
   }
 
   #undoAt(until: number | undefined, undo: () => void): void {
@@ -277,10 +294,10 @@ export class SupervisedProcess {
     this.#callOff()
   }
 
-  /** Sends SIGTERM, and SIGKILL after the grace period. Without one it only kills. */
+  /** Sends the stop signal, and SIGKILL after the grace period. Without one it only kills. */
   async #end(askedBy: EndRequest['askedBy'], graceMs: number): Promise<void> {
     if (this.#life === undefined) return
-    const note = (signal: 'SIGTERM' | 'SIGKILL'): void => {
+    const note = (signal: NonNullable<EndRequest['sent']>[number]): void => {
       const { sent = [], ...first }: EndRequest = this.#request ?? { askedBy, at: Date.now() }
       this.#request = { ...first, sent: sent.includes('SIGKILL') ? sent : [...new Set([...sent, signal])] }
     }
@@ -291,7 +308,7 @@ export class SupervisedProcess {
     if (graceMs === 0) {
       kill()
     } else {
-      note('SIGTERM')
+      note(this.#life.stopSignal ?? 'SIGTERM')
       this.#running?.terminate()
       // A paused process handles the signal only after it was resumed.
       this.#running?.resume()
@@ -302,24 +319,31 @@ export class SupervisedProcess {
   }
 
   /** Resolves when the process has ended and its output is complete. */
-  async #watch(life: NodeLife): Promise<void> {
+  async #watch(life: Life): Promise<void> {
     const end = await life.ended
     this.#running = undefined
     // A request that comes while the last output is read has not ended the process.
     const [request, hasCrashed] = [this.#request, this.#isWanted && !this.#site.isEnding?.()]
-    this.#site.cleanUp()
+    this.#site.cleanUp?.()
     await life.closed
     this.#life = this.#request = undefined
-    if (hasCrashed || request) this.#report(end, request, hasCrashed)
+    if (hasCrashed || request) this.#report(life, end, request, hasCrashed)
   }
 
-  #report({ failure, ...end }: LifeEnd, request: EndRequest | undefined, hasCrashed: boolean): void {
+  #report(life: Life, whole: LifeEnd, request: EndRequest | undefined, hasCrashed: boolean): void {
+    const { failure, ...end } = whole
     const { at, code, signal } = end
-    const lines = this.#site.lastLines()
+    const lines = this.#site.lastLines?.() ?? []
     const known = failure ? `cannot be started: ${failure}` : this.#killedFor
-    const exits = known ? [{ at, code: null, reason: known }] : readExits(end, lines, request, ownTimeLapse?.factor)
-    this.#site.onExits(exits, at, request?.askedBy)
+    const exit = life.describe?.(whole, request) ?? (known && { at, code: null, reason: known })
+    this.exits = exit ? [exit] : readExits(end, lines, request, ownTimeLapse?.factor)
+    this.#site.onExits?.(this.exits, at, request?.askedBy)
     if (!hasCrashed || !this.#isWanted) return
+    if (this.#site.onCrash) {
+      this.#set('waiting')
+      this.#site.onCrash(this.exits[0]!, life, failure === undefined)
+      return
+    }
     const words = signal === null ? lastWords(lines)?.slice(0, MAX_REASON_CHARS) : undefined
     const ofClient = end.client?.error?.slice(0, MAX_REASON_CHARS)
     const own = signal ? `ended by ${signal}` : `exit code ${code}${words ? `: ${words}` : ''}`
@@ -346,6 +370,6 @@ export class SupervisedProcess {
   #set(state: SupervisedState, reason?: string): void {
     this.#state = state
     this.#reason = reason
-    this.#site.onStatus(this.status)
+    this.#site.onStatus?.(this.status)
   }
 }

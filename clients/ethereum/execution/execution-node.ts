@@ -12,10 +12,11 @@ import type { NodeReader } from '../../../runtime/http/view.ts'
 import type { Log } from '../../../runtime/observe/log.ts'
 import { clientReportFile } from '../../../runtime/supervisor/container.ts'
 import { podProcess } from '../../../runtime/supervisor/containers/spawn.ts'
+import type { ClientEnd } from '../../../runtime/supervisor/node-programs.ts'
 import { askDateHeader } from '../../observer/json-request.ts'
 import { Alarms } from '../../sidecar/alarms/alarms.ts'
 import { ClientClock } from '../../sidecar/client-clock.ts'
-import { type ClientEnd, ClientProcess, launchFields } from '../../sidecar/client-process.ts'
+import { ClientProcess, launchFields } from '../../sidecar/client-process.ts'
 import type { ClientConnections } from '../../sidecar/connections.ts'
 import { DirectConnections } from '../../sidecar/direct.ts'
 import { maintain } from '../../sidecar/maintenance.ts'
@@ -77,7 +78,7 @@ export class ExecutionNode {
       client: {
         isAlone: false,
         onClock: offsetMs => clock.setOffset(offsetMs),
-        processFaults: () => this.#client.faults,
+        processFaults: () => this.#client.programs,
       },
     })
     const patient = new PatientRpc(
