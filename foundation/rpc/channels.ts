@@ -2,26 +2,42 @@
 import type { ChildProcess, SendHandle } from 'node:child_process'
 import { EventEmitter } from 'node:events'
 import type { Duplex } from 'node:stream'
+import { serialize } from 'node:v8'
 import type { MessagePort, Worker } from 'node:worker_threads'
 import { tryParseJson } from '../json.ts'
 import { ConnectionLost, type RpcChannel, type RpcMessage } from './connection.ts'
 
 /** A reader that falls behind by so many messages of the largest size loses its connection. */
 const MAX_UNSENT_MESSAGES = 4
+/** The largest messages are the records of simulations. V8 cannot make a string of twice this size. */
+const MAX_IPC_BYTES = 256 * 1_024 * 1_024
 
 /**
  * Returns the channel to a child process, or to the parent if `peer` is `process`. A server or socket that is the last
  * argument of a call is passed to the other process. With `ended`, the channel closes only when that resolves, so that
- * pending calls reject with the cause of the child's end.
+ * pending calls reject with the cause of the child's end. Node reads a whole message before we see it, so the sender
+ * checks `maxBytes`.
  */
-export function ipcChannel(peer: ChildProcess | NodeJS.Process, ended?: Promise<Error>): RpcChannel {
+export function ipcChannel(
+  peer: ChildProcess | NodeJS.Process,
+  ended?: Promise<Error>,
+  maxBytes = MAX_IPC_BYTES,
+): RpcChannel {
   const ipc = peer as ChildProcess
+  let unsentBytes = 0
   return {
     send(message) {
       const last = message.a?.at(-1)
       const handle = last instanceof EventEmitter ? (last as SendHandle) : undefined
+      const body = handle ? { ...message, a: message.a?.slice(0, -1) } : message
+      const bytes = sizeOf(body)
+      if (bytes > maxBytes) throw new Error(`a message has more than ${maxBytes} bytes`)
+      if (unsentBytes > MAX_UNSENT_MESSAGES * maxBytes) throw new Error('the peer does not read')
+      unsentBytes += bytes
       // A write fails only when the other process is gone, which `listen` reports.
-      ipc.send?.(handle ? { ...message, a: message.a?.slice(0, -1) } : message, handle, () => {})
+      ipc.send?.(body, handle, () => {
+        unsentBytes -= bytes
+      })
     },
     listen(onMessage, onClose) {
       ipc.on('message', (message: RpcMessage, handle) => {
@@ -33,6 +49,15 @@ export function ipcChannel(peer: ChildProcess | NodeJS.Process, ended?: Promise<
       else onClose()
     },
     close: () => void (ipc.connected && ipc.disconnect()),
+  }
+}
+
+/** Returns the bytes of a message as JSON, or in V8's format if it has values that only that format can carry. */
+function sizeOf(message: object): number {
+  try {
+    return Buffer.byteLength(JSON.stringify(message))
+  } catch {
+    return serialize(message).length
   }
 }
 

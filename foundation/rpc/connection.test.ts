@@ -1,8 +1,9 @@
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { MessageChannel } from 'node:worker_threads'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { socketChannel, threadChannel } from './channels.ts'
+import { ipcChannel, socketChannel, threadChannel } from './channels.ts'
 import { ConnectionLost, connectRpc, type RpcChannel, type RpcOptions } from './connection.ts'
 
 class Refusal extends Error {
@@ -93,5 +94,30 @@ describe('a socket', () => {
     const [client, accepted] = await socketPair()
     client!.on('error', () => {}).write(text)
     expect(await connectRpc(socketChannel(accepted!, 1_000)).closed).toBeInstanceOf(ConnectionLost)
+  })
+})
+
+describe('the channel to a child process', () => {
+  function connectChild(program: string, ...args: string[]) {
+    const child = spawn(program, args, { cwd: import.meta.dirname, stdio: ['ignore', 'ignore', 'inherit', 'ipc'] })
+    onTestFinished(() => void child.kill())
+    return connectRpc<ReturnType<typeof createFunctions>>(ipcChannel(child, undefined, 1_000)).call
+  }
+
+  it('fails only the call whose request or result is too long', async () => {
+    const script = `
+      import { ipcChannel } from './channels.ts'
+      import { connectRpc } from './connection.ts'
+      connectRpc(ipcChannel(process, undefined, 1_000), { text: length => 'x'.repeat(length) })`
+    const call = connectChild(process.execPath, '--input-type=module', '--eval', script)
+    await expect(call.note('x'.repeat(1_000))).rejects.toThrow('more than 1000 bytes')
+    await expect(call.text(1_000)).rejects.toThrow('more than 1000 bytes')
+    for (const _ of Array(10)) expect(await call.text(900)).toHaveLength(900)
+  })
+
+  it('refuses calls that pile up', async () => {
+    const call = connectChild('sleep', '600')
+    const calls = Array.from({ length: 2_000 }, () => call.note('x'.repeat(900)))
+    await expect(Promise.all(calls)).rejects.toThrow('the peer does not read')
   })
 })
