@@ -1,14 +1,8 @@
 // The interface of the supervisor in a pod (runtime/supervisor/pod-supervisor.ts):
 //
-//   GET  /healthz                    the liveness probe. It does not depend on the node, so the kubelet never ends a fault
-//   GET  /v1/trouble                 why the node is not ready; {} when no reason is known
-//   GET  /v1/lifecycle?since=TIME    the state, with the ends of processes after that time
-//   POST /v1/lifecycle/kill          {"until", "wipe"?, "loss"?}: kills the node, and keeps it down until then, also in another container
-//   POST /v1/lifecycle/halt          {"until"}: shuts it down, and keeps it down in this container
-//   POST /v1/lifecycle/pause         {"until"}
-//   POST /v1/lifecycle/revive, /resume and /restart
-//
-// Times are milliseconds since the epoch. All but the first two need the administration token. An action is done when it is answered.
+//   GET /healthz        the liveness probe. It does not depend on the node, so the kubelet never ends a fault
+//   GET /v1/trouble     why the node is not ready; {} when no reason is known
+//   GET /v1/calls       with the administration token, upgrades to the calls of foundation/rpc/ (`PodCalls`)
 import { z } from 'zod'
 import { lostDataSchema } from './host-faults.ts'
 import { exitSchema } from './node-exit.ts'
@@ -17,11 +11,9 @@ import { exitSchema } from './node-exit.ts'
 export const SUPERVISOR_PORT = 17_409
 /** The supervisor's termination message when it has got SIGTERM. */
 export const SUPERVISOR_STOPPING = 'the container is being stopped'
+export const POD_CALLS = { path: '/v1/calls', protocol: 'trellis-calls', maxChars: 256 * 1_024 }
 /** The supervisor keeps so many ends. */
 export const MAX_POD_EXITS = 64
-
-export const lifecycleActions = ['kill', 'halt', 'revive', 'pause', 'resume', 'restart'] as const
-export type LifecycleAction = (typeof lifecycleActions)[number]
 
 /** A time in which a starting node waited for the DNS records of these nodes. `to` is null while it waits. */
 export const addressWaitSchema = z.object({

@@ -1,9 +1,9 @@
 // Requests to the supervisors in the pods of a testnet (api/pod-supervisor.ts).
 
-import type { FileLoss } from '../../api/host-faults.ts'
+import type { Duplex } from 'node:stream'
 import { USUAL_STOP_TIMEOUT_MS } from '../../api/node-exit.ts'
 import {
-  type LifecycleAction,
+  POD_CALLS,
   type SupervisorReport,
   supervisorActSchema,
   supervisorReportSchema,
@@ -12,13 +12,16 @@ import { NodeRefused } from '../../chaos/target/node-client.ts'
 import type { ProcessAct } from '../../chaos/target/target.ts'
 import { requestText } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
+import { socketChannel } from '../../foundation/rpc/channels.ts'
+import { ConnectionLost, connectRpc, type RemoteCalls } from '../../foundation/rpc/connection.ts'
+import type { PodCalls } from '../../runtime/supervisor/pod-supervisor.ts'
+import type { ActionOptions, NodeAction } from '../../runtime/supervisor/supervised-process.ts'
 import type { PodHistory } from './pod-history.ts'
 
 /** A supervisor that does not answer within this time counts as unreachable. */
 const READ_WITHIN_MS = 5_000
 /** The time for an action, besides that of a shutdown. A power loss changes files. */
 const ACT_WITHIN_MS = 15_000
-const MAX_ANSWER_BYTES = 256 * 1_024
 
 export interface SupervisorsOptions {
   /** Returns the node's pod with the URL of its supervisor; undefined while it has none. */
@@ -28,12 +31,6 @@ export interface SupervisorsOptions {
   readonly stopsWithinMs: number
   /** It gets the ends that the supervisors report. */
   readonly history: PodHistory
-}
-
-interface ActionTerms {
-  readonly until: number
-  readonly wipe?: boolean
-  readonly loss?: FileLoss | undefined
 }
 
 export class Supervisors {
@@ -47,11 +44,10 @@ export class Supervisors {
   }
 
   /** @throws NodeRefused, and an Error when no supervisor answers */
-  async act(node: string, action: LifecycleAction, signal: AbortSignal, terms?: ActionTerms): Promise<ProcessAct> {
+  async act(node: string, action: NodeAction, signal: AbortSignal, terms?: ActionOptions): Promise<ProcessAct> {
     const shutsDown = action === 'halt' || action === 'restart'
     const withinMs = ACT_WITHIN_MS + (shutsDown ? Math.max(USUAL_STOP_TIMEOUT_MS, this.#options.stopsWithinMs) : 0)
-    const body = terms && JSON.stringify({ ...terms, until: Math.ceil(terms.until) })
-    return supervisorActSchema.parse(await this.#call(node, `/${action}`, { method: 'POST', body, withinMs, signal }))
+    return supervisorActSchema.parse(await this.#call(node, calls => calls.act(action, terms), withinMs, signal))
   }
 
   /** Returns the state of the node, and collects the ends of its processes. Undefined when no supervisor runs. @throws as `act` */
@@ -61,7 +57,7 @@ export class Supervisors {
     if (!pod) return undefined
     const since = (): number => this.#seen.get(node) ?? 0
     try {
-      const answer = await this.#call(node, `?since=${since()}`, { withinMs: READ_WITHIN_MS, signal })
+      const answer = await this.#call(node, calls => calls.read(since()), READ_WITHIN_MS, signal)
       const report = supervisorReportSchema.parse(answer)
       const exits = report.exits.filter(exit => exit.at > since())
       this.#seen.set(node, Math.max(since(), ...exits.map(exit => exit.at)))
@@ -73,7 +69,7 @@ export class Supervisors {
       const { name, code, message } = error as NodeJS.ErrnoException
       const isLost = name === 'TimeoutError' || code === 'EHOSTUNREACH' || code === 'ENETUNREACH'
       history.reached(node, pod.uid, { at, ...(isLost && { problem: `the runner cannot reach the pod: ${message}` }) })
-      if (code === 'ECONNREFUSED' || code === 'ECONNRESET') return undefined
+      if (code === 'ECONNREFUSED' || code === 'ECONNRESET' || error instanceof ConnectionLost) return undefined
       throw error
     }
   }
@@ -87,19 +83,31 @@ export class Supervisors {
   /** Always opens a new connection, because the container may have been replaced. */
   async #call(
     node: string,
-    path: string,
-    options: Pick<Parameters<typeof requestText>[1], 'method' | 'body' | 'withinMs' | 'signal'>,
+    use: (calls: RemoteCalls<PodCalls>) => Promise<unknown>,
+    withinMs: number,
+    signal: AbortSignal | undefined,
   ): Promise<unknown> {
     const pod = this.#options.podOf(node)
     if (!pod) throw new Error('the node has no pod')
-    const { status, text } = await requestText(`${pod.url}/v1/lifecycle${path}`, {
-      ...options,
-      agent: false,
-      headers: { authorization: `Bearer ${this.#options.adminToken}` },
-      maxBytes: MAX_ANSWER_BYTES,
+    let result: Promise<unknown> | undefined
+    const onOpen = (socket?: Duplex): void => {
+      if (!socket) return
+      result = use(connectRpc<PodCalls>(socketChannel(socket, POD_CALLS.maxChars)).call)
+      void Promise.allSettled([result]).then(() => socket.destroy())
+    }
+    const { status, text } = await requestText(`${pod.url}${POD_CALLS.path}`, {
+      ...{ withinMs, signal, agent: false, maxBytes: POD_CALLS.maxChars },
+      headers: {
+        authorization: `Bearer ${this.#options.adminToken}`,
+        connection: 'upgrade',
+        upgrade: POD_CALLS.protocol,
+      },
+      stream: { silenceMs: withinMs, onOpen, onText() {} },
     })
-    const answer = tryParseJson(text) as { readonly error?: { readonly message?: string } } | undefined
-    if (status >= 300) throw new NodeRefused(status, answer?.error?.message ?? `its supervisor answered ${status}`)
-    return answer
+    const refusal = tryParseJson(text) as { readonly error?: { readonly message?: string } } | undefined
+    if (!result) throw new NodeRefused(status, refusal?.error?.message ?? `its supervisor answered ${status}`)
+    return await result.catch((error: Error) => {
+      throw error instanceof ConnectionLost ? error : new NodeRefused(422, error.message)
+    })
   }
 }

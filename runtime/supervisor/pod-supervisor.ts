@@ -2,31 +2,39 @@
 // the node, so that neither a fault nor a crash ends the container, and serves the requests of api/pod-supervisor.ts.
 // Exit codes: 0 after SIGTERM, 1 when the node has failed for good, 3 when the supervisor cannot run, 137 after a kill for memory.
 
-import type { IncomingMessage } from 'node:http'
+import type { IncomingMessage, ServerResponse } from 'node:http'
 import { z } from 'zod'
 import { fileLossSchema } from '../../api/host-faults.ts'
 import type { ProcessExit } from '../../api/node-exit.ts'
 import {
-  type LifecycleAction,
-  lifecycleActions,
   MAX_POD_EXITS,
+  POD_CALLS,
   type PodTrouble,
   SUPERVISOR_STOPPING,
   type SupervisorReport,
   TROUBLE_PATH,
 } from '../../api/pod-supervisor.ts'
 import { listen } from '../../foundation/http-listener.ts'
+import { socketChannel } from '../../foundation/rpc/channels.ts'
+import { connectRpc } from '../../foundation/rpc/connection.ts'
 import { readConfig } from '../config.ts'
 import { authorizer } from '../http/authorization.ts'
 import { HttpError } from '../http/errors.ts'
+import { isUpgraded, routeUpgrades } from '../http/upgrade.ts'
 import { Log } from '../observe/log.ts'
 import { readinessOf } from '../readiness.ts'
 import { SUPERVISOR_VARIABLE, type SupervisorTerms } from './become-supervisor.ts'
 import { addressWaitFile, killFile, oomKills, terminationLog } from './container.ts'
 import { killDaemons } from './daemons.ts'
-import { answerError, termsOf } from './requests.ts'
+import { answerError } from './requests.ts'
 import { EXIT_UNUSABLE } from './restart-policy.ts'
-import { type ProcessSite, SupervisedProcess, type SupervisorAct } from './supervised-process.ts'
+import {
+  type ActionOptions,
+  type NodeAction,
+  type ProcessSite,
+  SupervisedProcess,
+  type SupervisorAct,
+} from './supervised-process.ts'
 import { explainTrouble } from './trouble.ts'
 
 /**
@@ -42,6 +50,15 @@ const settingsSchema = z.object({
   adminToken: z.string(),
   listen: z.object({ host: z.string(), http: z.int() }),
 })
+
+const termsSchema = z.object({ until: z.number(), wipe: z.boolean().optional(), loss: fileLossSchema.optional() })
+
+export interface PodCalls {
+  /** Resolves when the action is done. A kill also lasts in the next container, but a halt does not. */
+  act(action: NodeAction, options?: ActionOptions): Promise<SupervisorAct>
+  /** Returns the state, with the ends of processes after this time. */
+  read(since: number): SupervisorReport
+}
 
 const startedAt = Date.now()
 const rootLog = new Log({ write: line => void process.stdout.write(line) })
@@ -91,14 +108,21 @@ async function supervise(
     },
   })
 
-  async function act(action: LifecycleAction, request: IncomingMessage): Promise<SupervisorAct> {
-    if (!['kill', 'halt', 'pause'].includes(action)) return await node.act(action)
-    const { until, wipe, loss } = await termsOf(request)
-    const parsed = fileLossSchema.optional().safeParse(loss)
-    if (!parsed.success) throw new HttpError('bad-request', 'loss: expected a power loss or damage', 'loss')
-    const acted = await node.act(action, { until, wipe, loss: parsed.data })
-    if (action === 'kill') killed.write(until)
-    return acted
+  const calls: PodCalls = {
+    async act(action, options) {
+      if (!['kill', 'halt', 'pause'].includes(action)) return await node.act(action)
+      // Without an end, a fault would outlive a runner that dies.
+      const terms = termsSchema.parse(options)
+      const leftMs = Math.ceil(terms.until - Date.now())
+      if (leftMs <= 0) throw new Error(`until: was ${-leftMs} ms ago; are both clocks right?`)
+      const acted = await node.act(action, terms)
+      if (action === 'kill') killed.write(terms.until)
+      return acted
+    },
+    read(since) {
+      const { state, pid } = node.status
+      return { startedAt, state, pid, exits: exits.filter(({ at }) => at > since), addressWait: waited.read() }
+    },
   }
 
   let loggedReason: string | undefined
@@ -113,31 +137,24 @@ async function supervise(
   }
 
   const authorize = authorizer(adminToken)
-  async function answerTo(
-    request: IncomingMessage,
-  ): Promise<SupervisorReport | SupervisorAct | Partial<PodTrouble> | { ok: true }> {
-    const { pathname, searchParams } = new URL(request.url ?? '', 'http://pod')
-    if (pathname === '/healthz') return { ok: true }
-    if (pathname === TROUBLE_PATH) return await findTrouble()
+  async function answer(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
+    const { url, socket } = request
+    if (url === '/healthz') return response.end()
+    if (url === TROUBLE_PATH)
+      return response.setHeader('content-type', 'application/json').end(JSON.stringify(await findTrouble()))
     authorize(request)
+    if (url !== POD_CALLS.path || !isUpgraded(request)) throw new HttpError('not-found', 'no such route')
     requestedAt = Date.now()
-    const action = lifecycleActions.find(each => pathname === `/v1/lifecycle/${each}`)
-    if (request.method === 'POST' && action) return await act(action, request)
-    if (request.method !== 'GET' || pathname !== '/v1/lifecycle') throw new HttpError('not-found', 'no such route')
-    const since = Number(searchParams.get('since'))
-    const [{ state, pid }, addressWait] = [node.status, waited.read()]
-    return { startedAt, state, pid, exits: exits.filter(({ at }) => at > since), addressWait }
+    response.writeHead(101, { connection: 'upgrade', upgrade: POD_CALLS.protocol }).flushHeaders()
+    return connectRpc(socketChannel(socket, POD_CALLS.maxChars), calls)
   }
 
   const server = await listen(
-    (request, response) =>
-      answerTo(request).then(
-        answer => response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(answer)),
-        error => answerError(response, error),
-      ),
+    (request, response) => answer(request, response).catch(error => answerError(response, error)),
     // A shutdown may take longer than any limit here.
     { host, port, idleTimeoutMs: 0 },
   )
+  routeUpgrades(server, POD_CALLS.protocol)
   const stop = (): void => {
     terminationLog.info(SUPERVISOR_STOPPING)
     void Promise.all([server.close(), node.stop()]).then(() => process.exit(0))

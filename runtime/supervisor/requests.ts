@@ -9,11 +9,7 @@ import { HttpError } from '../http/errors.ts'
 const MAX_DATE_MS = 8.64e15
 const MAX_BODY_BYTES = 1_024
 
-const termsSchema = z.object({
-  until: z.int().min(1).max(MAX_DATE_MS),
-  wipe: z.boolean().optional(),
-  loss: z.unknown().optional(),
-})
+const termsSchema = z.object({ until: z.int().min(1).max(MAX_DATE_MS) })
 
 /** @throws HttpError for a body that is not valid, or a time that has passed */
 export async function termsOf(request: IncomingMessage): Promise<z.infer<typeof termsSchema>> {

@@ -181,15 +181,14 @@ test('a node with the tracer beside its bundle loses power and has its files dam
 test('the supervisor refuses a wrong token and invalid times', async () => {
   const { untilAnswers, exits } = await startContainer(await temporaryFolder())
   await untilAnswers()
-  const post = async (action: string, body: object, token = adminToken) => {
-    const headers = { authorization: `Bearer ${token}` }
-    return (await fetch(`${url}/v1/lifecycle/${action}`, { method: 'POST', headers, body: JSON.stringify(body) }))
-      .status
-  }
-  expect(await post('kill', { until: farAhead() }, 'another')).toBe(401)
-  expect(await post('kill', { until: Date.now() - 1 })).toBe(422)
-  expect(await post('kill', { until: farAhead(), loss: 'all' })).toBe(400)
-  expect(await post('pause', {})).toBe(400)
-  expect(await post('explode', {})).toBe(404)
+  const refusal = (action: string, options: object, token = adminToken) =>
+    new Supervisors({ podOf: () => ({ uid: '', url }), adminToken: token, stopsWithinMs: 0, history: undefined! })
+      .act(NODE, action as never, signal, options)
+      .catch(({ status, message }) => `${status} ${message}`)
+  expect(await refusal('kill', { until: farAhead() }, 'another')).toMatch(/^401 /)
+  expect(await refusal('kill', { until: Date.now() - 1 })).toMatch(/^422 until: was/)
+  expect(await refusal('kill', { until: farAhead(), loss: 'all' })).toMatch(/^422 .*loss/s)
+  expect(await refusal('pause', {})).toMatch(/^422 .*until/s)
+  expect(await refusal('explode', {})).toMatch(/^422 there is no action/)
   expect(await exits()).toEqual([])
 })
