@@ -1,7 +1,8 @@
 // A program that runs in a node, for code that is given the means to start one.
 
-import type { ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import type { EventEmitter } from 'node:events'
+import { withNode } from '../foundation/node-command.ts'
 
 /** It has the events `spawn`, `error`, `exit` and `close` of a ChildProcess. Its pid may be unknown before `spawn`. */
 export type NodeChild = EventEmitter &
@@ -20,4 +21,19 @@ export interface ChildOptions {
   readonly detached?: boolean
   /** Whether it is a process of the client, and no command that prepares or queries it. */
   readonly isClient?: boolean
+}
+
+/** Starts a program as a child of this process. */
+export function spawnChild(
+  command: readonly string[],
+  { cwd, hasInput, detached, ...options }: ChildOptions,
+): NodeChild {
+  const env = { ...process.env, ...options.env }
+  const [program = '', ...args] = withNode(command, env)
+  return spawn(program, args, {
+    cwd,
+    env,
+    detached,
+    stdio: [hasInput ? 'pipe' : 'ignore', 'pipe', 'pipe'],
+  }) as NodeChild
 }

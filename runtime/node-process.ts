@@ -1,11 +1,9 @@
 // The processes of a node, as the code sees them that starts programs there and applies faults to them. For a built-in
 // node that is its own process, and for a client a `ProgramGroup`.
 
-import { spawn } from 'node:child_process'
 import { NODE_PID_VARIABLE } from '../api/sidecar-config.ts'
-import { withNode } from '../foundation/node-command.ts'
 import { type AskTracer, askOwnTracer, groupLeader } from './host/native.ts'
-import type { ChildOptions, NodeChild } from './node-child.ts'
+import { type ChildOptions, type NodeChild, spawnChild } from './node-child.ts'
 
 export interface NodeProcess {
   /** The number by which the machine, and so the faults that kill and pause, know the node. */
@@ -33,15 +31,6 @@ export const thisProcess: NodeProcess = {
   askTracer: askOwnTracer,
   write: output => void process.stdout.write(output),
   writeOutput: lines => void process.stdout.write(lines),
-  spawn: (command, { cwd, env: changes, hasInput, detached }) => {
-    const env = { ...process.env, ...changes }
-    const [program = '', ...args] = withNode(command, env)
-    return spawn(program, args, {
-      cwd,
-      env,
-      detached,
-      stdio: [hasInput ? 'pipe' : 'ignore', 'pipe', 'pipe'],
-    }) as NodeChild
-  },
+  spawn: spawnChild,
   onExit: listener => void process.once('exit', listener),
 }

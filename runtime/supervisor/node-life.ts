@@ -1,9 +1,9 @@
 // One life of a node or of one of its programs, from a start to its end, as its supervisor sees it.
 import type { ChildProcess } from 'node:child_process'
+import type { EventEmitter } from 'node:events'
 import type { ClientReport, EndRequest, ProcessExit, stopSignals } from '../../api/node-exit.ts'
 import { freeze, thaw } from '../../foundation/freeze.ts'
 import { sendSignal, sendToGroup } from '../../foundation/signals.ts'
-import type { NodeChild } from '../node-child.ts'
 import { clientReportFile } from './container.ts'
 
 export interface LifeEnd {
@@ -38,7 +38,7 @@ export interface NodeLife {
 }
 
 /** Resolves when the process has ended, or could not be started. */
-export const endOfChild = (child: Pick<NodeChild, 'on' | 'once' | 'pid'>): Promise<LifeEnd> =>
+export const endOfChild = (child: EventEmitter & Pick<ChildProcess, 'pid'>): Promise<LifeEnd> =>
   new Promise(resolve => {
     child.on(
       'error',

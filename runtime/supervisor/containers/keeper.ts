@@ -1,16 +1,14 @@
 // The only program of Trellis in the container of a process: `keeper.js SOCKET`. It starts the programs that the sidecar requests, and
 // outlives them, so that no fault ends the container.
-import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { rmSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import { constants } from 'node:os'
-import { withNode } from '../../../foundation/node-command.ts'
 import { processTree } from '../../../foundation/process-usage.ts'
 import { socketChannel } from '../../../foundation/rpc/channels.ts'
 import { connectRpc } from '../../../foundation/rpc/connection.ts'
 import { sendSignal } from '../../../foundation/signals.ts'
-import type { ChildOptions } from '../../node-child.ts'
+import { type ChildOptions, type NodeChild, spawnChild } from '../../node-child.ts'
 import type { IndirectChild } from '../indirect-child.ts'
 
 /** A node runs a few commands beside its process. */
@@ -29,18 +27,18 @@ export interface KeeperReports extends Pick<IndirectChild, 'started' | 'ended'> 
 }
 
 function serve(socket: Socket): void {
-  let child: ChildProcess | undefined
+  let child: NodeChild | undefined
   const { call, notify, closed } = connectRpc<KeeperReports>(socketChannel(socket), {
-    async start(command, { cwd, env: changes, hasInput }, unset) {
-      const env = { ...process.env, ...changes }
-      for (const name of unset) delete env[name]
-      const [program = '', ...args] = withNode(command, env)
+    async start(command, options, unset) {
+      const env = { ...options.env, ...Object.fromEntries(unset.map(name => [name, undefined])) }
       // In a process group of its own, so that what it starts ends with it.
-      child = spawn(program, args, { cwd, env, detached: true, stdio: [hasInput ? 'pipe' : 'ignore', 'pipe', 'pipe'] })
+      child = spawnChild(command, { ...options, env, detached: true })
       child.stdin?.on('error', () => {})
       await once(child, 'spawn')
       notify('started', child.pid!)
-      child.once('exit', (code, signal) => notify('ended', signal ? constants.signals[signal] : code! << 8))
+      child.once('exit', (code, signal: NodeJS.Signals) =>
+        notify('ended', signal ? constants.signals[signal] : code! << 8),
+      )
       for (const stream of ['stdout', 'stderr'] as const) passOn(stream).catch(() => {})
     },
     kill: signal => child?.kill(signal),
