@@ -12,7 +12,7 @@ import type { ChainApi } from '../observer/chain-api.ts'
 import type { ObservedNode } from '../observer/observed-node.ts'
 import { isTextCanary } from '../presets/exec.ts'
 import { allSucceeded, type ClientLoad, type LoadSender } from '../workload/load.ts'
-import { quantity } from './preset/ethereum.ts'
+import { canarySender, ethereumAddress, quantity } from './preset/ethereum.ts'
 import { EthereumError, type EthereumRpc, ethereumHash, ethereumNumber } from './rpc.ts'
 
 /** A hundred times the base fee with which a chain usually begins. */
@@ -51,8 +51,10 @@ export class EthereumWallet {
 
   /** `bytes`: a signed transaction, or the text of a canary. The first half of the accounts pays for canaries. */
   async submit(bytes: Uint8Array): Promise<Submission> {
-    if (!isTextCanary(bytes)) return await this.#sendSigned(`0x${bytes.toHex()}`)
-    const accounts = await this.#accounts()
+    // The genesis of the preset has an account for each of its canaries.
+    const key = canarySender(bytes)
+    if (!key && !isTextCanary(bytes)) return await this.#sendSigned(`0x${bytes.toHex()}`)
+    const accounts = key ? [{ address: ethereumAddress(key), privateKey: key.toHex() }] : await this.#accounts()
     const account = accounts[this.#nodeIndex % Math.ceil(accounts.length / 2)]
     const { nonce, ...submission } = await this.#transfer(account, `0x${bytes.toHex()}`)
     if (submission.kind === 'accepted') await this.#remember(submission.id, account!.address, nonce).catch(() => {})

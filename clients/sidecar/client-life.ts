@@ -6,13 +6,14 @@ import type { SidecarConfig, SidecarRoster } from '../../api/sidecar-config.ts'
 import { steadyNow } from '../../runtime/clock.ts'
 import type { PortHandlers } from '../../runtime/dormant.ts'
 import { HostLeases } from '../../runtime/host/leases.ts'
-import { processHost } from '../../runtime/host/process-host.ts'
+import { type ProcessHost, processHost } from '../../runtime/host/process-host.ts'
 import { adminApp } from '../../runtime/http/admin.ts'
 import { publicApp } from '../../runtime/http/public.ts'
-import type { NodeControl } from '../../runtime/http/view.ts'
+import type { NodeControl, NodeReader } from '../../runtime/http/view.ts'
 import { LinkRows } from '../../runtime/links/link-rows.ts'
 import { standingLinks } from '../../runtime/links/standing.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
+import type { Events } from '../../runtime/observe/events.ts'
 import { Lateness } from '../../runtime/observe/lateness.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import { measureLinks } from '../../runtime/observe/measure-links.ts'
@@ -45,9 +46,18 @@ interface ClientLifeParts extends Pick<ClientProcessParts, 'onEnd'> {
   readonly observe: (parts: NodeObserverParts) => NodeObserver
   /** Present when the client is a service. */
   readonly service?: ServiceClient | undefined
+  /**
+   * Present when this process is a built-in node that chooses the client's chain. That node serves the ports and holds
+   * the leases, so it starts the connections instead of calling `open`. `home` is the client's folder.
+   */
+  readonly consensus?: Readonly<{ events: Events; links: LinkRows; home: string; relayPort: number }>
 }
 
 export class ClientLife {
+  readonly host: ProcessHost
+  readonly connections: ClientConnections
+  /** The nodes that the testnet has now. */
+  nodes: SidecarConfig['nodes']
   readonly #parts: ClientLifeParts
   readonly #lateness = new Lateness(steadyNow)
   readonly #clock: ClientClock
@@ -56,17 +66,16 @@ export class ClientLife {
   readonly #hostFaults: HostLeases
   readonly #stateSync: StateSync | undefined
   readonly #client: ClientProcess
-  readonly #connections: ClientConnections
+  readonly #events: Events
   readonly #ports: EndpointPorts
   readonly #stopped = new AbortController()
   #exits: Promise<ProcessExit[]> | undefined
-  #nodes: SidecarConfig['nodes']
 
   constructor(parts: ClientLifeParts) {
     this.#parts = parts
-    const { node, config, log } = parts
+    const { node, config, log, consensus } = parts
     const { listen, announce = listen.host, nodes } = config
-    this.#nodes = nodes
+    this.nodes = nodes
     let faults: readonly HostFault[] = []
     this.#observer = parts.observe({
       node,
@@ -76,39 +85,41 @@ export class ClientLife {
         const api = parts.createApi(apiParts)
         return this.#stateSync?.watching(api) ?? api
       },
-      nodes: () => this.#nodes,
+      nodes: () => this.nodes,
       mayProduce: height => mayProduce(faults, height),
-      restart: () =>
-        this.#client.restart(({ at: _, ...exit }) => this.#observer.events.emit({ kind: 'exit', ...exit })),
-      peerAt: address => this.#connections.peerAt(address),
-      connections: () => this.#connections.connections,
+      restart: () => this.restartClient(),
+      peerAt: address => this.connections.peerAt(address),
+      connections: () => this.connections.connections,
       process: {
         status: () => this.#processStatus(),
         isServing: () => this.#ports.isSettled,
-        isSlowed: () => faultHost.isSlowed(),
+        isSlowed: () => this.host.isSlowed(),
         isListening: () => listenersOf(config, node).length > 0,
         explainSilence: error => explainSilence(config.client, listenersOf(config, node), error),
       },
     })
-    this.#links = new LinkRows({
-      ownHost: announce,
-      standing: standingLinks(config, config),
-      onRow: (id, change) => this.#observer.events.emit({ kind: 'faults', id, change }),
-    })
-    const faultHost = processHost({
+    this.#events = consensus?.events ?? this.#observer.events
+    this.#links =
+      consensus?.links ??
+      new LinkRows({
+        ownHost: announce,
+        standing: standingLinks(config, config),
+        onRow: (id, change) => this.#events.emit({ kind: 'faults', id, change }),
+      })
+    this.host = processHost({
       node,
       config,
       client: {
-        isAlone: true,
+        isAlone: !consensus,
         onClock: offsetMs => this.#clock.setOffset(offsetMs),
         processFaults: () => this.#client.programs,
       },
     })
-    this.#clock = new ClientClock({ askTime: () => this.#observer.api.time?.(), hasSkewedAll: faultHost.hasSkewedAll })
-    this.#hostFaults = new HostLeases(faultHost, {
+    this.#clock = new ClientClock({ askTime: () => this.#observer.api.time?.(), hasSkewedAll: this.host.hasSkewedAll })
+    this.#hostFaults = new HostLeases(this.host, {
       onChange: (id, change, inForce) => {
         faults = inForce
-        this.#observer.events.emit({ kind: 'faults', id, change })
+        this.#events.emit({ kind: 'faults', id, change })
       },
       onError: error => log.error('ending a fault', { error: String(error) }),
     })
@@ -117,60 +128,71 @@ export class ClientLife {
       new StateSync({
         config,
         readContent: () => new ClientFolder(config).content,
-        nodes: () => this.#nodes,
+        nodes: () => this.nodes,
         observer: this.#observer.reporter,
         log,
         signal: this.#stopped.signal,
       })
     this.#client = new ClientProcess({
       ...parts,
+      ...(consensus && { config: { ...config, dataDir: consensus.home }, mainName: config.client.name }),
       onEnd: end => parts.onEnd({ ...end, reason: this.#observer.api.withAdvice?.(end.reason) ?? end.reason }),
       beforeRun: () => this.#stateSync?.configure(),
-      onPrograms: faultHost.setPrograms,
-      isStarting: () => this.#observer.watch.startedWith === undefined,
-      emit: event => this.#observer.events.emit(event),
+      onPrograms: this.host.setPrograms,
+      isStarting: () => !consensus && this.#observer.watch.startedWith === undefined,
+      emit: event => this.#events.emit(event),
       alarms: new Alarms({
         dataDir: config.dataDir,
         settings: config.client.alarms,
-        events: this.#observer.events,
+        events: this.#events,
         log,
         // What fails in a client that is being stopped is no problem of the node.
         crashIn: line => (this.#stopped.signal.aborted ? undefined : this.#observer.problem.read(line)),
       }),
     })
-    this.#connections = config.client.inPod
-      ? new PodConnections(config, node, () => this.#nodes)
+    this.connections = config.client.inPod
+      ? new PodConnections(config, node, () => this.nodes)
       : config.client.direct
         ? new DirectConnections(config, node)
         : (parts.service?.createRelays(this.#links) ?? this.#createRelays())
     this.#ports = new EndpointPorts(config, () => this.#observer.watch.parameters)
   }
 
+  get view(): NodeReader {
+    return this.#observer.view
+  }
+
+  /** How far the faults have moved the client's clock. */
+  get clockOffsetMs(): number {
+    return this.#clock.offsetMs
+  }
+
   /** Takes over faults, opens the connections, and returns the handlers. @throws the system's error for a port */
   async open(): Promise<PortHandlers> {
     await this.#hostFaults.start()
-    await this.#connections.start()
+    await this.connections.start()
     return await this.#createHandlers()
   }
 
   async startClient(): Promise<void> {
-    const { config, log } = this.#parts
+    const { config, log, consensus } = this.#parts
     if (config.client.setup) await (await import('./setup-exchange.ts')).obtainSetup(config, log, this.#stopped.signal)
     const { signal } = this.#stopped
-    await this.#parts.service?.awaitNodes(this.#connections, signal)
+    await this.#parts.service?.awaitNodes(this.connections, signal)
     if (signal.aborted) return
     // Before the hold, whose time the commands must not use up.
     const maintained = await maintain(config, this.#client)
     const { data } = this.#client
-    const seeds = this.#observer.api.seedsChain === true
+    // Before its first fork choice, an execution client ignores the transactions of its peers.
+    const seeds = this.#observer.api.seedsChain === true || consensus !== undefined
     let isSetUp = false
     const hasAnswered = (): boolean => this.#observer.watch.startedWith !== undefined
     const hold = holdPeers(
       {
-        connections: this.#connections,
+        connections: this.connections,
         // Without old data, the client has nothing that it could have lost.
         isDone: () => (seeds ? isSetUp && hasAnswered() : data.data !== 'kept' || hasAnswered()),
-        isSettingUp: () => seeds && hasAnswered(),
+        isSettingUp: () => consensus !== undefined || (seeds && hasAnswered()),
         startTimeoutMs: config.client.startTimeoutMs,
         askClient: () => hasAnswered() || this.#observer.watch.pollNow(),
         untilRunning: this.#parts.node.untilRunning,
@@ -179,7 +201,7 @@ export class ClientLife {
     )
     await this.#client.start()
     if (signal.aborted) return
-    log.info('client started', launchFields(config))
+    log.info('client started', launchFields({ ...config, dataDir: this.#client.home }))
     const { trusted } = this.#stateSync ?? {}
     const start = {
       kind: 'start',
@@ -188,9 +210,7 @@ export class ClientLife {
       ...maintained,
       ...(trusted && { trusted }),
     } as const
-    void hold.then(
-      held => signal.aborted || this.#observer.events.emit({ ...start, ...held, ...this.#client.priority }),
-    )
+    void hold.then(held => signal.aborted || this.#events.emit({ ...start, ...held, ...this.#client.priority }))
     void this.#observer.start().then(isStarted => {
       if (!isStarted) return
       isSetUp = true
@@ -201,9 +221,13 @@ export class ClientLife {
     })
   }
 
+  restartClient(): Promise<void> {
+    return this.#client.restart(({ at: _, ...exit }) => this.#events.emit({ kind: 'exit', ...exit }))
+  }
+
   /** Takes over other nodes, whose clients may then connect, and other links between regions. */
   updateRoster(roster: SidecarRoster): void {
-    this.#nodes = roster.nodes
+    this.nodes = roster.nodes
     this.#links.stand(standingLinks(this.#parts.config, roster))
     this.#parts.log.info('roster changed', { nodes: roster.nodes.length, links: roster.links.length })
   }
@@ -227,12 +251,12 @@ export class ClientLife {
     this.#hostFaults.stop()
     this.#clock.setOffset(undefined)
     this.#lateness.stop()
-    await this.#connections.stop()
+    await this.connections.stop()
     this.#links.stop()
   }
 
   #processStatus(): ReturnType<ObservedProcess['status']> {
-    const dialFailure = this.#observer.watch.peers?.length === 0 ? this.#connections.dialFailure : undefined
+    const dialFailure = this.#observer.watch.peers?.length === 0 ? this.connections.dialFailure : undefined
     const [closedPorts, timestamps] = [this.#ports.closed, this.#clock.counts]
     return {
       pid: this.#parts.node.pid,
@@ -247,8 +271,8 @@ export class ClientLife {
     const { config } = this.#parts
     return new ClientRelays({
       config,
-      nodes: () => this.#nodes,
-      listen: config.listen,
+      nodes: () => this.nodes,
+      listen: { ...config.listen, p2p: this.#parts.consensus?.relayPort ?? config.listen.p2p },
       links: this.#links,
       onChange: () => this.#observer.api.reportsBlocks && this.#observer.watch.pollNow(),
       isStarting: () => !this.#observer.watch.hasAnswered && this.#observer.watch.failure === undefined,
@@ -265,7 +289,7 @@ export class ClientLife {
       routes.use((await import('./governance.ts')).governanceRoutes(this.#observer.api.governance))
     const { view, metrics } = this.#observer
     const onClients = (count: number): void => metrics.get('trellis_node_event_clients').set(count)
-    const events = { events: this.#observer.events, startedAt: this.#observer.startedAt, onClients }
+    const events = { events: this.#events, startedAt: this.#observer.startedAt, onClients }
     const usage = createUsageMeter(() => this.#client.pids, config.dataDir)
     // One status answers all requests of a stream that came during a pause.
     const held = new Set<() => void>()
@@ -285,7 +309,7 @@ export class ClientLife {
   #control(): NodeControl {
     return {
       faults: this.#parts.service?.linkControl(this.#links) ?? this.#links,
-      peerIds: () => new Map(this.#nodes.map(({ name, peerId }) => [name, peerId])),
+      peerIds: () => new Map(this.nodes.map(({ name, peerId }) => [name, peerId])),
       hostFaults: this.#hostFaults,
       disconnect: async () => false,
     }

@@ -1,23 +1,23 @@
 // The execution port on one real geth, launched as in a testnet but without a node.
 // @module-tag full
 
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { z } from 'zod'
 import { testnetKind } from '../../api/check/testnet.ts'
-import { USUAL_START_TIMEOUT_MS } from '../../api/exec.ts'
 import type { ExecutionConfig } from '../../api/execution-config.ts'
 import { parseDocuments } from '../../api/parse.ts'
+import { executionApi } from '../../clients/ethereum/execution/api.ts'
 import { Engine } from '../../clients/ethereum/execution/engine.ts'
-import { EngineWatch } from '../../clients/ethereum/execution/engine-watch.ts'
 import { PatientRpc } from '../../clients/ethereum/execution/patient-rpc.ts'
 import { builtPayloadSchema, decodePayload, encodePayload } from '../../clients/ethereum/execution/payload.ts'
-import { executionTransactions } from '../../clients/ethereum/execution/transactions.ts'
 import { canarySender, canaryText, feeRecipient, quantity, signToSelf } from '../../clients/ethereum/preset/ethereum.ts'
 import { EthereumRpc, ethereumNumber } from '../../clients/ethereum/rpc.ts'
+import { NodeObserver } from '../../clients/observer/node-observer.ts'
 import { ClientProcess } from '../../clients/sidecar/client-process.ts'
 import { planAddresses } from '../../local/addresses.ts'
 import type { Payload, PayloadOrGenesis } from '../../node/execution/port.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
+import { Log } from '../../runtime/observe/log.ts'
 import { programsOf } from '../../sdk/local/programs.ts'
 import { executionConfigs } from '../../testnet/execution-config.ts'
 import { expand } from '../../testnet/expand.ts'
@@ -82,6 +82,16 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     folder.remove()
   })
 
+  function newObserver(): NodeObserver {
+    const observer = new NodeObserver({
+      config: { ...node, peerId: '', genesisHash: '' },
+      log: new Log({ write() {} }),
+      createApi: parts => executionApi(parts, rpc, engine),
+    })
+    onTestFinished(() => observer.stop())
+    return observer
+  }
+
   const build = async (producer = '1', maxBytes = 1_000_000): Promise<Payload> =>
     (await engine.build({ parent: head, producer: producer.repeat(64), timestamp: 0, maxBytes }))!
 
@@ -129,8 +139,7 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
   })
 
   test('a canary that got its nonce from an old state is displaced, not lost', async () => {
-    const direct = new EthereumRpc({ client: node.client, dataDir: node.clientDir })
-    const transactions = executionTransactions(direct, { block: async () => undefined })
+    const transactions = newObserver().view
     const [earlier, later] = [Buffer.from(canaryText(1, 9)), Buffer.from(canaryText(2, 9))]
     const { id } = z.object({ id: z.string() }).parse(await transactions.submit(later))
     expect(await until('it is indexed', wait, () => transactions.transaction(id).catch(() => false))).toEqual({
@@ -151,7 +160,7 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     )
     await expect
       .poll(() => transactions.transaction(id).catch(String), { timeout: wait.withinMs })
-      .toContain('has used its nonce')
+      .toContain('took its nonce')
   })
 
   test('reports a payload with a wrong hash or on another parent', async () => {
@@ -165,15 +174,14 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
 
   test('reports the errors that geth answers with, and goes on', async () => {
     const [own, other] = [await build(), await build('2')]
-    const watch = new EngineWatch(rpc, engine, USUAL_START_TIMEOUT_MS)
     const onUnknownParent = { parent: other, producer: '1'.repeat(64), timestamp: 0, maxBytes: 1_000_000 }
     expect(await engine.build(onUnknownParent)).toBeUndefined()
-    expect(watch.failure).toContain('answers testing_buildBlockV1 with an error: ')
+    expect(engine.failure).toContain('answers testing_buildBlockV1 with an error: ')
     await append(own)
     await engine.choose({ head, justified: other, finalized: other })
     expect(refusals.splice(0)).toEqual([expect.stringContaining('answers engine_forkchoiceUpdatedV3 with an error: ')])
     await append(await build())
-    expect(watch.failure).toBeUndefined()
+    expect(engine.failure).toBeUndefined()
   })
 
   test('goes on after a crash that leaves geth only the state of its genesis, and needs no restart after the next', async () => {
@@ -222,14 +230,16 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
   })
 
   test('is reported while it shows a head that the node did not choose', async () => {
-    const watch = new EngineWatch(rpc, engine, USUAL_START_TIMEOUT_MS)
-    void watch.run(stopped.signal)
+    const observer = newObserver()
+    await observer.start()
+    expect(engine.failure).toBeUndefined()
+    expect(observer.view.status().state?.height).toBe(Number(decodePayload(head as Payload)!.blockNumber))
     const [own, other] = [head, await build()]
     const stranger = newEngine()
     await stranger.execute(other, own)
     await choose(other, stranger)
-    await until('it is reported', wait, () => watch.failure?.includes('as `latest` instead of'))
+    await until('it is reported', wait, () => engine.failure?.includes('as `latest` instead of'))
     await choose(own, stranger)
-    await until('it is healthy', wait, () => watch.failure === undefined)
+    await until('it is healthy', wait, () => engine.failure === undefined)
   })
 })

@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
+import type { BlockRef } from '../../../api/observation.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { firstWhere } from '../../../foundation/first-where.ts'
 import type {
@@ -57,7 +58,8 @@ export class Engine implements ExecutionPort {
   /** Whether the client has taken a fork choice, or has answered and cannot get one yet because of its snap sync. */
   hasStarted = false
   /** Why the client did not build the last payload that it was asked for. */
-  buildFailure: string | undefined
+  #buildFailure: string | undefined
+  #mismatch: string | undefined
 
   /** `onRefusal`: the client refuses a block that a validator has signed. `restart` shuts the client down and starts it again. */
   constructor(rpc: PatientRpc, onRefusal: (reason: string) => void, restart: () => Promise<void>, snapSync?: SnapSync) {
@@ -68,6 +70,22 @@ export class Engine implements ExecutionPort {
       attempt: (...call) => this.#fromSameClient(rpc.attempt(...call)),
     }
     this.#onRefusal = onRefusal
+  }
+
+  /** What is wrong with the client at this moment. */
+  get failure(): string | undefined {
+    return this.#mismatch ?? this.#buildFailure
+  }
+
+  /** Compares the blocks that the client shows with its confirmed fork choice. One without a hash is the genesis. */
+  compare(shown: Record<'latest' | 'finalized', Partial<BlockRef> | undefined>): void {
+    if (!this.chosen) return
+    this.#mismatch = undefined
+    for (const tag of ['latest', 'finalized'] as const) {
+      const { height = 0, hash = this.#genesis?.blockHash ?? '(the genesis)' } = shown[tag] ?? {}
+      if (hash !== this.chosen[tag])
+        this.#mismatch ??= `shows block ${height} ${hash} as \`${tag}\` instead of ${this.chosen[tag]}`
+    }
   }
 
   /** Takes note that a fault has ended the client. The call that gets the next answer rejects with ClientRestarted. */
@@ -104,7 +122,7 @@ export class Engine implements ExecutionPort {
     const buildWith = async (transactions: readonly string[] | null): Promise<Payload | undefined> => {
       const given = [below.blockHash, attributes, transactions, null]
       const built = await this.#rpc.attempt(builtPayloadSchema, 'testing_buildBlockV1', ...given)
-      this.buildFailure = built instanceof EthereumError ? built.message : undefined
+      this.#buildFailure = built instanceof EthereumError ? built.message : undefined
       if (built instanceof EthereumError) return undefined
       const payload = encodePayload(built)
       const taken = built.transactions

@@ -1,5 +1,5 @@
-// A node of Trellis' own chain that is also the sidecar of an execution client: it runs the client, is its consensus layer, and
-// without namespaces carries its connections under the node's link rows.
+// A node of Trellis' own chain as the consensus layer of an execution client. A `ClientLife` runs and observes that
+// client like any other, with the node's events and under its link rows.
 
 import { cpSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -7,28 +7,18 @@ import type { ExecutionConfig } from '../../../api/execution-config.ts'
 import type { SidecarRoster } from '../../../api/sidecar-config.ts'
 import { WIPE_FILE } from '../../../api/wipe.ts'
 import { Node } from '../../../node/node.ts'
-import { processHost } from '../../../runtime/host/process-host.ts'
 import type { NodeReader } from '../../../runtime/http/view.ts'
 import type { Log } from '../../../runtime/observe/log.ts'
 import { clientReportFile } from '../../../runtime/supervisor/container.ts'
 import { podProcess } from '../../../runtime/supervisor/containers/spawn.ts'
 import type { ClientEnd } from '../../../runtime/supervisor/node-programs.ts'
-import { askDateHeader } from '../../observer/json-request.ts'
-import { Alarms } from '../../sidecar/alarms/alarms.ts'
-import { ClientClock } from '../../sidecar/client-clock.ts'
-import { ClientProcess, launchFields } from '../../sidecar/client-process.ts'
-import type { ClientConnections } from '../../sidecar/connections.ts'
-import { DirectConnections } from '../../sidecar/direct.ts'
-import { maintain } from '../../sidecar/maintenance.ts'
+import { NodeObserver, type NodeObserverParts } from '../../observer/node-observer.ts'
+import { ClientLife } from '../../sidecar/client-life.ts'
 import { maintenanceRoutes } from '../../sidecar/maintenance-routes.ts'
-import { holdPeers } from '../../sidecar/peer-hold.ts'
-import { PodConnections } from '../../sidecar/pod-connections.ts'
-import { EndpointPorts } from '../../sidecar/ports.ts'
-import { ClientRelays } from '../../sidecar/relays.ts'
 import { runLoad } from '../../workload/load.ts'
 import { EthereumRpc } from '../rpc.ts'
+import { executionApi } from './api.ts'
 import { Engine } from './engine.ts'
-import { EngineWatch } from './engine-watch.ts'
 import { ethereumLoad } from './load.ts'
 import { PatientRpc } from './patient-rpc.ts'
 import { KeptRefusal } from './refusal.ts'
@@ -48,15 +38,11 @@ export interface ExecutionNodeParts {
 export class ExecutionNode {
   readonly #parts: ExecutionNodeParts
   readonly #stopped = new AbortController()
-  readonly #client: ClientProcess
+  readonly #life: ClientLife
   readonly #rpc: EthereumRpc
   readonly #refusal: KeptRefusal
   readonly #snapSync: SnapSync | undefined
-  readonly #watch: EngineWatch
-  readonly #ports: EndpointPorts
   readonly #node: Node
-  #nodes: ExecutionConfig['nodes']
-  #connections: ClientConnections | undefined
   /** The view of the node without its client, once it has started. */
   #own: NodeReader | undefined
   #restarts = 0
@@ -65,33 +51,20 @@ export class ExecutionNode {
     this.#parts = parts
     const { config, log, onEnd } = parts
     const { client, clientDir } = config
-    this.#nodes = config.nodes
-    const clock: ClientClock = new ClientClock({
-      askTime: () => askDateHeader(client),
-      hasSkewedAll: () => faultHost.hasSkewedAll(),
-    })
-    const rpc = new EthereumRpc({ client, dataDir: clientDir }, () => Date.now() + clock.offsetMs)
+    const rpc = new EthereumRpc({ client, dataDir: clientDir }, () => Date.now() + this.#life.clockOffsetMs)
     this.#rpc = rpc
-    const faultHost = processHost({
-      node: podProcess,
-      config,
-      client: {
-        isAlone: false,
-        onClock: offsetMs => clock.setOffset(offsetMs),
-        processFaults: () => this.#client.programs,
-      },
-    })
+    const host = () => this.#life.host
     const patient = new PatientRpc(
       rpc,
       this.#stopped.signal,
       reason => onEnd({ wasRunning: true, reason }),
-      faultHost.isSlowed,
+      () => host().isSlowed(),
     )
     this.#snapSync =
       client.stateSync &&
       new SnapSync({
         config,
-        nodes: () => this.#nodes,
+        nodes: () => this.#life.nodes,
         rpc,
         log,
         onSynced: height => this.#node.events.emit({ kind: 'snapshot', state: 'installed', height, reason: '' }),
@@ -103,71 +76,45 @@ export class ExecutionNode {
       this.#snapSync,
     )
     this.#refusal = new KeptRefusal(clientDir)
-    this.#watch = new EngineWatch(patient, engine, client.startTimeoutMs)
-    this.#ports = new EndpointPorts(config)
     const failure = (): string | undefined => {
-      const reason = this.#refusal.reason ?? this.#watch.failure
+      const reason = this.#refusal.reason ?? patient.silence(client.startTimeoutMs) ?? engine.failure
       return reason && `${client.name} ${reason}`
     }
     this.#node = new Node(config, log, {
       port: engine,
-      faultHost,
+      faultHost: {
+        unsupported: () => host().unsupported(),
+        apply: faults => host().apply(faults),
+        counters: () => host().counters(),
+        handOver: atExit => host().handOver!(atExit),
+      },
       adminRoutes: maintenanceRoutes(config),
       view: own => {
         this.#own = own
-        return executionView(own, {
-          rpc,
-          watch: this.#watch,
-          ports: this.#ports,
-          clock,
-          failure,
-          snapSync: this.#snapSync,
-        })
+        return executionView(own, { client: this.#life.view, failure, snapSync: this.#snapSync })
       },
     })
-    this.#client = new ClientProcess({
+    const { events, links } = this.#node
+    events.subscribe(({ event }) => event.kind === 'exit' && event.process === client.name && engine.loseClient())
+    // The node syncs its client and sends the load. The observer would also do both.
+    const { stateSync: _sync, load: _load, ...observed } = client
+    const { peerId, p2p } = config.nodes.find(({ name }) => name === config.name)!
+    this.#life = new ClientLife({
       ...parts,
       node: podProcess,
-      config: { client, dataDir: clientDir },
-      onPrograms: faultHost.setPrograms,
-      mainName: client.name,
-      emit: event => {
-        if (event.kind === 'exit' && event.process === client.name) engine.loseClient()
-        this.#node.events.emit(event)
-      },
-      alarms: new Alarms({ dataDir: config.dataDir, settings: client.alarms, events: this.#node.events, log }),
+      config: { ...config, client: observed, peerId, genesisHash: '' },
+      consensus: { events, links, home: clientDir, relayPort: p2p },
+      createApi: apiParts => executionApi(apiParts, patient, engine),
+      observe: observeQuietly,
     })
   }
 
   /** Throws as `Node.start` does. */
   async start(): Promise<void> {
-    const { config, log } = this.#parts
     this.#passOnWipe()
-    const maintained = await maintain(config, this.#client)
-    const { data } = this.#client
-    await this.#client.start()
-    log.info('client started', launchFields({ client: config.client, dataDir: config.clientDir }))
-    this.#ports
-      .watch(() => this.#watch.answers, this.#stopped.signal)
-      .catch((error: Error) => this.#parts.onEnd({ wasRunning: false, reason: error.message }))
+    await this.#life.connections.start()
+    await this.#life.startClient()
     await this.#node.start()
-    const connections = config.client.inPod
-      ? new PodConnections(config, podProcess, () => this.#nodes)
-      : config.client.direct
-        ? new DirectConnections(config, podProcess)
-        : this.#createRelays()
-    this.#connections = connections
-    await connections.start()
-    const { signal } = this.#stopped
-    void this.#watch.run(signal)
-    // Before its first fork choice, a client ignores the transactions of its peers.
-    const { startTimeoutMs } = config.client
-    const hold = { connections, isDone: () => this.#watch.answers, isSettingUp: () => true, startTimeoutMs }
-    void holdPeers(hold, signal).then(
-      held =>
-        signal.aborted ||
-        this.#node.events.emit({ kind: 'start', ...data, ...maintained, ...held, ...this.#client.priority }),
-    )
     this.#startLoad(this.#own!)
   }
 
@@ -177,7 +124,7 @@ export class ExecutionNode {
       return
     }
     this.#parts.log.info('restarting the client, which has lost all states but that of its genesis')
-    await this.#client.restart(({ at: _, ...exit }) => this.#node.events.emit({ kind: 'exit', ...exit }))
+    await this.#life.restartClient()
   }
 
   #startLoad(own: NodeReader): void {
@@ -185,13 +132,13 @@ export class ExecutionNode {
     const { load } = config.client
     if (!load) return
     const sender = ethereumLoad(this.#rpc, load)
-    const isReady = (): boolean => this.#watch.answers && own.ready()
+    const isReady = (): boolean => this.#life.view.ready() && own.ready()
     const recent = () => own.status().recent
     void runLoad({ load, sender, isReady, recent, metrics: this.#node.metrics, log }, this.#stopped.signal)
   }
 
   updateRoster(roster: SidecarRoster): void {
-    this.#nodes = roster.nodes
+    this.#life.nodes = roster.nodes
     this.#node.updateRoster(roster)
   }
 
@@ -201,11 +148,11 @@ export class ExecutionNode {
 
   /** The node first: its last imports need the client. */
   async stop(): Promise<void> {
-    await this.#connections?.stop()
+    await this.#life.connections.stop()
     this.#snapSync?.stop()
     await this.#node.stop()
     this.#stopped.abort()
-    clientReportFile(this.#parts.config.dataDir).write({ exits: await this.#client.stop() })
+    clientReportFile(this.#parts.config.dataDir).write({ exits: await this.#life.stopClient() })
   }
 
   /** Node and client each remove the request from their own folder when they have deleted their chain. */
@@ -216,19 +163,15 @@ export class ExecutionNode {
     cpSync(request, join(clientDir, WIPE_FILE))
     this.#refusal.clear()
   }
+}
 
-  #createRelays(): ClientRelays {
-    const { config } = this.#parts
-    const { p2p } = this.#nodes.find(({ name }) => name === config.name)!
-    const listen = { host: config.listen.host, p2p }
-    const isStarting = (): boolean => !this.#watch.answers && this.#watch.failure === undefined
-    return new ClientRelays({
-      config,
-      isStarting,
-      nodes: () => this.#nodes,
-      listen,
-      links: this.#node.links,
-      onChange: () => {},
-    })
+/** Returns an observer whose events stay out of the log, because the node reports the chain. */
+function observeQuietly(parts: NodeObserverParts): NodeObserver {
+  // The node may move the client's head back, and so may a kill of the client.
+  const onGone = (): void => {
+    observer.reset()
+    void observer.start()
   }
+  const observer = new NodeObserver({ ...parts, log: parts.log.child({}, 'error'), onGone })
+  return observer
 }

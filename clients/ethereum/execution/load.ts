@@ -12,7 +12,7 @@ const NONCE_EVERY = 16
 const receiptsSchema = z.array(z.object({ transactionHash: prefixedHash, status: ethereumNumber }))
 
 /** Returns the client's answer to a signed transaction. @throws Error when it does not answer */
-export async function sendSigned(rpc: EthereumRpc, signed: string): Promise<Submission> {
+async function sendSigned(rpc: EthereumRpc, signed: string): Promise<Submission> {
   try {
     return { kind: 'accepted', id: await rpc.ask(prefixedHash, 'eth_sendRawTransaction', signed) }
   } catch (error) {
@@ -22,7 +22,7 @@ export async function sendSigned(rpc: EthereumRpc, signed: string): Promise<Subm
 }
 
 /** Returns the nonce of the next transaction of the account with this key. */
-export const nextNonce = (rpc: EthereumRpc, key: Uint8Array): Promise<number> =>
+const nextNonce = (rpc: EthereumRpc, key: Uint8Array): Promise<number> =>
   rpc.ask(ethereumNumber, 'eth_getTransactionCount', ethereumAddress(key), 'pending')
 
 export function ethereumLoad(rpc: EthereumRpc, { accounts, payloadBytes }: ClientLoad): LoadSender {

@@ -6,6 +6,8 @@ import { steadyNow } from '../../../runtime/clock.ts'
 import { ETHEREUM_ANSWER_WITHIN_MS, EthereumError, type EthereumRpc } from '../rpc.ts'
 
 const RETRY_MS = 200
+/** The engine API allows a call so long (execution-apis, engine/paris.md). */
+const FAILED_AFTER_MS = 8_000
 /** Blocks and votes queue up behind a call, and a client that hangs must not go unnoticed because it recovers. */
 const GIVE_UP_AFTER_MS = { starting: 120_000, running: 16_000 }
 
@@ -38,8 +40,9 @@ export class PatientRpc {
     this.#phase = 'running'
   }
 
-  /** Describes the oldest call if it has waited longer than this. */
-  silence(afterMs: number): string | undefined {
+  /** Describes the oldest call if it has waited for too long. */
+  silence(startTimeoutMs: number): string | undefined {
+    const afterMs = this.#phase === 'starting' ? startTimeoutMs : FAILED_AFTER_MS
     const [oldest] = this.#waiting
     return oldest && steadyNow() - oldest.since > afterMs ? describe(oldest) : undefined
   }

@@ -1,45 +1,36 @@
 // What a node with an execution client shows over HTTP: its own chain and peers, with the client's transactions and health.
 
+import { hashKey } from '../../../api/hash.ts'
 import { HttpError } from '../../../runtime/http/errors.ts'
 import type { NodeReader } from '../../../runtime/http/view.ts'
-import { thisProcess } from '../../../runtime/node-process.ts'
-import type { ClientClock } from '../../sidecar/client-clock.ts'
-import type { EndpointPorts } from '../../sidecar/ports.ts'
-import type { EthereumRpc } from '../rpc.ts'
-import type { EngineWatch } from './engine-watch.ts'
 import type { SnapSync } from './snap-sync.ts'
-import { executionTransactions } from './transactions.ts'
 
 export interface ExecutionViewParts {
-  readonly rpc: EthereumRpc
-  readonly watch: Pick<EngineWatch, 'answers' | 'pooled' | 'state'>
-  readonly ports: Pick<EndpointPorts, 'closed' | 'isSettled'>
-  readonly clock: Pick<ClientClock, 'counts'>
+  /** What the observer shows of the client. */
+  readonly client: NodeReader
   /** What is wrong with the client. */
   readonly failure: () => string | undefined
   readonly snapSync: Pick<SnapSync, 'problem'> | undefined
 }
 
-export const executionView = (
-  node: NodeReader,
-  { rpc, watch, ports, clock, failure, snapSync }: ExecutionViewParts,
-): NodeReader => ({
-  ready: () => node.ready() && watch.answers && ports.isSettled && !snapSync?.problem,
+export const executionView = (node: NodeReader, { client, failure, snapSync }: ExecutionViewParts): NodeReader => ({
+  ready: () => node.ready() && client.ready() && !snapSync?.problem,
   storeFailure: () => node.storeFailure() ?? failure(),
   // Without its client the node has no status, so that no verdict rests on the consensus layer alone.
   status() {
-    const reason = failure() ?? (watch.answers ? undefined : 'the execution client has not answered yet')
+    const reason = failure()
     if (reason !== undefined) throw new HttpError('busy', reason)
+    const { pid, pool, state, closedPorts, timestamps } = client.status()
     // The accounts of the node itself never change.
     const { state: _, ...status } = node.status()
     return {
       ...status,
-      pid: thisProcess.pid,
-      pool: { count: watch.pooled, bytes: 0 },
+      pid,
+      pool,
       ...(snapSync?.problem && { problem: snapSync.problem }),
-      ...(watch.state && { state: watch.state }),
-      ...(ports.closed.length > 0 && { closedPorts: ports.closed }),
-      ...(clock.counts && { timestamps: clock.counts }),
+      ...(state && { state }),
+      ...(closedPorts && { closedPorts }),
+      ...(timestamps && { timestamps }),
     }
   },
   peers: () => node.peers(),
@@ -47,5 +38,15 @@ export const executionView = (
   block: id => node.block(id),
   equivocations: () => node.equivocations(),
   account: async () => undefined,
-  ...executionTransactions(rpc, node),
+  async submit(bytes) {
+    const answer = await client.submit(bytes)
+    return 'id' in answer && answer.id ? { ...answer, id: hashKey(answer.id) } : answer
+  },
+  async transaction(id) {
+    const found = await client.transaction(id)
+    // A payload has the height of the block that carries it, but another hash.
+    const block = found && 'height' in found ? await node.block(found.height) : undefined
+    if (!block?.transactions.includes(id)) return found && { id, state: 'pending' }
+    return { id, state: 'included', block: block.hash, height: block.height, finalized: block.finalized }
+  },
 })

@@ -82,7 +82,7 @@ export const quantity = (value: number | bigint): string => `0x${value.toString(
 export const feeRecipient = (publicKey: string): string =>
   `0x${bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ADDRESS_BYTES))}`
 
-/** What the sidecar signs once it knows the next nonce of the account: see `signToSelf`. */
+/** What the wallet signs once it knows the next nonce of the account. */
 export const canaryText = (runAt: number, index: number): string => `canary ${index} of run ${runAt}`
 const CANARY = /^canary (\d{1,3}) of run \d{1,16}$/
 

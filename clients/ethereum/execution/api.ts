@@ -1,0 +1,26 @@
+// How the observer reads an execution client: like any client of Ethereum, but it must show what its node has chosen.
+import type { ChainApi, ChainApiParts } from '../../observer/chain-api.ts'
+import { ethereumApi } from '../api.ts'
+import { prefixedHash } from '../beacon-requests.ts'
+import { ethereumBlock } from '../rpc.ts'
+import type { Engine } from './engine.ts'
+import type { PatientRpc } from './patient-rpc.ts'
+
+const rootedSchema = ethereumBlock.extend({ stateRoot: prefixedHash })
+
+export function executionApi(parts: ChainApiParts, rpc: PatientRpc, engine: Engine): ChainApi {
+  const api = ethereumApi(parts)
+  return {
+    ...api,
+    async head() {
+      if (!engine.hasStarted) throw new Error('it has not taken a fork choice yet')
+      rpc.started()
+      // This call also ends the node when the client hangs while no block arrives.
+      const { hash, number, stateRoot } = await rpc.ask(rootedSchema, 'eth_getBlockByNumber', 'latest', false)
+      const { chosen } = engine
+      const head = await api.head()
+      if (chosen === engine.chosen) engine.compare({ latest: head, finalized: head.finalized })
+      return { ...head, state: { hash, height: number, root: stateRoot } }
+    },
+  }
+}
