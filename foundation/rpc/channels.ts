@@ -2,6 +2,7 @@
 import type { ChildProcess, SendHandle } from 'node:child_process'
 import { EventEmitter } from 'node:events'
 import type { Duplex } from 'node:stream'
+import { StringDecoder } from 'node:string_decoder'
 import { serialize } from 'node:v8'
 import type { MessagePort, Worker } from 'node:worker_threads'
 import { tryParseJson } from '../json.ts'
@@ -84,8 +85,10 @@ export function socketChannel(socket: Duplex, maxChars = 16 * 1_024 * 1_024): Rp
     },
     listen(onMessage, onClose) {
       let partial = ''
-      socket.setEncoding('utf8').on('data', (text: string) => {
-        const lines = text.split('\n')
+      // The socket of an HTTP server refuses `setEncoding`.
+      const decoder = new StringDecoder()
+      socket.on('data', (chunk: Buffer) => {
+        const lines = decoder.write(chunk).split('\n')
         lines[0] = partial + lines[0]
         if (lines.some(line => line.length > maxChars)) return void socket.destroy(tooLong())
         partial = lines.pop()!

@@ -232,6 +232,7 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
   test('is reported while it shows a head that the node did not choose', async () => {
     const observer = newObserver()
     await observer.start()
+    await until('it has answered', wait, () => observer.view.ready())
     expect(engine.failure).toBeUndefined()
     expect(observer.view.status().state?.height).toBe(Number(decodePayload(head as Payload)!.blockNumber))
     const [own, other] = [head, await build()]
