@@ -6,6 +6,7 @@ import { endText } from '../foundation/process-end.ts'
 import { ipcChannel } from '../foundation/rpc/channels.ts'
 import { connectRpc, type RpcConnection } from '../foundation/rpc/connection.ts'
 import { timeLapseEnvironment } from '../foundation/time-lapse.ts'
+import { commandLine } from '../runtime/supervisor/command-line.ts'
 import { killDaemons } from '../runtime/supervisor/daemons.ts'
 import { STOP_GRACE_MS } from '../runtime/supervisor/restart-policy.ts'
 import { nodeEnvironment } from '../testnet/program.ts'
@@ -94,7 +95,9 @@ export class Sidecars {
   #spawn(command: readonly string[], { timeLapse }: TestnetRecord): RpcConnection<SharedCalls> {
     // By the last argument `trellis down` finds a process that has lost its supervisor.
     const mark = nodeFolder(this.#folder, '*')
-    const [program = '', ...args] = [...(this.#network?.enterGateway() ?? []), ...command, '--shared', mark]
+    const [program = '', ...args] = commandLine([...command, '--shared', mark], {
+      enter: this.#network?.enterGateway(),
+    })
     const env = { ...nodeEnvironment(process.env), ...sidecarEnvironment, ...timeLapseEnvironment(timeLapse) }
     const proc = this.#network ? [openSync('/proc', 'r')] : []
     // In a new session, so that Ctrl-C reaches only this process, which then ends the nodes in order.

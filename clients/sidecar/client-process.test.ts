@@ -125,3 +125,17 @@ test.concurrent('a wipe deletes all that the client has stored, also in its HOME
   await process.restart(() => {})
   expect(stored()).toEqual(['.cache', '.cache/key', 'config.toml', 'data', 'data/signed', 'keys', 'keys/own'])
 })
+
+test.concurrent('a client that a script has left in the background has not crashed, and a stop does not hang', async context => {
+  const { process, seen } = await started(context, '(sleep 0.5; echo ready; while echo on; do sleep 0.1; done) &')
+  expect(seen.ends).toEqual([])
+  expect(await process.stop()).toMatchObject([{ code: 0 }])
+})
+
+test.concurrent('a shutdown during the restart of one process sends it no second signal', async context => {
+  const { process, seen } = await started(context, atTerm('echo asked; (sleep 1; kill -USR1 $$) &'))
+  process.programs.apply([{ kind: 'process', id: 'x', endsAt: 1, name: 'main', does: 'restart' }])
+  await context.expect.poll(() => seen.log, { timeout: 20_000 }).toContain('asked')
+  await process.stop()
+  expect(seen.log.match(/asked/g)).toHaveLength(1)
+})

@@ -4,8 +4,6 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import type { RequestListener, Server } from 'node:http'
 import { flushCompileCache } from 'node:module'
 import type { Socket } from 'node:net'
-import { asWritten } from '../../api/log-line.ts'
-import { LAST_WORDS_LINES } from '../../api/node-exit.ts'
 import { isTwin } from '../../api/roles.ts'
 import { type SidecarConfig, sidecarConfigSchema, sidecarRosterSchema } from '../../api/sidecar-config.ts'
 import { WATCH_PROTOCOL } from '../../api/status-change.ts'
@@ -23,6 +21,7 @@ import { type Readiness, readinessIn } from '../../runtime/readiness.ts'
 import { RosterWatch } from '../../runtime/roster-watch.ts'
 import { logFailure } from '../../runtime/start-errors.ts'
 import { type OtherBuild, withOtherBuild } from '../../runtime/supervisor/command-line.ts'
+import { lastLinesOf } from '../../runtime/supervisor/container.ts'
 import { type GroupPlace, ProgramGroup } from '../../runtime/supervisor/program-group.ts'
 import { loadApi } from '../families/readers.ts'
 import { NodeObserver, type NodeObserverParts } from '../observer/node-observer.ts'
@@ -95,13 +94,7 @@ export class SupervisedClient {
   }
 
   /** Returns the last lines that were logged since the latest start. */
-  readonly lastLines = (): string[] =>
-    asWritten(
-      this.#tail.text
-        .split('\n')
-        .filter(line => line !== '')
-        .slice(-LAST_WORDS_LINES),
-    )
+  readonly lastLines = (): string[] => lastLinesOf(this.#tail)
 
   /** What /readyz would answer; undefined while it would not. */
   get readiness(): Readiness | undefined {

@@ -7,13 +7,13 @@ import { HOST_FOLDER } from '../../api/host-faults.ts'
 import { asWritten } from '../../api/log-line.ts'
 import { clientReportSchema, LAST_WORDS_LINES } from '../../api/node-exit.ts'
 import { type AddressWait, addressWaitSchema } from '../../api/pod-supervisor.ts'
+import { OutputTail } from '../../foundation/output-tail.ts'
 import { Log } from '../observe/log.ts'
 
 /** A kubelet copies up to 4,096 bytes of this file into the status of the pod. */
 const TERMINATION_LOG = '/dev/termination-log'
 /** The files of cgroup v2 and v1 that count the kills for memory. */
 const MEMORY_EVENTS = ['/sys/fs/cgroup/memory.events', '/sys/fs/cgroup/memory/memory.oom_control']
-const TAIL_BYTES = 64 * 1_024
 /** A process that has escaped from the node may keep its output open. */
 const DRAINS_WITHIN_MS = 1_000
 
@@ -59,22 +59,20 @@ function valueFile<T>(dataDir: string, name: string, schema: z.ZodType<T>) {
 
 /** Passes the output of a process on to the container's log. Returns the function that gives its last lines. */
 export function passOutputOn(child: ChildProcess): () => string[] {
-  const chunks: Buffer[] = []
-  let bytes = 0
-  const keep = (chunk: Buffer): void => {
-    chunks.push(chunk)
-    for (bytes += chunk.length; bytes - chunks[0]!.length >= TAIL_BYTES; ) bytes -= chunks.shift()!.length
-  }
-  child.stdout?.on('data', keep).pipe(process.stdout)
-  child.stderr?.on('data', keep).pipe(process.stderr)
+  const tail = new OutputTail()
+  for (const name of ['stdout', 'stderr'] as const)
+    child[name]?.on('data', chunk => tail.add(String(chunk))).pipe(process[name])
   child.once('exit', () => {
     setTimeout(() => {
       for (const stream of [child.stdout, child.stderr]) stream?.unpipe().destroy()
     }, DRAINS_WITHIN_MS)
   })
   return () => {
-    const lines = Buffer.concat(chunks).toString().split('\n')
-    if (lines.at(-1) !== '') process.stdout.write('\n')
-    return asWritten(lines.filter(line => line !== '')).slice(-LAST_WORDS_LINES)
+    if (/[^\n]$/.test(tail.text)) process.stdout.write('\n')
+    return lastLinesOf(tail)
   }
 }
+
+/** Returns the lines in which the reason of a crash is searched. */
+export const lastLinesOf = ({ text }: OutputTail): string[] =>
+  asWritten(text.match(/[^\n]+/g)?.slice(-LAST_WORDS_LINES) ?? [])
