@@ -1,5 +1,5 @@
 // The result of a search for failing experiments (docs/guides/search.md).
-import type { Result, Verdict } from './verdict.ts'
+import type { JudgedGap, Result, Verdict } from './verdict.ts'
 
 /** The name of a fault that a search draws. `wipe` is a `kill` with `wipe: true`, and `damage` is `disk.damage`. */
 export type SearchKind = string
@@ -36,7 +36,7 @@ export interface Find extends ReportedFailure {
 
 export interface SearchReport {
   readonly testnet: string
-  /** `failed` with a find. `passed`: nothing was found, enough faults took effect, and most runs passed. */
+  /** `failed` with a find. `passed`: nothing was found, enough faults took effect, most runs passed, and no gap stayed open. */
   readonly result: Result
   readonly reason: string
   /** What the drawn experiments had: the faults that took effect by their kind, and the number of `sometimes` assertions that were reached. */
@@ -61,6 +61,8 @@ export interface SearchReport {
   readonly unconfirmed: readonly (ReportedFailure & { readonly why: string })[]
   /** The most frequent reasons of inconclusive runs. */
   readonly inconclusive: readonly { readonly reason: string; readonly runs: number }[]
+  /** What drawn runs could not test, each with the number of those runs. */
+  readonly gaps: readonly (JudgedGap & { readonly runs: number })[]
   /** What no run has reached. The search says nothing about these states. */
   readonly unreached: readonly string[]
   /** The kinds of faults that were left out. */

@@ -69,6 +69,8 @@ export interface Finding {
   readonly cause?: FindingCause
   /** The first bad moment, in milliseconds on the clock of the record. Absent when it has passed, or is about no moment. */
   readonly at?: number
+  /** For a loss, the end of the process before `at`. Proofs are ordered by this. */
+  readonly causedAt?: number
   /** The nodes whose logs may show the cause. Absent when it has passed, or is about the whole network. */
   readonly nodes?: readonly string[]
   /** The figures behind `value`, in the unit their name ends with. They are only displayed. */
@@ -88,7 +90,7 @@ export interface Remark {
 
 /** Why a check could not test its promise, or a part of it. */
 export interface Gap {
-  /** Completes "it was not tested:". */
+  /** Completes "it is not tested:". */
   readonly reason: string
   /** What to change, in the imperative. */
   readonly fix: string

@@ -16,7 +16,10 @@ test('the progress of a run that has ended has its findings and its heal time', 
   )
   const { verdict, message, outcome } = readProgress(folder)!
   expect(verdict).toEqual(
-    expect.arrayContaining(['Liveness', 'passed: Healed: all nodes were on one chain 850 ms after the last fault']),
+    expect.arrayContaining([
+      'Liveness',
+      'passed: Healed: all nodes were on one chain 850 ms after the last fault (4 nodes checked)',
+    ]),
   )
   expect(message).toContain('all nodes were on one chain 850 ms after the last fault')
   expect(outcome).toEqual({ verdict: 'passed', healMs: 850 })

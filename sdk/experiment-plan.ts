@@ -8,9 +8,11 @@ import { checkAgainst } from '../chaos/experiment/check.ts'
 import { checkShared, type MatrixRun, testnetOfRun, violationsInRuns } from '../chaos/experiment/document.ts'
 import { type ExperimentPlan, planExperiment, type Warning } from '../chaos/experiment/plan.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
+import { compile } from '../chaos/faults/compile.ts'
 import type { TestnetOutlook } from '../chaos/faults/fault-type.ts'
 import { traitsOf } from '../chaos/faults/table.ts'
 import type { Experiment } from '../chaos/model/values.ts'
+import { gapWarnings } from '../chaos/verdict/gaps.ts'
 import { listed } from '../foundation/listed.ts'
 import { unsupportedHere } from '../local/program.ts'
 import { checkCanaries } from '../testnet/canary.ts'
@@ -97,7 +99,9 @@ export function planRuns(
     const doubt = plan.warnings.find(({ fault }) => fault !== undefined)?.text
     if (value.spec.portable)
       refuseIfPortable(withoutAdvice(obstacle) ?? whyUnfit(experiment, testnet) ?? withoutAdvice(doubt))
-    const warnings = [...plan.warnings, ...leftOut(run.experiment, experiment)]
+    const traits = compile(experiment, facts.nodes).flatMap(fault => (fault.isOnServices ? [] : fault.traits))
+    const gaps = gapWarnings(facts, traits).map(text => ({ fatal: false, text: `it cannot pass, because ${text}` }))
+    const warnings = [...plan.warnings, ...gaps, ...leftOut(run.experiment, experiment)]
     spentMs += Math.max(0, ...plan.faults.map(({ toMs }) => toMs ?? 0))
     planned.push({ ...run, testnet, plan: { ...plan, warnings } })
     return []

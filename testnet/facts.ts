@@ -23,6 +23,17 @@ function getsGuessedTransactions({ client }: NodeSpec): boolean {
   return Boolean(describeApi(api).guessesTransactions && !exec?.submit && (command ?? image ?? exec?.command))
 }
 
+/** Returns the fields that no mapping has. What a script or a standard API reports shows only in a run. */
+const unreportedBy = (nodes: readonly NodeSpec[]) =>
+  (['producer', 'doubleSigners', 'validators'] as const).filter(field =>
+    nodes.every(({ client }) => {
+      const { api, produce } = client?.settings.exec ?? {}
+      const { standard, head, block, blocks } = apiSettingsOf(api)
+      // With `produce`, Trellis knows who made a block.
+      return head && !standard && !{ producer: produce, ...head, ...block, ...blocks }[field]
+    }),
+  )
+
 /**
  * `hostOf` returns a node's IP address; empty when it is not known. `startedAt`: when the testnet was started, milliseconds
  * since the epoch. `portsOf` returns the ports of a node's client, where they may have been moved.
@@ -35,6 +46,7 @@ export function testnetFacts(
 ): TestnetFacts {
   const { blockIntervalMs, checkpointInterval, quorum } = genesis
   const attackers = nodes.filter(node => !isHonest(node))
+  const unreported = unreportedBy(nodes)
   const positions = validatorPositions(genesis)
   const hasSeeds = seedNodesOf({ nodes }).length > 0
   const twins = new Map(nodes.flatMap(node => (node.twinOf ? [[node.twinOf, node]] : [])))
@@ -66,6 +78,7 @@ export function testnetFacts(
       (promises.blocks === 'lottery' &&
         !nodes[0]?.attached &&
         nodes.every(({ weight, client }) => weight === 0 || client?.client.isTriggered)),
+    ...(unreported.length > 0 && { unreported }),
     ...(nodes.some(getsGuessedTransactions) && { guessesTransactions: true }),
     ...(nodes.every(({ client }) => describeApi(client?.client.api).takesProposals) && { takesProposals: true }),
     ...(nodes.some(({ attached }) => attached) && { isAttached: true }),

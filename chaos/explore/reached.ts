@@ -10,6 +10,7 @@ import { highestHead } from '../model/convergence.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { isSynced } from '../model/triggers.ts'
 import { effectsOf } from '../verdict/effects.ts'
+import { isTestedBy } from '../verdict/gaps.ts'
 import { searchKindOf } from './candidate.ts'
 import type { SearchState } from './state.ts'
 
@@ -90,7 +91,7 @@ const states: Readonly<Record<string, NotableState>> = {
 }
 
 /** Adds what a drawn run has tried to the state. Returns the number of its faults that took effect. */
-export function noteTried(state: SearchState, record: RunRecord, { assertions = [] }: Verdict): number {
+export function noteTried(state: SearchState, record: RunRecord, verdict: Verdict): number {
   const [history, { tried }] = [historyOf(record), state]
   state.reached = Object.keys(states).filter(name => state.reached.includes(name) || states[name]!.isIn(history))
   const kinds = effectsOf(history).flatMap(({ holds, window }) => (holds ? searchKindOf(window.compiled) : []))
@@ -98,12 +99,31 @@ export function noteTried(state: SearchState, record: RunRecord, { assertions = 
   for (const { processes } of timelinesOf(history).values()) tried.restarts += Math.max(0, processes.length - 1)
   const heights = history.rounds.flatMap(round => (round.views.length > 0 ? highestHead(round) : []))
   tried.blocks += Math.max(0, history.blocksBetween(heights[0] ?? 0, heights.at(-1) ?? 0))
-  for (const { message, isReached } of assertions) {
+  for (const { message, isReached } of verdict.assertions ?? []) {
     const known = tried.assertions.find(other => other.message === message)
     if (known) known.isReached ||= isReached
     else if (tried.assertions.length < MAX_ASSERTIONS) tried.assertions.push({ message, isReached })
   }
+  noteGaps(state, history, verdict)
   return kinds.length
+}
+
+function noteGaps(state: SearchState, { windows }: RunHistory, { findings, gaps = [] }: Verdict): void {
+  // A failure or another doubt may have ended the run before it could test everything.
+  if (findings.some(({ id, passed, cause }) => !passed && cause !== 'untested' && id !== 'effect')) return
+  state.gaps ??= []
+  state.tested ??= {}
+  for (const [gap] of Map.groupBy(gaps, ({ id, status }) => `${id} ${status}`).values()) {
+    const known = state.gaps.find(({ id, status }) => id === gap!.id && status === gap!.status)
+    if (known) known.runs++
+    else state.gaps.push({ ...gap!, runs: 1 })
+  }
+  for (const { id, passed } of findings) {
+    const byKind = state.tested[id] ?? {}
+    for (const { compiled } of windows)
+      if (isTestedBy(id, [compiled.traits])) byKind[searchKindOf(compiled)] ||= passed === true
+    state.tested[id] = byKind
+  }
 }
 
 export const possibleStates = (testnet: TestnetFacts): string[] =>

@@ -2,7 +2,7 @@
 
 import type { SearchKind } from '../../api/search.ts'
 import type { VariedValue } from '../../api/variations.ts'
-import type { Result, Verdict } from '../../api/verdict.ts'
+import type { JudgedGap, Result, Verdict } from '../../api/verdict.ts'
 import type { Candidate } from './candidate.ts'
 
 /** An experiment that has failed once. */
@@ -53,6 +53,10 @@ export interface SearchState {
   }
   /** Runs by their reason, without its numbers. */
   readonly inconclusive: Record<string, { readonly reason: string; runs: number }>
+  /** The first gap of each promise and status, with the number of its runs. */
+  gaps?: (JudgedGap & { runs: number })[]
+  /** By promise and kind of fault: true once a run has tested it, and false while all such runs had a blocking gap. */
+  tested?: Record<string, Record<SearchKind, boolean>>
   /** Notable states. */
   reached: string[]
   /** With the reason. */

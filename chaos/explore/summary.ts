@@ -1,9 +1,11 @@
 // Turns the state of a search into its report.
+
 import { stringify } from 'yaml'
 import { type Find, faultsTried, type ReportedFailure, type SearchKind, type SearchReport } from '../../api/search.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
+import { acceptedClause, gapSentence } from '../verdict/gaps.ts'
 import type { WrittenFault } from './candidate.ts'
 import type { Confirmed, SearchState, UnconfirmedFailure } from './state.ts'
 
@@ -91,6 +93,7 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
     inconclusive: Object.values(state.inconclusive)
       .sort((a, b) => b.runs - a.runs)
       .slice(0, LISTED_REASONS),
+    gaps: state.gaps ?? [],
     unreached: [
       ...goals.states.filter(name => !state.reached.includes(name)),
       ...missed.map(({ message }) => `the assertion "${message}"`),
@@ -101,7 +104,7 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
 }
 
 function conclude(
-  { runs: { passed, failed, inconclusive }, finds, tried }: SearchState,
+  { runs: { passed, failed, inconclusive }, finds, tried, gaps = [], tested = {} }: SearchState,
   { leastFaults }: SearchGoals,
   unconfirmed: number,
   cutShort: string | undefined,
@@ -114,11 +117,18 @@ function conclude(
       result: 'failed',
       reason: `${plural(finds.length, 'distinct failure')} in ${runs}: ${listed(finds.map(({ name }) => name))}`,
     }
+  const blocking = gaps.filter(({ status }) => status === 'blocking')
+  // Other runs with the same kinds of faults make up for a gap.
+  const open = blocking.find(({ id }) => Object.values(tested[id] ?? {}).includes(false))
+  const closed = blocking.map(gap => `; ${plural(gap.runs, 'run')} did not test \`${gap.id}\``).join('')
   const why =
     cutShort ||
     (unconfirmed > 0 && `${plural(unconfirmed, 'failure')} could not be confirmed`) ||
     (passed + failed + inconclusive === 0 && 'no run ended in time') ||
+    (open && `${nothing}, but ${gapSentence(open)}`) ||
     (inconclusive > passed && `${inconclusive} of ${runs} were inconclusive`) ||
     (effective < leastFaults && `${nothing}, and a pass needs ${leastFaults}; \`--resume\` continues the search`)
-  return why ? { result: 'inconclusive', reason: why } : { result: 'passed', reason: nothing }
+  return why
+    ? { result: 'inconclusive', reason: why }
+    : { result: 'passed', reason: nothing + closed + acceptedClause(gaps) }
 }

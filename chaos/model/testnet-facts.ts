@@ -68,6 +68,11 @@ export const testnetFactsSchema = z.object({
   triggersBlocks: z.boolean().optional(),
   /** Present when the clients may run an application that accepts the canary transactions, but has no use for them. */
   guessesTransactions: z.literal(true).optional(),
+  /** The optional fields that the mappings of all clients leave out. */
+  unreported: z
+    .array(z.enum(['producer', 'doubleSigners', 'validators']))
+    .max(3)
+    .optional(),
   /** Present when the sidecars can propose an upgrade, and vote on it. */
   takesProposals: z.literal(true).optional(),
   /** Longest one-way delay between two regions, with its jitter; 0 when absent. */

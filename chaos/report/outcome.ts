@@ -1,5 +1,8 @@
 // How reports and statuses word and order the outcome of a run, its findings and its remarks.
+
 import type { Finding, FindingCause, FindingGroup, FindingId, Result, Verdict } from '../../api/verdict.ts'
+import { plural } from '../../foundation/format.ts'
+import { gapSentence } from '../verdict/gaps.ts'
 
 export const resultWords: Readonly<Record<Result, string>> = {
   passed: '✔ Passed',
@@ -40,8 +43,9 @@ export type FindingOutcome = 'passed' | 'failed' | 'unknown'
 export const findingOutcome = ({ passed }: Finding): FindingOutcome =>
   passed === null ? 'unknown' : passed ? 'passed' : 'failed'
 
-/** Returns the ground of a failure or the doubt, to append to a word: ` (broken promise)`. It is empty for a finding that passed. */
-export const causeSuffix = ({ cause }: Finding): string => (cause ? ` (${causeWords[cause]})` : '')
+/** Returns what a finding rests on, to append to a word: ` (broken promise)`, or ` (4 restarts checked)`. */
+export const causeSuffix = ({ cause, checked }: Finding): string =>
+  cause ? ` (${causeWords[cause]})` : checked ? ` (${plural(checked.count, checked.unit)} checked)` : ''
 
 /** Returns the groups that have findings. */
 export const groupedFindings = ({ findings }: Pick<Verdict, 'findings'>): { title: string; findings: Finding[] }[] =>
@@ -52,9 +56,7 @@ export const groupedFindings = ({ findings }: Pick<Verdict, 'findings'>): { titl
 /** Returns a text for each remark, and then for each gap that has no finding. */
 export const remarkTexts = ({ remarks, gaps = [] }: Pick<Verdict, 'remarks' | 'gaps'>): string[] => [
   ...remarks.map(({ text }) => text),
-  ...gaps.flatMap(({ id, status, reason, fix }) =>
-    status === 'blocking' ? [] : `not tested (${id}${status === 'accepted' ? ', accepted' : ''}): ${reason}; ${fix}`,
-  ),
+  ...gaps.filter(({ status }) => status !== 'blocking').map(gapSentence),
 ]
 
 /** Returns a figure of a finding; undefined when the run did not measure it. */

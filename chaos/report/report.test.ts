@@ -40,7 +40,7 @@ test('the whole text has the findings by group, the cause of those that did not 
     /✔ Healed +all nodes were on one chain .*\n +limit: one head on all nodes within 10\.0 s.*\n +- /,
   )
   expect(text).toMatch(/✘ Your limits +FAILED \(broken promise\): .*5 blocks/)
-  expect(verdictText(stateless(), all)).toContain('\n- not tested (state): the clients report no')
+  expect(verdictText(stateless(), all)).toContain('\n- `state` is not tested: the clients reported no')
   expect(text).toContain(`(fidelity: userspace)\n\n${verdictText(failing(), { color: false })}`)
   expect(verdictText(open(), all)).toMatch(/○ The faults took effect +unknown \(no proof of an effect\): /)
 })
@@ -77,7 +77,7 @@ test('JUnit: failures, skips, and an error for an inconclusive run', () => {
   expect(junit).toContain(`<system-out>${failing().reason}`)
   expect(junit).toContain(`name="limits" time="0"><failure type="limits" message="${failing().reason}">`)
   expect(junit).toContain('<property name="finding" value="limits"/><property name="cause" value="promise"/>')
-  expect(verdictJunit(stateless(), 1)).toMatch(/name="verdict" time="1.000"><system-out>[^<]*not tested \(state\)/)
+  expect(verdictJunit(stateless(), 1)).toMatch(/name="verdict" time="1.000"><system-out>[^<]*`state` is not tested/)
   expect(verdictJunit(open(), 1)).toContain('errors="1" skipped="1"')
   expect(verdictJunit(open(), 1)).toMatch(/<error message="[^"]*no node reported its link counters"\/>/)
 })

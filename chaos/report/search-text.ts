@@ -1,7 +1,9 @@
 // The result of a search as lines for a terminal, and a find as the summary in its folder.
+
 import { type Find, faultsTried, type SearchReport } from '../../api/search.ts'
 import { age, plural } from '../../foundation/format.ts'
 import { wrap } from '../../foundation/width.ts'
+import { gapSentence } from '../verdict/gaps.ts'
 import { valuesText } from './comparison.ts'
 import { type LineOptions, page, resultLines } from './lines.ts'
 
@@ -70,6 +72,10 @@ export function searchText(report: SearchReport, verb: string, options: LineOpti
     ...section(
       'Inconclusive runs:',
       report.inconclusive.map(({ reason, runs }) => `${runs} like this: ${reason}`),
+    ),
+    ...section(
+      'Gaps:',
+      report.gaps.map(gap => `in ${plural(gap.runs, 'run')}, ${gapSentence(gap)}`),
     ),
     ...section(
       'Not drawn:',

@@ -5,7 +5,7 @@ import { firstLines } from '../history/wording.ts'
 import { causeSuffix, findingOutcome, groupedFindings, REMARKS_TITLE, remarkTexts } from './outcome.ts'
 
 /** Returns the title of each group, followed by a line for each of its findings, and then the remarks in the same way. */
-export function statusLines(verdict: Pick<Verdict, 'findings' | 'remarks'>): string[] {
+export function statusLines(verdict: Pick<Verdict, 'findings' | 'remarks' | 'gaps'>): string[] {
   const remarks = firstLines(remarkTexts(verdict), MAX_VERDICT_REMARKS)
   return [
     ...groupedFindings(verdict).flatMap(({ title, findings }) => [title, ...findings.map(lineOf)]),
@@ -18,7 +18,8 @@ const FIRST_EVIDENCE = 2
 
 function lineOf(finding: Finding): string {
   const { title, value, limit, passed, evidence } = finding
-  const proof = passed ? [] : evidence.slice(0, FIRST_EVIDENCE)
-  const demand = limit && !passed ? ` (limit: ${limit})` : ''
+  const proof = evidence.slice(0, FIRST_EVIDENCE)
+  const demand = limit ? ` (limit: ${limit})` : ''
+  if (passed) return `passed: ${title}: ${value}${causeSuffix(finding)}`
   return `${findingOutcome(finding)}: ${title}${causeSuffix(finding)}: ${[value, ...proof].join('; ')}${demand}`
 }

@@ -28,7 +28,7 @@ export interface SummaryOptions extends LineOptions {
   readonly more?: string | undefined
 }
 
-const MAX_LINES = { passed: 15, failed: 30, inconclusive: 30 }
+const MAX_LINES = { passed: 22, failed: 30, inconclusive: 30 }
 const LABEL_COLUMNS = 14
 
 const advice: Readonly<Record<Doubt, string>> = {
@@ -61,7 +61,7 @@ const attachedAdvice: typeof advice = {
 /** A label, its texts, and how many lines they may take. Each text begins a line. */
 type Row = readonly [label: string, texts: readonly string[], most: number]
 
-/** Returns at most 15 lines for a pass, and 30 for any other result. */
+/** Returns at most 22 lines for a pass, and 30 for any other result. */
 export function summaryLines(verdict: Verdict, options: SummaryOptions): string[] {
   const { paint, columns } = page(options)
   const { result, reason, experiment, testnet, simulation, cause } = verdict
@@ -69,7 +69,7 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
   const linesOf = (rows: readonly Row[]): string[] =>
     rows.flatMap(([label, texts, most]) => labelled(label, fitted(texts, columns - LABEL_COLUMNS, most)))
   const word = resultWords[result]
-  const [first = '', ...rest] = fitted([`${word}: ${reason}`], columns, result === 'passed' ? 2 : 5)
+  const [first = '', ...rest] = fitted([`${word}: ${reason}`], columns, result === 'passed' ? 3 : 6)
   const lead = verdict.findings.find(({ id }) => id === cause?.finding)
   const isAborted = cause?.kind === 'aborted'
   const head = [
@@ -115,16 +115,19 @@ function fitted(texts: readonly string[], columns: number, most: number): string
   return kept.map((line, index) => cut(index === most - 1 && lines.length > most ? `${line} …` : line, columns))
 }
 
-const titlesOf = (findings: readonly Finding[]): string =>
-  findings.map(({ title }) => title.replace(/^[A-Z](?=[a-z])/, letter => letter.toLowerCase())).join(', ')
+/** Returns `no lost blocks (4 restarts)`. */
+const tickText = ({ title, checked }: Finding): string =>
+  title.replace(/^[A-Z](?=[a-z])/, letter => letter.toLowerCase()) +
+  (checked ? ` (${plural(checked.count, checked.unit)})` : '')
 
 function passRows(verdict: Verdict): Row[] {
   const groups = groupedFindings(verdict).filter(({ findings }) => findings[0]!.group !== 'validity')
-  const effect = verdict.targets.length > 0 ? verdict.findings.find(({ id }) => id === 'effect') : undefined
+  const effect = verdict.findings.find(({ id }) => id === 'effect')
   return [
     ...groups.map(({ title, findings }): Row => {
       const { group } = findings[0]!
-      return [group === 'limits' ? 'Experiment' : title, [`✔ ${titlesOf(findings)}`], group === 'liveness' ? 2 : 1]
+      const ticks = `✔ ${findings.map(tickText).join(', ')}`
+      return [group === 'limits' ? 'Experiment' : title, [ticks], group === 'liveness' ? 4 : 2]
     }),
     ['Effect', effect ? [`✔ ${effect.value}`] : [], 1],
   ]
@@ -153,7 +156,7 @@ function causeRows(verdict: Verdict, lead: Finding | undefined, columns: number)
     ['When', at === undefined ? [] : [clockText(at)], 1],
     ['Evidence', evidence, output ? 2 : 4],
     ['Output', last.map(line => cut(oneLine(line), columns)), LAST_LINES],
-    ['Limit', lead.group === 'validity' ? [] : [limit], 2],
+    ['Limit', lead.group === 'validity' || lead.cause === 'untested' ? [] : [limit], 2],
     ['Also', others.length > 3 ? [...others.slice(0, 2), `and ${others.length - 2} more`] : others, 3],
     toDo,
   ]

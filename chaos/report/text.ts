@@ -38,7 +38,7 @@ function allLines(verdict: Verdict, options: LineOptions): string[] {
     const { title, value, limit, at, evidence, output } = finding
     const tone = toneOf(finding)
     const [first = '', ...rest] = [
-      `${wordOf(finding)}${value}${at === undefined ? '' : ` (${clockText(at)})`}`,
+      `${wordOf(finding)}${value}${finding.passed ? causeSuffix(finding) : ''}${at === undefined ? '' : ` (${clockText(at)})`}`,
       ...(limit ? [`limit: ${limit}`] : []),
       ...evidence.map(line => `- ${line}`),
     ].flatMap(text => wrap(text, columns - indent))

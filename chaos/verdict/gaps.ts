@@ -2,30 +2,40 @@
 
 import { type Finding, type FindingId, findingIds, type Gap, type JudgedGap } from '../../api/verdict.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
-import type { FaultTraits } from '../model/traits.ts'
+import { type FaultTraits, storagePromises } from '../model/traits.ts'
 import { doubts, type NamedResult } from './answer.ts'
+import { knownGaps } from './known-gaps.ts'
 
-/** What decides whether a gap counts: the traits of the faults, and what the testnet accepts. */
-export interface GapTerms extends Pick<TestnetFacts, 'acceptGaps'> {
-  readonly faults: readonly FaultTraits[]
-}
+type Faults = readonly Pick<FaultTraits, 'tests'>[]
 
-/** Returns the gap with what it means for the result. The user's own services and checks are tested by every run. */
-export function judgeGap(id: Finding['id'], gap: Gap, { faults, acceptGaps }: GapTerms): JudgedGap {
+/** Returns whether one of the faults tests the promise. Every run tests the user's own services and checks. */
+export const isTestedBy = (id: Finding['id'], faults: Faults): boolean =>
+  !findingIds.includes(id as FindingId) || faults.some(({ tests }) => tests?.includes(id as FindingId))
+
+/** Returns the gap with what it means for the result. */
+function judgeGap(id: Finding['id'], gap: Gap, { acceptGaps = [] }: TestnetFacts, faults: Faults): JudgedGap {
   const { reason, fix, isPromised = true } = gap
-  const isOwn = !findingIds.includes(id as FindingId)
-  const isTested = isOwn || faults.some(({ tests }) => tests?.includes(id as FindingId))
-  const blocking = acceptGaps?.includes(id) ? 'accepted' : 'blocking'
-  return { id, reason, fix, status: !isPromised ? 'not-promised' : isTested ? blocking : 'no-fault' }
+  if (!isPromised || !isTestedBy(id, faults))
+    return { id, reason, fix, status: isPromised ? 'no-fault' : 'not-promised' }
+  if (acceptGaps.includes(id)) return { id, reason, fix, status: 'accepted' }
+  // A list in a file replaces that of its preset, so the advice has the whole list.
+  const acceptance = `chain.promises.acceptGaps: [${[...acceptGaps, id].join(', ')}]`
+  return { id, reason, fix: `${fix}, or write \`${acceptance}\``, status: 'blocking' }
 }
 
-/** Returns the sentence on a blocking gap, with both ways to a pass. A list in a file replaces that of its preset. */
-export const gapSentence = ({ id, reason, fix }: JudgedGap, accepted: readonly string[] = []): string =>
-  `\`${id}\` was not tested: ${reason}; ${fix}, or write \`chain.promises.acceptGaps: [${[...accepted, id].join(', ')}]\``
+/** Returns a sentence for each gap that the file shows, and that keeps these faults from passing; by default any. */
+export const gapWarnings = (testnet: TestnetFacts, faults: Faults = [{ tests: storagePromises }]): string[] =>
+  findingIds
+    .flatMap(id => knownGaps(testnet, id).map(gap => judgeGap(id, gap, testnet, faults)))
+    .flatMap(gap => (gap.status === 'blocking' ? gapSentence(gap) : []))
+
+/** Returns the gap as a sentence, which is the same before a run and after it. */
+export const gapSentence = ({ id, reason, fix, status }: JudgedGap): string =>
+  `\`${id}\` is not tested${status === 'accepted' ? ' (accepted)' : ''}: ${reason}; ${fix}`
 
 /** Returns the names of the gaps with this status, each once. */
-export const gapNames = (gaps: readonly JudgedGap[], ...wanted: JudgedGap['status'][]): string[] => [
-  ...new Set(gaps.flatMap(({ id, status }) => (wanted.includes(status) ? id : []))),
+export const gapNames = (gaps: readonly JudgedGap[], wanted: JudgedGap['status']): string[] => [
+  ...new Set(gaps.flatMap(({ id, status }) => (status === wanted ? id : []))),
 ]
 
 /** Returns the end of the sentence of a pass; empty without accepted gaps. */
@@ -40,13 +50,13 @@ export function acceptedClause(gaps: readonly JudgedGap[]): string {
  */
 export function withGapsJudged(
   result: NamedResult,
-  terms: GapTerms,
+  testnet: TestnetFacts,
+  faults: Faults,
 ): Omit<NamedResult, 'gaps'> & { gaps: JudgedGap[] } {
   if (result.answers.some(({ holds }) => holds === false)) return { ...result, gaps: [] }
-  const gaps = (result.gaps ?? []).map(gap => judgeGap(result.id, gap, terms))
+  const found = new Map([...knownGaps(testnet, result.id), ...(result.gaps ?? [])].map(gap => [gap.reason, gap]))
+  const gaps = [...found.values()].map(gap => judgeGap(result.id, gap, testnet, faults))
   if (gaps.length === 0 && result.checked?.count !== 0) return { ...result, gaps }
-  const untested = gaps.flatMap(gap =>
-    gap.status === 'blocking' ? doubts('untested', gapSentence(gap, terms.acceptGaps)) : [],
-  )
+  const untested = gaps.flatMap(gap => (gap.status === 'blocking' ? doubts('untested', gapSentence(gap)) : []))
   return { ...result, gaps, answers: [...result.answers.filter(({ holds }) => !holds), ...untested] }
 }

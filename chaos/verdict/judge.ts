@@ -40,6 +40,7 @@ import { checkFork } from './safety/fork.ts'
 import { checkSigning } from './safety/signing.ts'
 import { checkState } from './safety/state.ts'
 import { checkService } from './services/services.ts'
+import { datedByRestart } from './setbacks.ts'
 import { checkConditions } from './validity/conditions.ts'
 import { checkEffect } from './validity/effect.ts'
 
@@ -54,7 +55,11 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
   fork: { group: 'safety', title: 'No fork', check: checkFork },
   state: { group: 'safety', title: 'One state', check: checkState },
   signing: { group: 'safety', title: 'No double signing', check: checkSigning },
-  durability: { group: 'durability', title: 'No lost blocks', check: checkDurability },
+  durability: {
+    group: 'durability',
+    title: 'No lost blocks',
+    check: history => datedByRestart(history, checkDurability(history)),
+  },
   history: { group: 'durability', title: 'No lost history', check: onOneChain(checkOldBlocks) },
   transactions: { group: 'durability', title: 'No lost transactions', check: onOneChain(checkTransactions) },
   crash: { group: 'liveness', title: 'No crash', check: checkCrash },
@@ -138,8 +143,10 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
   const wasCutShort = record.aborted !== null || results.some(({ answers }) => answers.some(isFinalFailure))
   const settled = (answer: Answer): Answer =>
     wasCutShort && answer.holds === false && answer.isOpen ? doubts('too-short', answer) : answer
-  const terms = { ...record.testnet, faults: history.windows.map(({ compiled }) => compiled.traits) }
-  const judged = results.map(result => withGapsJudged({ ...result, answers: result.answers.map(settled) }, terms))
+  const faults = history.windows.map(({ compiled }) => compiled.traits)
+  const judged = results.map(result =>
+    withGapsJudged({ ...result, answers: result.answers.map(settled) }, record.testnet, faults),
+  )
   const gaps = judged.flatMap(({ gaps }) => gaps)
   const findings = [
     ...judged.flatMap(result => findingOf(result) ?? []),
@@ -192,6 +199,7 @@ function findingOf(result: NamedResult) {
     passed: worst.holds,
     ...(worst.holds && checked && { checked }),
     ...(!worst.holds && worst.at !== undefined && { at: worst.at }),
+    ...(!worst.holds && worst.causedAt !== undefined && { causedAt: worst.causedAt }),
     ...(!worst.holds && nodes.length > 0 && { nodes }),
     ...(worst.cause && { cause: worst.cause }),
     figures,
@@ -206,7 +214,8 @@ function findingOf(result: NamedResult) {
  */
 export function failedFindings({ findings }: Pick<Verdict, 'findings'>): Finding[] {
   const failed = findings.filter(({ passed }) => passed === false)
-  const proofs = failed.filter(({ cause }) => cause === 'proof').sort((a, b) => (a.at ?? Infinity) - (b.at ?? Infinity))
+  const timeOf = ({ causedAt, at }: Finding): number => causedAt ?? at ?? Infinity
+  const proofs = failed.filter(({ cause }) => cause === 'proof').sort((a, b) => timeOf(a) - timeOf(b))
   return [...new Set([...proofs, ...failed.filter(({ group }) => group === 'liveness'), ...failed])]
 }
 

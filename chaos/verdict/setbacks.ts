@@ -7,10 +7,10 @@ import { plural } from '../../foundation/format.ts'
 import { containing } from '../history/chains.ts'
 import type { RunHistory } from '../history/history.ts'
 import { oncePerHistory } from '../history/once.ts'
-import { type NodeTimeline, timelinesOf } from '../history/timeline.ts'
+import { crashesIn, type NodeTimeline, timelinesOf } from '../history/timeline.ts'
 import { moment } from '../history/wording.ts'
 import { blocksAbove } from '../model/convergence.ts'
-import type { Violation } from './answer.ts'
+import type { CheckResult, Violation } from './answer.ts'
 
 export interface Setback extends Violation {
   /** A new process came back with less. Otherwise a running one went back. */
@@ -28,6 +28,21 @@ export const setbacksOf = oncePerHistory((history): readonly Setback[] =>
     return [all.find(({ isRestart }) => isRestart), inProcess].flatMap(setback => setback ?? [])
   }),
 )
+
+/** Dates each loss by the end of the process before it. The loss often shows only after the fork that it has caused. */
+export function datedByRestart(history: RunHistory, result: CheckResult): CheckResult {
+  const ends = [
+    ...history.stops.filter(({ how }) => how !== 'pause'),
+    // A crash stays ahead of what it has lost.
+    ...crashesIn(history).map(({ node, at }) => ({ node, from: at + 1 })),
+  ]
+  const answers = result.answers.map(answer => {
+    const { at = 0, nodes = history.names } = answer
+    const times = ends.flatMap(({ node, from }) => (from <= at && nodes.includes(node) ? from : []))
+    return times.length > 0 ? { ...answer, causedAt: times.reduce((a, b) => Math.max(a, b)) } : answer
+  })
+  return { ...result, answers }
+}
 
 function* setbacksIn(
   history: RunHistory,

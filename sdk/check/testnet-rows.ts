@@ -4,8 +4,7 @@
 import { shortHash } from '../../api/hash.ts'
 import { isCrash, stopSignalOf } from '../../api/node-exit.ts'
 import type { NodeStatus } from '../../api/observation.ts'
-import { isFinalByVotes } from '../../api/promises.ts'
-import type { Finding, FindingId, Verdict } from '../../api/verdict.ts'
+import type { Finding, FindingId, JudgedGap, Verdict } from '../../api/verdict.ts'
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import { blockTimeLagMs } from '../../chaos/history/block-interval.ts'
 import { INCLUDING_BLOCKS } from '../../chaos/history/constants.ts'
@@ -103,47 +102,49 @@ export function earlyMistake(
 
 const unmeasured = (name: string, why: string, fix: string): CheckRow => without(name, `not measured: ${why}`, fix)
 
+const gapRow = (name: string, { reason, fix, status }: JudgedGap): CheckRow =>
+  without(name, `not tested${status === 'accepted' ? ' (accepted)' : ''}: ${reason}`, fix)
+
 /** Returns a line for each point that the run has reached. */
 export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
   const seen = historyOf(record)
   const start = ok('answers', `${plural(seen.names.length, 'node')} report their head as the contract says`)
   if (!record.steady) return [start, unsteadyRow(seen)]
+  const { gaps = [] } = verdict
   const shown = new Set<Finding['id']>()
-  /** Restates a finding, or the remark that says why it was not measured. */
+  /** Restates the gaps of a check, or else its finding. `fix` is for a finding that has not passed. */
   const restate = (name: string, id: FindingId, fix: string): CheckRow[] => {
     shown.add(id)
     const finding = verdict.findings.find(each => each.id === id)
-    const why = verdict.gaps?.find(gap => gap.id === id)?.reason
-    if (!finding) return why === undefined ? [] : [unmeasured(name, why, fix)]
+    const own = gaps.filter(gap => gap.id === id)
+    if (!finding || own.length > 0) return own.map(gap => gapRow(name, gap))
     const { passed, value } = finding
     return [passed ? ok(name, value) : passed === false ? missing(name, value, fix) : unmeasured(name, value, fix)]
   }
   const stop = stopRow(record)
   const loading = loadingRow(seen)
   const hasLost = verdict.findings.some(({ id, passed }) => id === 'durability' && passed === false)
-  const hasStates = record.samples.some(({ status }) => status?.state)
   const rows = [
     start,
     ...restate('old blocks', 'history', fixes.blocks),
     agreementRow(seen),
     ...intervalRow(record, verdict),
     timesRow(seen),
-    ...(producersRow(seen) ??
-      restate('producers', 'validators', 'correct `producer` of the blocks, or `promises.blocks`')),
+    ...restate('producers', 'validators', 'correct `producer` of the blocks, or `promises.blocks`'),
     ...(finalityRow(seen) ?? restate('finality', 'fork', 'correct `promises.finality` or `chain.finality.quorum`')),
-    ...restate('transactions', 'transactions', record.canaryAccounts === 0 ? 'add `exec.submit`' : fixes.submit),
-    ...restate('state', 'state', hasStates ? 'report as `stateRoot` the state after the head' : 'report `stateRoot`'),
+    ...restate('transactions', 'transactions', fixes.submit),
+    ...restate('state', 'state', 'report as `stateRoot` the state after the head'),
     ...restate('alarms', 'alarms', 'fix the client, or set `exec.alarms`').filter(({ state }) => state === 'missing'),
     ...stop,
     ...loading,
-    ...(record.testnet.isAttached && !hasLost
-      ? []
-      : restate('crash', 'durability', hasLost ? fixes.crash : 'say in `promises.survivesCrash` what a node keeps')),
+    ...(record.testnet.isAttached && !hasLost ? [] : restate('crash', 'durability', fixes.crash)),
+    ...gaps.flatMap(gap => (shown.has(gap.id) ? [] : gapRow(gap.id, gap))),
   ]
   // A failed shutdown, a height of 0 and lost blocks explain what else goes wrong after a restart.
   if (hasLost || [...stop, ...loading].some(({ state }) => state === 'missing')) return rows
   const others = verdict.findings.filter(({ id, passed }) => passed === false && !shown.has(id))
-  if (verdict.result === 'inconclusive') return [...rows, unmeasured('recovery', verdict.reason, 'run it again')]
+  if (verdict.result === 'inconclusive' && verdict.cause?.kind !== 'untested')
+    return [...rows, unmeasured('recovery', verdict.reason, 'run it again')]
   if (others.length === 0 && record.testnet.isAttached)
     return [...rows, unmeasured('recovery', 'a check stops no attached node', 'run an experiment with `commands`')]
   if (others.length === 0) return [...rows, ok('recovery', 'one growing chain again after a restart and a kill')]
@@ -203,19 +204,10 @@ function timesRow(seen: RunHistory): CheckRow {
   )
 }
 
-/** Returns undefined where the blocks name their producers, so that the judge has the answer. */
-function producersRow({ blocks }: RunHistory): CheckRow[] | undefined {
-  if (blocks.known.values().some(({ maker }) => maker !== undefined)) return undefined
-  return [unmeasured('producers', 'no block names a validator', 'report its name or public key as `producer`')]
-}
-
-/** Returns undefined where blocks are final and the chain may say so. */
+/** Returns undefined where blocks may be final, so that the judge has the answer. */
 function finalityRow({ rounds, record: { testnet } }: RunHistory): CheckRow[] | undefined {
   const height = highestFinalized(rounds)
-  if (testnet.finality !== 'none')
-    return height > 0 || isFinalByVotes(testnet.finality)
-      ? undefined
-      : [unmeasured('finality', 'no block became final', 'report `finalized`, or write `promises.finality: none`')]
+  if (testnet.finality !== 'none') return undefined
   if (height === 0) return [ok('finality', 'no block is ever final, as promised')]
   return [
     unmeasured('finality', 'the nodes name final blocks, but the chain promises none', 'correct `promises.finality`'),

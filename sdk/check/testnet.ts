@@ -3,6 +3,7 @@
 import type { Result } from '../../api/verdict.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import type { RunProgress } from '../../chaos/runner/progress.ts'
+import { gapWarnings } from '../../chaos/verdict/gaps.ts'
 import { listed } from '../../foundation/listed.ts'
 import { LocalError } from '../../local/errors.ts'
 import { canarySource } from '../../testnet/canary.ts'
@@ -64,6 +65,7 @@ async function checkStarted(
   const facts = testnetFacts(expanded, () => '', Date.now())
   const experiment = trialExperiment(testnet)
   progress.line(`checking ${testnet.metadata.name} with ${listed(facts.nodes.map(({ name }) => name))}`)
+  for (const warning of gapWarnings(facts)) progress.line(warning)
   await started.ready()
   const { withinMs } = experimentOn(experiment, testnet).steadyState
   const questions = new NodeQuestions(started.local!.record(), facts, progress)

@@ -99,7 +99,7 @@ test('what the judge could not measure has a line with its fix', () => {
   const run = structuredClone(healthyRun())
   for (const { status } of run.samples) delete status?.state
   expect(rowOf(run, 'state')).toMatchObject({
-    found: 'not measured: the clients report no state root',
+    found: 'not tested: the clients reported no state root',
     fix: 'report `stateRoot`',
   })
 })

@@ -1,4 +1,5 @@
 // Runs a search within its time limit, in one of the three worlds, and keeps its folder up to date.
+
 import { mkdirSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
@@ -12,11 +13,13 @@ import { REPETITIONS } from '../../chaos/explore/shrink.ts'
 import type { SearchState } from '../../chaos/explore/state.ts'
 import { reportOf, type SearchGoals } from '../../chaos/explore/summary.ts'
 import { type TrialRun, wasOverloaded } from '../../chaos/explore/trial.ts'
+import { gapNames, gapWarnings } from '../../chaos/verdict/gaps.ts'
 import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
 import { age, plural, span } from '../../foundation/format.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { whyOtherChain } from '../../local/saved/manifest.ts'
-import { placements } from '../../testnet/expand.ts'
+import { expand, placements } from '../../testnet/expand.ts'
+import { testnetFacts } from '../../testnet/facts.ts'
 import { fellBehind, firstFactor, loweredText, lowerFactor } from '../chosen-lapse.ts'
 import type { StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
@@ -111,6 +114,8 @@ async function searchInFolder(
       factor = lowerFactor(factor)
       progress.line(loweredText(factor))
     }
+    const gap = verdict.cause?.kind === 'untested' ? verdict.cause.finding : undefined
+    if (gap && !gapNames(state.gaps ?? [], 'blocking').includes(gap)) progress.line(verdict.reason)
     if (!record) request.onRefusal?.(state, verdict.reason)
     unsteady = record?.steady || verdict.result === 'failed' ? 0 : unsteady + 1
     if (unsteady < Math.max(jobs(), MAX_UNSTEADY[state.runs.passed + state.runs.failed > 0 ? 'later' : 'first'])) return
@@ -155,6 +160,7 @@ async function searchInFolder(
     `${which}: ${plural(jobs(), 'run')} at a time${fixedJobs ? '' : ' at first'}, for ${span(limitMs)} at most; seed ${state.seed}`,
   )
   if (settings.timeLapse) progress.line(TRUE_TIME_RUNS)
+  for (const warning of gapWarnings(testnetFacts(expand(request.testnet), () => '', 0))) progress.line(warning)
   try {
     save()
     const hasTimeFor = (runs: number): boolean => leftMs() > runs * lastFailureMs

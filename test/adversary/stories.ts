@@ -79,6 +79,7 @@ export const stories = {
   'needs-no-finality': chance => {
     const drawn = story(chance, {
       acts: { preflight: finalityStops },
+      promises: { acceptGaps: ['fork'] },
       fits: ({ finality }) => finality === 'checkpoints',
     })
     const steadyState = { ...drawn.experiment.steadyState, finalizing: false }

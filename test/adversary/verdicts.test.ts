@@ -255,7 +255,8 @@ describe.each(seeds)('seed %i', seed => {
           Object.assign(record, { canaryAccounts: 1 })
         },
       )
-    expect(verdictWith().result).toBe('passed')
+    // It is the only one, so nothing was tested either.
+    expect(verdictWith().cause).toEqual({ finding: 'transactions', kind: 'untested' })
     expect(verdictWith(0)).toMatchObject({ result: 'failed', reason: expect.stringContaining('is lost') })
   })
 

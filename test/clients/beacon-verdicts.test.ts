@@ -109,7 +109,9 @@ test.each([
 
 test('empty slots whose proposers no client names are a gap', () => {
   const unnamed = eachBlock(event => delete event.missed)
-  expect(judgeWith(missesSlots('validator-1', 3), unnamed).reason).toContain('it is not known who missed 3 slots')
+  expect(judgeWith(missesSlots('validator-1', 3), unnamed).gaps).toContainEqual(
+    expect.objectContaining({ reason: 'it is not known who missed 3 slots', status: 'blocking' }),
+  )
 })
 
 test('a validator that chance gave no slot for a while is not blamed', () => {

@@ -4,7 +4,6 @@
 import { test as base, expect } from 'vitest'
 import { developerAccounts } from '../../clients/ethereum/preset/ethereum.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
-import { remarksOn } from '../support/findings.ts'
 import { envOf, getJson, patiently, sidecarUrl } from './application.ts'
 import { expectVerdict } from './experiment.ts'
 import { copyProgram, hasClient, settingsOf } from './testnet.ts'
@@ -111,10 +110,10 @@ test.skipIf(!(await hasClient('bitcoind')))(
     const produce = { rpc: 'generatetodescriptor', params: [1, 'raw(6a28{mark})'] }
     await cli.up(testnet('500ms', { env, exec: { command, api, produce } }, 2))
     const faults = [{ name: 'fork', select: { names: ['node-1'] }, reorg: { depth: 2 } }]
-    const { finding, passed, remarks, record } = await expectVerdict(cli, 'passed', { faults, heal: { within: '60s' } })
+    const { finding, passed, gaps, record } = await expectVerdict(cli, 'passed', { faults, heal: { within: '60s' } })
     expect(finding('effect').value).toContain('node-1 gave up 2 blocks')
     expect(passed.transactions).toBeUndefined()
-    expect(remarksOn({ remarks }, 'transactions')).toContain("fund the node's wallet")
+    expect(gaps?.find(({ id }) => id === 'transactions')?.reason).toContain("fund the node's wallet")
     const makers = record.events.flatMap(({ node, event }) =>
       event.kind === 'block' && event.from === 'self' ? node : [],
     )

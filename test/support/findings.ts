@@ -3,9 +3,9 @@
 import type { Finding, Verdict } from '../../api/verdict.ts'
 
 /** Returns a finding that the run must have. @throws Error when its check did not apply, or could not measure anything */
-export function findingIn(verdict: Pick<Verdict, 'findings' | 'remarks'>, id: Finding['id']): Finding {
+export function findingIn(verdict: Pick<Verdict, 'findings' | 'gaps'>, id: Finding['id']): Finding {
   const finding = verdict.findings.find(each => each.id === id)
-  if (!finding) throw new Error(`the verdict has no finding \`${id}\`. ${remarksOn(verdict, id)}`)
+  if (!finding) throw new Error(`the verdict has no finding \`${id}\`. ${JSON.stringify(verdict.gaps)}`)
   return finding
 }
 

@@ -75,13 +75,17 @@ spec:
 }
 
 /** @throws Error when the example does not have the fault */
-function formsOf(fault: Fault): [label: string, support: Support][] {
+function formsOf(fault: Fault): [label: string, support: Support, tests: string][] {
   const entries = parseAllDocuments(exampleText(fault)).flatMap(document => document.toJS().spec.faults ?? [])
   const written = entries.find(entry => fault.kind in entry)?.[fault.kind]
   if (!written) throw new Error(`the example in the module of \`${fault.kind}\` does not have that fault`)
   return Object.entries(fault.page.forms ?? { Works: written }).map(([label, fields]) => [
     label,
     supportOf(fault, fields),
+    fault
+      .traits(fault.resolve(fault.schema.parse(fields)))
+      .tests.map(id => `\`${id}\``)
+      .join(', '),
   ])
 }
 
@@ -139,6 +143,9 @@ function faultPage(fault: Fault, fields: string): string {
     'Every fault also has [the fields for its time and its targets](../experiment.md#faults).',
     '## When it took effect',
     `The fault took effect if ${page.tookEffectWhen}. A run cannot pass without that proof.`,
+    '## What it tests',
+    'If your chain makes one of these promises and the run cannot check it, that is a [gap](../../how-it-works/verdicts.md#gaps).',
+    forms.map(([label, , tests]) => `- ${forms.length > 1 ? `${label}: ` : ''}${tests}`).join('\n'),
     '## Where it works',
     page.requires,
     table(['Where', ...forms.map(([label]) => label)], rows),

@@ -16,7 +16,10 @@ export const leadOf = ({ findings, cause }: Pick<Verdict, 'findings' | 'cause'>)
   findings.find(({ id }) => id === cause?.finding)
 
 /** `prefix`: for the ids of its elements, on pages with the findings of several runs. */
-export function findingsSection(verdict: Pick<Verdict, 'findings' | 'remarks' | 'cause'>, prefix = ''): string {
+export function findingsSection(
+  verdict: Pick<Verdict, 'findings' | 'remarks' | 'gaps' | 'cause'>,
+  prefix = '',
+): string {
   const heading = (title: string): string => textElement('h3', {}, title)
   const shown = (findings: readonly Finding[]): string[] => findings.map(each => finding(each, prefix))
   const lead = leadOf(verdict)

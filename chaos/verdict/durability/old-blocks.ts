@@ -4,12 +4,13 @@ import { shortHash } from '../../../api/hash.ts'
 import { plural } from '../../../foundation/format.ts'
 import { keptBlocks, recordedHeights } from '../../history/blocks.ts'
 import { chainContains } from '../../history/chains.ts'
-import { REPEATS } from '../../history/constants.ts'
+import { DEEP_BLOCKS, REPEATS } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { moment } from '../../history/wording.ts'
 import { HISTORY_PAGE_BLOCKS, type OldBlock, pageStarts, type RunRecord } from '../../journal/record.ts'
-import { type Answer, type CheckResult, doubts, fails, orPasses, proofsOf, type Violation } from '../answer.ts'
+import { MAX_LAG_BLOCKS } from '../../model/convergence.ts'
+import { type Answer, type CheckResult, doubts, fails, orPasses, passes, proofsOf, type Violation } from '../answer.ts'
 
 type Reading = RunRecord['history'][number]
 
@@ -26,8 +27,11 @@ export function checkOldBlocks(history: RunHistory): CheckResult {
         : doubts('missing-data', `a reorg reached the blocks that were read from ${reading.node}`, true),
     ),
   ]
+  const isYoung = history.finalChain.size <= DEEP_BLOCKS + MAX_LAG_BLOCKS
   const unread = { reason: 'no old blocks were read', fix: 'lengthen `heal.observe`, so that the chain has some' }
-  if (answers.length + blocks === 0) return { answers, gaps: healOf(history) ? [unread] : [] }
+  if (answers.length + blocks === 0)
+    // Where the runner found the chain too short to read, it waits for more blocks.
+    return healOf(history) ? { answers: [passes(unread.reason, isYoung)], gaps: [unread] } : { answers }
   return {
     answers: orPasses(answers, `${plural(blocks, 'old block')} read again from ${plural(settled.length, 'node')}`),
     limit: 'every node serves the same old blocks as before',

@@ -87,7 +87,7 @@ export function checkTransactions(history: RunHistory): CheckResult {
   return {
     answers: [...answers, passes(summary.filter(Boolean).join(', '))],
     limit,
-    checked: { count: sent.length - unclear.length, unit: 'transaction' },
+    checked: { count: sent.length, unit: 'transaction' },
     passTitle: included < sent.length && `${plural(sent.length - included, 'missing transaction')} excused`,
     // Ids in another form than those of `submit` are never found.
     remarks:

@@ -38,7 +38,7 @@ export function checkOwnLimits(history: RunHistory): CheckResult {
       }))
     })
   })
-  return { answers, limit: 'set in `spec.limits` of the experiment' }
+  return { answers, checked: { count: limits.length, unit: 'limit' }, limit: 'set in `spec.limits` of the experiment' }
 }
 
 /** Whether the rest of a phase in which the journal stops could have met the limit. Nothing makes up for a reorg or a lag. */

@@ -24,6 +24,7 @@ export function checkSteps(history: RunHistory): NamedResult[] {
       group: 'validity',
       title: `Step ${name}`,
       answers,
+      checked: { count: runs.length, unit: 'run' },
       ...detailsOf(runs, compiled.get(repetitions[0]!.name)!.traits.commands === 'beside-nodes' ? undefined : 'in'),
     }
   })

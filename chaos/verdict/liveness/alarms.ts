@@ -1,6 +1,7 @@
 // Finding: no client reported a defect of its own, or violated one of its assertions.
 
 import { type Alarm, MAX_ALARM_CHARS, PANIC_ALARM } from '../../../api/alarm.ts'
+import { plural } from '../../../foundation/format.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { isWithin } from '../../history/spans.ts'
 import { timelineOf } from '../../history/timeline.ts'
@@ -30,6 +31,8 @@ export function checkAlarms(history: RunHistory): CheckResult {
   return {
     answers: orPasses(proofsOf(violations), 'no client raised an alarm'),
     limit: 'no race, report of a sanitizer, logged panic or violated assertion',
+    checked: { count: history.names.length, unit: 'node' },
+    passTitle: allowed.length > 0 && `${plural(allowed.length, 'alarm')} excused`,
     figures: { alarms: counted.length },
     remarks: [...unlike(allowed), ...assertionRemarks(history)],
   }

@@ -37,7 +37,9 @@ export const onEachSide =
       const named = (answer: Answer): Answer => ({ ...answer, text: `${listed(side.expected, 3)}: ${answer.text}` })
       return { ...result, answers: result.answers.map(named) }
     })
-    return { limit: results[0]?.limit ?? '', answers: results.flatMap(({ answers }) => answers) }
+    const count = results.filter(({ checked }) => checked?.count).length
+    const [answers, gaps] = [results.flatMap(({ answers }) => answers), results.flatMap(({ gaps = [] }) => gaps)]
+    return { limit: results[0]?.limit ?? '', answers, gaps, checked: { count, unit: 'side' } }
   }
 
 const sideHistories = oncePerHistory(history =>
@@ -65,7 +67,8 @@ export function checkHealedOrApart(history: RunHistory): CheckResult {
   const sides = sidesOf(history)
   const limit = `the sides finalized different blocks, and each kept its chain for ${span(record.experiment.heal.withinMs)}`
   const evidence = sides.map(({ members, height }) => `${listed(members)}: finalized up to height ${height}`)
-  const fields = { limit, evidence, figures: { chains: sides.length } }
+  const checked = { count: sides.length, unit: 'side' }
+  const fields = { limit, evidence, checked, passTitle: 'Stayed apart', figures: { chains: sides.length } }
   if (sides.length < 2) return { answers: [notApart(history)], ...fields }
   const apart =
     lastRoundAt < deadline

@@ -26,6 +26,7 @@ export function checkAttack(history: RunHistory): CheckResult {
   return {
     answers: parts.flatMap(({ answers }) => answers),
     limit: parts.flatMap(({ limit }) => limit ?? []).join('; '),
+    checked: { count: attack.compiled.targets.length, unit: 'victim' },
     figures: Object.assign({}, ...parts.map(({ figures }) => figures)),
     evidence: parts.flatMap(({ evidence = [] }) => evidence),
     remarks: parts.flatMap(({ remarks = [] }) => remarks),

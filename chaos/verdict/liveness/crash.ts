@@ -22,11 +22,7 @@ import { hasEndedWith } from './alarms.ts'
 
 export function checkCrash(history: RunHistory): CheckResult {
   const timelines = [...timelinesOf(history).values()]
-  if (history.record.testnet.isAttached)
-    return {
-      answers: timelines.flatMap(own => unexplainedReturn(history, own)),
-      gaps: [{ reason: 'Trellis sees no exit codes or logs of attached nodes', fix: 'read their logs in a check' }],
-    }
+  if (history.record.testnet.isAttached) return { answers: timelines.flatMap(own => unexplainedReturn(history, own)) }
   // A crash that has an excuse must not hide a later one.
   const hasExcuse = ({ node, at }: NodeExit): boolean => !!findExcuse(history, 'start', [node], { from: at, to: at })
   const first = [...Map.groupBy(crashesIn(history), exit => `${exit.node} ${hasExcuse(exit)}`).values()]

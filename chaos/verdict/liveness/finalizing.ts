@@ -67,6 +67,7 @@ export function checkFinalizing(history: RunHistory): CheckResult {
   })
   return {
     answers: orPasses(answers, `every node has finalized new blocks, up to height ${highestFinalized([last])}`),
+    checked: { count: [...last.digests.values()].filter(({ finalized }) => finalized.height > 0).length, unit: 'node' },
     limit: `blocks from after the faults become final, and fewer than ${distanceText(testnet, limit)} wait for that`,
   }
 }

@@ -50,6 +50,8 @@ export function checkHalt(history: RunHistory): CheckResult {
     answers:
       answers.length > 0 ? answers : [passes(`healthy nodes waited at most ${span(longestMs)} for a block`, isWaiting)],
     limit: `a block within ${span(blockWithinMs(history))} while healthy nodes hold the quorum`,
+    checked: { count: pauses.filter(({ nextAt }) => nextAt < Infinity).length, unit: 'block' },
+    passTitle: history.windows.some(({ from, to }) => !isWithin(cores, (from + to) / 2)) && 'No halt while healthy',
     figures: { longestMs },
   }
 }
@@ -188,10 +190,14 @@ function crawl(history: RunHistory, { to, healthy }: Core, pauses: readonly Paus
   ]
 }
 
-function haltText(history: RunHistory, height: number, connected: ReadonlySet<string>): string {
+/** `trouble`: what was seen of the nodes that do not count as connected. It says more than a count that is too low. */
+function haltText(history: RunHistory, height: number, connected: ReadonlySet<string>, trouble?: string): string {
   const validators = history.nodes.filter(({ weight }) => weight > 0)
-  const count = `${validators.filter(({ name }) => connected.has(name)).length} of ${validators.length} validators`
-  return `the chain halted at height ${height} ${holdsQuorum(history, connected) ? 'although' : 'while just'} ${count} were connected${withoutUpgradeText(history)}`
+  const count = validators.filter(({ name }) => connected.has(name)).length
+  const isEnough = count > 0 && holdsQuorum(history, connected)
+  const who = ` ${isEnough ? 'although' : 'while just'} ${count} of ${validators.length} validators were connected`
+  const why = trouble && !isEnough ? `: ${trouble}` : count > 0 ? who : ''
+  return `the chain halted at height ${height}${why}${withoutUpgradeText(history)}`
 }
 
 /** Nodes that were away are not healthy before their next block. So a chain that has not healed owes it within `heal.within`. */
@@ -204,9 +210,9 @@ function neverResumed(history: RunHistory): Answer[] {
   const hasGrown = from > faults!.to
   const waitMs = hasGrown || record.testnet.finality !== 'instant' ? blockWithinMs(history, new Set(expected)) : 0
   const dueAt = Math.max(deadline, from + waitMs)
-  const { troubled, evidence, limit } = stateOf(history, after.at(-1)!)
+  const { text, troubled, evidence, limit } = stateOf(history, after.at(-1)!)
   const said = {
-    text: haltText(history, height, new Set(expected).difference(new Set(troubled))),
+    text: haltText(history, height, new Set(expected).difference(new Set(troubled)), troubled[0] && text),
     nodes: troubled,
     evidence: [`no node had a higher block ${moment(history, to)}`, ...evidence, ...recordedRoundLines(record, to)],
     limit,

@@ -48,6 +48,7 @@ export function checkHealed(history: RunHistory): CheckResult {
       ...joined(history),
     ],
     limit,
+    checked: { count: history.expected.length, unit: 'node' },
     figures: {
       ...(heal && { tookMs: heal.at - faults.to }),
       ...Object.fromEntries(steps.map(({ figure, ms }) => [figure, ms])),

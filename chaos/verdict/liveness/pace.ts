@@ -55,6 +55,7 @@ export function checkPace(history: RunHistory): CheckResult {
   return {
     answers: [judgePace(history, pace, `a block every ${span(afterMs)} from height ${from} to ${to}, and ${usual}`)],
     limit: `at least ${percentText(USUAL_PACE)} of the rate before the faults, unless you set a limit on \`blockRate\``,
+    checked: { count: Math.max(pace.made, pace.after.length), unit: 'block' },
     figures: { blocks: pace.made, watchedMs: Math.round(watchedMs), afterMs, usualMs },
   }
 }

@@ -43,6 +43,13 @@ export function checkResponsive(history: RunHistory): CheckResult {
       answers.sort((a, b) => (a.at ?? 0) - (b.at ?? 0)),
       'no node hung',
     ),
+    checked: { count: [...answersOwed(history).values()].filter(times => times.length > 0).length, unit: 'node' },
+    // A node is only known to be stuck if its peers are known.
+    passTitle:
+      history.after
+        .at(-1)
+        ?.digests.values()
+        .some(({ peers }) => !peers) === true && 'No silent node',
     limit: `no node silent for ${span(answerMs)} or stuck behind for ${span(followMs)}; shorter spells add up`,
   }
 }

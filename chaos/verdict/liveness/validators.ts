@@ -1,8 +1,7 @@
 // Finding: after the heal every validator proposes and signs again, and the validator set changed only as the experiment allows.
 
-import { hasRotation, hasSlots } from '../../../api/promises.ts'
+import { hasRotation } from '../../../api/promises.ts'
 import { hasSignatureOf } from '../../../api/signers.ts'
-import type { Gap } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { twinnedSince } from '../../faults/twins/reactions.ts'
@@ -29,6 +28,7 @@ import { settleMs } from '../../model/run-length.ts'
 import type { RunNode } from '../../model/testnet-facts.ts'
 import type { Experiment } from '../../model/values.ts'
 import { type Answer, type CheckResult, doubts, fails, missedCount, orPasses, passes } from '../answer.ts'
+import { unknownProducers, unknownValidatorSet } from '../known-gaps.ts'
 import { missedHarm } from '../missed-harm.ts'
 import type { Work } from './duties.ts'
 import { doingDuties } from './duties.ts'
@@ -50,13 +50,13 @@ export function checkValidators(history: RunHistory): CheckResult {
   const limit = `each proposes and signs again${rules.leave === 'forbidden' ? ', and none leaves the set' : ''}`
   const heal = healOf(history)
   const changes = setChanges(history, rules)
-  if (!heal) return { answers: changes, limit }
+  if (!heal) return { answers: changes.filter(({ holds }) => !holds), limit }
   // Without a reported set, nobody knows the shares of attached validators among those that the file does not name.
   if (record.testnet.isAttached && eras.length === 0 && keptBlocks(history).some(({ maker }) => !maker))
     return {
       answers: changes,
       limit,
-      gaps: [unknownProducers(history, 'some blocks name no `validator` of the file as their producer')],
+      gaps: [unknownProducers(record.testnet, 'some blocks name no `validator` of the file as their producer')],
     }
   const unlisted = unlistedWeights(record.testnet, eras).length
   // Turns count under the last set of members.
@@ -68,26 +68,19 @@ export function checkValidators(history: RunHistory): CheckResult {
   )
   const chain = keptBlocks(history).filter(({ madeAt }) => madeAt >= since)
   const work = { since, due, chain: chain.reverse() }
-  const parts = [proposing(history, work), signing(history, work), doingDuties(history, work)]
+  const signed = signing(history, work)
+  const parts = [proposing(history, work, signed.answers.length > 0), signed, doingDuties(history, work)]
+  const hasLeader = record.testnet.blocks === 'leader'
   const isUnreported = eras.length === 0 && record.testnet.validators === 'changing'
   return {
     answers: [...changes, ...parts.flatMap(({ answers }) => answers)],
     limit,
-    checked: { count: due.length, unit: 'validator' },
-    gaps: [
-      ...parts.flatMap(({ gaps = [] }) => gaps),
-      ...(isUnreported ? [{ reason: 'the clients report no validator set', fix: 'report it as `validators`' }] : []),
-    ],
+    checked: hasLeader ? { count: chain.length, unit: 'block' } : { count: due.length, unit: 'validator' },
+    passTitle: hasLeader && 'Leader at work',
+    gaps: [...parts.flatMap(({ gaps = [] }) => gaps), ...(isUnreported ? [unknownValidatorSet] : [])],
     remarks: unlisted > 0 ? [`the chain also has ${plural(unlisted, 'validator')} that the file does not list`] : [],
   }
 }
-
-/** Returns the gap of blocks whose producers are unknown. Only a schedule promises each validator a block. */
-const unknownProducers = ({ record: { testnet }, nodes }: RunHistory, reason: string): Gap => ({
-  reason,
-  fix: testnet.isAttached ? 'give each node its `validator`' : "report a validator's name or public key as `producer`",
-  isPromised: (hasRotation(testnet) || hasSlots(testnet)) && sumOfWeights(nodes) > 0,
-})
 
 function setChanges(history: RunHistory, rules: SetRules): Answer[] {
   const { eras, injecting, before, faults, lastRoundAt, deadline } = history
@@ -121,11 +114,12 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
   })
 }
 
-function proposing(history: RunHistory, { since, due, chain }: Work): CheckResult {
+/** `hasSignatures`: the blocks show who signed them, so a validator without a turn has been seen at work. */
+function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatures: boolean): CheckResult {
   const { record, blocks, windows, names } = history
   const { testnet, experiment } = record
   if (blocks.known.values().every(({ maker }) => maker === undefined))
-    return { answers: [], gaps: [unknownProducers(history, 'no block names its producer')] }
+    return { answers: [], gaps: [unknownProducers(testnet)] }
   // A validator with duties that does not propose leaves empty slots. Where the clients name their owners, chance plays no part.
   if (testnet.blocks === 'duties' && emptySlots(history)?.every(({ at, node }) => at < since || node !== undefined))
     return { answers: [] }
@@ -135,6 +129,14 @@ function proposing(history: RunHistory, { since, due, chain }: Work): CheckResul
   const isRotation = hasRotation(testnet)
   const idle = due.filter(({ name }) => testnet.blocks !== 'leader' && chain.every(({ maker }) => maker !== name))
   const isManyIdle = sumOfWeights(idle.filter(node => owing.includes(node))) * (1 / SHARED_BLOCKS) >= total
+  const aimed = new Set(
+    windows
+      .map(({ compiled }) => aimedAt(compiled))
+      .filter(some => some.length < names.length)
+      .flat(),
+  )
+  // A rotation promises the target of a fault a turn, however small its weight.
+  const owed = isRotation && !hasSignatures ? idle.filter(({ name }) => aimed.has(name)) : []
   const answers = owing.flatMap((validator): Answer[] => {
     const { name, weight } = validator
     const { count, made, from } = missedBy(history, name, chain, since)
@@ -155,10 +157,9 @@ function proposing(history: RunHistory, { since, due, chain }: Work): CheckResul
     if (count > 0 && count >= limit) return [missedCount(history, miss, { text, evidence: [rule] })]
     if (count > doubted) return [doubts('too-short', text)]
     const isProvable = limit * testnet.blockIntervalMs <= settleMs(experiment, testnet)
-    const isAimedAt = windows.some(
-      ({ compiled }) => aimedAt(compiled).length < names.length && aimedAt(compiled).includes(name),
-    )
-    const isAwaited = idle.includes(validator) && isProvable && (isRotation || isAimedAt || isManyIdle)
+    const isAwaited =
+      owed.includes(validator) ||
+      (idle.includes(validator) && isProvable && (isRotation || aimed.has(name) || isManyIdle))
     return isAwaited ? [passes(`${name} has had no block yet`, true)] : []
   })
   const idleNames = idle.map(({ name }) => name)
@@ -166,7 +167,7 @@ function proposing(history: RunHistory, { since, due, chain }: Work): CheckResul
   const producers = new Set(chain.flatMap(({ maker }) => maker ?? []))
   return {
     answers: [...answers, passes(`${plural(producers.size, 'validator')} produced blocks since the heal`)],
-    gaps: idle.length > 0 ? [{ reason, fix: 'lengthen `heal.observe`', isPromised: false }] : [],
+    gaps: idle.length > 0 ? [{ reason, fix: 'lengthen `heal.observe`', isPromised: owed.length > 0 }] : [],
   }
 }
 

@@ -11,7 +11,7 @@ import { connectivityUnder, type RunHistory } from '../../history/history.ts'
 import type { Weights } from '../../history/validator-sets.ts'
 import { moment } from '../../history/wording.ts'
 import { hasQuorum } from '../../model/quorum.ts'
-import { type CheckResult, doubts, orPasses, proofsOf, type Violation } from '../answer.ts'
+import { type CheckResult, doubts, orPasses, passes, proofsOf, type Violation } from '../answer.ts'
 import { unprovenBarriers } from '../effects.ts'
 import { setbacksOf } from '../setbacks.ts'
 
@@ -33,7 +33,12 @@ export function checkFork(history: RunHistory): CheckResult {
   const isVoted = isFinalByVotes(finality)
   if (highest === 0) {
     const fix = isVoted ? 'lengthen `heal.observe`' : 'report `finalized`, or write `promises.finality: none`'
-    return { answers: [], gaps: [{ reason: 'no block became final', fix, isPromised: isVoted }] }
+    const reason = 'no block became final'
+    // The runner waits for one.
+    return {
+      answers: [passes(reason, isVoted && history.windows.length > 0)],
+      gaps: [{ reason, fix, isPromised: isVoted }],
+    }
   }
   const isApart = record.experiment.expect === 'apart'
   const conflicts = conflictsOf(history, reports)
@@ -57,6 +62,11 @@ export function checkFork(history: RunHistory): CheckResult {
       isVoted && isAttached && history.windows.length > 0
         ? ['attached nodes are not checked for blocks that became final without the quorum']
         : [],
+    checked: {
+      count: new Set(reports.flatMap(({ hash, height }) => (height > 0 ? hash : []))).size,
+      unit: 'final block',
+    },
+    passTitle: conflicts.length > 0 && 'Only the expected fork',
     figures: { conflicts: conflicts.length, withoutQuorum: breaches.length, highestFinalized: highest },
   }
 }

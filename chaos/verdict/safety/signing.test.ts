@@ -18,7 +18,7 @@ const several = all(proof('key-c', 45_150), ...[44_150, 42_150, 43_150].map(at =
 testFinding('signing', [
   ['a proof', 'proof', 'a signed twice at height 24; b had the proof 850 ms after the last fault', proof('key-a')],
   ['on a chain without votes', 'proof', 'a signed twice', proof('key-a'), testnet({ finality: 'reported' })],
-  ['none, from clients that may not report one', 'unmeasured', 'does not promise', unpromised],
+  ['none, from clients that may not report one', 'unmeasured', 'report no proofs', unpromised],
   ['one from them', 'proof', 'a signed twice', proof('key-a'), unpromised],
   [
     'against a beacon validator of no known node',
@@ -27,7 +27,9 @@ testFinding('signing', [
     proof('validator 7'),
     testnet({ blocks: 'duties' }),
   ],
-  ['against an attacker', 'passed', 'no node', proof('key-attacker')],
+  ['against an attacker', 'passed', 'no node', proof('key-attacker'), testnet({ attackers: ['x'] })],
+  ['against a key that Trellis does not know', 'untested', 'a proof against own-key', proof('own-key')],
+  ['from a mapping without proofs', 'untested', 'report `doubleSigners`', testnet({ unreported: ['doubleSigners'] })],
   ['from an earlier run, found again', 'passed', 'no node', proof('key-a', 500), proof('key-a')],
   [
     'the earliest proof against each validator',

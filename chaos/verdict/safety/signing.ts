@@ -1,6 +1,5 @@
 // Finding: no node has proof that an honest validator signed twice.
 
-import { isFinalByVotes } from '../../../api/promises.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { twinnedSince, twinRemarks } from '../../faults/twins/reactions.ts'
 import type { RunHistory } from '../../history/history.ts'
@@ -11,21 +10,23 @@ import { type CheckResult, orPasses, proofsOf } from '../answer.ts'
 
 export function checkSigning(history: RunHistory): CheckResult {
   const { nodes, events, began, record } = history
-  const { finality, reportsDoubleSigning, blocks } = record.testnet
+  const { reportsDoubleSigning, blocks, attackers } = record.testnet
   const honest = new Map(nodes.flatMap(({ name, validator }) => (validator ? [[validator, name]] : [])))
   // Nodes also report what they found before this run, and find it again when they sync.
   const earlier = new Set<string>()
   const isOfTwin = twinFinder(history)
-  const proofs = events('equivocation').filter(({ event }) => {
+  const reported = events('equivocation').filter(({ event }) => {
     const { at, producer, height } = event
     if (at < began) earlier.add(`${producer} ${height}`)
-    // A beacon node may not know which node has a validator, but all of them belong to the testnet.
-    return (honest.has(producer) || blocks === 'duties') && !earlier.has(`${producer} ${height}`) && !isOfTwin(event)
+    return !earlier.has(`${producer} ${height}`) && !isOfTwin(event)
   })
+  // A beacon node may not know which node has a validator, but all of them belong to the testnet.
+  const proofs = reported.filter(({ event }) => honest.has(event.producer) || blocks === 'duties')
+  const gaps = (attackers ? [] : reported.slice(0, 1)).map(({ node, event }) => ({
+    reason: `${node} has a proof against ${event.producer}, which is no validator that Trellis knows`,
+    fix: 'let the client report the name or public key of a validator of the file',
+  }))
   const remarks = twinRemarks(history)
-  const reason = 'this chain does not promise to report double signing'
-  const fix = 'if its clients do, write `promises.reportsDoubleSigning: true`'
-  const gaps = isFinalByVotes(finality) ? [{ reason, fix, isPromised: false }] : []
   if (proofs.length === 0 && !reportsDoubleSigning) return { answers: [], remarks, gaps }
   const offences = [...Map.groupBy(proofs, ({ event }) => event.producer)].map(([producer, its]) => {
     const { at, height } = its.reduce((a, b) => (b.event.at < a.event.at ? b : a)).event
@@ -38,8 +39,11 @@ export function checkSigning(history: RunHistory): CheckResult {
   return {
     answers: orPasses(proofsOf(offences), `no node reported a proof${against}`),
     limit: 'no proof against an honest validator',
+    checked: { count: nodes.filter(({ weight }) => weight > 0).length, unit: 'validator' },
+    passTitle: events('equivocation').length > 0 && 'No honest double signing',
     figures: { validators: offences.length },
     remarks,
+    gaps: proofs.length > 0 ? [] : gaps,
   }
 }
 

@@ -47,7 +47,8 @@ testFinding('state', [
   ['the same where two nodes report roots', 'too-short', 'no state', stateless(['a', 'd']), stateless(['b'], 40_000)],
   ['roots of blocks that no other node reports', 'too-short', 'no state of b since the heal', alone],
   ['no roots', 'unmeasured', 'no state root', stateless(names)],
-  ['those of one node only', 'untested', 'no two nodes', stateless(['a', 'b', 'c'])],
+  ['those of one node only', 'unmeasured', 'a, b, c reported no', stateless(['a', 'b', 'c'])],
+  ['those of all nodes but one', 'unmeasured', 'a reported no', stateless(['a'])],
 ])
 
 test('counts the blocks that were compared, and those that differ', () => {

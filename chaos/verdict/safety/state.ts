@@ -1,6 +1,7 @@
 // Finding: nodes that have executed the same block have the same state, of which the validator set is a part.
 
 import { shortHash } from '../../../api/hash.ts'
+import type { Gap } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { REPEATS } from '../../history/constants.ts'
@@ -17,11 +18,6 @@ export function checkState(history: RunHistory): CheckResult {
     ofBlock.some(({ node }) => node !== ofBlock[0]!.node),
   )
   const otherSets = findOtherValidatorSets(history)
-  if (reports.length + otherSets.length === 0)
-    return {
-      answers: [],
-      gaps: [{ reason: 'the clients report no state root', fix: 'report `stateRoot`', isPromised: false }],
-    }
   const splits = compared
     .map(ofBlock =>
       [...Map.groupBy(ofBlock, ({ root }) => root)].map(([root, its]) => ({ name: shortHash(root), its })),
@@ -34,19 +30,24 @@ export function checkState(history: RunHistory): CheckResult {
   const unseen = uncompared(history, reports, compared.flat())
   const text = `no state of ${listed(unseen, 3)} since the heal could be compared with that of another node`
   const open = unseen.length > 0 ? [doubts('too-short', text)] : []
-  if (failures.length + open.length + compared.length === 0) {
-    const reason = 'no two nodes reported the state of the same block'
-    return {
-      answers: [],
-      gaps: [{ reason, fix: 'let two nodes report `stateRoot`', isPromised: history.full.length > 1 }],
-    }
-  }
   return {
     answers: orPasses([...failures, ...open], `the same after each of ${plural(compared.length, 'block')}`),
     limit: 'one state root and one validator set for each block',
     checked: { count: compared.length, unit: 'block' },
+    gaps: gapsOf(history, reports, compared.length),
     figures: { blocks: compared.length, differing: failures.length },
   }
+}
+
+/** Returns the gap, if there is one. A client promises one state by reporting its root. */
+function gapsOf({ full, expected }: RunHistory, reports: Reports, compared: number): Gap[] {
+  const reporting = new Set(reports.map(({ node }) => node))
+  const silent = full.filter(node => !reporting.has(node) && expected.includes(node))
+  const who = reporting.size === 0 ? 'the clients' : listed(silent, 3)
+  if (silent.length > 0)
+    return [{ reason: `${who} reported no state root`, fix: 'report `stateRoot`', isPromised: false }]
+  const reason = 'no two nodes reported the state of the same block'
+  return compared > 0 ? [] : [{ reason, fix: 'keep two nodes running', isPromised: reporting.size > 1 }]
 }
 
 type Side = { readonly name: string; readonly its: Reports }

@@ -47,6 +47,7 @@ export function checkConditions(history: RunHistory): CheckResult {
   return {
     answers: orPasses(answers, `testnet unchanged${record.timeLapse ? '' : late}`),
     limit: 'a steady state, an unchanged testnet, and samples until the end',
+    checked: { count: record.samples.length, unit: 'sample' },
     figures: { changes: changes.length, lateMs: lostMs },
   }
 }

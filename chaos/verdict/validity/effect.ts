@@ -12,7 +12,7 @@ import { effectsOf, type WindowEffect } from '../effects.ts'
 export function checkEffect(history: RunHistory): CheckResult {
   const { record, windows } = history
   const limit = 'the record shows that every fault acted on its targets'
-  if (history.compiled.size === 0) return { answers: [passes('the experiment has no faults')], limit }
+  if (history.compiled.size === 0) return { answers: [] }
   const failures = record.windows.flatMap(({ fault, failures }) =>
     failures.map(({ node, message }) => `the fault ${fault} could not be injected on ${node}: ${message}`),
   )
@@ -36,6 +36,7 @@ export function checkEffect(history: RunHistory): CheckResult {
       ),
     ],
     limit,
+    checked: { count: effects.filter(({ holds }) => holds).length, unit: 'fault' },
     figures: Object.assign({}, ...effectsOf(history).map(({ figures }) => figures)),
     evidence: effects.flatMap(({ window, lines }) =>
       [causeText(history, window), turnOf(history, window)?.text, ...lines].flatMap(line =>
