@@ -85,6 +85,8 @@ export const nodeStatusSchema = z.object({
 
 const compiledStatusSchema = compileLazily(nodeStatusSchema)
 
+export const MAX_STATUS_BYTES = 256 * 1_024
+
 /** The body of GET /status. @throws Error that says in a few words what is wrong with it */
 export const readNodeStatus = (body: string): NodeStatus => checkedNodeStatus(tryParseJson(body))
 

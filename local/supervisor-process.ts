@@ -3,6 +3,8 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, openSync, rmSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { ipcChannel } from '../foundation/rpc/channels.ts'
+import { connectRpc, type RpcConnection } from '../foundation/rpc/connection.ts'
 import { nodeEnvironment } from '../testnet/program.ts'
 import { LocalError } from './errors.ts'
 import { tailLog } from './log-file.ts'
@@ -27,15 +29,22 @@ interface Assignment {
 /** `detach` makes the testnet outlive its owner. `kill` ends the nodes without waiting for a clean end. */
 type OwnerOrder = 'detach' | 'kill'
 
-type SupervisorReport =
-  | { readonly kind: 'change' | 'ready'; readonly record: TestnetRecord }
-  | { readonly kind: 'warning'; readonly message: string }
-  | { readonly kind: 'ended'; readonly cause: EndCause }
-  | ({ readonly kind: 'failed' } & Pick<LocalError, 'code' | 'message' | 'fix' | 'detail'>)
+type Failure = Pick<LocalError, 'code' | 'message' | 'fix' | 'detail'>
+
+interface OwnerCalls {
+  onChange(record: TestnetRecord): void
+  onReady(record: TestnetRecord): void
+  warn(message: string): void
+  onEnd(end: { readonly cause: EndCause } | Failure): void
+}
+
+/** An owner that is suspended does not confirm the last report, and reads it later. */
+const CONFIRMS_WITHIN_MS = 1_000
 
 /** The owner's end. */
 export class SupervisorProcess {
   readonly #child: ChildProcess
+  readonly #rpc: RpcConnection<Record<OwnerOrder, () => void>>
   /** Resolves when the nodes are ready. It stays pending if the supervisor ends first. */
   readonly ready: Promise<TestnetRecord>
   /** Resolves when the process has ended, with the cause or the error. */
@@ -54,13 +63,9 @@ export class SupervisorProcess {
     closeSync(log)
     const ready = Promise.withResolvers<TestnetRecord>()
     let end: EndCause | LocalError | undefined
-    child.on('message', (report: SupervisorReport) => {
-      if (report.kind === 'failed') end = new LocalError(report.code, report.message, report.fix, report.detail)
-      else if (report.kind === 'ended') end = report.cause
-      else if (report.kind === 'warning') warn(report.message)
-      else if (report.kind === 'ready') ready.resolve(report.record)
-      else onChange(report.record)
-    })
+    const onEnd: OwnerCalls['onEnd'] = last => {
+      end = 'cause' in last ? last.cause : new LocalError(last.code, last.message, last.fix, last.detail)
+    }
     const gone = (how: string): LocalError =>
       new LocalError('supervisor-gone', `the supervisor ${how}`, 'run it again', tailLog(supervisorLog(folder), 10))
     this.#child = child
@@ -70,6 +75,9 @@ export class SupervisorProcess {
       // `close` instead of `exit`, because a last message may arrive after `exit`.
       child.once('close', (code, signal) => done(end ?? gone(`ended with ${signal ?? `exit code ${code}`}`)))
     })
+    const lost = this.ended.then(() => new Error('the supervisor has ended'))
+    const calls: OwnerCalls = { onChange, onReady: ready.resolve, warn, onEnd }
+    this.#rpc = connectRpc(ipcChannel(child, lost), calls)
   }
 
   /** Asks the supervisor to stop the testnet, and kills the supervisor if it does not end in time. */
@@ -79,8 +87,7 @@ export class SupervisorProcess {
   }
 
   order(order: OwnerOrder): void {
-    // It fails only when the supervisor has ended.
-    this.#child.send(order, () => {})
+    this.#rpc.notify(order)
     if (order === 'detach') for (const handle of [this.#child, this.#child.channel]) handle?.unref()
   }
 }
@@ -92,38 +99,37 @@ export async function serveOwner(
 ): Promise<number> {
   let { lifetime, ...assignment } = JSON.parse(argument) as Assignment
   const [abandoned, killed] = [new AbortController(), new AbortController()]
-  const onOwnerGone = (): void => void (lifetime !== 'detached' && abandoned.abort())
-  process.on('disconnect', onOwnerGone).on('message', (order: OwnerOrder) => {
-    if (order === 'detach') lifetime = 'detached'
-    else killed.abort()
-  })
-  if (!process.connected) onOwnerGone()
-  const report = (message: SupervisorReport) => new Promise(sent => process.send!(message, undefined, undefined, sent))
+  const detach = (): void => {
+    lifetime = 'detached'
+  }
+  const orders = { detach, kill: () => killed.abort() }
+  const owner = connectRpc<OwnerCalls>(ipcChannel(process), orders, { timeoutMs: CONFIRMS_WITHIN_MS })
+  void owner.closed.then(() => lifetime !== 'detached' && abandoned.abort())
   let isReady = false
   const last = await supervise({
     ...assignment,
     stop: AbortSignal.any([signals.stop, abandoned.signal]),
     force: AbortSignal.any([signals.force, killed.signal]),
     isUnwanted: () => abandoned.signal.aborted && lifetime !== 'foreground',
-    onChange: record => (!isReady || lifetime === 'foreground') && report({ kind: 'change', record }),
+    onChange: record => (!isReady || lifetime === 'foreground') && owner.notify('onChange', record),
     onReady: record => {
       isReady = true
-      void report({ kind: 'ready', record })
+      owner.notify('onReady', record)
     },
     warn: message => {
       console.error(message)
-      void report({ kind: 'warning', message })
+      owner.notify('warn', message)
     },
-  }).then((cause): SupervisorReport => ({ kind: 'ended', cause }), failureReport)
+  }).then(cause => ({ cause }), failureReport)
   if (abandoned.signal.aborted && lifetime === 'private') rmSync(assignment.root, removalOptions)
-  if (last.kind === 'failed') console.error(last.message)
-  await report(last)
-  if (process.connected) process.disconnect?.()
-  return last.kind === 'failed' ? 1 : 0
+  if ('message' in last) console.error(last.message)
+  await owner.call.onEnd(last).catch(() => {})
+  owner.close()
+  return 'message' in last ? 1 : 0
 }
 
-function failureReport(error: Error): SupervisorReport {
+function failureReport(error: Error): Failure {
   const { code, message, fix, detail } =
     error instanceof LocalError ? error : new LocalError('supervisor-gone', String(error.stack ?? error), 'report it')
-  return { kind: 'failed', code, message, fix, detail }
+  return { code, message, fix, detail }
 }

@@ -170,6 +170,7 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
     scrape: () => registered.scrape(),
   })
   const readApi = await serveReadApi({
+    watcher: poller.watcher,
     host: config.listen.host,
     port: config.listen.api,
     source,

@@ -4,18 +4,26 @@
 //
 // Nothing of this is stored, so every new process is dormant again.
 import type { RequestListener } from 'node:http'
+import express from 'express'
+import { z } from 'zod'
 import type { NodeConfig } from '../api/node-config.ts'
 import { TWIN_NOTE } from '../api/roles.ts'
 import { listen } from '../foundation/http-listener.ts'
+import { answerErrors, createApp } from './http/app.ts'
 import { authorizer } from './http/authorization.ts'
 import { HttpError } from './http/errors.ts'
 import type { Log } from './observe/log.ts'
-import { answerError, termsOf } from './supervisor/requests.ts'
 
 /** A dormant twin does what it should, so no probe and no scrape may fail. */
 const HEALTHY_PATHS = ['/healthz', '/readyz', '/metrics']
+/** The latest time that a Date can hold. */
+const MAX_DATE_MS = 8.64e15
 
-const dormant = (): HttpError => new HttpError('busy', `this twin ${TWIN_NOTE}`)
+const termsSchema = z.object({ until: z.int().min(1).max(MAX_DATE_MS) })
+
+function refuse(): never {
+  throw new HttpError('busy', `this twin ${TWIN_NOTE}`)
+}
 
 export type PortHandlers = Readonly<Record<'http' | 'admin', RequestListener>>
 
@@ -24,22 +32,18 @@ export function dormantTwin({ adminToken }: Pick<NodeConfig, 'adminToken'>, log?
   log?.info('dormant until a fault starts this twin')
   const woken = Promise.withResolvers<number>()
   const authorize = authorizer(adminToken)
-  const onAdmin: RequestListener = async (request, response) => {
-    try {
-      authorize(request)
-      if (request.method !== 'PUT' || request.url !== '/v1/twin') throw dormant()
-      const { until } = await termsOf(request)
-      log?.info('starting as a twin', { until: new Date(until).toISOString() })
-      response.writeHead(204, { connection: 'close' }).end(() => woken.resolve(until))
-    } catch (error) {
-      answerError(response, error)
-    }
-  }
-  const onPublic: RequestListener = ({ url = '' }, response) =>
-    HEALTHY_PATHS.includes(url)
-      ? response.writeHead(200, { 'content-type': 'text/plain' }).end()
-      : answerError(response, dormant())
-  return { handlers: { http: onPublic, admin: onAdmin }, woken: woken.promise }
+  const admin = createApp().use((request, _response, next) => next(authorize(request)))
+  admin.put('/v1/twin', express.json({ type: () => true, limit: '1kb' }), ({ body }, response) => {
+    const until = termsSchema.safeParse(body).data?.until
+    if (!until) throw new HttpError('bad-request', 'body: expected {"until": milliseconds since the epoch}', 'body')
+    const lateMs = Date.now() - until
+    if (lateMs >= 0) throw new HttpError('refused', `until: was ${lateMs} ms ago; are both clocks right?`, 'until')
+    log?.info('starting as a twin', { until: new Date(until).toISOString() })
+    response.writeHead(204, { connection: 'close' }).end(() => woken.resolve(until))
+  })
+  const http = createApp().get(HEALTHY_PATHS, (_request, response) => void response.type('text/plain').end())
+  for (const app of [http, admin]) answerErrors(app.use(refuse), {})
+  return { handlers: { http, admin }, woken: woken.promise }
 }
 
 /** Serves the ports of a dormant twin, and resolves like `woken` once they are free. @throws the system's error */

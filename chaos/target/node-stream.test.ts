@@ -9,6 +9,7 @@ import type { NodeReader } from '../../runtime/http/view.ts'
 import { Events } from '../../runtime/observe/events.ts'
 import { SimulatedChain } from '../../test/support/simulated-chain.ts'
 import { NodeClient } from './node-client.ts'
+import { NodeWatcher } from './node-watcher.ts'
 
 const options = { signal: new AbortController().signal }
 const usual = new SimulatedChain(1).status('v-0', 'net', {})
@@ -27,7 +28,7 @@ async function startNode(startedAt = 1) {
   events.emit({ kind: 'timeout', reason: '' })
   const requests: IncomingMessage[] = []
   server.listening.on('request', request => requests.push(request))
-  return { server, status, requests, url: `http://127.0.0.1:${server.port}` }
+  return { server, events, status, requests, url: `http://127.0.0.1:${server.port}` }
 }
 
 async function follow(statusUrl: string) {
@@ -53,6 +54,27 @@ test('statuses and refusals need no further request, and are checked', async () 
   await expect(client.status(options)).rejects.toThrow('its status is invalid: pid')
   expect(await client.status(options)).toEqual(status())
   expect(requests).toHaveLength(1)
+})
+
+test('the listeners and the rounds of a watcher share one connection, which ends with the last listener', async () => {
+  const { url, server, events, status, requests } = await startNode()
+  const [watcher, listeners] = [new NodeWatcher(), [vi.fn(), vi.fn()]]
+  const stops = listeners.map(listener => watcher.listen('a', ['v-0'], () => url, listener)!)
+  const asking = { testnet: 'net', maxRecent: 1, withinMs: 5_000 }
+  const ask = async (port = server.port) =>
+    (await watcher.round('a', [{ name: 'v-0', host: '127.0.0.1', port }], asking)).get('v-0')
+  await expect.poll(() => requests).toHaveLength(1)
+  events.emit({ kind: 'timeout', reason: '' })
+  for (const listener of listeners) await expect.poll(() => listener).toHaveBeenCalledOnce()
+  stops[0]!()
+  expect(await ask()).toMatchObject({ status: { startedAt: 1 } })
+  status.mockThrowOnce(new HttpError('bad-answer', 'no hash'))
+  expect(await ask()).toMatchObject({ error: 'no hash', isMistake: true })
+  expect(await ask((await startNode(2)).server.port)).toMatchObject({ status: { startedAt: 2 } })
+  expect(requests).toHaveLength(1)
+  stops[1]!()
+  await expect.poll(() => requests[0]!.socket.destroyed).toBe(true)
+  expect(await ask()).toMatchObject({ status: { startedAt: 1 } })
 })
 
 test('an overdue status is never taken for a later one, and its connection does not keep the node silent', async () => {

@@ -1,10 +1,11 @@
 // GET .../events: the stream of one client. A client that reads too slowly is disconnected, and gets the full state when it
 // connects again.
 import type { Response } from 'express'
+import type { NodeWatcher } from '../../chaos/target/node-watcher.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
 import { eventFrame, heartbeat } from './frames.ts'
 import type { LiveViews } from './live-views.ts'
-import type { NodeEvents } from './node-events.ts'
-import type { TestnetName } from './source.ts'
+import type { ReadSource, TestnetName } from './source.ts'
 
 export const MAX_READERS = 256
 /** Interval of comments, which keep proxies from closing an idle stream and show the client that it is alive. */
@@ -14,7 +15,8 @@ export const MAX_READER_BACKLOG_BYTES = 8 * 1024 * 1024
 
 export interface StreamParts {
   readonly views: LiveViews
-  readonly nodeEvents: NodeEvents
+  readonly source: ReadSource
+  readonly watcher: NodeWatcher
   readonly heartbeatMs: number
 }
 
@@ -23,17 +25,13 @@ export function stream(
   response: Response,
   of: TestnetName,
   nodes: readonly string[],
-  { views, nodeEvents, heartbeatMs }: StreamParts,
+  { views, source, watcher, heartbeatMs }: StreamParts,
 ): boolean {
   let stalled = false
   const send = (bytes: Buffer): void => {
     if (response.destroyed || response.writableEnded) return
     if (response.writableLength + bytes.length > MAX_READER_BACKLOG_BYTES) return void response.destroy()
     response.write(bytes)
-  }
-  const ends: (() => void)[] = []
-  const end = (): void => {
-    for (const one of ends.splice(0)) one()
   }
   // The headers are sent with the first frame, because the request may still be refused until then.
   const first: Buffer[] = []
@@ -46,15 +44,13 @@ export function stream(
     },
   })
   if (!stopViews) return false
-  ends.push(stopViews)
-  try {
-    if (nodes.length > 0)
-      ends.push(
-        nodeEvents.listen(of, nodes, (node, event) => send(eventFrame('node', JSON.stringify({ ...event, node })))),
-      )
-  } catch (error) {
-    end()
-    throw error
+  const urlOf = (node: string): string => source.nodes(of)?.find(({ name }) => name === node)?.url ?? ''
+  const stopEvents = watcher.listen(`${of.namespace}/${of.name}`, nodes, urlOf, (node, event) =>
+    send(eventFrame('node', JSON.stringify({ ...event, node }))),
+  )
+  if (!stopEvents) {
+    stopViews()
+    throw new HttpError('busy', 'the events of too many nodes are being followed; ask for fewer nodes')
   }
   response.writeHead(200, {
     'Content-Type': 'text/event-stream',
@@ -69,9 +65,12 @@ export function stream(
     stalled = response.writableNeedDrain
     if (!stalled) send(heartbeat)
   }, heartbeatMs)
-  ends.push(() => clearInterval(timer))
   // A write to a socket the reader has closed is an error of the response; 'close' follows.
   response.on('error', () => {})
-  response.once('close', end)
+  response.once('close', () => {
+    stopViews()
+    stopEvents()
+    clearInterval(timer)
+  })
   return true
 }

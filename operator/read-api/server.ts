@@ -4,13 +4,13 @@
 import type { Express, Request } from 'express'
 import type { NodeView } from '../../api/read-api.ts'
 import { fetchPeers } from '../../chaos/target/node-client.ts'
+import { NodeWatcher } from '../../chaos/target/node-watcher.ts'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { answerErrors, createApp, type HttpFailure } from '../../runtime/http/app.ts'
 import { HttpError, onlyMethods } from '../../runtime/http/errors.ts'
 import { onlyQuery } from '../../runtime/http/input.ts'
 import { MAX_READERS, READER_HEARTBEAT_MS, stream } from './event-stream.ts'
 import { LiveViews } from './live-views.ts'
-import { NodeEvents } from './node-events.ts'
 import type { ReadSource, TestnetName } from './source.ts'
 
 /** All streams, and as many other requests. */
@@ -29,6 +29,7 @@ export interface ReadApiOptions {
   /** 0 for any free port. */
   readonly port: number
   readonly source: ReadSource
+  readonly watcher?: NodeWatcher
   /** Called for errors that the client did not cause. */
   readonly onDefect?: (error: unknown, path: string) => void
   readonly heartbeatMs?: number
@@ -58,12 +59,12 @@ const routes = {
 
 function readApi({
   source,
+  watcher = new NodeWatcher(),
   onDefect = () => {},
   heartbeatMs = READER_HEARTBEAT_MS,
   minIntervalMs,
 }: ReadApiOptions): Express {
   const views = new LiveViews(source, minIntervalMs)
-  const nodeEvents = new NodeEvents(source)
   let readers = 0
   const app = createApp()
   app.use((request, response, next) => {
@@ -109,7 +110,7 @@ function readApi({
     if (request.method === 'HEAD') return void response.type('text/event-stream').end()
     if (readers >= MAX_READERS)
       throw new HttpError('busy', `${readers} streams are open, which is the limit; close one, or request the lists`)
-    if (!stream(response, of, chosen, { views, nodeEvents, heartbeatMs })) throw notThere(of)
+    if (!stream(response, of, chosen, { views, source, watcher, heartbeatMs })) throw notThere(of)
     readers++
     response.once('close', () => {
       readers--

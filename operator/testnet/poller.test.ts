@@ -1,7 +1,8 @@
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, describe, expect, test } from 'vitest'
-import { type AskOptions, askNode, MAX_ANSWER_BYTES, type PollTarget } from '../../runtime/http/request-status.ts'
+import { MAX_STATUS_BYTES } from '../../api/read-node.ts'
+import { type AskOptions, askNode, type PollTarget } from '../../chaos/target/node-watcher.ts'
 import { ANSWER_WITHIN_MS, NodePoller, pollIntervalMs, slowdown } from './poller.ts'
 
 const status = (name: string, height: number) => ({
@@ -62,8 +63,8 @@ describe('requesting the status of a node', () => {
     ['nothing', undefined, 200, 'no answer within 2 s'],
     ['no JSON', 'hello', 200, 'its status is not JSON'],
     ['another shape', '{"name":"f-0"}', 200, 'its status is invalid: testnet: '],
-    ['an error', '{}', 503, 'it answers 503'],
-    ['too much', 'x'.repeat(MAX_ANSWER_BYTES + 1), 200, `its answer is longer than ${MAX_ANSWER_BYTES} bytes`],
+    ['an error', '{}', 503, 'GET /status answered 503'],
+    ['too much', 'x'.repeat(MAX_STATUS_BYTES + 1), 200, `its answer is longer than ${MAX_STATUS_BYTES} bytes`],
     ['as another node', JSON.stringify(status('f-1', 1)), 200, 'its address belongs to f-1 of testnet net'],
   ])('that answers %s', async (_, body, code, error) => {
     const started = performance.now()

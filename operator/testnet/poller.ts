@@ -1,17 +1,18 @@
-// Polls the nodes of testnets for their status, in rounds. Independent of Kubernetes: `follow` sets which nodes to poll.
+// Schedules the rounds in which the operator's watcher reads the nodes of testnets, and keeps the latest ones.
 import pLimit from 'p-limit'
 import type { Branch } from '../../api/branch.ts'
 import type { PodTrouble } from '../../api/pod-supervisor.ts'
 import { BranchNames } from '../../chaos/model/branches.ts'
-import { askNode, type PollTarget, type StatusAnswer } from '../../runtime/http/request-status.ts'
+import {
+  MAX_STATUS_REQUESTS,
+  NodeWatcher,
+  type PollTarget,
+  type StatusAnswer,
+} from '../../chaos/target/node-watcher.ts'
 import { requestTrouble } from '../../runtime/supervisor/trouble.ts'
 import { statusBranches } from '../../testnet/head-groups.ts'
 import type { Rounds } from './world.ts'
 
-/** Concurrent requests for one testnet, so that nodes that do not answer do not delay other testnets. */
-const MAX_CONCURRENT_POLLS = 64
-/** Concurrent requests in all. */
-const MAX_ASKED_IN_ALL = 512
 export const ANSWER_WITHIN_MS = 2_000
 /** Recent blocks that are kept of each node: `many` in testnets with more than `above` nodes, otherwise `few`. */
 const RECENT_BLOCKS = { few: 64, many: 16, above: 100 } as const
@@ -90,10 +91,11 @@ const NEARLY = 0.8
 const none: ReadonlyMap<string, StatusAnswer> = new Map()
 
 export class NodePoller {
+  readonly watcher = new NodeWatcher()
   readonly #options: PollerOptions
   readonly #courses = new Map<string, Course>()
   readonly #now: () => number
-  readonly #limit = pLimit(MAX_ASKED_IN_ALL)
+  readonly #limit = pLimit(MAX_STATUS_REQUESTS.inAll)
 
   constructor(options: PollerOptions) {
     this.#options = options
@@ -185,20 +187,17 @@ export class NodePoller {
   async #round(key: string, course: Course): Promise<void> {
     const { following } = course
     const { targets } = following
-    const answers = new Map<string, StatusAnswer>()
     const began = this.#now()
     course.asking = true
     const maxRecent = targets.length > RECENT_BLOCKS.above ? RECENT_BLOCKS.many : RECENT_BLOCKS.few
     const options = { testnet: following.testnet, maxRecent, withinMs: ANSWER_WITHIN_MS }
-    const [limit, troubles] = [pLimit(MAX_CONCURRENT_POLLS), new Map<string, PodTrouble>()]
-    const asked = limit.map(targets, async target => {
-      if (this.#courses.get(key) === course) answers.set(target.name, await this.#limit(askNode, target, options))
-    })
-    await limit.map(following.unready ?? [], async ({ name, host, port }) => {
+    const asked = this.watcher.round(key, targets, options, () => (this.#courses.get(key) === course ? Infinity : 0))
+    const troubles = new Map<string, PodTrouble>()
+    await pLimit(MAX_STATUS_REQUESTS.ofRound).map(following.unready ?? [], async ({ name, host, port }) => {
       const trouble = await this.#limit(requestTrouble, host, port, ANSWER_WITHIN_MS)
       if (trouble) troubles.set(name, trouble)
     })
-    await asked
+    const answers = await asked
     course.asking = false
     if (this.#courses.get(key) !== course) return
     course.history.push({ at: began, endedAt: Date.now(), answers, troubles })

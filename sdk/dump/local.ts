@@ -1,5 +1,7 @@
 // What a dump has only on this machine. It works without a supervisor and with dead nodes.
 import type { Testnet } from '../../api/testnet.ts'
+import { NodeStream } from '../../chaos/target/node-stream.ts'
+import { OutputTail } from '../../foundation/output-tail.ts'
 import { tailLog } from '../../local/log-file.ts'
 import type { NodeRecord } from '../../local/record.ts'
 import {
@@ -34,13 +36,10 @@ export function localDumpSource({ name, folder, record }: LocalTestnet): DumpSou
 }
 
 async function readEvents({ address: { host, http } }: NodeRecord): Promise<string> {
-  const signal = AbortSignal.timeout(READ_EVENTS_MS)
-  const { body } = await fetch(`http://${host}:${http}/v1/events?after=0`, { signal })
-  let text = ''
-  try {
-    for await (const chunk of body!.pipeThrough(new TextDecoderStream())) text = (text + chunk).slice(-MAX_EVENT_CHARS)
-  } catch (error) {
-    if (!signal.aborted) throw error
-  }
-  return text
+  const tail = new OutputTail(2 * MAX_EVENT_CHARS)
+  const onEvent = (event: object): void => tail.add(`${JSON.stringify(event)}\n`)
+  const options = { signal: AbortSignal.timeout(READ_EVENTS_MS), history: true, onEvent }
+  await new NodeStream({ statusUrl: `http://${host}:${http}` }, options).ended
+  if (tail.text === '') throw new Error('the node sent no events')
+  return tail.text
 }

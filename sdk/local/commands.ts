@@ -6,6 +6,7 @@ import { requestUrl } from '../../api/user-checks.ts'
 import type { Commands } from '../../chaos/target/target.ts'
 import { requestSender } from '../../clients/checks/request-sender.ts'
 import { secretsIn } from '../../foundation/secret-fields.ts'
+import { askNodes } from '../../local/ask-nodes.ts'
 import { hasAttachedNodes, type TestnetRecord } from '../../local/record.ts'
 import { runCommand } from '../../local/run-command.ts'
 import { nodeConfigFile } from '../../local/state-folder.ts'
@@ -13,7 +14,6 @@ import { commandSecrets } from '../../testnet/endpoints.ts'
 import { environmentAt, type TestnetAccess } from '../model/access.ts'
 import { nodeRows } from '../model/node-rows.ts'
 import { localAccess } from './access.ts'
-import { observeNodes } from './node-status.ts'
 
 /** What an earlier `trellis env` may have left of another testnet. */
 const STALE = /^TRELLIS_(ACCOUNT_|CHAIN_|.*_URL$)/
@@ -28,7 +28,7 @@ export function localCommands(folder: string, record: TestnetRecord, env: NodeJS
     reaches: () => true,
     // Once, because a node that a fault has stopped would delay the start of a step.
     prepare: async () => {
-      const rows = nodeRows(record.nodes, (await observeNodes(record)).nodes)
+      const rows = nodeRows(record.nodes, (await askNodes(record)).nodes)
       access = (await localAccess(record, { value: rows, notes: [] })).value
       secrets.push(...commandSecrets(record.testnet as Testnet, access))
     },

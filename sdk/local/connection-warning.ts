@@ -1,9 +1,9 @@
 // Warns of clients that run but cannot reach each other, such as those that listen on a fixed port.
 import { pause } from '../../foundation/pause.ts'
+import { askNodes } from '../../local/ask-nodes.ts'
 import type { TestnetRecord } from '../../local/record.ts'
 import { localConditions } from '../../testnet/convergence.ts'
 import type { StepListener } from '../driver.ts'
-import { observeNodes } from './node-status.ts'
 
 /** A sound client listens and dials within this time of being ready. */
 const CONNECTS_WITHIN_MS = 4_000
@@ -17,7 +17,7 @@ export async function warnIfUnconnected(
 ): Promise<void> {
   if (!record.nodes.some(({ address }) => address.client)) return
   for (const deadline = Date.now() + CONNECTS_WITHIN_MS; !signal.aborted; await pause(POLL_MS, signal)) {
-    const seen = await observeNodes(record)
+    const seen = await askNodes(record)
     const connected = localConditions(seen, record.chain).find(({ name }) => name === 'Connected')!
     if (connected.code !== 'NodesAlone' || !seen.nodes.values().some(status => status?.dialFailure)) return
     if (Date.now() >= deadline)

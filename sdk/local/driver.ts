@@ -6,6 +6,7 @@ import { joinsText } from '../../api/join-time.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { planAddresses } from '../../local/addresses.ts'
 import { downAdvice, upAdvice } from '../../local/advice.ts'
+import { askNodes } from '../../local/ask-nodes.ts'
 import { readProgress } from '../../local/experiment-progress.ts'
 import { usedHosts } from '../../local/provision.ts'
 import { hasAttachedNodes, pendingJoins } from '../../local/record.ts'
@@ -31,7 +32,6 @@ import { abortHere, busyTestnets } from './abort.ts'
 import { localAccess } from './access.ts'
 import { localLiveDriver } from './live.ts'
 import { localLogs, SUPERVISOR } from './logs.ts'
-import { observeNodes } from './node-status.ts'
 import { planHere, recordHere, requireRunning } from './run.ts'
 import { upHere } from './up.ts'
 
@@ -118,7 +118,7 @@ function assertStarted({ name, record }: LocalTestnet, what: string): void {
 
 async function listNodes(testnet: LocalTestnet): Promise<WithNotes<NodeRow[]>> {
   const nodes = testnet.record?.nodes ?? []
-  const observation = await observeNodes({ name: testnet.name, nodes: testnet.standing === 'running' ? nodes : [] })
+  const observation = await askNodes({ name: testnet.name, nodes: testnet.standing === 'running' ? nodes : [] })
   const value = nodeRows(nodes, observation.nodes)
   const troubles = testnet.standing === 'running' ? nodeTroubles(testnet.name, value, hasAttachedNodes({ nodes })) : []
   return { value, notes: [...deadNote(testnet), ...troubles] }
@@ -136,7 +136,7 @@ async function report(testnet: LocalTestnet): Promise<WithNotes<TestnetReport>> 
   if (record === undefined || testnet.standing !== 'running') {
     return { value: { ...summarize(testnet, undefined, Date.now()), conditions: [] }, notes: deadNote(testnet) }
   }
-  const now = await observeNodes(record)
+  const now = await askNodes(record)
   const rows = nodeRows(record.nodes, now.nodes)
   const value = {
     ...summarize(testnet, now, Date.now()),

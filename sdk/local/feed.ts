@@ -6,7 +6,8 @@ import type { NodeEvent } from '../../api/observation.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { BranchNames } from '../../chaos/model/branches.ts'
 import { fetchPeers } from '../../chaos/target/node-client.ts'
-import { NodeStream } from '../../chaos/target/node-stream.ts'
+import { NodeWatcher } from '../../chaos/target/node-watcher.ts'
+import { askNodes } from '../../local/ask-nodes.ts'
 import { tailLog } from '../../local/log-file.ts'
 import { type NodeRecord, pendingJoins, type TestnetRecord } from '../../local/record.ts'
 import { nodeLogFile, recordFile, testnetFolder } from '../../local/state-folder.ts'
@@ -27,7 +28,6 @@ import {
 } from '../watch/feed.ts'
 import { watchedBlocks } from '../watch/node-reads.ts'
 import { fewest, type TestnetPicture, type WatchedNode } from '../watch/picture.ts'
-import { observeNodes } from './node-status.ts'
 import { localExperiments } from './watched-experiments.ts'
 
 const ROUND_MS = 500
@@ -88,7 +88,7 @@ async function list(root: string, emit: OnFeed, watched?: WatchedTestnet): Promi
   const reports = await Promise.all(
     found.map(async (testnet): Promise<TestnetReport> => {
       if (testnet.name === watched?.name && watched.picture) return watched.picture.report
-      const asked = testnet.standing === 'running' && testnet.record ? await observeNodes(testnet.record) : undefined
+      const asked = testnet.standing === 'running' && testnet.record ? await askNodes(testnet.record) : undefined
       return { ...summarize(testnet, asked, Date.now()), conditions: [] }
     }),
   )
@@ -101,6 +101,7 @@ class WatchedTestnet {
   readonly root: string
   readonly name: string
   readonly followed = new Set<string>()
+  readonly watcher = new NodeWatcher()
   names = new BranchNames()
   follower: ChainFollower | undefined
   /** What the last blocks were read for. */
@@ -146,7 +147,7 @@ const STANDING_ROUNDS = 4
 
 async function round(watched: WatchedTestnet, { blocks: blockCount, emit, signal }: FeedScope): Promise<void> {
   const { testnet, record } = watched.running()
-  const now = await observeNodes(record)
+  const now = await askNodes(record, { watcher: watched.watcher })
   const wasSilent = watched.silent
   watched.silent = [...now.nodes.values()].every(status => status === null)
   if (watched.silent) {
@@ -195,9 +196,10 @@ function watchedNodes(records: readonly NodeRecord[], { nodes }: Observation): W
 /** Follows the events of new nodes. */
 function followNodes(watched: WatchedTestnet, record: TestnetRecord, emit: OnFeed, signal: AbortSignal): void {
   for (const node of record.nodes.slice(0, MAX_FOLLOWED)) {
-    if (watched.followed.has(node.name)) continue
+    if (signal.aborted || watched.followed.has(node.name)) continue
     watched.followed.add(node.name)
-    const onEvent = (event: NodeEvent) => emit({ kind: 'node-event', testnet: watched.name, node: node.name, event })
-    new NodeStream({ statusUrl: urlOf(node) }, { signal, onEvent })
+    const onEvent = (node: string, event: NodeEvent) => emit({ kind: 'node-event', testnet: watched.name, node, event })
+    const stop = watched.watcher.listen(record.name, [node.name], () => urlOf(node), onEvent)
+    if (stop) signal.addEventListener('abort', stop)
   }
 }

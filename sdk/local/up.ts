@@ -7,6 +7,7 @@ import { runsClients } from '../../api/testnet.ts'
 import { plural } from '../../foundation/format.ts'
 import { pause } from '../../foundation/pause.ts'
 import { downAdvice, upAdvice } from '../../local/advice.ts'
+import { askNodes } from '../../local/ask-nodes.ts'
 import { LocalError } from '../../local/errors.ts'
 import { type ProvisionedTestnet, provision } from '../../local/provision.ts'
 import { readyTimeoutMs } from '../../local/ready-timeout.ts'
@@ -23,7 +24,6 @@ import { troubleReporter } from '../model/node-troubles.ts'
 import { startLine } from '../model/start-line.ts'
 import { shownPath } from '../shown-path.ts'
 import { warnIfUnconnected } from './connection-warning.ts'
-import { observeNodes } from './node-status.ts'
 import { buildReleases, programsOf } from './programs.ts'
 
 const REPEAT_LINE_MS = 1_000
@@ -148,7 +148,7 @@ async function awaitConvergence(
   // Such a chain is not starting, and may wait for the transactions of the run.
   if (hasAttachedNodes(record)) return
   for (const deadline = Date.now() + CONVERGE_TIMEOUT_MS; !signal.aborted && Date.now() < deadline; ) {
-    const conditions = localConditions(await observeNodes({ name: record.name, nodes }), record.chain).filter(
+    const conditions = localConditions(await askNodes({ name: record.name, nodes }), record.chain).filter(
       ({ name }) => name !== 'Ready' && (finalizing || name !== 'Finalizing'),
     )
     const missing = conditions.find(({ holds }) => !holds)

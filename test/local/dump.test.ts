@@ -7,12 +7,12 @@ import { join, relative } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Testnet } from '../../api/testnet.ts'
 import { parseResources } from '../../chaos/experiment/resources.ts'
+import { askNodes } from '../../local/ask-nodes.ts'
 import { tailLog } from '../../local/log-file.ts'
 import { nodeProgram } from '../../local/program.ts'
 import { provision } from '../../local/provision.ts'
 import { writeRecord } from '../../local/record.ts'
 import { controlFile, nodeConfigFile, nodeLogFile } from '../../local/state-folder.ts'
-import { observeNodes } from '../../sdk/local/node-status.ts'
 import { until } from '../cluster/until.ts'
 import { type CommandLine, commandLine } from './command-line.ts'
 
@@ -59,7 +59,7 @@ beforeAll(async () => {
     closeSync(log)
   }
   const started = { ...record, nodes: record.nodes.map(node => ({ ...node, state: 'ready' as const })) }
-  const answers = async (): Promise<number> => [...(await observeNodes(started)).nodes.values()].filter(Boolean).length
+  const answers = async (): Promise<number> => [...(await askNodes(started)).nodes.values()].filter(Boolean).length
   const describe = () => tailLog(nodeLogFile(folder, 'miner-0'), 3).join('\n')
   await until('two nodes answer', { withinMs: 40_000, everyMs: 200, describe }, async () => (await answers()) >= 2)
 })
@@ -115,7 +115,7 @@ test('a dump with half of the nodes and the supervisor dead has the rest, and no
   for (const node of ['miner-0', 'miner-1', 'load-0']) expect(names).toContain(`logs/${node}.log`)
   const read = (name: string): string => readFileSync(join(root, name), 'utf8')
   expect(read('nodes/miner-0/metrics.txt')).toContain('trellis_node_head_height')
-  expect(read('nodes/miner-0/events.txt')).toMatch(/^event: \w+/m)
+  expect(read('nodes/miner-0/events.txt')).toMatch(/^{.*"kind":"\w+"/m)
   expect(JSON.parse(read('nodes/miner-0/status.json'))).toMatchObject({ name: 'miner-0', testnet: 'net' })
   expect(names).not.toContain('nodes/miner-1/metrics.txt')
   expect(read('README.txt')).toMatch(/nodes\/miner-1: the node's answers: .*ECONNREFUSED/)

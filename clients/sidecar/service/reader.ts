@@ -1,6 +1,6 @@
 // Reads the progress of a service, and compares its data with that of a node. It judges nothing.
 import { hashKey, MAX_HASH_CHARS } from '../../../api/hash.ts'
-import { readNodeStatus } from '../../../api/read-node.ts'
+import { MAX_STATUS_BYTES, readNodeStatus } from '../../../api/read-node.ts'
 import {
   isPinned,
   MAX_READING_CHARS,
@@ -12,7 +12,6 @@ import type { ServiceConfig, SidecarConfig } from '../../../api/sidecar-config.t
 import { requestText } from '../../../foundation/http-request.ts'
 import { tryParseJson } from '../../../foundation/json.ts'
 import { truncated } from '../../../foundation/truncated.ts'
-import { MAX_ANSWER_BYTES } from '../../../runtime/http/request-status.ts'
 import { ApiRequests } from '../../generic/api-requests.ts'
 import { commandRunner } from '../../generic/exec-commands.ts'
 import { wrongExpression } from '../../generic/expressions.ts'
@@ -137,7 +136,7 @@ export class ServiceReader {
     const path = height === undefined ? '/status' : `/v1/blocks?from=${height}&limit=1`
     const { status, text } = await requestText(node.statusUrl + path, {
       withinMs: QUERY_WITHIN_MS,
-      maxBytes: MAX_ANSWER_BYTES,
+      maxBytes: MAX_STATUS_BYTES,
     })
     if (status !== 200) throw new Error(`${node.name} answered HTTP ${status}`)
     if (height === undefined) return readNodeStatus(text).recent.find(isSame)?.height

@@ -5,7 +5,7 @@ import { Router } from 'express'
 import { accessVariables, type ChainAccess, type ChainParameters, nodeVariables } from '../../../api/access.ts'
 import type { LinkClass } from '../../../api/link.ts'
 import { fill, placeholdersIn } from '../../../api/placeholders.ts'
-import { readNodeStatus } from '../../../api/read-node.ts'
+import { MAX_STATUS_BYTES, readNodeStatus } from '../../../api/read-node.ts'
 import { isVariableName } from '../../../api/service.ts'
 import type { ServiceConfig, SidecarConfig } from '../../../api/sidecar-config.ts'
 import { requestText } from '../../../foundation/http-request.ts'
@@ -13,7 +13,6 @@ import { pause } from '../../../foundation/pause.ts'
 import { ConfigError } from '../../../runtime/config.ts'
 import { HttpError } from '../../../runtime/http/errors.ts'
 import { textQuery } from '../../../runtime/http/input.ts'
-import { MAX_ANSWER_BYTES } from '../../../runtime/http/request-status.ts'
 import type { NodeControl } from '../../../runtime/http/view.ts'
 import type { LinkRows } from '../../../runtime/links/link-rows.ts'
 import type { ChainApi, ChainApiParts } from '../../observer/chain-api.ts'
@@ -140,7 +139,7 @@ export class ServiceClient {
   /** Returns the parameters of the node's chain; undefined when the signal aborts before. */
   async #untilReady(used: UsedNode, signal: AbortSignal): Promise<ChainParameters | undefined> {
     const get = (path: string) =>
-      requestText(used.statusUrl + path, { signal, withinMs: QUERY_WITHIN_MS, maxBytes: MAX_ANSWER_BYTES })
+      requestText(used.statusUrl + path, { signal, withinMs: QUERY_WITHIN_MS, maxBytes: MAX_STATUS_BYTES })
     for (; !signal.aborted; await pause(POLL_EVERY_MS, signal)) {
       try {
         // In a namespace these requests cross the link of the service. With relays they must wait for it in the same way.

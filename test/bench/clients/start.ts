@@ -4,10 +4,10 @@ import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { SidecarConfig } from '../../../api/sidecar-config.ts'
 import { ClientProcess } from '../../../clients/sidecar/client-process.ts'
+import { askNodes } from '../../../local/ask-nodes.ts'
 import type { TestnetRecord } from '../../../local/record.ts'
 import { nodeConfigFile, readJson } from '../../../local/state-folder.ts'
 import { thisProcess } from '../../../runtime/node-process.ts'
-import { observeNodes } from '../../../sdk/local/node-status.ts'
 import { localConditions } from '../../../testnet/convergence.ts'
 import { hasClient } from '../../clients/testnet.ts'
 import { until } from '../../support/network.ts'
@@ -50,7 +50,7 @@ export const startRows: Bench = async ({ long, trials = long ? 15 : 7, say }) =>
 const launchedAt = ({ dataDir }: SidecarConfig): number => statSync(join(dataDir, 'config/genesis.json')).mtimeMs
 
 async function isConverged({ name, nodes, chain }: TestnetRecord): Promise<boolean> {
-  const now = await observeNodes({ name, nodes: nodes.map(node => ({ ...node, state: 'ready' as const })) })
+  const now = await askNodes({ name, nodes: nodes.map(node => ({ ...node, state: 'ready' as const })) })
   return localConditions(now, chain).some(({ name, holds }) => name === 'Converged' && holds)
 }
 
