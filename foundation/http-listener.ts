@@ -2,7 +2,7 @@
 import { createServer, type RequestListener, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 
-/** A request's head must have arrived by then, and its body by the second. */
+/** A request's head must have arrived by then, and its body by the second. Both are checked as often as the first. */
 const HEADERS_TIMEOUT_MS = 5_000
 const REQUEST_TIMEOUT_MS = 10_000
 export const MAX_CONNECTIONS = 512
@@ -50,7 +50,7 @@ export async function listen(
     {
       requestTimeout: REQUEST_TIMEOUT_MS,
       headersTimeout: HEADERS_TIMEOUT_MS,
-      connectionsCheckingInterval: 1_000,
+      connectionsCheckingInterval: HEADERS_TIMEOUT_MS,
       maxHeaderSize: maxHeaderBytes,
     },
     handler,

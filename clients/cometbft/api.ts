@@ -125,9 +125,10 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   return {
     reportsBlocks: true,
     async head() {
-      const block = isSyncing ? undefined : announced
+      const block = announced
       announced = undefined
-      await batch.load(block)
+      batch.clear()
+      if (!isSyncing) await batch.loadPoll(block)
       const { node_info, sync_info } = await ask('status')
       const { latest_block_hash, latest_block_height, earliest_block_height } = sync_info
       oldest = Math.max(1, earliest_block_height)
@@ -161,6 +162,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       const blocks: ClientBlock[] = []
       for (let low = Math.max(oldest, from); low <= to; low += BLOCKS_PER_REQUEST) {
         const high = Math.min(to, low + BLOCKS_PER_REQUEST - 1)
+        await batch.loadBlocks(low, high)
         const { block_metas } = await ask('blockchain', { minHeight: String(low), maxHeight: String(high) })
         const metas = block_metas.toReversed()
         for (const [index, { block_id, header, num_txs }] of metas.entries()) {

@@ -1,12 +1,19 @@
-// Requests all that the observer reads about a new block in one JSON-RPC batch. An HTTP request costs both ends more CPU
-// time than the calls in it.
+// Requests the calls of one poll or block in one JSON-RPC batch. An HTTP request costs both ends more CPU time than the
+// calls in it.
 
 import { z } from 'zod'
 import type { ApiTarget } from '../observer/api-target.ts'
 import { postJson } from '../observer/json-request.ts'
 import { type CometbftMethod, limits } from './rpc.ts'
 
-const answersSchema = z.array(z.object({ id: z.int(), result: z.unknown().optional() }))
+const answersSchema = z.compile(z.array(z.object({ id: z.int(), result: z.unknown().optional() })))
+
+type Call = [CometbftMethod, object]
+
+const blockCalls = (low: number, high: number): Call[] => [
+  ['blockchain', { minHeight: String(low), maxHeight: String(high) }],
+  ['commit', { height: String(high) }],
+]
 
 export class BlockBatch {
   readonly #target: ApiTarget
@@ -18,18 +25,24 @@ export class BlockBatch {
     this.#target = target
   }
 
-  /** Replaces the results by those for this block, or by none. @throws Error when the client does not answer in time */
-  async load(block: number | undefined): Promise<void> {
+  /** Forgets the results that have not been taken. */
+  clear(): void {
     this.#results.clear()
-    if (block === undefined || this.#isRefused) return
-    const height = String(block)
-    const calls: [CometbftMethod, object][] = [
-      ['status', {}],
-      ['abci_info', {}],
-      ['blockchain', { minHeight: height, maxHeight: height }],
-      ['commit', { height }],
-      ['num_unconfirmed_txs', {}],
-    ]
+  }
+
+  /** Requests what a poll reads, with this new block. @throws Error when the client does not answer in time */
+  loadPoll(block: number | undefined): Promise<void> {
+    const ofBlock: Call[] = block === undefined ? [] : [['abci_info', {}], ...blockCalls(block, block)]
+    return this.#load([['status', {}], ...ofBlock, ['num_unconfirmed_txs', {}]])
+  }
+
+  /** Requests a range of blocks in the same way, unless the poll has. */
+  loadBlocks(low: number, high: number): Promise<void> {
+    return this.#load(blockCalls(low, high))
+  }
+
+  async #load(calls: readonly Call[]): Promise<void> {
+    if (this.#isRefused || this.#results.has(JSON.stringify(calls[0]))) return
     const batch = calls.map(([method, params], id) => ({ jsonrpc: '2.0', id, method, params }))
     try {
       for (const { id, result } of answersSchema.parse(await postJson(this.#target, batch, limits)))
@@ -37,7 +50,7 @@ export class BlockBatch {
     } catch (error) {
       if ((error as Error).name === 'TimeoutError') throw error
       // A node or a proxy may limit batches. Single calls then show whether anything else is wrong.
-      this.#isRefused = true
+      this.#isRefused = (error as NodeJS.ErrnoException).code === undefined
     }
   }
 

@@ -1,6 +1,6 @@
 // The load of a CometBFT node.
 
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { z } from 'zod'
 import type { Submission } from '../../runtime/http/view.ts'
 import type { ApiTarget } from '../observer/api-target.ts'
@@ -17,11 +17,9 @@ const answerSchema = rpcAnswerSchema.extend({
   id: z.int(),
   result: z.object({ code: z.int(), log: z.string() }).optional(),
 })
-/** A batch of one call is answered as a single call. */
-const answersSchema = z.union([z.array(answerSchema), answerSchema.transform(answer => [answer])])
+const answersSchema = z.compile(z.array(answerSchema))
 
-export const cometbftTransactionId = (transaction: Uint8Array): string =>
-  createHash('sha256').update(transaction).digest('hex')
+export const cometbftTransactionId = (transaction: Uint8Array): string => hash('sha256', transaction)
 
 /** Sends the transactions in one request, so at most as many as the node's batch size. @throws Error when the client does not answer */
 export async function broadcast(target: ApiTarget, transactions: readonly Uint8Array[]): Promise<Submission[]> {
@@ -31,7 +29,8 @@ export async function broadcast(target: ApiTarget, transactions: readonly Uint8A
     method: 'broadcast_tx_sync',
     params: { tx: tx.toBase64() },
   }))
-  const answers = answersSchema.parse(await postJson(target, calls, limits))
+  // A batch of one call is answered as a single call.
+  const answers = answersSchema.parse([await postJson(target, calls, limits)].flat())
   return transactions.map((transaction, index) => {
     const id = cometbftTransactionId(transaction)
     // An error of the whole request is its only answer.

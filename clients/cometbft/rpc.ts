@@ -109,6 +109,8 @@ const schemas = {
 export type CometbftMethod = keyof typeof schemas
 type Answer<M extends CometbftMethod> = z.infer<(typeof schemas)[M]>
 
+const compiled = new Map<CometbftMethod, z.ZodType>()
+
 export type CometbftRoundState = Answer<'consensus_state'>['round_state']
 
 /** @throws RpcError, or Error when the node does not answer or answers something else */
@@ -123,7 +125,11 @@ export async function askCometbft<M extends CometbftMethod>(
 
 /** Returns the checked result of a call. @throws ContractError */
 export const parseCometbftAnswer = <M extends CometbftMethod>(method: M, result: unknown): Answer<M> =>
-  parseResult(schemas[method], method, result) as Answer<M>
+  parseResult(
+    compiled.getOrInsertComputed(method, () => z.compile(schemas[method])),
+    method,
+    result,
+  ) as Answer<M>
 
 /**
  * Returns the positions of the transactions that failed, in a block that has `count` of them.

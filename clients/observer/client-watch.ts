@@ -293,9 +293,9 @@ export class ClientWatch {
 
   #arePeersDue(): boolean {
     const { api, connections, now } = this.#parts
+    if (!api.reportsBlocks || now() - this.#peersAt >= PEERS_EVERY_MS) return true
     const carried = connections()
-    const agree = carried?.length === this.#peers?.size && carried?.every(({ id }) => this.#peers?.has(id))
-    return !api.reportsBlocks || !agree || now() - this.#peersAt >= PEERS_EVERY_MS
+    return carried?.length !== this.#peers?.size || !carried?.every(({ id }) => this.#peers?.has(id))
   }
 
   #finalize(block: BlockRef): void {

@@ -168,7 +168,7 @@ export class NodeObserver {
     // It outlives this start of the client, and so must its errors.
     const failed = new AbortController()
     runLoad(
-      { load, sender, isReady, recent, metrics: this.metrics, log },
+      { load, sender, isReady, recent, metrics: this.metrics, log, blockIntervalMs: config.genesis.blockIntervalMs },
       AbortSignal.any([this.#stopped.signal, failed.signal]),
     ).catch(error => {
       failed.abort()

@@ -28,13 +28,15 @@ interface ClientViewParts {
 
 export class ClientView implements NodeReader {
   readonly #given: ClientViewParts
+  readonly #merged = new WeakMap<ClientReading, ClientViewParts & ClientReading>()
 
   constructor(parts: ClientViewParts) {
     this.#given = parts
   }
 
   get #parts(): ClientViewParts & ClientReading {
-    return { ...this.#given, ...this.#given.reading() }
+    const reading = this.#given.reading()
+    return this.#merged.getOrInsertComputed(reading, () => ({ ...this.#given, ...reading }))
   }
 
   get hasOwnNotation(): boolean {

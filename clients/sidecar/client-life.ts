@@ -53,13 +53,16 @@ interface ClientLifeParts extends Pick<ClientProcessParts, 'onEnd'> {
   readonly consensus?: Readonly<{ events: Events; links: LinkRows; home: string; relayPort: number }>
 }
 
+/** One timer serves all clients of this process. It starts with the first, after a time lapse has changed the clocks. */
+let lateness: Lateness | undefined
+
 export class ClientLife {
   readonly host: ProcessHost
   readonly connections: ClientConnections
   /** The nodes that the testnet has now. */
   nodes: SidecarConfig['nodes']
   readonly #parts: ClientLifeParts
-  readonly #lateness = new Lateness(steadyNow)
+  readonly #createdAt = steadyNow()
   readonly #clock: ClientClock
   readonly #observer: NodeObserver
   readonly #links: LinkRows
@@ -73,6 +76,7 @@ export class ClientLife {
 
   constructor(parts: ClientLifeParts) {
     this.#parts = parts
+    lateness ??= new Lateness(steadyNow)
     const { node, config, log, consensus } = parts
     const { listen, announce = listen.host, nodes } = config
     this.nodes = nodes
@@ -250,7 +254,6 @@ export class ClientLife {
   async close(): Promise<void> {
     this.#hostFaults.stop()
     this.#clock.setOffset(undefined)
-    this.#lateness.stop()
     await this.connections.stop()
     this.#links.stop()
   }
@@ -260,7 +263,7 @@ export class ClientLife {
     const [closedPorts, timestamps] = [this.#ports.closed, this.#clock.counts]
     return {
       pid: this.#parts.node.pid,
-      lagMs: Math.round(this.#lateness.worstMs),
+      lagMs: Math.round(lateness!.worstSince(this.#createdAt)),
       ...(dialFailure !== undefined && { dialFailure }),
       ...(closedPorts.length > 0 && { closedPorts }),
       ...(timestamps && { timestamps }),

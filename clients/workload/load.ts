@@ -11,8 +11,8 @@ import type { Log } from '../../runtime/observe/log.ts'
 import type { Metrics } from '../../runtime/observe/metrics.ts'
 
 /** The sender wakes when a whole batch is due, within these limits: a request costs both ends more than a transaction. */
-const TICK_MS = { least: 50, most: 500 }
-/** Transactions that could not be sent for this long are skipped, so that no burst follows a stall. */
+const TICK_MS = { least: 50, most: 500, withSlowBlocks: 1_000 }
+/** Transactions that could not be sent for this long, and for two ticks, are skipped, so that no burst follows a stall. */
 const MAX_BACKLOG_MS = 1_000
 /** Leaves most connections to the client for the questions on which the verdict rests (json-request.ts). */
 const MAX_REQUESTS = 4
@@ -42,6 +42,8 @@ export interface LoadSender {
 export interface ClientLoadParts {
   readonly load: ClientLoad
   readonly sender: LoadSender
+  /** A tick may last as long, because each block then still gets its share. */
+  readonly blockIntervalMs?: number
   /** Whether the client can take transactions now. */
   readonly isReady: () => boolean
   /** The newest blocks of the main chain. */
@@ -74,11 +76,12 @@ export async function runLoad(parts: ClientLoadParts, signal: AbortSignal): Prom
 }
 
 async function keepSending(parts: ClientLoadParts, awaited: Set<string>, signal: AbortSignal): Promise<void> {
-  const { load, sender, isReady, metrics, log } = parts
+  const { load, sender, isReady, metrics, log, blockIntervalMs = 0 } = parts
   const { accounts = load.accounts.length, batch = 1 } = sender
   const idle = Array.from({ length: accounts }, (_, index) => index)
-  const maxDue = 1 + (load.rate * MAX_BACKLOG_MS) / 1_000
-  const tickMs = Math.min(TICK_MS.most, Math.max(TICK_MS.least, (1_000 * Math.min(batch, accounts)) / load.rate))
+  const mostMs = Math.max(TICK_MS.most, Math.min(TICK_MS.withSlowBlocks, blockIntervalMs))
+  const tickMs = Math.min(mostMs, Math.max(TICK_MS.least, (1_000 * Math.min(batch, accounts)) / load.rate))
+  const maxDue = 1 + (load.rate * Math.max(MAX_BACKLOG_MS, 2 * tickMs)) / 1_000
   let [due, requests, warnedAt] = [0, 0, 0]
 
   function count(answer: Submission): void {

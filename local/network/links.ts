@@ -18,6 +18,8 @@ import type { LinkCalls, LinkSupport } from './protocol.ts'
 /** Links between regions have a lease like all rules, which is renewed long before it ends. */
 const REGIONS = { id: 'regions', leaseMs: 3_600_000, renewMs: 600_000 }
 
+/** The renewal of a short fault adds only the time that its injection took. */
+const GRACE_MS = 2_000
 const REPORT_DROPS_MS = 10_000
 
 type Testnet = Pick<TestnetRecord, 'nodes' | 'regionLinks'>
@@ -134,6 +136,7 @@ export class Links implements LinkCalls {
     const agent = Agent.start({
       ...options,
       delays,
+      graceMs: GRACE_MS,
       log: (text, fields) => console.error(node, text, fields),
     })
     this.#agents.set(node, agent)

@@ -50,6 +50,11 @@ export interface AgentDelays {
 export interface AgentOptions {
   /** Longest lease. */
   readonly maxLeaseMs: number
+  /**
+   * The kernel's timeouts end so much later than the leases, so that a small extension needs no `nft`. The agent still
+   * removes a row when its lease ends, so this is only for a namespace that ends with the agent.
+   */
+  readonly graceMs?: number
   /** Absent where the namespace is new and ends with the agent, so that there is nothing to continue. */
   readonly stateFile?: string
   /** The file of the network namespace in which it acts; that of this process when absent. */
@@ -81,7 +86,7 @@ export class Agent {
   private constructor(options: AgentOptions, leases: LeasesState, numbering: Numbering) {
     this.#options = options
     this.#run = toolsIn(options.namespace)
-    this.#rules = new KernelRules(this.#run)
+    this.#rules = new KernelRules(this.#run, options.graceMs)
     this.#leases = new Leases(options, leases)
     this.#numbering = numbering
     this.meters = new AgentMeters(

@@ -24,6 +24,9 @@ export const totalOf = ({ links }: Pick<PartCounts, 'links'>, tallied: keyof Lin
 
 export class KernelRules {
   readonly #run: RunTool
+  readonly #graceMs: number
+  /** When the kernel ends each part, by its key. */
+  readonly #ends = new Map<string, number>()
   #plan: KernelPlan = planKernel([], noNumbers)
   #content: TableContent = emptyTable
   /** The script that declared the table's chains and sets; undefined when unknown. */
@@ -31,7 +34,9 @@ export class KernelRules {
   /** Whether devices may have schedulers of the agent. */
   #scheduled = false
 
-  constructor(run: RunTool) {
+  /** `graceMs`: as in `AgentOptions`. */
+  constructor(run: RunTool, graceMs = 0) {
+    this.#graceMs = graceMs
     this.#run = run
   }
 
@@ -99,17 +104,22 @@ export class KernelRules {
       this.#structure = undefined
       return
     }
-    const script = compileNft(plan, this.#content, clock())
+    // The stages of traffic classes follow each other by their timeouts, so those must be exact.
+    const graceMs = plan.steering.length === 0 ? this.#graceMs : 0
+    const script = compileNft(plan, this.#content, clock() - graceMs)
     const same = script.structure === this.#structure
+    if (same && graceMs > 0 && plan.parts.every(({ key, end }) => end <= (this.#ends.get(key) ?? 0))) return
+    this.#ends.clear()
     try {
       await transact(this.#run, same ? script.members : script.full)
     } catch (error) {
       if (!(error instanceof KernelRefused) || error.missing) throw error
       // Another process may have changed the table: read it and write all of it.
-      await transact(this.#run, compileNft(plan, await readContent(this.#run), clock()).full)
+      await transact(this.#run, compileNft(plan, await readContent(this.#run), clock() - graceMs).full)
     }
     this.#content = script.content
     this.#structure = script.structure
+    for (const { key, end } of plan.parts) this.#ends.set(key, end + graceMs)
   }
 }
 

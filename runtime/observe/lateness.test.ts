@@ -11,6 +11,7 @@ test('reports a blocked event loop, during the block and afterwards', async () =
     expect(lateness.worstMs).toBeGreaterThan(650)
     await delay(20)
     expect(lateness.worstMs).toBeGreaterThan(650)
+    expect(lateness.worstSince(now())).toBeLessThan(650)
   } finally {
     lateness.stop()
   }

@@ -16,7 +16,14 @@ export class Lateness {
 
   /** Milliseconds by which a timer fired late at worst in the last seconds; one that is overdue now counts too. */
   get worstMs(): number {
-    return Math.max(0, this.#now() - this.#due, ...this.#recentTicks().map(({ lateMs }) => lateMs))
+    return this.worstSince(Number.NEGATIVE_INFINITY)
+  }
+
+  /** Returns the same, without the delay before this time. */
+  worstSince(from: number): number {
+    const now = this.#now()
+    const ticks = [...this.#recentTicks(), { at: now, lateMs: now - this.#due }]
+    return Math.max(0, ...ticks.map(({ at, lateMs }) => Math.min(lateMs, at - from)))
   }
 
   stop(): void {

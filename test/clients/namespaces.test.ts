@@ -179,6 +179,15 @@ describe.skipIf(!canRun)('a program that talks over UDP and reports no peers', (
     expect((await end(endsAt - 1)).failure).toBeUndefined()
   })
 
+  test('small extensions of a lease add up, although not each reaches the kernel', full, async () => {
+    await begin()
+    const first = Date.now() + 5_000
+    for (let ms = 0; ms <= 30_000; ms += 1_500) await put({ drop: true }, first + ms)
+    await until('the first timeout has passed', WITHIN_MS, async () => Date.now() > first + 2_500)
+    expect(await ping(1, 100, 1_000)).toEqual([])
+    expect((await end()).failure).toBeUndefined()
+  })
+
   test('the delay line counts what it drops', full, async ({ skip }) => {
     skip(!(await begin()).hasDelayLine, 'this kernel has netem')
     await put({ delayMs: 60_000 })
