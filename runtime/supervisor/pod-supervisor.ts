@@ -26,7 +26,6 @@ import { readinessOf } from '../readiness.ts'
 import { SUPERVISOR_VARIABLE, type SupervisorTerms } from './become-supervisor.ts'
 import { addressWaitFile, killFile, oomKills, terminationLog } from './container.ts'
 import { killDaemons } from './daemons.ts'
-import { answerError } from './requests.ts'
 import { EXIT_UNUSABLE } from './restart-policy.ts'
 import {
   type ActionOptions,
@@ -182,4 +181,12 @@ export async function supervisePod(create: PodNode): Promise<void> {
     rootLog.error('cannot run', { error: (error as Error).message })
     process.exit(EXIT_UNUSABLE)
   }
+}
+
+/** Sends an error in the form of http/app.ts, without loading Express into every pod's supervisor. */
+function answerError(response: ServerResponse, error: unknown): void {
+  const { status, code, message } = error instanceof HttpError ? error : new HttpError('internal', String(error))
+  if (response.headersSent) return void response.destroy()
+  response.writeHead(status, { 'content-type': 'application/json' })
+  response.end(JSON.stringify({ error: { code, message } }))
 }
