@@ -53,7 +53,7 @@ interface ClientLifeParts extends Pick<ClientProcessParts, 'onEnd'> {
   readonly consensus?: Readonly<{ events: Events; links: LinkRows; home: string; relayPort: number }>
 }
 
-/** One timer serves all clients of this process. It starts with the first, after a time lapse has changed the clocks. */
+/** One timer serves all clients of this process. It starts late, because a time lapse first changes the clocks. */
 let lateness: Lateness | undefined
 
 export class ClientLife {

@@ -12,7 +12,7 @@ import type { Metrics } from '../../runtime/observe/metrics.ts'
 
 /** The sender wakes when a whole batch is due, within these limits: a request costs both ends more than a transaction. */
 const TICK_MS = { least: 50, most: 500, withSlowBlocks: 1_000 }
-/** Transactions that could not be sent for this long, and for two ticks, are skipped, so that no burst follows a stall. */
+/** Transactions that are overdue by this and by two ticks are skipped, so that no burst follows a stall. */
 const MAX_BACKLOG_MS = 1_000
 /** Leaves most connections to the client for the questions on which the verdict rests (json-request.ts). */
 const MAX_REQUESTS = 4
