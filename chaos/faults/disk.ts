@@ -8,7 +8,7 @@ import { listed } from '../../foundation/listed.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { plannedSpan } from '../model/timeline.ts'
-import { endsProcess, resyncPromises, storagePromises } from '../model/traits.ts'
+import { endsProcess, restartPromises, resyncPromises } from '../model/traits.ts'
 import type { FaultChoices, WrittenAction } from './choices.ts'
 import { anySize, faultOn, SHORTEST_MS } from './choices.ts'
 import type { FaultEffect } from './effect.ts'
@@ -90,7 +90,7 @@ export const diskFault: FaultType<typeof schema, DiskAction> = {
           searchKind: 'damage',
         }
       : {
-          tests: storagePromises,
+          tests: restartPromises,
           impairs: 'work',
           ...((action.full || action.errors > 0) && { loses: 'failed-writes' }),
           needs: 'disk',

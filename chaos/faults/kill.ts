@@ -1,7 +1,7 @@
 // `kill` ends processes without warning, and may take their pods or their chains too.
 
 import { z } from 'zod'
-import { resyncPromises, storagePromises } from '../model/traits.ts'
+import { restartPromises, resyncPromises } from '../model/traits.ts'
 import { faultOn, inTurn } from './choices.ts'
 import { processEffect } from './families/process-effect.ts'
 import type { Stagger } from './families/processes.ts'
@@ -56,7 +56,7 @@ export const killFault: FaultType<typeof schema, KillAction> = {
   suitsServices: true,
   onOneProcess: 'kill',
   traits: ({ staggerMs, how, wipe }) => ({
-    tests: wipe ? resyncPromises : storagePromises,
+    tests: wipe ? resyncPromises : restartPromises,
     process: 'kill',
     staggerMs,
     // A new pod may have no data.

@@ -10,7 +10,7 @@ import type { RunHistory, Window } from '../history/history.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { nodeIn, type ProcessAim, peersAcross, processIn } from '../model/process-names.ts'
 import type { SelectableNode } from '../model/select.ts'
-import { consensusPromises, storagePromises } from '../model/traits.ts'
+import { consensusPromises, restartPromises } from '../model/traits.ts'
 import type { ActionValues } from '../model/values.ts'
 import { both, type FaultEffect } from './effect.ts'
 import { linkActuator } from './families/links.ts'
@@ -95,7 +95,7 @@ export const oneProcessFault: Pick<
   'traits' | 'canSelect' | 'cut' | 'nodeNames' | 'testnetRules' | 'act' | 'effect'
 > = {
   traits: ({ process, staggerMs }) => ({
-    tests: ['kill', 'restart'].includes(process.does) ? storagePromises : consensusPromises,
+    tests: ['kill', 'restart'].includes(process.does) ? restartPromises : consensusPromises,
     oneProcess: process,
     impairs: 'work',
     leasesHostFault: true,

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { storagePromises } from '../model/traits.ts'
+import { restartPromises } from '../model/traits.ts'
 import { type FaultChoices, faultOn } from './choices.ts'
 import type { Stagger } from './families/processes.ts'
 import { holdDown, lostDataEffect, plainKill, stagger, staggered } from './families/processes.ts'
@@ -42,7 +42,7 @@ export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind:
     resolve: fields => ({ kind: 'powerLoss', ...staggered(fields), ...(fields.torn && { torn: true }) }),
     suitsServices: true,
     traits: ({ staggerMs }) => ({
-      tests: storagePromises,
+      tests: restartPromises,
       process: 'kill',
       loses: 'unsynced-writes',
       needs: 'powerLoss',

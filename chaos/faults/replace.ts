@@ -2,7 +2,7 @@
 // findings: a release that does not start fails them.
 
 import { z } from 'zod'
-import { storagePromises } from '../model/traits.ts'
+import { restartPromises } from '../model/traits.ts'
 import type { Build } from '../target/target.ts'
 import {
   buildFields,
@@ -49,7 +49,7 @@ export const replaceFault: FaultType<typeof schema, Stagger & Build & { readonly
   mayLast: true,
   suitsServices: true,
   traits: ({ staggerMs, keep }, when) => ({
-    tests: storagePromises,
+    tests: restartPromises,
     process: 'replace',
     staggerMs,
     ...(keep && { ends: 'never' }),

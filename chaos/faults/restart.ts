@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { type Maintenance, maintenanceFields, maintenancePlaceholders } from '../../api/maintenance.ts'
 import { placeholdersIn } from '../../api/placeholders.ts'
 import { duration, milliseconds } from '../../api/units.ts'
-import { storagePromises } from '../model/traits.ts'
+import { restartPromises } from '../model/traits.ts'
 import { faultOn, inTurn } from './choices.ts'
 import { processEffect } from './families/process-effect.ts'
 import type { Stagger } from './families/processes.ts'
@@ -65,7 +65,7 @@ export const restartFault: FaultType<typeof schema, RestartAction> = {
   suitsServices: true,
   onOneProcess: 'restart',
   traits: ({ staggerMs, maintenance, loses }) => ({
-    tests: storagePromises,
+    tests: restartPromises,
     process: 'restart',
     ends: 'by-itself',
     staggerMs,

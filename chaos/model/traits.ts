@@ -27,7 +27,7 @@ export const consensusPromises: readonly FindingId[] = [
 /** A node that lost its data by design must also get the old blocks back. */
 export const resyncPromises: readonly FindingId[] = [...consensusPromises, 'history']
 /** A node that starts again from its own data must also have kept its blocks. */
-export const storagePromises: readonly FindingId[] = [...resyncPromises, 'durability']
+export const restartPromises: readonly FindingId[] = [...resyncPromises, 'durability']
 
 /** A trait that is absent does not apply. */
 export interface FaultTraits {

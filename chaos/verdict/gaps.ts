@@ -2,7 +2,7 @@
 
 import { type Finding, type FindingId, findingIds, type Gap, type JudgedGap } from '../../api/verdict.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
-import { type FaultTraits, storagePromises } from '../model/traits.ts'
+import { type FaultTraits, restartPromises } from '../model/traits.ts'
 import { doubts, type NamedResult } from './answer.ts'
 import { knownGaps } from './known-gaps.ts'
 
@@ -24,7 +24,7 @@ function judgeGap(id: Finding['id'], gap: Gap, { acceptGaps = [] }: TestnetFacts
 }
 
 /** Returns a sentence for each gap that the file shows, and that keeps these faults from passing; by default any. */
-export const gapWarnings = (testnet: TestnetFacts, faults: Faults = [{ tests: storagePromises }]): string[] =>
+export const gapWarnings = (testnet: TestnetFacts, faults: Faults = [{ tests: restartPromises }]): string[] =>
   findingIds
     .flatMap(id => knownGaps(testnet, id).map(gap => judgeGap(id, gap, testnet, faults)))
     .flatMap(gap => (gap.status === 'blocking' ? gapSentence(gap) : []))

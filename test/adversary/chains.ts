@@ -36,7 +36,7 @@ export function onChain(story: Story, kind: ChainKind, chance: Chance): Story {
     ...testnet.facts,
     ...promises,
     ...(blocks === 'leader' && { quorum: { numerator: 1, denominator: 2, isMajority: true } as const }),
-    ...(client && client.names !== 'all' && { acceptGaps: ['validators'] }),
+    ...(client && client.names !== 'all' && { acceptGaps: [...(promises.acceptGaps ?? []), 'validators'] }),
     ...(client?.isPolled && chance.is(0.15) && { blockIntervalMs: 250 }),
     // The testnets of other clients do not know their checkpoints.
     checkpointInterval: finality === 'checkpoints' ? epochBlocks : 1,

@@ -180,6 +180,8 @@ export const defects = {
         watcher.reported(node, { at: watcher.now - agoMs, kind: 'equivocation', producer, height: 3 })
     }
     return story(chance, {
+      // A proof against an unknown key must not fail a run, but it leaves a gap.
+      ...(twin === 'stranger' && { promises: { acceptGaps: ['signing'] } }),
       acts: {
         preflight: simulation => twin === 'old' && report(simulation, 1_000),
         ...during(chance, anytime, simulation => report(simulation, 0)),

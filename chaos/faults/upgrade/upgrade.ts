@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { planName, proposalVote } from '../../../api/governance.ts'
 import { duration, milliseconds } from '../../../api/units.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
-import { storagePromises } from '../../model/traits.ts'
+import { restartPromises } from '../../model/traits.ts'
 import { buildFields, buildServerRules, localBuildRules, namesBuild, withBuildPrograms } from '../families/builds.ts'
 import type { FaultType } from '../fault-type.ts'
 import { beginUpgrade, runUpgrade } from './act.ts'
@@ -73,7 +73,7 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
   }),
   mayLast: true,
   traits: action => ({
-    tests: storagePromises,
+    tests: restartPromises,
     halt: { height: action.height, backWithinMs: action.backWithinMs },
     ends: 'never',
     extraMs: (pace, faultsMs) => haltWithinMs(action, pace, faultsMs) + (action.backWithinMs ?? 0),
