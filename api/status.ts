@@ -103,6 +103,7 @@ export const experimentPhases = [
   'Aborted',
 ] as const
 
+export const faultStates = ['waiting', 'injecting', 'active', 'lifting', 'over', 'failed'] as const
 /** Phases of experiments that are over. */
 export const endPhases = ['Passed', 'Failed', 'Inconclusive', 'Aborted'] as const satisfies readonly ExperimentPhase[]
 export type ExperimentPhase = (typeof experimentPhases)[number]
@@ -125,8 +126,9 @@ const VERDICT_HEADINGS = 6
 
 /**
  * The operator and the runner write different fields. The operator: conditions, plan, waitingSince, runs. The runner: faults,
- * healTime, deepestReorg, attack, cause, verdict, fidelity, record, evidence, startedAt. Phase, reason, message and endedAt: the operator until the runner
- * has started, then the runner, and the operator again if the runner ended without a result.
+ * healTime, deepestReorg, attack, fidelity, record, evidence, startedAt, dueAt. Phase, reason, message, endedAt, cause
+ * and verdict: the operator until the runner has started, then the runner, and the operator again if the runner ended
+ * without a result.
  */
 export const experimentStatusSchema = z
   .strictObject({
@@ -150,6 +152,7 @@ export const experimentStatusSchema = z
       ),
     message: z.string().max(MAX_CONDITION_MESSAGE_CHARS).optional().describe('The cause of the phase, for people.'),
     startedAt: time.optional().describe('When the faults began.'),
+    dueAt: time.optional().describe('When the wait that `message` names ends or times out, if that is known.'),
     endedAt: time.optional().describe('When the experiment ended.'),
     waitingSince: time.optional().describe('When the experiment began to wait for its testnet.'),
     plan: z
@@ -197,6 +200,8 @@ export const experimentStatusSchema = z
         z.strictObject({
           name: faultName,
           targets,
+          state: z.enum(faultStates).optional().describe('How far the fault has come.'),
+          dueAt: time.optional().describe('When an active fault is to be lifted.'),
           repetition: z
             .int()
             .min(1)

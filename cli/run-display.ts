@@ -1,5 +1,5 @@
 // Shows a running experiment on stderr: a block that is redrawn on a terminal, elsewhere a line when something changed.
-import type { RunProgress } from '../chaos/runner/progress.ts'
+import type { RunProgress } from '../chaos/progress/progress.ts'
 import type { ProgressDisplay } from './progress.ts'
 import type { Terminal } from './terminal.ts'
 import { progressBlock, progressLine } from './views/chaos-progress.ts'

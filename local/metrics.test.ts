@@ -1,15 +1,21 @@
 // The supervisor's metrics over HTTP, with nodes that answer and a silent one.
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { compile } from '../chaos/faults/compile.ts'
+import { journalInto } from '../chaos/journal/lines.ts'
+import { runLength } from '../chaos/model/run-length.ts'
+import { verdictJson } from '../chaos/report/json.ts'
+import { judge } from '../chaos/verdict/judge.ts'
 import type { RunningServer } from '../foundation/http-listener.ts'
 import { servePlain } from '../foundation/plain-server.ts'
+import { healthyRun } from '../test/fixtures/chaos/recorded-runs.ts'
 import { claimTestnet } from './experiment-claim.ts'
-import { ProgressWriter } from './experiment-progress.ts'
 import { type LocalMetrics, serveMetrics } from './metrics.ts'
 import type { NodeRecord, TestnetRecord } from './record.ts'
+import { listRun } from './runs.ts'
 
 const ref = (height: number) => ({ hash: `h${height}`, height })
 const status = (name: string, height: number) => ({
@@ -83,31 +89,54 @@ test('a silent node does not delay the scrape, and is in no head group', async (
   expect(text).toContain(`trellis_testnet_finalized_height{${own}} 6`)
 })
 
+function claim(experiment: string): () => void {
+  const got = claimTestnet(folder, experiment)
+  if (!('release' in got)) throw new Error('the testnet is already claimed')
+  return got.release
+}
+
+/** Lists a run whose journal has its first entry. */
+function openJournal(name: string) {
+  const paths = { journal: join(folder, `${name}.jsonl`), verdict: join(folder, `${name}.json`) }
+  const { append } = journalInto(line => appendFileSync(paths.journal, line))
+  append({ kind: 'run', record: healthyRun() })
+  listRun(folder, paths)
+  return { append, ...paths }
+}
+
 test('an experiment is shown from its claim on, and counted once when it is over', async () => {
-  const claim = claimTestnet(folder, 'cut')
-  if (!('release' in claim)) throw new Error('the testnet is already claimed')
+  const release = claim('cut')
   expect(await scrape(0.4)).toContain(`trellis_experiment_active{${own},experiment="cut",phase="Pending"} 1`)
-  const reported = { experiment: 'cut', pid: process.pid, startedAt: 5, message: '', until: null, faults: [] }
-  const run = { fidelity: 'userspace', endsBy: 7_000, timeline: [] }
-  const progress = (more: object) =>
-    writeFileSync(join(folder, 'progress.json'), JSON.stringify({ ...reported, ...run, ...more }))
-  progress({ phase: 'heal', verdict: null, outcome: null })
+  const { append, verdict } = openJournal('cut')
+  expect(await scrape(0.4)).toContain(`trellis_experiment_active{${own},experiment="cut",phase="SteadyState"} 1`)
+  append({ kind: 'wait', phase: 'heal', message: 'one head', until: null })
   const during = await scrape(0.4)
   expect(during).toContain(`trellis_experiment_active{${own},experiment="cut",phase="Healing"} 1`)
-  expect(during).toContain(`trellis_experiment_end_timestamp_seconds{${own},experiment="cut"} 7`)
-  progress({ phase: 'passed', verdict: [], outcome: { verdict: 'passed', healMs: 1_500 } })
-  claim.release()
+  const { experiment, testnet } = healthyRun()
+  const { restMs } = runLength(experiment, compile(experiment, testnet.nodes), testnet)
+  // The faults begin after 20 s, and the judge gets 10 s.
+  expect(during).toContain(`trellis_experiment_end_timestamp_seconds{${own},experiment="cut"} ${30 + restMs / 1_000}`)
+  append({ kind: 'end' })
+  writeFileSync(verdict, verdictJson(judge(healthyRun())))
+  release()
   for (let scrapes = 0; scrapes < 2; scrapes++) {
     const after = await scrape(0.4)
     expect(after).not.toContain('trellis_experiment_active{')
     expect(after).toContain(`trellis_experiments_total{${own},verdict="passed"} 1`)
-    expect(after).toContain(`trellis_experiment_heal_seconds_sum{${own}} 1.5`)
+    expect(after).toContain(`trellis_experiment_heal_seconds_sum{${own}} 0.85`)
   }
 })
 
-test('a run is counted although the next one has replaced its result before anybody read it', async () => {
-  for (const name of ['first', 'queued'])
-    new ProgressWriter(folder, name, { steadyMs: 0, restMs: 0 }, 'userspace').close(undefined, true)
-  for (let scrapes = 0; scrapes < 2; scrapes++)
-    expect(await scrape(0.4)).toContain(`trellis_experiments_total{${own},verdict="aborted"} 2`)
+test('all runs between two scrapes are counted, and one without a verdict as inconclusive', async () => {
+  for (const name of ['first', 'queued', 'killed']) {
+    const release = claim(name)
+    const { append } = openJournal(name)
+    if (name !== 'killed') append({ kind: 'end', isRequested: true })
+    release()
+  }
+  for (let scrapes = 0; scrapes < 2; scrapes++) {
+    const text = await scrape(0.4)
+    expect(text).toContain(`trellis_experiments_total{${own},verdict="aborted"} 2`)
+    expect(text).toContain(`trellis_experiments_total{${own},verdict="inconclusive"} 1`)
+  }
 })

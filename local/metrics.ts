@@ -7,9 +7,8 @@ import { registerMetrics } from '../foundation/metrics-registry.ts'
 import { metricsAnswer, servePlain } from '../foundation/plain-server.ts'
 import { OutsideMetrics } from '../testnet/outside-metrics.ts'
 import { askNodes } from './ask-nodes.ts'
-import { claimed } from './experiment-claim.ts'
-import { readProgress } from './experiment-progress.ts'
-import { localOutcomeOf, runKey, seenExperiment, seenTestnet } from './outside-view.ts'
+import { localOutcomeOf, seenExperiment, seenTestnet } from './outside-view.ts'
+import { ListedRuns } from './runs.ts'
 import type { Supervisor } from './supervisor.ts'
 
 /**
@@ -20,8 +19,6 @@ const MAX_ASK_MS = 5_000
 const MIN_ASK_MS = 100
 /** Share of the scraper's timeout that these requests may take. */
 const ASK_SHARE = 0.5
-/** Interval at which the progress of experiments is read. No run is shorter. */
-const POLL_MS = 1_000
 
 export interface LocalMetrics {
   readonly port: number
@@ -33,26 +30,15 @@ export async function serveMetrics(folder: string, supervisor: Pick<Supervisor, 
   const metrics = registerMetrics(testnetMetrics)
   const outside = new OutsideMetrics(metrics)
   const { name } = supervisor.record
-  const read = () => {
-    const running = claimed(folder)
-    const progress = readProgress(folder)
-    const outcomes = new Map([
-      ...(progress?.previous
-        ? [[runKey(progress.previous), localOutcomeOf(name, progress.previous, undefined)] as const]
-        : []),
-      ...(progress ? [[runKey(progress), localOutcomeOf(name, progress, running)] as const] : []),
-    ])
-    return { outcomes, experiment: seenExperiment(name, running, progress) }
-  }
+  const runs = new ListedRuns(folder)
   // A run that ended under an earlier supervisor is not counted again.
-  let counted = read().outcomes
+  let counted = new Set(runs.read().ended)
   const poll = () => {
-    const { outcomes, experiment } = read()
-    for (const [key, outcome] of outcomes) if (outcome && !counted.get(key)) outside.count(outcome)
-    if (outcomes.size > 0) counted = outcomes
-    return experiment
+    const { claim, running, ended } = runs.read()
+    for (const run of ended) if (!counted.has(run)) outside.count(localOutcomeOf(name, run.follow(), run.readVerdict()))
+    counted = new Set(ended)
+    return claim && seenExperiment(name, claim.experiment, running?.follow())
   }
-  const timer = setInterval(poll, POLL_MS)
   const names = new BranchNames()
   let askMs = MAX_ASK_MS
   metrics.onScrape(async () => {
@@ -64,19 +50,12 @@ export async function serveMetrics(folder: string, supervisor: Pick<Supervisor, 
       experiments: experiment ? [experiment] : [],
     })
   })
-  const server = await servePlain('127.0.0.1', 0, {
+  return await servePlain('127.0.0.1', 0, {
     '/metrics': async request => {
       askMs = askWithinMs(request)
       return metricsAnswer(await metrics.scrape())
     },
   })
-  return {
-    port: server.port,
-    close: async () => {
-      clearInterval(timer)
-      await server.close()
-    },
-  }
 }
 
 /** Derived from the timeout that Prometheus sends with each scrape. */

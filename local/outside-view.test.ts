@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { NodeStatus } from '../api/observation.ts'
-import type { StoredProgress } from './experiment-progress.ts'
-import { localOutcomeOf, seenExperiment, seenTestnet } from './outside-view.ts'
+import { seenTestnet } from './outside-view.ts'
 import type { NodeRecord } from './record.ts'
 
 /** `side`: makes the node follow a separate chain. */
@@ -51,47 +50,5 @@ describe('a testnet of this machine', () => {
     const seen = seenTestnet(record({ a: 'ready', b: 'paused' }), round(1, ['a', status('a', 10)], ['b', null]))
     expect(seen).toMatchObject({ desired: 2, ready: 1, heights: [{ head: 10, finalized: 4 }] })
     expect(holding(seen)).not.toContain('Provisioned')
-  })
-})
-
-describe('an experiment on it', () => {
-  const fault = (state: string) => ({ name: state, state, until: null, targets: 2, sides: [], members: [] })
-  const reported = (more: Partial<StoredProgress> = {}): StoredProgress => ({
-    experiment: 'cut',
-    pid: 7,
-    startedAt: 1,
-    fidelity: 'userspace',
-    phase: 'inject',
-    message: '',
-    until: null,
-    endsBy: 5_000,
-    faults: [fault('waiting'), fault('active'), fault('lifting'), fault('over')],
-    verdict: null,
-    outcome: null,
-    timeline: [],
-    ...more,
-  })
-  const running = { experiment: 'cut', pid: 7 }
-  const over = {
-    verdict: [] as string[],
-    outcome: { verdict: 'passed', healMs: 1_200 },
-  } satisfies Partial<StoredProgress>
-
-  test('is shown while it runs', () => {
-    const of = { namespace: 'local', testnet: 'net', experiment: 'cut' }
-    expect(seenExperiment('net', running, reported())).toEqual({ ...of, phase: 'Injecting', faults: 2, endsAt: 5_000 })
-    // The stored progress belongs to an earlier run.
-    const pending = { ...of, phase: 'Pending', faults: 0, endsAt: undefined }
-    expect(seenExperiment('net', running, reported({ pid: 6 }))).toEqual(pending)
-    expect(seenExperiment('net', running, undefined)).toEqual(pending)
-    expect(seenExperiment('net', running, reported(over))).toBeUndefined()
-    expect(seenExperiment('net', undefined, reported())).toBeUndefined()
-  })
-
-  test('has an outcome when it is over', () => {
-    const of = { namespace: 'local', testnet: 'net' }
-    expect(localOutcomeOf('net', reported(), running)).toBeUndefined()
-    expect(localOutcomeOf('net', reported(over), running)).toEqual({ ...of, verdict: 'passed', healMs: 1_200 })
-    expect(localOutcomeOf('net', reported(), undefined)).toEqual({ ...of, verdict: 'inconclusive', healMs: undefined })
   })
 })

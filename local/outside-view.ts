@@ -1,13 +1,15 @@
 // Collects the values of the metrics in api/metrics/testnet.ts for a testnet of this machine. Pure.
 import { followsChain } from '../api/roles.ts'
+import type { Verdict } from '../api/verdict.ts'
 import { BranchNames } from '../chaos/model/branches.ts'
-import { experimentPhaseOf } from '../chaos/runner/run-phase.ts'
+import type { ProgressFold } from '../chaos/progress/fold.ts'
+import { experimentPhaseOf } from '../chaos/progress/run-phase.ts'
+import { attackFiguresOf } from '../chaos/report/attack-figures.ts'
+import { figureOf } from '../chaos/report/outcome.ts'
 import { localConditions, type Observation } from '../testnet/convergence.ts'
 import { followers, statusBranches } from '../testnet/head-groups.ts'
 import type { RunOutcome } from '../testnet/outside-metrics.ts'
 import type { SeenExperiment, SeenTestnet } from '../testnet/outside-view.ts'
-import type { ExperimentClaim } from './experiment-claim.ts'
-import type { StoredProgress, StoredRun } from './experiment-progress.ts'
 import type { TestnetRecord } from './record.ts'
 
 /** Value of the label `namespace`. */
@@ -33,37 +35,24 @@ export function seenTestnet(
   }
 }
 
-/** The running experiment; undefined when there is none, or it has reported its end. */
-export function seenExperiment(
-  testnet: string,
-  running: Pick<ExperimentClaim, 'experiment' | 'pid'> | undefined,
-  progress: StoredProgress | undefined,
-): SeenExperiment | undefined {
-  if (!running) return undefined
-  const own = progress?.pid === running.pid && progress.experiment === running.experiment ? progress : undefined
-  if (own?.verdict) return undefined
-  const phase =
-    own && own.phase in experimentPhaseOf ? experimentPhaseOf[own.phase as keyof typeof experimentPhaseOf] : 'Pending'
+/** Returns the figures of the running experiment. It has no `fold` until its journal begins. */
+export function seenExperiment(testnet: string, experiment: string, fold: ProgressFold | undefined): SeenExperiment {
+  const { phase, faults = [] } = fold?.read() ?? {}
   return {
     namespace: LOCAL_NAMESPACE,
     testnet,
-    experiment: running.experiment,
-    phase,
-    faults: (own?.faults ?? []).filter(({ state }) => state === 'active' || state === 'lifting').length,
-    endsAt: own?.endsBy,
+    experiment,
+    phase: phase ? experimentPhaseOf[phase] : 'Pending',
+    faults: faults.filter(({ state }) => state === 'active' || state === 'lifting').length,
+    endsAt: fold?.endsBy(),
   }
 }
 
-/** Identifies a run. */
-export const runKey = ({ experiment, pid, startedAt }: StoredRun): string => `${experiment} ${pid} ${startedAt}`
-
-/** The outcome of the run; undefined while it is running. It is inconclusive when its process died. */
-export function localOutcomeOf(
-  testnet: string,
-  progress: StoredRun,
-  running: Pick<ExperimentClaim, 'pid'> | undefined,
-): RunOutcome | undefined {
-  const of = { namespace: LOCAL_NAMESPACE, testnet }
-  if (progress.outcome) return { ...of, ...progress.outcome, healMs: progress.outcome.healMs ?? undefined }
-  return running?.pid === progress.pid ? undefined : { ...of, verdict: 'inconclusive', healMs: undefined }
-}
+/** Returns the outcome of a run that has ended. It is inconclusive when its process died. */
+export const localOutcomeOf = (testnet: string, fold?: ProgressFold, verdict?: Verdict): RunOutcome => ({
+  namespace: LOCAL_NAMESPACE,
+  testnet,
+  verdict: fold?.read().isAborted ? 'aborted' : (verdict?.result ?? 'inconclusive'),
+  healMs: verdict && figureOf(verdict, 'healed', 'tookMs'),
+  attack: verdict && attackFiguresOf(verdict),
+})

@@ -2,7 +2,7 @@
 //   <root>/<testnet>/testnet.json       the record (record.ts), 0600: it holds the seed of the keys
 //   <root>/<testnet>/control.json       address and token of the supervisor's control endpoint, 0600
 //   <root>/<testnet>/experiment.json    which process runs an experiment on it, while one does
-//   <root>/<testnet>/progress.json      progress of that experiment, or the result of the last one
+//   <root>/<testnet>/runs.jsonl         where each experiment has its journal and its verdict (runs.ts)
 //   <root>/<testnet>/run-times          when each experiment began and ended, one a line
 //   <root>/<testnet>/prometheus-targets.json  addresses of its metrics, for Prometheus (targets-file.ts)
 //   <root>/<testnet>/supervisor.log     output of the supervisor
@@ -33,7 +33,7 @@ export const testnetFolder = (root: string, testnet: string): string => join(roo
 export const recordFile = (folder: string): string => join(folder, 'testnet.json')
 export const controlFile = (folder: string): string => join(folder, 'control.json')
 export const experimentFile = (folder: string): string => join(folder, 'experiment.json')
-export const progressFile = (folder: string): string => join(folder, 'progress.json')
+export const runListFile = (folder: string): string => join(folder, 'runs.jsonl')
 export const runTimesFile = (folder: string): string => join(folder, 'run-times')
 export const targetsFile = (folder: string): string => join(folder, 'prometheus-targets.json')
 export const supervisorLog = (folder: string): string => join(folder, 'supervisor.log')

@@ -12,9 +12,10 @@ import type { Verdict } from '../api/verdict.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import type { JournalSink } from '../chaos/journal/entries.ts'
 import type { RunRecord } from '../chaos/journal/record.ts'
-import type { RunProgress } from '../chaos/runner/progress.ts'
+import type { RunProgress } from '../chaos/progress/progress.ts'
 import type { ProvisionOptions } from '../local/provision.ts'
 import type { TestnetRecord } from '../local/record.ts'
+import type { RunPaths } from '../local/runs.ts'
 import type { EndCause } from '../local/supervise.ts'
 import type { Lifetime } from '../local/supervisor-process.ts'
 import type { ExperimentFile, TestnetFile } from './documents.ts'
@@ -168,7 +169,9 @@ export interface RunRequest extends Pick<PlannedRun, 'testnet' | 'experiment'> {
   /** Whether the folder gets the logs even if the run passes. */
   readonly keepsLogs?: boolean | undefined
   /** Begins the journal in the run's folder. `run` provides it, for a driver whose runner is in this process. */
-  readonly openJournal?: (origin: RunOrigin) => JournalSink
+  readonly openJournal?: (origin: RunOrigin) => JournalSink & { readonly paths: RunPaths | undefined }
+  /** The same for a runner in another process that has no secrets. Returns the function that appends its text. */
+  readonly openJournalFile?: () => (text: string) => void
   /** Where a copy of the record is stored. */
   readonly recordFile?: string | undefined
   /** In the simulator all random choices follow from it. It is that of the testnet by default. */
@@ -200,8 +203,8 @@ export type Recording = (
   readonly secrets?: readonly string[]
   /** The folder to which the paths in the testnet are relative; absent where they are not those of this machine. */
   readonly testnetFolder?: string
-  /** Frees the testnet for the next run. The verdict is undefined when the judge threw. */
-  close?(verdict: Verdict | undefined): void | Promise<void>
+  /** Frees the testnet for the next run. */
+  close?(): void | Promise<void>
 }
 
 export type RunOrigin = Pick<Recording, 'secrets' | 'testnetFolder'>

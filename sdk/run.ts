@@ -38,16 +38,16 @@ export async function run(
 ): Promise<EndedRun> {
   const keeper = new EvidenceKeeper(driver.runsFolder, request, progress)
   const openJournal = (origin: RunOrigin) => keeper.openJournal(origin)
-  const recording = await driver.record({ ...request, openJournal }, progress, signal).catch(error => {
-    if (error instanceof PreflightFailed) keeper.discard()
+  const openJournalFile = () => keeper.openJournalFile()
+  const recording = await driver.record({ ...request, openJournal, openJournalFile }, progress, signal).catch(error => {
+    keeper.closeJournal()
+    if (error instanceof PreflightFailed || error?.cause instanceof PreflightFailed) keeper.discard()
     throw error
   })
-  let result: EndedRun | undefined
   try {
-    result = await concludeRun(driver.runsFolder, request, recording, progress, keeper)
-    return result
+    return await concludeRun(driver.runsFolder, request, recording, progress, keeper)
   } finally {
-    await recording.close?.(result?.verdict)
+    await recording.close?.()
   }
 }
 

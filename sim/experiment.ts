@@ -3,11 +3,10 @@
 import { createHash } from 'node:crypto'
 import { hasCome, type JoinTime } from '../api/join-time.ts'
 import { seedOf } from '../api/testnet.ts'
-import type { JournalSink } from '../chaos/journal/entries.ts'
+import type { JournalEntry, JournalSink } from '../chaos/journal/entries.ts'
 import { journalInto } from '../chaos/journal/lines.ts'
 import type { Experiment } from '../chaos/model/values.ts'
 import { nodeFaultStores } from '../chaos/runner/node-fault-stores.ts'
-import type { RunProgress } from '../chaos/runner/progress.ts'
 import { recordExperiment } from '../chaos/runner/run.ts'
 import type { SimulationJob } from '../chaos/runner/simulation-job.ts'
 import { NodeClient, type NodeEndpoint } from '../chaos/target/node-client.ts'
@@ -31,12 +30,8 @@ export class NodeNotReady extends Error {
   override readonly name = 'NodeNotReady'
 }
 
-/** Returns the journal of the run. @throws PreflightFailed when the experiment cannot begin, NodeNotReady */
-export async function runInWorld(
-  world: World,
-  job: SimulationJob,
-  onProgress: (progress: RunProgress) => void,
-): Promise<string> {
+/** Passes the journal to `write` as the run goes. @throws PreflightFailed when the experiment cannot begin, NodeNotReady */
+export async function runInWorld(world: World, job: SimulationJob, write: (text: string) => void): Promise<void> {
   const target = targetOf(world)
   const start = (name: string): void => void world.command(name, { kind: 'start' })
   const later = new Map(target.testnet.nodes.flatMap(({ name, joins }) => (joins ? [[name, joins] as const] : [])))
@@ -44,19 +39,31 @@ export async function runInWorld(
   for (const { name } of first) start(name)
   await Promise.all(first.map(ready))
   void join(later, first, start)
-  const lines: string[] = []
-  const { append } = journalInto(line => lines.push(line))
-  // The hash of the run comes before its end.
-  const journal: JournalSink = { append: entry => (entry.kind === 'end' ? entry : append(entry)) }
-  await recordExperiment({ target, journal, experiment: seededExperiment(job), onProgress })
+  const digest = createHash('sha256')
+  let unwritten = ''
+  const lines = journalInto(line => {
+    unwritten += line
+  })
+  const append = (entry: JournalEntry): void => {
+    lines.append(entry.kind === 'run' ? { ...entry, record: { ...entry.record, injector: 'simulated' } } : entry)
+    // These are many, and go with the next round.
+    if (entry.kind === 'event' || entry.kind === 'recent') return
+    digest.update(unwritten)
+    write(unwritten)
+    unwritten = ''
+  }
+  const journal: JournalSink = {
+    append: entry => {
+      // The hash of the run comes before its end.
+      if (entry.kind !== 'end') append(entry)
+      return entry
+    },
+  }
+  await recordExperiment({ target, journal, experiment: seededExperiment(job) })
   const checksums = await Promise.all(target.nodes.map(({ name }) => world.command(name, { kind: 'checksum' })))
-  const hash = createHash('sha256')
-    .update(lines.join('') + JSON.stringify(checksums))
-    .digest('hex')
-    .slice(0, HASH_DIGITS)
-  append({ kind: 'facts', facts: { injector: 'simulated', simulation: { seed: job.seed, hash } } })
+  const hash = digest.copy().update(JSON.stringify(checksums)).digest('hex').slice(0, HASH_DIGITS)
+  append({ kind: 'facts', facts: { simulation: { seed: job.seed, hash } } })
   append({ kind: 'end' })
-  return lines.join('')
 }
 
 /** Another seed than the testnet's own also changes which nodes the faults choose. */

@@ -7,8 +7,8 @@ import 'zod/compile'
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'
-import { onOtherClock, type RunProgress } from '../chaos/runner/progress.ts'
 import {
+  JOURNAL_FD,
   OWN_FAILURE_CODE,
   type SimulationJob,
   type SimulationListener,
@@ -28,8 +28,6 @@ import { World } from './world.ts'
 import { writeFully } from './write-fully.ts'
 
 const MAX_LOGGED = 20
-/** The time between two reports of progress, in real time. */
-const TELL_EVERY_MS = 200
 const ALIVE_EVERY_MS = 1_000
 
 const realMs = (): number => Number(process.hrtime.bigint() / 1_000_000n)
@@ -38,18 +36,8 @@ const logged: string[] = []
 
 const parent = connectRpc<SimulationListener>(ipcChannel(process), { simulate } satisfies SimulatorCalls)
 
-let toldAt = 0
-function tell(progress: RunProgress): void {
-  if (realMs() - toldAt < TELL_EVERY_MS) return
-  toldAt = realMs()
-  parent.notify(
-    'alive',
-    onOtherClock(progress, time => time - Date.now()),
-  )
-}
-
 const alive = { virtualMs: 0, realMs: 0 }
-/** Tells the parent that virtual time moves, also while a large testnet starts and the runner has nothing to report. */
+/** Tells the parent that virtual time moves. */
 function showLife(): void {
   const virtualMs = Math.floor(virtualNow())
   if (virtualMs === alive.virtualMs) return
@@ -84,19 +72,25 @@ function prepare(job: SimulationJob): World {
   return world
 }
 
-async function simulate(job: SimulationJob): Promise<string> {
+async function simulate(job: SimulationJob): Promise<number> {
   const result = await playJob(job).catch(fail)
   if (result instanceof PreflightFailed) throw result
   return result
 }
 
-async function playJob(job: SimulationJob): Promise<string | PreflightFailed> {
+async function playJob(job: SimulationJob): Promise<number | PreflightFailed> {
   const world = prepare(job)
-  let result: string | PreflightFailed | undefined
+  let chars = 0
+  const write = (text: string): void => {
+    writeFully(JOURNAL_FD, text)
+    chars += text.length
+  }
+  let result: number | PreflightFailed | undefined
   if (job.logFile !== undefined) writeFileSync(job.logFile, '')
   schedule(runnerProcess, 0, async () => {
     try {
-      result = await runInWorld(world, job, tell)
+      await runInWorld(world, job, write)
+      result = chars
     } catch (error) {
       if (!(error instanceof PreflightFailed)) fail(error, error instanceof NodeNotReady ? 1 : OWN_FAILURE_CODE)
       result = error

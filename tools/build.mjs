@@ -135,7 +135,7 @@ await bundleInParts('node')
 await bundle({
   entryPoints: {
     'node-webrtc': '@libp2p/webrtc',
-    ...entryPointsOf('lease-worker'),
+    ...entryPointsOf('lease-worker', 'judge-worker'),
     ...entryPointsOf('keeper'),
     ...entryPointsOf('pod-main', 'throttle-child', 'signature-worker', 'execution', 'operator', 'runner', 'agent'),
     ...entryPointsOf('results'),

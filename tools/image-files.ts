@@ -136,6 +136,7 @@ writeNotices('node', join(target, 'node'), [...nodePrograms, ...NATIVE_PACKAGES]
 const operatorPrograms = [
   'operator',
   'lease-worker',
+  'judge-worker',
   'runner',
   'results',
   'trellis-search',

@@ -27,7 +27,17 @@ export type ImageName = (typeof imageNames)[number]
 /** Bundles in each image (tools/image-files.ts). */
 const programs: Readonly<Record<ImageName, readonly string[]>> = {
   node: ['node', 'sidecar', 'execution', 'pod-main', 'throttle-child', 'keeper', 'signature-worker'],
-  operator: ['operator', 'lease-worker', 'runner', 'results', 'trellis-search', 'trellis-host', 'trellis', 'sim'],
+  operator: [
+    'operator',
+    'lease-worker',
+    'judge-worker',
+    'runner',
+    'results',
+    'trellis-search',
+    'trellis-host',
+    'trellis',
+    'sim',
+  ],
   agent: ['agent'],
 }
 

@@ -34,7 +34,7 @@ const packageFiles = [
   'LICENSE',
 ]
 /** The package has every other program that tools/build.mjs bundles. */
-const onlyInImages = ['operator', 'lease-worker', 'runner', 'results', 'trellis-search', 'agent']
+const onlyInImages = ['operator', 'lease-worker', 'judge-worker', 'runner', 'results', 'trellis-search', 'agent']
 
 /**
  * Builds the programs, and writes the package to `file`, a .tgz that npm can install or publish. With `namesClone` it is meant for

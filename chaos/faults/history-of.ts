@@ -2,10 +2,11 @@
 
 import type { RunHistory } from '../history/history.ts'
 import { historyUnder } from '../history/history.ts'
-import type { Observations } from '../history/observations.ts'
+import type { Observations, ObservedPart } from '../history/observations.ts'
 import { oncePerHistory } from '../history/once.ts'
+import type { RunRound } from '../history/rounds.ts'
 import { withServicesAsNodes } from '../history/services.ts'
-import type { RunRecord } from '../journal/record.ts'
+import type { RunRecord, Sample, StatusDigest } from '../journal/record.ts'
 import { withoutAction } from '../model/link-rules.ts'
 import { compile } from './compile.ts'
 
@@ -13,7 +14,7 @@ import { compile } from './compile.ts'
  * Returns the history of a run. With `side`, the other nodes count as stopped and their samples are left out. `known` has read a part
  * of the same record, and is extended. That puts the histories out of date that were made with it before.
  */
-export function historyOf(recorded: RunRecord, side?: ReadonlySet<string>, known?: Observations): RunHistory {
+export function historyOf(recorded: RunRecord, side?: ReadonlySet<string>, known?: ObservedPart): RunHistory {
   const faults = compile(recorded.experiment, recorded.testnet.nodes, recorded.starts)
   return historyUnder(
     faults.map(fault => (fault.isOnServices ? withoutAction(fault) : fault)),
@@ -21,6 +22,36 @@ export function historyOf(recorded: RunRecord, side?: ReadonlySet<string>, known
     side,
     known,
   )
+}
+
+/**
+ * Returns the history of a run as if it had begun with this round, in which the network had healed from all faults
+ * that were over. It lacks earlier causes and excuses, so no verdict may rest on it.
+ */
+export function historySince(record: RunRecord, known: Observations, { round, at: from }: RunRound): RunHistory {
+  const windows = record.windows.filter(({ endedAt }) => (endedAt ?? from) >= from)
+  const faults = record.experiment.faults.filter(({ name }) => windows.some(({ fault }) => fault === name))
+  const recent: RunRecord = {
+    ...record,
+    experiment: { ...record.experiment, faults },
+    phases: record.phases.map(({ phase, at }) => ({ phase, at: Math.max(at, from) })),
+    windows,
+    samples: samplesSince(record, round),
+    exits: record.exits?.filter(({ at }) => at >= from),
+    gaps: record.gaps.filter(({ to }) => to >= from),
+  }
+  return historyOf(recent, undefined, known.since(from))
+}
+
+/** Returns the samples from a round on. Those of that round get the validators that they leave out as unchanged. */
+function samplesSince({ samples }: RunRecord, round: number): Sample[] {
+  const first = samples.findLastIndex(sample => sample.round < round) + 1
+  const sets = new Map<string, StatusDigest['validators']>()
+  for (const { node, status } of samples.slice(0, first)) if (status?.validators) sets.set(node, status.validators)
+  return samples.slice(first).map(sample => {
+    const validators = sample.round === round && sets.get(sample.node)
+    return validators && sample.status ? { ...sample, status: { validators, ...sample.status } } : sample
+  })
 }
 
 /** Returns the history of the same run with its services in the place of the nodes, so that all that reads processes works for them. */

@@ -14,6 +14,8 @@ export interface BlockFacts {
   readonly height: number
   /** The most that a node reported: a client may show a block before it has its body. */
   readonly transactions: number
+  /** Whether its transactions were counted, and no node has found any. */
+  readonly isEmpty: boolean
   /** Node that made it; undefined when no event names one of the testnet. */
   readonly maker: string | undefined
   /** Whether an event names a producer, which may be an attacker or a validator from outside. */
@@ -124,7 +126,8 @@ export class BlockLog {
     const transactions = Math.max(...all.map(({ event }) => event.transactions ?? 0))
     const madeAt = Math.min(seenAt, Math.max(notBefore, stampedAt))
     const times = { notBefore, seenAt, stampedAt, madeAt }
-    return { hash, parent, height, transactions, maker, isSigned: !!(maker || producer), ...times, arrivals }
+    const isEmpty = transactions === 0 && all.some(({ event }) => event.transactions === 0)
+    return { hash, parent, height, transactions, isEmpty, maker, isSigned: !!(maker || producer), ...times, arrivals }
   }
 }
 

@@ -17,7 +17,7 @@ import { beganInRecord, interruptionStops, readInterruptions } from './interrupt
 import type { LaunchWait } from './launches.ts'
 import { findLaunches } from './launches.ts'
 import type { Newcomer } from './newcomers.ts'
-import { Observations } from './observations.ts'
+import { Observations, type ObservedPart } from './observations.ts'
 import { type EventOf, highestFinalized, type RunRound } from './rounds.ts'
 import { type ProcessStop, stopsOf } from './stops.ts'
 import type { ValidatorEra } from './validator-sets.ts'
@@ -35,7 +35,7 @@ export interface Window<Action = ActionValues> {
 export interface RunHistory {
   readonly record: RunRecord
   /** Histories that extend each other have the same. */
-  readonly observations: Observations
+  readonly observations: ObservedPart
   /** The nodes, with the weights that they have at the end. */
   readonly nodes: readonly RunNode[]
   readonly names: readonly string[]
@@ -92,7 +92,7 @@ export function historyUnder(
   all: readonly CompiledFault[],
   recorded: RunRecord,
   side?: ReadonlySet<string>,
-  known?: Observations,
+  known?: ObservedPart,
 ): RunHistory {
   const samples = side ? recorded.samples.filter(({ node }) => side.has(node)) : recorded.samples
   const record = withDistinctCanaries({ ...recorded, samples })

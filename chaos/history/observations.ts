@@ -8,6 +8,8 @@ import { EraLog, type ValidatorEra } from './validator-sets.ts'
 
 type Observed = Pick<RunRecord, 'samples' | 'events'>
 
+export type ObservedPart = Pick<Observations, 'readAll' | 'events'>
+
 export class Observations {
   readonly #observed: Observed
   readonly #rounds: RoundLog
@@ -45,6 +47,21 @@ export class Observations {
     this.#read.events = this.#observed.events.length
     this.#read.rounds = rounds.length
     return { rounds: [...rounds], newcomers, blocks: this.#blocks.history, eras: this.#eras.list() }
+  }
+
+  /** Reads all that is new, and returns the rounds and events from this time on, with all blocks and validator sets. */
+  since(from: number): ObservedPart {
+    const all = this.readAll()
+    const rounds = all.rounds.slice(all.rounds.findLastIndex(({ at }) => at < from) + 1)
+    const byKind = new Map<NodeEventKind, unknown[]>()
+    const events = (kind: NodeEventKind) =>
+      byKind.getOrInsertComputed(kind, () => this.events(kind).filter(({ event }) => event.at >= from))
+    return { readAll: () => ({ ...all, rounds }), events: events as ObservedPart['events'] }
+  }
+
+  /** The blocks that `readAll` has read. */
+  get blocks(): BlockHistory {
+    return this.#blocks.history
   }
 
   /** Returns the events of a kind that `readAll` has read. */

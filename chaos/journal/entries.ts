@@ -37,10 +37,19 @@ const packedSampleSchema = shape.samples.element.omit({ round: true }).extend({
 })
 
 export const entrySchema = z.discriminatedUnion('kind', [
-  /** The first entry, with the record from which the fold starts. */
-  entry('run', { record: runRecordSchema }),
+  /** The first entry, with the record from which the fold starts. A time lapse shows true time at its origin. */
+  entry('run', { record: runRecordSchema, lapseOrigin: z.number().optional() }),
   entry('facts', { facts: factsSchema }),
   entry('phase', shape.phases.element.shape),
+  /**
+   * What the run waits for from now on, and until when at most. Only the screens read it. The user's last checks
+   * come after the record of the nodes is `done`, and are shown in the phase before.
+   */
+  entry('wait', {
+    phase: shape.phases.element.shape.phase,
+    message: shape.notes.element,
+    until: z.number().nullable(),
+  }),
   entry('note', { text: shape.notes.element }),
   entry('start', { fault, start: shape.starts.unwrap().element.omit({ fault: true }) }),
   entry('window', { window: shape.windows.element }),
@@ -69,7 +78,10 @@ export const entrySchema = z.discriminatedUnion('kind', [
   observation('status-error', { error: shape.statusErrors.unwrap().element, drops: position.optional() }),
   observation('usage', { usage: shape.usage.element }),
   /** The last entry. A journal without it is that of a run that goes on, or whose runner was lost. */
-  entry('end', {}),
+  entry('end', {
+    /** Whether the caller has aborted the run. */
+    isRequested: z.boolean().optional(),
+  }),
 ])
 
 export type JournalEntry = z.infer<typeof entrySchema>

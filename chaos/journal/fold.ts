@@ -46,6 +46,8 @@ export class RecordFold {
       case 'phase':
         record.phases.push({ phase: entry.phase, at: entry.at })
         break
+      case 'wait':
+        break
       case 'note':
         record.notes.push(entry.text)
         break

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { entriesOf, linesOf } from '../../test/support/journal-of-record.ts'
 import { RecordFold } from './fold.ts'
-import { parseJournal, RUNNER_LOST } from './lines.ts'
+import { JournalReader, parseJournal, RUNNER_LOST } from './lines.ts'
 import { SamplePacker } from './sample-packer.ts'
 
 const run = healthyRun()
@@ -11,6 +11,12 @@ const lines = linesOf(entriesOf(run))
 
 test('the fold of a whole journal is its record', () => {
   expect(parseJournal(lines.join(''))).toEqual(run)
+})
+
+test.each([false, true])('a journal is read in pieces that end anywhere (skipping: %s)', skipsObservations => {
+  const reader = new JournalReader({ skipsObservations })
+  for (const piece of lines.join('').match(/.{1,97}/gs)!) reader.feed(piece)
+  expect(reader.finish()).toEqual(skipsObservations ? { ...run, samples: [], events: [] } : run)
 })
 
 test('a torn last line is left out, and the run counts as aborted', () => {

@@ -30,25 +30,67 @@ export const isJournal = (text: string): boolean => /^\{\s*"line"/.test(text)
  * @throws Error with the line that is damaged
  */
 export function parseJournal(text: string): RunRecord {
-  if (text.length > MAX_RUN_BYTES) throw new Error(`the journal has more than ${MAX_RUN_BYTES} characters`)
-  let fold: RecordFold | undefined
-  for (let line = 1, from = 0; from < text.length; line++) {
-    const to = text.indexOf('\n', from) + 1 || text.length
-    const value = tryParseJson(text.slice(from, to))
-    // The runner was killed while it wrote this line.
-    if (value === undefined && text[to - 1] !== '\n') break
+  const reader = new JournalReader()
+  reader.feed(text)
+  return reader.finish()
+}
+
+/** The lines with what the nodes have shown, which are nearly all of a journal. */
+const OBSERVED = /^\{"line":\d+,"kind":"(round|recent|members|missing|event|usage|contention|reading)"/
+
+interface ReaderOptions {
+  /** Called after each entry has changed the record. */
+  readonly onEntry?: ((entry: JournalEntry, record: RunRecord) => void) | undefined
+  /** Leaves the samples and events unread. Such a record is small, and cannot be judged. */
+  readonly skipsObservations?: boolean
+}
+
+/** Folds a journal that comes in pieces, which may end anywhere. */
+export class JournalReader {
+  readonly #options: ReaderOptions
+  #fold: RecordFold | undefined
+  #lines = 0
+  #chars = 0
+  #partial = ''
+
+  constructor(options: ReaderOptions = {}) {
+    this.#options = options
+  }
+
+  /** Reads the lines that this piece completes. @throws Error with the line that is damaged */
+  feed(text: string): void {
+    this.#chars += text.length
+    if (this.#chars > MAX_RUN_BYTES) throw new Error(`the journal has more than ${MAX_RUN_BYTES} characters`)
+    let from = 0
+    for (let to = text.indexOf('\n'); to >= 0; to = text.indexOf('\n', from)) {
+      this.#read(this.#partial + text.slice(from, to))
+      this.#partial = ''
+      from = to + 1
+    }
+    this.#partial += text.slice(from)
+  }
+
+  /** Returns the record after the last piece, as `parseJournal` does. */
+  finish(): RunRecord {
+    // Otherwise the runner was killed while it wrote this line.
+    if (tryParseJson(this.#partial) !== undefined) this.feed('\n')
+    if (!this.#fold) throw new Error('the journal has no entry, because its runner ended before the run began')
+    return this.#fold.isEnded ? this.#fold.record : cutOff(this.#fold.record)
+  }
+
+  #read(text: string): void {
+    const line = ++this.#lines
+    if (this.#options.skipsObservations && OBSERVED.test(text)) return
     try {
-      const entry = parseEntry(value, line)
-      if (fold) fold.apply(entry)
-      else fold = new RecordFold(entry)
+      const entry = parseEntry(tryParseJson(text), line)
+      if (this.#fold) this.#fold.apply(entry)
+      else this.#fold = new RecordFold(entry)
+      this.#options.onEntry?.(entry, this.#fold.record)
     } catch (error) {
       const fix = line > 1 ? `; \`head -n ${line - 1}\` gives the part that can be judged` : ''
       throw new Error(`line ${line} of the journal is damaged: ${(error as Error).message}${fix}`)
     }
-    from = to
   }
-  if (!fold) throw new Error('the journal has no entry, because its runner ended before the run began')
-  return fold.isEnded ? fold.record : cutOff(fold.record)
 }
 
 function parseEntry(value: unknown, expected: number): JournalEntry {

@@ -7,8 +7,8 @@ import { highestHead, type SampleRound } from '../model/convergence.ts'
 import { type NodeClient, NodeRefused, type ServedBlock } from '../target/node-client.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { CanarySource } from '../target/target.ts'
+import type { BlockBodies } from './block-bodies.ts'
 import type { Recorder } from './recorder.ts'
-import type { SeenBlocks } from './seen-blocks.ts'
 import { elapse } from './time.ts'
 
 /** Enough to reach all sides several times, too few to count as load. */
@@ -163,7 +163,7 @@ export interface CanarySearch extends Pick<CanaryOptions, 'clients' | 'recorder'
   readonly fromHeight: number
   /** The last heads of the nodes. */
   readonly round: Pick<SampleRound, 'views'>
-  readonly seen: Pick<SeenBlocks, 'get'>
+  readonly seen: Pick<BlockBodies, 'get'>
 }
 
 /** Finds each canary's fate: the blocks of the highest chain that include it, or else whether any pool holds it. */

@@ -7,6 +7,7 @@ import { type CompiledFault, endOf, isLasting, lengthOf, rowId, staggerOf, until
 import { runLength } from '../model/run-length.ts'
 import { stagesOf } from '../model/stages.ts'
 import { plannedConnectivity } from '../model/timeline.ts'
+import { aimOf } from '../progress/faults.ts'
 import { type CanaryPlan, sendCanaries } from './canaries.ts'
 import { type FaultContext, runFault } from './fault.ts'
 import { abortForJudge, healBeforeStage } from './recovery.ts'
@@ -69,7 +70,7 @@ export async function injectFault(
   const { name, atMs, when, select } = planned.fault
   if (!(await waitForStart(session, planned, startedAt))) return
   const compiled = session.compiled.find(({ fault }) => fault.name === name)!
-  const { targets, sides } = session.fault(name)
+  const { targets, sides } = aimOf(compiled, session.testnet.nodes)
   const plannedStart = when || select.pick ? now() : startedAt + atMs
   const window = recorder.window({
     fault: name,

@@ -32,6 +32,8 @@ import {
 import { SamplePacker } from '../journal/sample-packer.ts'
 import { chainInStatus } from '../model/convergence.ts'
 import { MAX_SAMPLES } from '../model/run-length.ts'
+import { ProgressFold } from '../progress/fold.ts'
+import type { JournalProgress } from '../progress/progress.ts'
 
 const MAX_NOTES = 1_000
 /** A node that fails again and again must leave room for the others. */
@@ -54,8 +56,18 @@ interface OpenJournal {
   readonly append: (entry: JournalEntry) => void
 }
 
+interface ProgressOptions {
+  readonly onProgress?: ((progress: JournalProgress) => void) | undefined
+  readonly lapseOrigin?: number | undefined
+}
+
 /** Begins a journal, and returns the recorder of the nodes. */
-export function startRecording(facts: FirstFacts, now: () => number, sink?: JournalSink): Recorder {
+export function startRecording(
+  facts: FirstFacts,
+  now: () => number,
+  sink?: JournalSink,
+  { onProgress, lapseOrigin }: ProgressOptions = {},
+): Recorder {
   const nothingObserved = () => ({ samples: [], events: [], gaps: [], usage: [] })
   const hasServices = withServicesAsNodes(facts.testnet).nodes.length > 0
   const record: RunRecord = {
@@ -72,12 +84,19 @@ export function startRecording(facts: FirstFacts, now: () => number, sink?: Jour
     ...(hasServices && { services: { ...nothingObserved(), readings: [] } }),
   }
   const store = (entry: JournalEntry): JournalEntry => sink?.append(entry) ?? entry
-  const fold = new RecordFold(store({ kind: 'run', record }))
+  const first = store({ kind: 'run', record, lapseOrigin })
+  const fold = new RecordFold(first)
+  const progress = new ProgressFold(fold.record)
+  progress.apply(first)
   const append = (entry: JournalEntry): void => {
     // A request that nothing waits for may be answered after the end.
-    if (!fold.isEnded) fold.apply(store(entry))
+    if (fold.isEnded) return
+    const stored = store(entry)
+    fold.apply(stored)
+    if (onProgress && progress.apply(stored)) onProgress(progress.read(recorder.rounds))
   }
-  return new Recorder({ record: fold.record, append, packer: new SamplePacker(append) }, now)
+  const recorder = new Recorder({ record: fold.record, append, packer: new SamplePacker(append) }, now)
+  return recorder
 }
 
 export class Recorder {
@@ -88,8 +107,6 @@ export class Recorder {
   readonly listeners = new Set<(event: RecordedEvent) => void>()
   /** Called before an entry that shows the end of a process. What explains it must come first, because a journal can stop anywhere. */
   beforeProcessEnd = (): void => {}
-  /** Called after an entry that says that a fault is in force, is being lifted, or is over. */
-  afterFaultChange = (): void => {}
   readonly #previous = new Map<string, StatusDigest>()
   readonly #statusErrors = new Map<string, string | undefined>()
   /** The alarms as they were sent, with their positions among the events, by node and name. */
@@ -125,6 +142,10 @@ export class Recorder {
     )
   }
 
+  get rounds(): readonly RunRound[] {
+    return this.observations.readRounds().rounds
+  }
+
   get newcomers(): Newcomers {
     return this.observations.readRounds().newcomers
   }
@@ -157,7 +178,6 @@ export class Recorder {
 
   evidence(fault: string, evidence: FaultEvidence): void {
     this.append({ kind: 'evidence', fault, evidence })
-    if (evidence.injectedAt ?? evidence.liftedAt ?? evidence.endedAt) this.afterFaultChange()
   }
 
   /** Records what is new about the start of a fault. Returns that start, which shows later news too. */
@@ -297,7 +317,7 @@ export class Recorder {
       })
       this.#observe({ kind: 'round', round, samples })
     }
-    return this.observations.readRounds().rounds.at(-1)!
+    return this.rounds.at(-1)!
   }
 
   /** Omits the large fields while they are unchanged: they would be most of the record. */

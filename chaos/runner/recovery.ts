@@ -1,13 +1,16 @@
 // The phases after the faults: observes the network until the judge has the evidence that it needs.
 
 import type { Finding, FindingId } from '../../api/verdict.ts'
+import { historySince } from '../faults/history-of.ts'
 import { followsWithinMs, healOf } from '../history/heal.ts'
+import type { RunHistory } from '../history/history.ts'
+import { oncePerHistory } from '../history/once.ts'
 import { firstStable, type SampleRound } from '../model/convergence.ts'
 import { observeMs, settleMs } from '../model/run-length.ts'
 import { hasFailed, judgedBeforeHeal, openFindings } from '../verdict/judge.ts'
+import { firstCanaryHeight } from './block-bodies.ts'
 import { type CanarySearch, findFates, noteDuringFault, sendLastCanaries } from './canaries.ts'
 import { readHistory, targetsFirst, withinPhase } from './history.ts'
-import { firstCanaryHeight } from './seen-blocks.ts'
 import type { Session } from './session.ts'
 import { elapse } from './time.ts'
 
@@ -54,16 +57,33 @@ export async function healBeforeStage(session: Session, stage: number): Promise<
     )
     await session.showWait(`the heal, to begin stage ${stage}`, since + session.experiment.heal.withinMs, together)
     session.noteExits()
-    const history = session.history()
-    const heal = healOf(history)
-    if (hasFailed(history, heal ? judgedAfterStage : judgedBeforeHeal)) break
-    // No fault may have begun so far.
-    if (heal || !history.faults) return (heal?.at ?? 0) <= history.deadline && !signal.aborted
-    const isLaunching = history.launches.some(({ to }) => to === Infinity)
-    if (history.lastRoundAt > history.deadline + (isLaunching ? session.experiment.heal.withinMs : 0)) break
+    const { history } = readLatest(session)
+    const step = stepAfterStage(history)
+    if (step === 'next') session.healedIn = healOf(history)?.last
+    if (step !== 'wait') return step === 'next' && !signal.aborted
   }
   return false
 }
+
+/** Returns the history of the present stage. The earlier ones are read again only if it would end the run. */
+function readLatest(session: Session): { history: RunHistory; isWhole: boolean } {
+  const { healedIn, record, recorder } = session
+  const stage = healedIn && historySince(record, recorder.observations, healedIn)
+  return stage?.windows.length && stepAfterStage(stage) !== 'end'
+    ? { history: stage, isWhole: false }
+    : { history: session.history(), isWhole: true }
+}
+
+/** Returns whether the next stage can begin, the heal still has time, or the faults end here. */
+export const stepAfterStage = oncePerHistory((history): 'next' | 'wait' | 'end' => {
+  const { faults, deadline, launches, lastRoundAt, record } = history
+  const heal = healOf(history)
+  if (hasFailed(history, heal ? judgedAfterStage : judgedBeforeHeal)) return 'end'
+  // No fault may have begun so far.
+  if (heal || !faults) return (heal?.at ?? 0) <= deadline ? 'next' : 'end'
+  const isLaunching = launches.some(({ to }) => to === Infinity)
+  return lastRoundAt > deadline + (isLaunching ? record.experiment.heal.withinMs : 0) ? 'end' : 'wait'
+})
 
 export async function recover(session: Session): Promise<void> {
   const { experiment, testnet, sampler, signal, now } = session
@@ -80,7 +100,7 @@ export async function recover(session: Session): Promise<void> {
   const lookMs = ROUNDS_PER_LOOK * sampler.intervalMs
   while (!signal.aborted) {
     sampler.stopped = session.stoppedForGood()
-    const history = session.history()
+    const { history, isWhole } = readLatest(session)
     // It moves when Trellis needs time to start a client.
     const { deadline } = history
     const heal = staysApart ? undefined : healOf(history)
@@ -94,8 +114,9 @@ export async function recover(session: Session): Promise<void> {
     const enough = heal ? Math.min(deadline, heal.last.at) + observeMs(experiment, testnet) : deadline
     if (heal) session.enter('observe', 'evidence that the network is healthy', now() < enough ? enough : latest)
     else if (now() >= deadline) session.waitUntil(latest)
+    const whole = isWhole ? history : now() >= enough && session.history()
+    const isNearlyOver = now() >= latest || (whole && openFindings(whole).every(id => readAtTheEnd.includes(id)))
     if (heal) await sendCanariesAfterHeal(session, deadline)
-    const isNearlyOver = now() >= latest || openFindings(history).every(id => readAtTheEnd.includes(id))
     if (isNearlyOver && (staysApart || (await readTheEnd(session, heal !== undefined, latest)))) return
     await elapse(heal && now() + lookMs >= enough ? lookMs : 2 * lookMs, signal)
   }
@@ -117,7 +138,7 @@ async function readTheEnd(session: Session, isHealed: boolean, latest: number): 
 }
 
 function searchOf(session: Session): CanarySearch {
-  const { fullClients: clients, recorder, seen, sampler } = session
+  const { fullClients: clients, recorder, bodies: seen, sampler } = session
   return {
     clients,
     recorder,

@@ -5,13 +5,13 @@ import { toChainTime } from '../../foundation/time-lapse.ts'
 import type { JournalSink } from '../journal/entries.ts'
 import type { RunRecord } from '../journal/record.ts'
 import type { Experiment } from '../model/values.ts'
+import type { JournalProgress } from '../progress/progress.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { ChaosTarget } from '../target/target.ts'
 import { feedChain, sampleUsage } from './background.ts'
 import { collectEvents } from './event-collector.ts'
 import { injectFaults } from './injection.ts'
 import { PreflightFailed, preflight, prepareCommands, whyNotFollowing } from './preflight.ts'
-import type { RunProgress } from './progress.ts'
 import { abortForJudge, recover } from './recovery.ts'
 import { injectScript, type ScriptSource } from './script.ts'
 import { ServiceWatch } from './service-watch.ts'
@@ -36,7 +36,7 @@ export interface ExperimentOptions {
   /** No stage begins after which the run would not be over at this true time, in milliseconds since the epoch. */
   readonly endsBy?: number | undefined
   /** Called on every round and change; must not throw. */
-  readonly onProgress?: ((progress: RunProgress) => void) | undefined
+  readonly onProgress?: ((progress: JournalProgress) => void) | undefined
   /** Receives every entry before it changes the record. */
   readonly journal?: JournalSink | undefined
   /** Milliseconds since the epoch. */
@@ -61,7 +61,7 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
     abort,
     now,
     signal: options.signal ? AbortSignal.any([options.signal, ended.signal]) : ended.signal,
-    onProgress: options.onProgress ?? (() => {}),
+    onProgress: options.onProgress,
   })
   session.enter('preflight', 'every node to answer', null)
   await preflight(session)
@@ -94,7 +94,7 @@ async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
   // Another build, or code that only a fault has reached, may not follow either.
   const aborted = target.timeLapse && (await whyNotFollowing(session))
   if (aborted) session.recorder.set({ aborted })
-  session.recorder.append({ kind: 'end' })
+  session.recorder.append({ kind: 'end', ...(options.signal?.aborted && { isRequested: true }) })
   return session.record
 }
 
@@ -114,7 +114,7 @@ async function record(
   )
   collectors.push(sampleUsage(session, collecting.signal), feedChain(session, collecting.signal))
   collectors.push(services.watch(collecting.signal))
-  if (session.target.canaries) collectors.push(session.seen.follow(session, collecting.signal))
+  if (session.target.canaries) collectors.push(session.bodies.follow(session, collecting.signal))
   let silentRounds = 0
   sampler.start(round => {
     session.sampled(round)

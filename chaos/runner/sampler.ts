@@ -17,7 +17,6 @@ const IMPATIENT_MS = 800
 const BATCH = { nodes: 100, waitMs: 300 }
 
 export class Sampler {
-  readonly rounds: RunRound[] = []
   /** Milliseconds from the start of one round to the next. */
   intervalMs: number
   /** Nodes that should not answer. A round waits for them for one interval only: a paused one would delay every round. */
@@ -38,6 +37,10 @@ export class Sampler {
     this.#recorder = recorder
     this.intervalMs = options.intervalMs
     this.#now = options.now
+  }
+
+  get rounds(): readonly RunRound[] {
+    return this.#recorder.rounds
   }
 
   /** In a time lapse an answer takes much of the chain's time, so a busy node would look silent. */
@@ -90,9 +93,7 @@ export class Sampler {
       }
       const answers = (await Promise.all(batches)).flat()
       if (signal.aborted) return
-      const round = this.#recorder.round(1 + this.rounds.length, answers)
-      this.rounds.push(round)
-      onRound(round)
+      onRound(this.#recorder.round(1 + this.rounds.length, answers))
       this.#wake()
       await elapse(this.intervalMs - (this.#now() - begun), signal)
     }

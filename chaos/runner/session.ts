@@ -1,4 +1,4 @@
-// The state that the phases of one run share: the clients of its nodes, the record, and the progress for display.
+// The state that the phases of one run share: the clients of its nodes, and the record.
 
 import { mergeRanImages } from '../../api/ran-images.ts'
 import { compile } from '../faults/compile.ts'
@@ -9,36 +9,33 @@ import { neverUpgraded, type RunHistory } from '../history/history.ts'
 import type { RunRound } from '../history/rounds.ts'
 import type { JournalSink, StartEvidence } from '../journal/entries.ts'
 import type { FaultStart, PhaseName, RunRecord } from '../journal/record.ts'
-import { BranchNames } from '../model/branches.ts'
-import { Reachability } from '../model/connectivity.ts'
 import { type CompiledFault, stopsForGood } from '../model/link-rules.ts'
 import { healLimitMs, SAMPLE_MS, sampleIntervalMs } from '../model/run-length.ts'
 import { servicesOf } from '../model/select.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { actsOnProcesses, keepsNodesDead } from '../model/traits.ts'
-import { type Experiment, writtenName } from '../model/values.ts'
+import type { Experiment } from '../model/values.ts'
+import type { JournalProgress } from '../progress/progress.ts'
 import { NodeClient } from '../target/node-client.ts'
 import { Processes } from '../target/processes.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { ChaosTarget } from '../target/target.ts'
+import { BlockBodies } from './block-bodies.ts'
 import { withLostRowsCovered } from './lost-rows.ts'
-import type { FaultProgress, RunProgress } from './progress.ts'
-import { readFaultState } from './progress.ts'
 import { type Recorder, startRecording } from './recorder.ts'
 import { Sampler } from './sampler.ts'
-import { SeenBlocks } from './seen-blocks.ts'
 import { asChainMs, elapse } from './time.ts'
 
 /** Least time between two requests for the ends of processes. */
 const EXITS_MS = 1_000
 
-type FaultAim = Omit<FaultProgress, 'state' | 'until'>
+type Wait = Pick<JournalProgress, 'message' | 'until'>
 
 export interface SessionOptions {
   readonly experiment: Experiment
   readonly target: ChaosTarget
   readonly signal: AbortSignal
-  readonly onProgress: (progress: RunProgress) => void
+  readonly onProgress: ((progress: JournalProgress) => void) | undefined
   readonly journal: JournalSink | undefined
   readonly abort: (reason: string) => void
   readonly now: () => number
@@ -65,29 +62,28 @@ export class Session implements LiveTestnet {
   readonly processes: Processes
   readonly recorder: Recorder
   readonly sampler: Sampler
-  readonly seen = new SeenBlocks()
+  readonly bodies: BlockBodies
   /** Holds for each fault a function that injects it again into a node that lost it. */
   readonly renewals = new Map<string, (node: string) => Promise<void>>()
   /** End the faults that last until the end of the run. */
   readonly lasting: (() => Promise<void>)[] = []
   /** The halts for upgrades, as of the last round. */
   halts: readonly Halt[] = []
+  /** The round in which the network had healed before the present stage; undefined in the first. */
+  healedIn: RunRound | undefined
   /** True when the testnet no longer exists. */
   gone = false
-  readonly #faults = new Map<string, FaultAim>()
-  readonly #waits = new Set<Pick<RunProgress, 'message' | 'until'>>()
-  readonly #onProgress: (progress: RunProgress) => void
-  readonly #names = new BranchNames()
+  /** The first of these is shown in place of the wait of the phase. */
+  readonly #waits = new Set<Wait>()
+  #phaseWait: Wait = { message: '', until: null }
+  #phase: PhaseName = 'preflight'
+  #recordedWait = ''
   readonly #journal: JournalSink | undefined
   #exitsAt = 0
   readonly #starts = new Map<string, number>()
   #silent: ReadonlySet<string> = new Set()
-  #phase: PhaseName = 'preflight'
   /** The nodes that were silent or had a new process since their ends were last polled. */
   #mayHaveEnded = new Set<string>()
-  #heads: RunProgress['heads'] = []
-  #message = ''
-  #until: number | null = null
 
   constructor({ experiment, target, signal, onProgress, journal, abort, now }: SessionOptions) {
     const { testnet } = target
@@ -96,7 +92,6 @@ export class Session implements LiveTestnet {
     this.testnet = testnet
     this.signal = signal
     this.now = now
-    this.#onProgress = onProgress
     this.#journal = journal
     this.abort = abort
     const endpoints = new Map(target.nodes.map(node => [node.name, node]))
@@ -112,9 +107,10 @@ export class Session implements LiveTestnet {
     )
     const canaryAccounts = target.canaries?.addresses.length ?? 0
     const lapse = target.timeLapse && { timeLapse: target.timeLapse.factor }
-    this.recorder = startRecording({ experiment, testnet, injector: fidelity, ...lapse, canaryAccounts }, now, journal)
-    this.recorder.afterFaultChange = () => this.report()
+    const facts = { experiment, testnet, injector: fidelity, ...lapse, canaryAccounts }
+    this.recorder = startRecording(facts, now, journal, { onProgress, lapseOrigin: target.timeLapse?.origin })
     this.recorder.beforeProcessEnd = () => this.noteExits()
+    this.bodies = new BlockBodies(this.recorder)
     this.revise(experiment)
     this.sampler = new Sampler([...this.clients.values()], this.recorder, {
       intervalMs: this.interval(SAMPLE_MS),
@@ -130,7 +126,6 @@ export class Session implements LiveTestnet {
     this.experiment = { ...experiment, heal }
     this.recorder.set({ experiment: this.experiment })
     this.compiled = compile(experiment, this.testnet.nodes, this.record.starts)
-    for (const compiled of this.compiled) if (!this.#faults.has(compiled.fault.name)) this.#show(compiled)
   }
 
   /** Sets the block interval that was measured, also in the record. */
@@ -147,22 +142,9 @@ export class Session implements LiveTestnet {
     const faults = [this.compiled[index]!.fault]
     const [picked] = compile({ ...this.experiment, faults }, this.testnet.nodes, this.record.starts)
     this.compiled = this.compiled.with(index, picked!)
-    this.#show(picked!)
   }
 
-  #show(compiled: CompiledFault): void {
-    const { fault, isTentative, selected } = compiled
-    const isCut = compiled.traits.splitsNetwork && !isTentative && !compiled.isOnServices
-    this.#faults.set(fault.name, {
-      name: writtenName(fault),
-      targets: isTentative ? [] : compiled.targets,
-      sides: isCut ? new Reachability(this.testnet.nodes, [compiled]).sides() : [],
-      ...(fault.repetition && { repetition: fault.repetition }),
-      ...(fault.select.pick && !isTentative && { picked: [...selected] }),
-    })
-  }
-
-  /** Extends the history by what was recorded since the last call, and returns it. */
+  /** Extends the history by what was recorded since the last call, and returns it. It is valid until the next `await`. */
   history(): RunHistory {
     return historyOf(this.record, undefined, this.recorder.observations)
   }
@@ -205,27 +187,33 @@ export class Session implements LiveTestnet {
     this.waitUntil(until, message)
   }
 
-  waitUntil(until: number | null, message: string = this.#message): void {
-    this.#message = message
-    this.#until = until
-    this.report()
+  waitUntil(until: number | null, message = this.#phaseWait.message): void {
+    this.#phaseWait = { message, until }
+    this.#recordWait()
   }
 
   /** Shows this wait of a fault in place of that of the phase, until it is over. */
   async showWait<T>(message: string, until: number, wait: Promise<T>): Promise<T> {
     const entry = { message, until }
     this.#waits.add(entry)
-    this.report()
-    return await wait.finally(() => this.#waits.delete(entry))
+    this.#recordWait()
+    return await wait.finally(() => {
+      this.#waits.delete(entry)
+      this.#recordWait()
+    })
+  }
+
+  #recordWait(): void {
+    const [wait = this.#phaseWait] = this.#waits
+    const entry = { kind: 'wait', phase: this.#phase, ...wait } as const
+    const text = JSON.stringify(entry)
+    if (text !== this.#recordedWait) this.recorder.append(entry)
+    this.#recordedWait = text
   }
 
   /** Waits until the journal would outlive this process, before an action that no lease ends. */
   async flush(): Promise<void> {
     await this.#journal?.flush?.()
-  }
-
-  fault(name: string): FaultAim {
-    return this.#faults.get(name)!
   }
 
   /** The wanted interval between rounds, or a longer one if the record could not hold the run otherwise. */
@@ -266,10 +254,7 @@ export class Session implements LiveTestnet {
   /** Nodes that a fault keeps down until the end of the run, and those that have halted and got no upgrade. */
   stoppedForGood(): ReadonlySet<string> {
     const begun = this.compiled.filter(({ fault }) => this.record.windows.some(window => window.fault === fault.name))
-    return new Set([
-      ...neverUpgraded(this),
-      ...begun.filter(stopsForGood).flatMap(({ fault }) => this.fault(fault.name).targets),
-    ])
+    return new Set([...neverUpgraded(this), ...begun.filter(stopsForGood).flatMap(({ targets }) => targets)])
   }
 
   /** Handles a new round, of the nodes or of the services. A node that restarted or was silent may have lost its rows and gets them again. */
@@ -289,8 +274,6 @@ export class Session implements LiveTestnet {
     if (this.#mayHaveEnded.size > 0 && this.now() - this.#exitsAt >= EXITS_MS) void this.pollExits(this.#mayHaveEnded)
     this.#silent = new Set([...this.#silent.difference(digests), ...silent])
     this.halts = haltsOf(this.record, this.compiled)
-    this.#heads = this.#names.of(this.sampler.rounds.at(-1)?.views ?? [])
-    this.report()
   }
 
   /** Records the images that have run. */
@@ -323,35 +306,5 @@ export class Session implements LiveTestnet {
     } catch (error) {
       this.recorder.note(`the ends of processes could not be read: ${reasonOf(error)}`)
     }
-  }
-
-  /** Returns one entry for each fault of the file: of its repetitions the last that has begun, or else the first. */
-  #latestRepetitions(): FaultProgress[] {
-    const shown = new Map<string, FaultProgress>()
-    const windows = new Map(this.record.windows.map(window => [window.fault, window]))
-    for (const compiled of this.compiled) {
-      const { name } = compiled.fault
-      const fault = { ...this.fault(name), ...readFaultState(this.record, compiled, windows.get(name)) }
-      if (fault.state !== 'waiting' || !shown.has(fault.name)) shown.set(fault.name, fault)
-    }
-    return [...shown.values()]
-  }
-
-  report(): void {
-    const last = this.sampler.rounds.at(-1)
-    const { canaries } = this.record
-    const refused = canaries.filter(({ fate }) => fate === 'refused').length
-    this.#onProgress({
-      phase: this.#phase,
-      message: this.#message,
-      until: this.#until,
-      ...this.#waits.values().next().value,
-      heads: this.#heads,
-      views: last?.views ?? [],
-      silent: last?.silent ?? [],
-      faults: this.#latestRepetitions(),
-      canaries: { sent: canaries.length - refused, refused },
-      notes: this.record.notes,
-    })
   }
 }

@@ -2,7 +2,6 @@
 
 import type { Testnet } from '../../api/testnet.ts'
 import type { ChaosExperiment } from '../experiment/schema.ts'
-import type { RunProgress } from './progress.ts'
 
 export interface SimulationJob {
   readonly testnet: Testnet
@@ -15,15 +14,18 @@ export interface SimulationJob {
 }
 
 export interface SimulatorCalls {
-  /** Returns the journal. @throws PreflightFailed */
-  simulate(job: SimulationJob): Promise<string>
+  /** Returns how many characters it has written to `JOURNAL_FD`. @throws PreflightFailed */
+  simulate(job: SimulationJob): Promise<number>
 }
 
 /** The simulator only notifies, because the id of a call would use up random numbers of the run. */
 export interface SimulationListener {
-  /** Says that the job has begun, or that virtual time has moved on. The times of `progress` count from now. */
-  alive(progress?: RunProgress): void
+  /** Says that the job has begun, or that virtual time has moved on. */
+  alive(): void
 }
+
+/** The pipe for the journal. Writes to it block, so they arrive even if a node then loops forever. */
+export const JOURNAL_FD = 4
 
 /** The simulator's exit code when the runner or the log file has failed, which says nothing about the nodes. */
 export const OWN_FAILURE_CODE = 70

@@ -1,7 +1,7 @@
 // trellis check: whether this machine or a cluster can run testnets, or whether a testnet's file describes its client correctly.
 import type { Command } from 'commander'
 import { exitCodes } from '../../api/verdict.ts'
-import type { RunProgress } from '../../chaos/runner/progress.ts'
+import type { RunProgress } from '../../chaos/progress/progress.ts'
 import { kernelRows, TRIAL, tryKernel } from '../../sdk/check/kernel.ts'
 import { machineFacts, machineRows } from '../../sdk/check/machine.ts'
 import { presetRows } from '../../sdk/check/presets.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { BranchNames } from '../../chaos/model/branches.ts'
 import type { NodeChain } from '../../chaos/model/convergence.ts'
-import type { FaultProgress, RunProgress } from '../../chaos/runner/progress.ts'
+import type { FaultProgress, RunProgress } from '../../chaos/progress/progress.ts'
 import { plain } from '../../foundation/theme.ts'
 import { progressBlock, progressLine } from './chaos-progress.ts'
 
@@ -30,7 +30,6 @@ function progress(
     views,
     silent: [],
     faults: [{ name: 'halves', state, until: 10_000, targets: ['a', 'b', 'c', 'd'], sides }],
-    canaries: { sent: 0, refused: 0 },
     notes: [],
     ...more,
   }

@@ -4,7 +4,7 @@
 import type { Branch } from '../../api/branch.ts'
 import { shortHash } from '../../api/hash.ts'
 import { branchByNode, branchLabel, chainsOf, forkText, TRUNK } from '../../chaos/model/branches.ts'
-import type { FaultProgress, RunProgress } from '../../chaos/runner/progress.ts'
+import type { FaultProgress, RunProgress } from '../../chaos/progress/progress.ts'
 import { timeLeftText } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { glyphs, type Paint, type Style } from '../../foundation/theme.ts'

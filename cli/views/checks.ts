@@ -1,6 +1,6 @@
 // The text of `trellis check`: one line per check.
 
-import type { RunProgress } from '../../chaos/runner/progress.ts'
+import type { RunProgress } from '../../chaos/progress/progress.ts'
 import { glyphs, type Paint, type Style } from '../../foundation/theme.ts'
 import type { CheckRow, CheckState } from '../../sdk/check/row.ts'
 import type { TestnetCheck } from '../../sdk/check/testnet.ts'

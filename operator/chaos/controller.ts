@@ -20,11 +20,13 @@ import { BY_NAMESPACE, type Stores } from '../testnet/stores.ts'
 import type { ExperimentHold } from '../testnet/world.ts'
 import { WriteMemory } from '../testnet/write-memory.ts'
 import { enforcedSince } from './command-policy.ts'
+import { noticesOf, statusOf } from './experiment-status.ts'
 import { holdBy } from './hold.ts'
+import { judgeLostRun } from './lost-run.ts'
 import { commandsObject, EXPERIMENT_LABEL, runnerObject } from './names.ts'
 import { observeChaos } from './observe.ts'
 import { planChaos } from './plan.ts'
-import { isOver, jobOf } from './run.ts'
+import { isOver, isRunning, jobOf, storedStatus } from './run.ts'
 import { checkStoredExperiment, experiments, type StoredExperiment } from './stored-experiment.ts'
 import type { ChaosWorld, ExperimentChanges } from './world.ts'
 
@@ -83,7 +85,8 @@ export class ChaosController {
     const policySince = await this.#policySince(world, signal)
     const { experiments: plans, requeueAfterMs } = planChaos({ ...world, policySince }, { runner, limits }, Date.now())
     let refused = false
-    for (const plan of plans) refused = (await this.#carryOut(plan, signal)) || refused
+    for (const plan of plans)
+      refused = (await this.#carryOut(await this.#withProvedFailure(plan, signal), signal)) || refused
     if (!this.#runningOn(key)) await this.#restoreImages(key, signal)
     for (const each of world.experiments)
       if (isOver(each) && each.status?.plan && !jobOf(each, world)) await this.#cleanUp(each, signal)
@@ -154,6 +157,15 @@ export class ChaosController {
           if (!isNotFound(error) && !isConflict(error)) throw error
         })
     }
+  }
+
+  /** Returns the plan. If it gives up a run that has begun, the journal of that run may prove a failure instead. */
+  async #withProvedFailure(plan: ExperimentChanges, signal: AbortSignal): Promise<ExperimentChanges> {
+    const { experiment } = plan
+    if (plan.status?.phase !== 'Inconclusive' || !isRunning(experiment)) return plan
+    const end = await judgeLostRun(this.#parts.api, experiment, storedStatus(plan), signal)
+    const status = statusOf(experiment, end, Date.now())
+    return { ...plan, status, notices: noticesOf(experiment, status) }
   }
 
   /** Makes the writes of the plan. True when the server refused one. */

@@ -26,7 +26,7 @@ const PROVISIONED_WITHIN = '1h'
 /** The operator's part of the status, without the conditions, which follow from it. */
 export type OperatorStatus = Pick<
   ExperimentStatus,
-  'phase' | 'reason' | 'message' | 'endedAt' | 'waitingSince' | 'plan' | 'runs'
+  'phase' | 'reason' | 'message' | 'endedAt' | 'waitingSince' | 'plan' | 'runs' | 'cause' | 'verdict'
 >
 
 export interface Decision {
@@ -59,8 +59,8 @@ export const isRunning = (experiment: { readonly status?: ExperimentStatus | und
 
 /** The operator's part of the stored status. */
 export const storedStatus = ({ status = {} }: { readonly status?: ExperimentStatus | undefined }): OperatorStatus => {
-  const { phase, reason, message, endedAt, waitingSince, plan, runs } = status
-  return { phase, reason, message, endedAt, waitingSince, plan, runs }
+  const { phase, reason, message, endedAt, waitingSince, plan, runs, cause, verdict } = status
+  return { phase, reason, message, endedAt, waitingSince, plan, runs, cause, verdict }
 }
 
 export const ended = (

@@ -47,17 +47,27 @@ const bytesIn = (data: Data, key = JOURNAL_KEY): Buffer => Buffer.from(data?.[ke
 const indexIn = (data: Data) => indexSchema.parse(tryParseJson(bytesIn(data, INDEX_KEY).toString()) ?? {})
 
 /** Returns the journal that the experiment's ConfigMaps have; empty when they have none. @throws ApiError, ConnectionError */
-export async function readStoredJournal(
+export async function readStoredJournal(api: Api, owner: StoredExperiment, signal: AbortSignal): Promise<string> {
+  const packed = await readPackedJournal(api, owner, signal)
+  return packed.length === 0 ? '' : gunzipSync(packed, { maxOutputLength: MAX_RUN_BYTES }).toString()
+}
+
+/** Returns the same as it is stored: compressed with gzip. @throws ApiError, ConnectionError, RangeError */
+export async function readPackedJournal(
   api: Api,
   { metadata }: StoredExperiment,
   signal: AbortSignal,
-): Promise<string> {
+): Promise<Buffer> {
   const read = (name: string) => api.get(resources.configMaps, { namespace: metadata.namespace, name }, signal)
   const data = dataOwnedBy(metadata.uid, await read(journalObject(metadata.name)))
   const older: Buffer[] = []
-  for (const name of indexIn(data).pieces) older.push(bytesIn((await read(name)).binaryData))
-  const packed = Buffer.concat([...older, bytesIn(data)])
-  return packed.length === 0 ? '' : gunzipSync(packed, { maxOutputLength: MAX_RUN_BYTES }).toString()
+  let bytes = 0
+  for (const name of indexIn(data).pieces) {
+    older.push(bytesIn((await read(name)).binaryData))
+    bytes += Math.max(MAX_TAIL_BYTES, older.at(-1)!.length)
+    if (bytes > 2 * MAX_STORED_BYTES) throw new RangeError('the journal has more pieces than a runner stores')
+  }
+  return Buffer.concat([...older, bytesIn(data)])
 }
 
 /** Its methods throw SupersededError when another runner has taken over, or else the last error of the API server. */

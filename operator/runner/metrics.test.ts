@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { FaultProgress } from '../../chaos/runner/progress.ts'
+import type { CountedFault } from '../../chaos/progress/progress.ts'
 import type { FaultStore } from '../../chaos/target/target.ts'
 import { RunnerMeters } from './metrics.ts'
 
@@ -52,15 +52,16 @@ test('passes on the counters with which a node answers, also those of a renewal'
 
 test('shows faults with their kind and their targets', async () => {
   const { meters } = metered(new Set())
-  const fault = (name: string, state: FaultProgress['state']): FaultProgress => ({
+  const fault = (name: string, state: CountedFault['state']): CountedFault => ({
     name,
     state,
     until: null,
     targets: ['a', 'b'],
     sides: [],
+    injected: 2,
+    recovered: 0,
   })
-  const reported = [{ name: 'halves', targets: 2, injected: 2, recovered: 0 }]
-  meters.show([fault('halves', 'active'), fault('later', 'waiting')], reported, new Map([['halves', 'partition']]))
+  meters.show([fault('halves', 'active'), fault('later', 'waiting')], new Map([['halves', 'partition']]))
   const text = await meters.scrape()
   expect(text).toContain(`trellis_runner_faults_active{fault="halves",kind="partition",${labels}} 1`)
   expect(text).toContain(`trellis_runner_faults_active{fault="later",kind="",${labels}} 0`)

@@ -2,10 +2,9 @@
 // its rows, so that the run itself does not depend on them.
 
 import { runnerMetrics } from '../../api/metrics/runner.ts'
-import type { FaultProgress } from '../../chaos/runner/progress.ts'
+import type { CountedFault } from '../../chaos/progress/progress.ts'
 import type { FaultStore } from '../../chaos/target/target.ts'
 import { type MetricsRegistry, registerMetrics } from '../../foundation/metrics-registry.ts'
-import type { RunnerStatus } from './outcome.ts'
 
 export interface RunLabels {
   readonly namespace: string
@@ -36,13 +35,12 @@ export class RunnerMeters {
   }
 
   /** `kinds`: kinds of faults by the fault's name. */
-  show(faults: readonly FaultProgress[], reported: RunnerStatus['faults'], kinds: ReadonlyMap<string, string>): void {
+  show(faults: readonly CountedFault[], kinds: ReadonlyMap<string, string>): void {
     const active = this.#registered.get('trellis_runner_faults_active')
-    for (const { name: fault, state } of faults)
-      active.set({ fault, kind: kinds.get(fault) ?? '' }, state === 'active' || state === 'lifting' ? 1 : 0)
     const targets = this.#registered.get('trellis_runner_targets')
-    for (const { name: fault, targets: selected, injected, recovered } of reported ?? []) {
-      targets.set({ fault, state: 'selected' }, selected)
+    for (const { name: fault, state, targets: selected, injected, recovered } of faults) {
+      active.set({ fault, kind: kinds.get(fault) ?? '' }, state === 'active' || state === 'lifting' ? 1 : 0)
+      targets.set({ fault, state: 'selected' }, selected.length)
       targets.set({ fault, state: 'injected' }, injected)
       targets.set({ fault, state: 'recovered' }, recovered)
     }

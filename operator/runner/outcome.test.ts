@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { experimentStatusSchema } from '../../api/status.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
+import { beginRun } from '../../test/fixtures/chaos/begun-run.ts'
 import { reorgsUpTo } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { statusAfter, statusRefused, statusWhile } from './outcome.ts'
@@ -102,33 +103,18 @@ describe('the end of a run', () => {
   })
 })
 
-test('the status during a run has the state of each fault', () => {
-  const progress = {
-    phase: 'inject' as const,
-    message: 'the end of the last fault',
-    until: null,
-    heads: [],
-    views: [],
-    silent: [],
-    faults: (['waiting', 'injecting', 'active', 'lifting', 'over', 'failed'] as const).map(state => ({
-      name: state,
-      state,
-      until: null,
-      targets: ['a', 'b'],
-      sides: [],
-    })),
-    canaries: { sent: 0, refused: 0 },
-    notes: [],
-  }
-  const status = statusWhile(progress, 'kernel', 1_000)
+test('the status during a run has the state of each fault, and when the wait and the fault are due', () => {
+  const { record, fold, apply } = beginRun()
+  const window = { ...healthyRun().windows[0]!, liftedAt: null, endedAt: null }
+  apply({ kind: 'phase', phase: 'inject', at: 1_000 }, { kind: 'window', window })
+  apply({ kind: 'wait', phase: 'inject', message: 'the end of the last fault', until: 50_000 })
+  const status = statusWhile(fold.read())
   expect(experimentStatusSchema.safeParse(status).error).toBeUndefined()
-  expect(status).toMatchObject({ phase: 'Injecting', fidelity: 'kernel', startedAt: '1970-01-01T00:00:01.000Z' })
-  expect(status.faults?.map(({ name, injected, recovered }) => `${name} ${injected} ${recovered}`)).toEqual([
-    'waiting 0 0',
-    'injecting 0 0',
-    'active 2 0',
-    'lifting 2 0',
-    'over 2 2',
-    'failed 0 0',
-  ])
+  expect(status).toMatchObject({
+    phase: 'Injecting',
+    fidelity: record.injector,
+    startedAt: '1970-01-01T00:00:01.000Z',
+    dueAt: '1970-01-01T00:00:50.000Z',
+    faults: [{ state: 'active', dueAt: new Date(window.plannedEnd).toISOString(), injected: 4, recovered: 0 }],
+  })
 })

@@ -5,12 +5,12 @@ import type { ExperimentPhase, ExperimentStatus } from '../../api/status.ts'
 import { MAX_LISTED_PICKS } from '../../api/status.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
-import { writtenName } from '../../chaos/model/values.ts'
+import { ProgressFold } from '../../chaos/progress/fold.ts'
+import type { CountedFault, JournalProgress } from '../../chaos/progress/progress.ts'
+import { experimentPhaseOf } from '../../chaos/progress/run-phase.ts'
 import { attackFiguresOf } from '../../chaos/report/attack-figures.ts'
 import { figureOf } from '../../chaos/report/outcome.ts'
 import { statusLines } from '../../chaos/report/status-lines.ts'
-import type { RunProgress } from '../../chaos/runner/progress.ts'
-import { experimentPhaseOf } from '../../chaos/runner/run-phase.ts'
 import { secondsText } from '../../foundation/format.ts'
 
 /** The runner's fields of the status (api/status.ts). */
@@ -20,6 +20,7 @@ export type RunnerStatus = Pick<
   | 'reason'
   | 'message'
   | 'startedAt'
+  | 'dueAt'
   | 'endedAt'
   | 'faults'
   | 'healTime'
@@ -32,7 +33,7 @@ export type RunnerStatus = Pick<
   | 'evidence'
 >
 
-const reasons: Readonly<Record<RunProgress['phase'], string>> = {
+const reasons: Readonly<Record<JournalProgress['phase'], string>> = {
   preflight: 'Preflight',
   'steady-state': 'WaitingForSteadyState',
   inject: 'FaultsInForce',
@@ -41,32 +42,23 @@ const reasons: Readonly<Record<RunProgress['phase'], string>> = {
   done: 'Judging',
 }
 
-/** The status during a run. `startedAt`: when the faults began, milliseconds since the epoch. */
-export function statusWhile(
-  progress: RunProgress,
-  fidelity: RunnerStatus['fidelity'],
-  startedAt: number | undefined,
-): RunnerStatus {
-  const { phase, message, faults } = progress
-  return {
-    phase: experimentPhaseOf[phase],
-    reason: reasons[phase],
-    message: message === '' ? 'judging the record' : `waiting for ${message}`,
-    ...(startedAt !== undefined && { startedAt: time(startedAt) }),
-    fidelity,
-    faults: faults.map(({ name, state, targets, repetition, picked }) => {
-      const all = targets.length
-      const injected = state === 'active' || state === 'lifting' || state === 'over' ? all : 0
-      return {
-        name,
-        ...choiceOf(repetition?.number, picked),
-        targets: all,
-        injected,
-        recovered: state === 'over' ? all : 0,
-      }
-    }),
-  }
-}
+/** Returns the status during a run. */
+export const statusWhile = ({
+  phase,
+  message,
+  until,
+  faults,
+  fidelity,
+  injectingAt,
+}: JournalProgress): RunnerStatus => ({
+  phase: experimentPhaseOf[phase],
+  reason: reasons[phase],
+  message: message === '' ? 'judging the record' : `waiting for ${message}`,
+  ...(injectingAt !== undefined && { startedAt: time(injectingAt) }),
+  ...dueAt(until),
+  ...((fidelity === 'kernel' || fidelity === 'userspace') && { fidelity }),
+  faults: faults.map(faultStatus),
+})
 
 /** The final status. `notes` are added to the message. `aborted`: the run was ended by request. */
 export function statusAfter(
@@ -80,23 +72,22 @@ export function statusAfter(
   },
 ): RunnerStatus {
   const { result, reason, cause } = verdict
-  const startedAt = record.phases.find(({ phase }) => phase === 'inject')?.at
+  const fold = new ProgressFold(record)
+  fold.apply({ kind: 'end' })
   const took = figureOf(verdict, 'healed', 'tookMs')
   const deepest = figureOf(verdict, 'healed', 'deepestBlocks')
   const attack = attackFiguresOf(verdict)
   const message = [reason, ...ended.notes].join('; ')
   return {
+    ...statusWhile(fold.read()),
     ...endPhase(record, result, ended),
     message: message.slice(0, MAX_CONDITION_MESSAGE_CHARS),
-    ...(startedAt !== undefined && { startedAt: time(startedAt) }),
     endedAt: time(ended.at),
-    faults: outcomes(record),
     ...(took !== undefined && { healTime: secondsText(took, 1) }),
     ...(deepest !== undefined && { deepestReorg: deepest }),
     ...(attack && { attack }),
     ...(cause && { cause }),
     verdict: statusLines(verdict),
-    ...((verdict.fidelity === 'kernel' || verdict.fidelity === 'userspace') && { fidelity: verdict.fidelity }),
   }
 }
 
@@ -127,26 +118,18 @@ function endPhase(
 
 const inconclusive = (reason: string): { phase: ExperimentPhase; reason: string } => ({ phase: 'Inconclusive', reason })
 
-/** What a reader needs to compute the targets of a fault. */
-const choiceOf = (repetition: number | undefined, picked: readonly string[] | undefined) => ({
-  ...(repetition !== undefined && { repetition }),
+/** Returns the status of a fault. A reader computes the names of its targets from `repetition` and `picked`. */
+const faultStatus = ({ name, state, until, targets, repetition, picked, injected, recovered }: CountedFault) => ({
+  name,
+  state,
+  ...dueAt(until),
+  ...(repetition && { repetition: repetition.number }),
   ...(picked && picked.length <= MAX_LISTED_PICKS && { picked: [...picked] }),
+  targets: targets.length,
+  injected,
+  recovered,
 })
 
-function outcomes({ experiment, windows, starts }: RunRecord): NonNullable<RunnerStatus['faults']> {
-  return [...Map.groupBy(experiment.faults, writtenName)].map(([name, repetitions]) => {
-    const window = windows.findLast(({ fault }) => repetitions.some(each => each.name === fault))
-    if (!window) return { name, targets: 0, injected: 0, recovered: 0 }
-    const choice = choiceOf(
-      repetitions.find(each => each.name === window.fault)?.repetition?.number,
-      starts?.find(({ fault }) => fault === window.fault)?.picked?.nodes,
-    )
-    const { targets, failures, injectedAt, endedAt } = window
-    const stuck = new Set(failures.map(({ node }) => node))
-    const whole = targets.filter(node => !stuck.has(node)).length
-    const injected = injectedAt === null ? whole : targets.length
-    return { name, ...choice, targets: targets.length, injected, recovered: endedAt === null ? injected : whole }
-  })
-}
+const dueAt = (until: number | null) => until !== null && Number.isFinite(until) && { dueAt: time(until) }
 
 const time = (ms: number): string => new Date(ms).toISOString()

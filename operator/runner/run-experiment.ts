@@ -295,7 +295,6 @@ async function recordRun(run: OpenRun, given: RunInput, secrets: Secrets, parts:
   const kinds = new Map(experiment.faults.map(fault => [writtenName(fault), fault.action.kind]))
   const held = new Map(experiment.faults.map(fault => [rowId(experiment.name, fault.name), writtenName(fault)]))
   meters.testnet = expanded.name
-  let startedAt: number | undefined
   const flush = (): Promise<void> => {
     state.hasBegun = true
     return parts.orLeave(storage.flush(signal), LIFT_WITHIN_MS)
@@ -330,10 +329,8 @@ async function recordRun(run: OpenRun, given: RunInput, secrets: Secrets, parts:
     signal: stop,
     journal: { ...run.openJournal(storage.begin()), flush },
     onProgress: progress => {
-      if (progress.phase === 'inject') startedAt ??= Date.now()
-      const update = statusWhile(progress, choice.fidelity, startedAt)
-      meters.show(progress.faults, update.faults, kinds)
-      if (storage.isHeld) status.say(update)
+      meters.show(progress.faults, kinds)
+      if (storage.isHeld) status.say(statusWhile(progress))
     },
   })
   await parts.orLeave(storage.flush(signal))

@@ -1,6 +1,5 @@
 // Follows an experiment in a cluster to its end. On request aborts it and waits until its faults are lifted.
 
-import { healWithinMs } from '../../chaos/experiment/resolve.ts'
 import { pause } from '../../foundation/pause.ts'
 import { isOver } from '../../operator/chaos/run.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
@@ -57,8 +56,7 @@ export async function followExperiment(
       if (status.plan && (!targets || latest !== choices))
         targets = targetsOf(experiment, status.plan.seed, nodes, status.faults)
       choices = latest
-      const withinMs = healWithinMs(experiment.spec)
-      const progress = targets && progressOf(status, targets, network, withinMs, Date.now())
+      const progress = targets && progressOf(status, targets, network)
       if (progress) onProgress?.(progress)
       else
         listener.update(

@@ -20,78 +20,37 @@ const targets = targetsOf(
   'cut',
   ['a', 'b', 'c', 'd'].map(name => ({ name, group: 'm', role: 'miner', region: 'r' })),
 )
-const START = Date.parse('2026-01-01T00:00:00Z')
-const plan: ExperimentStatus['plan'] = {
-  seed: 'cut',
-  endsBy: '2026-01-01T00:10:00Z',
-  faults: [
-    { name: 'halves', action: 'partition', targets: 4, at: '0s', until: '20s' },
-    { name: 'slow', action: 'latency', targets: 1, at: '5s', until: '15s' },
-  ],
-}
-const faultStatus = (name: string, injected: number, recovered: number) => ({
-  name,
-  targets: name === 'halves' ? 4 : 1,
-  injected,
-  recovered,
-})
-const injecting: ExperimentStatus = {
-  phase: 'Injecting',
-  reason: 'FaultsInForce',
-  message: 'waiting for the end of the last fault',
-  startedAt: new Date(START).toISOString(),
-  plan,
-}
+const DUE = '2026-01-01T00:00:20.000Z'
 
-test.each<[string, ExperimentStatus, number, object]>([
-  ['nothing before a runner reports', { phase: 'Pending', plan }, 0, {}],
-  [
-    'active and later faults',
-    { ...injecting, faults: [faultStatus('halves', 4, 0), faultStatus('slow', 0, 0)] },
-    2_000,
-    {
-      phase: 'inject',
-      message: 'the end of the last fault',
-      until: START + 20_000,
-      faults: [
-        {
-          name: 'halves',
-          state: 'active',
-          until: START + 20_000,
-          sides: [
-            ['a', 'c'],
-            ['b', 'd'],
-          ],
-        },
-        { name: 'slow', state: 'waiting', until: START + 5_000, targets: ['a'], sides: [] },
-      ],
-    },
-  ],
-  [
-    'a fault that is due but not active yet',
-    { ...injecting, faults: [faultStatus('halves', 0, 0)] },
-    6_000,
-    { faults: [{ state: 'injecting' }, { state: 'injecting' }] },
-  ],
-  [
-    'a fault that is being lifted, and one that has ended',
-    { ...injecting, faults: [faultStatus('halves', 4, 0), faultStatus('slow', 1, 1)] },
-    20_500,
-    { faults: [{ state: 'lifting' }, { state: 'over' }] },
-  ],
-  [
-    'healing after a fault that failed',
-    {
-      ...injecting,
-      phase: 'Healing',
-      reason: 'WaitingForOneHead',
-      faults: [faultStatus('halves', 4, 4), faultStatus('slow', 0, 0)],
-    },
-    21_000,
-    { phase: 'heal', until: START + 50_000, faults: [{ state: 'over' }, { state: 'failed' }] },
-  ],
-])('%s', (_what, status, after, expected) => {
-  const progress = progressOf(status, targets, undefined, 30_000, START + after)
-  if (Object.keys(expected).length === 0) expect(progress).toBeUndefined()
-  else expect(progress).toMatchObject(expected)
+test('there is no progress before a runner reports', () => {
+  expect(progressOf({ phase: 'Pending' }, targets, undefined)).toBeUndefined()
+})
+
+test('the faults have the states that the runner reports, and the nodes that follow from the seed', () => {
+  const status: ExperimentStatus = {
+    phase: 'Injecting',
+    message: 'waiting for the end of the last fault',
+    dueAt: DUE,
+    faults: [
+      { name: 'halves', state: 'active', dueAt: DUE, targets: 4, injected: 4, recovered: 0 },
+      { name: 'slow', state: 'waiting', targets: 1, injected: 0, recovered: 0 },
+    ],
+  }
+  expect(progressOf(status, targets, undefined)).toMatchObject({
+    phase: 'inject',
+    message: 'the end of the last fault',
+    until: Date.parse(DUE),
+    faults: [
+      {
+        name: 'halves',
+        state: 'active',
+        until: Date.parse(DUE),
+        sides: [
+          ['a', 'c'],
+          ['b', 'd'],
+        ],
+      },
+      { name: 'slow', state: 'waiting', until: null, targets: ['a'], sides: [] },
+    ],
+  })
 })

@@ -2,7 +2,6 @@
 
 import { type ExperimentStatus, endPhases } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
-import { healWithinMs } from '../../chaos/experiment/resolve.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import type { SelectableNode } from '../../chaos/model/select.ts'
 import {
@@ -11,20 +10,15 @@ import {
   type StoredExperiment,
   testnetOf,
 } from '../../operator/chaos/stored-experiment.ts'
-import type { TimelineEntry, WatchedExperiment } from '../watch/picture.ts'
+import { type TimelineEntry, type WatchedExperiment, watchedFault } from '../watch/picture.ts'
 import { progressOf, type TargetsByFault, targetsOf } from './chaos-progress.ts'
 
-/** `nodes`: those of its testnet, from which the sides of partitions follow; `now`: milliseconds since the epoch. */
-export function clusterExperiment(
-  stored: StoredExperiment,
-  nodes: readonly SelectableNode[],
-  now: number,
-): WatchedExperiment {
+/** `nodes`: those of its testnet, from which the sides of partitions follow. */
+export function clusterExperiment(stored: StoredExperiment, nodes: readonly SelectableNode[]): WatchedExperiment {
   const { metadata, status = {} } = stored
   const { valid } = checkStoredExperiment(stored)
   const experiment = valid && documentOf(valid)
-  const withinMs = valid ? healWithinMs(valid.spec) : 0
-  const progress = progressOf(status, faultTargets(experiment, status, nodes), undefined, withinMs, now)
+  const progress = progressOf(status, faultTargets(experiment, status, nodes), undefined)
   const over = endPhases.some(end => end === status.phase)
   return {
     name: metadata.name,
@@ -35,11 +29,9 @@ export function clusterExperiment(
     until: progress?.until ?? null,
     over,
     faults: progress
-      ? progress.faults.map(({ targets, sides, ...rest }) => ({
-          ...rest,
-          targets: targets.length || planned(status, rest.name),
-          sides: sides.map(({ length }) => length),
-          members: sides,
+      ? progress.faults.map(fault => ({
+          ...watchedFault(fault),
+          targets: fault.targets.length || planned(status, fault.name),
         }))
       : (status.plan?.faults ?? []).map(({ name, targets }) => ({
           name,
@@ -53,8 +45,8 @@ export function clusterExperiment(
   }
 }
 
-const planned = ({ plan }: ExperimentStatus, fault: string): number =>
-  plan?.faults.find(({ name }) => name === fault)?.targets ?? 0
+const planned = ({ plan, faults = [] }: ExperimentStatus, fault: string): number =>
+  [...(plan?.faults ?? []), ...faults].find(({ name }) => name === fault)?.targets ?? 0
 
 /** Empty when they cannot be computed; faults are then shown without their nodes. */
 function faultTargets(

@@ -90,7 +90,7 @@ describe('an experiment in a cluster', () => {
   const nodes = ['a', 'b', 'c', 'd'].map(name => ({ name, group: 'g', role: 'miner' as const, region: 'r' }))
 
   test('before the operator has answered', () =>
-    expect(clusterExperiment({ metadata, spec }, nodes, begun)).toMatchObject({
+    expect(clusterExperiment({ metadata, spec }, nodes)).toMatchObject({
       phase: 'Pending',
       over: false,
       faults: [],
@@ -102,9 +102,11 @@ describe('an experiment in a cluster', () => {
       message: 'waiting for the end of the last fault',
       startedAt: new Date(begun).toISOString(),
       plan,
-      faults: [{ name: 'cut', targets: 4, injected: 4, recovered: 0 }],
+      faults: [
+        { name: 'cut', state: 'active' as const, dueAt: '2026-01-01T00:01:10Z', targets: 4, injected: 4, recovered: 0 },
+      ],
     }
-    const shown = clusterExperiment({ metadata, spec, status }, nodes, begun + 1_000)
+    const shown = clusterExperiment({ metadata, spec, status }, nodes)
     expect(shown.faults[0]!.members!.map(({ length }) => length)).toEqual(shown.faults[0]!.sides)
     expect(shown.faults).toMatchObject([
       { name: 'cut', state: 'active', until: begun + 10_000, targets: 4, sides: [2, 2] },
@@ -116,7 +118,7 @@ describe('an experiment in a cluster', () => {
       [10_000, 'cut ends'],
     ])
     // Without its nodes the sides are unknown.
-    expect(clusterExperiment({ metadata, spec, status }, [], begun).faults).toMatchObject([{ targets: 4, sides: [] }])
+    expect(clusterExperiment({ metadata, spec, status }, []).faults).toMatchObject([{ targets: 4, sides: [] }])
   })
   test('an aborted one has its verdict, and no later entries in its timeline', () => {
     const status = {
@@ -126,7 +128,7 @@ describe('an experiment in a cluster', () => {
       plan,
       verdict: ['aborted: by you'],
     }
-    const shown = clusterExperiment({ metadata, spec, status }, nodes, begun + 60_000)
+    const shown = clusterExperiment({ metadata, spec, status }, nodes)
     expect(shown).toMatchObject({ over: true, verdict: ['aborted: by you'] })
     expect(shown.timeline.map(({ text }) => text)).toEqual(['created', 'the faults begin', 'cut begins', 'Aborted'])
   })

@@ -4,16 +4,11 @@ import { NodeStream } from '../../chaos/target/node-stream.ts'
 import { OutputTail } from '../../foundation/output-tail.ts'
 import { tailLog } from '../../local/log-file.ts'
 import type { NodeRecord } from '../../local/record.ts'
-import {
-  controlFile,
-  experimentFile,
-  nodeConfigFile,
-  progressFile,
-  readJson,
-  supervisorLog,
-} from '../../local/state-folder.ts'
+import { ListedRuns } from '../../local/runs.ts'
+import { controlFile, experimentFile, nodeConfigFile, readJson, supervisorLog } from '../../local/state-folder.ts'
 import type { LocalTestnet } from '../../local/testnets.ts'
 import type { DumpSource } from '../driver.ts'
+import { localExperiments } from '../local/watched-experiments.ts'
 
 const MAX_LOG_LINES = 5_000
 /** The stream of a node's events does not end, so it is read for this long. */
@@ -25,7 +20,7 @@ export function localDumpSource({ name, folder, record }: LocalTestnet): DumpSou
     'record.json': () => record && { ...record, testnet: undefined },
     'control.json': () => readJson(controlFile(folder)),
     'experiment.json': () => readJson(experimentFile(folder)),
-    'progress.json': () => readJson(progressFile(folder)),
+    'last-run.json': () => localExperiments(new ListedRuns(folder), name)[0],
     'supervisor.log': () => tailLog(supervisorLog(folder), MAX_LOG_LINES).join('\n'),
   }
   for (const node of record?.nodes ?? []) {

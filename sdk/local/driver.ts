@@ -7,10 +7,10 @@ import type { Testnet } from '../../api/testnet.ts'
 import { planAddresses } from '../../local/addresses.ts'
 import { downAdvice, upAdvice } from '../../local/advice.ts'
 import { askNodes } from '../../local/ask-nodes.ts'
-import { readProgress } from '../../local/experiment-progress.ts'
 import { usedHosts } from '../../local/provision.ts'
 import { hasAttachedNodes, pendingJoins } from '../../local/record.ts'
 import { restartNode } from '../../local/restart-node.ts'
+import { ListedRuns } from '../../local/runs.ts'
 import { rootOfStateFolders, testnetFolder } from '../../local/state-folder.ts'
 import { takeDown } from '../../local/take-down.ts'
 import { chooseTestnet, type LocalTestnet, listTestnets } from '../../local/testnets.ts'
@@ -53,7 +53,9 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
       recordHere(privateRoots.get(request.testnet.metadata.name) ?? root, request, progress, signal),
     abort: (name, _onProgress, signal) => abortHere(root, name, signal),
     experiments: async () =>
-      busyTestnets(root).map(({ name, folder, claim }) => localRow(name, claim, readProgress(folder), Date.now())),
+      busyTestnets(root).map(({ name, folder, claim }) =>
+        localRow(name, claim, new ListedRuns(folder).read().running?.follow()?.read(), Date.now()),
+      ),
     dump: async name => localDumpSource(chooseTestnet(root, name)),
     testnet: async name => requireRunning(root, name).record.testnet as Testnet,
     reports: async (name): Promise<WithNotes<TestnetReport[]>> => {

@@ -8,15 +8,16 @@ import { BranchNames } from '../../chaos/model/branches.ts'
 import { fetchPeers } from '../../chaos/target/node-client.ts'
 import { NodeWatcher } from '../../chaos/target/node-watcher.ts'
 import { askNodes } from '../../local/ask-nodes.ts'
+import { claimed } from '../../local/experiment-claim.ts'
 import { tailLog } from '../../local/log-file.ts'
 import { type NodeRecord, pendingJoins, type TestnetRecord } from '../../local/record.ts'
+import { ListedRuns } from '../../local/runs.ts'
 import { nodeLogFile, recordFile, testnetFolder } from '../../local/state-folder.ts'
 import { findTestnet, type LocalTestnet, listTestnets } from '../../local/testnets.ts'
 import { localConditions, type Observation } from '../../testnet/convergence.ts'
 import { nodeRows } from '../model/node-rows.ts'
 import { summarize, type TestnetReport } from '../model/testnet-summary.ts'
 import { ChainFollower } from '../watch/chain-progress.ts'
-import { watchFaults } from '../watch/fault-changes.ts'
 import {
   createFeed,
   type Feed,
@@ -33,6 +34,7 @@ import { localExperiments } from './watched-experiments.ts'
 const ROUND_MS = 500
 const LIST_MS = 2_000
 const LOG_MS = 1_000
+const JOURNAL_MS = 100
 
 const urlOf = ({ address }: NodeRecord): string => `http://${address.host}:${address.http}`
 
@@ -75,10 +77,7 @@ function follow(root: string, testnet: WatchedTestnet | undefined, scope: FeedSc
       lost(error)
     },
   )
-  watchFaults(testnet.folder, signal, () => {
-    const { picture, folder, name } = testnet
-    if (picture) testnet.show({ ...picture, experiments: localExperiments(folder, name) }, emit)
-  })
+  void repeat(JOURNAL_MS, signal, async () => testnet.showFaultChanges(emit))
   void repeat(4 * LIST_MS, signal, () => list(root, emit, testnet))
 }
 
@@ -100,6 +99,7 @@ async function list(root: string, emit: OnFeed, watched?: WatchedTestnet): Promi
 class WatchedTestnet {
   readonly root: string
   readonly name: string
+  readonly runs: ListedRuns
   readonly followed = new Set<string>()
   readonly watcher = new NodeWatcher()
   names = new BranchNames()
@@ -115,6 +115,7 @@ class WatchedTestnet {
   constructor(root: string, name: string) {
     this.root = root
     this.name = name
+    this.runs = new ListedRuns(this.folder)
   }
 
   get folder(): string {
@@ -124,6 +125,15 @@ class WatchedTestnet {
   show(picture: TestnetPicture, emit: OnFeed): void {
     this.picture = this.follower?.withProgress(picture) ?? picture
     emit({ kind: 'testnet', picture: this.picture })
+  }
+
+  /** Shows that a fault began or ended. The next round waits for silent nodes, so it can be seconds away. */
+  showFaultChanges(emit: OnFeed): void {
+    const { picture, runs, name } = this
+    if (!picture || !claimed(this.folder)) return
+    const experiments = localExperiments(runs, name)
+    const statesOf = ([latest]: TestnetPicture['experiments']) => latest?.faults.map(({ state }) => state).join()
+    if (statesOf(experiments) !== statesOf(picture.experiments)) this.show({ ...picture, experiments }, emit)
   }
 
   /** Its record, which is read again only after a change. @throws Error with the reason when the testnet does not run */
@@ -161,7 +171,7 @@ async function round(watched: WatchedTestnet, { blocks: blockCount, emit, signal
     ...summarize(testnet, now, now.at, watched.names),
     conditions: localConditions(now, record.chain, remark),
   }
-  const experiments = localExperiments(watched.folder, watched.name)
+  const experiments = localExperiments(watched.runs, watched.name)
   // Written by `up` from a checked document.
   watched.follower ??= ChainFollower.of(record.testnet as Testnet)
   watched.show({ at: now.at, report, nodes: watchedNodes(record.nodes, now), experiments }, emit)

@@ -3,21 +3,16 @@
 import { dirname } from 'node:path'
 import type { ParsedDocument } from '../../api/parse.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
-import type { Verdict } from '../../api/verdict.ts'
 import { checkForMachine, checkWithoutKernel } from '../../chaos/experiment/check.ts'
 import type { ChaosExperiment, FaultSpec } from '../../chaos/experiment/schema.ts'
-import { compile } from '../../chaos/faults/compile.ts'
-import { runLength } from '../../chaos/model/run-length.ts'
-import { onOtherClock } from '../../chaos/runner/progress.ts'
 import { recordExperiment } from '../../chaos/runner/run.ts'
 import { type ScriptSource, withAnyCut } from '../../chaos/runner/script.ts'
 import { secretsIn } from '../../foundation/secret-fields.ts'
-import { toTrueTime } from '../../foundation/time-lapse.ts'
 import { upAdvice } from '../../local/advice.ts'
 import { chaosTarget } from '../../local/chaos-target.ts'
 import { claimTestnet, type ExperimentClaim, queueForTestnet } from '../../local/experiment-claim.ts'
-import { ProgressWriter } from '../../local/experiment-progress.ts'
 import type { TestnetRecord } from '../../local/record.ts'
+import { listRun } from '../../local/runs.ts'
 import { controlFile, nodeConfigFile, readJson, rootOfStateFolders } from '../../local/state-folder.ts'
 import { chooseTestnet, type LocalTestnet } from '../../local/testnets.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
@@ -113,11 +108,7 @@ export async function recordHere(
 ): Promise<Recording> {
   const { name } = testnet.metadata
   const release = await acquireTestnet(requireRunning(root, name), experiment, progress, signal)
-  let writer: ProgressWriter | undefined
-  const close = (verdict?: Verdict): void => {
-    writer?.close(verdict, signal.aborted)
-    release?.()
-  }
+  const close = (): void => release?.()
   try {
     signal.throwIfAborted()
     // It may have changed while the run waited for its turn.
@@ -134,18 +125,16 @@ export async function recordHere(
     const { target, note } = await chaosTarget(folder, record, script ? withAnyCut(values) : values)
     if (note !== undefined) progress.line(note)
     await warnIfUnconnected(record, progress, signal)
-    const length = runLength(values, compile(values, target.testnet.nodes), target.testnet)
-    writer = new ProgressWriter(folder, experiment.metadata.name, length, target.fidelity)
+    const journal = openJournal?.({ secrets, testnetFolder: dirname(record.file) })
+    if (journal?.paths) listRun(folder, journal.paths)
     const recorded = await recordExperiment({
       target: { ...target, commands: localCommands(folder, record, process.env) },
       experiment: values,
       script: source,
-      journal: openJournal?.({ secrets, testnetFolder: dirname(record.file) }),
+      journal,
       endsBy,
       signal,
-      onProgress: inChainTime => {
-        const now = onOtherClock(inChainTime, time => toTrueTime(record.timeLapse, time))
-        writer?.update(now)
+      onProgress: now => {
         onProgress?.(now)
         for (const { name, state, picked } of now.faults)
           if (state === 'active' || state === 'over') script?.report(name, { isOver: state === 'over', picked })

@@ -1,22 +1,28 @@
-// The running or last experiment on a testnet of this machine.
-import { claimed } from '../../local/experiment-claim.ts'
-import { readProgress } from '../../local/experiment-progress.ts'
+// The running or last experiment on a testnet of this machine, as its journal shows it.
+import { statusLines } from '../../chaos/report/status-lines.ts'
+import type { ListedRuns } from '../../local/runs.ts'
 import { phases } from '../model/phase-labels.ts'
-import type { WatchedExperiment } from '../watch/picture.ts'
+import { type WatchedExperiment, watchedFault } from '../watch/picture.ts'
 
-export function localExperiments(folder: string, testnet: string): WatchedExperiment[] {
-  const running = claimed(folder)
-  const last = readProgress(folder)
-  if (last && (last.verdict !== null || last.pid === running?.pid)) {
-    const { experiment, verdict, pid: _pid, ...rest } = last
-    if (verdict !== null) return [{ ...rest, name: experiment, testnet, over: true, verdict }]
-    const phase = Object.hasOwn(phases, last.phase) ? phases[last.phase as keyof typeof phases] : last.phase
-    const message = last.message === '' ? '' : `waiting for ${last.message}`
-    return [{ ...rest, phase, message, name: experiment, testnet, over: false, verdict: [] }]
+export function localExperiments(runs: ListedRuns, testnet: string): WatchedExperiment[] {
+  const { claim, running, ended } = runs.read()
+  const run = claim ? running : ended.at(-1)
+  const fold = run?.follow()
+  const known = claim ?? run?.listed
+  if (!known) return []
+  const { phase, message, until = null, faults = [] } = fold?.read() ?? {}
+  const timeline = fold?.timeline() ?? []
+  const shown = { name: known.experiment, testnet, startedAt: known.since, faults: faults.map(watchedFault), timeline }
+  if (claim) {
+    const now = phase
+      ? { phase: phases[phase], message: message ? `waiting for ${message}` : '' }
+      : { phase: 'starting', message: `process ${claim.pid}` }
+    return [{ ...shown, ...now, until, over: false, verdict: [] }]
   }
-  if (!running) return []
-  // It waits for its turn, or has not reported any progress yet.
-  const { experiment: name, since: startedAt, pid } = running
-  const rest = { phase: 'starting', message: `process ${pid}`, until: null, faults: [], verdict: [], timeline: [] }
-  return [{ name, testnet, startedAt, over: false, ...rest }]
+  const verdict = run?.readVerdict()
+  // The faults of a runner that was killed would seem to be in force forever.
+  if (!verdict) return []
+  const { result, reason } = verdict
+  timeline.push({ at: timeline.at(-1)?.at ?? known.since, text: result })
+  return [{ ...shown, phase: result, message: reason, until: null, over: true, verdict: statusLines(verdict) }]
 }

@@ -1,8 +1,8 @@
 // Experiments as `trellis chaos list` shows them: the same fields on this machine and in a cluster. Pure.
 import { type ExperimentStatus, endPhases, experimentPhases } from '../../api/status.ts'
 import type { Verdict } from '../../api/verdict.ts'
+import type { JournalProgress } from '../../chaos/progress/progress.ts'
 import type { ExperimentClaim } from '../../local/experiment-claim.ts'
-import type { StoredProgress } from '../../local/experiment-progress.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { testnetOf } from '../../operator/chaos/stored-experiment.ts'
 import type { PastRun } from '../run-folder/store.ts'
@@ -50,7 +50,7 @@ export function clusterRow({ metadata, spec, status = {} }: StoredExperiment, no
 export const localRow = (
   testnet: string,
   { experiment, pid, since }: ExperimentClaim,
-  progress: StoredProgress | undefined,
+  progress: JournalProgress | undefined,
   now: number,
 ): ExperimentRow => ({
   name: experiment,
@@ -61,8 +61,7 @@ export const localRow = (
   message: '',
   healTime: null,
   deepestReorg: null,
-  // Until the run has chosen its injector, the progress is that of an earlier run.
-  fidelity: progress?.pid === pid ? progress.fidelity : null,
+  fidelity: progress?.fidelity ?? null,
   ageMs: now - since,
   pid,
 })

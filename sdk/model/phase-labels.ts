@@ -1,5 +1,5 @@
 // The phases of a run as people read them.
-import type { RunProgress } from '../../chaos/runner/progress.ts'
+import type { RunProgress } from '../../chaos/progress/progress.ts'
 
 export const phases: Readonly<Record<RunProgress['phase'], string>> = {
   preflight: 'checking',

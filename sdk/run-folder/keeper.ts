@@ -9,6 +9,7 @@ import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { JournalEntry, JournalSink } from '../../chaos/journal/entries.ts'
 import { journalInto } from '../../chaos/journal/lines.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
+import type { RunPaths } from '../../local/runs.ts'
 import type { Recording, RunOrigin, RunRequest, StepListener } from '../driver.ts'
 import { type RunEvidence, runFiles, writeEvidence, writeRecording } from './files.ts'
 import { withPaths } from './paths.ts'
@@ -49,28 +50,40 @@ export class EvidenceKeeper {
   }
 
   /** Creates the folder, and returns its journal. Each entry is written immediately, so it outlives this process. */
-  openJournal(origin: RunOrigin, copy?: (line: string) => void): JournalSink {
+  openJournal(origin: RunOrigin, copy?: (line: string) => void): JournalSink & { paths: RunPaths | undefined } {
     this.#recording = origin
-    this.#isLive = true
     const secrets = this.#learnSecrets()
+    const append = this.openJournalFile()
+    const write = (line: string): void => {
+      copy?.(line)
+      append(line)
+    }
+    const folder = this.#folder
+    return {
+      ...journalInto(write, entry => withoutSecrets(entry, secrets)),
+      paths: folder ? { journal: join(folder, runFiles.journal), verdict: join(folder, runFiles.verdict) } : undefined,
+    }
+  }
+
+  /** Creates the folder, and returns the function that appends text to its journal. */
+  openJournalFile(): (text: string) => void {
+    this.#isLive = true
     this.#writeRecording()
     this.#attempt('the journal cannot be written', () => {
       if (this.#folder) this.#journalFile = openSync(join(this.#folder, runFiles.journal), 'ax')
     })
-    const write = (line: string): void => {
-      copy?.(line)
+    return text => {
       const file = this.#journalFile
       // With a line after a torn one, the journal could not be read.
-      if (file !== undefined && !this.#attempt('the journal stops here', () => appendFileSync(file, line)))
-        this.#closeJournal()
+      if (file !== undefined && !this.#attempt('the journal stops here', () => appendFileSync(file, text)))
+        this.closeJournal()
     }
-    return journalInto(write, entry => withoutSecrets(entry, secrets))
   }
 
   /** Takes what the run has left. */
   take(recording: Recording): void {
     const { record, reported } = recording
-    this.#closeJournal()
+    this.closeJournal()
     this.#recording = { ...this.#recording, ...recording }
     const mayHaveSecrets = !this.#isLive && (record?.injector ?? reported?.fidelity) !== 'simulated'
     const secrets = mayHaveSecrets ? this.#learnSecrets() : undefined
@@ -86,12 +99,12 @@ export class EvidenceKeeper {
   /** Deletes the folder of a run that did not begin, or that needs none. */
   discard(): void {
     const folder = this.#folder
-    this.#closeJournal()
+    this.closeJournal()
     this.#folder = undefined
     if (folder) this.#attempt(`${folder} cannot be deleted`, () => rmSync(folder, { recursive: true, force: true }))
   }
 
-  #closeJournal(): void {
+  closeJournal(): void {
     const file = this.#journalFile
     this.#journalFile = undefined
     if (file !== undefined) this.#attempt('the journal may be incomplete', () => closeSync(file))

@@ -5,7 +5,6 @@ import type { ParsedDocument } from '../../api/parse.ts'
 import { protocolOf, seedOf, type Testnet } from '../../api/testnet.ts'
 import { checkForMachine, checkWithoutKernel } from '../../chaos/experiment/check.ts'
 import { type ChaosExperiment, hasCommands } from '../../chaos/experiment/schema.ts'
-import { parseJournal } from '../../chaos/journal/lines.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { assertNoNamespace, refuse } from '../documents.ts'
@@ -15,6 +14,7 @@ import { assertNotAborted, planRuns } from '../experiment-plan.ts'
 import { verdictWithoutRecord } from '../run.ts'
 import { rootOfRunFolders } from '../run-folder/store.ts'
 import { findSimulatedTestnet } from './find-testnet.ts'
+import { receiveJournal } from './journal.ts'
 import { simulateLogs } from './logs.ts'
 import { SimulationEnded, Simulator, simulatorScript } from './simulator.ts'
 
@@ -40,24 +40,31 @@ export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
       assertSimulated(testnet)
       return planRuns(document, { testnet, world: 'simulated' }, Date.now())
     },
-    record: async ({ testnet, experiment, seed = seedOf(testnet), onProgress }, _progress, signal) => {
+    record: async (request, _progress, signal) => {
+      const { testnet, experiment, seed = seedOf(testnet) } = request
       const job = { testnet, experiment, seed }
+      const { onText, finish } = receiveJournal(request)
       try {
-        const journal = await withSimulator(simulator => simulator.run(job, signal, onProgress))
-        const record = parseJournal(journal)
+        await withSimulator(simulator => simulator.run(job, signal, onText))
+        const { record, journal } = finish()!
         return { record, journal, logs: () => withSimulator(simulator => simulateLogs(simulator, job, record)) }
       } catch (error) {
         signal.throwIfAborted()
-        if (error instanceof PreflightFailed)
-          throw new UsageError(error.message, 'correct the experiment, or run it without --simulated')
+        if (error instanceof PreflightFailed) {
+          const refusal = new UsageError(error.message, 'correct the experiment, or run it without --simulated')
+          throw Object.assign(refusal, { cause: error })
+        }
         if (!(error instanceof SimulationEnded)) throw error
         const reason = truncated(error.message, MAX_REASON_CHARS)
+        const { record, journal } = finish() ?? {}
+        // A failure that the journal already proves stands. No entry shows the defect that has ended a simulator.
+        if (record && !error.isDefect) return { record: { ...record, aborted: reason }, journal }
         const result = error.isDefect ? 'failed' : 'inconclusive'
         const cause = error.isDefect ? ({ finding: 'crash', kind: 'proof' } as const) : undefined
         const reported = verdictWithoutRecord(experiment, { result, reason, cause, fidelity: 'simulated' })
         // A simulation that hung has no last lines, and would hang again.
         const logs = async () => (error.log.length > 0 ? await withSimulator(again => simulateLogs(again, job)) : [])
-        return { reported, whyNoRecord: 'the simulation did not reach its end', logs }
+        return { reported, journal, whyNoRecord: 'the simulation did not reach its end', logs }
       }
     },
     close: () => {

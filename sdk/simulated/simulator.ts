@@ -4,9 +4,10 @@ import { type ChildProcess, fork, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Readable } from 'node:stream'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
-import { onOtherClock, type RunProgress } from '../../chaos/runner/progress.ts'
 import {
+  JOURNAL_FD,
   OWN_FAILURE_CODE,
   type SimulationJob,
   type SimulationListener,
@@ -77,8 +78,11 @@ export class Simulator {
     this.#script = script
   }
 
-  /** Returns the journal. @throws PreflightFailed when the run cannot begin, the signal's reason, SimulationEnded */
-  async run(job: SimulationJob, signal?: AbortSignal, onProgress?: (progress: RunProgress) => void): Promise<string> {
+  /**
+   * Passes the journal to `onText` in pieces as the run goes. `onText` must not throw.
+   * @throws PreflightFailed when the run cannot begin, the signal's reason, SimulationEnded
+   */
+  async run(job: SimulationJob, signal?: AbortSignal, onText?: (text: string) => void): Promise<void> {
     if (this.#runs >= MAX_RUNS || !this.#child?.connected) this.stop()
     const child = this.#child ?? this.#start(job)
     this.#runs++
@@ -88,14 +92,21 @@ export class Simulator {
     let ticks = 0
     const watchdog = setInterval(() => ++ticks >= limit && hung.abort(), 1_000)
     let hasBegun = false
-    this.#onAlive = progress => {
+    this.#onAlive = () => {
       ticks = 0
       hasBegun = true
-      if (progress) onProgress?.(onOtherClock(progress, ms => Date.now() + ms))
     }
+    const journal = child.stdio[JOURNAL_FD] as Readable
+    let received = 0
+    const onData = (text: string): void => {
+      received += text.length
+      onText?.(text)
+    }
+    journal.setEncoding('utf8').on('data', onData)
     try {
       const until = AbortSignal.any([hung.signal, ...(signal ? [signal] : [])])
-      return await unlessAborted(this.#calls.simulate(job), until)
+      const written = await unlessAborted(this.#calls.simulate(job), until)
+      while (received < written) await unlessAborted(once(journal, 'data'), until)
     } catch (error) {
       this.stop()
       if (error instanceof ConnectionLost) throw this.#whyEnded(child, hasBegun)
@@ -103,6 +114,7 @@ export class Simulator {
       throw new SimulationEnded(hasBegun ? HUNG : 'the simulator did not start', hasBegun)
     } finally {
       clearInterval(watchdog)
+      journal.off('data', onData)
     }
   }
 
@@ -129,7 +141,7 @@ export class Simulator {
     const child = fork(this.#script, {
       execArgv: placements(testnet).length <= FEW_NODES ? [...flags, ...flagsForFewNodes] : flags,
       serialization: 'advanced',
-      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc', 'pipe'],
     })
     child.stderr!.setEncoding('utf8').on('data', text => {
       this.#said = (this.#said + text).slice(-MAX_SAID_CHARS)
@@ -139,7 +151,7 @@ export class Simulator {
       () => new ConnectionLost(),
       error => error,
     )
-    const listener: SimulationListener = { alive: progress => this.#child === child && this.#onAlive(progress) }
+    const listener: SimulationListener = { alive: () => this.#child === child && this.#onAlive() }
     this.#calls = connectRpc<SimulatorCalls>(ipcChannel(child, ended), listener, { errors: { PreflightFailed } }).call
     killWithThisProcess(child)
     this.#child = child

@@ -1,5 +1,6 @@
 // The data from a feed: complete pictures, not differences, so that a lost one does no harm.
 import type { BlockRef, NodeEvent, PeerStatus } from '../../api/observation.ts'
+import type { FaultProgress } from '../../chaos/progress/progress.ts'
 import type { NodeRow } from '../model/node-rows.ts'
 import type { HeadSummary, TestnetReport } from '../model/testnet-summary.ts'
 
@@ -29,6 +30,15 @@ export interface WatchedFault {
   /** Names of the nodes on each side. */
   readonly members?: readonly (readonly string[])[]
 }
+
+export const watchedFault = ({ name, state, until, targets, sides }: FaultProgress): WatchedFault => ({
+  name,
+  state,
+  until,
+  targets: targets.length,
+  sides: sides.map(({ length }) => length),
+  members: sides,
+})
 
 /** A past or future event of an experiment. `at`: milliseconds since the epoch. */
 export interface TimelineEntry {

@@ -4,9 +4,12 @@ import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
+import { historyOf, historySince } from '../../chaos/faults/history-of.ts'
 import { changeAt } from '../../chaos/history/interruptions.ts'
+import { Observations } from '../../chaos/history/observations.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { parseRunRecord } from '../../chaos/journal/record-file.ts'
+import { stepAfterStage } from '../../chaos/runner/recovery.ts'
 import { failedFindings, judge } from '../../chaos/verdict/judge.ts'
 import { bugs } from '../mutants/bugs.ts'
 import { withIdleFault, withLateMachine, withRestartsByHand } from '../mutants/edits.ts'
@@ -32,6 +35,10 @@ test.each(Object.entries(bugs))(
     expectFailure(record, id)
     expectFailure(withLateMachine(record), id, 'with a late machine')
     expectFailure(withIdleFault(record), id, 'with a fault without effect')
+    // Between stages, the runner decides without the rounds before the last heal.
+    const known = new Observations(record.testnet, record)
+    const whole = historyOf(record, undefined, known)
+    expect(stepAfterStage(historySince(record, known, whole.before.at(-3)!))).toBe(stepAfterStage(whole))
     // The form of older records.
     const changes = [{ node: 'miner-0', change: 'restarted', at: record.phases.at(-1)!.at } as const]
     expectFailure({ ...record, changes }, id, 'with a restart at the end')

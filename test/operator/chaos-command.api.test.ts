@@ -119,7 +119,16 @@ const inForce = (): ExperimentStatus => ({
   reason: 'FaultsInForce',
   message: 'waiting for the end of the last fault',
   startedAt: stamp(),
-  faults: [{ name: 'cut', targets: 3, injected: 3, recovered: 0 }],
+  faults: [
+    {
+      name: 'cut',
+      state: 'active',
+      dueAt: new Date(Date.now() + 60_000).toISOString(),
+      targets: 3,
+      injected: 3,
+      recovered: 0,
+    },
+  ],
 })
 const passed = {
   phase: 'Passed',

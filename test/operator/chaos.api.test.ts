@@ -1,6 +1,10 @@
 import { afterAll, beforeAll, describe, expect, inject, test, vi } from 'vitest'
+import { journalInto } from '../../chaos/journal/lines.ts'
 import { OWN_IMAGE_ANNOTATION } from '../../operator/build/names.ts'
+import { JournalStorage } from '../../operator/runner/journal-storage.ts'
 import { type KubeObject, resource, resources } from '../../operator/runtime/resource.ts'
+import { reorgsUpTo } from '../fixtures/chaos/record-changes.ts'
+import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'
 import { never } from '../support/api-server.ts'
 import { scrape } from '../support/metrics.ts'
 import { type ServedNamespace, serveNamespace, startOperatorForTest } from '../support/served-namespace.ts'
@@ -212,6 +216,26 @@ describe.skipIf(tier.missing !== undefined)('an experiment', () => {
     await cut.exit(second, 1, '{"level":"error"}\nboiler burst\n')
     const { message } = await cut.becomes('Inconclusive', 'RunnerFailed', 60_000)
     expect(message).toContain('its last log line: boiler burst')
+  })
+
+  test.each([
+    ['proves a failure', reorgsUpTo(0), 'Failed', 'ExpectationsNotMet', /5 blocks.*; the runner ended without a/],
+    ['proves nothing', () => {}, 'Inconclusive', 'RunnerSilent', /no report or logs were kept$/],
+    ['is damaged', (run: object) => Object.assign(run, { phases: 1 }), 'Inconclusive', 'RunnerSilent', /line 1 of/],
+  ] as const)('that no runner finishes is judged by a journal that %s', async (_, change, phase, reason, message) => {
+    const cut = (await serve()).experiment('cut')
+    await cut.apply()
+    const pod = await cut.runner()
+    const record = healthyRun()
+    change(record)
+    const storage = new JournalStorage(cluster.api, cluster.writer, (await cut.stored())!, 'first')
+    await storage.takeOver(never)
+    journalInto(storage.begin()).append({ kind: 'run', record })
+    await storage.flush(never)
+    await cut.exit(pod, 0)
+    const status = await cut.becomes(phase, reason, 60_000)
+    expect(status.message).toMatch(message)
+    expect(status.cause).toEqual(phase === 'Failed' ? { finding: 'limits', kind: 'promise' } : undefined)
   })
 
   test('continues under a new operator and keeps the image of its runner', async () => {

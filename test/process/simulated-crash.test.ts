@@ -1,10 +1,11 @@
 // A node that crashes or hangs in a simulation fails the run, wherever the run was started.
 // @module-tag untimed
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, afterEach, expect, test, vi } from 'vitest'
 import { identityOf } from '../../local/process-identity.ts'
 import { readExperiment, readTestnet } from '../../sdk/documents.ts'
+import { pastRuns } from '../../sdk/run-folder/store.ts'
 import { Simulator } from '../../sdk/simulated/simulator.ts'
 import { commandLine, experimentYaml, testnetYaml } from '../local/command-line.ts'
 import { eventually } from '../local/testnet-folder.ts'
@@ -99,4 +100,29 @@ test('a simulator that hangs ends with a command that is killed', async () => {
     () => identityOf(pid) !== identity,
     () => pid,
   )
+})
+
+test.each(['command', 'simulator'])('a %s that is killed in a fault leaves a journal that is judged', async killed => {
+  const long = cli.file(
+    'long.yaml',
+    experimentYaml('small', '{ name: cut, duration: 20m, partition: { shape: halves } }'),
+  )
+  const pidFile = JSON.stringify(join(cli.folder, `${killed}.pid`))
+  const env = {
+    TRELLIS_RUNS: join(cli.folder, killed),
+    NODE_OPTIONS: planted(killed, `require('node:fs').writeFileSync(${pidFile}, String(realPid))`),
+  }
+  const { child, ended, output } = cli.start(['chaos', 'run', long, '--simulated', '-o', 'json'], env)
+  const journal = () => join(pastRuns(env.TRELLIS_RUNS)[0]?.folder ?? cli.folder, 'journal.jsonl')
+  await eventually(
+    () => existsSync(journal()) && /"injectedAt":\d/.test(readFileSync(journal(), 'utf8')),
+    output,
+    WAIT_MS,
+  )
+  process.kill(killed === 'command' ? child.pid! : Number(cli.read(`${killed}.pid`)), 'SIGKILL')
+  const { stdout } = await ended
+  const verdict = { result: 'inconclusive', fidelity: 'simulated', targets: [{ fault: 'cut' }] }
+  if (killed === 'simulator')
+    expect(JSON.parse(stdout)).toMatchObject({ ...verdict, reason: 'aborted: the simulator ended with SIGKILL' })
+  expect(JSON.parse((await cli.run('chaos', 'judge', journal(), '-o', 'json')).stdout)).toMatchObject(verdict)
 })

@@ -6,10 +6,10 @@ import { expect, test, vi } from 'vitest'
 import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { LEASE_MS } from '../../chaos/model/run-length.ts'
 import type { Experiment, ExperimentFault } from '../../chaos/model/values.ts'
+import type { RunProgress } from '../../chaos/progress/progress.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import { verdictText } from '../../chaos/report/text.ts'
-import type { RunProgress } from '../../chaos/runner/progress.ts'
 import type { ExperimentOptions } from '../../chaos/runner/run.ts'
 import type { CanarySource, ChaosTarget, Lifecycle } from '../../chaos/target/target.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
@@ -308,6 +308,30 @@ test('a node that crashes during the fault fails the run, which ends without an 
   expect(verdict.reason, verdictText(verdict, { color: false })).toMatch(/^b crashed/)
   expect(verdict).toMatchObject({ result: 'failed', cause: { finding: 'crash', kind: 'proof' } })
   expect(record.phases.at(-1)!.at - record.windows[0]!.endedAt!).toBeLessThan(1_000)
+})
+
+test('a crash in a later stage keeps the next one from beginning', async () => {
+  const toy = startToyNetwork()
+  let crashed = false
+  const faults = [1, 2, 3, 4].map(
+    (number): ExperimentFault => ({
+      ...halves,
+      name: `cut-${number}`,
+      atMs: 0,
+      durationMs: 1_000,
+      stage: number > 1 ? { number, atMs: 0 } : undefined,
+    }),
+  )
+  const { record, verdict } = await run(toy, {
+    experiment: experiment({ faults }),
+    onProgress: ({ faults }) => {
+      if (faults[2]?.state !== 'active' || crashed) return
+      crashed = true
+      toy.node('b').restart()
+    },
+  })
+  expect(verdict).toMatchObject({ result: 'failed', cause: { finding: 'crash', kind: 'proof' } })
+  expect(record.windows.map(({ fault }) => fault)).toEqual(['cut-1', 'cut-2', 'cut-3'])
 })
 
 test('after a relapse the observation begins again', async () => {

@@ -8,7 +8,7 @@ import { type Kind, parseDocuments } from '../../api/parse.ts'
 import { seedOf } from '../../api/testnet.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { experimentKind } from '../../chaos/experiment/document.ts'
-import { parseJournal } from '../../chaos/journal/lines.ts'
+import { JournalReader } from '../../chaos/journal/lines.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { Simulator } from '../../sdk/simulated/simulator.ts'
@@ -41,7 +41,9 @@ export async function simulate(
 ): Promise<JudgedSimulation> {
   const documents = { testnet: parseOne(testnet, testnetKind), experiment: parseOne(experiment, experimentKind) }
   const logFile = join(root, 'nodes.log')
-  const record = parseJournal(await on.run({ ...documents, seed: seed ?? seedOf(documents.testnet), logFile }))
+  const reader = new JournalReader()
+  await on.run({ ...documents, seed: seed ?? seedOf(documents.testnet), logFile }, undefined, text => reader.feed(text))
+  const record = reader.finish()
   return { record, verdict: judge(record), log: readFileSync(logFile, 'utf8') }
 }
 

@@ -3,7 +3,7 @@
 // @module-tag judging
 import { join, resolve } from 'node:path'
 import { expect, test } from 'vitest'
-import { readProgress } from '../../local/experiment-progress.ts'
+import { ListedRuns } from '../../local/runs.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import { cutsFile, RealTestnet } from './real-testnet.ts'
 import { TmuxScreen, tmuxMissing } from './tmux.ts'
@@ -45,7 +45,7 @@ test.skipIf(missing)('starts a partition of real nodes and shows it and its heal
     await screen.shows(/── one chain/)
     await screen.shows(/ halves \w+ .*x shows the findings/)
     // A busy machine makes the run inconclusive, and the dashboard must show that as well.
-    const result = readProgress(join(root, 'real'))?.outcome?.verdict
+    const result = new ListedRuns(join(root, 'real')).read().ended.at(-1)?.readVerdict()?.result
     expect(result).toBeOneOf(['passed', 'inconclusive'])
     await screen.keys('x')
     await screen.shows(new RegExp(`halves +. ${result}.*── findings.*Safety: ● No fork.*── timeline`, 's'))

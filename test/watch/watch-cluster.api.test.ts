@@ -117,7 +117,16 @@ spec:
       reason: 'FaultsInForce',
       message: 'waiting for the end of the last fault',
       startedAt: stamp,
-      faults: [{ name: 'split', targets: 3, injected: 3, recovered: 0 }],
+      faults: [
+        {
+          name: 'split',
+          state: 'active',
+          dueAt: new Date(Date.now() + 60_000).toISOString(),
+          targets: 3,
+          injected: 3,
+          recovered: 0,
+        },
+      ],
     })
     await screen.shows(
       /▲ Injecting[\s\S]*▲ split active, \d+ s left, cuts 2 from 1[\s\S]*── timeline[\s\S]*split ends, in/,

@@ -8,7 +8,7 @@ import { gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { servePage } from '../../cli/open/server.ts'
-import { readProgress } from '../../local/experiment-progress.ts'
+import { ListedRuns } from '../../local/runs.ts'
 import type { BlockView } from '../../runtime/http/view.ts'
 import type { BrowserAccess } from '../../sdk/driver.ts'
 import { localDriver } from '../../sdk/local/driver.ts'
@@ -206,7 +206,7 @@ describe.skipIf(path === undefined)('the page', () => {
     await shows('.primary[aria-disabled=false]', /Abort/)
     await page.click('.primary')
     await shows('#experiment', /Verdict of halves/)
-    expect(readProgress(join(cli.home, 'shown'))?.outcome?.verdict).toBe('aborted')
+    expect(new ListedRuns(join(cli.home, 'shown')).read().ended.at(-1)?.follow()?.read().isAborted).toBe(true)
   })
 
   test('fits a phone and a wide screen, accuses no honest node, and asks no other server', async () => {

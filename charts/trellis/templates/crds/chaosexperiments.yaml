@@ -1568,6 +1568,12 @@ spec:
                   maxLength: 64
                   format: date-time
                   pattern: ^(?:(?:\d\d[2468][048]|\d\d[13579][26]|\d\d0[48]|[02468][048]00|[13579][26]00)-02-29|\d{4}-(?:(?:0[13578]|1[02])-(?:0[1-9]|[12]\d|3[01])|(?:0[469]|11)-(?:0[1-9]|[12]\d|30)|(?:02)-(?:0[1-9]|1\d|2[0-8])))T(?:(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?(?:Z))$
+                dueAt:
+                  description: When the wait that `message` names ends or times out, if that is known. At most 64 characters.
+                  type: string
+                  maxLength: 64
+                  format: date-time
+                  pattern: ^(?:(?:\d\d[2468][048]|\d\d[13579][26]|\d\d0[48]|[02468][048]00|[13579][26]00)-02-29|\d{4}-(?:(?:0[13578]|1[02])-(?:0[1-9]|[12]\d|3[01])|(?:0[469]|11)-(?:0[1-9]|[12]\d|30)|(?:02)-(?:0[1-9]|1\d|2[0-8])))T(?:(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?(?:Z))$
                 endedAt:
                   description: When the experiment ended. At most 64 characters.
                   type: string
@@ -1667,6 +1673,22 @@ spec:
                         minimum: 0
                         maximum: 5000
                         description: Number of nodes that it targets. From 0 to 5000.
+                      state:
+                        description: How far the fault has come.
+                        type: string
+                        enum:
+                          - waiting
+                          - injecting
+                          - active
+                          - lifting
+                          - over
+                          - failed
+                      dueAt:
+                        description: When an active fault is to be lifted. At most 64 characters.
+                        type: string
+                        maxLength: 64
+                        format: date-time
+                        pattern: ^(?:(?:\d\d[2468][048]|\d\d[13579][26]|\d\d0[48]|[02468][048]00|[13579][26]00)-02-29|\d{4}-(?:(?:0[13578]|1[02])-(?:0[1-9]|[12]\d|3[01])|(?:0[469]|11)-(?:0[1-9]|[12]\d|30)|(?:02)-(?:0[1-9]|1\d|2[0-8])))T(?:(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?(?:Z))$
                       repetition:
                         description: "With `repeat`: the number of the latest repetition, which this entry describes. At least 1."
                         type: integer

@@ -1,11 +1,12 @@
 // Reads the transactions of each block soon after a node reports it, because a client that prunes no longer serves them at the end.
+// Their ids are too many for the journal. All else about the blocks comes from the history.
 
-import type { BlockRef, NodeEvent } from '../../api/observation.ts'
+import type { BlockRef } from '../../api/observation.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { heightAtDepth } from '../model/convergence.ts'
 import type { NodeClient, ServedBlock } from '../target/node-client.ts'
-import type { Sampler } from './sampler.ts'
+import type { Recorder } from './recorder.ts'
 import { elapse } from './time.ts'
 
 const READ_EVERY_MS = 500
@@ -18,49 +19,43 @@ const MAX_COUNTED = 10_000
 /** The most ids of blocks and their transactions together. The oldest blocks make room. */
 const MAX_IDS = 200_000
 
-/** The parts of a session in which new blocks appear. */
-interface BlockSources {
-  readonly record: RunRecord
-  readonly sampler: Pick<Sampler, 'rounds'>
-  readonly fullClients: ReadonlyMap<string, NodeClient>
-}
-
-export class SeenBlocks {
+export class BlockBodies {
   readonly #blocks = new Map<string, ServedBlock>()
   readonly #requests = new Map<string, number>()
   readonly #reading = new Set<string>()
+  readonly #recorder: Recorder
   #ids = 0
 
+  constructor(recorder: Recorder) {
+    this.#recorder = recorder
+  }
+
+  /** Returns a block that was read, or that is empty. A client may show a block before it has the body. */
   get(hash: string): ServedBlock | undefined {
-    return this.#blocks.get(hash)
+    const [read, known] = [this.#blocks.get(hash), this.#recorder.observations.blocks.known.get(hash)]
+    if (read) return read.transactions.length === 0 && known?.transactions ? undefined : read
+    return known?.isEmpty ? { hash, height: known.height, parents: [known.parent], transactions: [] } : undefined
   }
 
   /** Reads the blocks that the samples list from the injection on, until the signal aborts. */
-  async follow(session: BlockSources, signal: AbortSignal): Promise<void> {
-    const { record, sampler } = session
+  async follow(session: { readonly fullClients: ReadonlyMap<string, NodeClient> }, signal: AbortSignal): Promise<void> {
+    const { record } = this.#recorder
     while (!signal.aborted && !record.phases.some(({ phase }) => phase === 'inject'))
       await elapse(READ_EVERY_MS, signal)
     const fromHeight = Math.max(1, firstCanaryHeight(record))
-    for (let next = 0; !signal.aborted; await elapse(READ_EVERY_MS, signal)) {
-      for (const { event } of record.events.slice(next)) if (event.kind === 'block') this.#reported(event)
-      next = record.events.length
+    for (; !signal.aborted; await elapse(READ_EVERY_MS, signal)) {
+      const { rounds } = this.#recorder.observations.readAll()
       const clients = session.fullClients
       const holders = new Map<string, { readonly height: number; readonly nodes: NodeClient[] }>()
-      for (const view of sampler.rounds.at(-1)?.views ?? [])
+      for (const view of rounds.at(-1)?.views ?? [])
         for (const [depth, hash] of view.recent.entries()) {
           const [height, client] = [heightAtDepth(view, depth), clients.get(view.name)]
           if (!client || height < fromHeight) break
-          if (!this.#blocks.has(hash)) holders.getOrInsert(hash, { height, nodes: [] }).nodes.push(client)
+          if (!this.get(hash)) holders.getOrInsert(hash, { height, nodes: [] }).nodes.push(client)
         }
       // The oldest are pruned first. Not awaited, so that a paused node does not delay the blocks of others.
       for (const [hash, { height, nodes }] of [...holders].reverse()) void this.#read({ hash, height }, nodes, signal)
     }
-  }
-
-  /** An empty block needs no request, unless a client showed it before it had the body. */
-  #reported({ hash, height, parent, transactions }: Extract<NodeEvent, { kind: 'block' }>): void {
-    if (transactions === 0 && !this.#blocks.has(hash)) this.#keep({ hash, height, parents: [parent], transactions: [] })
-    else if (transactions && this.#blocks.get(hash)?.transactions.length === 0) this.#forget(hash)
   }
 
   async #read({ hash, height }: BlockRef, holders: readonly NodeClient[], signal: AbortSignal): Promise<void> {

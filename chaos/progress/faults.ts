@@ -1,0 +1,63 @@
+// What a record says of each fault of its experiment. Pure.
+
+import type { FaultWindow, RunRecord } from '../journal/record.ts'
+import { Reachability } from '../model/connectivity.ts'
+import { type CompiledFault, isLasting } from '../model/link-rules.ts'
+import type { SelectableNode } from '../model/select.ts'
+import { writtenName } from '../model/values.ts'
+import type { CountedFault, FaultProgress } from './progress.ts'
+
+type FaultAim = Omit<FaultProgress, 'state' | 'until'>
+
+/** The sides of thousands of nodes take seconds to compute. */
+const aims = new WeakMap<CompiledFault, FaultAim>()
+
+/** Returns the nodes that a fault acts on. `nodes` are those for which it was compiled. */
+export const aimOf = (compiled: CompiledFault, nodes: readonly SelectableNode[]): FaultAim =>
+  aims.getOrInsertComputed(compiled, ({ fault, traits, targets, selected, isTentative, isOnServices }) => ({
+    name: writtenName(fault),
+    targets: isTentative ? [] : targets,
+    sides: traits.splitsNetwork && !isTentative && !isOnServices ? new Reachability(nodes, [compiled]).sides() : [],
+    ...(fault.repetition && { repetition: fault.repetition }),
+    ...(fault.select.pick && !isTentative && { picked: [...selected] }),
+  }))
+
+/** Returns one entry for each fault of the file: of its repetitions the last that has begun, or else the first. */
+export function readFaults(record: RunRecord, all: readonly CompiledFault[], isEnded: boolean): CountedFault[] {
+  const windows = new Map(record.windows.map(window => [window.fault, window]))
+  return [...Map.groupBy(all, ({ fault }) => writtenName(fault)).values()].map(repetitions => {
+    const compiled = repetitions.findLast(({ fault }) => windows.has(fault.name)) ?? repetitions[0]!
+    const window = windows.get(compiled.fault.name)
+    const aim = aimOf(compiled, record.testnet.nodes)
+    if (!window) return { ...aim, state: 'waiting', until: null, injected: 0, recovered: 0 }
+    return { ...aim, ...readState(record, compiled, window, isEnded), ...countTargets(window, isEnded) }
+  })
+}
+
+function readState(
+  { starts, commands, phases }: RunRecord,
+  compiled: CompiledFault,
+  window: FaultWindow,
+  isEnded: boolean,
+): Pick<FaultProgress, 'state' | 'until'> {
+  const { fault, injectedAt, liftedAt, endedAt, plannedStart, plannedEnd, failures } = window
+  const step = compiled.traits.commands === 'beside-nodes' && commands?.find(({ name }) => name === fault)
+  const hasFailed =
+    failures.length > 0 ||
+    (step && step.endedAt !== null && step.exitCode !== 0) ||
+    starts?.some(start => start.fault === fault && start.failure !== undefined)
+  if (hasFailed && (injectedAt === null || endedAt !== null)) return { state: 'failed', until: null }
+  if (isEnded) return { state: 'over', until: null }
+  if (injectedAt === null) return { state: phases.at(-1)?.phase === 'inject' ? 'injecting' : 'over', until: null }
+  if (liftedAt !== null) return { state: endedAt === null ? 'lifting' : 'over', until: null }
+  // The timeout of a step counts from its start.
+  return { state: 'active', until: isLasting(compiled) ? null : plannedEnd + (step ? injectedAt - plannedStart : 0) }
+}
+
+/** Counts the targets that have had the fault, and those that are free of it. No fault outlasts its run. */
+function countTargets({ targets, failures, injectedAt, endedAt }: FaultWindow, isEnded: boolean) {
+  const stuck = new Set(failures.map(({ node }) => node))
+  const whole = targets.filter(node => !stuck.has(node)).length
+  const injected = injectedAt !== null ? targets.length : isEnded ? whole : 0
+  return { injected, recovered: endedAt !== null ? whole : isEnded ? injected : 0 }
+}

@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest'
+import { beginRun } from '../../test/fixtures/chaos/begun-run.ts'
+import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
+import type { FaultEvidence, JournalEntry } from '../journal/entries.ts'
+
+const open = { plannedStart: 1_000, plannedEnd: 9_000, injectedAt: null, liftedAt: null, endedAt: null }
+const begun: JournalEntry[] = [
+  { kind: 'phase', phase: 'inject', at: 1_000 },
+  { kind: 'window', window: { ...healthyRun().windows[0]!, ...open } },
+]
+const told = (evidence: FaultEvidence): JournalEntry => ({ kind: 'evidence', fault: 'cut', evidence })
+const active = [...begun, told({ injectedAt: 1_000 })]
+const lifted = [...active, told({ liftedAt: 9_000 })]
+const stuck = told({ failures: [{ node: 'a', message: 'no' }] })
+
+test.each<[string, JournalEntry[], string, number, number]>([
+  ['has not begun', [], 'waiting', 0, 0],
+  ['has begun', begun, 'injecting', 0, 0],
+  ['is in force', active, 'active', 4, 0],
+  ['is being lifted', lifted, 'lifting', 4, 0],
+  ['was lifted', [...lifted, told({ endedAt: 9_100 })], 'over', 4, 4],
+  ['one node refused', [...begun, stuck], 'failed', 0, 0],
+  ['stayed on one node', [...lifted, stuck, told({ endedAt: 9_100 })], 'failed', 4, 3],
+  ['lasted until the end', [...active, { kind: 'end' }], 'over', 4, 4],
+])('shows a fault that %s', (_, entries, state, injected, recovered) => {
+  const { fold, apply } = beginRun()
+  for (const entry of entries) {
+    fold.read()
+    apply(entry)
+  }
+  expect(fold.read().faults).toMatchObject([{ name: 'cut', state, injected, recovered }])
+})
+
+test('lists a fault inside its phase, also when both begin and end in the same millisecond', () => {
+  const { fold, apply } = beginRun()
+  apply(...lifted, told({ endedAt: 9_100 }), { kind: 'phase', phase: 'heal', at: 9_100 })
+  expect(fold.timeline().map(({ text }) => text)).toEqual([
+    'the faults begin',
+    'cut begins',
+    'cut ends',
+    'the faults are over; waiting for the heal',
+  ])
+})
+
+test('gives true times in a time lapse', () => {
+  const { fold, apply } = beginRun({ timeLapse: 4 }, 1_000)
+  apply(...active, { kind: 'wait', phase: 'inject', message: 'the end', until: 21_000 })
+  expect(fold.read()).toMatchObject({ until: 6_000, faults: [{ until: 3_000 }] })
+})

@@ -1,0 +1,131 @@
+// Turns the entries of a journal into the progress of its run. Every screen gets it from here, in the runner's
+// process or in another, and so does the status of a ChaosExperiment. Pure.
+
+import { type TimeLapse, toTrueTime } from '../../foundation/time-lapse.ts'
+import { compile } from '../faults/compile.ts'
+import type { RunRound } from '../history/rounds.ts'
+import type { EntryOf, JournalEntry } from '../journal/entries.ts'
+import type { PhaseName, RunRecord } from '../journal/record.ts'
+import { BranchNames } from '../model/branches.ts'
+import type { CompiledFault } from '../model/link-rules.ts'
+import { runLength } from '../model/run-length.ts'
+import { readFaults } from './faults.ts'
+import type { CountedFault, JournalProgress } from './progress.ts'
+
+/** Allows for judging the record. */
+const JUDGE_MS = 10_000
+
+const phaseNews: Readonly<Record<PhaseName, string>> = {
+  preflight: 'checking the testnet',
+  'steady-state': 'waiting for a steady state',
+  inject: 'the faults begin',
+  heal: 'the faults are over; waiting for the heal',
+  observe: 'healed; observing until the evidence suffices',
+  done: 'judging the record',
+}
+
+/** All times that it returns are true ones, also in a time lapse. */
+export class ProgressFold {
+  readonly #record: RunRecord
+  /** A script replaces its plan as it goes, but the plan still bounds the run. */
+  #planned: RunRecord['experiment']
+  readonly #names = new BranchNames()
+  #lapse: TimeLapse | undefined
+  #wait: EntryOf<'wait'> | undefined
+  #end: EntryOf<'end'> | undefined
+  /** These two are undefined when an entry has put them out of date. */
+  #compiled: readonly CompiledFault[] | undefined
+  #faults: readonly CountedFault[] | undefined
+  #heads: JournalProgress['heads'] = []
+  #namedRounds = 0
+
+  /** `record` is the one into which the same entries are folded. */
+  constructor(record: RunRecord) {
+    this.#record = record
+    this.#planned = record.experiment
+  }
+
+  /** Takes an entry that the record already has. Returns whether the screens should be drawn again. */
+  apply(entry: JournalEntry): boolean {
+    const { timeLapse: factor, steady, experiment } = this.#record
+    if (!steady) this.#planned = experiment
+    if (entry.kind === 'run' && factor && entry.lapseOrigin) this.#lapse = { factor, origin: entry.lapseOrigin }
+    if (entry.kind === 'wait') this.#wait = entry
+    if (entry.kind === 'end') this.#end = entry
+    if (entry.kind === 'facts' ? entry.facts.experiment : entry.kind === 'start' && entry.start.picked)
+      this.#compiled = undefined
+    if (['facts', 'phase', 'start', 'window', 'evidence', 'command', 'end'].includes(entry.kind))
+      this.#faults = undefined
+    if (entry.kind !== 'evidence') return entry.kind === 'wait' || entry.kind === 'round'
+    const { injectedAt, liftedAt, endedAt } = entry.evidence
+    return (injectedAt ?? liftedAt ?? endedAt) !== undefined
+  }
+
+  /** Returns the progress so far. It has heads only with the `rounds` of the record's history. */
+  read(rounds: readonly RunRound[] = []): JournalProgress {
+    const record = this.#record
+    for (const { views } of rounds.slice(this.#namedRounds)) this.#heads = this.#names.of(views)
+    this.#namedRounds = rounds.length
+    this.#compiled ??= this.#compile(record.experiment)
+    this.#faults ??= readFaults(record, this.#compiled, this.#end !== undefined).map(fault =>
+      fault.until === null ? fault : { ...fault, until: this.#trueTime(fault.until) },
+    )
+    const { phase = 'preflight', message = '', until = null } = this.#wait ?? {}
+    const { views = [], silent = [] } = rounds.at(-1) ?? {}
+    const injectingAt = this.#enteredAt('inject')
+    return {
+      phase,
+      message,
+      until: until && this.#trueTime(until),
+      heads: this.#heads,
+      views,
+      silent,
+      faults: this.#faults,
+      notes: record.notes,
+      fidelity: record.injector,
+      injectingAt: injectingAt && this.#trueTime(injectingAt),
+      isAborted: this.#end?.isRequested ?? false,
+    }
+  }
+
+  /** Returns the latest time at which the run has its verdict; undefined before its first phase. */
+  endsBy(): number | undefined {
+    const began = this.#record.phases[0]?.at
+    if (began === undefined) return undefined
+    const { steadyMs, restMs } = runLength(this.#planned, this.#compile(this.#planned), this.#record.testnet)
+    return this.#trueTime((this.#enteredAt('inject') ?? began + steadyMs) + restMs) + JUDGE_MS
+  }
+
+  /** Returns the changes of the phase and of the faults, oldest first. */
+  timeline(): { readonly at: number; readonly text: string }[] {
+    const { phases, windows } = this.#record
+    const ofFaults = windows.flatMap(({ fault, plannedStart, injectedAt, endedAt, failures }) => [
+      { at: injectedAt, text: `${fault} begins` },
+      failures.length > 0
+        ? { at: endedAt ?? injectedAt ?? plannedStart, text: `${fault} failed` }
+        : { at: endedAt, text: `${fault} ends` },
+    ])
+    const ofPhases = phases.map(({ phase, at }) => ({ at, text: phaseNews[phase] }))
+    // A fault often begins or ends in the same millisecond as its phase.
+    return ofPhases
+      .toSpliced(
+        phases.findIndex(({ phase }) => phase === 'inject') + 1,
+        0,
+        ...ofFaults.flatMap(({ at, text }) => (at === null ? [] : { at, text })),
+      )
+      .map(({ at, text }) => ({ at: this.#trueTime(at), text }))
+      .sort((a, b) => a.at - b.at)
+  }
+
+  #compile(experiment: RunRecord['experiment']) {
+    return compile(experiment, this.#record.testnet.nodes, this.#record.starts)
+  }
+
+  #enteredAt(name: PhaseName): number | undefined {
+    return this.#record.phases.find(({ phase }) => phase === name)?.at
+  }
+
+  #trueTime(chainTime: number): number {
+    return toTrueTime(this.#lapse, chainTime)
+  }
+}

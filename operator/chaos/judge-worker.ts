@@ -1,0 +1,12 @@
+// The thread of lost-run.ts. It gets a compressed journal, and answers with the final status of that run.
+import { parentPort, workerData } from 'node:worker_threads'
+import { createGunzip } from 'node:zlib'
+import { JournalReader } from '../../chaos/journal/lines.ts'
+import { judge } from '../../chaos/verdict/judge.ts'
+import { statusAfter } from '../runner/outcome.ts'
+
+const reader = new JournalReader()
+for await (const text of createGunzip().end(workerData).setEncoding('utf8')) reader.feed(text)
+const record = reader.finish()
+const ended = { at: Date.now(), aborted: false, testnetGone: false, notes: [] }
+parentPort!.postMessage(statusAfter({ record, verdict: judge(record) }, ended))

@@ -1,0 +1,56 @@
+// Reads the journal of a simulation as it comes, for the run's folder, the screen and the judge.
+
+import { Observations } from '../../chaos/history/observations.ts'
+import type { JournalEntry } from '../../chaos/journal/entries.ts'
+import { JournalReader } from '../../chaos/journal/lines.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
+import { ProgressFold } from '../../chaos/progress/fold.ts'
+import type { RunRequest } from '../driver.ts'
+
+/** The least real time between two reports of progress. */
+const SHOW_EVERY_MS = 200
+
+export function receiveJournal({ onProgress, openJournalFile, needsFolder }: RunRequest) {
+  const reader = new JournalReader({ onEntry: onProgress && showProgress(onProgress) })
+  let journal = ''
+  let append: ((text: string) => void) | undefined
+  let damage: unknown
+  return {
+    onText: (text: string): void => {
+      // Of thousands of runs, only a few get a folder, at their end.
+      if (!needsFolder) append ??= openJournalFile?.()
+      append?.(text)
+      journal += text
+      try {
+        if (!damage) reader.feed(text)
+      } catch (error) {
+        damage = error
+      }
+    },
+    /** Returns what has come; undefined when that is no whole entry. @throws Error when the journal is damaged */
+    finish: () => {
+      if (damage) throw damage
+      return journal.includes('\n') ? { journal, record: reader.finish() } : undefined
+    },
+  }
+}
+
+/** Returns a listener to entries that reports the progress, with the virtual time that is left as if it were real. */
+function showProgress(onProgress: NonNullable<RunRequest['onProgress']>) {
+  let fold: ProgressFold | undefined
+  let observations: Observations | undefined
+  let shownAt = 0
+  return (entry: JournalEntry, record: RunRecord): void => {
+    fold ??= new ProgressFold(record)
+    observations ??= new Observations(record.testnet, record)
+    if (!fold.apply(entry) || Date.now() - shownAt < SHOW_EVERY_MS) return
+    shownAt = Date.now()
+    const virtualNow = Math.max(record.samples.at(-1)?.at ?? 0, record.phases.at(-1)?.at ?? 0)
+    const fromNow = <T extends { readonly until: number | null }>(wait: T): T => ({
+      ...wait,
+      until: wait.until && shownAt + wait.until - virtualNow,
+    })
+    const progress = fold.read(observations.readRounds().rounds)
+    onProgress({ ...fromNow(progress), faults: progress.faults.map(fromNow) })
+  }
+}
