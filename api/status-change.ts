@@ -4,6 +4,7 @@
 // events. Whenever the reader then sends a byte, the node adds an event `status` with what has changed, or an event
 // `refusal` with the error of GET /status. An older node ignores the header and sends only its events.
 import { z } from 'zod'
+import { compileLazily } from '../foundation/compiled-schema.ts'
 import type { BlockRef } from './observation.ts'
 import { MAX_STATUS_BLOCKS, nodeStatusSchema } from './read-node.ts'
 
@@ -43,9 +44,11 @@ export function statusEncoder(): (status: StreamedStatus) => z.infer<typeof chan
   }
 }
 
+const compiledChange = compileLazily(changeSchema)
+
 /** Returns the status after a change, without unknown fields. @throws ZodError when `change` has another form */
 export function applyStatusChange(last: StreamedStatus, change: unknown): StreamedStatus {
-  const { fields, added, kept } = changeSchema.parse(change)
+  const { fields, added, kept } = compiledChange().parse(change)
   const known = Object.entries<unknown>({ ...last, ...fields }).filter(
     ([name, value]) => value !== null && Object.hasOwn(nodeStatusSchema.shape, name),
   )

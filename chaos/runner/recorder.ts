@@ -162,8 +162,8 @@ export class Recorder {
       this.append({ kind: 'facts', facts })
   }
 
-  phase(phase: PhaseName): void {
-    this.append({ kind: 'phase', phase, at: this.#now() })
+  phase(phase: PhaseName, at = this.#now()): void {
+    this.append({ kind: 'phase', phase, at })
   }
 
   note(text: string): void {

@@ -129,12 +129,18 @@ async function readTheEnd(session: Session, isHealed: boolean, latest: number): 
   await withinPhase(session, latest, signal => findFates(searchOf(session), signal))
   // A restart by hand looks like a crash until it is recorded.
   session.noteExits()
-  const open = isLate ? [] : openFindings(session.history())
+  let lookedAt = now()
+  let open = isLate ? [] : openFindings(session.history())
   if (open.some(id => id !== 'history')) return false
   // A reading takes seconds, in which a network can become unsettled again by chance. So a good one is not repeated.
-  if (!isHealed || (record.history.length > 0 && open.length === 0 && !isLate)) return true
-  await withinPhase(session, latest, signal => readHistory(session, signal))
-  return isLate || openFindings(session.history()).length === 0
+  if (isHealed && (record.history.length === 0 || open.length > 0 || isLate)) {
+    await withinPhase(session, latest, signal => readHistory(session, signal))
+    lookedAt = now()
+    open = isLate ? [] : openFindings(session.history())
+    if (open.length > 0) return false
+  }
+  session.observedUntil = lookedAt
+  return true
 }
 
 function searchOf(session: Session): CanarySearch {

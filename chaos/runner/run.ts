@@ -134,7 +134,7 @@ async function record(
     collecting.abort()
     await Promise.all(collectors)
     // What a check does to the chain is not judged, so the record of the nodes ends here.
-    recorder.phase('done')
+    recorder.phase('done', session.observedUntil)
     await endRepeatedChecks()
     await session.pollExits()
     if (isComplete) await runFinalChecks(session)

@@ -71,6 +71,8 @@ export class Session implements LiveTestnet {
   halts: readonly Halt[] = []
   /** The round in which the network had healed before the present stage; undefined in the first. */
   healedIn: RunRound | undefined
+  /** When the judge began the look that ends the run. No node is read during it, and it can take seconds. */
+  observedUntil: number | undefined
   /** True when the testnet no longer exists. */
   gone = false
   /** The first of these is shown in place of the wait of the phase. */

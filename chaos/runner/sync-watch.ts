@@ -22,6 +22,8 @@ export class SyncWatch {
   readonly #id: string
   /** The last request to each node that was ever watched. The end waits for it: a lease must not arrive after its removal. */
   readonly #requests = new Map<string, Promise<void>>()
+  /** The last lease of each node, if the node has taken it. */
+  readonly #taken = new Map<string, { readonly at: number; readonly lossesLeft: number }>()
   readonly #refused = new Set<string>()
   readonly #ended = new AbortController()
   #keeping: Promise<void> | undefined
@@ -90,7 +92,12 @@ export class SyncWatch {
   async #keep(): Promise<void> {
     const { signal } = this.#ended
     this.#session.renewals.set(NAME, async node => this.#renew(node, this.#due().get(node)?.length ?? 0))
-    for (; !signal.aborted; await pause(RENEW_MS, signal)) this.#renewAll()
+    for (; !signal.aborted; await pause(RENEW_MS, signal))
+      for (const [node, { length }] of this.#due()) {
+        const taken = this.#taken.get(node)
+        if (taken?.lossesLeft !== length || this.#session.now() - taken.at > WATCH_LEASE_MS / 4)
+          this.#renew(node, length)
+      }
   }
 
   #renewAll(): void {
@@ -107,8 +114,9 @@ export class SyncWatch {
     )
     const endsAt = Math.ceil(now() + WATCH_LEASE_MS + Math.min(stoppedMs, MAX_STOPPED_MS))
     const lease = { kind: 'powerLoss', id: this.#id, endsAt, isLast: lossesLeft === 1 } as const
+    this.#taken.delete(node)
     const request = target.machines.put(node, lease, { signal: this.#ended.signal, timeoutMs: RENEW_MS }).then(
-      () => {},
+      () => void this.#taken.set(node, { at: now(), lossesLeft }),
       error => {
         if (!(error instanceof NodeRefused) || error.status >= 500 || this.#refused.has(node)) return
         this.#refused.add(node)

@@ -1,6 +1,7 @@
 // Runs an experiment on a testnet of this machine.
 
 import { dirname } from 'node:path'
+import { setFlagsFromString } from 'node:v8'
 import type { ParsedDocument } from '../../api/parse.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { checkForMachine, checkWithoutKernel } from '../../chaos/experiment/check.ts'
@@ -26,6 +27,8 @@ import { logsOfRun } from './logs.ts'
 import { withPrograms } from './programs.ts'
 
 const READ_SCRIPT_MS = 20
+/** A runner mostly waits, and has no hot spot. The threads of V8's collector and highest tier took a sixth of its time. */
+const RUNNER_FLAGS = '--no-parallel-scavenge --invocation-count-for-turbofan=50000'
 
 /** @throws InputError or UsageError when the experiment needs a cluster; called before any testnet is looked at */
 export function checkWithoutCluster(document: ParsedDocument<ChaosExperiment>): void {
@@ -125,6 +128,7 @@ export async function recordHere(
     const { target, note } = await chaosTarget(folder, record, script ? withAnyCut(values) : values)
     if (note !== undefined) progress.line(note)
     await warnIfUnconnected(record, progress, signal)
+    setFlagsFromString(RUNNER_FLAGS)
     const journal = openJournal?.({ secrets, testnetFolder: dirname(record.file) })
     if (journal?.paths) listRun(folder, journal.paths)
     const recorded = await recordExperiment({
