@@ -30,7 +30,7 @@ export class NodeNotReady extends Error {
   override readonly name = 'NodeNotReady'
 }
 
-/** Passes the journal to `write` as the run goes. @throws PreflightFailed when the experiment cannot begin, NodeNotReady */
+/** Passes the journal to `write` as the run goes. @throws PreflightFailed when it cannot begin, NodeNotReady */
 export async function runInWorld(world: World, job: SimulationJob, write: (text: string) => void): Promise<void> {
   const target = targetOf(world)
   const start = (name: string): void => void world.command(name, { kind: 'start' })

@@ -146,7 +146,7 @@ export class Session implements LiveTestnet {
     this.compiled = this.compiled.with(index, picked!)
   }
 
-  /** Extends the history by what was recorded since the last call, and returns it. It is valid until the next `await`. */
+  /** Extends the history by what is new in the record, and returns it. It is valid until the next `await`. */
   history(): RunHistory {
     return historyOf(this.record, undefined, this.recorder.observations)
   }

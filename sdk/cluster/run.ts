@@ -79,9 +79,9 @@ async function syncScript(cluster: Cluster, stored: StoredExperiment, script: Sc
       if (state !== published) await patchExperiment(cluster, stored, { annotations: annotationOf(state) }, signal)
       published = state
       const { status } = (await findExperiment(cluster, stored.metadata.name, signal)) ?? {}
-      for (const { name, targets, injected, recovered, picked } of status?.faults ?? [])
-        if (status?.endedAt === undefined && targets > 0 && injected === targets)
-          script.report(name, { isOver: recovered === targets, picked })
+      for (const { name, state: now, picked } of status?.faults ?? [])
+        if (status?.endedAt === undefined && (now === 'active' || now === 'lifting' || now === 'over'))
+          script.report(name, { isOver: now === 'over', picked })
     } catch {
       // `followExperiment` reports a server that stays away.
     }

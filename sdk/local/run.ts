@@ -27,7 +27,7 @@ import { logsOfRun } from './logs.ts'
 import { withPrograms } from './programs.ts'
 
 const READ_SCRIPT_MS = 20
-/** A runner mostly waits, and has no hot spot. The threads of V8's collector and highest tier took a sixth of its time. */
+/** A runner has no hot spot. Without these, the threads of V8's collector and compiler took a sixth of its time. */
 const RUNNER_FLAGS = '--no-parallel-scavenge --invocation-count-for-turbofan=50000'
 
 /** @throws InputError or UsageError when the experiment needs a cluster; called before any testnet is looked at */

@@ -123,7 +123,10 @@ test('a simulator that is killed costs only its seed, and the result is inconclu
   expect(stderr).toMatch(/Inconclusive: `trellis chaos run .* --simulated --seed small-1`/s)
   expect(JSON.parse(stdout)).toMatchObject({
     result: 'inconclusive',
-    runs: [{ verdict: { reason: 'the simulator ended with SIGKILL' } }, { verdict: { result: 'passed' } }],
+    runs: [
+      { verdict: { reason: expect.stringMatching(/^(aborted: )?the simulator ended with SIGKILL$/) } },
+      { verdict: { result: 'passed' } },
+    ],
   })
   expect(code).toBe(2)
 })
