@@ -118,7 +118,9 @@ export async function recover(session: Session): Promise<void> {
     const isNearlyOver = now() >= latest || (whole && openFindings(whole).every(id => readAtTheEnd.includes(id)))
     if (heal) await sendCanariesAfterHeal(session, deadline)
     if (isNearlyOver && (staysApart || (await readTheEnd(session, heal !== undefined, latest)))) return
-    await elapse(heal && now() + lookMs >= enough ? lookMs : 2 * lookMs, signal)
+    // A look at all stages of a long run takes time, and a few seconds more do not matter there.
+    const restMs = whole && !isWhole ? Math.min(UNHEALED_LOOK_MS, (now() - whole.began) / 100, latest - now()) : 0
+    await elapse(Math.max(restMs, heal && now() + lookMs >= enough ? lookMs : 2 * lookMs), signal)
   }
 }
 

@@ -1,5 +1,6 @@
 // `trellis check FILE`: starts a testnet for one run, and finds out whether its adapter keeps the contract and its chain its promises.
 import type { Result } from '../../api/verdict.ts'
+import type { RunProgress } from '../../chaos/progress/progress.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { gapWarnings } from '../../chaos/verdict/gaps.ts'
 import { listed } from '../../foundation/listed.ts'
