@@ -25,6 +25,9 @@ export const requestFields = {
 export type ApiRequest = z.infer<z.ZodObject<typeof requestFields>>
 export const requestFieldNames = Object.keys(requestFields)
 
+/** Whether a mapping has any field of a request. */
+export const hasRequest = (mapping: object): boolean => requestFieldNames.some(name => name in mapping)
+
 const headFields = {
   height: expression('The height of the head. Default: `height`.'),
   hash: expression('The hash of the head. Default: that of the block at this height.'),
@@ -83,7 +86,7 @@ export const apiSettings = z.strictObject({
     .enum(standardApis)
     .optional()
     .describe(
-      'The standard API that the client serves. Without it, `head` and one of `block` and `blocks` map its API.',
+      'The standard API that the client serves. Without it, `head` and one of `block` and `blocks` map its API. With it, they replace single fields, apart from `height`, `hash` and `parent`. Their expressions then read the block at `$height` and `$hash` (from `eth_getBlockByHash`, `getblock`, `block` or `/eth/v2/beacon/blocks`), unless they have a request of their own.',
     ),
   url: text
     .optional()
@@ -103,7 +106,7 @@ export const apiSettings = z.strictObject({
       "With `standard: bitcoin` on regtest: Trellis gives every node the same 101 first blocks, and its transactions spend their coins. Default: the node's wallet pays.",
     ),
   notReady: expression(
-    'A JSONata expression that is true for an answer which means that the client is not ready yet. It applies to every request.',
+    'A JSONata expression that is true for an answer which means that the client is not ready yet. It applies to every request. With `standard`, it tests only the answer to `eth_syncing`, `getblockchaininfo`, `status` or `/eth/v1/node/syncing`.',
   ),
   head: z
     .strictObject({ ...requestFields, ...headFields })

@@ -129,7 +129,7 @@ export const execSettings = z.strictObject({
   setup: commands
     .optional()
     .describe(
-      `Commands that run in order, once for the whole testnet, before any node starts and after the preset's own setup. Every node gets the files that they leave in their folder. They may contain ${inBraces(setupPlaceholders)}.`,
+      `Commands that run in order, once for the whole testnet, before any node starts and after the preset's own setup. Every node gets the files that they leave in their folder. They may contain ${inBraces(setupPlaceholders)}. \`{nodes}\` is a JSON file with a list of all nodes. Each has \`name\`, \`group\`, \`index\`, \`weight\`, a field for each placeholder of a key, an id or the validator (\`key\`, \`id.enode\`, \`validator.index\` and so on), on a twin \`twinOf\`, and with direct connections or in pods \`host\`, \`port\` and \`port.NAME\`. All values but \`weight\` are texts. The commands can hand over ids and accounts in trellis-identities.json (docs/guides/own-client.md).`,
     ),
   prepare: commands
     .optional()
@@ -192,6 +192,12 @@ export const execSettings = z.strictObject({
     .optional()
     .describe(
       `How each peer is written in \`{peers}\` and \`{peer}\`. It may contain ${inBraces([...peerPlaceholders, 'port.NAME'])}. Default: \`{host}:{port}\`, with CometBFT \`{id}@{host}:{port}\`.`,
+    ),
+  dials: z
+    .enum(['all', 'once'])
+    .optional()
+    .describe(
+      'Which peers a node dials, and gets in `{peers}`. With `all`, both nodes of a pair list each other. With `once` only one does, for a client that cannot handle two connections to a peer; pods with direct connections ignore that. Default: `all` with `protocol: exec`, otherwise `once`.',
     ),
   member: clientText
     .optional()

@@ -36,7 +36,7 @@ export const runnerPodSchema = z.strictObject({
     .max(32)
     .optional()
     .describe('Taints of machines that the pods tolerate. The chart must allow their keys in `limits.tolerations`.'),
-  affinity: kubernetesObject.optional().describe('As `spec.affinity` of a pod.'),
+  affinity: kubernetesObject.optional().describe('As `affinity` in the spec of a pod.'),
   topologySpreadConstraints: z
     .array(kubernetesObject)
     .max(8)

@@ -6,6 +6,7 @@ import { apiSpecs, namesIn } from '../clients/families/specs.ts'
 import { alarmSettings } from './alarm.ts'
 import { apiSettings, produceRequest, submitRequest } from './client-api.ts'
 import { execSettings } from './exec.ts'
+import { nodeIdentitiesSchema } from './identities.ts'
 import { logLevels } from './json-log.ts'
 import { genesisSchema, loadSchema, MAX_ROSTER, rosterSchema } from './node-config.ts'
 import { stopSignals } from './node-exit.ts'
@@ -100,6 +101,8 @@ const clientSchema = z.strictObject({
   speaks: apiSettings.extend({ standard: z.enum(namesIn(apiSpecs)).optional() }).optional(),
   /** The accounts of `exec.accounts`, where they pay for transactions. */
   accounts: z.array(z.strictObject({ address: z.string(), privateKey: z.string() })).optional(),
+  /** What the setup calls each node. The sidecar adds it. */
+  identities: nodeIdentitiesSchema.optional(),
   /** What its chain promises. */
   finality: promiseFields.finality.optional(),
   /** Present when the times of its blocks are not those of their production. */

@@ -36,6 +36,7 @@ export type Ground = (typeof grounds)[number]
 /** Why a finding is unknown (docs/guides/run-inconclusive.md). */
 export const doubtKinds = [
   'late-machine',
+  'no-peers',
   'too-short',
   'missing-data',
   'untested',

@@ -84,16 +84,19 @@ export function podClientPorts(expanded: ExpandedTestnet): ReturnType<typeof cli
 }
 
 /**
- * Returns a function for the peers that a node dials. Of each pair, that is a twin or the one that joins the running testnet, because the other would by then dial only
- * rarely; or else the one that lists the other's group; or else the later one.
+ * Returns a function for the peers that a node dials. With `dials: once`, only one of a pair does: a twin or the one
+ * that joins the running testnet, because the other would by then dial only rarely; or else the one that lists the
+ * other's group; or else the later one.
  */
 function dialledIn({ nodes }: Pick<ExpandedTestnet, 'nodes'>): (node: NodeSpec) => string[] {
   const order = new Map(nodes.map(({ name }, index) => [name, index]))
   const lists = (a: NodeSpec, b: NodeSpec): boolean => a.peerGroups?.includes(b.group) === true
+  const dialsAll = ({ client }: NodeSpec): boolean =>
+    (client!.settings.exec?.dials ?? (client!.client.name === 'exec' ? 'all' : 'once')) === 'all'
   return node =>
     node.network.static.filter(name => {
       const peer = nodes[order.get(name)!]!
-      if (node.twinOf && !peer.twinOf) return true
+      if ((node.twinOf && !peer.twinOf) || (dialsAll(node) && dialsAll(peer))) return true
       if (!node.joins !== !peer.joins) return Boolean(node.joins)
       return lists(node, peer) === lists(peer, node) ? order.get(name)! < order.get(node.name)! : lists(node, peer)
     })

@@ -5,6 +5,7 @@ import {
   type ApiRequest,
   type ApiSettings,
   apiSettingsOf,
+  hasRequest,
   isExpression,
   requestFieldNames,
   requestVariables,
@@ -18,7 +19,9 @@ import { checkTexts } from './placeholders.ts'
 type RequestKind = keyof typeof requestVariables
 
 /** The fields that every standard API takes. */
-const STANDARD_FIELDS = ['url', 'headers', 'tls', 'cookieFile']
+const STANDARD_FIELDS = ['url', 'headers', 'tls', 'cookieFile', 'notReady', 'head', 'block']
+/** Its reader finds blocks by these, so they cannot be replaced. */
+const FIXED_FIELDS = ['height', 'hash', 'parent', 'absent']
 
 const violation = (path: Path, message: string, fix: string): RuleViolation[] => [{ path, message, fix }]
 
@@ -30,6 +33,10 @@ export function checkClientApi(exec: ExecSettings, known: readonly string[], spe
   const checkAction = (kind: RequestKind, path: Path, action: ApiRequest | string[] | undefined): RuleViolation[] => {
     const names = [...known, ...requestVariables[kind]]
     if (!action) return []
+    if (api.standard && (kind === 'head' || kind === 'block')) {
+      const request = { ...(!hasRequest(action) && describeApi(api.standard).blockRequest), ...action }
+      return checkRequest(path, request as ApiRequest, known, [...known, 'height', 'hash'])
+    }
     return Array.isArray(action) ? checkTexts(path, action, names) : checkRequest(path, action, known, names)
   }
   return [
@@ -42,41 +49,43 @@ export function checkClientApi(exec: ExecSettings, known: readonly string[], spe
     ...checkAction('blocks', ['api', 'blocks'], blocks),
     ...checkAction('submit', ['submit'], submit),
     ...checkAction('produce', ['produce'], produce),
-    ...(produce ? checkSchedule(spec) : []),
+    ...(produce ? checkSchedule(spec, api) : []),
   ]
 }
 
-function checkReader({ standard, ...api }: ApiSettings, { submit, produce }: ExecSettings): RuleViolation[] {
-  const refused = (path: Path, besides: string): RuleViolation => ({
-    path,
+function checkReader({ standard, ...api }: ApiSettings, { submit }: ExecSettings): RuleViolation[] {
+  const refused = (path: Path, besides: string, fix = 'remove it'): RuleViolation => ({
+    path: ['api', ...path],
     atKey: true,
     message: `does not apply ${besides}`,
-    fix: 'remove it',
+    fix,
   })
-  if (standard) {
-    const { fields = [], isReadOnly } = describeApi(standard)
-    const others = Object.keys(api).filter(field => ![...STANDARD_FIELDS, ...fields].includes(field))
-    const actions = isReadOnly ? Object.entries({ submit, produce }).filter(([, action]) => action) : []
-    return [...others.map(field => ['api', field]), ...actions.map(([field]) => [field])].map(path =>
-      refused(path, `with \`api: ${standard}\``),
-    )
-  }
-  if (!api.head)
-    return violation(['api', 'head'], 'is missing', 'write the request for the head, or name a `standard` API')
-  const kind = api.block ? 'block' : 'blocks'
-  const mapping = api[kind]
-  if (!mapping)
-    return violation(['api', 'block'], 'is missing', 'write the request for one block, or `blocks` for a range')
-  return [
-    ...(api.block && api.blocks ? [refused(['api', 'blocks'], 'with `block`')] : []),
-    ...(api.startingBlocks ? [refused(['api', 'startingBlocks'], 'without `standard: bitcoin`')] : []),
-    ...(submit && !mapping.transactions
+  const { fields = [], isReadOnly } = describeApi(standard)
+  const kind = standard || api.block ? 'block' : 'blocks'
+  const unlisted =
+    submit && (!standard || isReadOnly) && !api[kind]?.transactions
       ? violation(
           ['api', kind, 'transactions'],
           'is missing, so every transaction of `submit` would seem lost',
           'write the expression for the ids in a block',
         )
-      : []),
+      : []
+  if (standard) {
+    const others = Object.keys(api).filter(field => ![...STANDARD_FIELDS, ...fields].includes(field))
+    const fixed = (['head', 'block'] as const).flatMap(kind =>
+      FIXED_FIELDS.filter(field => field in (api[kind] ?? {})).map(field => [kind, field]),
+    )
+    const [besides, fix] = [`with \`api: ${standard}\``, 'remove it, or remove `standard` and map the whole API']
+    return [...others.map(field => [field]), ...fixed].map(path => refused(path, besides, fix)).concat(unlisted)
+  }
+  if (!api.head)
+    return violation(['api', 'head'], 'is missing', 'write the request for the head, or name a `standard` API')
+  if (!api[kind])
+    return violation(['api', 'block'], 'is missing', 'write the request for one block, or `blocks` for a range')
+  return [
+    ...(api.block && api.blocks ? [refused(['blocks'], 'with `block`')] : []),
+    ...(api.startingBlocks ? [refused(['startingBlocks'], 'without `standard: bitcoin`')] : []),
+    ...unlisted,
   ]
 }
 
@@ -133,8 +142,8 @@ export function checkExpression(path: Path, text: string, known: readonly string
   }
 }
 
-function checkSchedule({ chain: { promises } }: Testnet['spec']): RuleViolation[] {
-  const { blocks = 'lottery' } = promises ?? {}
+function checkSchedule({ chain: { promises } }: Testnet['spec'], { standard }: ApiSettings): RuleViolation[] {
+  const { blocks = describeApi(standard).hasEpochs ? 'duties' : 'lottery' } = promises ?? {}
   if (blocks === 'lottery' || blocks === 'leader') return []
   const fix = 'promise `blocks: lottery` or `blocks: leader`, or let the client make its blocks'
   return violation(['produce'], `cannot keep the promise \`blocks: ${blocks}\``, fix)

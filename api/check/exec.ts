@@ -2,7 +2,6 @@
 
 import { executionSpecs, releasedPrograms } from '../../clients/families/specs.ts'
 import { isOlder } from '../../foundation/versions.ts'
-import { apiSettingsOf } from '../client-api.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { type ExecSettings, hasOwnQuery, MAIN_PROCESS, parsePort, sendsTransactions } from '../exec.ts'
 import { MAX_CLIENT_PORTS } from '../observation.ts'
@@ -108,9 +107,7 @@ function checkLoad(exec: ExecSettings, role: string, { load, groups }: Spec): Ru
   return when(sends && hasOwnQuery(exec) && !sendsTransactions(exec), {
     path: ['exec', 'submit'],
     message: 'is missing, and this group sends the load',
-    fix: apiSettingsOf(exec.api).standard
-      ? 'remove the load: `api: beacon` sends no transactions'
-      : 'write the command or request that sends a transaction',
+    fix: 'write the command or request that sends a transaction',
   })
 }
 

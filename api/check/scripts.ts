@@ -1,4 +1,5 @@
 // Rules of `spec.scripts`, and the words of a Testnet that name files beside it.
+import { apiSettingsOf } from '../client-api.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { commandIn } from '../exec.ts'
 import { placeholdersIn } from '../placeholders.ts'
@@ -78,6 +79,16 @@ export function checkShipped(spec: Spec): RuleViolation[] {
     ...scripts.flatMap(({ text }, index) =>
       text === undefined ? [{ path: ['spec', 'scripts', index], message: 'has no `text`', fix }] : [],
     ),
+    ...spec.groups.flatMap(({ client }, index) => {
+      const { tls, cookieFile = '' } = apiSettingsOf(client?.exec?.api)
+      return Object.values({ ...tls, cookieFile })
+        .filter(word => isPathWord(String(word), 1))
+        .map(word => ({
+          path: ['spec', 'groups', index, 'client', 'exec', 'api'],
+          message: `names ${word}, which a pod does not have`,
+          fix: "put the file into the node's folder with `client.files` or `exec.setup`, and write its path there",
+        }))
+    }),
     ...pathWordsOf(spec)
       .filter(({ word, isNeeded }) => isNeeded && !isAmongScripts(scripts, word))
       .map(({ word, path }) => ({ path, message: `names ${word}, which is not in \`spec.scripts\``, fix })),

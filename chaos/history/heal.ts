@@ -2,6 +2,7 @@
 
 import { milliseconds } from '../../api/units.ts'
 import { median } from '../../foundation/statistics.ts'
+import type { TimeSpan } from '../model/connectivity.ts'
 import { chainOf, firstStable, highestHead, isOneHead, MAX_LAG_BLOCKS } from '../model/convergence.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { ancestry } from './blocks.ts'
@@ -104,4 +105,19 @@ function healMoment(history: RunHistory, healed: RunRound): number {
 export function usualPeers({ before, stopped }: RunHistory, node: string): number {
   const usual = median(before.flatMap(({ digests }) => digests.get(node)?.peers ?? [])) ?? 0
   return Math.max(0, usual - stopped.size)
+}
+
+/**
+ * Returns the node that answered longest without any peer in this time, although no fault was left to keep them away.
+ * It is one of `nodes` if any are given, and was alone for at least half of the time.
+ */
+export function longestWithoutPeers(history: RunHistory, { from, to }: TimeSpan, nodes: readonly string[] = []) {
+  const rounds = history.after.filter(({ at }) => at >= from && at <= to)
+  const times = (nodes.length > 0 ? nodes : history.expected).map(node => {
+    const isAlone = (index: number): boolean => rounds[index]?.digests.get(node)?.peers === 0
+    const steps = rounds.map(({ at }, index) => (isAlone(index) && isAlone(index - 1) ? at - rounds[index - 1]!.at : 0))
+    return { node, ms: steps.reduce((sum, ms) => sum + ms, 0) }
+  })
+  const leastMs = Math.max(SPELL_MS, (to - (rounds[0]?.at ?? from)) / 2)
+  return times.sort((a, b) => b.ms - a.ms).find(({ node, ms }) => ms >= leastMs && usualPeers(history, node) > 0)
 }

@@ -77,7 +77,7 @@ const unknownProposers: Partial<Record<TestnetFacts['blocks'], string>> = {
   lottery:
     'a lottery or proof of work decides it, so it is known only with its block: pick `most-weight`, or hit the last one with `when: { event: signed }` and `pick: event-node`',
   unknown:
-    'the chain does not say who produces its blocks: set `chain.promises.blocks`, and let `exec.status` print `nextProposer` (docs/guides/own-client.md)',
+    'the chain does not say who produces its blocks: set `chain.promises.blocks`, and report `nextProposer` (docs/guides/own-client.md)',
 }
 
 /** Returns why the fault can never begin on this testnet, with the fix; undefined when it can. */

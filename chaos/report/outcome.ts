@@ -26,6 +26,7 @@ const causeWords: Readonly<Record<FindingCause, string>> = {
   promise: 'broken promise',
   comparison: 'comparison',
   'late-machine': 'the machine was late',
+  'no-peers': 'a node had no peers',
   'too-short': 'too short to tell',
   'missing-data': 'data is missing',
   untested: 'not tested',

@@ -1,6 +1,8 @@
 // What a check says: answers that are true, false or unknown. The worst of them becomes its finding.
 
 import type { Doubt, Finding, FindingCause, Gap, Ground } from '../../api/verdict.ts'
+import { span } from '../../foundation/format.ts'
+import { longestWithoutPeers } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
 import { lateMs, latenessText } from '../history/lateness.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
@@ -85,7 +87,11 @@ export function missedLimit(
   { missedMs, node, canSpare, isOpen = false, ...time }: Miss,
   said: string | Statement,
 ): Answer {
-  const statement = { at: time.from, ...(node && { nodes: [node] }), ...stated(said) }
+  const given = { at: time.from, ...(node && { nodes: [node] }), ...stated(said) }
+  const alone = longestWithoutPeers(history, time, given.nodes)
+  const statement = alone
+    ? { ...given, text: `${given.text}; ${alone.node} had no peers for ${span(alone.ms)}` }
+    : given
   const lostMs = lateMs(history, time, node)
   if (lostMs === 0 || lostMs < missedMs) {
     const spares = canSpare ?? (taken => node !== undefined && !taken.has(node) && othersSuffice(history, taken))
@@ -94,6 +100,8 @@ export function missedLimit(
       ? excusedBy(excused.by, statement, time.to >= history.lastRoundAt)
       : fails('promise', { premises: [], arose: { ...time, to: time.to - missedMs }, ...statement }, isOpen)
   }
+  // The lateness leaves a doubt, but a quieter machine would not shorten the client's wait before it dials again.
+  if (alone && alone.ms > lostMs) return doubts('no-peers', statement, time.to >= history.lastRoundAt)
   const text = `${statement.text}, but ${latenessText(history, lostMs)}`
   return doubts('late-machine', { ...statement, text }, time.to >= history.lastRoundAt)
 }

@@ -11,6 +11,8 @@ export const bitcoinProtocol = {
 export const bitcoinApiSpec = {
   promises: bitcoinProtocol.promises,
   fields: ['startingBlocks'],
+  blockRequest: { rpc: 'getblock', params: ['$hash'] },
+  statusRequest: { rpc: 'getblockchaininfo', params: [] },
   weakens: isMarked => ({ survivesCrash: 'nothing', ...(!isMarked && { blockTimes: 'other' }) }),
 } as const satisfies WithPromises<ApiSpec>
 

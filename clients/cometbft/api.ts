@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto'
 import { stripVTControlCharacters } from 'node:util'
 import { type ClientOptions, WebSocket } from 'ws'
 import { hashKey } from '../../api/hash.ts'
+import { IDENTITIES_FILE } from '../../api/identities.ts'
 import type { ValidatorSet } from '../../api/observation.ts'
 import { pause } from '../../foundation/pause.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
@@ -11,8 +12,10 @@ import type { TransactionView } from '../../runtime/http/view.ts'
 import { type ApiTarget, apiTargetOf, readCredentials, targetBelow } from '../observer/api-target.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { validatorName } from '../observer/consensus-watch.ts'
+import { ContractError } from '../observer/contract-error.ts'
 import { askDateHeader } from '../observer/json-request.ts'
 import { RpcError } from '../observer/json-rpc.ts'
+import { findPeer, validatorFinder } from '../observer/known-nodes.ts'
 import { isTextCanary } from '../presets/exec.ts'
 import type { LoadSender } from '../workload/load.ts'
 import { BlockBatch } from './block-batch.ts'
@@ -46,6 +49,9 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   /** Height of the oldest block that the client still has. */
   let oldest = 1
   const byAddress = new Map(genesis.validators.map(({ publicKey }) => [addressOf(publicKey), publicKey]))
+  const findNamed = validatorFinder(config)
+  const findValidator = (text: string) => byAddress.get(text) ?? findNamed(text)
+  const claimed = config.client.identities?.[config.name]?.validator
 
   const batch = new BlockBatch(target)
   /** The height of the last block that the client has announced, until the next poll. */
@@ -57,7 +63,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   }
 
   /** A validator that joined with a key of its own is named by its address. */
-  const keyOf = (address: string): string => byAddress.get(address) ?? address
+  const keyOf = (address: string): string => findValidator(address) ?? address
   /** `hash`: as in the headers. `upTo`: the newest block that was read. `next`: the turn after that block. */
   let known:
     | { readonly set: ValidatorSet; readonly hash: string; upTo: number; next: ReturnType<typeof nextTurn> }
@@ -90,7 +96,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
     }
     const ranked = await readValidators(height)
     const members = ranked.map(({ address, power }) => ({ key: keyOf(address), weight: Number(power) }))
-    areKeysOurs ||= ranked.some(({ address }) => byAddress.has(address))
+    areKeysOurs ||= ranked.some(({ address }) => findValidator(address))
     known = { set: { fromHeight: height, members }, hash, upTo: height, next: nextTurn(ranked) }
   }
 
@@ -124,12 +130,17 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
 
   return {
     reportsBlocks: true,
+    findValidator,
     async head() {
       const block = announced
       announced = undefined
       batch.clear()
       if (!isSyncing) await batch.loadPoll(block)
-      const { node_info, sync_info } = await ask('status')
+      const { node_info, sync_info, validator_info: own } = await ask('status')
+      if (claimed && own?.voting_power && findValidator(own.address) !== findValidator(config.name))
+        throw new ContractError(
+          `it is the validator ${own.address}: give its group \`role: validator\`, and let the setup write that address into ${IDENTITIES_FILE}`,
+        )
       const { latest_block_hash, latest_block_height, earliest_block_height } = sync_info
       oldest = Math.max(1, earliest_block_height)
       isSyncing = sync_info.catching_up === true
@@ -178,7 +189,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
             ...(!NO_EVIDENCE.includes(header.evidence_hash) && {
               equivocations: await readEquivocations(header.height),
             }),
-            producer: byAddress.get(header.proposer_address) ?? '',
+            producer: findValidator(header.proposer_address) ?? '',
             transactionCount: num_txs,
           })
         }
@@ -191,7 +202,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       const { peers } = await ask('net_info')
       return peers.map(({ node_info, is_outbound, remote_ip }) => ({
         // Over libp2p a node has another identity.
-        id: peerAt(remote_ip) ?? node_info.id,
+        id: peerAt(remote_ip) ?? findPeer(config, node_info.id) ?? node_info.id,
         address: remote_ip,
         direction: is_outbound ? 'outbound' : 'inbound',
       }))

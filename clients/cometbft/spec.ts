@@ -50,6 +50,8 @@ export const cometbftProtocol = {
 
 export const cometbftApiSpec = {
   promises: cometbftConsensus.promises,
+  blockRequest: { rpc: 'block', params: { height: '{height}' } },
+  statusRequest: { rpc: 'status', params: {} },
   guessesTransactions: true,
 } as const satisfies WithPromises<ApiSpec>
 

@@ -1,10 +1,12 @@
 // Asks any client with the JSON-RPC API of Ethereum (github.com/ethereum/execution-apis). It needs only the namespace `eth`.
+
 import { z } from 'zod'
 import { hashKey } from '../../api/hash.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { TransactionView } from '../../runtime/http/view.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { askDateHeader } from '../observer/json-request.ts'
+import { validatorFinder } from '../observer/known-nodes.ts'
 import { nodeKey } from '../presets/secp256k1.ts'
 import { ethereumAddress, quantity } from './preset/ethereum.ts'
 import { EthereumError, EthereumRpc, ethereumHash, ethereumNumber } from './rpc.ts'
@@ -27,37 +29,34 @@ const poolSchema = z.object({ pending: z.coerce.number(), queued: z.coerce.numbe
 const PUBLIC_KEY = /^[0-9a-f]{64}$/
 
 export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
-  const { client, nodes, genesisHash } = config
+  const { client, genesisHash } = config
   const rpc = new EthereumRpc(config)
   const wallet = new EthereumWallet(rpc, config)
   /** Validators by the addresses of `{validator.key.secp256k1}` and `{key.secp256k1}`. */
-  const producers = new Map(
-    nodes.flatMap(({ validator, peerId }) =>
-      (validator ? [validator, peerId] : [])
-        .filter(key => PUBLIC_KEY.test(key))
-        .map(key => [ethereumAddress(nodeKey(key)).toLowerCase(), validator!] as const),
-    ),
+  const findValidator = validatorFinder(config, (...keys) =>
+    keys.filter(key => PUBLIC_KEY.test(key)).map(key => ethereumAddress(nodeKey(key))),
   )
-  // The file names the validator of an attached node by its address.
-  for (const { validator } of nodes) if (validator) producers.set(`0x${validator.toLowerCase()}`, validator)
+  // A field that the file replaces need not be standard.
+  const schema = client.speaks?.block?.time ? blockSchema.extend({ timestamp: ethereumNumber.catch(0) }) : blockSchema
   let about: { readonly version: string; readonly chainId: string | undefined } | undefined
   let showsPool = true
 
   const blockAt = (at: number | 'latest' | 'finalized') =>
-    rpc.ask(blockSchema.nullable(), 'eth_getBlockByNumber', typeof at === 'number' ? quantity(at) : at, false)
+    rpc.ask(schema.nullable(), 'eth_getBlockByNumber', typeof at === 'number' ? quantity(at) : at, false)
 
   const shown = (block: z.infer<typeof blockSchema>): ClientBlock => ({
     hash: block.hash,
     parent: block.number === 1 ? genesisHash : block.parentHash,
     height: block.number,
     timestamp: block.timestamp * 1_000,
-    producer: producers.get(block.miner?.toLowerCase() ?? '') ?? '',
+    producer: findValidator(block.miner ?? '') ?? '',
     transactionCount: block.transactions.length,
   })
 
   return {
     reportsBlocks: false,
     hasOwnNotation: true,
+    findValidator,
     async head() {
       // Before the head, so that it is one of its ancestors.
       const tagged =
@@ -82,7 +81,7 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
       const blocks = await Promise.all(heights.map(height => blockAt(height).catch(unlessPruned)))
       return blocks.flatMap(block => (block ? [shown(block)] : []))
     },
-    transactions: async ({ hash }) => (await rpc.ask(blockSchema, 'eth_getBlockByHash', hash, false)).transactions,
+    transactions: async ({ hash }) => (await rpc.ask(schema, 'eth_getBlockByHash', hash, false)).transactions,
     peers: async () => connections(),
     async pool() {
       const pool = showsPool ? await optional(rpc.ask(poolSchema, 'txpool_status')) : undefined

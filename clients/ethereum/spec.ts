@@ -14,12 +14,16 @@ export const gethExecution: ExecutionSpec = {
 
 export const ethereumApiSpec = {
   promises: { blocks: 'unknown', finality: 'reported', survivesCrash: 'nothing', blockTimes: 'other' },
+  blockRequest: { rpc: 'eth_getBlockByHash', params: ['$hash', false] },
+  statusRequest: { rpc: 'eth_syncing', params: [] },
   paysFromAccounts: true,
 } as const satisfies WithPromises<ApiSpec>
 
 /** The API of consensus clients. It does not say from which block a client continues after a restart. */
 export const beaconApiSpec = {
   promises: { blocks: 'duties', finality: 'checkpoints', survivesCrash: 'nothing', prunes: true },
+  blockRequest: { get: '/eth/v2/beacon/blocks/0x{hash}' },
+  statusRequest: { get: '/eth/v1/node/syncing' },
   isReadOnly: true,
   hasEpochs: true,
 } as const satisfies WithPromises<ApiSpec>

@@ -36,14 +36,18 @@ export async function loadApi({
   produce,
 }: ObservedClient): Promise<ChainApiFactory> {
   const reader = status || watch ? 'commands' : speaks && (speaks.standard ?? 'mapping')
-  if (!reader) throw new ConfigError(`client.name: ${name} is an execution client: run it with execution.js`)
+  if (!reader) throw new ConfigError(`${name} is an execution client: run it with execution.js`)
   const read = await loaders[reader]()
   // Its sidecar builds the blocks of btcd, also where the file says how to read them.
   const builder = name === 'btcd' && reader !== 'btcd' ? await loaders.btcd() : undefined
+  const replacing =
+    speaks?.standard &&
+    (speaks.head ?? speaks.block ?? speaks.notReady) &&
+    (await import('../generic/replaced-fields.ts'))
   const submitting = submit && (await import('../generic/exec-submit.ts'))
   const producing = produce && (await import('../generic/exec-produce.ts'))
   return parts => {
-    const api = read(parts)
+    const api = replacing ? replacing.withReplacedFields(read(parts), parts) : read(parts)
     const built = builder?.(parts)
     return {
       ...api,

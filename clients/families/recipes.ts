@@ -4,3 +4,5 @@ import type { Recipe } from '../setup/recipe.ts'
 export const recipes: Readonly<Record<string, () => Promise<Recipe>>> = {
   cosmos: async () => (await import('../cosmos/setup/recipe.ts')).setUpCosmos,
 }
+
+export { findGeneratedIdentities } from '../cometbft/generated.ts'

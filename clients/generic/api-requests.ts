@@ -39,10 +39,11 @@ export class ApiRequests {
   readonly #pathPrefix: string
   readonly #notReady: string | undefined
 
-  constructor(client: ApiClient) {
+  /** `notReady`: the test of every answer. That of a standard API fits only one of its requests. */
+  constructor(client: ApiClient, notReady = client.speaks?.standard ? undefined : client.speaks?.notReady) {
     this.#target = apiTargetOf(client)
     this.#pathPrefix = client.pathPrefix ?? ''
-    this.#notReady = client.speaks?.notReady
+    this.#notReady = notReady
   }
 
   /**

@@ -97,6 +97,17 @@ const forms: Readonly<Record<FieldName, Form>> = {
   ...{ version: text, chainId: text, stateRoot: text, problem: text },
 }
 
+/** Returns the value of an expression in the form of its field; undefined where an optional one is null. */
+export function readMappedField(name: FieldName, evaluation: Evaluation, value: unknown, isRequired = false): unknown {
+  const { expected, read, isList } = forms[name]
+  if (value === undefined && isList) return []
+  if (value === null && !isRequired) return undefined
+  const found = value === undefined || value === null ? undefined : read(value)
+  if (found !== undefined) return found
+  const fix = value === undefined && !isRequired ? ' (if it may be missing, add `?? null`)' : ''
+  throw wrongExpression(evaluation, `gave ${shownJson(value)}, not ${expected}${fix}`)
+}
+
 /** Returns the source of the answers of a client whose `api` has `head`, and `block` or `blocks`. */
 export function mappedSource(client: ApiClient): AnswerSource {
   const api = client.speaks!
@@ -108,17 +119,10 @@ export function mappedSource(client: ApiClient): AnswerSource {
 
   let hasListedTransactions = false
 
-  /** Returns undefined where an optional field is null. */
   async function readField(name: FieldName, evaluation: Evaluation, isRequired: boolean): Promise<unknown> {
-    const { expected, read, isList } = forms[name]
     const value = await requests.evaluate(evaluation)
     hasListedTransactions ||= name === 'transactions' && value !== undefined && value !== null
-    if (value === undefined && isList) return []
-    if (value === null && !isRequired) return undefined
-    const found = value === undefined || value === null ? undefined : read(value)
-    if (found !== undefined) return found
-    const fix = value === undefined && !isRequired ? ' (if it may be missing, add `?? null`)' : ''
-    throw wrongExpression(evaluation, `gave ${shownJson(value)}, not ${expected}${fix}`)
+    return readMappedField(name, evaluation, value, isRequired)
   }
 
   async function readHead(): Promise<Ref & { readonly finalized?: Ref }> {

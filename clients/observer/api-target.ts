@@ -47,12 +47,13 @@ export function readCredentials({ url, headers, cookieFile, tls = {}, isOurs }: 
     rejectUnauthorized: verify,
     ...(ca && { ca: readApiFile('tls.ca', ca) }),
     ...(cert && { cert: readApiFile('tls.cert', cert), key: readApiFile('tls.key', key ?? cert) }),
-    ...(serverName ? { servername: serverName } : isOurs && verify && { checkServerIdentity: acceptAnyName }),
+    ...(serverName ? { servername: serverName } : isOurs && verify && anyName),
   }
   return { ...plain, tls: options }
 }
 
-const acceptAnyName = (): undefined => undefined
+/** The context keeps these connections apart in an agent's pool, so that no request which demands a name reuses one. */
+const anyName: ConnectionOptions = { checkServerIdentity: () => undefined, sessionIdContext: 'any name' }
 
 function readApiFile(field: string, path: string): string {
   try {

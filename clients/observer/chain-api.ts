@@ -9,9 +9,10 @@ import type { ChildOptions, NodeChild } from '../../runtime/node-child.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import type { ClientLoad, LoadSender } from '../workload/load.ts'
 import type { ClientTime } from './client-times.ts'
+import type { ValidatorFinder } from './known-nodes.ts'
 import type { ObservedNode } from './observed-node.ts'
 
-interface ClientHead {
+export interface ClientHead {
   /** As the client writes it; absent before the first block. */
   readonly hash?: string
   /** 0 before the first block. */
@@ -78,6 +79,8 @@ export interface ChainApi {
   transactions(block: Pick<ClientBlock, 'hash' | 'height'>): Promise<readonly string[]>
   /** The validators of the newest block that was read; absent where the client does not say. */
   validators?(): ValidatorSet | undefined
+  /** Present where it also knows validators by their addresses. */
+  readonly findValidator?: ValidatorFinder
   /** Asks a node that Trellis gave no keys who it is. Its weight is 0 unless it is a validator. */
   identity?(): Promise<{ readonly peerId: string; readonly validator: string; readonly weight: number }>
   /** What keeps the client from its next block. It is called only while the head stands still. */

@@ -100,6 +100,11 @@ export class NodeObserver {
     this.#current = undefined
   }
 
+  /** Takes over a change of the configuration before `start`. */
+  reconfigure(): void {
+    this.#current = { ...this.#createReading(), startedAt: this.startedAt }
+  }
+
   stop(): void {
     this.#stopped.abort()
     this.endReading()

@@ -7,7 +7,7 @@ import { runSetup, type SetupOptions } from './run.ts'
 async function run(command: string[], options: Partial<SetupOptions> = {}) {
   const below = mkdtempSync(join(tmpdir(), 'trellis-setup-'))
   onTestFinished(() => rmSync(below, { recursive: true }))
-  const made = runSetup({ commands: [command], inputs: {} }, { env: {}, below, ...options })
+  const made = runSetup({ commands: [command], inputs: {} }, { env: {}, nodes: [], below, ...options })
   return await made.finally(() => expect(readdirSync(below)).toEqual([]))
 }
 const sh = (script: string): string[] => ['sh', '-c', script]
@@ -31,4 +31,15 @@ test('an abort ends the setup with its reason', async () => {
   const made = run(sh('sleep 600; :'), { signal: stop.signal })
   stop.abort(new Error('interrupted'))
   await expect(made).rejects.toThrow('interrupted')
+})
+
+test.each([
+  [{ c: {} }, 'names c, which is no node'],
+  [{ a: { validator: 'A' } }, 'has no `validator` for b'],
+  [{ a: { validator: 'A' }, b: { validator: ['B', 'A'] } }, 'gives two nodes the validator A'],
+  [{ a: { id: 'two words' } }, 'nodes.a.id: expected'],
+])('refuses the identities %j', async (given, reason) => {
+  const nodes = ['a', 'b'].map(name => ({ name, peerId: name, validator: name, host: '', p2p: 1 }))
+  const command = sh(`echo '${JSON.stringify({ nodes: given })}' > trellis-identities.json`)
+  await expect(run(command, { nodes })).rejects.toThrow(reason)
 })

@@ -1,15 +1,17 @@
 // Runs the setup of a testnet in a temporary folder.
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { USUAL_COMMAND_TIMEOUT_MS } from '../../api/exec.ts'
 import { fill } from '../../api/placeholders.ts'
-import type { ClientConfig, SetupSteps } from '../../api/sidecar-config.ts'
+import type { ClientConfig, SetupSteps, SidecarConfig } from '../../api/sidecar-config.ts'
 import { endText } from '../../foundation/process-end.ts'
 import { type CommandChild, RunningCommand } from '../../foundation/running-command.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
 import { recipes } from '../families/recipes.ts'
 import { pack, type SetupArchive } from './archive.ts'
 import { SetupError } from './error.ts'
+import { withCheckedIdentities } from './identities.ts'
 import type { RecipeParts } from './recipe.ts'
 
 /** A recipe may read a whole genesis from either output. */
@@ -17,6 +19,7 @@ const MAX_CHARS = { stdout: 2 * 1_024 * 1_024, stderr: 2 * 1_024 * 1_024 }
 const MAX_SHOWN_CHARS = 120
 
 export interface SetupOptions extends Pick<ClientConfig, 'env' | 'commandTimeoutMs'> {
+  readonly nodes: SidecarConfig['nodes']
   /** Where the temporary folder is made. */
   readonly below: string
   readonly signal?: AbortSignal | undefined
@@ -42,7 +45,7 @@ export async function runSetup({ recipe, commands, inputs }: SetupSteps, options
       runStep(command, stdin, folder, options.commandTimeoutMs ?? withinMs, options)
     if (recipe) await (await recipes[recipe.name]!())({ ...recipe, folder, run })
     for (const command of commands) await run(fill(command, values))
-    return pack(folder)
+    return withCheckedIdentities(pack(folder), options.nodes)
   } finally {
     rmSync(scratch, { recursive: true, force: true })
   }

@@ -28,6 +28,7 @@ import { ClientFolder } from './client-folder.ts'
 import { ClientProcess, type ClientProcessParts, launchFields } from './client-process.ts'
 import type { ClientConnections } from './connections.ts'
 import { DirectConnections } from './direct.ts'
+import { forwardLoopback } from './loopback.ts'
 import { maintain } from './maintenance.ts'
 import { maintenanceRoutes } from './maintenance-routes.ts'
 import { holdPeers } from './peer-hold.ts'
@@ -180,8 +181,12 @@ export class ClientLife {
 
   async startClient(): Promise<void> {
     const { config, log, consensus } = this.#parts
-    if (config.client.setup) await (await import('./setup-exchange.ts')).obtainSetup(config, log, this.#stopped.signal)
     const { signal } = this.#stopped
+    if (config.client.setup) {
+      const { adoptIdentities, obtainSetup } = await import('./setup-exchange.ts')
+      await obtainSetup(config, log, signal)
+      if (!signal.aborted && adoptIdentities(config)) this.#observer.reconfigure()
+    }
     await this.#parts.service?.awaitNodes(this.connections, signal)
     if (signal.aborted) return
     // Before the hold, whose time the commands must not use up.
@@ -206,6 +211,7 @@ export class ClientLife {
     await this.#client.start()
     if (signal.aborted) return
     log.info('client started', launchFields({ ...config, dataDir: this.#client.home }))
+    void forwardLoopback(config, this.#parts.node, signal)
     const { trusted } = this.#stateSync ?? {}
     const start = {
       kind: 'start',

@@ -60,9 +60,9 @@ export class ClientProcess {
     this.#folder = new ClientFolder(parts.config)
     const { config, mainName = MAIN_PROCESS } = parts
     const { processes, stopTimeoutMs } = config.client
-    // The command of a service is complete only when its nodes have answered.
+    // The command of a service is complete only when its nodes have answered, and any other after the setup.
     const named = (name: string): Program =>
-      processes.find(each => each.name === name) ?? { command: config.client.command }
+      config.client.processes.find(each => each.name === name) ?? { command: config.client.command }
     this.programs = new NodePrograms({
       ...parts,
       names: [...processes.map(({ name }) => name), mainName],

@@ -21,7 +21,12 @@ function start(stored?: Buffer) {
   if (stored) writeFileSync(mounted, stored)
   const steps = { commands: [['sh', '-c', `echo another >genesis; touch ${ran}`]], inputs: {} }
   const client = { env: {}, setup: { node: 'a', steps, changes: {} } } as unknown as SidecarConfig['client']
-  const done = obtainSetup({ client, dataDir }, new Log({ write: () => {} }), AbortSignal.timeout(10_000), mounted)
+  const done = obtainSetup(
+    { client, dataDir, nodes: [] },
+    new Log({ write: () => {} }),
+    AbortSignal.timeout(10_000),
+    mounted,
+  )
   return { dataDir, done, hasRun: () => existsSync(ran) }
 }
 

@@ -1,5 +1,6 @@
 // Gets the files of the testnet's setup in a pod, where no `up` has brought them. One node runs the setup and offers the result, and
 // the operator stores the first offer for good (operator/testnet/setup-keeper.ts). A node uses only what is stored, even its own offer.
+
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import express, { Router } from 'express'
@@ -11,6 +12,7 @@ import type { Log } from '../../runtime/observe/log.ts'
 import { podProcess } from '../../runtime/supervisor/containers/spawn.ts'
 import { ARCHIVE_FILE, readSetupArchive, writeSetupArchive } from '../setup/archive.ts'
 import { SetupError } from '../setup/error.ts'
+import { identitiesIn, withIdentities } from '../setup/identities.ts'
 import { runSetup } from '../setup/run.ts'
 import { compressSetup, decompressSetup, MAX_STORED_SETUP_CHARS, SETUP_ROUTE, storedSetup } from '../setup/stored.ts'
 
@@ -34,7 +36,7 @@ export const setupRoutes = (dataDir: string): Router =>
 
 /** Resolves when the node has the files, or the signal aborts. @throws ConfigError when the setup fails */
 export async function obtainSetup(
-  { client, dataDir }: Pick<SidecarConfig, 'client' | 'dataDir'>,
+  { client, dataDir, nodes }: Pick<SidecarConfig, 'client' | 'dataDir' | 'nodes'>,
   log: Log,
   signal: AbortSignal,
   mounted = join(storedSetup.folder, storedSetup.key),
@@ -45,7 +47,9 @@ export async function obtainSetup(
   try {
     if (steps && !existsSync(mounted) && !existsSync(offer)) {
       log.info('running the setup')
-      const made = compressSetup(await runSetup(steps, { ...client, below: dataDir, signal, spawn: podProcess.spawn }))
+      const made = compressSetup(
+        await runSetup(steps, { ...client, nodes, below: dataDir, signal, spawn: podProcess.spawn }),
+      )
       mkdirSync(join(dataDir, HOST_FOLDER), { recursive: true, mode: 0o700 })
       writeFileSync(`${offer}.new`, made, { mode: 0o600 })
       renameSync(`${offer}.new`, offer)
@@ -59,4 +63,11 @@ export async function obtainSetup(
     if (error instanceof SetupError) throw new ConfigError(`${error.message}; ${error.fix}`, { cause: error })
     if (!signal.aborted) throw error
   }
+}
+
+/** Puts the identities that the setup has made into the configuration. Returns false if it has made none. */
+export function adoptIdentities(config: Pick<SidecarConfig, 'client' | 'dataDir' | 'nodes'>): boolean {
+  const identities = identitiesIn(readSetupArchive(config.dataDir))
+  if (identities) Object.assign(config.client, withIdentities(config, identities))
+  return identities !== undefined
 }

@@ -42,11 +42,17 @@ export interface ExecutionSpec {
   readonly maxCheckpointInterval: number
 }
 
+type StandardRequest = { readonly rpc: string; readonly params: object } | { readonly get: string }
+
 /** An API for which Trellis has a reader. An absent property does not apply. */
 export interface ApiSpec {
   /** The fields of `exec.api` that only its reader takes. */
   readonly fields?: readonly string[]
-  /** Whether it takes neither transactions nor requests for blocks. */
+  /** The request for the block with `$height` and `$hash`, from whose answer a file can replace fields. */
+  readonly blockRequest?: StandardRequest
+  /** The request whose answer `api.notReady` tests. */
+  readonly statusRequest?: StandardRequest
+  /** Whether its reader neither sends nor lists transactions. */
   readonly isReadOnly?: true
   /** Whether `finality.checkpointInterval` is the length of its epochs. */
   readonly hasEpochs?: true

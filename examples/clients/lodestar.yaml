@@ -21,6 +21,7 @@ spec:
           startTimeout: 2m
           setup: [[node, ./lodestar/setup.mjs, '{genesis}']]
           prepare: [[geth, --datadir, execution, init, execution.json]]
+          dials: once
           processes:
             - name: geth
               listens: engine

@@ -13,7 +13,7 @@ import { cannotRun, type TestnetRecord } from '../../local/record.ts'
 import { readinessOf } from '../../runtime/readiness.ts'
 import type { StepListener } from '../driver.ts'
 import type { CheckRow } from './row.ts'
-import { earlyMistake, type FirstTransaction, nodeMistake, reorgMistake } from './testnet-rows.ts'
+import { earlyMistake, type FirstTransaction, fittingFixes, nodeMistake, reorgMistake } from './testnet-rows.ts'
 
 const POLL_MS = 500
 const ANSWER_MS = 2_000
@@ -103,7 +103,7 @@ export async function watchFirstBlocks(
     if (mistake || elapsedMs >= withinMs) return mistake
     const lonely = statuses.find(({ peers }) => targets.length > 1 && peers?.inbound === 0 && peers.outbound === 0)
     if (lonely && elapsedMs >= LONELY_MS && !isLonelinessShown) {
-      progress.line(`${lonely.name} has no peer yet; it must listen on \`{host}:{port.p2p}\` and dial \`{peers}\``)
+      progress.line(`${lonely.name} has no peer yet; ${fittingFixes(facts).agreement}`)
       isLonelinessShown = true
     }
     const hasBlocks = statuses.length === targets.length && statuses.every(({ recent }) => recent.length >= 2)

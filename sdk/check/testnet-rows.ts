@@ -22,9 +22,6 @@ const TRANSACTION_MS = 10_000
 
 const fixes = {
   node: 'correct `client.exec` (docs/guides/own-client.md)',
-  growth:
-    'a client that makes no blocks by itself needs `exec.produce`, and one that makes them only for transactions `promises.emptyBlocks: false`',
-  agreement: 'each node must have the same genesis, listen on `{host}:{port.p2p}` and dial `{peers}`',
   blocks:
     'report the main chain from any height on, the same each time; a client that deletes old blocks needs `promises.prunes: true`',
   order: 'the query must give the same block for a height each time, so check how it orders and numbers them',
@@ -34,6 +31,19 @@ const fixes = {
   loading: 'let `exec.status` fail, or `api.notReady` be true, while the client loads its chain',
   crash: 'let the client keep its chain in `{home}`, or promise less in `promises.survivesCrash`',
 } as const
+
+type FixFacts = Pick<TestnetFacts, 'finality'> & Partial<Pick<TestnetFacts, 'blocks' | 'isAttached'>>
+
+/** Returns the fixes that name what only some testnets accept. */
+export function fittingFixes({ finality, blocks = 'unknown', isAttached }: FixFacts) {
+  const canProduce = !isAttached && ['unknown', 'lottery', 'leader'].includes(blocks)
+  const hasDistance = finality === 'checkpoints' || finality === 'reported'
+  return {
+    growth: `a client that makes blocks only for transactions needs \`promises.emptyBlocks: false\`${canProduce ? ', and one that makes none by itself `exec.produce`' : ''}`,
+    agreement: `each node must have the same genesis, ${isAttached ? 'and be connected to the others' : 'listen on `{host}:{port.p2p}` and dial `{peers}`'}`,
+    finalizing: `${fixes.finality}${hasDistance ? ' and `promises.finalityDistance`' : ''}`,
+  }
+}
 
 /** Returns the line for a node that cannot run or whose answers break the contract. The reason names the field. */
 export const nodeMistake = (reason: string): CheckRow => missing('answers', reason, fixes.node)
@@ -77,8 +87,9 @@ export function reorgMistake(
 /** Returns a mistake that is certain before any run. */
 export function earlyMistake(
   { statuses, transaction, elapsedMs, withinMs }: FirstAnswers,
-  { finality, emptyBlocks }: Pick<TestnetFacts, 'finality' | 'emptyBlocks'>,
+  facts: FixFacts & Pick<TestnetFacts, 'emptyBlocks'>,
 ): CheckRow | undefined {
+  const { finality, emptyBlocks } = facts
   const unfinal = statuses.find(({ recent, finalized }) => recent.length >= 2 && finalized.height === 0)
   if (finality === 'instant' && unfinal) {
     const found = `\`promises.finality\` is \`instant\`, but ${unfinal.name} names none of its ${unfinal.recent.length} blocks as final`
@@ -97,7 +108,7 @@ export function earlyMistake(
   const troubled = statuses.find(({ problem }) => problem !== undefined)
   return troubled
     ? nodeMistake(`${troubled.name}: ${troubled.problem}`)
-    : missing('growth', `no block in ${span(withinMs)}`, fixes.growth)
+    : missing('growth', `no block in ${span(withinMs)}`, fittingFixes(facts).growth)
 }
 
 const unmeasured = (name: string, why: string, fix: string): CheckRow => without(name, `not measured: ${why}`, fix)
@@ -156,16 +167,16 @@ function unsteadyRow({ record, rounds, events }: RunHistory): CheckRow {
   const [problem] = rounds.slice(-1).flatMap(problemTexts)
   if (problem) return nodeMistake(problem)
   const why = record.notes.at(-1) ?? 'the nodes reach no steady state'
+  const fitting = fittingFixes(record.testnet)
   const heights = new Set(rounds.flatMap(({ views }) => views.map(({ height }) => height)))
-  if (heights.size <= 1) return missing('growth', why, fixes.growth)
+  if (heights.size <= 1) return missing('growth', why, fitting.growth)
   if (!rounds.slice(-record.experiment.steadyState.samples).some(isOneHead)) {
     const reorgs = events('reorg').length
-    if (reorgs === 0) return missing('agreement', why, fixes.agreement)
+    if (reorgs === 0) return missing('agreement', why, fitting.agreement)
     const found = `${why}; the block at a height has changed in ${plural(reorgs, 'reorg')}`
-    return missing('agreement', found, `unless the chain forks, ${fixes.order}; ${fixes.agreement}`)
+    return missing('agreement', found, `unless the chain forks, ${fixes.order}; ${fitting.agreement}`)
   }
-  if (record.experiment.steadyState.finalizing)
-    return missing('finality', why, `${fixes.finality} and \`promises.finalityDistance\``)
+  if (record.experiment.steadyState.finalizing) return missing('finality', why, fitting.finalizing)
   return missing('block interval', why, 'write the mean time between blocks into `chain.blockInterval`')
 }
 

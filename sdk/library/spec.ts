@@ -749,7 +749,7 @@ export interface TestnetDocument {
                 privateKey: string
               }[]
               /**
-               * Commands that run in order, once for the whole testnet, before any node starts and after the preset's own setup. Every node gets the files that they leave in their folder. They may contain `{home}`, `{chain}`, `{genesis}`, `{nodes}`. At most 16 items.
+               * Commands that run in order, once for the whole testnet, before any node starts and after the preset's own setup. Every node gets the files that they leave in their folder. They may contain `{home}`, `{chain}`, `{genesis}`, `{nodes}`. `{nodes}` is a JSON file with a list of all nodes. Each has `name`, `group`, `index`, `weight`, a field for each placeholder of a key, an id or the validator (`key`, `id.enode`, `validator.index` and so on), on a twin `twinOf`, and with direct connections or in pods `host`, `port` and `port.NAME`. All values but `weight` are texts. The commands can hand over ids and accounts in trellis-identities.json (docs/guides/own-client.md). At most 16 items.
                *
                * @maxItems 16
                */
@@ -808,7 +808,7 @@ export interface TestnetDocument {
                 | 'beacon'
                 | {
                     /**
-                     * The standard API that the client serves. Without it, `head` and one of `block` and `blocks` map its API.
+                     * The standard API that the client serves. Without it, `head` and one of `block` and `blocks` map its API. With it, they replace single fields, apart from `height`, `hash` and `parent`. Their expressions then read the block at `$height` and `$hash` (from `eth_getBlockByHash`, `getblock`, `block` or `/eth/v2/beacon/blocks`), unless they have a request of their own.
                      */
                     standard?: 'ethereum' | 'bitcoin' | 'cometbft' | 'beacon'
                     /**
@@ -855,7 +855,7 @@ export interface TestnetDocument {
                      */
                     startingBlocks?: boolean
                     /**
-                     * A JSONata expression that is true for an answer which means that the client is not ready yet. It applies to every request. At most 4096 characters.
+                     * A JSONata expression that is true for an answer which means that the client is not ready yet. It applies to every request. With `standard`, it tests only the answer to `eth_syncing`, `getblockchaininfo`, `status` or `/eth/v1/node/syncing`. At most 4096 characters.
                      */
                     notReady?: string
                     /**
@@ -1132,6 +1132,10 @@ export interface TestnetDocument {
                * How each peer is written in `{peers}` and `{peer}`. It may contain `{name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{host}`, `{port}`, `{index}`, `{validator.index}`, `{port.NAME}`. Default: `{host}:{port}`, with CometBFT `{id}@{host}:{port}`. At most 4096 characters.
                */
               peer?: string
+              /**
+               * Which peers a node dials, and gets in `{peers}`. With `all`, both nodes of a pair list each other. With `once` only one does, for a client that cannot handle two connections to a peer; pods with direct connections ignore that. Default: `all` with `protocol: exec`, otherwise `once`.
+               */
+              dials?: 'all' | 'once'
               /**
                * How each node is written in `{members}` and `{member}`, with the same placeholders. Default: as in `peer`. At most 4096 characters.
                */
@@ -1566,7 +1570,7 @@ export interface TestnetDocument {
          */
         tolerations?: SpecDefaultsPodTolerations[]
         /**
-         * As `spec.affinity` of a pod.
+         * As `affinity` in the spec of a pod.
          */
         affinity?: {
           [k: string]: unknown
@@ -1977,7 +1981,7 @@ interface SpecDefaultsPod {
    */
   tolerations?: SpecDefaultsPodTolerations[]
   /**
-   * As `spec.affinity` of a pod.
+   * As `affinity` in the spec of a pod.
    */
   affinity?: {
     [k: string]: unknown

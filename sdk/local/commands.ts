@@ -29,7 +29,7 @@ export function localCommands(folder: string, record: TestnetRecord, env: NodeJS
     // Once, because a node that a fault has stopped would delay the start of a step.
     prepare: async () => {
       const rows = nodeRows(record.nodes, (await askNodes(record)).nodes)
-      access = (await localAccess(record, { value: rows, notes: [] })).value
+      access = (await localAccess(folder, record, { value: rows, notes: [] })).value
       secrets.push(...commandSecrets(record.testnet as Testnet, access))
     },
     sender: (request, node) =>

@@ -69,7 +69,9 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
     access: async name => {
       const testnet = chooseTestnet(root, name)
       const nodes = await listNodes(testnet)
-      return testnet.record ? await localAccess(testnet.record, nodes) : withoutAccess(testnet.name, nodes)
+      return testnet.record
+        ? await localAccess(testnet.folder, testnet.record, nodes)
+        : withoutAccess(testnet.name, nodes)
     },
     logs: async (request, onLines, signal) => {
       const testnet = chooseTestnet(root, request.testnet)

@@ -86,8 +86,8 @@ describe.concurrent('trellis check', () => {
   })
 
   test('names the address of a client that listens elsewhere, before its time to start is over', async context => {
-    const { failed, stderr } = await check(context, { command: chain('127.0.0.1'), api, startTimeout: '12s' })
-    const text = /listens on .*127\.0\.0\.1:\d+, but Trellis asks at .*: pass `\{host\}`/
+    const { failed, stderr } = await check(context, { command: chain('127.0.0.2'), api, startTimeout: '12s' })
+    const text = /listens on .*127\.0\.0\.2:\d+, but Trellis asks at .*: pass `\{host\}`/
     expect(stderr.split('\n').find(line => line.includes('is not ready yet'))).toMatch(text)
     expect(failed).toEqual({ answers: expect.stringMatching(text) })
   })

@@ -273,7 +273,8 @@ describe.skipIf(!canRun)('a new testnet for each test', () => {
   })
 
   test('the peers of a program that reports none are its TCP connections', full, async () => {
-    const client = settingsOf('exec').replaceAll(repositoryRoot, cli.checkout)
+    const settings = JSON.parse(settingsOf('exec').replaceAll(repositoryRoot, cli.checkout))
+    const client = JSON.stringify({ ...settings, exec: { ...settings.exec, dials: 'once' } })
     await cli.up(clientYaml('exec', 'net', `    - { name: a, role: miner, count: 2, client: ${client} }`, {}))
     const peers = () => Promise.all(nodes().map(async node => (await statusOf(node)).peers))
     await expect.poll(peers, { timeout: WITHIN_MS }).toEqual([

@@ -16,14 +16,14 @@ const test = base.extend<{ cli: CommandLine }>({
   },
 })
 
-const testnet = (blockInterval: string, client: object, count = 1): string =>
+const testnet = (blockInterval: string, client: object, count = 1, chaos: object = { kernel: false }): string =>
   JSON.stringify({
     apiVersion: 'trellis.dev/v1alpha1',
     kind: 'Testnet',
     metadata: { name: 'net' },
     spec: {
       chain: { protocol: 'exec', blockInterval },
-      chaos: { kernel: false },
+      chaos,
       groups: [{ name: 'node', role: 'miner', count, client }],
     },
   })
@@ -49,19 +49,23 @@ async function expectInclusion(cli: CommandLine): Promise<void> {
 }
 
 test.skipIf(!(await hasClient('geth')))(
-  'api: ethereum sends from an account of the file once it can pay',
+  'api: ethereum sends from an account of the setup once it can pay, and takes single fields from a mapping',
   async ({ cli }) => {
     const { address, privateKey } = developerAccounts()[0]!
     const http = ['--http', '--http.addr={host}', '--http.port={port.api}', '--http.api=eth', '--ipcdisable']
     const command = [copyProgram(cli, 'geth'), '--dev', '--dev.period=1', ...http]
-    await cli.up(testnet('1s', { exec: { command, api: 'ethereum', accounts: [{ address, privateKey }] } }))
+    const identities = { nodes: { 'node-0': { validator: 'sealer' } }, accounts: [{ address, privateKey }] }
+    const setup = [['sh', '-c', `echo '${JSON.stringify(identities)}' > trellis-identities.json`]]
+    const head = { stateRoot: 'stateRoot', finalized: '$height - 1' }
+    const api = { standard: 'ethereum', head, block: { producer: "'sealer'", transactions: 'transactions' } }
+    await cli.up(testnet('1s', { exec: { command, api, setup } }))
     expect(await sendCanary(cli)).toMatchObject({
       status: 501,
       error: { message: expect.stringContaining('cannot pay') },
     })
 
-    const { endpoints, chainId } = await envOf(cli)
-    expect(chainId).toBe('1337')
+    const { endpoints, chainId, accounts } = await envOf(cli)
+    expect([chainId, accounts]).toEqual(['1337', identities.accounts])
     const call = async (method: string, ...params: unknown[]) => {
       const body = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params })
       const answer = await fetch(endpoints.rpc!, {
@@ -78,6 +82,12 @@ test.skipIf(!(await hasClient('geth')))(
     })
     await expect.poll(() => call('eth_getBalance', address, 'latest'), patiently).not.toBe('0x0')
     await expectInclusion(cli)
+    await expect
+      .poll(async () => {
+        const { head, finalized, state } = await getJson(`${sidecarUrl(cli, 'node-0')}/status`)
+        return [head.height - finalized.height, head.producer.length, state?.root.length]
+      }, patiently)
+      .toEqual([1, 64, 66])
   },
 )
 
@@ -104,9 +114,9 @@ test.skipIf(!(await hasClient('bitcoind')))(
         '-addnode={peer}',
         '-whitelist=127.0.0.0/8',
       ],
-      ...['-rpcbind={host}', '-rpcport={port.api}', '-rpcallowip=0.0.0.0/0', '-rpcuser=u', '-rpcpassword=p', ...args],
+      ...['-rpcbind={host}', '-rpcport={port.api}', '-rpcallowip=0.0.0.0/0', ...args],
     ]
-    const api = { standard: 'bitcoin', url: 'http://u:p@{host}:{port.api}' }
+    const api = { standard: 'bitcoin', cookieFile: 'regtest/.cookie' }
     const produce = { rpc: 'generatetodescriptor', params: [1, 'raw(6a28{mark})'] }
     await cli.up(testnet('500ms', { env, exec: { command, api, produce } }, 2))
     const faults = [{ name: 'fork', select: { names: ['node-1'] }, reorg: { depth: 2 } }]
@@ -118,5 +128,30 @@ test.skipIf(!(await hasClient('bitcoind')))(
       event.kind === 'block' && event.from === 'self' ? node : [],
     )
     expect(new Set(makers)).toEqual(new Set(['node-0', 'node-1']))
+
+    // It writes another cookie at each start.
+    await cli.run('restart', 'net', 'node-0')
+    await expect.poll(() => getJson(`${sidecarUrl(cli, 'node-0')}/status`), patiently).toHaveProperty('head')
+  },
+)
+
+test.skipIf(!(await hasClient('cometbft')))(
+  'judges the validators of `cometbft testnet`, over TLS on loopback',
+  async ({ cli }) => {
+    const program = copyProgram(cli, 'cometbft')
+    const certify = 'openssl req -x509 -newkey ed25519 -nodes -subj /CN=node -keyout key.pem -out cert.pem'
+    const command = [
+      ...[program, 'start', '--home=node{index}', '--proxy_app=kvstore', '--p2p.persistent_peers={peers}'],
+      ...['--rpc.laddr=tcp://127.0.0.1:{port.api}', '--p2p.laddr=tcp://{host}:{port.p2p}'],
+    ]
+    const env = { CMT_RPC_TLS_CERT_FILE: '{home}/cert.pem', CMT_RPC_TLS_KEY_FILE: '{home}/key.pem' }
+    const api = { standard: 'cometbft', url: 'https://localhost:{port.api}', tls: { ca: 'cert.pem' } }
+    const setup = [[program, 'testnet', '--v=2', '--o=.'], certify.split(' ')]
+    await cli.up(testnet('1s', { env, exec: { setup, command, api, peer: '{id}@{host}:{port}' } }, 2, {}))
+    const { passed } = await expectVerdict(cli, 'passed', {
+      faults: [{ name: 'down', duration: '1s', select: { names: ['node-0'] }, kill: {} }],
+      checks: [{ name: 'peers', node: 'node-0', request: { rpc: 'net_info', expect: "n_peers = '1'" } }],
+    })
+    expect(passed.validators).toBe(true)
   },
 )

@@ -85,6 +85,7 @@ export function testnetOf(
   const program = [process.execPath, join(import.meta.dirname, 'chain/main.ts')]
   const exec = {
     command: [...program, '{validator.name}', '{genesis}', '{host}', '{port.p2p}', '{port.api}', '{peers}'],
+    dials: 'once',
     status: [...curl, 'from={from}'],
     submit: [...curl, 'transaction={transaction}'],
     keep: ['started.json', 'votes.json', 'accused.json'],

@@ -53,6 +53,19 @@ describe('one head in time', () =>
     ['exactly in time', 'passed', ' 850 ms after the last fault', heal({ withinMs: 850 })],
     ['too slowly', 'promise', 'only 850 ms after', heal({ withinMs: 800 })],
     ['too slowly on a machine that lost that time', 'late-machine', '', forked(times.gone, 52_000), lateBy(0.4)],
+    ...(
+      [
+        [0.4, 'no-peers'],
+        [0, 'promise'],
+      ] as const
+    ).map(([share, cause]): Parameters<typeof testFinding>[1][number] => [
+      `too slowly without peers, on a machine that lost ${share} of its time`,
+      cause,
+      'd had no peers for 1',
+      forked(times.gone, 52_000),
+      samplesOf(times.gone, 52_000, ['d'], status => Object.assign(status, { peers: 0 })),
+      lateBy(share),
+    ]),
     ['too slowly on one that lost less', 'promise', '', forked(times.gone, 56_000), lateBy(0.15)],
     [
       'too slowly while only one node is late',

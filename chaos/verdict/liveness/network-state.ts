@@ -47,7 +47,9 @@ export function stateOf(history: RunHistory, round: RunRound) {
     groups.length === 1 && behind.length > 0 && `the chain was at height ${highestHead(round)}, but ${heights}`,
     ...problems,
   ].flatMap(part => part || [])
-  const lost = lonely.length > 1 ? `${lonely.length} nodes had lost most of their peers` : lonely[0]?.text
+  const areAlone = lonely.every(({ name }) => digests.get(name)!.peers === 0)
+  const lost =
+    lonely.length > 1 ? `${lonely.length} nodes had lost ${areAlone ? 'all' : 'most'} of their peers` : lonely[0]?.text
   const heads = groups.map(
     ({ height, hash, members }) => `${listed(members, 3)} at height ${height} (${shortHash(hash)})`,
   )

@@ -1781,6 +1781,7 @@ spec:
                         - promise
                         - comparison
                         - late-machine
+                        - no-peers
                         - too-short
                         - missing-data
                         - untested

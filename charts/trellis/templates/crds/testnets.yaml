@@ -951,7 +951,7 @@ spec:
                           x-kubernetes-list-type: atomic
                         affinity:
                           type: object
-                          description: As `spec.affinity` of a pod.
+                          description: As `affinity` in the spec of a pod.
                           x-kubernetes-preserve-unknown-fields: true
                         topologySpreadConstraints:
                           description: "As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items."
@@ -1609,7 +1609,7 @@ spec:
                             x-kubernetes-list-type: atomic
                           affinity:
                             type: object
-                            description: As `spec.affinity` of a pod.
+                            description: As `affinity` in the spec of a pod.
                             x-kubernetes-preserve-unknown-fields: true
                           topologySpreadConstraints:
                             description: "As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items."
@@ -2735,7 +2735,7 @@ spec:
                           x-kubernetes-list-type: atomic
                         affinity:
                           type: object
-                          description: As `spec.affinity` of a pod.
+                          description: As `affinity` in the spec of a pod.
                           x-kubernetes-preserve-unknown-fields: true
                         topologySpreadConstraints:
                           description: "As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items."

@@ -1,0 +1,23 @@
+// The file in which a setup hands over the ids and accounts that it has made (docs/guides/own-client.md).
+import { z } from 'zod'
+import { execSettings } from './exec.ts'
+
+export const IDENTITIES_FILE = 'trellis-identities.json'
+
+/** It is put into files that are already rendered, so it must need no quotes. */
+const identity = z.string().regex(/^[\w+/=.:-]{1,256}$/, 'expected 1 to 256 letters, digits and characters of _+/=.:-')
+
+export const nodeIdentitiesSchema = z.record(
+  z.string(),
+  z.strictObject({
+    id: identity.optional(),
+    /** What blocks call its validator. */
+    validator: z.union([identity, z.array(identity).min(1).max(8)]).optional(),
+  }),
+)
+
+export const identitiesSchema = z.strictObject({
+  nodes: nodeIdentitiesSchema.default({}),
+  accounts: execSettings.shape.accounts,
+})
+export type SetupIdentities = z.infer<typeof identitiesSchema>

@@ -1,0 +1,116 @@
+// Replaces single fields of a standard API by the expressions in `api.head` and `api.block` (docs/guides/json-apis.md).
+
+import { type ApiRequest, blockFieldNames, hasRequest, headFieldNames } from '../../api/client-api.ts'
+import { hashKey } from '../../api/hash.ts'
+import type { BlockRef } from '../../api/observation.ts'
+import { describeApi } from '../families/specs.ts'
+import { type ClientAnswer, parseAnswer } from '../observer/answer.ts'
+import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
+import { stepOf } from '../observer/client-times.ts'
+import { AnswerFields } from './answer-fields.ts'
+import { ApiRequests } from './api-requests.ts'
+import { ListedTransactions } from './listed-transactions.ts'
+import { readMappedField } from './mapped-api.ts'
+
+const SOURCE = '`exec.api`'
+
+/** Returns the standard API with the fields that the file maps. Each costs a further request. */
+export function withReplacedFields(api: ChainApi, parts: ChainApiParts): ChainApi {
+  const { client } = parts.config
+  const { standard, notReady, head = {}, block = {} } = client.speaks!
+  const requests = new ApiRequests(client)
+  const fields = new AnswerFields(parts, api.findValidator)
+  const transactions = new ListedTransactions()
+  let latest: ClientAnswer | undefined
+  let finalHeight = 0
+
+  /** Returns the values of the mapped fields for a block. */
+  async function read(kind: 'head' | 'block', { height, hash }: BlockRef): Promise<Record<string, unknown>> {
+    const mapping: ApiRequest & Record<string, unknown> = { head, block }[kind]
+    const names = (kind === 'head' ? headFieldNames : blockFieldNames).filter(name => name in mapping)
+    if (names.length === 0) return {}
+    const [variables, values] = [{ height, hash }, {} as Record<string, unknown>]
+    const request = hasRequest(mapping) ? mapping : describeApi(standard).blockRequest!
+    const { value: input } = await requests.send(`api.${kind}`, request, { variables })
+    if (input === null) throw new Error(`it no longer serves its block ${height}`)
+    for (const name of names) {
+      const evaluation = { field: `api.${kind}.${name}`, text: String(mapping[name]), input, variables }
+      values[name] = readMappedField(name, evaluation, await requests.evaluate(evaluation))
+    }
+    return values
+  }
+
+  async function readBlock({ height, hash }: BlockRef): Promise<ClientAnswer['blocks'][number]> {
+    const blocks = [{ height, hash, parent: hash, ...(await read('block', { height, hash })) }]
+    const answer = parseAnswer({ height, hash, blocks }, SOURCE)
+    if (block.transactions) transactions.add(answer.blocks)
+    return answer.blocks[0]!
+  }
+
+  const replaceIn = async (usual: ClientBlock) => replace(usual, fields.block(await readBlock(usual)), block)
+
+  /** Returns the final block in the notation of the reader. A later request may have named one above the head. */
+  async function finalBlock(named: Partial<BlockRef> = {}, top: BlockRef): Promise<BlockRef | undefined> {
+    const height = Math.min(named.height ?? 0, top.height)
+    if (height === 0) return undefined
+    const [found] = height === top.height ? [top] : await api.blocks(height, height)
+    const isOther = named.hash && height === named.height && hashKey(named.hash) !== hashKey(found?.hash ?? '')
+    if (!isOther && !found) throw new Error(`it serves no block at its final height ${height}`)
+    return { height, hash: isOther ? named.hash! : found!.hash }
+  }
+
+  return {
+    ...api,
+    async head(onAnswer) {
+      // First, because the head of a client that has only just become ready could be one from before.
+      if (notReady) await new ApiRequests(client, notReady).send('api.head', describeApi(standard).statusRequest!)
+      const usual = await api.head(onAnswer)
+      const { height, hash } = usual
+      if (hash === undefined) return usual
+      const values = await read('head', { height, hash })
+      // A request of the file may have answered for a newer head, whose state must not be taken for this one's.
+      const hasMoved = head.stateRoot && hasRequest(head) && (await api.head()).hash !== hash
+      const finalized = await finalBlock(values.finalized as BlockRef | undefined, { height, hash })
+      latest = parseAnswer(
+        { ...values, ...(hasMoved && { stateRoot: undefined }), height, hash, finalized, blocks: [] },
+        SOURCE,
+      )
+      finalHeight = (head.finalized ? finalized : usual.finalized)?.height ?? 0
+      return replace(usual, fields.head(latest), head)
+    },
+    blocks: async (from, to) => await Promise.all((await api.blocks(from, to)).map(replaceIn)),
+    ...(api.reread && { reread: each => api.reread!(each).then(found => found && replaceIn(found)) }),
+    ...(block.transactions && {
+      transactions: async each => (await readBlock(each)).transactions,
+      // The reader would look for another id, and take the transaction for lost.
+      transaction: id => transactions.find(id, api, finalHeight),
+    }),
+    ...(head.peers && { peers: async () => fields.peers(latest) }),
+    ...(head.validators && { validators: () => fields.validators }),
+    ...(head.consensus && { consensus: async () => latest && fields.consensus(latest) }),
+    ...(head.now && {
+      async time() {
+        const from = Date.now()
+        const time = latest && ((await read('head', latest as BlockRef)).now as number | undefined)
+        return time ? { time, stepMs: stepOf(time), from, to: Date.now() } : undefined
+      },
+    }),
+  }
+}
+
+/** The names that fields of the file have in a reader's head and blocks, where they differ. */
+const readerNames: Readonly<Record<string, string>> = {
+  chainId: 'parameters',
+  stateRoot: 'state',
+  time: 'timestamp',
+  transactions: 'transactionCount',
+  signers: 'unsigned',
+  doubleSigners: 'equivocations',
+}
+
+/** Returns the usual value, in which each field of the mapping is that of the mapped value, or absent. */
+function replace<T extends object>(usual: T, mapped: T, mapping: object): T {
+  const names = Object.keys(mapping).map(name => readerNames[name] ?? name)
+  const kept = Object.entries(usual).filter(([name]) => !names.includes(name))
+  return Object.fromEntries([...kept, ...Object.entries(mapped).filter(([name]) => names.includes(name))]) as T
+}

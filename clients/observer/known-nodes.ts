@@ -1,0 +1,25 @@
+// Recognizes the validators and peers of a testnet by what a client calls them. Pure.
+import type { ObservedNode } from './observed-node.ts'
+
+/** Returns the key by which Trellis knows a validator; undefined when it is not one of the testnet. */
+export type ValidatorFinder = (text: string) => string | undefined
+
+const normalized = (text: string): string => text.replace(/^0x/, '').toLowerCase()
+
+/** Knows each validator by its name, its key, what the setup calls it, and the `addresses` that its family derives. */
+export function validatorFinder(
+  { nodes, client }: Pick<ObservedNode, 'nodes' | 'client'>,
+  addresses: (validator: string, peerId: string) => readonly string[] = () => [],
+): ValidatorFinder {
+  const keys = new Map<string, string>()
+  for (const { name, validator, peerId } of nodes) {
+    if (!validator) continue
+    const texts = [name, validator, client.identities?.[name]?.validator ?? [], addresses(validator, peerId)]
+    for (const text of texts.flat()) keys.set(normalized(text), validator)
+  }
+  return text => keys.get(normalized(text))
+}
+
+/** Returns the id by which Trellis knows the node that has this name, or this id from the setup. */
+export const findPeer = ({ nodes, client }: Pick<ObservedNode, 'nodes' | 'client'>, text: string): string | undefined =>
+  nodes.find(({ name }) => name === text || client.identities?.[name]?.id === text)?.peerId
