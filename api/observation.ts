@@ -113,19 +113,6 @@ export interface ConsensusRound {
   readonly missing?: readonly string[] | undefined
 }
 
-/** The answer to GET /v1/usage: of a node's process with its descendants, or of a client without its sidecar. */
-export interface NodeUsage {
-  readonly memoryBytes: number
-  /** The CPU time since the start of the process. */
-  readonly cpuMs: number
-  /**
-   * For how long its threads could run but waited for a CPU, summed over all of them, in true milliseconds since the start of the
-   * process. It never goes down. Absent where the kernel does not count it.
-   */
-  readonly waitMs?: number
-  readonly diskBytes: number
-}
-
 /** Inbound connections at a node's NAT since the node started. */
 export interface NatCounters {
   /** Connections from a host that the node had just dialled. */

@@ -10,7 +10,6 @@ import {
   releasedPrograms,
 } from '../clients/families/specs.ts'
 import { ANY_VALUE } from '../foundation/any-value.ts'
-import { requestFields } from './client-api.ts'
 import { clientPath, clientText, environment, execSettings } from './exec.ts'
 import { image } from './pod-settings.ts'
 
@@ -110,14 +109,6 @@ const clientSettings = z.strictObject({
 export type ClientSettings = z.infer<typeof clientSettings>
 /** The settings of a group that names no client. */
 export const presetAlone: ClientSettings = clientSettings.parse({})
-
-/** The fields of a request outside `client`, where the API server checks each field. */
-export const checkedRequestFields = {
-  ...requestFields,
-  rpc: requestFields.rpc.describe('The JSON-RPC method to call. The answer is its `result`.'),
-  params: requestFields.params.meta({ ...requestFields.params.meta(), [ANY_VALUE]: true }),
-  body: requestFields.body.meta({ ...requestFields.body.meta(), [ANY_VALUE]: true }),
-}
 
 /** A name is short for `{ preset: NAME }`. */
 export const client = z

@@ -40,7 +40,6 @@ export const consensusRoundSchema = z.object({
   missing: z.array(text).max(MAX_VALIDATORS).optional(),
 })
 export const timestampCountsSchema = z.object({ skewed: count, unskewed: count, patched: z.boolean().optional() })
-export const usageSchema = z.object({ memoryBytes: count, cpuMs: count, waitMs: count.optional(), diskBytes: count })
 
 export const nodeStatusSchema = z.object({
   name: text,

@@ -1,12 +1,14 @@
 // `spec.services`: programs that run beside the chain, such as indexers, relayers and load balancers (docs/guides/services.md).
+
 import { z } from 'zod'
 import { ANY_VALUE } from '../foundation/any-value.ts'
 import { clientPath, clientText, environment, execSettings, shortName } from './exec.ts'
 import { MAX_HASH_CHARS } from './hash.ts'
 import { leadingName } from './metadata.ts'
 import { image, podSettings } from './pod-settings.ts'
-import { checkedRequestFields, MAX_FILE_CHARS } from './protocols.ts'
+import { MAX_FILE_CHARS } from './protocols.ts'
 import { duration } from './units.ts'
+import { userRequestSchema } from './user-request.ts'
 
 export const MAX_SERVICES = 16
 export const MAX_USED_NODES = 16
@@ -23,22 +25,17 @@ export const isVariableName = (name: string): boolean => name.startsWith('TRELLI
 const expression = (description: string) => clientText.optional().describe(description)
 const { command, prepare, stopTimeout, stopSignal, cleanExitCodes, alarms } = execSettings.shape
 
-export const progressSchema = z.strictObject({
+export const progressSchema = userRequestSchema.extend({
   command: command.describe('A command that prints the answer, instead of a request. It must end within 3s.'),
-  ...checkedRequestFields,
   height: expression('The height of the newest block that the service has processed.'),
   hash: expression('The hash of that block.'),
   pending: expression('The number of jobs that it has not finished.'),
 })
 export const progressFields = ['height', 'hash', 'pending'] as const
 
-const comparedRequest = z.strictObject({
-  ...checkedRequestFields,
-  value: expression('A JSONata expression that selects the part of the answer to compare. Default: the whole answer.'),
-})
 export const compareSchema = z.strictObject({
-  service: comparedRequest.describe('The request to the service.'),
-  node: comparedRequest.describe('The request to the endpoint `rpc` of its node.'),
+  service: userRequestSchema.describe('The request to the service.'),
+  node: userRequestSchema.describe('The request to the endpoint `rpc` of its node.'),
 })
 
 /** Whether one of these requests names the height that the service has reached. */
@@ -124,7 +121,7 @@ export type ReadingFailure = z.infer<typeof failureSchema>
 
 /** What a sidecar has just read of its service: the answer to GET /v1/service on its administration port. */
 export const readingSchema = z.object({
-  /** With a `hash`, `height` is that of this block on the node's chain, and absent when the node has no such block there. */
+  /** With a node and a `hash`, `height` is that of this block on its chain, and absent when it has no such block. */
   progress: z
     .object({
       height: z.int().min(0).optional(),

@@ -120,6 +120,8 @@ const clientSchema = z.strictObject({
   /** The names of those that are UDP, and of those that applications use. */
   udp: z.array(z.string()).default([]),
   endpointPorts: z.array(z.string()).default([]),
+  /** Where it serves its own metrics. */
+  metricsUrl: z.string().optional(),
   /** The ports that only some programs have, each with the parameter that such a program reports. */
   portConditions: z.record(z.string(), z.string()).optional(),
   /** In a pod, callers of these ports cannot use the closed methods. `tls`: files below `dataDir`. */

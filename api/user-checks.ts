@@ -3,18 +3,18 @@
 import { z } from 'zod'
 import type { Endpoints } from './access.ts'
 import { commandFields, MAX_OUTPUT_CHARS } from './commands.ts'
-import { checkedRequestFields } from './protocols.ts'
 import { duration, milliseconds } from './units.ts'
+import { userRequestSchema } from './user-request.ts'
 
 export const MAX_CHECKS = 24
-/** Two for each start and each end of the 256 faults that a run may have, and some to spare. */
-export const MAX_CHECK_PASSES = 1_100
-/** The first misses name the cause. The try that breaks a check is kept in any case. */
-export const MAX_CHECK_MISSES = 4
+/** Two for each start, each end and each outage of the 256 faults that a run may have, and some to spare. */
+export const MAX_CHECK_PASSES = 1_600
+/** The most tries without a result that are kept. The try that breaks a check is kept in any case. */
+export const MAX_CHECK_MISSES = 4_000
 
 const text = z.string().min(1).max(4_096)
 
-const userRequest = z.strictObject({
+const userRequest = userRequestSchema.extend({
   url: text.optional().describe('The http or https URL of another server. Not with `node`.'),
   endpoint: z
     .string()
@@ -22,11 +22,6 @@ const userRequest = z.strictObject({
     .max(15)
     .optional()
     .describe('The endpoint of `node` that gets the request, such as `rest`. Default: `rpc`.'),
-  headers: z
-    .record(z.string().regex(/^[\w-]{1,128}$/, 'expected the name of an HTTP header'), text)
-    .optional()
-    .describe('HTTP headers of the request.'),
-  ...checkedRequestFields,
   expect: text
     .optional()
     .describe(
@@ -47,7 +42,7 @@ export const userCheckFields = {
     .max(253)
     .optional()
     .describe(
-      'The node, or on one machine the service, that gets the `request`, or to which `TRELLIS_RPC_URL` leads. Default for a `command`: the first node.',
+      'The node, or on one machine the service, that gets the `request`, or to which `TRELLIS_RPC_URL` leads. While a fault keeps it down, and until it is back, a try may get no answer, time out or exit with 125. Default for a `command`: the first node.',
     ),
   every: duration({ min: '100ms', max: '1h' })
     .optional()
@@ -86,6 +81,8 @@ const checkTrySchema = z.object({
   exitCode: z.int().optional(),
   /** What ended it instead. Absent together with `exitCode` when it reached its timeout. */
   problem: z.string().max(MAX_OUTPUT_CHARS).optional(),
+  /** The request was refused, or got an error. */
+  isUnanswered: z.literal(true).optional(),
   output: z.string().max(MAX_OUTPUT_CHARS),
 })
 export type CheckTry = z.infer<typeof checkTrySchema>
@@ -97,7 +94,7 @@ export const checkRunSchema = z.object({
   tries: z.int().min(0),
   /** The longest try that succeeded. */
   slowestMs: z.number().min(0),
-  /** Of the tries that succeeded, the first two after each start and each end of a fault. */
+  /** Of the tries that succeeded, the first two after each start and each end of a fault, and after a miss. */
   passes: z.array(checkTrySchema.partial({ output: true })).max(MAX_CHECK_PASSES),
   misses: z.array(checkTrySchema).max(MAX_CHECK_MISSES + 1),
   /** Why it stopped before the end of the observation, if no try was the reason. */

@@ -148,6 +148,9 @@ export interface NodeUsageFigures {
   /** The most in the phase. */
   readonly memoryBytes: number
   readonly diskBytes: number
+  readonly openFiles?: number | undefined
+  readonly sockets?: number | undefined
+  readonly threads?: number | undefined
   /** Mean CPU time; 1 is one core. */
   readonly cpuShare: number | null
 }

@@ -8,6 +8,7 @@ export interface ProcessUsage {
   readonly memoryBytes: number
   /** The CPU time since the start of the process. */
   readonly cpuMs: number
+  readonly threads: number
 }
 
 /** Linux reports times in ticks of this length to programs, whatever its own timer is (USER_HZ in proc(5)). */
@@ -66,7 +67,7 @@ const isThrottle = (pid: number): boolean => readProcFile(pid, 'comm') === `${TH
 
 /** Returns the processes and those of their descendants that count for their usage. */
 export const countedProcesses = (roots: readonly number[]): number[] =>
-  processTree(roots).filter(pid => !isThrottle(pid))
+  [...new Set(processTree(roots))].filter(pid => !isThrottle(pid))
 
 function readBytes(pid: number, path: string, field: string): number | undefined {
   const kiB = new RegExp(`^${field}:\\s+(\\d+)`, 'm').exec(readProcFile(pid, path))?.[1]
@@ -92,6 +93,7 @@ export function readProcessUsage(pids: readonly number[]): ProcessUsage | undefi
     total = {
       memoryBytes: (total?.memoryBytes ?? 0) + (readBytes(pid, 'status', 'VmRSS') ?? 0),
       cpuMs: (total?.cpuMs ?? 0) + time.ownMs + time.childrenMs,
+      threads: (total?.threads ?? 0) + threadsOf(pid).length,
     }
   }
   return total

@@ -1,5 +1,6 @@
 // One node: opens its store, creates the ledger and the network, serves HTTP, and closes them in order.
 // When its disk fails, it leaves the network, and opens the store, a ledger and a network again as soon as it can (ADR 53).
+
 import type { Router } from 'express'
 import { type HostFault, mayProduce } from '../api/host-faults.ts'
 import type { NodeConfig, Roster } from '../api/node-config.ts'
@@ -22,6 +23,7 @@ import { Lateness } from '../runtime/observe/lateness.ts'
 import type { Log } from '../runtime/observe/log.ts'
 import { createMetrics, type Metrics } from '../runtime/observe/metrics.ts'
 import { Observer } from '../runtime/observe/observer.ts'
+import { scrapeClient } from '../runtime/observe/read-metrics.ts'
 import { createUsageMeter } from '../runtime/observe/usage.ts'
 import { BrowserPeers } from './browsers/browser-peers.ts'
 import type { Chain } from './chain/index.ts'
@@ -63,6 +65,7 @@ interface Parts {
 /** What an execution client adds to a node. */
 export interface NodeExecution {
   readonly port: ExecutionPort
+  readonly metricsUrl?: string | undefined
   /** The host of the node and its client together. */
   readonly faultHost: FaultHost
   readonly adminRoutes?: Router
@@ -375,7 +378,8 @@ export class Node {
     const view = this.#execution?.view(own) ?? own
     const onClients = (count: number): void => metrics.get('trellis_node_event_clients').set(count)
     const events = { events: observer.events, startedAt: this.#startedAt, onClients }
-    const usage = createUsageMeter(() => [process.pid], config.dataDir)
+    const scrape = async () => `${await metrics.scrape()}\n${await scrapeClient(this.#execution?.metricsUrl)}`
+    const usage = createUsageMeter(() => [process.pid], config.dataDir, scrape)
     this.#servers.push(
       await startPublicServer({ host, port: http, view, sync: syncRequests(sync), usage, metrics, events, onDefect }),
     )

@@ -10,6 +10,8 @@ export interface NodeProcess {
   readonly pid: number
   /** The folder in /proc that shows the node's network. */
   readonly procFolder: string
+  /** A kill or a pause reaches these and their descendants. Absent where this process is one of them. */
+  readonly roots?: readonly number[]
   /** Aborts when the node has ended. Absent where this process ends with it. */
   readonly gone?: AbortSignal
   /** Resolves once the node is not paused. Absent where this process is paused with it. */

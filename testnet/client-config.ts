@@ -8,7 +8,7 @@ import { fill, placeholdersIn, setupPlaceholders } from '../api/placeholders.ts'
 import type { ClientConfig, SetupSteps } from '../api/sidecar-config.ts'
 import { describeApi } from '../clients/families/specs.ts'
 import type { ClientNode, Fields, Launch } from '../clients/presets/client.ts'
-import { endpointPorts, portsIn } from '../clients/presets/endpoints.ts'
+import { endpointPorts, metricsEndpoint, portsIn } from '../clients/presets/endpoints.ts'
 import { CHAIN_FILE } from '../clients/presets/exec.ts'
 import { renderFile, renderFiles } from '../clients/presets/files.ts'
 import { formsOf } from './direct.ts'
@@ -58,6 +58,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
   const speaks = api ? mapApiFiles(apiSettingsOf(api), fileAt) : client.api && { standard: client.api }
   const namesChainFile = launch.genesis === CHAIN_FILE || placeholdersIn(settings).includes('genesis')
   const presetChanges = Object.fromEntries((launch.setup?.changes ?? []).map(path => [path, launch.files[path]]))
+  const metrics = metricsEndpoint(client)
   return {
     name: client.name,
     command: absolute([...(exec.command ?? [program, ...launch.args]), ...args]),
@@ -93,6 +94,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
     ports: ports as Record<string, number>,
     udp: [...(client.udp ?? [])],
     endpointPorts: Object.keys(endpointPorts(client)),
+    ...(metrics && { metricsUrl: `http://${host}:${(ports as Record<string, number>)[metrics.port]}${metrics.path}` }),
     ...(client.portConditions && { portConditions: client.portConditions }),
     ...(client.closedMethods && {
       filter: {

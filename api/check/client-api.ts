@@ -122,7 +122,7 @@ export function checkRequest(
     )
   }
   return Object.entries(request).flatMap(([name, value]) =>
-    requestFieldNames.includes(name)
+    requestFieldNames.includes(name) || name === 'headers'
       ? checkValue([...path, name], value)
       : checkExpression([...path, name], String(value), known),
   )

@@ -1,13 +1,16 @@
 // Checks the limits of an experiment against the table of figures and against its faults.
+
 import type { Path, RuleViolation } from '../../api/errors.ts'
 import { didYouMean } from '../../api/explain.ts'
 import { checkPlain } from '../../api/parse.ts'
+import { MAX_NAMED_METRICS } from '../../api/usage.ts'
 import {
   absoluteFigures,
   boundNames,
   factorOf,
   figures,
   type LimitSpec,
+  namedMetrics,
   resolveLimit,
   wholePhases,
 } from '../model/limits.ts'
@@ -21,7 +24,7 @@ export function checkLimits({ limits = [], faults = [] }: Limited): RuleViolatio
   const names = faults.map(({ name }) => name)
   const phases = [...wholePhases, ...names]
   return limits.flatMap((limit, index) => {
-    const { figure, during, select } = limit
+    const { figure, metric, during, select } = limit
     const path = ['spec', 'limits', index]
     const violations = checkBounds(limit, path)
     const refuse = (field: string, message: string, fix: string) =>
@@ -36,7 +39,14 @@ export function checkLimits({ limits = [], faults = [] }: Limited): RuleViolatio
       refuse('during', `\`${during}\` is both a phase and the name of a fault`, 'rename the fault')
     if (select && !figures[figure].isPerNode)
       refuse('select', `\`${figure}\` is a figure of the whole chain`, 'remove `select`')
-    const first = limits.findIndex(other => other.figure === figure && other.during === during && !other.select)
+    if (figure === 'metric' && !metric)
+      refuse('figure', 'does not say which metric', 'add for example `metric: go_goroutines`')
+    if (figure !== 'metric' && metric) refuse('metric', `does not apply to \`${figure}\``, 'write `figure: metric`')
+    if (metric && namedMetrics({ limits }).indexOf(metric) >= MAX_NAMED_METRICS)
+      refuse('metric', `the limits name more than ${MAX_NAMED_METRICS} metrics`, 'remove some')
+    const first = limits.findIndex(
+      other => other.figure === figure && other.metric === metric && other.during === during && !other.select,
+    )
     if (!select && first < index)
       refuse('figure', `\`spec.limits[${first}]\` already limits it during \`${during}\``, 'keep one of the two')
     return violations

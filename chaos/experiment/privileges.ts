@@ -36,6 +36,7 @@ export const harmlessFields = [
   'faults[].twins.with',
   'limits[].name',
   'limits[].during',
+  'limits[].metric',
   // Inputs of a random generator.
   'seed',
   'faults[].select.seed',

@@ -48,6 +48,7 @@ export const cpuFault: FaultType<typeof schema, { readonly kind: 'cpu'; readonly
       'CPU',
       ['stoppedMs'],
       of => `stopped for ${span(of('stoppedMs'))}, ran for ${span(of('cpuMs'))}`,
+      'lower `limit`, or add load',
     ),
   search: {
     variants: [

@@ -64,7 +64,7 @@ export const diskFault: FaultType<typeof schema, DiskAction> = {
     finds:
       'Write errors that are ignored, blocks that are reported as final before they are stored, a node that does not recover when there is space again, and corrupt data that is served to others.',
     tookEffectWhen:
-      'it delayed or failed calls of each target. With only `errors` below 100%, one target is enough, and the finding names those that were not hit. With `damage`: it killed each target and changed at least one of its files',
+      'it failed calls of each target, or with only `delay` delayed some. With `damage`: it killed each target and changed at least one of its files',
     example: { file: 'examples/chaos/disk-full.yaml', on: 'examples/quickstart.yaml' },
     notes: [
       "`full` fails writes in the node's data folder with `ENOSPC`, and `errors` fails writes and syncs with `EIO`. Reads, `mmap`, io_uring, and creating or deleting files are not affected.",
@@ -167,17 +167,17 @@ export const diskFault: FaultType<typeof schema, DiskAction> = {
 }
 
 function callsEffect(window: Window, { full, errors, delayMs }: FailingDisk): FaultEffect {
-  const isRandom = delayMs === 0 && !full && errors > 0 && errors < 1
+  const mayFail = full || errors > 0
   return byCounters(
     window,
     'disk',
-    ['delayedCalls', 'failedCalls'],
+    mayFail ? ['delayedCalls', 'failedCalls'] : ['failedCalls', 'delayedCalls'],
     of =>
       [
         ...(delayMs > 0 ? [`${plural(of('delayedCalls'), 'call')} delayed`] : []),
-        ...(full || errors > 0 ? [`${plural(of('failedCalls'), 'call')} failed`] : []),
+        ...(mayFail ? [`${plural(of('failedCalls'), 'call')} failed`] : []),
       ].join(', '),
-    isRandom,
+    `${errors > 0 && errors < 1 ? 'raise `errors`, ' : ''}let it last longer, or keep the data in \`{home}\``,
   )
 }
 

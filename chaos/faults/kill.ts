@@ -36,7 +36,8 @@ export const killFault: FaultType<typeof schema, KillAction> = {
     title: 'crash a node',
     finds:
       'A node that cannot start after a crash, forgets final blocks, signs twice, or does not catch up. With `wipe`, a node that cannot sync from the beginning.',
-    tookEffectWhen: 'it killed the process of each target; a node that was already down does not count',
+    tookEffectWhen:
+      'it killed the process of each target, which then neither answered nor made blocks; a node that was already down does not count',
     example: { file: 'examples/chaos/rolling-kills.yaml', on: 'examples/quickstart.yaml' },
     notes: [
       'The process gets SIGKILL. The kernel keeps what it has written, so `kill` cannot find a missing `fsync`. Use [`powerLoss`](powerLoss.md) for that.',

@@ -16,7 +16,8 @@ export const pauseFault: FaultType<typeof schema, Stagger & { readonly kind: 'pa
     title: 'freeze a node',
     finds:
       'Peers that wait for ever for a silent node, and a node that acts on an outdated state when it wakes, as after a long garbage collection or a suspended virtual machine.',
-    tookEffectWhen: 'all threads of each target were seen stopped; a node that was already down does not count',
+    tookEffectWhen:
+      'all threads of each target were seen stopped, and it neither answered nor made blocks; a node that was already down does not count',
     example: { file: 'examples/chaos/pause-half.yaml', on: 'examples/quickstart.yaml' },
     notes: [
       'The processes are stopped with SIGSTOP and continued with SIGCONT. Their clocks run on in between.',

@@ -9,6 +9,7 @@ import {
   restarted,
   runWith,
   silent,
+  withoutBlocksOf,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { times } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../test/fixtures/chaos/verdict-tables.ts'
@@ -34,6 +35,7 @@ const uncounted = lastWindow({ counters: [] })
 const killedProposer = (height: number, isAnnouncedRight = true) =>
   all(action('kill', ['b']), silent(times.injected, times.lifted, ['b']), restarted(['b'], times.lifted), run => {
     run.windows[0]!.hits = [{ node: 'b', at: times.injected, until: times.lifted }]
+    withoutBlocksOf('b', times.injected, times.lifted)(run)
     run.starts = [{ fault: 'cut', picked: { nodes: ['b'], height } }]
     for (const node of run.testnet.nodes) node.validator = node.name
     const blocks = run.events.flatMap(({ event }) => (event.kind === 'block' ? [event] : []))

@@ -14,6 +14,7 @@ import {
   slightDelay,
   stoppedBy,
   unsampled,
+  withoutBlocksOf,
   withoutEvents,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
@@ -54,7 +55,12 @@ describe('an upgrade that lasts until the end', () => {
 })
 
 const asleep = (until: number) =>
-  all(anotherFault({ kind: 'pause' }, ['b'], 42_000), lastWindow({ plannedEnd: 50_000 }), silent(42_000, until, ['b']))
+  all(
+    anotherFault({ kind: 'pause' }, ['b'], 42_000),
+    lastWindow({ plannedEnd: 50_000 }),
+    silent(42_000, until, ['b']),
+    withoutBlocksOf('b', 42_000, until),
+  )
 
 testFinding('effect', [
   ['a lasting pause outlasts its plan', 'passed', '', asleep(times.done)],

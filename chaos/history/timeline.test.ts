@@ -91,7 +91,13 @@ const failsAtB = (errors: number) => leased({ ...disk, errors }, { failedCalls: 
 const runningThread = all(killed({ kind: 'pause' }, 25_000, { runningThreads: 1 }), silent(25_000, 27_000, ['b']))
 
 testFinding('effect', [
-  ['random errors that spare a node', 'passed', 'disk of b: 3 calls failed, and none of c', failsAtB(0.2)],
+  ['random errors that spare a node', 'no-effect', 'c: 0 calls failed; raise `errors`', failsAtB(0.2)],
+  [
+    'errors of which only the delay hit',
+    'no-effect',
+    '0 calls failed',
+    leased({ ...disk, delayMs: 9, errors: 0.1 }, { delayedCalls: 3 }),
+  ],
   ['certain errors that spare a node', 'no-effect', /no effect.*c: 0 calls failed/, failsAtB(1)],
   ['a full disk', 'passed', 'disk of b: 3 calls failed', full],
   ['a slow disk', 'passed', 'disk of b: 3 calls delayed', slow],

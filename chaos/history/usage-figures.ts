@@ -6,11 +6,20 @@ import type { RunRecord } from '../journal/record.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import { isWithin } from './spans.ts'
 
-/** Returns the most memory and disk space, and the mean CPU time, of each node that reported them in the spans. */
+export type UsageSample = RunRecord['usage'][number]
+
+export const countedFigures = ['openFiles', 'sockets', 'threads'] as const
+
+/** Returns the nodes whose client runs outside of the processes that Trellis has started. */
+export const nodesOutOfReach = ({ usage }: RunRecord): Set<string> =>
+  new Set(usage.flatMap(({ node, isOutOfReach }) => (isOutOfReach ? node : [])))
+
+/** Returns the peaks, and the mean CPU time, of each node that reported them in the spans. */
 export function usageIn(record: RunRecord, spans: readonly TimeSpan[]): NodeUsageFigures[] {
   return [...Map.groupBy(record.usage, ({ node }) => node)].flatMap(([node, all]) => {
     const inside = all.filter(({ at }) => isWithin(spans, at))
-    if (inside.length === 0) return []
+    if (inside.length === 0 || all.some(({ isOutOfReach }) => isOutOfReach)) return []
+    const peak = (field: (typeof countedFigures)[number]) => largest(inside.flatMap(it => it[field] ?? [])) ?? undefined
     // The CPU time of a new process begins at zero.
     const steps = all.slice(1).flatMap(({ at, cpuMs }, index) => {
       const before = all[index]!
@@ -23,16 +32,26 @@ export function usageIn(record: RunRecord, spans: readonly TimeSpan[]): NodeUsag
       node,
       memoryBytes: largest(inside.map(({ memoryBytes }) => memoryBytes))!,
       diskBytes: largest(inside.map(({ diskBytes }) => diskBytes))!,
+      ...Object.fromEntries(countedFigures.map(field => [field, peak(field)])),
       cpuShare: ms > 0 ? steps.reduce((sum, { cpuMs }) => sum + cpuMs, 0) / ms : null,
     }
   })
 }
 
-const usageFields = { memory: 'memoryBytes', cpu: 'cpuShare', disk: 'diskBytes' } as const
+const usageFields = {
+  memory: 'memoryBytes',
+  cpu: 'cpuShare',
+  disk: 'diskBytes',
+  openFiles: 'openFiles',
+  sockets: 'sockets',
+  threads: 'threads',
+} as const
 export type UsageFigure = keyof typeof usageFields
 
 /** Returns the nodes that reported the figure, the one with the highest value first. */
 export function usersOf({ usage }: Pick<PhaseFigures, 'usage'>, figure: UsageFigure) {
-  const values = usage.flatMap(({ node, [usageFields[figure]]: value }) => (value === null ? [] : [{ node, value }]))
+  const values = usage.flatMap(({ node, [usageFields[figure]]: value }) =>
+    typeof value === 'number' ? { node, value } : [],
+  )
   return values.sort((a, b) => b.value - a.value)
 }

@@ -14,10 +14,10 @@ import {
   linkCountersSchema,
   stateSchema,
   timestampCountsSchema,
-  usageSchema,
   validatorSetSchema,
 } from '../../api/read-node.ts'
 import { MAX_SERVICES, readingSchema } from '../../api/service.ts'
+import { usageSchema } from '../../api/usage.ts'
 import { checkRunSchema, MAX_CHECKS } from '../../api/user-checks.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { figureNames } from '../model/limits.ts'
@@ -38,7 +38,7 @@ export const HISTORY_PAGE_BLOCKS = 40
 export const MAX_RUN_BYTES = 512 * 1_024 * 1_024
 /** The most entries in `exits`, in `interruptions` and in `statusErrors`. */
 export const MAX_NODE_ERRORS = 4_000
-/** The most readings of one service. */
+/** The most readings of one service during the faults, and the most at other times. */
 export const MAX_READINGS = 400
 /** The most counters of one fault. A node that keeps restarting has many. */
 export const MAX_HOST_COUNTERS = 2_000
@@ -327,7 +327,7 @@ export const runRecordSchema = nodeRecordSchema.extend({
       /** `at`: when it was requested. `node`: the one with which the service was compared. `silence`: why there is none. */
       readings: z
         .array(readingSchema.extend({ at: millis, service: node, node, silence: message.optional() }))
-        .max(MAX_SERVICES * MAX_READINGS),
+        .max(2 * MAX_SERVICES * MAX_READINGS),
     })
     .optional(),
 })

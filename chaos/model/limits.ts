@@ -1,8 +1,10 @@
 // The limits of an experiment, and the table of the figures that they can name (ADR 61).
+
 import { z } from 'zod'
 import { type Criteria, criteriaFields } from '../../api/criteria.ts'
 import { objectName } from '../../api/metadata.ts'
 import { byteCount, bytes, duration, MAX_UNIT_CHARS, milliseconds, percent } from '../../api/units.ts'
+import { MAX_SELECTOR_CHARS, METRIC_SELECTOR } from '../../api/usage.ts'
 import { byteText, percentText, plural, span } from '../../foundation/format.ts'
 
 const MAX_LIMITS = 128
@@ -19,7 +21,7 @@ interface Unit {
   readonly format: (value: number) => string
 }
 
-const count: Unit = { example: '3', schema: z.int(), parse: Number, format: String }
+const count: Unit = { example: '3', schema: z.int(), parse: Number, format: value => String(Number(value.toFixed(3))) }
 const blocks: Unit = { ...count, format: value => plural(value, 'block') }
 const time: Unit = { example: '10s', schema: duration(), parse: milliseconds, format: span }
 const size: Unit = { example: '300MiB', schema: bytes(), parse: byteCount, format: byteText }
@@ -128,6 +130,15 @@ export const figures = {
   ),
   cpu: perNode('CPU time', share('999%'), ['atMost'], `Mean CPU use of each node; 100% is one core. ${ON_LINUX}`),
   disk: perNode('disk space', size, ['atMost'], `Peak size of each node's data. ${ON_LINUX}`),
+  openFiles: perNode('open files', count, ['atMost'], `Most file descriptors of each node. ${ON_LINUX}`),
+  sockets: perNode('sockets', count, ['atMost'], `Most sockets among the open files of each node. ${ON_LINUX}`),
+  threads: perNode('threads', count, ['atMost'], `Most threads in all processes of each node. ${ON_LINUX}`),
+  metric: perNode(
+    'metric',
+    { ...rate, format: value => String(Number(value.toPrecision(12))) },
+    ['atMost'],
+    `Peak of the Prometheus metric in \`metric\`, at the endpoint \`metrics\` of each node. ${ON_LINUX}`,
+  ),
 }
 export type Figure = keyof typeof figures
 export const figureNames = Object.keys(figures) as Figure[]
@@ -148,6 +159,13 @@ const bound = z
 
 const limitSchema = z.strictObject({
   figure: z.enum(figureNames).describe('What is measured (docs/reference/figures.md).'),
+  metric: z
+    .string()
+    .max(MAX_SELECTOR_CHARS)
+    .regex(METRIC_SELECTOR, 'expected the name of a metric, and optionally labels')
+    .meta({ examples: ['go_goroutines', 'queue_length{kind="votes"}'] })
+    .optional()
+    .describe('With `figure: metric`: its name, and optionally labels. All series that match are added up.'),
   during: objectName(63, 'faults').describe(
     'When it is measured. `faults`: while any fault is in force. `recovery`: from the end of the last fault to the end of the run. The name of a fault: while that fault is in force, over all its repetitions.',
   ),
@@ -181,7 +199,7 @@ export const limitListSchema = z
   .describe('Limits on figures of the chain or of its nodes, during or after the faults (docs/guides/experiments.md).')
 
 /** A limit whose bounds are numbers: milliseconds, bytes, counts, and shares of which 1 is all. */
-export interface Limit extends Pick<LimitSpec, 'figure' | 'during' | 'is'> {
+export interface Limit extends Pick<LimitSpec, 'figure' | 'metric' | 'during' | 'is'> {
   readonly select?: Criteria | undefined
   readonly atLeast?: number | undefined
   readonly atMost?: number | undefined
@@ -208,6 +226,11 @@ export const findLimit = (
   figure: Figure,
   during: string,
 ): Limit | undefined => limits.find(limit => limit.figure === figure && limit.during === during && !limit.select)
+
+/** Returns the selectors of the metrics that have a limit. */
+export const namedMetrics = ({ limits = [] }: { readonly limits?: readonly Pick<Limit, 'metric'>[] }): string[] => [
+  ...new Set(limits.flatMap(({ metric }) => metric ?? [])),
+]
 
 /** Leaves out the limits that name a fault which is not among `faults`. */
 export const limitsFor = <L extends { readonly during: string }>(

@@ -3,7 +3,7 @@
 import type { FaultTargets, PhaseFigures, Verdict } from '../../api/verdict.ts'
 import { percentText, plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import { type UsageFigure, usersOf } from '../history/usage-figures.ts'
+import { countedFigures, type UsageFigure, usersOf } from '../history/usage-figures.ts'
 import { figures } from '../model/limits.ts'
 
 /** Nodes that are named of one fault, or of one side. */
@@ -61,7 +61,7 @@ export function phaseTable({ phases }: Pick<Verdict, 'phases'>, each: boolean): 
       ({ inclusion }) => inclusion,
       ({ medianMs, p99Ms }) => `${span(medianMs)}, p99 ${span(p99Ms)}`,
     ),
-    ...(['memory', 'cpu', 'disk'] as const).flatMap(most),
+    ...(['memory', 'cpu', 'disk', ...countedFigures] as const).flatMap(most),
     ...(each ? producersOf(phases) : []).map(node =>
       row(`blocks of ${node}`, ({ producers }) => String(producers?.find(other => other.node === node)?.blocks ?? '')),
     ),

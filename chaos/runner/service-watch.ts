@@ -1,6 +1,7 @@
 // Observes the services of a run. Their processes are sampled like those of nodes, into a part of the record of their own. Their
-// progress and data are read only before and after the faults, because those requests would count as traffic of their links.
+// data is compared only before and after the faults, because those requests would count as traffic of their links.
 
+import type { ServiceReading } from '../../api/service.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { whyBehind } from '../history/services.ts'
 import { MAX_READINGS, type RecordedReading } from '../journal/record.ts'
@@ -17,6 +18,8 @@ import type { Session } from './session.ts'
 import { elapse } from './time.ts'
 
 const READ_EVERY_MS = 500
+/** A branch that is to be reverted may last for only a moment. */
+const FORKED_READ_EVERY_MS = 200
 /** A reading is up to five requests, of at most 3 s each. */
 const READ_WITHIN_MS = 20_000
 const MAX_REASON_CHARS = 400
@@ -54,7 +57,7 @@ export class ServiceWatch {
     await Promise.all([
       ...clients.map(client => collectEvents(client, this.#recorder, { signal, history: true, now })),
       sampleUsage(session, signal, session.services),
-      ...this.#services.map(service => this.#readAfterFaults(service)),
+      ...this.#services.flatMap(service => [this.#readDuringReorgs(service), this.#readAfterFaults(service)]),
     ])
     await sampler.stop()
   }
@@ -83,6 +86,25 @@ export class ServiceWatch {
       }
     })
     return (await Promise.all(waits)).every(Boolean)
+  }
+
+  /** Records how far a service gets while a fault builds two branches, so that the judge knows what it had of them. */
+  async #readDuringReorgs({ name, uses, hasProgress }: RunService): Promise<void> {
+    const { signal } = this.#stopped
+    const { record, now } = this.#session
+    let known: ServiceReading['progress']
+    for (let count = 0; hasProgress && count < MAX_READINGS && !signal.aborted; ) {
+      await elapse(FORKED_READ_EVERY_MS, signal)
+      if (!record.windows.some(({ reorg, endedAt }) => reorg && endedAt === null)) continue
+      const asked = this.#clients.get(name)!.reading(undefined, { signal, timeoutMs: READ_WITHIN_MS })
+      const progress = (await asked.catch(() => undefined))?.progress
+      if (!progress || (progress.height === known?.height && progress.hash === known?.hash)) continue
+      // A reading from after the faults must have been compared with the node.
+      if (this.#session.enteredAt('heal') !== undefined) return
+      this.#recorder.append({ kind: 'reading', reading: { at: now(), service: name, node: uses[0]!, progress } })
+      known = progress
+      count++
+    }
   }
 
   async #readAfterFaults(service: RunService): Promise<void> {

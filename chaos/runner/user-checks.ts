@@ -18,6 +18,8 @@ import { elapse } from './time.ts'
 
 /** The output of a try that does not break its check is cut shorter, because a check may have many. */
 const MAX_MISS_CHARS = 1_000
+/** Of the tries in a row that miss in the same way, one is kept in this time. */
+const KEPT_MISS_EVERY_MS = 1_000
 /** A try that has just begun before a fault says little about it, so the next one is kept too. */
 const KEPT_PASSES = 2
 
@@ -68,8 +70,10 @@ async function runCheck(session: Session, check: UserCheck, ending: AbortSignal,
   report({ node })
   const run: Readonly<CheckRun> = record.checks!.find(each => each.name === name)!
   let [edges, kept] = [0, 0]
+  /** The last kept miss, unless a try has succeeded since. */
+  let missed: CheckTry | undefined
   try {
-    for await (const { from, to, exitCode, problem, output } of tries) {
+    for await (const { from, to, exitCode, problem, isUnanswered, output } of tries) {
       if (signal.aborted) break
       const counted = { tries: run.tries + 1 }
       onTry()
@@ -77,17 +81,25 @@ async function runCheck(session: Session, check: UserCheck, ending: AbortSignal,
         // A pod reports its tries late, so those from before a fault may arrive after its start.
         const moments = record.windows.flatMap(({ injectedAt, liftedAt }) => [injectedAt, liftedAt])
         const seen = moments.filter(at => at && at <= to).length
-        if (seen !== edges) [edges, kept] = [seen, 0]
+        if (seen !== edges || missed) [edges, kept, missed] = [seen, 0, undefined]
         const isKept = kept++ < KEPT_PASSES && run.passes.length < MAX_CHECK_PASSES
         const pass = { from, to, ...(!everyMs && { output: recordedText(commands, output, MAX_OUTPUT_CHARS) }) }
         report({ ...counted, slowestMs: Math.max(run.slowestMs, to - from), ...(isKept && { passes: [pass] }) })
         continue
       }
-      const isLast = run.tries === 0 || (exitCode ?? CANNOT_TELL) < CANNOT_TELL
+      // Only the judge can say whether a fault explains the silence of a node.
+      const mayBeDown = isUnanswered && check.node && record.windows.some(({ targets }) => targets.includes(node))
+      const isLast = run.tries === 0 || ((exitCode ?? CANNOT_TELL) < CANNOT_TELL && !mayBeDown)
+      const isSame = missed && missed.exitCode === exitCode
+      if (!isLast && isSame && (from < missed!.from + KEPT_MISS_EVERY_MS || (check.node && session.isDown(node)))) {
+        report(counted)
+        continue
+      }
       const text = recordedText(commands, output, isLast ? MAX_OUTPUT_CHARS : MAX_MISS_CHARS)
       const why = problem ?? (command && !everyMs && !exitCode && timeoutText(session, check))
-      const miss = { from, to, ...(exitCode && { exitCode }), ...(why && { problem: why }), output: text }
-      report({ ...counted, ...((isLast || run.misses.length < MAX_CHECK_MISSES) && { misses: [miss] }) })
+      missed = { from, to, exitCode, ...(why && { problem: why }), isUnanswered, output: text }
+      const isKept = isLast || run.misses.length < MAX_CHECK_MISSES
+      report({ ...counted, ...(isKept ? { misses: [missed] } : { problem: 'missed more often than a record holds' }) })
       if (isLast) return
     }
     if (signal.aborted) report({ problem: 'was stopped, because the run was aborted' })

@@ -19,9 +19,10 @@ import {
 } from '../../api/host-faults.ts'
 import type { LinkRow } from '../../api/link.ts'
 import { type MaintenanceOrder, type MaintenanceReport, maintenanceReportSchema } from '../../api/maintenance.ts'
-import type { FaultStatus, NodeStatus, NodeUsage, PeerStatus } from '../../api/observation.ts'
-import { checkedNodeStatus, faultStatusSchema, readPeers, usageSchema } from '../../api/read-node.ts'
+import type { FaultStatus, NodeStatus, PeerStatus } from '../../api/observation.ts'
+import { checkedNodeStatus, faultStatusSchema, readPeers } from '../../api/read-node.ts'
 import { readingSchema, type ServiceReading } from '../../api/service.ts'
+import { type MetricsQuery, type NodeUsage, usageSchema } from '../../api/usage.ts'
 import { type BoundedRequest, requestText, type TextAnswer } from '../../foundation/http-request.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import type { OldBlock } from '../journal/record.ts'
@@ -152,9 +153,9 @@ export class NodeClient {
     return await unlessMissing(hostFaultStatusSchema, answer)
   }
 
-  /** Has the sidecar of a service read its progress, and compare its data with that of this node. */
-  async reading(node: string, options: NodeCallOptions): Promise<ServiceReading> {
-    const path = `/v1/service?node=${encodeURIComponent(node)}`
+  /** Has the sidecar of a service read its progress, and with a node also compare its data with that. */
+  async reading(node: string | undefined, options: NodeCallOptions): Promise<ServiceReading> {
+    const path = node ? `/v1/service?node=${encodeURIComponent(node)}` : '/v1/service'
     return readingSchema.parse(JSON.parse(await this.#admin('GET', path, options)))
   }
 
@@ -247,8 +248,10 @@ export class NodeClient {
   }
 
   /** undefined when the node cannot measure it. */
-  async usage(options: NodeCallOptions): Promise<NodeUsage | undefined> {
-    return await unlessMissing(usageSchema, this.#public('GET', '/v1/usage', options))
+  async usage({ selectors, withGauges }: MetricsQuery, options: NodeCallOptions): Promise<NodeUsage | undefined> {
+    const query = new URLSearchParams({ metrics: selectors.join('\n'), gauges: String(withGauges) })
+    const path = withGauges || selectors.length > 0 ? `/v1/usage?${query}` : '/v1/usage'
+    return await unlessMissing(usageSchema, this.#public('GET', path, options))
   }
 
   #admin(method: string, path: string, options: NodeCallOptions, body?: object): Promise<string> {

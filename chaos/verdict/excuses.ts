@@ -10,6 +10,7 @@ import { beganInRecord, interruptionText, isDisturbance } from '../history/inter
 import { oncePerHistory } from '../history/once.ts'
 import { isWithin, partsInside, totalMs } from '../history/spans.ts'
 import { timelineOf } from '../history/timeline.ts'
+import { nodesOutOfReach } from '../history/usage-figures.ts'
 import { Reachability, type TimeSpan } from '../model/connectivity.ts'
 import { isSafeWith } from '../model/quorum.ts'
 import { effectsOf } from './effects.ts'
@@ -39,7 +40,11 @@ export interface Excuse extends TimeSpan {
  */
 export type Premise = 'calm' | 'start' | 'disk' | 'chain'
 
-const listExcuses = oncePerHistory((history): Excuse[] => [...recordedExcuses(history), ...unknownCommands(history)])
+const listExcuses = oncePerHistory((history): Excuse[] => [
+  ...recordedExcuses(history),
+  ...unknownCommands(history),
+  ...endedWrappers(history),
+])
 
 const recordedExcuses = ({ interruptions, launches, record, compiled, ended }: RunHistory): Excuse[] => [
   ...interruptions.flatMap((each): Excuse | [] => {
@@ -94,6 +99,17 @@ function unknownCommands(history: RunHistory): Excuse[] {
   return [...unproven, ...neverBack]
 }
 
+/** Returns the ends of wrappers whose client may have run on, so that the next one finds its ports and data taken. */
+function endedWrappers({ record, stops }: RunHistory): Excuse[] {
+  const outside = nodesOutOfReach(record)
+  return stops.flatMap(({ node, how, from }) => {
+    const text = `Trellis ended only the wrapper of ${node}`
+    return how === 'kill' && outside.has(node)
+      ? { node, from, to: Infinity, harm: 'unknown', doubt: 'no-effect', text }
+      : []
+  })
+}
+
 const mayHaveLostData = ({ harm }: Excuse): boolean => harm === 'lost-data' || harm === 'unknown'
 
 /** Returns until when a node may still be affected. One that has lost its data may never vote again. */
@@ -110,7 +126,7 @@ export function findExcuse(history: RunHistory, premise: Premise, nodes: readonl
   // A node cannot miss its data before it has started again, and the loss is known by then.
   const mayBeEarlier = premise === 'calm' || premise === 'chain'
   const earlier = listExcuses(history)
-    .filter(({ isAfterRecord }) => !isAfterRecord || time.to === Infinity)
+    .filter(({ isAfterRecord }) => !isAfterRecord || time.to > history.ended)
     .filter(({ harm, from, unnoticedMs = 0 }) => harm !== 'wait' && from <= time.to + (mayBeEarlier ? unnoticedMs : 0))
   const own = earlier.filter(({ node }) => nodes.length === 0 || nodes.includes(node))
   switch (premise) {

@@ -75,8 +75,8 @@ export class ApiRequests {
   }
 
   /** Returns the value of an expression, which may send requests. */
-  evaluate(evaluation: Evaluation): Promise<unknown> {
-    return evaluate(evaluation, this.#functions(evaluation.field, {}))
+  evaluate(evaluation: Evaluation, options: SendOptions = {}): Promise<unknown> {
+    return evaluate(evaluation, this.#functions(evaluation.field, options))
   }
 
   #functions(field: string, options: SendOptions): RequestFunctions {

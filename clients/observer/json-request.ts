@@ -25,6 +25,13 @@ export interface JsonRequestOptions {
   readonly maxBytes: number
 }
 
+/** Counts the connections that these requests have open to a client. */
+export function countConnections(url: string, host: string, ports: readonly number[]): number {
+  const { sockets, freeSockets } = agentFor(url)
+  const all = [...Object.values(sockets), ...Object.values(freeSockets)].flat()
+  return all.filter(socket => socket?.remoteAddress === host && ports.includes(socket.remotePort!)).length
+}
+
 /** Returns a value as the beginning of its JSON. */
 export const shownJson = (value: unknown, maxChars = MAX_SHOWN_CHARS): string =>
   truncated(JSON.stringify(value) ?? 'nothing', maxChars)

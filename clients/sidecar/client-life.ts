@@ -17,7 +17,6 @@ import type { Events } from '../../runtime/observe/events.ts'
 import { Lateness } from '../../runtime/observe/lateness.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import { measureLinks } from '../../runtime/observe/measure-links.ts'
-import { createUsageMeter } from '../../runtime/observe/usage.ts'
 import { StateSync } from '../families/state-sync.ts'
 import type { ChainApiFactory } from '../observer/chain-api.ts'
 import type { NodeObserver, NodeObserverParts } from '../observer/node-observer.ts'
@@ -26,6 +25,7 @@ import { Alarms } from './alarms/alarms.ts'
 import { ClientClock } from './client-clock.ts'
 import { ClientFolder } from './client-folder.ts'
 import { ClientProcess, type ClientProcessParts, launchFields } from './client-process.ts'
+import { createClientMeter } from './client-usage.ts'
 import type { ClientConnections } from './connections.ts'
 import { DirectConnections } from './direct.ts'
 import { forwardLoopback } from './loopback.ts'
@@ -299,7 +299,8 @@ export class ClientLife {
     const { view, metrics } = this.#observer
     const onClients = (count: number): void => metrics.get('trellis_node_event_clients').set(count)
     const events = { events: this.#events, startedAt: this.#observer.startedAt, onClients }
-    const usage = createUsageMeter(() => this.#client.pids, config.dataDir)
+    const isServing = (): boolean => this.#ports.isSettled
+    const usage = createClientMeter({ config, node }, () => this.#client.pids, isServing)
     // One status answers all requests of a stream that came during a pause.
     const held = new Set<() => void>()
     const whenRunning = async (send: () => void): Promise<void> => {

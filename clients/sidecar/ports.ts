@@ -13,7 +13,7 @@ import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
 import { hasPort } from '../presets/endpoints.ts'
 import type { Listener } from './silence.ts'
-import { readSockets } from './socket-table.ts'
+import { readSockets, type SocketEntry } from './socket-table.ts'
 
 /** The processes of a killed client keep their ports for a moment. */
 const FREED_WITHIN_MS = workLimitMs(5_000)
@@ -67,7 +67,7 @@ export async function whyPortIsTaken(
 export function listenersOf(
   { client, listen }: Pick<SidecarConfig, 'client' | 'listen'>,
   node: NodeProcess,
-): Listener[] {
+): SocketEntry[] {
   const isOfClient = ({ localHost, localPort }: Listener): boolean =>
     client.direct
       ? localPort !== listen.http && localPort !== listen.admin

@@ -9,23 +9,25 @@ export interface SocketEntry {
   readonly remoteHost: string
   readonly remotePort: number
   readonly state: 'established' | 'listening' | 'other'
+  readonly inode: string
 }
 
 const states: Readonly<Record<string, SocketEntry['state']>> = { '01': 'established', '0A': 'listening' }
 /** Addresses are in the byte order of the processor, which is little-endian wherever Trellis runs. */
-const ENTRY = /^\s*\d+: (\w+):(\w{4}) (\w+):(\w{4}) (\w\w) /gm
+const ENTRY = /^\s*\d+: (\w+):(\w{4}) (\w+):(\w{4}) (\w\w)(?: +\S+){5} +(\d+)/gm
 const IPV6_LOOPBACK = '01000000'.padStart(32, '0')
 
 const hostOf = (hex: string): string =>
   hex === IPV6_LOOPBACK ? '[::1]' : Buffer.from(hex.slice(-8), 'hex').reverse().join('.')
 
 const parseSockets = (table: string): SocketEntry[] =>
-  [...table.matchAll(ENTRY)].map(([, local = '', port = '', remote = '', remotePort = '', state = '']) => ({
+  [...table.matchAll(ENTRY)].map(([, local = '', port = '', remote = '', remotePort = '', state = '', inode = '']) => ({
     localPort: Number.parseInt(port, 16),
     localHost: hostOf(local),
     remoteHost: hostOf(remote),
     remotePort: Number.parseInt(remotePort, 16),
     state: states[state] ?? 'other',
+    inode,
   }))
 
 /** Returns the sockets in the network of a node. A table is missing without IPv6, and when the node has ended. */

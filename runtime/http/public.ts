@@ -3,8 +3,8 @@
 import express, { type Express, type Request, type RequestHandler } from 'express'
 import type { Registry } from 'prom-client'
 import { MAX_HASH_CHARS } from '../../api/hash.ts'
-import type { NodeUsage } from '../../api/observation.ts'
 import { WATCH_PROTOCOL } from '../../api/status-change.ts'
+import { MAX_NAMED_METRICS, type MetricsQuery, type NodeUsage } from '../../api/usage.ts'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { packText } from '../../foundation/packed-text.ts'
 import { readinessIn } from '../readiness.ts'
@@ -12,7 +12,7 @@ import { answerErrors, createApp } from './app.ts'
 import { CompactStatus, wantsCompact } from './compact.ts'
 import { HttpError, onlyMethods } from './errors.ts'
 import { type EventStreamOptions, eventStream, type StatusSource } from './event-stream.ts'
-import { hashOrHeight, hexParameter, integerQuery, onlyQuery, parameter } from './input.ts'
+import { hashOrHeight, hexParameter, integerQuery, onlyQuery, parameter, textQuery } from './input.ts'
 import { routeUpgrades } from './upgrade.ts'
 import type { NodeReader } from './view.ts'
 
@@ -29,7 +29,7 @@ export interface PublicOptions extends Pick<StatusSource, 'whenRunning'> {
   /** The handler of sync-requests.ts. It is absent for the clients of other projects, whose chains our light node cannot follow. */
   readonly sync?: RequestHandler
   /** undefined where it cannot be measured. */
-  readonly usage?: () => Promise<NodeUsage | undefined>
+  readonly usage?: (query: MetricsQuery) => Promise<NodeUsage | undefined>
   readonly metrics: { readonly registry: Registry; scrape(): Promise<string> }
   readonly events: EventStreamOptions
   /** Called with errors that are not the client's fault. */
@@ -79,7 +79,12 @@ export function publicApp(options: Omit<PublicOptions, 'host' | 'port'>): Expres
 
   get('/v1/events', eventStream(events, { ...options, status }))
   getJson('/v1/peers', () => ({ peers: view.peers() }))
-  getJson('/v1/usage', async () => found(await usage?.(), 'usage is measured only for a running process, on Linux'))
+  get('/v1/usage', async (request, response) => {
+    onlyQuery(request, 'metrics', 'gauges')
+    const selectors = (textQuery(request, 'metrics') ?? '').split('\n', MAX_NAMED_METRICS).filter(Boolean)
+    const used = await usage?.({ selectors, withGauges: textQuery(request, 'gauges') === 'true' })
+    response.json(found(used, 'usage is measured only for a running process, on Linux'))
+  })
   getJson('/v1/equivocations', async () => ({ equivocations: await view.equivocations() }))
   get('/v1/blocks', async (request, response) => {
     onlyQuery(request, 'from', 'limit')

@@ -12,5 +12,11 @@ test.runIf(process.platform === 'linux')("the size of a node's data leaves out t
     mkdirSync(join(folder, name))
     writeFileSync(join(folder, name, 'file'), '0123')
   }
-  expect(await createUsageMeter(() => [process.pid], folder)()).toMatchObject({ diskBytes: 4 })
+  expect(
+    await createUsageMeter(
+      () => [process.pid],
+      folder,
+      async () => '',
+    )({ selectors: [], withGauges: false }),
+  ).toMatchObject({ diskBytes: 4 })
 })

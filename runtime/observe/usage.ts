@@ -1,9 +1,12 @@
 // What a node or a client uses of its machine, for GET /v1/usage.
+
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { HOST_FOLDER } from '../../api/host-faults.ts'
-import type { NodeUsage } from '../../api/observation.ts'
+import type { MetricsQuery, NodeUsage } from '../../api/usage.ts'
+import { readDescriptors } from '../../foundation/descriptors.ts'
 import { CpuWaits, countedProcesses, readProcessUsage } from '../../foundation/process-usage.ts'
+import { selectMetrics } from './read-metrics.ts'
 
 /** A database has some hundred files. Those beyond this number are not counted. */
 const MAX_FILES = 20_000
@@ -12,20 +15,24 @@ const FILES_AT_ONCE = 200
 
 /**
  * Returns a function that measures the usage of the processes with their descendants, and the size of their data. Its result is
- * undefined without a process or /proc.
+ * undefined without a process or /proc. `scrape` returns their metrics, and is called only when some are asked for.
  */
 export function createUsageMeter(
   pidsOf: () => readonly number[],
   dataDir: string,
-): () => Promise<NodeUsage | undefined> {
+  scrape: () => Promise<string>,
+): (query: MetricsQuery) => Promise<NodeUsage | undefined> {
   const waits = new CpuWaits()
-  return async () => {
-    // This takes longest, so it comes first: the times are then those of the moment of the answer.
+  return async query => {
+    // These take longest, so they come first: the times are then those of the moment of the answer.
+    const metrics = (query.withGauges || query.selectors.length > 0) && selectMetrics(await scrape(), query)
     const diskBytes = await bytesBelow(dataDir)
     const pids = countedProcesses(pidsOf())
     const used = readProcessUsage(pids)
     const waitMs = waits.read(pids)
-    return used && { ...used, ...(waitMs !== undefined && { waitMs }), diskBytes }
+    const open = readDescriptors(pids)
+    const counts = open && { openFiles: open.count, sockets: open.sockets?.size }
+    return used && { ...used, ...counts, waitMs, diskBytes, ...(metrics && { metrics }) }
   }
 }
 

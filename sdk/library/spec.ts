@@ -1412,13 +1412,6 @@ export interface TestnetDocument {
        */
       progress?: {
         /**
-         * A command that prints the answer, instead of a request. It must end within 3s. From 1 to 64 items.
-         *
-         * @minItems 1
-         * @maxItems 64
-         */
-        command?: string[]
-        /**
          * The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
          */
         rpc?: string
@@ -1438,6 +1431,23 @@ export interface TestnetDocument {
          * The body of `post`, which is sent as JSON. A text is sent as it is.
          */
         body?: unknown
+        /**
+         * HTTP headers of the request.
+         */
+        headers?: {
+          [k: string]: string
+        }
+        /**
+         * A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters.
+         */
+        value?: string
+        /**
+         * A command that prints the answer, instead of a request. It must end within 3s. From 1 to 64 items.
+         *
+         * @minItems 1
+         * @maxItems 64
+         */
+        command?: string[]
         /**
          * The height of the newest block that the service has processed. At most 4096 characters.
          */
@@ -2096,7 +2106,13 @@ interface SpecServicesCompareService {
    */
   body?: unknown
   /**
-   * A JSONata expression that selects the part of the answer to compare. Default: the whole answer. At most 4096 characters.
+   * HTTP headers of the request.
+   */
+  headers?: {
+    [k: string]: string
+  }
+  /**
+   * A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters.
    */
   value?: string
 }
@@ -2681,6 +2697,14 @@ export interface ExperimentDocument {
         | 'memory'
         | 'cpu'
         | 'disk'
+        | 'openFiles'
+        | 'sockets'
+        | 'threads'
+        | 'metric'
+      /**
+       * With `figure: metric`: its name, and optionally labels. All series that match are added up. For example `go_goroutines` or `queue_length{kind="votes"}`. At most 200 characters.
+       */
+      metric?: string
       /**
        * When it is measured. `faults`: while any fault is in force. `recovery`: from the end of the last fault to the end of the run. The name of a fault: while that fault is in force, over all its repetitions. A name, such as `faults`. At most 63 characters.
        */
@@ -2732,20 +2756,6 @@ export interface ExperimentDocument {
        */
       request?: {
         /**
-         * The http or https URL of another server. Not with `node`. At most 4096 characters.
-         */
-        url?: string
-        /**
-         * The endpoint of `node` that gets the request, such as `rest`. Default: `rpc`. At most 15 characters.
-         */
-        endpoint?: string
-        /**
-         * HTTP headers of the request.
-         */
-        headers?: {
-          [k: string]: string
-        }
-        /**
          * The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
          */
         rpc?: string
@@ -2766,12 +2776,30 @@ export interface ExperimentDocument {
          */
         body?: unknown
         /**
+         * HTTP headers of the request.
+         */
+        headers?: {
+          [k: string]: string
+        }
+        /**
+         * A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters.
+         */
+        value?: string
+        /**
+         * The http or https URL of another server. Not with `node`. At most 4096 characters.
+         */
+        url?: string
+        /**
+         * The endpoint of `node` that gets the request, such as `rest`. Default: `rpc`. At most 15 characters.
+         */
+        endpoint?: string
+        /**
          * A JSONata expression that must be true for the answer. `$previous` is the answer before it, and in the first try the same one. Default: any answer that is no error. At most 4096 characters.
          */
         expect?: string
       }
       /**
-       * The node, or on one machine the service, that gets the `request`, or to which `TRELLIS_RPC_URL` leads. Default for a `command`: the first node. At most 253 characters.
+       * The node, or on one machine the service, that gets the `request`, or to which `TRELLIS_RPC_URL` leads. While a fault keeps it down, and until it is back, a try may get no answer, time out or exit with 125. Default for a `command`: the first node. At most 253 characters.
        */
       node?: string
       /**

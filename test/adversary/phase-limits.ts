@@ -99,8 +99,11 @@ const usage =
     return atMost(simulation, [bytesAt(to - USAGE_EVERY_MS - 2 * EDGE_MS), bytesAt(to + 2 * EDGE_MS) + bytesOfBlock])
   }
 
+/** These are peaks in the samples of usage, for which `memory` and `disk` stand. */
+type OtherPeak = 'openFiles' | 'sockets' | 'threads' | 'metric'
+
 /** `producers` also draws `blockShare`, and limits.ts draws `reorgDepth`. `nodes` draws a limit with a selection. */
-export const phaseLimitDraws: Record<Exclude<Figure, 'blockShare' | 'reorgDepth'> | 'nodes', Draw> = {
+export const phaseLimitDraws: Record<Exclude<Figure, 'blockShare' | 'reorgDepth' | OtherPeak> | 'nodes', Draw> = {
   finality: ({ network, chance, record }, { from, to, lagging }) => {
     const during = network.finalizations.filter(({ at }) => at > from && at < to)
     // For a block made before the cut it is unclear whether it was finalized during the cut or only reported then.

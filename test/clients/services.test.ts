@@ -15,21 +15,24 @@ const follower = (name: string, ...args: string[]) => ({
   env: { CHAIN: '{TRELLIS_CHAIN_ID}' },
   ports: { api: 8000 },
   progress: { get: '/head', height: 'height', hash: 'hash' },
-  // A node serves 100 blocks in one answer, and on a busy machine the chain grows longer.
   compare: {
-    service: { get: '/blocks', value: '$[height <= $height and height > $height - 90].hash' },
-    node: { get: '/v1/blocks?limit=100', value: 'blocks[height <= $height and height > $height - 90].hash' },
+    service: { get: '/blocks', value: '$[height <= $height].hash' },
+    // The pages are short, so that every run needs several.
+    node: {
+      get: '/status',
+      value: '([0..$floor($height / 10)].$get("/v1/blocks?limit=10&from=" & $ * 10).blocks)[height <= $height].hash',
+    },
   },
 })
 
-test('a service that keeps dead blocks fails a reorg behind a cut, and a sound one passes', async () => {
+test('a service that keeps dead blocks fails a reorg, and a sound one passes only if it had one', async () => {
   const cli = commandLine(realNodes)
   onTestFinished(() => cli.remove())
   const spec = {
     chain: { blockInterval: '600ms' },
     network: { topology: { shape: 'full' } },
     groups: [{ name: 'miner', role: 'miner', count: 2 }],
-    services: [follower('sound'), follower('careless', 'careless')],
+    services: [follower('sound'), follower('careless', 'careless'), { ...follower('elsewhere'), uses: 'miner-1' }],
   }
   await cli.up(JSON.stringify({ apiVersion: 'trellis.dev/v1alpha1', kind: 'Testnet', metadata: { name: 'net' }, spec }))
   const { stdout: variables } = await cli.run('env')
@@ -42,8 +45,8 @@ test('a service that keeps dead blocks fails a reorg behind a cut, and a sound o
     steadyState: { finalizing: false },
     faults: [
       { name: 'fork', select: { names: ['miner-0'] }, reorg: { depth: 3 } },
-      faultOn('sound', 'cut', { at: '2s', duration: '8s', partition: { shape: 'isolate' } }),
-      faultOn('sound', 'kill', { at: '5s', duration: '1s', kill: {} }),
+      faultOn('sound', 'cut', { when: { after: 'fork' }, duration: '5s', partition: { shape: 'isolate' } }),
+      faultOn('sound', 'kill', { when: { after: 'fork', delay: '2s' }, duration: '1s', kill: {} }),
       faultOn('careless', 'slow', { latency: { delay: '50ms' } }),
     ],
     heal: { within: '12s' },
@@ -53,6 +56,7 @@ test('a service that keeps dead blocks fails a reorg behind a cut, and a sound o
   expect(findings.filter(({ passed }) => passed === false).map(({ id }) => id)).toEqual(['service-careless'])
   expect(finding('service-careless').value).toMatch(/still differed from that of miner-0 .*: only the service has "/)
   expect(finding('service-sound')).toMatchObject({ passed: true, value: expect.stringContaining('its data agreed') })
+  expect(finding('service-elsewhere')).toMatchObject({ passed: null, cause: 'untested' })
   expect(finding('effect')).toMatchObject({ passed: true })
   // The relay delays both directions, because the node does not shape its endpoints.
   const slow = record.windows.find(({ fault }) => fault === 'slow')!.counters.find(({ node }) => node === 'careless')!

@@ -79,6 +79,7 @@ describe('in full', { tags: 'full', timeout: 240_000 }, () => {
     const checks = [
       ...example.spec.checks,
       { name: 'up', node: 'miner-1', every: '200ms', request: { get: '/status', expect: 'head.height > 0' } },
+      { name: 'same', node: 'miner-1', every: '200ms', request: { get: '/status', expect: 'pid = $previous.pid' } },
       { name: 'other', every: '1s', node: 'miner-0', ...sh('test $TRELLIS_NODE = miner-0') },
       { name: 'never', every: '1s', ...sh('echo $TRELLIS_ACCOUNT_0_PRIVATE_KEY; exit 1') },
       { name: 'back', node: 'miner-1', request: { get: '/status', expect: 'head.height > 0' } },
@@ -87,10 +88,11 @@ describe('in full', { tags: 'full', timeout: 240_000 }, () => {
       fileOf([{ name: 'crash', duration: '3s', select: { names: ['miner-1'] }, kill: {} }], checks),
     )
     expect(code, text).toBe(1)
-    expect(text).toMatch(/the check up did not get the expected answer [^|]* during crash/)
-    expect(judge(record).findings.slice(-5)).toMatchObject([
+    expect(text).toMatch(/the check same did not get the expected answer/)
+    expect(judge(record).findings.slice(-6)).toMatchObject([
       { id: 'check-final-stays', passed: true },
-      { id: 'check-up', passed: false, output: expect.stringMatching(/ECONN|hang up/) },
+      { id: 'check-up', passed: true, value: expect.stringContaining('while miner-1 ran') },
+      { id: 'check-same', passed: false, output: expect.stringContaining('gave false') },
       { id: 'check-other', passed: true },
       { id: 'check-never', passed: null, output: '(redacted)', figures: { tries: 1 } },
       { id: 'check-back', passed: true },

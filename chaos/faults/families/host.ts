@@ -48,35 +48,29 @@ const withFinalZeros = (store: ChaosTarget['machines']): Omit<ChaosTarget['machi
   end: (...args) => store.end(...args),
 })
 
-/**
- * Judges the effect by the counters. `proofs`: the counters of which one must be above 0 for each target. Where the fault hits calls at random, one target is
- * enough, because chance spares a node that makes few calls.
- */
+/** Judges the effect by the counters, which become figures. The last of them must be above 0 for each target. */
 export function byCounters(
   { compiled: { targets }, record: { machines = [] } }: Window,
   part: string,
-  proofs: readonly Counter[],
+  counters: readonly Counter[],
   text: (of: (counter: Counter) => number) => string,
-  isRandom = false,
+  fix: string,
 ): FaultEffect {
   const sumOf = (entries: typeof machines) => (counter: Counter) =>
     Math.round(entries.reduce((sum, entry) => sum + entry[counter], 0))
   const results = targets.map(node => {
     const own = machines.filter(entry => entry.node === node)
     if (own.length === 0) return { node, holds: null, line: `${node}: it reported no counters` }
-    return { node, holds: proofs.some(counter => sumOf(own)(counter) > 0), line: `${node}: ${text(sumOf(own))}` }
+    return { node, holds: sumOf(own)(counters.at(-1)!) > 0, line: `${node}: ${text(sumOf(own))}` }
   })
-  const hit = results.filter(({ holds }) => holds).map(({ node }) => node)
-  const needed = isRandom && hit.length > 0 ? results.filter(({ holds }) => holds !== false) : results
-  const holds = needed.reduce<boolean | null>((all, result) => both(all, result.holds), true)
-  const missed = targets.filter(node => !hit.includes(node))
-  const others = missed.length > 0 ? `, and none of ${listed(missed)}` : ''
+  const holds = results.reduce<boolean | null>((all, result) => both(all, result.holds), true)
   const lacking = results.filter(result => result.holds === holds).map(({ line }) => line)
+  const why = [...lacking.slice(0, 3), ...(holds === false ? [fix] : [])]
   return {
     holds,
     isIdle: holds === false,
-    text: holds ? `${part} of ${listed(hit)}: ${text(sumOf(machines))}${others}` : lacking.slice(0, 3).join('; '),
+    text: holds ? `${part} of ${listed(targets)}: ${text(sumOf(machines))}` : why.join('; '),
     lines: results.map(({ line }) => line),
-    figures: Object.fromEntries(proofs.map(counter => [counter, sumOf(machines)(counter)])),
+    figures: Object.fromEntries(counters.map(counter => [counter, sumOf(machines)(counter)])),
   }
 }

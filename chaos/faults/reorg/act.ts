@@ -12,6 +12,9 @@ import type { FaultRun, LiveTestnet } from '../fault-run.ts'
 import type { ReorgAction } from './roles.ts'
 import { producersAmong, type ReorgRoles, rolesIn } from './roles.ts'
 
+/** Services get this long to read the branch that is to be lost. Libraries such as ethers poll every 4 s. */
+const SERVICES_READ_MS = 4_500
+
 /** The heights at which a producer may produce blocks. */
 interface Heights {
   readonly from?: number
@@ -104,6 +107,8 @@ async function buildBranches(
     const [lostWork, work] = await Promise.all([workOf(maker!), workOf(winner.name)])
     if (lostWork > 0 && work <= lostWork) continue
     report({ reorg: { ...reorg, lost, won: { hash: winner.recent[0]!, height: winner.height } } })
+    const isUsed = net.testnet.nodes.some(({ name, services }) => losers.includes(name) && services?.length)
+    if (isUsed) await sampler.until(() => undefined, Math.min(deadline, net.now() + SERVICES_READ_MS), signal)
     return
   }
 }

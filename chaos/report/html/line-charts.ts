@@ -1,5 +1,6 @@
 // Heights of the branches, and connections across the cuts, over time.
 
+import { largest } from '../../../foundation/statistics.ts'
 import type { RunHistory } from '../../history/history.ts'
 import {
   type BranchHistory,
@@ -88,10 +89,16 @@ export function peersChart(
   return lineChart('Peers per node, and connections across the cut', history, lines, axis, 0)
 }
 
-function lineChart(label: string, history: RunHistory, lines: readonly Line[], axis: TimeAxis, floor?: number): string {
+export function lineChart(
+  label: string,
+  history: RunHistory,
+  lines: readonly Line[],
+  axis: TimeAxis,
+  floor?: number,
+): string {
   const values = lines.flatMap(({ points }) => points.map(({ value }) => value))
   const low = floor ?? Math.min(...values, Number.POSITIVE_INFINITY)
-  const bounds = Number.isFinite(low) ? ([low, Math.max(...values, low + 1)] as const) : ([0, 1] as const)
+  const bounds = Number.isFinite(low) ? ([low, Math.max(largest(values) ?? low, low + 1)] as const) : ([0, 1] as const)
   const y = scale(bounds[0], bounds[1], BOTTOM, TOP)
   return chart(
     label,

@@ -19,7 +19,15 @@ import { patterns } from './key.ts'
 import { element, escaped, textElement } from './markup.ts'
 import { phasesSection } from './phases.ts'
 import { replayFigure } from './replay.ts'
-import { canariesSection, delaySection, headsSection, heightsSection, peersSection, reorgSection } from './sections.ts'
+import {
+  canariesSection,
+  delaySection,
+  headsSection,
+  heightsSection,
+  peersSection,
+  reorgSection,
+  usageSections,
+} from './sections.ts'
 import { timelineParts } from './timeline.ts'
 
 const fidelities: Readonly<Record<Verdict['fidelity'], string>> = {
@@ -55,6 +63,7 @@ export function verdictHtml(record: RunRecord, verdict: Verdict, logs: readonly 
     reorgSection(history, findLimit(record.experiment, 'reorgDepth', 'recovery')?.atMost),
     canariesSection(history, axis),
     delaySection(history),
+    ...usageSections(history, axis),
     scripts,
   )
 }

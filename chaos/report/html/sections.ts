@@ -2,14 +2,16 @@
 
 import { plural } from '../../../foundation/format.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { findLeaks, usageSeries } from '../../history/leaks.ts'
 import type { BranchHistory } from '../../model/branch-history.ts'
+import { namedMetrics } from '../../model/limits.ts'
 import type { TimeAxis } from './axes.ts'
 import { delayChart, reorgChart, reorgsByNode } from './bar-charts.ts'
 import { canariesChart, canariesTable, fates } from './canaries-chart.ts'
 import { delaySpreads } from './delays.ts'
 import { crashedProcesses, headsChart, MAX_CHART_ROWS } from './heads-chart.ts'
 import { branchKey, lineKey } from './key.ts'
-import { branchLines, heightsChart, peersChart } from './line-charts.ts'
+import { branchLines, heightsChart, lineChart, peersChart } from './line-charts.ts'
 import { element, textElement } from './markup.ts'
 import { connectionsAcross, peersPerNode } from './peers.ts'
 import { stallsByNode } from './stalls.ts'
@@ -60,6 +62,34 @@ export function peersSection(history: RunHistory, axis: TimeAxis): string {
         : 'Without a partition, or without connection events across it, only peers per node are shown.',
     ),
   )
+}
+
+/** A chart of a figure shows the nodes on which it grew most. */
+const MAX_USAGE_LINES = 6
+
+/** Returns a chart for each counted figure, and for each metric that has a limit or seems to leak. */
+export function usageSections(history: RunHistory, axis: TimeAxis): string[] {
+  const [leaks, named] = [findLeaks(history), namedMetrics(history.record.experiment)]
+  return usageSeries(history.record).flatMap(({ title, isMetric, points: all }) => {
+    const leak = leaks.find(each => each.title === title)
+    const shown = all.filter(({ at }) => at >= axis.from && at <= axis.to)
+    if (shown.length === 0 || (isMetric && !leak && !named.includes(title))) return []
+    const byNode = Map.groupBy(shown, ({ node }) => node)
+    const growth = (node: string): number => byNode.get(node)!.at(-1)!.value - byNode.get(node)![0]!.value
+    const lines = [...byNode.keys()]
+      .sort((a, b) => growth(b) - growth(a))
+      .slice(0, MAX_USAGE_LINES)
+      .sort()
+      .map((name, index) => ({ name, style: `l${index}`, points: byNode.get(name)!, steps: false }))
+    const floor = shown.reduce((lowest, { value }) => Math.min(lowest, value), 0)
+    return figure(
+      isMetric ? `Metric ${title}` : `Number of ${title}`,
+      lineChart(`The ${title} of each node`, history, lines, axis, floor),
+      lineKey(lines),
+      leak ? note(`A ${leak.text}.`) : '',
+      byNode.size > lines.length ? note(`Of ${byNode.size} nodes, those with the most growth are shown.`) : '',
+    )
+  })
 }
 
 export function reorgSection(history: RunHistory, limit: number | undefined): string {

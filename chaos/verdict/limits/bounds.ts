@@ -45,17 +45,22 @@ export function judgeBounds(limit: Limit, judged: JudgedPhase): Answer[] {
   if (others.length > 0 || all.length === 1) return others.length > 0 ? others : [all[0]!.answer]
   const values = all.map(({ value }) => value!)
   const range = [...new Set([Math.min(...values), Math.max(...values)].map(all[0]!.format))].join(' to ')
-  return [passes(`${figures[limit.figure].title} of ${listed(nodes)}: ${range}, expected ${all[0]!.expected}`)]
+  return [
+    passes(
+      `${limit.metric ?? figures[limit.figure].title} of ${listed(nodes)}: ${range}, expected ${all[0]!.expected}`,
+    ),
+  ]
 }
 
 function compare(limit: Limit, judged: JudgedPhase, selected?: string) {
   const { title, unit } = figures[limit.figure]
-  const measure = measures[limit.figure](judged, selected)
+  const measure = measures[limit.figure](judged, selected, limit.metric)
   const { value, node = selected, format = unit.format, detail } = measure
-  const subject = `${title}${node ? ` of ${node}` : ''}`
+  const subject = `${limit.metric ?? title}${node ? ` of ${node}` : ''}`
   const { bounds, expected } = boundsOf(limit, judged.history, selected, format)
   const of = (answer: Answer) => ({ answer: { ...answer, nodes: node ? [node] : [] }, value, format, expected })
-  if (value === null) return of(doubts('missing-data', `${subject}: not measured`, true))
+  if (value === null)
+    return of(doubts('missing-data', `${subject}: not measured${detail ? ` (${detail})` : ''}`, !detail))
   if (!bounds) return of(doubts('missing-data', `${subject}: not measured before the faults`))
   const text = `${subject}: ${format(value)}, expected ${expected}${detail ? ` (${detail})` : ''}`
   return of(judgeValue({ ...measure, value }, bounds, limit, judged, selected, text))
@@ -66,7 +71,9 @@ function boundsOf(limit: Limit, history: RunHistory, node: string | undefined, f
   const { atLeastTimes, atMostTimes } = limit
   const spans = [{ from: history.began, to: history.injecting }]
   const isRelative = (atLeastTimes ?? atMostTimes) !== undefined
-  const before = isRelative ? measures[limit.figure](judgedPhase(history, 'before', spans), node) : undefined
+  const before = isRelative
+    ? measures[limit.figure](judgedPhase(history, 'before', spans), node, limit.metric)
+    : undefined
   const bound = (fixed: number | undefined, times: number | undefined) =>
     times === undefined ? fixed : times * (before!.value ?? 0)
   const bounds: Bounds = { atLeast: bound(limit.atLeast, atLeastTimes), atMost: bound(limit.atMost, atMostTimes) }
@@ -80,7 +87,7 @@ function boundsOf(limit: Limit, history: RunHistory, node: string | undefined, f
 
 function judgeValue(
   { value, total, hidden = 0, mayBeHigher, mayBeLower }: Measure & { readonly value: number },
-  { atLeast = 0, atMost = Infinity }: Bounds,
+  { atLeast = -Infinity, atMost = Infinity }: Bounds,
   { figure, during }: Limit,
   { history, spans, phase }: JudgedPhase,
   node: string | undefined,

@@ -6,6 +6,7 @@ import { listed } from '../../../foundation/listed.ts'
 import { CLOCK_MS, STALLED_CHECKPOINTS } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { findLeaks } from '../../history/leaks.ts'
 import { inFlightMs } from '../../history/spans.ts'
 import { wasDown } from '../../history/timeline.ts'
 import type { Reachability, TimeSpan } from '../../model/connectivity.ts'
@@ -38,7 +39,12 @@ export function checkOwnLimits(history: RunHistory): CheckResult {
       }))
     })
   })
-  return { answers, checked: { count: limits.length, unit: 'limit' }, limit: 'set in `spec.limits` of the experiment' }
+  return {
+    answers,
+    remarks: findLeaks(history).map(({ text }) => text),
+    checked: { count: limits.length, unit: 'limit' },
+    limit: 'set in `spec.limits` of the experiment',
+  }
 }
 
 /** Whether the rest of a phase in which the journal stops could have met the limit. Nothing makes up for a reorg or a lag. */

@@ -6,11 +6,12 @@ import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { FAILS_BELOW, POLL_MS, REPEATS, SPELL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { metricPoints } from '../../history/leaks.ts'
 import { deepestReorgs } from '../../history/reorgs.ts'
 import { whoMissed } from '../../history/slots.ts'
-import { partsInside } from '../../history/spans.ts'
+import { isWithin, partsInside } from '../../history/spans.ts'
 import { hasEventGap, type Silence, timelineOf, wasDown } from '../../history/timeline.ts'
-import { type UsageFigure, usersOf } from '../../history/usage-figures.ts'
+import { nodesOutOfReach, type UsageFigure, usersOf } from '../../history/usage-figures.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
 import type { Figure } from '../../model/limits.ts'
 import { sumOfWeights } from '../../model/quorum.ts'
@@ -46,7 +47,7 @@ export interface Measure {
 }
 
 /** Measures the figure of one node, or without `node` that of the whole phase. */
-export const measures: Readonly<Record<Figure, (judged: JudgedPhase, node?: string) => Measure>> = {
+export const measures: Readonly<Record<Figure, (judged: JudgedPhase, node?: string, metric?: string) => Measure>> = {
   finality: judged => ({ value: judged.phase.finalized, mayBeHigher: unanswered(judged, undefined, 'at the end') }),
   lag: (judged, node) => {
     const { phase, history, spans } = judged
@@ -105,6 +106,15 @@ export const measures: Readonly<Record<Figure, (judged: JudgedPhase, node?: stri
   memory: usageMeasure('memory'),
   cpu: usageMeasure('cpu'),
   disk: usageMeasure('disk'),
+  openFiles: usageMeasure('openFiles'),
+  sockets: usageMeasure('sockets'),
+  threads: usageMeasure('threads'),
+  metric: ({ history, spans }, node, metric = '') => {
+    const all = metricPoints(history.record.usage, metric).filter(point => point.node === (node ?? point.node))
+    const inside = all.filter(({ at }) => isWithin(spans, at)).sort((a, b) => b.value - a.value)
+    const detail = all.length === 0 ? 'the endpoint `metrics` served no such series' : ''
+    return inside[0] ?? { value: null, detail }
+  },
 }
 
 /** Names the running nodes that gave no samples. Heights only grow, so for them only a silence at the end of the phase counts. */
@@ -121,8 +131,12 @@ function unanswered({ history, spans }: JudgedPhase, node?: string, when?: 'at t
 
 /** Without a node, the one that uses the most decides. */
 function usageMeasure(figure: UsageFigure) {
-  return ({ phase }: JudgedPhase, node?: string): Measure =>
-    usersOf(phase, figure).find(user => user.node === (node ?? user.node)) ?? { value: null }
+  return ({ phase, history }: JudgedPhase, node?: string): Measure => {
+    const hidden = [...nodesOutOfReach(history.record)].filter(name => name === (node ?? name))
+    const why = hidden.length > 0 ? `${listed(hidden)} ran outside of the processes that Trellis started` : undefined
+    const most = usersOf(phase, figure).find(user => user.node === (node ?? user.node))
+    return most ? { ...most, mayBeHigher: why } : { value: null, detail: why }
+  }
 }
 
 const blocksIn = ({ producers }: PhaseFigures): number => (producers ?? []).reduce((sum, { blocks }) => sum + blocks, 0)

@@ -91,12 +91,20 @@ test('the CPU time of a node adds up over its processes, within the phase', () =
 })
 
 describe('limits on the figures of a phase', () => {
+  const counts = { openFiles: 30, sockets: 20, threads: 10 }
   const measured: RecordChange = run => {
     testnet({ blocks: 'slots' })(run)
     for (const { event } of run.events) if (event.kind === 'block') Object.assign(event, { transactions: 10 })
     for (const at of [22_000, 32_000])
       for (const node of ['a', 'b'])
-        run.usage.push({ at, node, memoryBytes: node === 'b' ? at * 10 : 1, cpuMs: at / 4, diskBytes: 5_000 })
+        run.usage.push({
+          at,
+          node,
+          memoryBytes: node === 'b' ? at * 10 : 1,
+          cpuMs: at / 4,
+          diskBytes: 5_000,
+          ...counts,
+        })
   }
   const limitOf = (limit: Omit<Limit, 'during'>): RecordChange => all(measured, limited(limit))
 
@@ -112,8 +120,14 @@ describe('limits on the figures of a phase', () => {
     memory: [320_000, 'memory of b: 320 kB'],
     cpu: [0.25, 'CPU time of a: 25 %'],
     disk: [5_000, 'disk space of a: 5.0 kB'],
+    openFiles: [30, 'open files of a: 30'],
+    sockets: [20, 'sockets of a: 20'],
+    threads: [10, 'threads of a: 10'],
   } satisfies Record<
-    Exclude<Figure, 'finality' | 'blockRate' | 'producers' | 'blockShare' | 'reorgDepth' | 'transactionsPerBlock'>,
+    Exclude<
+      Figure,
+      'finality' | 'blockRate' | 'producers' | 'blockShare' | 'reorgDepth' | 'transactionsPerBlock' | 'metric'
+    >,
     [number, string]
   >
 

@@ -1,11 +1,13 @@
 import { expect, test } from 'vitest'
-import type { CheckRun, CheckTry } from '../../../api/user-checks.ts'
+import type { CheckRun, CheckTry, UserCheck } from '../../../api/user-checks.ts'
 import {
   all,
+  anotherFault,
   changedAt,
   lateTimers,
   type RecordChange,
   runWith,
+  silent,
   stoppedBy,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
@@ -51,6 +53,36 @@ testFinding('check-p', [
   ['one long try spans the fault', 'passed', 'succeeded', check({ passes: [{ from: 19_000, to: 45_000 }] })],
   ['it was lost', 'failed-command', 'was lost', check({ problem: 'was lost: its pod was replaced' })],
   ['it did not run', 'failed-command', 'did not run', check()],
+])
+
+const withFields =
+  (fields: Partial<UserCheck>): RecordChange =>
+  run =>
+    void Object.assign(run.experiment.checks![0]!, fields)
+const refused = (to: number): CheckTry => ({ ...miss(to, 1), isUnanswered: true })
+/** The check asks b, which is down from 25 s to 29 s. */
+const acrossKill = (misses: CheckTry[], passes = [19_000, 21_000, 36_000]) =>
+  all(
+    check({ node: 'b', misses, ...passesAt(...passes) }),
+    withFields({ node: 'b' }),
+    stoppedBy({ kind: 'kill' }, ['b'], 25_000, 4_000),
+    silent(25_000, 30_000, ['b']),
+  )
+const atTheEnd = all(missed(miss(61_000, 1)), withFields({ everyMs: undefined }))
+const step = anotherFault({ kind: 'run', command: ['send'], timeoutMs: 9_000 }, ['a'], 22_000, 24_000)
+
+testFinding('check-p', [
+  ['its node is down, and then starts', 'passed', 'while b ran', acrossKill([refused(25_100), refused(30_000)])],
+  ['it times out or cannot tell meanwhile', 'passed', 'while b ran', acrossKill([miss(26_000, 125), miss(30_000)])],
+  ['the first answer after the start is wrong', 'promise', 'code 1', acrossKill([refused(25_100), miss(29_500, 1)])],
+  ['it is refused when the node is back', 'promise', 'code 1', acrossKill([refused(25_100), refused(34_000)])],
+  ['it is refused before the kill', 'promise', 'code 1', acrossKill([refused(23_000)])],
+  ['another node is down', 'promise', 'code 1', acrossKill([refused(26_000)]), withFields({ node: 'a' })],
+  ['no answer follows the kill', 'missing-data', 'no answer since', acrossKill([refused(25_100)], [19_000, 21_000])],
+  ['it fails at the end, long after a restart by hand', 'promise', 'exit code 1', atTheEnd, changed],
+  ['it fails just after one', 'changed-testnet', 'restarted', atTheEnd, changedAt(60_500, 'a', 'restarted')],
+  ['it fails before one', 'promise', 'exit code 1', atTheEnd, changedAt(62_000, 'a', 'restarted')],
+  ['one may have taken what a step sent', 'changed-testnet', 'restarted', atTheEnd, step, changed],
 ])
 
 test('an older record keeps the results of a probe and of a check with the same name', () => {

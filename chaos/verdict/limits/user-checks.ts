@@ -1,24 +1,35 @@
 // Findings: one for each check of the user. A repeated one must succeed before the faults, and run during each.
 
 import { CANNOT_TELL } from '../../../api/commands.ts'
+import { shutdownOf } from '../../../api/node-exit.ts'
 import type { CheckRun, CheckTry, UserCheck } from '../../../api/user-checks.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
+import { serviceHistoryOf } from '../../faults/history-of.ts'
 import { exitText, failedStep } from '../../history/command-runs.ts'
+import { CLOCK_MS, POLL_MS, SPELL_MS } from '../../history/constants.ts'
+import { followsWithinMs, healOf } from '../../history/heal.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { runnerShare } from '../../history/lateness.ts'
-import { partsInside, totalMs } from '../../history/spans.ts'
+import { isWithin, partsInside, totalMs } from '../../history/spans.ts'
+import { timelineOf } from '../../history/timeline.ts'
 import { moment } from '../../history/wording.ts'
+import type { TimeSpan } from '../../model/connectivity.ts'
 import { isMomentary } from '../../model/traits.ts'
 import { writtenName } from '../../model/values.ts'
 import type { NamedResult } from '../answer.ts'
-import { type Answer, doubts, fails, missedLimit, orPasses } from '../answer.ts'
+import { type Answer, doubts, excusedBy, fails, missedLimit, orPasses } from '../answer.ts'
+import { type Excuse, findExcuse } from '../excuses.ts'
 
 export const checkUserChecks = (history: RunHistory): NamedResult[] =>
   (history.record.experiment.checks ?? []).map(check => {
     const { name, everyMs, timeoutMs } = check
     const run = history.record.checks?.find(other => other.name === name)
-    const misses = (run?.misses ?? []).map(miss => ({
+    const outages = outagesOf(history, check.node)
+    const { skipped = [], counted = [] } = Object.groupBy(run?.misses ?? [], miss =>
+      hasNoResult(miss) && outages.some(({ from, to }) => from <= miss.to && miss.from < to) ? 'skipped' : 'counted',
+    )
+    const misses = counted.map(miss => ({
       ...miss,
       answer: judgeMiss(history, check, run!, miss),
     }))
@@ -27,9 +38,13 @@ export const checkUserChecks = (history: RunHistory): NamedResult[] =>
       ...misses.map(({ answer }) => answer),
       ...(problem ? [doubts('failed-command', `the check ${name} ${problem}`)] : []),
     ]
-    if (everyMs && answers.length === 0) answers.push(...unmetFaults(history, run!))
+    if (answers.length === 0 && skipped.length > 0 && !run!.passes.some(({ from }) => from >= skipped.at(-1)!.to))
+      answers.push(doubts('missing-data', `the check ${name} had no answer since a fault stopped ${check.node}`))
+    if (everyMs && answers.length === 0) answers.push(...unmetFaults(history, run!, skipped))
     const isMoot = !everyMs && failedStep(history.record)
-    const times = everyMs ? ` ${plural(run?.tries ?? 0, 'time')}, each time` : ''
+    const tries = plural(run?.tries ?? 0, 'time')
+    const repeated =
+      skipped.length > 0 ? `was tried ${tries}, and while ${check.node} ran it succeeded` : `succeeded ${tries},`
     const shown = misses.find(({ answer }) => answer.holds === false) ?? misses[0] ?? run?.passes[0]
     return {
       id: `check-${name}`,
@@ -37,14 +52,42 @@ export const checkUserChecks = (history: RunHistory): NamedResult[] =>
       title: `Check ${name}`,
       answers: orPasses(
         isMoot ? [doubts('failed-command', `the check ${name} does not count, because a step failed`)] : answers,
-        `it succeeded${times} within ${span(run?.slowestMs ?? 0)}`,
+        `it ${everyMs ? `${repeated} each time` : 'succeeded'} within ${span(run?.slowestMs ?? 0)}`,
       ),
       limit: `${everyMs ? 'every try' : 'it'} succeeds within ${span(timeoutMs)}`,
+      checked: { count: run?.tries ?? 0, unit: 'attempt' },
       figures: { tries: run?.tries ?? 0, ...(shown?.exitCode && { exitCode: shown.exitCode }) },
       evidence: run?.node && check.command ? [`it had the URLs of ${run.node}`] : [],
       output: shown?.output,
     }
   })
+
+const hasNoResult = ({ exitCode = CANNOT_TELL, problem, isUnanswered }: CheckTry): boolean =>
+  isUnanswered ?? (exitCode === CANNOT_TELL && problem === undefined)
+
+/** Returns the times from when a fault stopped a node or a service until all its ports were due to be open again. */
+function outagesOf(history: RunHistory, node: string | undefined): TimeSpan[] {
+  if (node === undefined) return []
+  const own = history.names.includes(node) ? history : serviceHistoryOf(history)
+  if (!own.names.includes(node)) return []
+  const { stops, incomplete, mayEnd, answers } = timelineOf(own, node)
+  const { exits = [], timeLapse } = own.record
+  const ends = exits.filter(it => it.node === node && (it.askedBy === 'experiment' || isWithin(mayEnd, it.at)))
+  const all = [...stops.filter(({ fault }) => fault), ...incomplete, ...ends.map(exit => shutdownOf(exit, timeLapse))]
+  return all.map(({ from, to }) => ({
+    from: from - POLL_MS,
+    to: (answers.find(({ at, status }) => at > to + CLOCK_MS && !status.problem)?.at ?? Infinity) + SPELL_MS,
+  }))
+}
+
+/** Returns what may have taken the work of a step from the nodes before it was in a block. */
+function findLostStep(history: RunHistory): Excuse | undefined {
+  const { windows, record } = history
+  const steps = windows.filter(({ compiled }) => compiled.traits.commands === 'beside-nodes')
+  if (steps.length === 0) return undefined
+  const to = (healOf(history)?.last.at ?? history.ended) + followsWithinMs(record.testnet)
+  return findExcuse(history, 'calm', [], { from: Math.min(...steps.map(({ from }) => from)), to })
+}
 
 function judgeMiss(history: RunHistory, check: UserCheck, run: CheckRun, miss: CheckTry): Answer {
   const { record, faults, lastRoundAt } = history
@@ -57,9 +100,10 @@ function judgeMiss(history: RunHistory, check: UserCheck, run: CheckRun, miss: C
   if (!everyMs) {
     // No earlier try shows how long it takes on a healthy chain, so its timeout proves nothing.
     const text = `the check ${name} ${what}`
-    return cannotTell || exitCode === undefined
-      ? doubts('failed-command', text)
-      : fails('promise', `${text} after ${span(to - from)}`)
+    if (cannotTell || exitCode === undefined) return doubts('failed-command', text)
+    const failure = fails('promise', { text: `${text} after ${span(to - from)}`, arose: { from, to } })
+    const excuse = findLostStep(history)
+    return excuse ? excusedBy(excuse, failure) : failure
   }
   // The first targets have a fault before all have it.
   const firstAt = Math.min(faults?.from ?? Infinity, ...record.windows.map(({ plannedStart }) => plannedStart))
@@ -82,8 +126,14 @@ function judgeMiss(history: RunHistory, check: UserCheck, run: CheckRun, miss: C
 }
 
 /** Returns a doubt for each fault that no try has met. Of a repeated fault one repetition is enough. */
-function unmetFaults({ windows }: RunHistory, { name, passes }: CheckRun): Answer[] {
+function unmetFaults(
+  { windows }: RunHistory,
+  { name, node, passes }: CheckRun,
+  skipped: readonly CheckTry[],
+): Answer[] {
   const isMet = (window: Window): boolean =>
+    // A fault that stops the node is tested by the answers before and after it.
+    (window.record.targets.includes(node!) && skipped.some(({ from, to }) => to >= window.from && from < window.to)) ||
     passes.some(pass =>
       isMomentary(window.compiled.traits)
         ? pass.to > window.from

@@ -180,6 +180,30 @@ testFinding('service-indexer', [
   ],
 ])
 
+/** Makes the partition of the run a reorg of b and d, during which the service had got so far. */
+const reorgAt =
+  (progress: RecordedReading['progress'], at = 30_000): RecordChange =>
+  run => {
+    const action = { kind: 'reorg', depth: 5, newBlocks: 10 } as const
+    run.experiment = {
+      ...run.experiment,
+      faults: [{ ...run.experiment.faults[0]!, select: { names: ['b', 'd'] }, action }],
+    }
+    run.windows[0]!.reorg = { fork: { hash: 'm20', height: 20 }, lost: { hash: 'r25', height: 25 } }
+    run.services!.readings.splice(1, 0, { at, service: 'indexer', node: 'b', progress })
+  }
+const onBothSides = indexer(undefined, { uses: ['b', 'a'] })
+
+testFinding('service-indexer', [
+  ['it had a block that died', 'passed', 'agreed', indexer(), reorgAt({ height: 21 })],
+  ['it stayed at the fork', 'untested', 'raise `depth`', indexer(), reorgAt({ height: 20, hash: 'm20' })],
+  ['it went on only after the cut', 'untested', 'raise `depth`', indexer(), reorgAt({ height: 21 }, times.lifted)],
+  ['it reports no height', 'untested', '`progress.height`', indexer(), reorgAt({ pending: 0 })],
+  ['it may have followed the other branch', 'untested', 'select a in', onBothSides, reorgAt({ height: 23 })],
+  ['its hash shows the branch', 'passed', 'agreed', onBothSides, reorgAt({ hash: 'r23' })],
+  ['its data is wrong all the same', 'promise', 'still differed', indexer(() => deadBlock), reorgAt({ height: 20 })],
+])
+
 test('the run goes on while the data differs', () => {
   const open = (from: number) => openFindings(historyOf(runWith(indexer(at => (at > from ? deadBlock : {})))))
   expect(open(58_000)).toContain('service-indexer')
@@ -188,12 +212,15 @@ test('the run goes on while the data differs', () => {
 
 test('faults on a service have their effect, and change no finding of the nodes', () => {
   const cut = anotherFault({ kind: 'partition', shape: 'isolate', direction: 'both' }, ['indexer'], 22_000, 26_000)
+  const counted: RecordChange = run =>
+    lastWindow({ counters: [{ ...run.windows[0]!.counters[0]!, node: 'indexer' }] })(run)
+  expect(judgeWith(indexer(), cut).reason).toContain('indexer had no traffic on its links')
   const kill = all(
     anotherFault({ kind: 'kill' }, ['indexer'], 30_000),
     lastWindow({ hits: [{ node: 'indexer', at: 30_000, until: null, pid: 7 }] }),
     downFrom(30_000),
   )
-  const { result, findings } = judgeWith(indexer(), cut, kill)
+  const { result, findings } = judgeWith(indexer(), cut, counted, kill)
   expect(result).toBe('passed')
   expect(findings.find(({ id }) => id === 'effect')!.value).toContain('kill of indexer')
   const ofNodes = (some: typeof findings) => some.filter(({ id }) => id !== 'effect' && id !== 'service-indexer')

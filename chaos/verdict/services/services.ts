@@ -14,6 +14,7 @@ import { type Answer, type CheckResult, doubts, missedLimit, passes, unlessExcus
 import { checkAlarms } from '../liveness/alarms.ts'
 import { checkCrash } from '../liveness/crash.ts'
 import { judgeData } from './data.ts'
+import { untestedByReorgs } from './dead-blocks.ts'
 
 export function checkService(history: RunHistory, service: RunService): CheckResult {
   const { name, uses, hasProgress, hasCompare } = service
@@ -27,6 +28,8 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
       // Whatever disturbs a node also disturbs the services that use it.
       .map(answer => ({ ...answer, premises: ['calm'], suspects: uses })),
     limit: `no crash${demands && `; within ${within} of the last fault ${demands}`}`,
+    checked: { count: own.rounds.filter(({ digests }) => digests.has(name)).length, unit: 'sample' },
+    gaps: untestedByReorgs(history, service),
     remarks: remark ? [`the data of ${name} was not checked: ${remark}`] : [],
   })
   if (!faults) return result([])

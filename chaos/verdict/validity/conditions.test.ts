@@ -12,6 +12,7 @@ import {
   testnet,
   unsampled,
   withoutBlocks,
+  withoutBlocksOf,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
@@ -55,6 +56,7 @@ testFinding('conditions', [
 
 const neverBack = all(
   action('kill', ['a']),
+  withoutBlocksOf('a', times.inject, times.gone),
   lastWindow({ hits: [{ node: 'a', at: times.inject, until: times.gone, pid: 100 }] }),
   silent(times.inject, Infinity, ['a']),
 )

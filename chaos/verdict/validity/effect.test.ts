@@ -113,11 +113,13 @@ describe('other faults on links', () => {
   // 2,500 bytes a second for 20 s are 50,000 bytes.
   const narrow = limiting({ rate: 2_500 })
   const took = (delayMs: number) => all(passed(), delayed(times.injected, times.lifted, delayMs))
+  const bypassed: RecordChange = run => void run.windows[0]!.counters.find(({ node }) => node === 'c')!.links.splice(0)
   const jittery = onAllLinks({ ...slightDelay, delayMs: 500, jitterMs: 100 })
   testEffects([
     ['latency seen in blocks', true, 'took 540 ms, 40 ms before', shaping(500), took(540)],
     ['latency not seen in blocks', false, 'no delay of 500 ms', shaping(500), passed()],
     ['a small delay, which blocks do not show', true, '40 ms before', shaping(5), passed()],
+    ['a node got its blocks in another way', false, 'c received blocks, but not', shaping(5), passed(), bypassed],
     ['latency that delayed nothing', false, 'it delayed no traffic', shaping(500)],
     ['latency without blocks', true, 'acted on', shaping(500), passed(), withoutEvents('block')],
     ['blocks show half of the delay that jitter leaves', true, 'took 190 ms', jittery, took(190)],
@@ -184,6 +186,8 @@ describe('faults on processes', () => {
         ...run.experiment,
         faults: [{ ...run.experiment.faults[0]!, select: { names: ['b'] }, action }],
       }
+      // In the healthy run, b makes and takes blocks.
+      withoutEvents('block')(run)
     }
   const [kill, pause, restart] = [onB({ kind: 'kill' }), onB({ kind: 'pause' }), onB({ kind: 'restart' })]
   const hit = (pid: number | null, until = times.lifted) =>
@@ -194,7 +198,7 @@ describe('faults on processes', () => {
   const replaced = all(onB({ kind: 'replace', command: 'other' }), hit(101), down())
   const second = (kind: 'kill' | 'pause', at = 25_000, fields = {}) => stoppedBy({ kind }, ['b'], at, 5_000, fields)
   const pausedFrom = (at: number) => stoppedBy({ kind: 'pause' }, ['b'], at, 41_000 - at, { pid: 999 })
-  const firstTurn = all(staggered(['b', 'd']), down(20_200, 24_900), starts(25_000))
+  const firstTurn = all(withoutEvents('block'), staggered(['b', 'd']), down(20_200, 24_900), starts(25_000))
   const secondTurn = all(silent(25_200, 29_900, ['d']), restarted(['d'], 30_000))
   const restartInPause = all(
     down(20_200, 30_000),
@@ -202,6 +206,17 @@ describe('faults on processes', () => {
     starts(30_100),
   )
   const unseen = unsampled(times.injected, times.gone)
+  const outside: RecordChange = ({ usage }) =>
+    void usage.push({ node: 'b', at: 19_000, memoryBytes: 1, cpuMs: 1, diskBytes: 1, isOutOfReach: true })
+  const block = (node: string, at: number, height: number, producer: string, parent = `x${height - 1}`) =>
+    withEvent(node, {
+      kind: 'block',
+      ...{ at, hash: `x${height}`, parent, height, producer },
+      ...{ delayMs: 9, transactions: 0, from: 'unknown' },
+    })
+  const threeOfB = (everyMs: number) =>
+    all(...[0, 1, 2].map(index => block('a', 25_000 + index * everyMs, 80 + index, 'b')))
+  const ofA = block('a', 25_000, 80, 'a')
   const never = 'the other build never answered'
   testEffects([
     ['killed and replaced', true, 'kill of b', kill, down(), starts(times.lifted)],
@@ -220,6 +235,12 @@ describe('faults on processes', () => {
     ['a turn at which nothing was seen', false, 'd silent in 0 of', firstTurn],
     ['paused', true, 'pause of b', pause, down()],
     ['paused, yet it answered', false, 'b silent in 0 of', pause],
+    ['its sidecar saw it take a block', false, 'b answered with', paused, down(), ofA, block('b', 25_500, 80, 'a')],
+    ['it built on a new block', false, 'b made 1 block while', paused, down(), ofA, block('a', 26_000, 81, 'b')],
+    ['a killed leader went on', false, 'made 3 blocks while it should have been down', killed, down(), threeOfB(2_000)],
+    ['its last blocks arrived late', true, 'kill of b', killed, down(), threeOfB(10)],
+    ['only its wrapper was paused', false, 'b runs outside of the processes', paused, down(), outside],
+    ['only its wrapper got the wrong time', false, 'b runs outside', clock(3_000), clockAt(3_000), outside],
     ['a pause that no sample saw', null, 'do not show it', pause, unseen],
     ['a pause that a restart ended', true, 'pause of b', paused, restartInPause],
     ['a pause of a paused node', false, 'already down', paused, down(), second('pause', 25_000, { pid: null })],

@@ -82,6 +82,7 @@ export class ExecutionNode {
     }
     this.#node = new Node(config, log, {
       port: engine,
+      metricsUrl: config.client.metricsUrl,
       faultHost: {
         unsupported: () => host().unsupported(),
         apply: faults => host().apply(faults),

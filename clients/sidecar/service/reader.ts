@@ -12,7 +12,7 @@ import type { ServiceConfig, SidecarConfig } from '../../../api/sidecar-config.t
 import { requestText } from '../../../foundation/http-request.ts'
 import { tryParseJson } from '../../../foundation/json.ts'
 import { truncated } from '../../../foundation/truncated.ts'
-import { ApiRequests } from '../../generic/api-requests.ts'
+import { type RequestServer, requestErrorText, requestsTo, requestValue } from '../../checks/user-requests.ts'
 import { commandRunner } from '../../generic/exec-commands.ts'
 import { wrongExpression } from '../../generic/expressions.ts'
 import { wholeNumberOf } from '../../generic/mapped-api.ts'
@@ -30,10 +30,7 @@ type Side = ReadingFailure['side']
 class SideError extends Error {
   readonly failure: ReadingFailure
   constructor(side: Side, field: string, error: unknown) {
-    // The requests are shared with `client.exec`, whose fields their errors name.
-    const said = (error as Error).message
-      .replace(/^exec\./, '')
-      .replace(/(, or|; write the credentials in) `api\.url.*/, '')
+    const said = requestErrorText(error)
     const message = truncated(said.startsWith(field) ? said : `${field}: ${said}`, MAX_READING_CHARS)
     super(message)
     this.failure = { side, message, ...(error instanceof ContractError && { isMistake: true }) }
@@ -46,7 +43,7 @@ const from = <T>(side: Side, field: string, answer: Promise<T>): Promise<T> =>
 export class ServiceReader {
   readonly #config: SidecarConfig
   readonly #settings: Pick<ServiceConfig, 'progress' | 'compare'>
-  readonly #requests: ApiRequests
+  readonly #server: RequestServer
   readonly #run: ReturnType<typeof commandRunner>
 
   constructor(
@@ -55,7 +52,7 @@ export class ServiceReader {
   ) {
     this.#config = parts.config
     this.#settings = settings
-    this.#requests = new ApiRequests(parts.config.client)
+    this.#server = { url: `http://${parts.config.client.host}:${parts.config.client.api}` }
     this.#run = commandRunner(parts)
   }
 
@@ -67,7 +64,8 @@ export class ServiceReader {
     )
   }
 
-  async read(node: UsedNode): Promise<ServiceReading> {
+  /** Reads the service. Without a node it reads only the progress, and sends nothing over the links of the service. */
+  async read(node: UsedNode | undefined): Promise<ServiceReading> {
     const reading: ServiceReading = {}
     const failureOf = (error: unknown): ReadingFailure => {
       if (error instanceof SideError) return error.failure
@@ -76,18 +74,20 @@ export class ServiceReader {
     try {
       const { hash, height, pending } = await from('service', 'progress', this.#readProgress())
       const found =
-        hash === undefined ? height : await from('node', 'progress', this.#heightOnChain(node, hash, height))
+        hash === undefined || !node ? height : await from('node', 'progress', this.#heightOnChain(node, hash, height))
       if (this.#settings.progress) reading.progress = { height: found, hash, pending }
     } catch (error) {
       reading.progressFailure = failureOf(error)
     }
     const { compare } = this.#settings
     const height = reading.progress?.height
-    if (!compare || (isPinned(compare) && height === undefined)) return reading
+    if (!node || !compare || (isPinned(compare) && height === undefined)) return reading
     try {
+      const variables = height === undefined ? {} : { height }
+      const ask = (side: Side, to: RequestServer) =>
+        from(side, `compare.${side}`, requestValue(to, `compare.${side}`, compare[side], { variables }))
       // The node is asked last, so that it has all that the service can know of.
-      const own = await from('service', 'compare.service', this.#value(this.#requests, 'service', height))
-      const theirs = await from('node', 'compare.node', this.#value(this.#requestsTo(node), 'node', height))
+      const [own, theirs] = [await ask('service', this.#server), await ask('node', serverOf(node))]
       reading.comparison = { ...compareAnswers(own, theirs), isPinned: isPinned({ node: compare.node }) }
     } catch (error) {
       reading.compareFailure = failureOf(error)
@@ -101,13 +101,13 @@ export class ServiceReader {
     const printed = progress.command && (await this.#run(progress.command))
     const input =
       printed === undefined
-        ? (await this.#requests.send('progress', progress)).value
+        ? await requestValue(this.#server, 'progress', progress)
         : (tryParseJson(printed) ?? printed.trim())
     const written = progressFields.filter(name => progress[name] !== undefined)
     const found: Record<string, unknown> = {}
     for (const name of written.length > 0 ? written : progressFields) {
       const evaluation = { field: `progress.${name}`, text: progress[name] ?? name, input, variables: {} }
-      const value = (await this.#requests.evaluate(evaluation)) ?? undefined
+      const value = (await requestsTo(this.#server, progress).evaluate(evaluation)) ?? undefined
       if (value === undefined && written.length === 0) continue
       const isHash = typeof value === 'string' && value.length <= MAX_HASH_CHARS
       found[name] = name === 'hash' ? (isHash ? value : undefined) : wholeNumberOf(value)
@@ -127,8 +127,8 @@ export class ServiceReader {
     const isSame = (block: unknown): boolean => hashKey(String(Object(block).hash)) === hashKey(hash)
     if (this.#config.genesis.execution) {
       // The blocks of an execution client have other hashes than those of its node.
-      const call = async (rpc: string, id: string) =>
-        (await this.#requestsTo(node).send('progress.hash', { rpc, params: [id, false] })).value
+      const call = (rpc: string, id: string) =>
+        requestValue(serverOf(node), 'progress.hash', { rpc, params: [id, false] })
       const number = height ?? wholeNumberOf(Object(await call('eth_getBlockByHash', `0x${hashKey(hash)}`)).number)
       if (number === undefined) return undefined
       return isSame(await call('eth_getBlockByNumber', `0x${number.toString(16)}`)) ? number : undefined
@@ -142,16 +142,6 @@ export class ServiceReader {
     if (height === undefined) return readNodeStatus(text).recent.find(isSame)?.height
     return isSame(Object(tryParseJson(text)).blocks?.[0]) ? height : undefined
   }
-
-  async #value(requests: ApiRequests, side: Side, height: number | undefined): Promise<unknown> {
-    const request = this.#settings.compare![side]
-    const variables = height === undefined ? {} : { height }
-    const { value: input } = await requests.send(`compare.${side}`, request, { variables })
-    const text = request.value?.replaceAll('{height}', String(height))
-    return text ? await requests.evaluate({ field: `compare.${side}.value`, text, input, variables }) : input
-  }
-
-  #requestsTo({ endpoints }: UsedNode): ApiRequests {
-    return new ApiRequests({ ...this.#config.client, speaks: { url: endpoints.rpc ?? Object.values(endpoints)[0] } })
-  }
 }
+
+const serverOf = ({ endpoints }: UsedNode): RequestServer => ({ url: endpoints.rpc ?? Object.values(endpoints)[0]! })

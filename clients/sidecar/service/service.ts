@@ -128,9 +128,9 @@ export class ServiceClient {
   /** Returns the route at which a runner reads the service. The parameter `node` says which of its nodes to compare it with. */
   routes(): Router {
     return Router().get('/v1/service', async (request, response) => {
-      const { uses } = this.#service
-      const used = uses.find(({ name }) => name === (textQuery(request, 'node') ?? uses[0]!.name))
-      if (!used) throw new HttpError('not-found', 'the service does not use this node', 'node')
+      const node = textQuery(request, 'node')
+      const used = this.#service.uses.find(({ name }) => name === node)
+      if (node && !used) throw new HttpError('not-found', 'the service does not use this node', 'node')
       if (!this.#reader) throw new HttpError('busy', 'it waits for its nodes, and has not started')
       response.json(await this.#reader.read(used))
     })

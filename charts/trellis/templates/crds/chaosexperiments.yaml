@@ -1067,7 +1067,16 @@ spec:
                           - memory
                           - cpu
                           - disk
+                          - openFiles
+                          - sockets
+                          - threads
+                          - metric
                         description: What is measured (docs/reference/figures.md).
+                      metric:
+                        description: 'With `figure: metric`: its name, and optionally labels. All series that match are added up. For example `go_goroutines` or `queue_length{kind="votes"}`. At most 200 characters.'
+                        type: string
+                        maxLength: 200
+                        pattern: ^[a-zA-Z_:][\w:]*(\{\w+="[^"\\]*"(, ?\w+="[^"\\]*")*\})?$
                       during:
                         type: string
                         minLength: 1
@@ -1149,14 +1158,14 @@ spec:
                       - rule: '!has(self.atLeast) || self.figure in ["lag","finalityLag","reorgDepth","blockRate","longestPause","missedSlots","producers","blockShare","transactionRate","transactionsPerBlock","medianInclusion","p99Inclusion"]'
                         message: applies only to lag, finalityLag, reorgDepth, blockRate, longestPause, missedSlots, producers, blockShare, transactionRate, transactionsPerBlock, medianInclusion, p99Inclusion
                         fieldPath: .atLeast
-                      - rule: '!has(self.atMost) || self.figure in ["lag","finalityLag","reorgDepth","blockRate","longestPause","missedSlots","blockShare","transactionRate","transactionsPerBlock","medianInclusion","p99Inclusion","memory","cpu","disk"]'
-                        message: applies only to lag, finalityLag, reorgDepth, blockRate, longestPause, missedSlots, blockShare, transactionRate, transactionsPerBlock, medianInclusion, p99Inclusion, memory, cpu, disk
+                      - rule: '!has(self.atMost) || self.figure in ["lag","finalityLag","reorgDepth","blockRate","longestPause","missedSlots","blockShare","transactionRate","transactionsPerBlock","medianInclusion","p99Inclusion","memory","cpu","disk","openFiles","sockets","threads","metric"]'
+                        message: applies only to lag, finalityLag, reorgDepth, blockRate, longestPause, missedSlots, blockShare, transactionRate, transactionsPerBlock, medianInclusion, p99Inclusion, memory, cpu, disk, openFiles, sockets, threads, metric
                         fieldPath: .atMost
                       - rule: '!has(self.is) || self.figure in ["finality"]'
                         message: applies only to finality
                         fieldPath: .is
-                      - rule: '!has(self.select) || self.figure in ["lag","finalityLag","reorgDepth","blockShare","transactionsPerBlock","memory","cpu","disk"]'
-                        message: applies only to lag, finalityLag, reorgDepth, blockShare, transactionsPerBlock, memory, cpu, disk
+                      - rule: '!has(self.select) || self.figure in ["lag","finalityLag","reorgDepth","blockShare","transactionsPerBlock","memory","cpu","disk","openFiles","sockets","threads","metric"]'
+                        message: applies only to lag, finalityLag, reorgDepth, blockShare, transactionsPerBlock, memory, cpu, disk, openFiles, sockets, threads, metric
                         fieldPath: .select
                       - rule: has(self.atLeast) || has(self.atMost) || has(self.is)
                         message: "a limit needs a bound: give one of atLeast, atMost, is"
@@ -1192,23 +1201,6 @@ spec:
                         description: An HTTP request, in the place of a `command`.
                         type: object
                         properties:
-                          url:
-                            description: The http or https URL of another server. Not with `node`. At most 4096 characters.
-                            type: string
-                            minLength: 1
-                            maxLength: 4096
-                          endpoint:
-                            description: "The endpoint of `node` that gets the request, such as `rest`. Default: `rpc`. At most 15 characters."
-                            type: string
-                            minLength: 1
-                            maxLength: 15
-                          headers:
-                            description: HTTP headers of the request.
-                            type: object
-                            additionalProperties:
-                              type: string
-                              minLength: 1
-                              maxLength: 4096
                           rpc:
                             description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
                             type: string
@@ -1230,13 +1222,35 @@ spec:
                           body:
                             description: The body of `post`, which is sent as JSON. A text is sent as it is.
                             x-kubernetes-preserve-unknown-fields: true
+                          headers:
+                            description: HTTP headers of the request.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                          value:
+                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          url:
+                            description: The http or https URL of another server. Not with `node`. At most 4096 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          endpoint:
+                            description: "The endpoint of `node` that gets the request, such as `rest`. Default: `rpc`. At most 15 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 15
                           expect:
                             description: "A JSONata expression that must be true for the answer. `$previous` is the answer before it, and in the first try the same one. Default: any answer that is no error. At most 4096 characters."
                             type: string
                             minLength: 1
                             maxLength: 4096
                       node:
-                        description: "The node, or on one machine the service, that gets the `request`, or to which `TRELLIS_RPC_URL` leads. Default for a `command`: the first node. At most 253 characters."
+                        description: "The node, or on one machine the service, that gets the `request`, or to which `TRELLIS_RPC_URL` leads. While a fault keeps it down, and until it is back, a try may get no answer, time out or exit with 125. Default for a `command`: the first node. At most 253 characters."
                         type: string
                         minLength: 1
                         maxLength: 253

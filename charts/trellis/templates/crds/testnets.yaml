@@ -2360,16 +2360,6 @@ spec:
                         description: How Trellis reads how far the service has got, because it must catch up after the faults. Write a request or a command, and JSONata expressions that take `height`, `hash` or `pending` from the answer. Without any expression, the answer itself must have such fields.
                         type: object
                         properties:
-                          command:
-                            description: A command that prints the answer, instead of a request. It must end within 3s. From 1 to 64 items.
-                            minItems: 1
-                            maxItems: 64
-                            type: array
-                            items:
-                              type: string
-                              minLength: 1
-                              maxLength: 4096
-                            x-kubernetes-list-type: atomic
                           rpc:
                             description: The JSON-RPC method to call. The answer is its `result`. At most 4096 characters.
                             type: string
@@ -2391,6 +2381,28 @@ spec:
                           body:
                             description: The body of `post`, which is sent as JSON. A text is sent as it is.
                             x-kubernetes-preserve-unknown-fields: true
+                          headers:
+                            description: HTTP headers of the request.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                          value:
+                            description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          command:
+                            description: A command that prints the answer, instead of a request. It must end within 3s. From 1 to 64 items.
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                            x-kubernetes-list-type: atomic
                           height:
                             description: The height of the newest block that the service has processed. At most 4096 characters.
                             type: string
@@ -2434,8 +2446,15 @@ spec:
                               body:
                                 description: The body of `post`, which is sent as JSON. A text is sent as it is.
                                 x-kubernetes-preserve-unknown-fields: true
+                              headers:
+                                description: HTTP headers of the request.
+                                type: object
+                                additionalProperties:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 4096
                               value:
-                                description: "A JSONata expression that selects the part of the answer to compare. Default: the whole answer. At most 4096 characters."
+                                description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters."
                                 type: string
                                 minLength: 1
                                 maxLength: 4096
@@ -2464,8 +2483,15 @@ spec:
                               body:
                                 description: The body of `post`, which is sent as JSON. A text is sent as it is.
                                 x-kubernetes-preserve-unknown-fields: true
+                              headers:
+                                description: HTTP headers of the request.
+                                type: object
+                                additionalProperties:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 4096
                               value:
-                                description: "A JSONata expression that selects the part of the answer to compare. Default: the whole answer. At most 4096 characters."
+                                description: "A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters."
                                 type: string
                                 minLength: 1
                                 maxLength: 4096

@@ -3,7 +3,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import type { UserRequest } from '../../api/user-checks.ts'
-import { requestSender } from './request-sender.ts'
+import { requestSender } from './user-requests.ts'
 
 /** The server gives these answers in turn: a number is an HTTP status, and null is none. */
 async function senderTo(request: UserRequest, ...answers: (object | number | null)[]) {
@@ -34,7 +34,18 @@ test.each<[string, string, object | number, number, string | RegExp]>([
   ['an expression that fails', 'height > 0', { height: 'a' }, 125, /^request.expect: `height > 0` failed/],
 ])('%s is no success', async (_, condition, answer, exitCode, output) => {
   const send = await senderTo({ get: '/', expect: condition }, answer)
-  expect(await send(20_000)).toEqual({ exitCode, output: expect.stringMatching(output) })
+  expect(await send(20_000)).toEqual({
+    exitCode,
+    output: expect.stringMatching(output),
+    isUnanswered: typeof answer === 'number' || undefined,
+  })
+})
+
+test('the answer before an outage is the previous one, and `value` may read further pages', async () => {
+  const request = { get: '/', value: 'count + $get("/next").count', expect: '$ >= $previous' }
+  const send = await senderTo(request, { count: 2 }, { count: 3 }, 503, { count: 2 }, { count: 2 })
+  expect([await send(20_000), await send(20_000)]).toMatchObject([{ exitCode: 0 }, { isUnanswered: true }])
+  expect(await send(20_000)).toEqual({ exitCode: 1, output: expect.stringContaining('4\nthe one before: 5') })
 })
 
 test('a request without an answer has no exit code', async () => {

@@ -1,0 +1,82 @@
+// The counters of a fault show what Trellis did. This looks at each target for signs that the client did not feel it.
+
+import { plural } from '../../foundation/format.ts'
+import { madeAfter } from '../history/blocks.ts'
+import { POLL_MS, REPEATS, SPELL_MS } from '../history/constants.ts'
+import type { RunHistory, Window } from '../history/history.ts'
+import { isWithin, partsInside } from '../history/spans.ts'
+import type { ProcessStop } from '../history/stops.ts'
+import { nodesOutOfReach } from '../history/usage-figures.ts'
+import type { TimeSpan } from '../model/connectivity.ts'
+import { actsOnLinks } from '../model/link-rules.ts'
+import { keepsNodesDown } from '../model/traits.ts'
+import type { FaultEffect } from './effect.ts'
+
+const IN_FOREGROUND = 'let `command` run the program itself, and not through `docker run` or another daemon'
+
+/** Returns the effect, refuted if the fault has missed one of its targets. */
+export function unlessMissed(history: RunHistory, window: Window, effect: FaultEffect): FaultEffect {
+  const missed = [...unreached(history, window), ...(effect.holds ? bypassing(history, window) : [])]
+  if (missed.length === 0) return effect
+  return { ...effect, holds: false, isIdle: false, text: missed[0]!, lines: [...missed, ...effect.lines] }
+}
+
+/** Returns a sentence for each target whose client is not among the processes on which the fault acted. */
+function unreached(history: RunHistory, { compiled: { traits, targets, fault } }: Window): string[] {
+  const isStop = keepsNodesDown(traits)
+  if (!isStop && !traits.needs && traits.impairs !== 'work') return []
+  const outside = nodesOutOfReach(history.record)
+  return targets.flatMap(node => {
+    const stop = isStop && history.stops.find(each => each.fault === fault.name && each.node === node)
+    const sign = outside.has(node)
+      ? 'runs outside of the processes that Trellis started'
+      : stop && signOfLife(history, stop)
+    return sign ? `${node} ${sign}; ${history.record.testnet.isAttached ? 'correct `commands`' : IN_FOREGROUND}` : []
+  })
+}
+
+/** Says what a node did while it should have been stopped. Its sidecar gives no samples then, whatever it does. */
+function signOfLife({ stops, windows, blocks }: RunHistory, stop: ProcessStop): string | undefined {
+  const { node, how } = stop
+  const { to, record } = windows.find(window => window.record.fault === stop.fault)!
+  // Another fault may start a new process, and the supervisor ends the fault by itself if the runner is late.
+  const others = stops.filter(other => other.node === node && other.from > stop.from).map(({ from }) => from)
+  const time = { from: stop.from + POLL_MS, to: Math.min(stop.to, to, record.plannedEnd, ...others) - POLL_MS }
+  const state = `while it should have been ${how === 'pause' ? 'paused' : 'down'}`
+  const fresh = [...blocks.known.values()].filter(({ seenAt }) => isWithin([time], seenAt))
+  const served = fresh.find(it => madeAfter(it) > time.from && isWithin([time], it.arrivals.get(node) ?? Infinity))
+  if (served) return `answered with the new block ${served.height} ${state}`
+  const beside = partsInside(windows, { from: stop.from - SPELL_MS, to: time.to }).map(({ compiled }) => compiled)
+  // A twin makes blocks in its name.
+  if (beside.some(({ twinNodes }) => twinNodes)) return undefined
+  // A block from before the stop may appear late, but not on a newer parent. Nor do many, if nothing holds them up.
+  const made = fresh.filter(({ maker, stampedAt }) => maker === node && stampedAt > time.from)
+  const isOnNewParent = made.some(({ parent }) => madeAfter(blocks.known.get(parent)) > time.from)
+  const isSteady = made.length >= REPEATS && made.some(({ seenAt }) => seenAt > made[0]!.seenAt + SPELL_MS)
+  return isOnNewParent || (isSteady && beside.length === 1)
+    ? `made ${plural(made.length, 'block')} ${state}`
+    : undefined
+}
+
+/** Returns a sentence for each target of a fault on links whose traffic took another way. */
+function bypassing(history: RunHistory, window: Window): string[] {
+  const { compiled, record, from, to } = window
+  // A partition of nodes has its own proof, and some of its nodes may have no link across it.
+  if (!actsOnLinks(compiled) || (compiled.traits.splitsNetwork && !compiled.isOnServices)) return []
+  const counted = new Set(record.counters.flatMap(({ node, links }) => links.flatMap(({ peer }) => [node, peer])))
+  // Counters end with their process.
+  if (history.stops.some(stop => stop.from <= window.gone && stop.to >= from)) return []
+  return history.nodes.flatMap(({ name: node, host }) => {
+    // The kernel knows a peer by its address.
+    if (!compiled.targets.includes(node) || counted.has(node) || counted.has(host)) return []
+    if (compiled.isOnServices) return `${node} had no traffic on its links; let it use the URLs in its variables`
+    const text = `${node} received blocks, but not over the links of the fault; let it dial only \`{peers}\``
+    return hasReceived(history, node, { from: from + POLL_MS, to }) ? text : []
+  })
+}
+
+/** Whether the node got a block in this time that another one had made in it. */
+const hasReceived = ({ blocks }: RunHistory, node: string, { from, to }: TimeSpan): boolean =>
+  blocks.known
+    .values()
+    .some(it => (it.maker ?? node) !== node && madeAfter(it) > from && (it.arrivals.get(node) ?? to) < to)

@@ -1,0 +1,61 @@
+// Sends the requests of checks and of services, as a sidecar sends those of `exec.api`.
+
+import { CANNOT_TELL } from '../../api/commands.ts'
+import type { CheckTry, UserRequest } from '../../api/user-checks.ts'
+import type { ValueRequest } from '../../api/user-request.ts'
+import { ApiRequests, type SendOptions } from '../generic/api-requests.ts'
+import type { ApiClient } from '../observer/api-target.ts'
+import { ContractError } from '../observer/contract-error.ts'
+import { shownJson } from '../observer/json-request.ts'
+
+/** Where a request goes. `client` is that of the node there, whose certificates and cookie apply. */
+export interface RequestServer {
+  readonly url: string
+  readonly client?: ApiClient | undefined
+}
+
+/** Returns the sender for a server. It keeps no connection, which could be closed just when the next request begins. */
+export function requestsTo({ url, client = {} }: RequestServer, { headers }: ValueRequest): ApiRequests {
+  const { host, speaks: { tls, cookieFile } = {} } = client
+  const speaks = { url, tls, cookieFile, headers: { connection: 'close', ...headers } }
+  return new ApiRequests({ ...(host !== undefined && { host }), speaks })
+}
+
+/** Sends the request at `field`, and returns its `value`. @throws as `ApiRequests.send` does */
+export async function requestValue(to: RequestServer, field: string, request: ValueRequest, options: SendOptions = {}) {
+  const [requests, { variables = {} }] = [requestsTo(to, request), options]
+  const { value: input } = await requests.send(field, request, options)
+  const text = request.value?.replaceAll('{height}', String(variables.height))
+  return text ? await requests.evaluate({ field: `${field}.value`, text, input, variables }, options) : input
+}
+
+/** Returns the message of an error without its advice on the fields of a client. */
+export const requestErrorText = (error: unknown): string =>
+  (error as Error).message.replace(/^exec\./, '').replace(/; (correct the request|write the credentials).*$/s, '')
+
+/** Returns a function that makes one try of a check. It ends like a command, without an exit code after a timeout. */
+export function requestSender(request: UserRequest, url: string, client?: ApiClient) {
+  const { expect: text = 'true' } = request
+  let last: { readonly value: unknown } | undefined
+  return async (withinMs: number): Promise<Omit<CheckTry, 'from' | 'to'>> => {
+    const previous = last
+    try {
+      const input = await requestValue({ url, client }, 'request', request, { withinMs })
+      last = { value: input }
+      const variables = { previous: (previous ?? last).value }
+      const evaluation = { field: 'request.expect', text, input, variables }
+      const result = await requestsTo({ url, client }, request).evaluate(evaluation, { withinMs })
+      if (result === true) return { exitCode: 0, output: '' }
+      const before = previous && text.includes('$previous') ? `\nthe one before: ${shown(previous.value)}` : ''
+      return { exitCode: 1, output: `\`${text}\` gave ${shownJson(result)}\nthe answer: ${shown(input)}${before}` }
+    } catch (error) {
+      const output = requestErrorText(error)
+      if ((error as Error).name === 'TimeoutError') return { output }
+      const isOfExpression = error instanceof ContractError && error.field.startsWith('request.')
+      return isOfExpression ? { exitCode: CANNOT_TELL, output } : { exitCode: 1, isUnanswered: true, output }
+    }
+  }
+}
+
+/** Two answers must fit into the output that a record keeps. */
+const shown = (value: unknown): string => shownJson(value, 1_500)

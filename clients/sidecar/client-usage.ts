@@ -1,0 +1,54 @@
+// Measures a client, and finds out whether it is among the processes of its node at all. Under `docker run` it is not.
+
+import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import { readDescriptors } from '../../foundation/descriptors.ts'
+import { processTree } from '../../foundation/process-usage.ts'
+import type { NodeProcess } from '../../runtime/node-process.ts'
+import { scrapeClient } from '../../runtime/observe/read-metrics.ts'
+import { createUsageMeter } from '../../runtime/observe/usage.ts'
+import { apiTargetOf } from '../observer/api-target.ts'
+import { countConnections } from '../observer/json-request.ts'
+import { listenersOf } from './ports.ts'
+
+type Place = { readonly config: SidecarConfig; readonly node: NodeProcess }
+
+/** Returns the meter for one start of a client. It looks for the owners of the ports once, when the client serves. */
+export function createClientMeter(
+  place: Place,
+  pidsOf: () => readonly number[],
+  isServing: () => boolean,
+): ReturnType<typeof createUsageMeter> {
+  const { dataDir, client } = place.config
+  let servers: number[] | 'outside' | undefined
+  // A daemon is no descendant of the program that started it.
+  const withServers = () => [...pidsOf(), ...(Array.isArray(servers) ? servers : [])]
+  const measure = createUsageMeter(withServers, dataDir, () => scrapeClient(client.metricsUrl))
+  return async query => {
+    if (!servers && isServing()) {
+      servers = findServers(place, pidsOf())
+      // The client may have ended between the reads.
+      if (servers === 'outside') servers = findServers(place, pidsOf())
+    }
+    const usage = await measure(query)
+    if (usage && servers === 'outside') return { ...usage, isOutOfReach: true }
+    if (!usage?.sockets) return usage
+    // The observer opens more connections when it reads old blocks, which must not break a limit of the client.
+    const ours = Math.min(
+      usage.sockets,
+      countConnections(apiTargetOf(client).url, client.host, Object.values(client.ports)),
+    )
+    return { ...usage, openFiles: usage.openFiles! - ours, sockets: usage.sockets - ours }
+  }
+}
+
+/** Returns the processes of the node that listen at a port of the client, or may; `outside` when only others do. */
+function findServers({ config, node }: Place, pids: readonly number[]): number[] | 'outside' {
+  const ports = Object.values(config.client.ports)
+  const relays = readDescriptors([process.pid])?.sockets
+  const open = listenersOf(config, node).filter(it => ports.includes(it.localPort) && relays?.has(it.inode) === false)
+  const servers = processTree([...(node.roots ?? []), ...pids]).filter(pid => {
+    const sockets = readDescriptors([pid])?.sockets
+    return open.some(({ inode }) => sockets?.has(inode) ?? true)
+  })
+  return open.length > 0 && servers.length === 0 ? 'outside' : servers
+}
